@@ -11,7 +11,8 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import os from 'node:os';
 import { parseArgs } from 'node:util';
-import { findBlackbox, measureBlackbox } from './blackbox.mjs';
+import { findBlackbox } from '../reference/programs.mjs';
+import { measureBlackbox } from './blackbox.mjs';
 
 const { values: options } = parseArgs({
   options: {
