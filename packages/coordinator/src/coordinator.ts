@@ -38,7 +38,6 @@ import { COORDINATOR_VERSION } from './runtime/version.ts';
 import { whyIdle, type DecidingParts } from './loop/whether-deciding.ts';
 import { DeadMan } from './self-monitoring/dead-man.ts';
 import { NoticeWatch, type NoticeWatchParts } from './self-monitoring/notices/watch.ts';
-import { SelfWatch } from './self-monitoring/self-watch.ts';
 import { SloWatch } from './slo/watch.ts';
 import { takeTraffic } from './traffic/intake.ts';
 import { TrafficRoller } from './traffic/roller.ts';
@@ -235,7 +234,7 @@ function watchesOf(
   closing.add(() => notices.close());
   const sending = { ...parts, subscriberNetworks, publicUrl: parts.apiUrl };
   const senders = [new PageUpdates(sending), new DigestSender(sending)];
-  return [new SelfWatch(parts), notices, new SloWatch(parts), new TrafficWatch(parts), ...senders];
+  return [notices, new SloWatch(parts), new TrafficWatch(parts), ...senders];
 }
 
 /** Where rounds spend their time, for whoever collects traces. */

@@ -13,11 +13,9 @@ import { upsertAgentStatuses } from '../src/store/agents.ts';
 import { deleteHeldFleets, upsertHeldFleet } from '../src/fleet/brake/brake-table.ts';
 import { register } from '../src/lease/coordinators-table.ts';
 import { openDatabase } from '../src/store/database.ts';
-import {
-  hasBlindingNotice,
-  selectNoticePage,
-} from '../src/self-monitoring/notices/notices-table.ts';
+import { selectNoticePage } from '../src/self-monitoring/notices/notices-table.ts';
 import { testStore } from './support/database.ts';
+import { hasBlindingNotice, insertUnknownMonitor, takeMessages } from './support/notices.ts';
 import { startPostgresProxy } from './support/postgres-proxy.ts';
 import { startReceiver, status } from './support/receiver.ts';
 import { until } from './support/until.ts';
@@ -54,18 +52,7 @@ async function heardFrom(...regions: string[]): Promise<void> {
   await upsertAgentStatuses(database, rows);
 }
 
-const subjectsOf = (payload: Record<string, unknown>) => (payload['subjects'] ?? []) as string[];
-
-/** What was written to the channel since the last call. */
-async function told(): Promise<string[]> {
-  const { rows } = await database.query<{ payload: Record<string, unknown> }>(
-    `with gone as (delete from outbox where channel = 'ops' returning number, payload)
-     select payload from gone order by number`,
-  );
-  return rows.map(({ payload }) =>
-    [payload['type'], payload['topic'], ...subjectsOf(payload)].join(' '),
-  );
-}
+const told = () => takeMessages(database);
 
 /** One look every five seconds; regions that are named are heard from before each. */
 async function looks(by: NoticeWatch, seconds: number, ...alive: string[]): Promise<string[]> {
@@ -204,7 +191,10 @@ test('one coordinator without the broker is told of by its name, and blinds nobo
 });
 
 test('what blinds the whole network is told once: that monitors are unknown says it too', async () => {
-  await database.query('update self_alert set unknown = 7');
+  await insertUnknownMonitor(database, now);
+  expect(await looks(watch(), 5)).toEqual(['monitoring.unknown']);
+  // Coordinators of earlier releases read and write the same row.
+  expect((await database.query('select unknown from self_alert')).rows).toEqual([{ unknown: 1 }]);
   const by = watch();
   expect(await looks(by, 60)).toEqual([]);
   const shown = await selectNoticePage(database, { state: 'open', before: null }, 10);
@@ -212,7 +202,8 @@ test('what blinds the whole network is told once: that monitors are unknown says
     ALL.map((region) => [region, false]),
   );
   // They are known again, and yet no agent is: now it is told.
-  await database.query('update self_alert set unknown = 0');
+  await database.query('update monitor set deleted_at = now()');
+  expect(await looks(by, 5)).toEqual(['monitoring.restored']);
   expect(await looks(by, 5)).toEqual(['monitoring.failing region.lost ap eu us']);
   expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost ap eu us']);
 });
@@ -223,12 +214,12 @@ test('rounds that are overdue and messages that wait are reported, each once', a
   await database.query(
     `insert into monitor_revision (monitor, revision, definition, check_digest, created_at)
      select id, 1, jsonb_build_object('enabled', id <> 'paused', 'intervalMs', 30000), $1, $2
-       from monitor`,
+       from monitor where deleted_at is null`,
     [Buffer.alloc(32), new Date(now)],
   );
   await database.query(
     `insert into monitor_state (monitor, state, last_round_at)
-     select id, '{}', $1 from monitor where id <> 'new'`,
+     select id, '{}', $1 from monitor where id in ('slow', 'paused')`,
     [new Date(now)],
   );
   const by = watch();

@@ -1,4 +1,4 @@
-/** An incident step, or a gap in the monitoring -> the message that people get. */
+/** Builds the notification for a step of an incident. */
 import type { Closing } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
@@ -15,10 +15,9 @@ import type { About, IncidentEffect } from '../loop/decide.ts';
 import { NO_INSIGHT, insightOf } from './insight.ts';
 import { dashboardUrlOf, pagesOf, type LinkSettings } from './links.ts';
 import type { AnomalyMessage } from '../anomalies/message.ts';
-import type { NoticeMessage } from '../self-monitoring/notices/message.ts';
+import type { MonitoringMessage, NoticeMessage } from '../self-monitoring/notices/message.ts';
 import { reasonIn } from './reason.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
-import type { SelfAlert } from '../self-monitoring/self-alert.ts';
 import type { SloMessage } from '../slo/message.ts';
 import type { IncidentNote } from './incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../store/incidents.ts';
@@ -39,28 +38,12 @@ export type Message =
   | AnomalyMessage
   | TestMessage;
 
-/** About the monitoring itself: monitors of which nobody can say whether they are up. */
-export interface MonitoringMessage {
-  readonly type: 'monitoring.unknown' | 'monitoring.restored';
-  readonly at: Timestamp;
-  readonly since: Timestamp;
-  readonly summary: string;
-  /** How many monitors are unknown now, and the first of those that this message is about. */
-  readonly unknown: number;
-  readonly monitors: readonly string[];
-  /** Regions that did not answer in the rounds that could not be decided. */
-  readonly silentRegions: readonly string[];
-  readonly links: { readonly agents: string; readonly runbook: string };
-}
-
 /** Sent by hand, to see whether a channel works. */
 export interface TestMessage {
   readonly type: 'channel.test';
   readonly at: Timestamp;
   readonly summary: string;
 }
-
-const MAX_MONITORS_NAMED = 20;
 
 const TYPES = {
   open: 'incident.opened',
@@ -158,29 +141,6 @@ function sentenceOf(name: string, effect: IncidentEffect, summary: IncidentSumma
     return `${name} is up again, confirmed from ${up} of ${total} regions`;
   }
   return `${name} is ${effect.verdict}: ${summary.regionsDown.length} of ${total} regions agree`;
-}
-
-export function monitoringMessageOf(alert: SelfAlert, apiUrl: string): MonitoringMessage {
-  const { news, at, since, unknown, monitors, silentRegions } = alert;
-  return {
-    type: `monitoring.${news}`,
-    at: formatTimestamp(at),
-    since: formatTimestamp(since),
-    summary: news === 'restored' ? 'Every monitor can be judged again' : gapSentence(alert),
-    unknown,
-    monitors: monitors.slice(0, MAX_MONITORS_NAMED),
-    silentRegions,
-    links: {
-      agents: pagesOf(apiUrl).regions,
-      runbook: runbookUrl(apiUrl, 'monitoring.unknown'),
-    },
-  };
-}
-
-function gapSentence({ unknown, silentRegions }: SelfAlert): string {
-  const who = unknown === 1 ? '1 monitor is' : `${unknown} monitors are`;
-  const why = silentRegions.length === 0 ? '' : `; no answer from ${silentRegions.join(', ')}`;
-  return `${who} unknown: too few regions vote to say anything${why}`;
 }
 
 export interface ByHandSettings {

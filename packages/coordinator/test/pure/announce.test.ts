@@ -1,6 +1,7 @@
 import type { Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { announcementOf, monitoringMessageOf, summarise } from '../../src/alerts/announce.ts';
+import { announcementOf, summarise } from '../../src/alerts/announce.ts';
+import { monitoringMessageOf } from '../../src/self-monitoring/notices/message.ts';
 import type { StoredResult } from '../../src/store/results.ts';
 import { T0, incidentStep, roundOf } from '../support/watched.ts';
 
@@ -93,16 +94,14 @@ describe('the message', () => {
 
 describe('the message about the monitoring itself', () => {
   const alert = {
-    news: 'unknown',
-    at: T0 + 9,
-    since: T0,
-    unknown: 40,
+    sinceMs: T0,
+    count: 40,
     monitors: Array.from({ length: 40 }, (_, i) => `m${i}`),
     silentRegions: ['eu', 'us'],
   } as const;
 
   test('counts, names a few, and says who is silent', () => {
-    const message = monitoringMessageOf(alert, URL_);
+    const message = monitoringMessageOf(alert, T0 + 9, URL_);
     expect(message).toMatchObject({
       type: 'monitoring.unknown',
       unknown: 40,

@@ -168,7 +168,7 @@ test('are known to whatever reads rows of rounds and results', async () => {
     'history/rollup/measurements-table.ts',
     'history/rollup/rollups-table.ts',
     'loop/last-good-table.ts',
-    'self-monitoring/self-alert-table.ts',
+    'self-monitoring/notices/unknown-table.ts',
     'store/results.ts',
     'store/rounds.ts',
   ]);

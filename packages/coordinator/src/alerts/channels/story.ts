@@ -8,8 +8,8 @@ import { anomalyKey, burnKey } from '../facts.ts';
 import type { AnomalyMessage } from '../../anomalies/message.ts';
 import type { IncidentMessage } from '../incident-message.ts';
 import type { FlappingMessage, GroupMessage } from '../message.ts';
-import type { Message, MonitoringMessage } from '../announce.ts';
-import type { NoticeMessage } from '../../self-monitoring/notices/message.ts';
+import type { Message } from '../announce.ts';
+import type { MonitoringMessage, NoticeMessage } from '../../self-monitoring/notices/message.ts';
 import type { SloMessage } from '../../slo/message.ts';
 import type { FlagMessage } from '../../fleet/trust/message.ts';
 import {

@@ -1,8 +1,25 @@
-/** Parts of the monitoring that fail, or do again what they are for -> what people are notified. */
+/** The notifications about problems of the monitoring itself, and about their recovery. */
 import { formatTimestamp, type NoticeTopic, type Timestamp } from '@trustmonitor/protocol';
 import { pagesOf } from '../../alerts/links.ts';
 import { runbookUrl } from '../../alerts/runbooks.ts';
-import type { Failing } from './notices.ts';
+import { UNKNOWN_MONITORS, type Evaluation, type Failing } from './notices.ts';
+import type { Unknown, UnknownDetail } from './unknown-table.ts';
+
+const MAX_MONITORS_NAMED = 20;
+
+/** About the monitoring itself: monitors of which nobody can say whether they are up. */
+export interface MonitoringMessage {
+  readonly type: 'monitoring.unknown' | 'monitoring.restored';
+  readonly at: Timestamp;
+  readonly since: Timestamp;
+  readonly summary: string;
+  /** How many monitors are unknown now, and the first of those that this message is about. */
+  readonly unknown: number;
+  readonly monitors: readonly string[];
+  /** Regions that did not answer in the rounds that could not be decided. */
+  readonly silentRegions: readonly string[];
+  readonly links: { readonly agents: string; readonly runbook: string };
+}
 
 export interface NoticeMessage {
   readonly type: 'monitoring.failing' | 'monitoring.recovered';
@@ -29,7 +46,46 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'log.refused': 'Witnesses cosign the transparency log again',
 };
 
-/** One for each topic. */
+/** One message for each topic that started to fail, and one for each that recovered. */
+export function messagesOf(
+  { notify, ended }: Evaluation,
+  unknown: Unknown & UnknownDetail,
+  nowMs: number,
+  apiUrl: string,
+): (NoticeMessage | MonitoringMessage)[] {
+  const recovered = ended.filter(({ isNotified }) => isNotified);
+  const isAboutMonitors = [...notify, ...recovered].some(({ topic }) => topic === UNKNOWN_MONITORS);
+  return [
+    ...failingMessages(notify, nowMs, apiUrl),
+    ...recoveredMessages(recovered, nowMs, apiUrl),
+    ...(isAboutMonitors ? [monitoringMessageOf(unknown, nowMs, apiUrl)] : []),
+  ];
+}
+
+export function monitoringMessageOf(
+  { count, sinceMs, monitors, silentRegions }: Unknown & UnknownDetail,
+  nowMs: number,
+  apiUrl: string,
+): MonitoringMessage {
+  const isRestored = count === 0;
+  return {
+    type: isRestored ? 'monitoring.restored' : 'monitoring.unknown',
+    at: formatTimestamp(nowMs),
+    since: formatTimestamp(sinceMs ?? nowMs),
+    summary: isRestored ? 'Every monitor can be judged again' : gapSentence(count, silentRegions),
+    unknown: count,
+    monitors: monitors.slice(0, MAX_MONITORS_NAMED),
+    silentRegions,
+    links: { agents: pagesOf(apiUrl).regions, runbook: runbookUrl(apiUrl, UNKNOWN_MONITORS) },
+  };
+}
+
+function gapSentence(unknown: number, silentRegions: readonly string[]): string {
+  const who = unknown === 1 ? '1 monitor is' : `${unknown} monitors are`;
+  const why = silentRegions.length === 0 ? '' : `; no answer from ${silentRegions.join(', ')}`;
+  return `${who} unknown: too few regions vote to say anything${why}`;
+}
+
 export function failingMessages(
   some: readonly Failing[],
   nowMs: number,
@@ -67,5 +123,7 @@ function common(topic: NoticeTopic, some: readonly Failing[], nowMs: number, api
 
 function byTopic(some: readonly Failing[]): [NoticeTopic, Failing[]][] {
   const topics = [...new Set(some.map(({ topic }) => topic))];
-  return topics.map((topic) => [topic, some.filter((one) => one.topic === topic)]);
+  return topics
+    .filter((topic) => topic !== UNKNOWN_MONITORS)
+    .map((topic) => [topic, some.filter((one) => one.topic === topic)]);
 }

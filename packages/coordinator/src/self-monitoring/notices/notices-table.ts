@@ -1,11 +1,14 @@
-/** What fails in the monitoring itself, as the database shows it, and what people know of it. */
+/**
+ * The stored state of notices. That of unknown monitors is the one row of `self_alert`, where
+ * coordinators of earlier releases expect it during a rolling upgrade.
+ */
 import type { NoticeTopic, Uuid7 } from '@trustmonitor/protocol';
-import type { Failing } from './notices.ts';
+import { UNKNOWN_MONITORS, isSame, type Failing } from './notices.ts';
+import { unknownTroubles } from './unknown-table.ts';
 import { OVERDUE } from '../../loop/punctuality.ts';
 import type { Queryable } from '../../store/database.ts';
 
-export interface StoredNotice extends Omit<Failing, 'sinceMs'> {
-  readonly id: Uuid7;
+export interface StoredNotice extends Readonly<Omit<Row, 'began_at' | 'ended_at'>> {
   readonly beganAt: Date;
   readonly endedAt: Date | null;
 }
@@ -21,9 +24,10 @@ interface Row {
   ended_at: Date | null;
 }
 
-/** Locked until the end of the transaction, so that two who tell people wait for each other. */
+/** Locked until the end of the transaction, so that two coordinators cannot both notify. */
 export async function lockNotices(tx: Queryable): Promise<Failing[]> {
   await tx.query('lock table notice in share row exclusive mode');
+  await tx.query('select from self_alert for update');
   return selectFailing(tx);
 }
 
@@ -31,14 +35,47 @@ export async function selectFailing(db: Queryable): Promise<Failing[]> {
   const { rows } = await db.query<Row>(
     'select * from notice where ended_at is null order by topic, subject',
   );
-  return rows.map(({ topic, subject, detail, blinds, told, began_at: beganAt }) => ({
-    ...{ topic, subject, detail, blinds, told },
+  const listed = rows.map(({ topic, subject, detail, blinds, told, began_at: beganAt }) => ({
+    topic,
+    subject,
+    detail,
+    blinds,
+    isNotified: told,
     sinceMs: beganAt.getTime(),
+  }));
+  return [...listed, ...(await selectUnknownNotice(db))];
+}
+
+async function selectUnknownNotice(db: Queryable): Promise<Failing[]> {
+  const { rows } = await db.query<{ unknown: number; at: Date }>(
+    'select unknown, at from self_alert',
+  );
+  const size = rows[0]?.unknown ?? 0;
+  const atMs = rows[0]?.at.getTime() ?? 0;
+  return unknownTroubles(size).map((trouble) => ({
+    ...trouble,
+    sinceMs: atMs,
+    isNotified: true,
+    lastNotified: { size, atMs },
   }));
 }
 
-/** New ones, and those that are open as they are now. */
-export async function upsertNotices(tx: Queryable, some: readonly Failing[]): Promise<void> {
+async function updateUnknownNotice(tx: Queryable, size: number, at: Date): Promise<void> {
+  await tx.query('update self_alert set unknown = $1, at = $2', [size, at]);
+}
+
+/** Whether a notice needs no write unless it is notified. */
+export function isStored(notice: Failing, stored: readonly Failing[]): boolean {
+  if (notice.topic === UNKNOWN_MONITORS) return true;
+  const row = stored.find((one) => isSame(one, notice));
+  return row?.detail === notice.detail && row.blinds === notice.blinds;
+}
+
+/** Inserts new notices and updates open ones. */
+export async function upsertNotices(tx: Queryable, notices: readonly Failing[]): Promise<void> {
+  const last = notices.find(({ topic }) => topic === UNKNOWN_MONITORS)?.lastNotified;
+  if (last !== undefined) await updateUnknownNotice(tx, last.size, new Date(last.atMs));
+  const some = notices.filter(({ topic }) => topic !== UNKNOWN_MONITORS);
   await tx.query(
     `insert into notice (topic, subject, detail, blinds, told, began_at)
      select * from unnest($1::text[], $2::text[], $3::text[], $4::bool[], $5::bool[],
@@ -50,7 +87,7 @@ export async function upsertNotices(tx: Queryable, some: readonly Failing[]): Pr
       some.map(({ subject }) => subject),
       some.map(({ detail }) => detail),
       some.map(({ blinds }) => blinds),
-      some.map(({ told }) => told),
+      some.map(({ isNotified }) => isNotified),
       some.map(({ sinceMs }) => new Date(sinceMs)),
     ],
   );
@@ -61,6 +98,7 @@ export async function endNotices(
   some: readonly Pick<Failing, 'topic' | 'subject'>[],
   at: Date,
 ): Promise<void> {
+  if (some.some(({ topic }) => topic === UNKNOWN_MONITORS)) await updateUnknownNotice(tx, 0, at);
   await tx.query(
     `update notice set ended_at = greatest($3, began_at)
        from unnest($1::text[], $2::text[]) as over (topic, subject)
@@ -87,14 +125,6 @@ export async function selectNoticePage(
     beganAt,
     endedAt,
   }));
-}
-
-/** Whether people know of something that keeps every monitor from being judged. */
-export async function hasBlindingNotice(db: Queryable): Promise<boolean> {
-  const { rows } = await db.query<{ blind: boolean }>(
-    `select exists (select 1 from notice where ended_at is null and blinds and told) as blind`,
-  );
-  return rows[0]?.blind ?? false;
 }
 
 /** Forgets what was over longer than so many days ago. */

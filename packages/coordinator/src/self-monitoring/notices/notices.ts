@@ -1,103 +1,115 @@
 /**
- * When a part of the monitoring fails for so long that people should know. Pure.
+ * Decides when a problem of the monitoring itself is notified. Pure.
  *
- *     fine     -- it fails -----------------------------> doubtful
- *     doubtful -- it fails in every look for HOLD_MS ---> failing   people are notified, unless covered
- *     failing  -- it was covered, and is not any more --> failing   people are notified
- *     failing  -- it does not fail any more ------------> fine      told if its beginning was
+ *     ok      -- the problem appears -------------------> pending
+ *     pending -- every check finds it for HOLD_MS ------> failing   notify, unless inhibited
+ *     failing -- it is no longer inhibited -------------> failing   notify
+ *     failing -- it has doubled, REPEAT_AFTER_MS later -> failing   notify again
+ *     failing -- the problem is gone -------------------> ok        notify if its start was notified
  *
- * A trouble that alone keeps every monitor from being judged (`blinds`) is covered while people know
- * of another such one: an outage of the whole network is one message and not three.
- *
- * All that changes in one look and has the same topic is one message. What is failing is stored with
- * the messages: neither a restart nor another coordinator says it again.
+ * Problems that stop monitors from being decided (`blinds`) inhibit each other, so an outage of the
+ * whole network sends one notification. The state is committed with the notifications: neither a
+ * restart nor another coordinator repeats them.
  */
 import type { NoticeTopic } from '@trustmonitor/protocol';
 
-/** A restart or a short gap tells nobody. */
+/** Long enough that a restart or a short gap sends nothing. */
 export const HOLD_MS = 30_000;
+const REPEAT_AFTER_MS = 300_000;
 
-interface Named {
-  readonly topic: NoticeTopic;
-  /** A region, a channel or a coordinator; empty where there is one of it only. */
+/** The topic of monitors without a verdict. The API shows these as monitors, not among the notices. */
+export const UNKNOWN_MONITORS = 'monitoring.unknown';
+
+interface Key {
+  readonly topic: NoticeTopic | typeof UNKNOWN_MONITORS;
+  /** A region, a channel or a coordinator; empty if the topic has a single instance. */
   readonly subject: string;
 }
 
-/** One thing that fails now. */
-export interface Trouble extends Named {
-  /** How it is now, in a sentence. */
+/** A problem that the current check found. */
+export interface Trouble extends Key {
+  /** Its current state, in one sentence. */
   readonly detail: string;
-  /** Whether it alone keeps every monitor from being judged. */
+  /** Whether it is enough to stop monitors from being decided. */
   readonly blinds: boolean;
-  /** It was waited for already, and is sure at once. */
+  /** Its source has confirmed it already: skip `HOLD_MS`. */
   readonly isSure?: boolean;
-  /** What people know of another way: it is shown, and not told. */
+  /** Shown but not notified, because another notification covers it. */
   readonly isQuiet?: boolean;
+  /** How much is affected, so that a small lasting problem does not hide a large new one. */
+  readonly size?: number;
 }
 
-/** Fails, and is not sure yet. */
-export interface Doubtful extends Named {
+/** A problem, and when it was first seen. */
+export interface Pending extends Key {
   readonly sinceMs: number;
 }
 
-/** What is known to fail, as it is stored. */
+/** A confirmed problem, as it is stored. */
 export interface Failing extends Trouble {
   readonly sinceMs: number;
-  /** Whether people were sent a message that it began. */
-  readonly told: boolean;
+  readonly isNotified: boolean;
+  /** Only for problems with a `size`. */
+  readonly lastNotified?: { readonly size: number; readonly atMs: number };
 }
 
-export interface Looked {
-  /** All that fails now, with when that was first seen; for the next look. */
-  readonly doubtful: readonly Doubtful[];
-  /** All that is known to fail, as it is to be stored. */
+interface NoticeState {
+  readonly pending: readonly Pending[];
   readonly failing: readonly Failing[];
-  /** Of these, what people are to be notified of now. */
-  readonly tell: readonly Failing[];
-  /** What was known to fail and does not any more. */
+}
+
+export interface Evaluation extends NoticeState {
+  /** The part of `failing` to notify now. */
+  readonly notify: readonly Failing[];
   readonly ended: readonly Failing[];
 }
 
-export interface Known {
-  readonly doubtful: readonly Doubtful[];
-  readonly failing: readonly Failing[];
-  /** Whether people know that monitors cannot be judged. */
-  readonly isBlindTold: boolean;
-}
-
-export function look(now: readonly Trouble[], known: Known, nowMs: number): Looked {
-  const doubtful = now.map(({ topic, subject }) => {
-    const before = known.doubtful.find((one) => isSame(one, { topic, subject }));
-    return { topic, subject, sinceMs: Math.min(nowMs, before?.sinceMs ?? nowMs) };
+/** `troubles` lists causes before their consequences. */
+export function evaluate(
+  troubles: readonly Trouble[],
+  before: NoticeState,
+  nowMs: number,
+): Evaluation {
+  const pending = troubles.map(({ topic, subject }) => {
+    const earlier = before.pending.find((one) => isSame(one, { topic, subject }));
+    return { topic, subject, sinceMs: Math.min(nowMs, earlier?.sinceMs ?? nowMs) };
   });
-  const sure = now.flatMap((trouble, i): Failing[] => {
-    const stored = known.failing.find((one) => isSame(one, trouble));
+  const confirmed = troubles.flatMap((trouble, i): Failing[] => {
+    const stored = before.failing.find((one) => isSame(one, trouble));
     if (stored !== undefined) return [{ ...stored, ...trouble }];
-    if (trouble.isSure === true) return [{ ...trouble, sinceMs: nowMs, told: false }];
-    const sinceMs = doubtful[i]?.sinceMs ?? nowMs;
-    return nowMs - sinceMs < HOLD_MS ? [] : [{ ...trouble, sinceMs, told: false }];
+    if (trouble.isSure === true) return [{ ...trouble, sinceMs: nowMs, isNotified: false }];
+    const sinceMs = pending[i]?.sinceMs ?? nowMs;
+    return nowMs - sinceMs < HOLD_MS ? [] : [{ ...trouble, sinceMs, isNotified: false }];
   });
-  const tell = sure.filter((one) => !one.told && !isCovered(one, sure, known.isBlindTold));
-  return {
-    doubtful,
-    failing: sure.map((one) => ({ ...one, told: one.told || tell.includes(one) })),
-    tell,
-    ended: known.failing.filter((one) => !now.some((other) => isSame(one, other))),
-  };
+  const ended = before.failing.filter((one) => !troubles.some((other) => isSame(one, other)));
+  // A problem that has just ended still inhibits: its consequences get one check to clear.
+  const inhibitors = [...confirmed, ...ended];
+  const notify = confirmed.filter((one) => isDue(one, nowMs) && !isInhibited(one, inhibitors));
+  const failing = confirmed.map((one) => (notify.includes(one) ? asNotified(one, nowMs) : one));
+  return { pending, failing, notify, ended };
 }
 
-/** Of several that begin at once the first topic is told: the one that explains the others. */
-function isCovered(one: Failing, all: readonly Failing[], isBlindTold: boolean): boolean {
-  if (one.isQuiet === true) return true;
-  if (!one.blinds) return false;
-  if (isBlindTold) return true;
-  const blinding = all.filter(({ blinds, topic }) => blinds && topic !== one.topic);
-  const isFirst = (other: Failing): boolean =>
-    all.findIndex(({ topic }) => topic === other.topic) <
-    all.findIndex(({ topic }) => topic === one.topic);
-  return blinding.some((other) => other.told || isFirst(other));
+function isDue({ isNotified, lastNotified, size = 0 }: Failing, nowMs: number): boolean {
+  if (lastNotified === undefined) return !isNotified;
+  return nowMs - lastNotified.atMs >= REPEAT_AFTER_MS && size >= 2 * lastNotified.size;
 }
 
-function isSame(a: Named, b: Named): boolean {
+function asNotified(notice: Failing, atMs: number): Failing {
+  const { size } = notice;
+  if (size === undefined) return { ...notice, isNotified: true };
+  return { ...notice, isNotified: true, lastNotified: { size, atMs } };
+}
+
+/** If several start together, the first topic is notified: it explains the others. */
+function isInhibited(notice: Failing, all: readonly Failing[]): boolean {
+  if (notice.isQuiet === true) return true;
+  if (!notice.blinds) return false;
+  const rankOf = ({ topic }: Key): number => all.findIndex((one) => one.topic === topic);
+  return all
+    .filter(({ blinds, topic }) => blinds && topic !== notice.topic)
+    .some((other) => other.isNotified || (!notice.isNotified && rankOf(other) < rankOf(notice)));
+}
+
+export function isSame(a: Key, b: Key): boolean {
   return a.topic === b.topic && a.subject === b.subject;
 }

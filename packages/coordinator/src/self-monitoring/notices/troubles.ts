@@ -1,6 +1,6 @@
 /** What fails in the monitoring just now, by what the database holds and this coordinator sees. */
 import type { Bus } from '@trustmonitor/bus';
-import { isPush, type NoticeTopic, type QuarantineReason } from '@trustmonitor/protocol';
+import { isPush, type QuarantineReason } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../fleet/lost.ts';
 import type { Queryable } from '../../store/database.ts';
@@ -25,7 +25,7 @@ const WITHHELD_FOR_MS = 30_000;
 const HELD_FOR_MS = 30_000;
 /** A witness that refuses for so long will not agree by itself. */
 const REFUSED_FOR_MS = 15_000;
-const ABOUT_REGIONS: readonly NoticeTopic[] = ['region.lost', 'region.quarantined'];
+const ABOUT_REGIONS: readonly Trouble['topic'][] = ['region.lost', 'region.quarantined'];
 
 export interface TroubleParts {
   readonly database: Queryable;

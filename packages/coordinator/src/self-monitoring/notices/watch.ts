@@ -1,12 +1,12 @@
 /**
- * Looks every few seconds for parts of the monitoring that fail, and tells people of each once. One
- * of the duties that exist once; two for a moment wait for each other at the table of what was told.
+ * Checks the monitoring itself and notifies once of each problem. It runs on one coordinator at a time;
+ * if two overlap, the lock on the notices serialises them.
  *
- * It goes on while this coordinator cannot reach the database: nobody could take over if nobody can.
- * If it is cut off alone, another takes over, and this one loses the duty when it is back. It owes
- * people the end of what it told them then, and tells that whether it has the duty or not.
+ * It keeps running while the database is unreachable, since no coordinator may be able to take over.
+ * If only this one was cut off, it loses the duty when it reconnects, but still sends the recovery for
+ * the outage that it reported.
  */
-import { isTrustMonitorError, type NoticeTopic } from '@trustmonitor/protocol';
+import { isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Duty } from '../../lease/duties.ts';
 import { Repeater } from '../../runtime/repeater.ts';
@@ -14,21 +14,33 @@ import { within } from '../../runtime/within.ts';
 import { enqueue } from '../../alerts/channels/enqueue.ts';
 import { selectChannels, selectSealedChannels } from '../../store/channels.ts';
 import type { Database, Queryable } from '../../store/database.ts';
-import { endNotices, lockNotices, selectFailing, upsertNotices } from './notices-table.ts';
-import { selectLastAlert } from '../self-alert-table.ts';
-import { failingMessages, recoveredMessages } from './message.ts';
-import { look, type Doubtful, type Failing, type Looked, type Trouble } from './notices.ts';
-import { StraightTeller, type StraightParts, type ToldOutage } from './straight.ts';
+import { DirectNotifier, type DirectParts, type NotifiedOutage } from './direct.ts';
+import { messagesOf, recoveredMessages } from './message.ts';
+import {
+  endNotices,
+  isStored,
+  lockNotices,
+  selectFailing,
+  upsertNotices,
+} from './notices-table.ts';
+import { evaluate, type Evaluation, type Failing, type Pending, type Trouble } from './notices.ts';
 import { findTroubles, type TroubleParts } from './troubles.ts';
+import {
+  hasUnknown,
+  selectUnknown,
+  selectUnknownDetail,
+  unknownTroubles,
+} from './unknown-table.ts';
 
-const LOOK_EVERY_MS = 5_000;
-const OWED_EVERY_MS = 2_000;
-/** What was owed is told: it waits for nothing but to be stopped. */
-const NOTHING_OWED_MS = 3_600_000;
-/** A database that answers later than that is as good as none. */
-const LIMIT_MS = 10_000;
+const CHECK_EVERY_MS = 5_000;
+/** The first monitor that turns unknown, or the last that recovers, triggers a check this quickly. */
+const POLL_EVERY_MS = 1_000;
+const RETRY_RECOVERY_MS = 2_000;
+const IDLE_MS = 3_600_000;
+/** A slower database counts as unreachable. */
+const DATABASE_TIMEOUT_MS = 10_000;
 
-export interface NoticeWatchParts extends TroubleParts, StraightParts {
+export interface NoticeWatchParts extends TroubleParts, DirectParts {
   readonly database: Database;
   readonly clock: Clock;
   /** Called when there is a message to send. */
@@ -37,142 +49,141 @@ export interface NoticeWatchParts extends TroubleParts, StraightParts {
 
 export class NoticeWatch implements Duty {
   readonly #parts: NoticeWatchParts;
-  readonly #straight: StraightTeller;
+  readonly #direct: DirectNotifier;
   readonly #repeater = new Repeater(async () => {
-    await this.look();
-    return LOOK_EVERY_MS;
+    if (await this.#isCheckDue()) await this.look();
+    return POLL_EVERY_MS;
   });
-  /** Without the duty, where anything is owed: until it is told. */
-  readonly #debtor = new Repeater(async () => {
-    await this.#tellOwed();
-    return this.#straight.told === null ? NOTHING_OWED_MS : OWED_EVERY_MS;
+  /** Runs after the duty is lost, until the database's recovery is queued. */
+  readonly #recovery = new Repeater(async () => {
+    await this.#notifyRecovery();
+    return this.#direct.notified === null ? IDLE_MS : RETRY_RECOVERY_MS;
   });
-  #doubtful: readonly Doubtful[] = [];
+  #pending: readonly Pending[] = [];
+  #nextCheckAt = 0;
+  #hadUnknown = false;
   #awaySinceMs: number | null = null;
-  /** What the database was asked and has not answered. */
-  #asking: Promise<void> | null = null;
+  #inFlight: Promise<void> | null = null;
 
   constructor(parts: NoticeWatchParts) {
     this.#parts = parts;
-    this.#straight = new StraightTeller(parts);
+    this.#direct = new DirectNotifier(parts);
   }
 
-  /** Looks again: what failed before another coordinator had this duty is seen again. */
+  /** Forgets pending problems: another coordinator may have had the duty in between. */
   async start(): Promise<void> {
-    await this.#debtor.stop();
-    this.#doubtful = [];
+    await this.#recovery.stop();
+    this.#pending = [];
+    this.#nextCheckAt = 0;
     this.#repeater.start();
   }
 
   async stop(): Promise<void> {
     await this.#repeater.stop();
     this.#awaySinceMs = null;
-    if (this.#straight.told === null) this.#straight.back();
-    else this.#debtor.start();
+    if (this.#direct.notified === null) this.#direct.reset();
+    else this.#recovery.start();
   }
 
-  /** For good, and after `stop`: what is owed is tried again. */
+  /** Call after `stop`, at shutdown: makes a last attempt to send an outstanding recovery. */
   async close(): Promise<void> {
-    await this.#debtor.stop();
-    await this.#tellOwed();
+    await this.#recovery.stop();
+    await this.#notifyRecovery();
   }
 
-  /** That the database can be reached again, after it was told that it could not; never rejects. */
-  async #tellOwed(): Promise<void> {
-    const { database, clock, onTold, log } = this.#parts;
-    const { told } = this.#straight;
-    if (told === null) return;
-    try {
-      await this.#ask(async () => {
-        await database.transaction((tx) => this.#recordOutage(tx, told, clock()));
-        this.#straight.back();
-        onTold();
-      });
-    } catch (error) {
-      log.warn(
-        { err: error },
-        'people are not notified yet that the database can be reached again',
-      );
-    }
-  }
-
-  /** One thing at a time. What is late is waited for, and nothing else is begun. */
-  #ask(work: () => Promise<void>): Promise<void> {
-    this.#asking ??= work().finally(() => {
-      this.#asking = null;
-    });
-    return inTime(this.#asking);
-  }
-
-  /** One look; never rejects. */
+  /** Runs one check. Never rejects. */
   async look(): Promise<void> {
     const { clock, log } = this.#parts;
     const nowMs = clock();
     try {
-      await this.#ask(() => this.#attempt(nowMs));
+      await this.#exclusively(() => this.#check(nowMs));
       this.#awaySinceMs = null;
     } catch (error) {
-      if (!isTrustMonitorError(error, 'postgres.unavailable') && !(error instanceof TooLate)) {
-        log.error({ err: error }, 'cannot tell now whether the monitoring fails');
-        return;
+      if (isTrustMonitorError(error, 'postgres.unavailable') || error instanceof DatabaseTimeout) {
+        this.#awaySinceMs ??= nowMs;
+        await this.#direct.notify(this.#awaySinceMs, clock());
+      } else {
+        log.error({ err: error }, 'the self-monitoring check failed');
       }
-      this.#awaySinceMs ??= nowMs;
-      await this.#straight.away(this.#awaySinceMs, clock());
+    }
+    this.#nextCheckAt = performance.now() + CHECK_EVERY_MS;
+  }
+
+  async #isCheckDue(): Promise<boolean> {
+    if (performance.now() >= this.#nextCheckAt) return true;
+    if (this.#awaySinceMs !== null) return false;
+    const hasChanged = hasUnknown(this.#parts.database).then((has) => has !== this.#hadUnknown);
+    // The next regular check reports a database that fails or hangs.
+    return within(CHECK_EVERY_MS, hasChanged, () => false).catch(() => false);
+  }
+
+  /** Starts `work` unless earlier work still hangs, in which case it waits for that instead. */
+  #exclusively(work: () => Promise<void>): Promise<void> {
+    this.#inFlight ??= work().finally(() => {
+      this.#inFlight = null;
+    });
+    return within(DATABASE_TIMEOUT_MS, this.#inFlight, () => {
+      throw new DatabaseTimeout('the database does not answer');
+    });
+  }
+
+  async #check(nowMs: number): Promise<void> {
+    const { database, onTold, log } = this.#parts;
+    this.#direct.channels = await selectSealedChannels(database);
+    const stored = await selectFailing(database);
+    const { count } = await selectUnknown(database);
+    this.#hadUnknown = count > 0;
+    const troubles = await findTroubles(this.#parts, stored, nowMs);
+    const before = { pending: this.#pending, failing: stored };
+    const preview = evaluate([...troubles, ...unknownTroubles(count)], before, nowMs);
+    this.#pending = preview.pending;
+    const outage = this.#direct.notified;
+    if (outage === null) this.#direct.reset();
+    if (outage === null && !hasChanges(preview, stored)) return;
+    const messages = await database.transaction(async (tx) => {
+      if (outage !== null) await this.#recordOutage(tx, outage, nowMs);
+      return this.#commit(tx, troubles, nowMs);
+    });
+    this.#direct.reset();
+    if (outage !== null || messages.length > 0) onTold();
+    for (const { type, links: _links, ...facts } of messages) {
+      log[type === 'monitoring.recovered' ? 'info' : 'warn'](facts, type.replace('.', ' '));
     }
   }
 
-  async #attempt(nowMs: number): Promise<void> {
-    const { database, onTold, log } = this.#parts;
-    this.#straight.channels = await selectSealedChannels(database);
-    const stored = await selectFailing(database);
-    const troubles = await findTroubles(this.#parts, stored, nowMs);
-    const seen = await this.#compare(database, troubles, stored, nowMs);
-    this.#doubtful = seen.doubtful;
-    const { told } = this.#straight;
-    if (told === null) this.#straight.back();
-    if (told === null && !isNews(seen, stored)) return;
-    const { tell, ended } = await database.transaction(async (tx) => {
-      if (told !== null) await this.#recordOutage(tx, told, nowMs);
-      return this.#write(tx, troubles, nowMs);
-    });
-    this.#straight.back();
-    if (told !== null || tell.length + ended.length > 0) onTold();
-    if (tell.length > 0) log.warn({ failing: namesOf(tell) }, 'the monitoring fails in parts');
-    if (ended.length > 0) log.info({ ended: namesOf(ended) }, 'the monitoring works again');
-  }
-
-  async #compare(
-    db: Queryable,
-    troubles: readonly Trouble[],
-    failing: readonly Failing[],
-    nowMs: number,
-  ): Promise<Looked> {
-    const isBlindTold = (await selectLastAlert(db)).unknown > 0;
-    return look(troubles, { doubtful: this.#doubtful, failing, isBlindTold }, nowMs);
-  }
-
-  async #write(tx: Queryable, troubles: readonly Trouble[], nowMs: number): Promise<Looked> {
-    const { apiUrl } = this.#parts;
-    const seen = await this.#compare(tx, troubles, await lockNotices(tx), nowMs);
+  /** Evaluates again under the lock, then stores the state with its notifications. */
+  async #commit(tx: Queryable, troubles: readonly Trouble[], nowMs: number) {
+    const before = { pending: this.#pending, failing: await lockNotices(tx) };
+    const unknown = { ...(await selectUnknown(tx)), ...(await selectUnknownDetail(tx)) };
+    const after = evaluate([...troubles, ...unknownTroubles(unknown.count)], before, nowMs);
     const channels = (await selectChannels(tx)).map(({ id }) => id);
-    const messages = [
-      ...failingMessages(seen.tell, nowMs, apiUrl),
-      ...recoveredMessages(
-        seen.ended.filter(({ told }) => told),
-        nowMs,
-        apiUrl,
-      ),
-    ];
+    const messages = messagesOf(after, unknown, nowMs, this.#parts.apiUrl);
     for (const message of messages) await enqueue(tx, channels, message);
-    await endNotices(tx, seen.ended, new Date(nowMs));
-    await upsertNotices(tx, seen.failing);
-    return seen;
+    await endNotices(tx, after.ended, new Date(nowMs));
+    await upsertNotices(tx, after.failing);
+    return messages;
   }
 
-  /** Of the database's own absence, told past the outbox, only the end is told through it. */
+  /** Notifies that the database is reachable again, if its outage was notified. Never rejects. */
+  async #notifyRecovery(): Promise<void> {
+    const { database, clock, onTold, log } = this.#parts;
+    const outage = this.#direct.notified;
+    if (outage === null) return;
+    try {
+      await this.#exclusively(async () => {
+        await database.transaction((tx) => this.#recordOutage(tx, outage, clock()));
+        this.#direct.reset();
+        onTold();
+      });
+    } catch (error) {
+      log.warn({ err: error }, "cannot queue the notification of the database's recovery yet");
+    }
+  }
+
+  /** The start of a database outage bypassed the outbox; its end goes through it. */
   async #recordOutage(
     tx: Queryable,
-    { failing, channels }: ToldOutage,
+    { failing, channels }: NotifiedOutage,
     nowMs: number,
   ): Promise<void> {
     await lockNotices(tx);
@@ -184,25 +195,8 @@ export class NoticeWatch implements Duty {
   }
 }
 
-/** Whether anything is to be written. */
-function isNews({ failing, tell, ended }: Looked, stored: readonly Failing[]): boolean {
-  const isStored = (one: Failing): boolean =>
-    stored.some(
-      (other) =>
-        other.topic === one.topic &&
-        other.subject === one.subject &&
-        other.detail === one.detail &&
-        other.blinds === one.blinds,
-    );
-  return tell.length + ended.length > 0 || !failing.every(isStored);
+function hasChanges({ failing, notify, ended }: Evaluation, stored: readonly Failing[]): boolean {
+  return notify.length + ended.length > 0 || !failing.every((one) => isStored(one, stored));
 }
 
-const namesOf = (some: readonly Failing[]): { topic: NoticeTopic; subject: string }[] =>
-  some.map(({ topic, subject }) => ({ topic, subject }));
-
-class TooLate extends Error {}
-
-const inTime = (work: Promise<void>): Promise<void> =>
-  within(LIMIT_MS, work, () => {
-    throw new TooLate('the database does not answer');
-  });
+class DatabaseTimeout extends Error {}

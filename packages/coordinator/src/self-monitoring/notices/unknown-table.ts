@@ -1,8 +1,22 @@
-/** Monitors that nothing can be said of, and what people were notified of that. */
-import type { LastAlert, Unknown } from './self-alert.ts';
-import type { Queryable } from '../store/database.ts';
+/** Monitors without a verdict, across all coordinators. */
+import type { Queryable } from '../../store/database.ts';
+import { UNKNOWN_MONITORS, type Trouble } from './notices.ts';
 
-/** Those that are watched: neither deleted nor disabled. */
+/** How many monitors are searched for regions that did not answer. */
+const SAMPLE_SIZE = 200;
+
+export interface Unknown {
+  readonly count: number;
+  /** When the first of them turned unknown. */
+  readonly sinceMs: number | null;
+}
+
+export interface UnknownDetail {
+  readonly monitors: readonly string[];
+  readonly silentRegions: readonly string[];
+}
+
+/** Leaves out deleted and paused monitors. */
 const UNKNOWN = `
   from monitor_state s
   join monitor m on m.id = s.monitor and m.deleted_at is null
@@ -20,10 +34,7 @@ export async function selectUnknown(db: Queryable): Promise<Unknown> {
 }
 
 /** The first of them, and regions whose vote was missing in their latest rounds. */
-export async function selectUnknownDetail(
-  db: Queryable,
-  limit: number,
-): Promise<{ monitors: string[]; silentRegions: string[] }> {
+export async function selectUnknownDetail(db: Queryable): Promise<UnknownDetail> {
   const { rows } = await db.query<{ monitor: string; silent: string[] }>(
     `select u.monitor, array(
               select member ->> 'region' from jsonb_array_elements(last.members) as member
@@ -34,7 +45,7 @@ export async function selectUnknownDetail(
        cross join lateral (
          select members, votes from round where monitor = u.monitor order by id desc limit 1) as last
       order by u.monitor`,
-    [limit],
+    [SAMPLE_SIZE],
   );
   return {
     monitors: rows.map(({ monitor }) => monitor),
@@ -42,20 +53,13 @@ export async function selectUnknownDetail(
   };
 }
 
-/** Locked, so that two who tell people wait for each other. */
-export async function lockLastAlert(tx: Queryable): Promise<LastAlert> {
-  return readLastAlert(tx, 'select unknown, at from self_alert for update');
+export async function hasUnknown(db: Queryable): Promise<boolean> {
+  const { rows } = await db.query(`select 1 ${UNKNOWN} order by s.monitor limit 1`);
+  return rows.length > 0;
 }
 
-export async function selectLastAlert(db: Queryable): Promise<LastAlert> {
-  return readLastAlert(db, 'select unknown, at from self_alert');
-}
-
-async function readLastAlert(db: Queryable, sql: string): Promise<LastAlert> {
-  const { rows } = await db.query<{ unknown: number; at: Date }>(sql);
-  return { unknown: rows[0]?.unknown ?? 0, atMs: rows[0]?.at.getTime() ?? 0 };
-}
-
-export async function updateLastAlert(tx: Queryable, { unknown, atMs }: LastAlert): Promise<void> {
-  await tx.query('update self_alert set unknown = $1, at = $2', [unknown, new Date(atMs)]);
+/** One problem for all of them. The engine has waited already before it marks a monitor. */
+export function unknownTroubles(size: number): Trouble[] {
+  if (size === 0) return [];
+  return [{ topic: UNKNOWN_MONITORS, subject: '', detail: '', blinds: true, isSure: true, size }];
 }

@@ -1,9 +1,8 @@
 /**
- * Tells people that this coordinator cannot reach the database, which no row in it can: straight to
- * the channels that it named last, past the outbox. Each of them is tried until it takes the message
- * or the database is back; what it was told is then on record, and the end goes the usual way.
+ * Notifies that this coordinator cannot reach the database. The outbox is unavailable then, so it sends
+ * directly to the channels last read, and retries each until it accepts or the database is back.
  *
- * Whether others can reach it cannot be known from here: so it says who cannot, and nothing of others.
+ * The message names this coordinator only: it cannot know whether others reach the database.
  */
 import { randomUUID } from 'node:crypto';
 import type { Logger } from 'pino';
@@ -19,7 +18,7 @@ import { HOLD_MS, type Failing } from './notices.ts';
 const SEND_TIMEOUT_MS = 10_000;
 const RETRY_MS = 30_000;
 
-export interface StraightParts {
+export interface DirectParts {
   /** Of this coordinator. */
   readonly name: string;
   readonly apiUrl: string;
@@ -31,50 +30,52 @@ interface Outage {
   /** The receivers' idempotency key. */
   readonly id: string;
   readonly sinceMs: number;
-  readonly told: Set<string>;
+  readonly notified: Set<string>;
   triedAtMs: number;
 }
 
-export interface ToldOutage {
+export interface NotifiedOutage {
   readonly failing: Failing;
   readonly channels: readonly string[];
 }
 
-export class StraightTeller {
-  readonly #parts: StraightParts;
+export class DirectNotifier {
+  readonly #parts: DirectParts;
   #channels: readonly StoredChannel[] = [];
   #outage: Outage | null = null;
 
-  constructor(parts: StraightParts) {
+  constructor(parts: DirectParts) {
     this.#parts = parts;
   }
 
-  /** As the database named them while it was there. */
+  /** The channels as last read from the database. */
   set channels(channels: readonly StoredChannel[]) {
     this.#channels = channels;
   }
 
-  /** Called at each look that found the database away; `sinceMs`: when the first of them began. */
-  async away(sinceMs: number, nowMs: number): Promise<void> {
-    this.#outage ??= { id: randomUUID(), sinceMs, told: new Set(), triedAtMs: -Infinity };
+  /** Called by each check that cannot reach the database. `sinceMs` is the start of the outage. */
+  async notify(sinceMs: number, nowMs: number): Promise<void> {
+    this.#outage ??= { id: randomUUID(), sinceMs, notified: new Set(), triedAtMs: -Infinity };
     const outage = this.#outage;
     if (nowMs - outage.sinceMs < HOLD_MS || nowMs - outage.triedAtMs < RETRY_MS) return;
     outage.triedAtMs = nowMs;
     const [payload] = failingMessages([this.#troubleOf(outage)], nowMs, this.#parts.apiUrl);
     if (payload === undefined) return;
-    const untold = this.#channels.filter(({ definition }) => !outage.told.has(definition.id));
-    await Promise.all(untold.map((channel) => this.#send(channel, outage, payload)));
+    const remaining = this.#channels.filter(
+      ({ definition }) => !outage.notified.has(definition.id),
+    );
+    await Promise.all(remaining.map((channel) => this.#send(channel, outage, payload)));
   }
 
-  /** What was told of an absence, and to whom; null when nobody was. */
-  get told(): ToldOutage | null {
+  /** The outage and the channels notified of it; null if there are none. */
+  get notified(): NotifiedOutage | null {
     const outage = this.#outage;
-    if (outage === null || outage.told.size === 0) return null;
-    return { failing: this.#troubleOf(outage), channels: [...outage.told] };
+    if (outage === null || outage.notified.size === 0) return null;
+    return { failing: this.#troubleOf(outage), channels: [...outage.notified] };
   }
 
-  /** The database is back, and what was told is on record. */
-  back(): void {
+  /** Call once the database is back and the outage is recorded. */
+  reset(): void {
     this.#outage = null;
   }
 
@@ -83,8 +84,8 @@ export class StraightTeller {
     const { id } = channel.definition;
     const message = { id: outage.id, payload, createdAt: new Date(outage.sinceMs) };
     const delivery = await this.#deliver(channel, message);
-    // Where some recipients were refused the others have heard of it, and are not told again.
-    if (delivery.ok || delivery.refusedFor !== undefined) outage.told.add(id);
+    // A partial delivery counts, so that the accepted recipients get no duplicate.
+    if (delivery.ok || delivery.refusedFor !== undefined) outage.notified.add(id);
     if (delivery.ok) return;
     log.warn({ channel: id, error: delivery.error }, 'not notified: the database is away');
   }
@@ -104,12 +105,12 @@ export class StraightTeller {
     }
   }
 
-  #troubleOf({ sinceMs, told }: Outage): Failing {
+  #troubleOf({ sinceMs, notified }: Outage): Failing {
     const { name } = this.#parts;
     const detail =
       `The coordinator ${name} cannot reach the database, and decides nothing until it can. ` +
       'Others take over if they can reach it';
-    const isTold = told.size > 0;
-    return { topic: 'database.away', subject: name, detail, blinds: false, sinceMs, told: isTold };
+    const isNotified = notified.size > 0;
+    return { topic: 'database.away', subject: name, detail, blinds: false, sinceMs, isNotified };
   }
 }

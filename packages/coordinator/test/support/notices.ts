@@ -1,0 +1,32 @@
+/** Fixtures for the tests of self-monitoring. */
+import { selectFailing } from '../../src/self-monitoring/notices/notices-table.ts';
+import type { Queryable } from '../../src/store/database.ts';
+
+export async function insertUnknownMonitor(database: Queryable, now: number): Promise<void> {
+  await database.query(`insert into monitor (id, revision, shard) values ('blind', 1, 0)`);
+  await database.query(
+    `insert into monitor_revision (monitor, revision, definition, check_digest, created_at)
+     values ('blind', 1, '{"enabled": true, "intervalMs": 3600000}', $1, $2)`,
+    [Buffer.alloc(32), new Date(now)],
+  );
+  await database.query(
+    `insert into monitor_state (monitor, state, last_round_at) values ('blind', $1, $2)`,
+    [{ unknown: { alerted: true, since: now } }, new Date(now)],
+  );
+}
+
+const subjectsOf = (payload: Record<string, unknown>) => (payload['subjects'] ?? []) as string[];
+
+/** What was written to the channel since the last call. */
+export async function takeMessages(database: Queryable): Promise<string[]> {
+  const { rows } = await database.query<{ payload: Record<string, unknown> }>(
+    `with gone as (delete from outbox where channel = 'ops' returning number, payload)
+     select payload from gone order by number`,
+  );
+  return rows.map(({ payload }) =>
+    [payload['type'], payload['topic'], ...subjectsOf(payload)].join(' ').trim(),
+  );
+}
+
+export const hasBlindingNotice = async (database: Queryable): Promise<boolean> =>
+  (await selectFailing(database)).some(({ blinds, isNotified }) => blinds && isNotified);
