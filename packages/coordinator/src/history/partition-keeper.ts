@@ -1,7 +1,7 @@
 /** Makes partitions ahead of time and drops those whose time is over: at the start, then hourly. */
 import type { Logger } from 'pino';
 import type { Clock } from '../runtime/clock.ts';
-import { applyRetention, type Retention } from './retention.ts';
+import { applyRetention, archiveLog, type Retention } from './retention.ts';
 import type { Database } from '../store/database.ts';
 import { DAY_MS, ensurePartitions, rewriteSparse } from '../store/partitions.ts';
 
@@ -32,7 +32,7 @@ export class PartitionKeeper {
       this.#makeAhead().catch((error: unknown) => {
         log.error({ err: error }, 'partitions cannot be made ahead');
       });
-      this.#dropping = this.#dropping.then(() => this.#drop());
+      this.#dropping = this.#dropping.then(() => this.#drop()).then(() => this.#archive());
     }, EVERY_MS);
   }
 
@@ -45,6 +45,14 @@ export class PartitionKeeper {
   async stop(): Promise<void> {
     if (this.#timer !== null) clearInterval(this.#timer);
     await this.#dropping;
+  }
+
+  /** Never at the start: a failed upgrade may still roll back to a release that cannot read the archive. */
+  async #archive(): Promise<void> {
+    const { database, log } = this.#parts;
+    await archiveLog(database).catch((error: unknown) => {
+      log.warn({ err: error }, 'cannot archive the log; retrying in an hour');
+    });
   }
 
   /** What cannot be dropped now, because it is in use, can be in an hour. */

@@ -1,14 +1,15 @@
 /**
  * Drops what has been kept for its time: raw rounds and results with the batches that they came
  * in, fine rollups, messages that were delivered or given up, and heads of the log that nothing
- * needs. What an incident is proven by is moved out of the way first; the leaves and the tiles of
- * the log are never touched.
+ * needs. What an incident is proven by is moved out of the way first; the leaves of the log
+ * are never dropped.
  *
  * Results go before rounds: until both are gone, the rounds say which results there were. Heads go
  * last: the batches that are still there then say which of them they name.
  */
 import { tryLock } from '../store/advisory-locks.ts';
 import type { Database, Queryable } from '../store/database.ts';
+import { archiveTiles } from './packing/archive-log.ts';
 import { dropPackedBatches } from './packing/pack-log.ts';
 import {
   DAY_MS,
@@ -87,6 +88,11 @@ export async function applyRetention(
   await inParts(database, HEADS_AT_ONCE, (tx, n) => sweepCheckpoints(tx, beforeMs(rawDays), n));
   await inParts(database, ROWS_AT_ONCE, (tx, n) => deleteDone(tx, beforeMs(deliveryDays), n));
   return dropped;
+}
+
+/** Shrinks the part of the log whose batches `applyRetention` has dropped. */
+export async function archiveLog(database: Database): Promise<void> {
+  await inParts(database, TILES_AT_ONCE, archiveTiles);
 }
 
 async function expire(

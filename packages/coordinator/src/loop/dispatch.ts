@@ -7,7 +7,9 @@ import type { AgentRoster } from '../fleet/agents.ts';
 import type { ResultRow } from '../store/results.ts';
 import type { About, Ask } from './decide.ts';
 
-const LONGEST_HOLD_MS = 3_000;
+const LONGEST_HOLD_MS = 5_000;
+/** Monitors with a shorter interval are meant to be fresh, and wait a tenth of it. */
+const LONG_INTERVAL_MS = 30_000;
 
 /** On whose behalf jobs are sent. */
 export interface Sender {
@@ -47,7 +49,8 @@ export function answerShard(
  * it has, so fuller ones halve what a round costs. The round still closes long before its deadline and the next tick.
  */
 export function holdMs(intervalMs: number, expiresInMs: number): number {
-  return Math.floor(Math.min(LONGEST_HOLD_MS, intervalMs / 10, expiresInMs / 2));
+  const longestMs = intervalMs < LONG_INTERVAL_MS ? intervalMs / 10 : LONGEST_HOLD_MS;
+  return Math.floor(Math.min(longestMs, expiresInMs / 2));
 }
 
 export function jobsOf(

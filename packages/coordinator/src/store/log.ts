@@ -1,7 +1,10 @@
 /** The transparency log as it is stored: its tree, its leaves, its checkpoints. */
 import type { LogTree, TileId, TileRow } from '@trustmonitor/evidence';
-import { TILE_WIDTH, concat } from '@trustmonitor/evidence';
+import { TILE_WIDTH, concat, leafHash } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Envelope } from '@trustmonitor/protocol';
+import { selectArchivedIndexes } from './blocks/log-archive-table.ts';
+import { digestOfLeaf } from './blocks/log-tile.ts';
 import { selectPackedBatches, selectPackedLeaves } from './blocks/log-tiles-table.ts';
 import type { Queryable } from './database.ts';
 
@@ -92,7 +95,17 @@ export async function selectTiles(
       where (level, idx) in (select * from unnest($1::smallint[], $2::bigint[]))`,
     [tiles.map(({ level }) => level), tiles.map(({ index }) => index)],
   );
-  return new Map(rows.map(({ level, idx, hashes }) => [tileKey(level, Number(idx)), hashes]));
+  const found = new Map<string, Uint8Array>(
+    rows.map(({ level, idx, hashes }) => [tileKey(level, Number(idx)), hashes]),
+  );
+  for (const { level, index } of tiles) {
+    if (level > 0 || found.has(tileKey(level, index))) continue;
+    // An archived tile is stored as its leaves only.
+    const leaves = await selectPackedLeaves(db, [index * TILE_WIDTH]);
+    const hashes = [...leaves.values()].map((body) => leafHash(body, nodeVerifier.sha256));
+    if (hashes.length > 0) found.set(tileKey(level, index), concat(...hashes));
+  }
+  return found;
 }
 
 export const tileKey = (level: number, index: number): string => `${level}/${index}`;
@@ -107,7 +120,9 @@ export async function selectLogIndexes(
       where digest = any (select decode(d, 'hex') from unnest($1::text[]) as d)`,
     [digests],
   );
-  return new Map(rows.map(({ digest, idx }) => [digest, Number(idx)]));
+  const found = new Map(rows.map(({ digest, idx }) => [digest, Number(idx)]));
+  const missing = digests.filter((digest) => !found.has(digest));
+  return new Map([...found, ...(await selectArchivedIndexes(db, missing))]);
 }
 
 interface EntryRow {
@@ -126,16 +141,21 @@ export async function selectLogEntries(
 ): Promise<LogEntry[]> {
   const { rows } = await db.query<EntryRow>(
     `select idx, kind, encode(digest, 'hex') as digest, body from log_entry
-      where idx >= $1 order by idx limit $2`,
+      where idx >= $1 and idx < $1 + $2`,
     [start, limit],
   );
+  const stored = new Map(rows.map((row) => [Number(row.idx), row]));
+  const places = Array.from({ length: limit }, (_, i) => start + i);
   const packed = await selectPackedLeaves(
     db,
-    rows.flatMap(({ idx, body }) => (body === null ? Number(idx) : [])),
+    places.filter((index) => !stored.get(index)?.body),
   );
-  return rows.map(({ idx, kind, digest, body }) => {
-    const index = Number(idx);
-    return { index, kind, digest, body: body ?? packed.get(index) ?? new Uint8Array() };
+  return places.flatMap((index) => {
+    const row = stored.get(index);
+    const body = row?.body ?? packed.get(index);
+    if (body === undefined) return [];
+    // Only batches lose their rows when a tile is archived.
+    return { index, kind: row?.kind ?? 'batch', digest: row?.digest ?? digestOfLeaf(body), body };
   });
 }
 
@@ -304,7 +324,7 @@ export async function selectNotes(
   return new Map(rows.map(({ digest, cosigned }) => [digest, cosigned]));
 }
 
-/** An agent's logged batches from leaf `from` up to, not including, leaf `to`; in order. */
+/** An agent's logged batches from leaf `from` up to, not including, leaf `to`; in order, none archived. */
 export async function selectAgentBatchIndexes(
   db: Queryable,
   agent: string,

@@ -1,4 +1,5 @@
 /** Signed results, one row per attempt, and the batches that prove them. */
+import { TILE_WIDTH } from '@trustmonitor/evidence';
 import {
   resultParser,
   warningsOf,
@@ -8,6 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import { selectPacked, type UnpackedResult } from './blocks/blocks-table.ts';
 import { selectPackedBatches } from './blocks/log-tiles-table.ts';
+import { selectArchivedIndexes } from './blocks/log-archive-table.ts';
 import type { Queryable } from './database.ts';
 import type { BatchRow } from './stored-batch.ts';
 
@@ -191,14 +193,17 @@ export async function insertBatches(
   rows: readonly BatchRow[],
 ): Promise<ReadonlySet<string>> {
   if (rows.length === 0) return new Set();
-  const inserted = await tx.query<{ digest: string }>(
+  const inserted = await tx.query<{ digest: string; may_be_archived: boolean }>(
     `insert into batch (digest, agent, seq, envelope, leaf_hashes)
      select decode(digest, 'hex'), agent, seq, envelope, decode(leaf_hashes, 'hex')
        from unnest($1::text[], $2::text[], $3::bigint[], $4::text[], $5::text[])
          as incoming (digest, agent, seq, envelope, leaf_hashes)
       where not exists (select from log_entry e where e.digest = decode(incoming.digest, 'hex'))
      on conflict (digest) do nothing
-     returning encode(digest, 'hex') as digest`,
+     returning encode(digest, 'hex') as digest,
+       -- A batch is logged after the checkpoint that it names, so new ones need no search.
+       coalesce((select size from checkpoint where note_digest = seen), 0)
+         < (select tiles * ${TILE_WIDTH} from log_archive) as may_be_archived`,
     [
       rows.map((row) => row.digest),
       rows.map((row) => row.agent),
@@ -207,7 +212,14 @@ export async function insertBatches(
       rows.map((row) => row.leafHashes.join('')),
     ],
   );
-  return new Set(inserted.rows.map(({ digest }) => digest));
+  const old = inserted.rows.flatMap((row) => (row.may_be_archived ? row.digest : []));
+  const archived = await selectArchivedIndexes(tx, old);
+  for (const digest of archived.keys()) await deleteBatch(tx, digest);
+  return new Set(inserted.rows.flatMap(({ digest }) => (archived.has(digest) ? [] : digest)));
+}
+
+async function deleteBatch(tx: Queryable, digest: string): Promise<void> {
+  await tx.query("delete from batch where digest = decode($1, 'hex')", [digest]);
 }
 
 /** The newest batch of an agent's chain; null before its first. */

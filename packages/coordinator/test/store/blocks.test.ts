@@ -13,7 +13,7 @@ import { appendToLog } from '../../src/evidence/log/append.ts';
 import { selectRoundsWithin, selectVerdictSpans } from '../../src/evidence/uptime/reports-table.ts';
 import { KeyRings } from '../../src/fleet/keyrings.ts';
 import { selectLatencyDelta } from '../../src/gate/gate-table.ts';
-import { applyRetention } from '../../src/history/retention.ts';
+import { applyRetention, archiveLog } from '../../src/history/retention.ts';
 import { packDue, rollUp } from '../../src/history/rollup/roll-up.ts';
 import { selectLastGood } from '../../src/loop/last-good-table.ts';
 import { openDatabase, type Database } from '../../src/store/database.ts';
@@ -233,6 +233,8 @@ test('of a database that the release filled prove their incidents, also when the
   await applyRetention(db, KEEP, laterMs + 20 * DAY);
   expect(await now.count('round_block')).toBe(0);
   expect(await now.count('log_leaves', 'batches is not null')).toBe(0);
+  await archiveLog(db);
+  expect(await now.count('log_entry', 'idx < 256')).toBeLessThan(100);
   expect((await documents()).leaves).toEqual(logged.leaves);
   for (const [i, bundle] of (await bundles()).entries()) {
     expect(bundle).toEqual(inRows[i]);

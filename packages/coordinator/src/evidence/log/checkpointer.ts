@@ -33,11 +33,12 @@ import {
 import { Wakeup } from '../../runtime/wakeup.ts';
 import { batchProofsFor, proofsOfBatches } from './batch-proofs.ts';
 import { HttpWitnesses } from './http-witnesses.ts';
+import { isCheckpointDue } from './pace.ts';
 import { consistencyPath } from './proofs.ts';
 import type { Transparency } from './transparency.ts';
 import { isEnough, nameOfKey, signerOf, type Council, type Witness } from './witnesses.ts';
 
-/** A busy log gets one head a second, whatever its rate. */
+/** A busy log gets one head a second at most (`pace.ts`). */
 const HEAD_EVERY_MS = 1_000;
 /** Once the policy is met, the slower witnesses get this long. */
 const LINGER_MS = 300;
@@ -78,6 +79,7 @@ export class Checkpointer {
   readonly #known = new Map<string, number>();
   #asking: Asking | null = null;
   #newestSize = 0;
+  #publishedAtMs = -Infinity;
   #stopping = false;
   #running: Promise<void> = Promise.resolve();
   #subscription: { unsubscribe(): void } | null = null;
@@ -149,7 +151,9 @@ export class Checkpointer {
   async #askAboutNewest(): Promise<void> {
     const { database, clock, transparency } = this.#parts;
     const tree = await selectLogTree(database);
-    if (tree.size === this.#newestSize) return;
+    const elapsedMs = Math.abs(clock() - this.#publishedAtMs);
+    const growth = { cosignedSize: this.#newestSize, size: tree.size, elapsedMs };
+    if (!(await isCheckpointDue(database, growth))) return;
     // After the tree: the policy must be no older than what the tree holds.
     const council = await transparency.council(database, this.#newestSize);
     const { signer } = transparency;
@@ -286,6 +290,7 @@ export class Checkpointer {
       cosignedAtMs: asking.enoughAtMs ?? clock(),
     });
     this.#newestSize = asking.size;
+    this.#publishedAtMs = clock();
     this.#asking = null;
     // Another coordinator's checkpointer was earlier, and told of its own.
     if (isFirst) sendSeen(bus, { v: 1, note });

@@ -43,6 +43,12 @@ export const packLeaves = (bodies: readonly string[]): Promise<Buffer> =>
 export const unpackLeaves = async (packed: Buffer): Promise<string[]> =>
   fromColumns((await decompress(packed)).toString(), []);
 
+/** Of the payload behind a leaf, in hex. */
+export function digestOfLeaf(body: Uint8Array): string {
+  const { payloadHash } = (JSON.parse(decodeUtf8(body)) as LeafBody).spec.dsseV002;
+  return encodeHex(decodeBase64(payloadHash.digest));
+}
+
 type Head = [place: number, agent: string, seq: number, receivedAtMs: number, hashes: string[]];
 
 /** `bodies`: all leaves of the tile. */
