@@ -13,16 +13,26 @@ const MAY_IMPORT = {
   alerting: ['protocol'],
   import: ['protocol'],
   // 2: edge
-  probes: ['protocol'],
-  bus: ['protocol'],
-  tracing: ['protocol'],
-  servers: ['protocol'],
+  timeouts: [],
+  probes: ['protocol', 'timeouts'],
+  bus: ['protocol', 'timeouts'],
+  tracing: ['protocol', 'timeouts'],
+  servers: ['protocol', 'timeouts'],
   // 3: apps. An agent sees neither the decision nor the store; apps do not see each other.
-  agent: ['protocol', 'evidence', 'alerting', 'probes', 'bus', 'tracing'],
-  coordinator: ['protocol', 'quorum', 'evidence', 'alerting', 'probes', 'bus', 'tracing'],
+  agent: ['protocol', 'evidence', 'alerting', 'probes', 'bus', 'tracing', 'timeouts'],
+  coordinator: [
+    'protocol',
+    'quorum',
+    'evidence',
+    'alerting',
+    'probes',
+    'bus',
+    'tracing',
+    'timeouts',
+  ],
   cli: [
     ...['protocol', 'quorum', 'evidence', 'alerting', 'import', 'probes', 'bus', 'servers'],
-    ...['agent', 'coordinator'],
+    ...['timeouts', 'agent', 'coordinator'],
   ],
   // 3: web
   client: [],

@@ -11,6 +11,7 @@ const PACKAGES = [
   'import',
   'probes',
   'bus',
+  'timeouts',
   'tracing',
   'servers',
   'agent',

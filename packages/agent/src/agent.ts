@@ -5,11 +5,11 @@
  * others' insides; they are wired here and nowhere else.
  */
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createGuard, runCheck, type PluginHost } from '@trustmonitor/probes';
 import type { Result } from '@trustmonitor/protocol';
 import { openTracing, type Tracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import { Attest } from './attest/attest.ts';
 import { heldUntil } from './attest/gather.ts';
 import type { AgentConfig } from './config.ts';
@@ -176,7 +176,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
   return async () => {
     jobs.stop();
     queue.close();
-    await Promise.race([queue.idle(), sleep(PROBE_GRACE_MS, undefined, { ref: false })]);
+    await finishesWithin(PROBE_GRACE_MS, queue.idle());
     runner.abandon();
     await queue.idle();
     await investigations.close();

@@ -9,6 +9,7 @@ import {
   type NatsConnection,
   type Subscription,
 } from '@nats-io/transport-node';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import { tlsOptionsFor } from './tls.ts';
 
 export interface BusOptions {
@@ -219,7 +220,8 @@ function wrap(
       if (connection.isClosed()) return;
       // Draining waits for the broker's answer, which never comes from one that is away.
       const drained = connected ? connection.drain() : Promise.reject(new Error('away'));
-      await within(CLOSE_LIMIT_MS, drained).catch(() => connection.close());
+      const isDrained = await finishesWithin(CLOSE_LIMIT_MS, drained).catch(() => false);
+      if (!isDrained) await connection.close();
     },
   };
 }
@@ -253,14 +255,6 @@ async function watch(
     else if (status.type === 'error') onStatus({ type: 'error', error: status.error });
     else if (status.type === 'close') onStatus({ type: 'closed' });
   }
-}
-
-async function within<T>(limitMs: number, work: Promise<T>): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const limit = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => reject(new Error(`not done in ${limitMs} ms`)), limitMs);
-  });
-  return Promise.race([work, limit]).finally(() => clearTimeout(timer));
 }
 
 function isRefusal(error: unknown): boolean {

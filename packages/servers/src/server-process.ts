@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { setTimeout as pause } from 'node:timers/promises';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import { logSince, openLog } from './log-file.ts';
 import { forgetPid, recordPid } from './pid-record.ts';
 import type { RecordedServer } from './pid-record.ts';
@@ -97,11 +97,7 @@ async function stopChild(
 ): Promise<void> {
   for (const { signal, graceMs } of stopSignals) {
     child.kill(signal);
-    const timer = new AbortController();
-    const grace = pause(graceMs, 'grace over' as const, { signal: timer.signal }).catch(() => {});
-    const first = await Promise.race([exited, grace]);
-    timer.abort();
-    if (first !== 'grace over') return;
+    if (await finishesWithin(graceMs, exited)) return;
   }
   await exited;
 }

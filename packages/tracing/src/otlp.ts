@@ -18,6 +18,7 @@ import {
   type ReadableSpan,
   type SpanExporter,
 } from '@opentelemetry/sdk-trace-base';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import type { TraceLog, Tracing, TracingOptions } from './options.ts';
 import type { Span } from './span.ts';
 
@@ -46,13 +47,8 @@ export function openOtlp(options: TracingOptions & { readonly url: string }): Tr
       }
     },
     async close() {
-      let timer: NodeJS.Timeout | undefined;
-      const late = new Promise<void>((resolve) => {
-        timer = setTimeout(resolve, CLOSE_LIMIT_MS);
-      });
       const done = processor.shutdown().catch(() => undefined);
-      await Promise.race([done, late]);
-      clearTimeout(timer);
+      await finishesWithin(CLOSE_LIMIT_MS, done);
     },
   };
 }

@@ -1,8 +1,8 @@
 /** Every five seconds: the last minute of each service -> floods -> bans. Works without a coordinator. */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import { readOrCreatePrivateFile } from '../data-directory.ts';
 import { Bans } from './bans/bans.ts';
 import { Crawlers } from './bans/crawlers.ts';
@@ -93,7 +93,7 @@ export class Defence {
 
   /** Gives a running look a moment to finish. */
   async settle(): Promise<void> {
-    await Promise.race([this.#looking, sleep(SETTLE_MS, undefined, { ref: false })]);
+    if (this.#looking !== null) await finishesWithin(SETTLE_MS, this.#looking);
   }
 
   async look(): Promise<void> {

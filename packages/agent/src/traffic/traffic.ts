@@ -17,6 +17,7 @@ import {
   type TrafficReport,
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import { Defence } from './defence.ts';
 import { LogReader, type TrafficClock } from './log-source.ts';
 import { Outbox, type Kept } from './report/outbox.ts';
@@ -107,7 +108,7 @@ export class Traffic {
     await Promise.all(this.#readers.map((reader) => reader.poll(mayGoOn)));
     await this.#defence.settle();
     await this.#flush();
-    await Promise.race([this.#sender.send(), sleep(LAST_SEND_MS, undefined, { ref: false })]);
+    await finishesWithin(LAST_SEND_MS, this.#sender.send());
     for (const reader of this.#readers) await reader.close();
   }
 

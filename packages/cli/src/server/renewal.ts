@@ -1,5 +1,5 @@
 /** Keeps the certificates of a running server valid. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import type { Broker } from '../stack/nats.ts';
 import type { Runtime } from '../stack/runtime.ts';
 import { ensureApiCertificate, type AcmeSettings } from './api-certificate.ts';
@@ -29,7 +29,7 @@ export async function keepCertificates(
   };
   const timer = setInterval(() => void renew(), EVERY_MS).unref();
   runtime.signal.addEventListener('abort', () => clearInterval(timer));
-  await Promise.race([renew(), pause(START_WAIT_MS, undefined, { ref: false })]);
+  await finishesWithin(START_WAIT_MS, renew());
 }
 
 /** Null also where the operator has named another certificate. */

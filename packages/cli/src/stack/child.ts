@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, open, rename, rm, stat, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import { writeWhole } from './files.ts';
 import { readTail } from './log-tail.ts';
 import { identityOf } from './process-identity.ts';
@@ -85,11 +85,7 @@ async function watch(child: ChildProcess, spec: ChildSpec, logStart: number): Pr
     async stop(graceMs) {
       isTold = true;
       child.kill('SIGTERM');
-      const giveUp = new AbortController();
-      const grace = pause(graceMs, true, { signal: giveUp.signal }).catch(() => false);
-      const isOverdue = await Promise.race([gone.then(() => false), grace]);
-      giveUp.abort();
-      if (isOverdue) child.kill('SIGKILL');
+      if (!(await finishesWithin(graceMs, gone))) child.kill('SIGKILL');
       await gone;
     },
     kill: () => void child.kill('SIGKILL'),

@@ -1,8 +1,8 @@
 /** Whether this coordinator does what it is for, told by what it gets done and not by being alive. */
 import type { Bus } from '@trustmonitor/bus';
+import { within } from '@trustmonitor/timeouts';
 import type { Cycle } from './cycle.ts';
 import type { DecisionLoop } from './decision-loop.ts';
-import { within } from '../runtime/within.ts';
 import type { Database } from '../store/database.ts';
 
 /** Rounds that should have opened longer ago than this: the loop is stuck, or far behind. */

@@ -2,8 +2,8 @@
 import { uuid7Time, type Member } from '@trustmonitor/protocol';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import type { Logger } from 'pino';
+import { within } from '@trustmonitor/timeouts';
 import type { Clock } from '../runtime/clock.ts';
-import { within } from '../runtime/within.ts';
 import type { CycleStats } from '../loop/cycle-stats.ts';
 import type { Ending } from '../self-monitoring/expiry/endings.ts';
 import type { GateStats } from '../gate/stats.ts';

@@ -4,7 +4,7 @@
  * is dead, cut off or stuck, and the service outside raises the alarm.
  */
 import type { Logger } from 'pino';
-import { timeLimit } from '../runtime/time-limit.ts';
+import { timeLimit } from '@trustmonitor/timeouts';
 
 /** What is asked about must be answered by then; so must the heartbeat. */
 const LIMIT_MS = 10_000;

@@ -6,6 +6,7 @@
  */
 import { Resolver } from 'node:dns/promises';
 import type { IpFamily } from '@trustmonitor/protocol';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import { isExhausted, ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { addressesFromHosts, candidateNames } from './system-names.ts';
@@ -79,20 +80,12 @@ async function ask(resolver: Resolver, name: string, family: IpFamily): Promise<
     () => false,
   );
   if (!isFound) throw worstOf(name, codes);
-  const isComplete = await settledWithin(all, RESOLUTION_DELAY_MS);
+  const isComplete = await finishesWithin(RESOLUTION_DELAY_MS, all);
   const addresses = [...found[4], ...found[6]];
   const later = all.then(() =>
     [...found[4], ...found[6]].filter((one) => !addresses.includes(one)),
   );
   return { addresses, later: isComplete ? null : later };
-}
-
-async function settledWithin(all: Promise<unknown>, ms: number): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<false>((resolve) => (timer = setTimeout(resolve, ms, false)));
-  const isSettled = await Promise.race([all.then(() => true as const), late]);
-  clearTimeout(timer);
-  return isSettled;
 }
 
 /** One name server that says the name does not exist is believed before one that is silent. */

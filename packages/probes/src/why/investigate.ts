@@ -2,11 +2,11 @@
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { lastOriginOf, type CheckDefinition, type Finding } from '@trustmonitor/protocol';
+import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Guard } from '../guard.ts';
 import type { Attempt, ResolverSettings } from '../probe.ts';
 import { compareNames } from './names.ts';
 import { tracePath } from './path.ts';
-import { withTimeLimit } from './time-limit.ts';
 
 export interface InvestigationContext {
   readonly guard: Guard;

@@ -8,12 +8,12 @@ import { isIP } from 'node:net';
 import type { Finding } from '@trustmonitor/protocol';
 import type { Answer, DecodedPacket } from 'dns-packet';
 import { parse } from 'tldts';
+import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Guard } from '../guard.ts';
 import { answersOf, rcodeOf } from '../net/dns-answers.ts';
 import { isPublicName } from '../net/host-name.ts';
 import { askNameServer, type Question } from '../net/name-server.ts';
 import type { ResolverSettings } from '../probe.ts';
-import { withTimeLimit } from './time-limit.ts';
 
 /** Of a zone; the others say the same, or are dead too. */
 const MAX_SERVERS = 3;

@@ -7,6 +7,7 @@
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
+import { timeLimit } from '@trustmonitor/timeouts';
 import type { Message as Payload } from '../announce.ts';
 import { unsealChannel } from './channels.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
@@ -24,7 +25,6 @@ import { Wakeup } from '../../runtime/wakeup.ts';
 import type { Delivery } from './channel.ts';
 import { deliver } from './registry.ts';
 import { vapidKeysOf, type VapidKeys } from './vapid.ts';
-import { timeLimit } from '../../runtime/time-limit.ts';
 
 const SEND_TIMEOUT_MS = 10_000;
 /** Longer than sending one message can take, so that none is sent twice at once. */

@@ -10,11 +10,11 @@
  */
 import { formatAddCheckpoint, type NoteKey } from '@trustmonitor/evidence';
 import type { Logger } from 'pino';
+import { timeLimit } from '@trustmonitor/timeouts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Queryable } from '../../store/database.ts';
 import { boundedBody } from '../bounded-body.ts';
 import { consistencyPath } from './proofs.ts';
-import { timeLimit } from '../../runtime/time-limit.ts';
 
 /** A witness that is no agent, and where it answers. */
 export interface HttpWitness {

@@ -5,6 +5,7 @@
 import { encodeUtf8, parseNote } from '@trustmonitor/evidence';
 import { openTimestamp, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
 import type { Logger } from 'pino';
+import { timeLimit } from '@trustmonitor/timeouts';
 import type { Duty } from '../../lease/duties.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { Repeater } from '../../runtime/repeater.ts';
@@ -12,7 +13,6 @@ import type { Queryable } from '../../store/database.ts';
 import { selectNewestCheckpoint } from '../../store/log.ts';
 import { boundedBody } from '../bounded-body.ts';
 import { insertTimestamp, isTimestampDue } from './timestamps-table.ts';
-import { timeLimit } from '../../runtime/time-limit.ts';
 
 const LOOK_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */

@@ -1,5 +1,6 @@
 /** The endpoint of remote write. */
 import type { Logger } from 'pino';
+import { timeLimit } from '@trustmonitor/timeouts';
 import { COORDINATOR_VERSION } from '../../runtime/version.ts';
 import type { Family } from '../exposition.ts';
 import { byLabel } from '../loop-families.ts';
@@ -59,34 +60,25 @@ export class Receiver {
 
   async #post(body: Uint8Array, stopping: AbortSignal): Promise<'accepted' | 'rejected'> {
     const { url, authorization, tenant } = this.#settings;
-    const late = new AbortController();
-    const timer = setTimeout(
-      () => late.abort(new Error(`no answer in ${TIMEOUT_MS} ms`)),
-      TIMEOUT_MS,
-    );
-    try {
-      const response = await fetch(url, {
-        method: 'POST',
-        body,
-        // A sign-in page must not pass for a receipt.
-        redirect: 'manual',
-        signal: AbortSignal.any([stopping, late.signal]),
-        headers: {
-          'content-type': 'application/x-protobuf',
-          'content-encoding': 'snappy',
-          'user-agent': `TrustMonitor/${COORDINATOR_VERSION}`,
-          'x-prometheus-remote-write-version': '0.1.0',
-          ...(authorization !== null && { authorization }),
-          ...(tenant !== null && { 'x-scope-orgid': tenant, 'thanos-tenant': tenant }),
-        },
-      });
-      const reason = `HTTP ${response.status}: ${(await response.text()).slice(0, MAX_REASON_CHARS).trim()}`;
-      if (response.ok) return 'accepted';
-      if (!FINAL_STATUSES.has(response.status)) throw new Error(reason);
-      this.#log.error({ reason }, 'remote write: the receiver rejected samples, which are dropped');
-      return 'rejected';
-    } finally {
-      clearTimeout(timer);
-    }
+    const response = await fetch(url, {
+      method: 'POST',
+      body,
+      // A sign-in page must not pass for a receipt.
+      redirect: 'manual',
+      signal: timeLimit(TIMEOUT_MS, stopping),
+      headers: {
+        'content-type': 'application/x-protobuf',
+        'content-encoding': 'snappy',
+        'user-agent': `TrustMonitor/${COORDINATOR_VERSION}`,
+        'x-prometheus-remote-write-version': '0.1.0',
+        ...(authorization !== null && { authorization }),
+        ...(tenant !== null && { 'x-scope-orgid': tenant, 'thanos-tenant': tenant }),
+      },
+    });
+    const reason = `HTTP ${response.status}: ${(await response.text()).slice(0, MAX_REASON_CHARS).trim()}`;
+    if (response.ok) return 'accepted';
+    if (!FINAL_STATUSES.has(response.status)) throw new Error(reason);
+    this.#log.error({ reason }, 'remote write: the receiver rejected samples, which are dropped');
+    return 'rejected';
   }
 }

@@ -7,10 +7,10 @@
  * the outage that it reported.
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { within } from '@trustmonitor/timeouts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Duty } from '../../lease/duties.ts';
 import { Repeater } from '../../runtime/repeater.ts';
-import { within } from '../../runtime/within.ts';
 import { enqueue } from '../../alerts/channels/enqueue.ts';
 import { selectChannels, selectSealedChannels } from '../../store/channels.ts';
 import type { Database, Queryable } from '../../store/database.ts';

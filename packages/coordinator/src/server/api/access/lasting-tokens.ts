@@ -4,8 +4,8 @@
  * says holds at once: whoever was revoked is refused by the first answer. Only hashes are kept.
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { within } from '@trustmonitor/timeouts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { within } from '../../../runtime/within.ts';
 import type { Queryable } from '../../../store/database.ts';
 import { useToken, type UsedToken } from './tokens-table.ts';
 

@@ -2,7 +2,7 @@
 import { HealthResource, SHARD_COUNT, Strict, isPush } from '@trustmonitor/protocol';
 import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
-import { within } from '../../../runtime/within.ts';
+import { within } from '@trustmonitor/timeouts';
 import type { ApiContext } from '../context.ts';
 
 const PUBLIC = { scope: 'public' as const };

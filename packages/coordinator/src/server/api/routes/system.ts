@@ -1,11 +1,11 @@
 /** How the machinery is: for `trustmonitor doctor`, and for whoever else looks after it. */
 import { SystemResource, formatTimestamp } from '@trustmonitor/protocol';
 import type { FastifyInstance } from 'fastify';
+import { within } from '@trustmonitor/timeouts';
 import { selectGauges } from '../../../metrics/gauges-table.ts';
 import { selectNewestCheckpoint } from '../../../store/log.ts';
 import { selectSystem } from './system-table.ts';
 import { COORDINATOR_VERSION } from '../../../runtime/version.ts';
-import { within } from '../../../runtime/within.ts';
 import type { ApiContext } from '../context.ts';
 import { healthOf } from './health.ts';
 

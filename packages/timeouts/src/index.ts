@@ -1,0 +1,54 @@
+/** Timeouts for promises and abort signals. */
+
+/**
+ * The result of `work`, or that of `onTimeout` (which may throw) after `limitMs`.
+ * `work` is not cancelled, and its later rejection is ignored.
+ */
+export function within<T, L>(
+  limitMs: number,
+  work: Promise<T>,
+  onTimeout: () => L,
+): Promise<T | L> {
+  let timer: NodeJS.Timeout | undefined;
+  const limit = new Promise<void>((resolve) => {
+    timer = setTimeout(resolve, limitMs);
+  }).then(onTimeout);
+  return Promise.race([work, limit]).finally(() => clearTimeout(timer));
+}
+
+/** Waits at most `limitMs` for `work`, and returns whether it finished. Rejects if `work` does. */
+export function finishesWithin(limitMs: number, work: Promise<unknown>): Promise<boolean> {
+  const finished = work.then(() => true);
+  return within(limitMs, finished, () => false);
+}
+
+/** A signal that aborts with `parent`, or after `limitMs` with a `TimeoutError`. */
+export function timeLimit(limitMs: number, parent: AbortSignal): AbortSignal {
+  const { signal, timer } = abortAfter(limitMs, parent);
+  timer.unref();
+  return signal;
+}
+
+/** Runs `work` with a `timeLimit` that is cancelled when the work ends. */
+export async function withTimeLimit<T>(
+  limitMs: number,
+  parent: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const { signal, timer } = abortAfter(limitMs, parent);
+  try {
+    return await work(signal);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** On Node 20, `AbortSignal.any` holds an `AbortSignal.timeout` weakly: once collected, it never fires. */
+function abortAfter(limitMs: number, parent: AbortSignal) {
+  const limit = new AbortController();
+  const abort = (): void =>
+    limit.abort(new DOMException(`no answer in ${limitMs} ms`, 'TimeoutError'));
+  // Timers run before sockets: let a stalled process first read what arrived in time.
+  const timer = setTimeout(() => setImmediate(abort), limitMs);
+  return { signal: AbortSignal.any([parent, limit.signal]), timer };
+}
