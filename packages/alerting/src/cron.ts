@@ -19,8 +19,8 @@ export function nextRun(schedule: CronSchedule, afterMs: number): number | null 
 }
 
 /**
- * The next runs of a schedule that somebody wrote, at least one of them. Throws `input.invalid` for one
- * that cannot be read or never comes; `pointer` is of what holds its fields.
+ * The next runs of a schedule, at least one. Throws `input.invalid` if it is malformed or never
+ * fires; `pointer` locates the object that holds its fields.
  */
 export function requireRuns(
   schedule: CronSchedule,

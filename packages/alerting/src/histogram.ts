@@ -67,7 +67,7 @@ function add(byBucket: Map<number, number>, bucket: number, count: number): void
   byBucket.set(bucket, (byBucket.get(bucket) ?? 0) + count);
 }
 
-/** Of counts by bucket. */
+/** Builds a histogram from counts per bucket. */
 export function histogramFrom(byBucket: ReadonlyMap<number, number>): Histogram {
   const sorted = [...byBucket].toSorted(([a], [b]) => a - b);
   return { buckets: sorted.map(([bucket]) => bucket), counts: sorted.map(([, count]) => count) };

@@ -11,7 +11,7 @@ if (verifier === null) {
   const { programOf } = await import('./commands/index.ts');
   const { runProcess } = await import('./run.ts');
   const { installedData } = await import('./server/places.ts');
-  // `up` starts a stack of its own, never on the data of a server.
+  // `up` starts a separate stack and never uses a server's data.
   const serverData = process.argv[2] === 'up' ? undefined : installedData();
   const packageFile = readFileSync(new URL('../package.json', import.meta.url), 'utf8');
   await runProcess((JSON.parse(packageFile) as { version: string }).version, programOf, serverData);

@@ -11,11 +11,11 @@ export async function runProcess(
   programOf: (context: Context, args: readonly string[]) => Command | Promise<Command>,
   serverData?: string,
 ): Promise<void> {
-  // The reader has closed the pipe (`| head`): there is nobody left to write data to.
+  // The reader closed the pipe (`| head`).
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     process.exit(error.code === 'EPIPE' ? EXIT.ok : EXIT.failed);
   });
-  // Chatter that nobody can read (the terminal was closed) must not keep `up` from stopping in order.
+  // A closed terminal must not prevent `up` from shutting down cleanly.
   process.stderr.on('error', () => undefined);
 
   const context: Context = {

@@ -1,4 +1,4 @@
-/** Who is there, and which page they look at. */
+/** The root component: the session and the current page. */
 import type { SessionResource } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
 import { ApiProblem, SIGNED_OUT, get } from './api/client.ts';
@@ -75,7 +75,7 @@ export function App() {
   }
 }
 
-/** A link's code counts before a session that may be there. Asked once, whoever asks. */
+/** A sign-in link's code takes precedence over an existing session. Requested only once. */
 let asked: Promise<State> | null = null;
 
 function whoIsThere(): Promise<State> {

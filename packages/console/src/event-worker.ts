@@ -1,8 +1,9 @@
 /**
- * One stream of events for all tabs of a browser, which opens only six connections to a server over HTTP/1.1.
+ * One stream of events for all tabs of a browser, which opens only six connections to a server over
+ * HTTP/1.1.
  *
- * A tab posts `open` and gets what the stream tells; `close` when it leaves. The stream is there as long as a
- * tab is. One that the browser has given up is said to be closed; the next `open` begins another.
+ * A tab posts `open` to subscribe and `close` to leave. The stream lives while any tab is subscribed.
+ * If the browser gives it up, it is reported as closed, and the next `open` starts another.
  */
 import type { FromWorker, ToWorker } from './api/shared-source.ts';
 

@@ -85,7 +85,7 @@ const TITLES: Readonly<Record<Route['page'], string>> = {
   nowhere: 'Page not found',
 };
 
-/** As tabs and histories list it. Of what has an unreadable id the beginning tells enough. */
+/** The document title. Opaque ids are abbreviated. */
 export function titleOf(route: Route): string {
   if (route.page === 'editor' && route.id === null) return 'Add monitor';
   if (route.page === 'status-page' && route.id === null) return 'New status page';

@@ -1,4 +1,4 @@
-/** Who is signed in. */
+/** The signed-in user. */
 import type { SessionResource } from '@trustmonitor/protocol';
 import { createContext, useContext } from 'react';
 import { ApiProblem, remove, write } from './api/client.ts';
@@ -31,7 +31,7 @@ export function takeCode(): string | null {
 
 const FAILED = /^#sign-in-failed=([a-z._]{1,40})$/;
 
-/** By the codes of docs/errors.md: an address can be made up, so it brings no words of its own. */
+/** Keyed by the codes of docs/errors.md. A URL can be forged, so no text is taken from it. */
 const FAILURES: Readonly<Record<string, string>> = {
   'oidc.unavailable':
     'The identity provider does not answer, or is not set up as this server expects. Sign in with a token, or try again later.',

@@ -26,7 +26,7 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly natsSeed: string | null;
   /** NKey seed of the network's account at the broker; null where the broker has a list of users. */
   readonly natsAccountSeed: string | null;
-  /** Where agents that join are told to find the broker. */
+  /** The broker address given to joining agents. */
   readonly natsAdvertise: string;
   readonly network: string;
   /** Private key of role `coordinator-report` (PKCS#8 PEM). */
@@ -46,7 +46,7 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly enrolmentKeyFile: string | null;
   readonly httpHost: string;
   readonly httpPort: number;
-  /** Addresses and CIDR blocks of proxies whose `X-Forwarded-For` is believed. */
+  /** Addresses and CIDR blocks of proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies: readonly string[];
   /** Private networks that webhooks of status page subscribers may be in. */
   readonly subscriberNetworks: readonly string[];
@@ -69,11 +69,11 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly dashboardUrlTemplate: string | null;
   /** Where traces are posted to, over OTLP/HTTP; null: nowhere. */
   readonly tracesUrl: string | null;
-  /** Told regularly that this coordinator decides; null: nobody outside is told. */
+  /** The dead man's switch; null if it is off. */
   readonly deadMan: DeadManSettings | null;
   /** Which stages there are, and who decides about deployments. */
   readonly gate: GateSettings;
-  /** Who vouches for people that sign in to the console; null: nobody, they sign in with tokens. */
+  /** Single sign-on for the console; null if users sign in with tokens only. */
   readonly oidc: OidcSettings | null;
   readonly logLevel: string;
 }
@@ -81,7 +81,7 @@ export interface CoordinatorConfig extends TrustSettings {
 export interface MetricsSettings {
   /** Whether `/metrics` answers without a token. */
   readonly isPublic: boolean;
-  /** How many monitors have series of their own. */
+  /** How many monitors get per-monitor series. */
   readonly monitors: number;
 }
 
@@ -201,7 +201,7 @@ function wholeNumber(env: Environment, name: string, fallback: number, most: num
   throw invalid(name, `is "${value}", not a whole number from 0 to ${most}`);
 }
 
-/** `host:port`; an IPv6 host stands in brackets; port 0 is any free port. */
+/** `host:port`, with an IPv6 host in brackets. Port 0 picks a free port. */
 function address(env: Environment, name: string, fallback: string): [string, number] {
   const value = given(env, name) ?? fallback;
   const match = /^(\[[0-9a-fA-F:]+\]|[^:]+):(\d{1,5})$/.exec(value);
@@ -247,7 +247,7 @@ function intervalMsOf(env: Environment, name: string, fallback: number, most: nu
   throw invalid(name, `is "${seconds}", not a number of seconds from 1 to ${most}`);
 }
 
-/** The URL as it is given, without a user: what stands behind its path can be its secret. */
+/** The URL without its credentials, and otherwise unchanged: its query may hold a secret. */
 function endpoint(env: Environment, name: string): ReturnType<typeof withoutUser> | null {
   const url = given(env, name);
   if (url === undefined) return null;

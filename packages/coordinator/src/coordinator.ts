@@ -76,7 +76,7 @@ export async function startCoordinator(
   }
 }
 
-/** Agents hear with each beat whether they are drained. */
+/** The reply to each keepalive says whether the agent is drained. */
 async function openRoster(
   { credentials, bus, me }: Foundations,
   common: Pick<
@@ -106,18 +106,18 @@ async function start(
   const { database, keyRings, secretBox, bus } = foundations;
   const common = { database, keyRings, clock, log };
 
-  // Who is alive, and who is taken out for planned work.
+  // Which agents are online or drained.
   const { roster, drains } = await openRoster(foundations, common, closing);
 
   // What the users' own requests say.
   closing.add(takeTraffic({ ...common, bus, roster, retention: config.retention }));
 
-  // Announce: from the outbox to people.
+  // Deliver notifications from the outbox.
   const courier = new Courier({ database, secretBox, log });
   courier.start();
   closing.add(() => courier.stop());
 
-  // Who can be believed.
+  // Which agents are trusted.
   const onTold = (): void => courier.wake();
   const trust = new TrustKeeper({ ...common, apiUrl: config.publicUrl, onTold });
   trust.start();
@@ -164,7 +164,7 @@ async function start(
   );
   await loop.start();
 
-  // Somebody outside hears that it decides, for when nobody here can tell any more.
+  // An external service alerts if this coordinator stops deciding.
   startDeadMan(config.deadMan, { loop, bus, database }, log, closing);
 
   // What it has done and seen, in numbers.
@@ -207,7 +207,7 @@ async function serve(
   return url;
 }
 
-/** Who learns from commits: metrics, and what explains incidents again when more is known. */
+/** Subscribers to commits: metrics, and the update of incidents' causes. */
 function watchCommits(
   newest: NewestResults,
   common: CauseKeeperParts,
@@ -222,7 +222,7 @@ function watchCommits(
   };
 }
 
-/** Who looks for what people are to be notified of, beside incidents. */
+/** Duties that send notifications other than those of incidents. */
 function watchesOf(
   { me: { name }, bus, secretBox, endings }: Foundations,
   common: Omit<NoticeWatchParts, 'name' | 'bus' | 'secretBox'>,
@@ -237,7 +237,7 @@ function watchesOf(
   return [notices, new SloWatch(parts), new TrafficWatch(parts), ...senders];
 }
 
-/** Where rounds spend their time, for whoever collects traces. */
+/** Traces of rounds. */
 async function openTracer(
   { tracesUrl: url, network }: CoordinatorConfig,
   log: Logger,
@@ -250,7 +250,7 @@ async function openTracer(
   return new RoundTracer(tracing);
 }
 
-/** Who signs beside the loop: maintenance ahead of time, and the end of incidents that were left open. */
+/** Duties that sign outside the loop: upcoming maintenance, and the end of incidents left open. */
 function signingDutiesOf(
   foundations: Foundations,
   parts: Pick<PlannerParts, 'clock' | 'log' | 'network'> & { readonly apiUrl: string },
@@ -259,7 +259,7 @@ function signingDutiesOf(
   return [new MaintenancePlanner(all), new LeftOpen(all)];
 }
 
-/** None while nobody outside is to be told. */
+/** Does nothing unless the dead man's switch is configured. */
 function startDeadMan(
   settings: CoordinatorConfig['deadMan'],
   parts: DecidingParts,

@@ -29,8 +29,8 @@ import { ensurePartitions } from './store/partitions.ts';
 import { migrate } from './store/migrate.ts';
 
 /**
- * The name by which the broker knows a coordinator: the owner of its inbox. All of them share it,
- * as they share the key: a coordinator asks nothing on the broker, so nobody reads another's answers.
+ * The coordinator's name at the broker, which owns its inbox. Sharing it and the key is safe:
+ * coordinators send no requests, so there are no replies to mix up.
  */
 const CLIENT = 'coordinator';
 /** Shorter than a lease: a statement that hangs is given up and tried again. */
@@ -51,7 +51,7 @@ export interface Foundations {
   /** Where jobs report in. */
   readonly pings: PingAddresses;
   readonly enrolment: Enrolment;
-  /** Lets agents into the broker; null where the broker has a list of its own. */
+  /** Issues agents' broker credentials; null if the broker has a static user list. */
   readonly credentials: Credentials | null;
   /** Certificates and keys that expire. */
   readonly endings: Endings;
@@ -147,7 +147,7 @@ function watchEndings(
   return endings;
 }
 
-/** On a connection of its own, with a limit of its own. */
+/** Uses a separate connection with a separate timeout. */
 async function migrateDatabase(
   { databaseUrl: url }: CoordinatorConfig,
   log: Logger,
@@ -182,7 +182,10 @@ async function openBus(
   return { bus, brokerLink };
 }
 
-/** Whoever has the account's seed needs nobody's leave; null where the broker has a list of users. */
+/**
+ * Issues the coordinator's credential from the account seed; null if the broker has a static user
+ * list.
+ */
 async function ownCredential({
   natsSeed,
   natsAccountSeed,
@@ -200,7 +203,7 @@ function openLeaseDatabase({ databaseUrl: url }: CoordinatorConfig): Promise<Dat
   return openDatabase({ url, poolSize: 1, statementTimeoutMs: LEASE_TIMEOUT_MS });
 }
 
-/** Named by its address: nobody else has it as long as this process lives. */
+/** Named by its address, which is unique while this process lives. */
 function registrationOf({ httpPort }: CoordinatorConfig): Registration {
   const id = randomUUID();
   return { id, name: httpPort === 0 ? id : `${hostname()}:${httpPort}` };

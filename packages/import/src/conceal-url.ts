@@ -4,7 +4,7 @@ import { fieldsOf, type Fields } from './values.ts';
 const SECRET_NAMES =
   /^(?:.*(?:token|secret)|(?:api[-_]?)?key|pass(?:word)?|sig(?:nature)?|x-amz-signature)$/i;
 
-/** Of `https://user:password@host/?token=...` in `{ url, http }`. */
+/** Conceals the credentials of `https://user:password@host/?token=...` in `{ url, http }`. */
 export function concealUrl(input: Fields): Fields {
   const url = String(input['url']);
   const [, scheme = '', userinfo, afterwards = ''] =

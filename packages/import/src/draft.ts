@@ -33,7 +33,7 @@ export interface Note {
 export interface Draft {
   readonly where: string;
   readonly input: Readonly<Record<string, unknown>> & { readonly name: string };
-  /** Each is checked by itself, and left out with a note where it does not hold for the kind. */
+  /** Validated one by one; those that the check type does not support are dropped with a note. */
   readonly assertions: readonly DraftAssertion[];
   /** Each is left out with its note where this release knows no such setting. */
   readonly extras?: readonly Extra[];
@@ -49,7 +49,7 @@ export interface DraftAssertion {
 
 export interface Extra {
   readonly set: Fields;
-  /** Said where it cannot be set. */
+  /** The note to add if it cannot be set. */
   readonly otherwise: string;
   /** Without it the verdict would be another: the monitor is left out too. */
   readonly isNeeded?: boolean;
@@ -84,14 +84,14 @@ export interface Imported {
   readonly notes: readonly Note[];
 }
 
-/** With the id that each draft's monitor got, by where the draft stood. */
+/** Adds the id that each monitor got, keyed by its draft's position. */
 export interface Settled extends Imported {
   readonly idAt: ReadonlyMap<string, string>;
 }
 
 /**
- * Makes each draft a monitor that `validate` accepts, with an id of its own; what is left out is
- * noted. `standIn` is what a value is checked as where it is not known yet.
+ * Turns each draft into a monitor with a unique id that `validate` accepts, and notes what is
+ * dropped. `standIn` supplies placeholders for values not known yet.
  */
 export function settle(
   drafts: readonly Draft[],
@@ -195,7 +195,7 @@ function faultOf(check: () => unknown): string | null {
   }
 }
 
-/** A channel that was left out is told nothing. */
+/** Drops references to channels that were not imported. */
 function withChannels(monitor: MonitorInput, known: ReadonlySet<string>): MonitorInput {
   if (monitor.alerts === undefined) return monitor;
   return { ...monitor, alerts: monitor.alerts.filter(({ notify }) => known.has(notify)) };

@@ -6,7 +6,7 @@ import type { SourceText } from './draft.ts';
 export interface YamlSource {
   /** Numbers and truth values are texts, as they were written: 1.10 may be a version. */
   readonly value: unknown;
-  /** `gatus.yaml:12:5`: where the value at `path` stands, or what would hold it. */
+  /** The position of the value at `path`, or of its parent: `gatus.yaml:12:5`. */
   placeOf(path: readonly string[]): string;
 }
 

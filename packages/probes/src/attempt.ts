@@ -6,7 +6,7 @@ import type { Attempt, ProbeContext } from './probe.ts';
 import { Run, type RunOptions } from './run.ts';
 import { cluesIn } from './why/answer.ts';
 
-/** `steps` takes the answer in, and throws a `ProbeFailure` when there is none. */
+/** `steps` reads the response, and throws a `ProbeFailure` if there is none. */
 export async function attempt(
   check: CheckDefinition,
   context: ProbeContext,

@@ -28,14 +28,14 @@ export class ProbeFailure extends Error {
   }
 }
 
-/** Any error as a `ProbeFailure`: what is none yet is a fault of our own. */
+/** Converts any error to a `ProbeFailure`; unexpected ones become internal errors. */
 export function toProbeFailure(error: unknown): ProbeFailure {
   if (error instanceof ProbeFailure) return error;
   const detail = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   return new ProbeFailure('internal_error', detail);
 }
 
-/** Any error as the failure to report. What is not a `ProbeFailure` is a fault of our own. */
+/** The failure to report. Anything but a `ProbeFailure` is an internal error. */
 export function toFailure(error: unknown): Failure {
   const { failureClass, attribution, message } = toProbeFailure(error);
   return { class: failureClass, attribution, detail: excerpt(message, MAX_DETAIL) };

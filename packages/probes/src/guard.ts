@@ -10,7 +10,7 @@ import ipaddr from 'ipaddr.js';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
 export interface Guard {
-  /** Null when `address`, which `host` stands for, may be probed; else the reason, in words. */
+  /** Why `address`, which `host` resolves to, may not be probed; null if it may. */
   refusal(address: string, host: string): string | null;
 }
 
@@ -52,7 +52,7 @@ export function createGuard({ allow }: { allow: readonly string[] }): Guard {
     return allowed ? null : `${text} is a ${address.range()} address`;
   };
 
-  // The judgement depends on nothing else, and a monitor asks for the same one again and again.
+  // Cached: the result depends on nothing else, and monitors repeat the same addresses.
   const judged = new Map<string, string | null>();
   return {
     refusal(address, host) {

@@ -27,17 +27,17 @@ export interface ProbeContext {
   /** Decides which addresses this agent may touch. */
   readonly guard: Guard;
   readonly resolver?: ResolverSettings;
-  /** The one address that `host` stands for in this attempt, where each is checked on its own. */
+  /** The one address used for `host` in this attempt, if addresses are checked separately. */
   readonly pinned?: { readonly host: string; readonly address: string };
   /** W3C trace context to send along, where the check wants it. */
   readonly traceparent?: string;
-  /** What the agent calls itself to targets; owners tell regions apart by it. */
+  /** Sent to targets, whose owners can identify the region by it. */
   readonly userAgent?: string;
   /** The programs that `type: plugin` may run; none without them. */
   readonly pluginHost?: PluginHost;
   /** Values for the definition's `secretRef`s. They never appear in an attempt. */
   readonly secrets?: Secrets;
-  /** Whether a failed attempt is to say what its answer tells of the reason (`clues`). */
+  /** Whether a failed attempt collects `clues` about the cause from the response. */
   readonly investigate?: boolean;
 }
 
@@ -72,8 +72,8 @@ export interface Attempt {
 }
 
 /**
- * Probes once, over a fresh connection. Never throws: whatever the target does is a failure of
- * the attempt, and a fault of our own is the failure `internal_error`, which abstains.
+ * Probes once, over a fresh connection. Never throws: whatever the target does is a failure of the
+ * attempt, and a bug is the failure `internal_error`, which abstains.
  */
 export type Probe<C extends CheckDefinition> = (
   check: C,

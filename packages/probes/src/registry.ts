@@ -27,13 +27,13 @@ export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
   smtp: probeSmtp,
   journey: probeJourney,
   plugin: probePlugin,
-  /** The job reports in by itself. */
+  /** Heartbeats are pushed, not probed. */
   heartbeat: probeUnsupported,
 };
 
 /** The probe of the check's own kind, unless nothing may answer there. */
 export function probeOf(check: CheckDefinition): Probe<CheckDefinition> {
   if (check.expect === 'down') return probeClosed;
-  // That the value fits the key is what the type of the registry says.
+  // The registry's type guarantees that the probe matches the check.
   return PROBES[check.type] as Probe<CheckDefinition>;
 }

@@ -23,10 +23,10 @@ const SPOKEN: ReadonlySet<FailureClassV1> = new Set(['server_error', 'client_err
 /**
  * Runs the check until it is up, its policy ends, or its time does. The last attempt is final.
  *
- * Retried are only the classes that the policy names, never a fault of our own. The back-off
- * doubles with each attempt and is drawn from 0 to its full length ("full jitter"); after an
- * answer of the server (429, 5xx) it is waited in full, or as long as `Retry-After` says. The
- * check's timeout covers all attempts.
+ * Only the failure classes in the policy are retried, never internal errors. The back-off doubles
+ * with each attempt and is drawn from 0 to its full length ("full jitter"); after an answer of the
+ * server (429, 5xx) it is waited in full, or as long as `Retry-After` says. The check's timeout
+ * covers all attempts.
  */
 export async function runCheck(
   check: CheckDefinition,
@@ -59,7 +59,7 @@ async function runPolicy(
   }
 }
 
-/** A retry that was cut short says nothing: the failure that it was to make sure of stands. */
+/** A retry that was cut short proves nothing, so the earlier failure counts. */
 function withWarningOf({ detail }: Failure) {
   return (attempt: Attempt, index: number, { length }: readonly Attempt[]): Attempt => {
     if (index < length - 1) return attempt;

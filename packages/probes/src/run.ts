@@ -26,7 +26,7 @@ import { redacted, withoutSecrets } from './secrets.ts';
 import { stalledMs, watchStalls } from './stalls.ts';
 
 const MAX_EXCERPT_CHARS = 512;
-/** Of one attempt; more would say no more. */
+/** Per attempt. */
 export const MAX_WARNINGS = 16;
 const MAX_WARNING_CHARS = 300;
 /** Classes that say no more than that no answer came. */
@@ -68,7 +68,7 @@ export class Run {
   readonly document = new Document(this.answer);
   /** Content that the report may quote when the attempt fails. */
   quotable: Buffer | null = null;
-  /** Said at the end of the reason when the answer is not as it should be. */
+  /** Appended to the failure reason for an unexpected response. */
   remark: string | null = null;
   stage: Stage = 'resolve';
 
@@ -86,7 +86,7 @@ export class Run {
   private timer: NodeJS.Timeout | undefined;
   /** When the target last had nothing to wait for from us. */
   private handedOverAt = 0;
-  /** Time that the deadline was put off by, as this process had stood still for as long. */
+  /** How far the deadline was extended to make up for stalls of this process. */
   private givenBackMs = 0;
   private readonly unwatchStalls = watchStalls();
   private readonly waiting: ((failure: ProbeFailure) => void)[] = [];
@@ -196,7 +196,7 @@ export class Run {
     while (this.closers.length > 0) this.closers.pop()?.();
   }
 
-  /** Of the whole attempt so far, or at its end; without the time in which this process stood still. */
+  /** The attempt's duration so far, or in total, excluding stalls of this process. */
   elapsedUs(): number {
     return microsBetween(this.startedAt, this.endedAt ?? performance.now());
   }
@@ -256,7 +256,7 @@ export class Run {
     return null;
   }
 
-  /** Of the target's time: what this process stood still for, and has not given back. */
+  /** Time that the target lost to stalls of this process and has not been given back. */
   private lostMs(): number {
     // A handshake and a look-up are several turns in one.
     const isOneTurn = this.stage === 'connect' || this.stage === 'exchange';
@@ -332,7 +332,7 @@ function outcomeOf(failure: Failure | null): Attempt['outcome'] {
     : 'abstain';
 }
 
-/** Without the time in which this process stood still. */
+/** Excludes stalls of this process. */
 function microsBetween(from: number, until: number): number {
   return Math.max(0, Math.round((until - from - stalledMs(from, until)) * 1_000));
 }

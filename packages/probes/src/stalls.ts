@@ -1,9 +1,8 @@
 /**
- * Times in which this process stood still: stopped, starved of processor time, or busy with
- * something else. A target did not have what went by before its request was sent, and was no
- * slower for what went by after its answer had come.
+ * Tracks stalls of this process: suspended, starved of CPU, or busy. A target is not charged for a
+ * stall before its request was sent or after its response arrived.
  *
- * Seen by a tick that comes late, and only while somebody watches.
+ * Stalls are detected by a late timer tick, which runs only while there are watchers.
  */
 const TICK_MS = 25;
 /** Shorter ones are how every busy process is; together they would keep real outages unseen. */
@@ -38,12 +37,12 @@ export function watchStalls(): () => void {
   };
 }
 
-/** Milliseconds between two times (monotonic) in which this process stood still. */
+/** Stalled milliseconds between two monotonic times. */
 export function stalledMs(from: number, until: number): number {
   // The tick of a stall that has just ended may be due and not have come yet.
   if (watchers > 0) noteStall(until);
   let ms = 0;
-  // The newest first: mostly there is none since `from`.
+  // Newest first: usually there is none since `from`.
   for (let i = stalls.length - 1; i >= 0; i -= 1) {
     const stall = stalls[i];
     if (stall === undefined || stall.to <= from) break;

@@ -4,7 +4,7 @@ import type { AnomalyKind } from './api/anomalies.ts';
 import { misfit } from './checks/input.ts';
 import { Strict } from './schema.ts';
 
-/** `off`: nothing is learnt. `show`: seen in the API and in metrics. `alert`: people are notified too. */
+/** `off`: nothing is learnt. `show`: seen in the API and in metrics. `alert`: also notifies. */
 const AnomalyMode = Type.Enum(['off', 'show', 'alert']);
 const Z = Type.Number({ minimum: 1, maximum: 100 });
 const Times = Type.Number({ minimum: 1.1, maximum: 1_000 });
@@ -61,7 +61,7 @@ export function completeAnomalies(input: AnomaliesInput | undefined): {
 } {
   const given = typeof input === 'string' ? { mode: input } : (input ?? {});
   const policy = { ...DEFAULTS, ...given };
-  // What is said twice is not kept.
+  // Drop a redundant setting.
   const { shape, ...others } = policy;
   const complete = shape === undefined || shape === policy.mode ? others : policy;
   const isDefault =

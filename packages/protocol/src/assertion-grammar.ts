@@ -81,8 +81,8 @@ const RULES: Readonly<Record<string, Rule>> = {
  * Parses one assertion. `where` is the JSON pointer of the text, for the error.
  *
  * Throws `assertion.invalid`, with the column (from 1) and what was expected there. Regular
- * expressions, JSON paths and schemas are taken as they stand: `validateCheck` of the probes
- * package compiles them.
+ * expressions, JSON paths and schemas are not checked here: `validateCheck` of the probes package
+ * compiles them.
  */
 export function parseAssertion(text: string, where?: string): Assertion {
   const cursor = new Cursor(text, where);

@@ -5,7 +5,7 @@ import type { CheckType } from './check.ts';
 type Subject = Assertion['subject'];
 
 const CERTIFICATE: readonly Subject[] = ['cert.daysLeft', 'tls.version', 'tls.cipher'];
-/** Of everything that is asked. */
+/** Available for every probed check type. */
 const ANY: readonly Subject[] = ['latency', 'warnings'];
 const CONTENT: readonly Subject[] = ['body', 'json', 'jsonSchema', 'size', 'sha256'];
 
@@ -23,7 +23,7 @@ const SUBJECTS: Readonly<Record<CheckType, ReadonlySet<Subject>>> = {
   /** The content is what the program printed; JSON paths look at its performance data. */
   plugin: new Set([...ANY, 'body', 'json']),
   heartbeat: new Set(),
-  /** Of the whole; each step has its own. */
+  /** For the whole journey; steps have separate assertions. */
   journey: new Set(ANY),
 };
 

@@ -1,5 +1,5 @@
 /**
- * Assertions: what an answer must be. People write them as text (`assertion-grammar.ts`, and
+ * Assertions: conditions on a response. Users write them as text (`assertion-grammar.ts`, and
  * docs/assertions.md); a definition holds the objects below, one spelling for each meaning.
  */
 import Type, { type Static } from 'typebox';
@@ -128,7 +128,7 @@ export const Assertion = Type.Union([
   }),
   /** Echo requests without an answer, in percent. */
   number('loss'),
-  /** How many things were odd about an answer that is up all the same. */
+  /** The number of warnings about a response that still counts as up. */
   number('warnings'),
 ]);
 export type Assertion = Static<typeof Assertion>;

@@ -40,7 +40,7 @@ type Opened<T> = T extends SecretRef
       ? { [Key in keyof T]: Opened<T[Key]> }
       : T;
 
-/** Of one kind, or of any. */
+/** A channel with its secrets, of one type or any. */
 export type OpenedChannel<T extends ChannelType = ChannelType> = T extends ChannelType
   ? Opened<Extract<Channel, { type: T }>>
   : never;
@@ -71,15 +71,15 @@ function requireAddresses(input: Readonly<Record<string, unknown>>): void {
   }
 }
 
-/** A secret's place in its channel; `name` is what its reference has said so far. */
+/** A secret's position in its channel, and the `name` of its current reference. */
 export interface KeptSecret {
   readonly name: string;
   readonly pointer: string;
 }
 
 /**
- * Puts references in the place of secrets, named after their fields, and the secrets aside. `keep`
- * gives the stored value that a reference in the input stands for, or throws.
+ * Replaces secrets with references named after their fields, and returns the secrets separately.
+ * `keep` resolves a reference in the input to its stored value, or throws.
  */
 export function publishChannel(
   input: ChannelInput,

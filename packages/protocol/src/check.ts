@@ -12,7 +12,7 @@ import { TcpCheck } from './checks/tcp.ts';
 import { TlsCheck } from './checks/tls.ts';
 import { WebsocketCheck } from './checks/websocket.ts';
 
-/** One schema per check kind, told apart by `type`; adding a kind is a file and a line. */
+/** One schema per check kind, discriminated by `type`; adding a kind is a file and a line. */
 export const CheckDefinition = Type.Union([
   HttpCheck,
   TcpCheck,
@@ -35,7 +35,7 @@ export type CheckType = CheckDefinition['type'];
  */
 export const LATER_CHECK_TYPES: readonly CheckType[] = ['journey', 'plugin'];
 
-/** What the check looks at, for people and for the record's subject. */
+/** The check's target, for display and for the record's subject. */
 export function targetOf(check: CheckDefinition): string {
   switch (check.type) {
     case 'http':

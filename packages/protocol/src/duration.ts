@@ -1,4 +1,4 @@
-/** Durations as people write them (`30s`, `1m30s`, `500ms`) and as code holds them (ms). */
+/** Converts between written durations (`30s`, `1m30s`, `500ms`) and milliseconds. */
 import { TrustMonitorError } from './errors.ts';
 
 const UNIT_MS: Readonly<Record<string, number>> = {
@@ -9,7 +9,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** Other spellings of the units. A month has no fixed length: `mo` is none of them. */
+/** Other spellings of the units. `mo` is not supported: a month has no fixed length. */
 const UNITS: Readonly<Record<string, string>> = {
   ms: 'ms(?:ecs?)?|milliseconds?',
   s: 's(?:ecs?|econds?)?',
@@ -77,7 +77,7 @@ const SPAN_UNITS = [
   ['s', 1_000],
 ] as const;
 
-/** For people, to the second, in the two largest units: `1 h 5 min`. */
+/** Formats for display, to the second, in the two largest units: `1 h 5 min`. */
 export function formatSpan(ms: number): string {
   let rest = Math.max(0, Math.round(ms / 1_000) * 1_000);
   const counts = SPAN_UNITS.map(([unit, size]) => {

@@ -7,7 +7,7 @@
  * the same codes, and a test keeps the two equal.
  */
 export const ERROR_CATALOGUE = {
-  // Input somebody wrote
+  // User input
   'config.invalid': { title: 'Missing or invalid setting', http: 400 },
   'input.malformed': { title: 'Malformed input', http: 400 },
   'input.invalid': { title: 'Invalid input', http: 422 },
@@ -102,8 +102,8 @@ export interface FieldError {
 }
 
 /**
- * `required`: by the schema; `missing`: by the rest of the input. `value`: what stands there is not
- * what `detail` expects.
+ * `required`: by the schema; `missing`: by the rest of the input. `value`: the value is not what
+ * `detail` expects.
  */
 export type FieldFault = 'required' | 'missing' | 'unknown' | 'empty' | 'value';
 

@@ -12,7 +12,7 @@ interface ClassFacts {
   readonly kind: FailureKind;
   /** Whose fault it is taken to be, unless the probe knows better. */
   readonly attribution: 'target' | 'resolver' | 'network' | 'self';
-  /** Retried by the default retry policy: a transport failure that may pass by itself. */
+  /** Retried by default: a transport failure that may be temporary. */
   readonly transient: boolean;
   /** The class in words, as a message to a person says it. */
   readonly words: string;
@@ -45,8 +45,8 @@ const own = (words: string): ClassFacts => ({
 
 /**
  * The classes of format 1 of signed results. Closed: its readers, and agents that take a retry
- * policy, refuse any other. Some cannot be told from one another by anybody outside the target;
- * each such class says so here.
+ * policy, refuse any other. Some are indistinguishable from outside the target; each such class says
+ * so here.
  */
 const FORMAT_1 = {
   /** NXDOMAIN, from the authority or from a resolver that makes it up. */
@@ -109,7 +109,7 @@ const SINCE_FORMAT_2 = {
     ...own('the job came too late to give the target its whole timeout'),
     countsAs: 'job_expired',
   },
-  /** Of a check that expects its target down. */
+  /** For a check that expects its target to be down. */
   unexpectedly_up: {
     ...application('something answers where nothing may'),
     countsAs: 'assertion_failed',
@@ -118,7 +118,7 @@ const SINCE_FORMAT_2 = {
   plugin_critical: { ...application('the plugin reports CRITICAL'), countsAs: 'assertion_failed' },
   /** It says so, or did not get to say anything: no word about the target. */
   plugin_unknown: { ...own('the plugin could not tell'), countsAs: 'unsupported' },
-  /** Browsers that fetch or remember it open the site all the same; programs do not. */
+  /** Browsers that fetch or cache it still open the site; other clients fail. */
   tls_missing_intermediate: {
     ...transport('the server does not send its intermediate certificate', false),
     countsAs: 'tls_cert_untrusted',

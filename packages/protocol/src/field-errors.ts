@@ -8,7 +8,7 @@ import type { FieldError } from './errors.ts';
 import type { RawError } from './meant-branch.ts';
 import { escapePointer } from './pointer.ts';
 
-/** So many fields are named for one input; of more the last entry says how many. */
+/** The most errors listed for one input; the last entry counts the rest. */
 const MAX_FIELD_ERRORS = 1_000;
 
 /** Field errors of one input, the deepest first: a union reports its own failure too. */
@@ -42,7 +42,7 @@ function expand(error: RawError): FieldError[] {
         detail: 'is required',
         kind: 'required',
       }));
-    // Said again of each unknown field, as `schema is false`.
+    // Repeated for each unknown field, as `schema is false`.
     case 'boolean':
       return [];
     case 'minLength':

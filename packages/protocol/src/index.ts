@@ -41,7 +41,7 @@ export * from './uuid7.ts';
 export * from './verdict.ts';
 export * from './written-monitor.ts';
 
-// Of these a part is for this package alone.
+// These modules are partly internal.
 export { AnomalyPolicy, anomalyModeOf, anomalyPolicyOf } from './anomalies.ts';
 export {
   Assertion,

@@ -1,4 +1,4 @@
-/** Windows of maintenance as people write them, in YAML and over the API, and how they are kept. */
+/** Maintenance windows: their input form in YAML and the API, and their stored form. */
 import Type, { type Static } from 'typebox';
 import { DurationInput, misfit, missing } from './checks/input.ts';
 import { formatDuration, parseDuration } from './duration.ts';
@@ -7,7 +7,7 @@ import { Selector } from './selector.ts';
 import { Instant, formatTimestamp, parseInstant } from './time.ts';
 import { inputParserOf, writtenText } from './text.ts';
 
-/** Stated in public before a window begins: it should not name people. */
+/** Published before a window begins, so it should not name people. */
 const Reason = Type.String({
   minLength: 1,
   maxLength: 500,
@@ -50,7 +50,7 @@ const About = {
 export const MaintenanceInput = Strict({ id: Slug, selector: Selector, ...When, ...About });
 export type MaintenanceInput = Static<typeof MaintenanceInput>;
 
-/** A window that stands inside the monitor that it is about; its id is made of the monitor's. */
+/** A window written inside a monitor. Its id is derived from the monitor's. */
 export const MonitorMaintenanceInput = Strict({ id: Type.Optional(Slug), ...When, ...About });
 export type MonitorMaintenanceInput = Static<typeof MonitorMaintenanceInput>;
 

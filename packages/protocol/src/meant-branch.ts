@@ -1,8 +1,8 @@
 /**
- * What is wrong with a value, where its schema holds unions that are told apart by their `type`.
+ * Errors of a value whose schema has unions discriminated by `type`.
  *
- * Every branch refuses a value that is wrong in one of them, and a validator stops after a few
- * errors: so the branch that the value means is asked alone.
+ * An invalid value fails every branch, and the validator stops after a few errors. So only the
+ * intended branch is validated.
  */
 import type { TSchema } from 'typebox';
 import { Errors } from 'typebox/schema';

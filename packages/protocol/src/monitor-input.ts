@@ -1,4 +1,4 @@
-/** Monitors as people write them, in YAML and over the API, and how they become complete. */
+/** The input form of monitors, in YAML and the API. */
 import Type, { type Static } from 'typebox';
 import { AnomaliesInput, completeAnomalies, refuseAnomalies } from './anomalies.ts';
 import { Assertion } from './assertion.ts';
@@ -39,7 +39,7 @@ import { slugOf } from './slug.ts';
 import { inputParserOf, writtenText } from './text.ts';
 import { completeTraffic, isTrafficAssertion } from './traffic-assertion.ts';
 
-/** Those that have a block of their own name. */
+/** Check types with a block named after them. */
 const KINDS = [
   'http',
   'tcp',
@@ -120,7 +120,7 @@ export const MonitorInput = Strict({
   plugin: Type.Optional(PluginInput),
   arguments: Type.Optional(ArgumentsInput),
   heartbeat: Type.Optional(HeartbeatInput),
-  /** Of a journey. */
+  /** For a journey. */
   steps: Type.Optional(StepsInput),
   expect: ExpectInput,
   expected_status: Type.Optional(Type.Integer({ minimum: 100, maximum: 599 })),
@@ -158,8 +158,8 @@ export interface CompletedMonitor {
 /**
  * Fills in every default and checks what a schema cannot.
  *
- * Errors carry the JSON pointer of the field, relative to the monitor. The monitor's secrets are
- * left out: whoever stores it calls `completeMonitorWithSecrets`.
+ * Errors carry the JSON pointer of the field, relative to the monitor. The monitor's secrets are left
+ * out: to store it, call `completeMonitorWithSecrets`.
  */
 export function completeMonitor(input: MonitorInput, defaults: MonitorDefaults = {}): Monitor {
   return completeMonitorWithSecrets(input, defaults).monitor;
@@ -168,8 +168,8 @@ export function completeMonitor(input: MonitorInput, defaults: MonitorDefaults =
 /**
  * Like `completeMonitor`, with the secret values beside the monitor.
  *
- * A `secretRef` in the input (somebody edits what the API showed) has no value in `secrets`: the
- * caller keeps the one it has under that name, and refuses the input if there is none.
+ * A `secretRef` in the input (a user edits what the API showed) has no value in `secrets`: the caller
+ * keeps the one it has under that name, and refuses the input if there is none.
  */
 export function completeMonitorWithSecrets(
   input: MonitorInput,

@@ -1,4 +1,4 @@
-/** Monitors as the engine holds them; `monitor-input.ts` is what people write. */
+/** Complete monitors, as the engine uses them. `monitor-input.ts` has the input form. */
 import Type, { type Static } from 'typebox';
 import { AnomalyPolicy } from './anomalies.ts';
 import { CheckDefinition } from './check.ts';
@@ -30,15 +30,15 @@ export const Monitor = Strict({
   ),
   policy: DecisionPolicy,
   check: CheckDefinition,
-  /** Whom to tell; null: every channel there is. */
+  /** The channels to notify; null for all. */
   alerts: Nullable(
     Type.Array(
       Strict({
         notify: Slug,
         onResolve: Type.Boolean(),
-        /** Told only while it is open and not acknowledged for so long; absent: at once. */
+        /** Notify only once the alert has been open and unacknowledged this long; absent: immediately. */
         afterMs: Type.Optional(Type.Integer({ minimum: 1, maximum: 604_800_000 })),
-        /** Told again so often while it is open and not acknowledged; absent: never. */
+        /** Repeat at this interval while it is open and unacknowledged; absent: never. */
         remindEveryMs: Type.Optional(Type.Integer({ minimum: 60_000, maximum: 604_800_000 })),
       }),
       { maxItems: 16 },
@@ -49,7 +49,7 @@ export const Monitor = Strict({
     Type.Array(Dependency, { minItems: 1, maxItems: 32, uniqueItems: true }),
   ),
   runbook: Nullable(Type.String({ maxLength: 2_048 })),
-  /** Absent: nothing is promised. */
+  /** Absent if the monitor has no SLO. */
   slo: Type.Optional(ServiceLevel),
   /** Absent for the defaults: `anomalyPolicyOf` knows them. */
   anomalies: Type.Optional(AnomalyPolicy),

@@ -1,8 +1,6 @@
 /**
- * Checks that somebody asks for once. Agents take their jobs like any other, and sign their
- * results; but the name that stands where a monitor's would is one that no monitor can have, and
- * the id that stands for the round is that of the check. So no such result is a vote in any
- * round, whatever is done with it later.
+ * One-off checks. Agents run and sign them like any job, but under a name that no monitor can have,
+ * and with the check's id as the round. So their results can never be replayed as votes.
  */
 export const ONE_OFF = 'one-off-check';
 

@@ -14,7 +14,7 @@ export function isPartlyUp(
   return addresses === 'all' && result.outcome === 'up' && failedStep(result) !== undefined;
 }
 
-/** Why an attempt failed, or what one address of it failed with; null when all is well. */
+/** The failure of an attempt, or of one of its addresses; null if there is none. */
 export function failureSeen(result: Result): Failure | null {
   if (result.failure !== null) return result.failure;
   const { name, failure } = failedStep(result) ?? {};

@@ -3,7 +3,10 @@
 /** What binary fractions are off by: 0.29 of 100,000 is 28,999.999999999996. */
 const ROUNDING = 1e-6;
 
-/** Of a share from 0 to 1, cut to `digits` and not rounded: what was missed by a little was missed. */
+/**
+ * A share from 0 to 1 as a percentage. Truncated to `digits`, so that a near miss never rounds up to
+ * the target.
+ */
 export function percentOf(share: number, digits: number): number {
   const scale = 10 ** digits;
   const whole = 100 * scale;

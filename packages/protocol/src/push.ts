@@ -1,6 +1,6 @@
 /**
- * Who votes on heartbeat monitors: nobody can probe a job that reports in by itself, so the
- * coordinator votes on what it was told, with a vote key of its own in the key ring.
+ * The voter for heartbeat monitors. They cannot be probed, so the coordinator votes on the pings it
+ * received, with a dedicated key in the key ring.
  */
 import type { Member } from './evidence/record.ts';
 import type { RingKey } from './evidence/keyring.ts';

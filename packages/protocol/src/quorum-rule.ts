@@ -1,4 +1,4 @@
-/** How many voting groups must agree, as people write it and as the engine counts it. */
+/** How many voting groups must agree: the input form, and the resulting count. */
 import { TrustMonitorError } from './errors.ts';
 
 /** A quorum rule in its canonical spelling: `majority`, `all`, `any`, `2`, `2/3` or `60%`. */

@@ -1,6 +1,6 @@
 /**
- * Who hears of an alert, as a tree: a node is for the alerts that fit it, and what it does not say
- * it has from the node above it. `RoutingInput` is what people write, `Routing` is complete.
+ * The routing tree. A node applies to the alerts that match it, and inherits unset fields from its
+ * parent. `RoutingInput` is the input form; `Routing` is complete.
  */
 import Type, { type Static } from 'typebox';
 import { durationAt, DurationInput, misfit } from './checks/input.ts';
@@ -25,7 +25,7 @@ const GroupBy = Type.Array(
   { maxItems: 8 },
 );
 
-/** While people sleep: alerts wait, but for those that are as severe as `minSeverity` or worse. */
+/** Hours in which alerts below `minSeverity` are held. */
 export const QuietHours = Strict({
   from: TimeOfDay,
   /** Before or at `from`: on the next day. */
@@ -88,7 +88,7 @@ export type RoutingInput = Static<typeof RoutingInput>;
 const Leaf = Strict(COMPLETE);
 const Twig = Strict({ ...COMPLETE, routes: below(Leaf) });
 const Branch = Strict({ ...COMPLETE, routes: below(Twig) });
-/** The root of the tree. Empty: every channel hears of everything. */
+/** The root of the tree. If empty, all alerts go to all channels. */
 export const Routing = Strict({ ...COMPLETE, routes: below(Branch) });
 export type Routing = Static<typeof Routing>;
 
@@ -146,14 +146,14 @@ function short(value: string | number, pointer: string): number {
   return ms;
 }
 
-/** How long after the beginning somebody is notified. */
+/** Parses the delay from an alert's start to its notification. */
 export function delayAt(value: string | number, pointer: string): number {
   const ms = durationAt(value, 0, pointer);
   if (ms > 7 * DAY_MS) throw misfit(pointer, 'must be at most 7d');
   return ms;
 }
 
-/** How often people are reminded. */
+/** Parses a reminder interval. */
 export function reminderAt(value: string | number, pointer: string): number {
   const ms = durationAt(value, 0, pointer);
   if (ms < SHORTEST_REMINDER_MS) throw misfit(pointer, 'must be at least 1m');

@@ -35,8 +35,8 @@ function fitsOne(
 }
 
 /**
- * In time linear in both, whatever the pattern: the parts between stars are looked for from left
- * to right, and the last stands at the end.
+ * Linear time for any pattern: the parts between stars are searched left to right, and the last is
+ * anchored at the end.
  */
 function fits(value: string | null | undefined, pattern: string): boolean {
   if (value === null || value === undefined) return false;

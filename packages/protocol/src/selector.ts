@@ -6,7 +6,7 @@ import Type, { type Static } from 'typebox';
 import { Slug, Strict } from './schema.ts';
 import { writtenText } from './text.ts';
 
-/** `*` stands for any characters, none included. */
+/** `*` matches zero or more characters. */
 const Pattern = writtenText(Type.String({ minLength: 1, maxLength: 200 }));
 const Patterns = Type.Optional(Type.Array(Pattern, { minItems: 1, maxItems: 64 }));
 

@@ -1,4 +1,4 @@
-/** Service level objectives, as people write them and as they are held. */
+/** Service level objectives: their input form and their stored form. */
 import Type, { type Static } from 'typebox';
 import { DurationInput, misfit } from './checks/input.ts';
 import { parseDuration } from './duration.ts';
@@ -39,9 +39,9 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 export const DEFAULT_WINDOW_MS = 30 * DAY_MS;
 
-/** What is promised: of the time, and of the answers. */
+/** The targets for availability and latency. */
 export const ServiceLevel = Strict({
-  /** Of the time that was measured, the share that has to be good; per cent. */
+  /** The percentage of measured time that must be good. */
   target: Percent,
   /** The rolling time that it is about. */
   windowMs: Type.Integer({ minimum: DAY_MS, maximum: 90 * DAY_MS }),
@@ -50,14 +50,14 @@ export const ServiceLevel = Strict({
   /** What time with these verdicts counts as; `up` is good, `down` bad, `unknown` neither. */
   degraded: CountsAs,
   partial: CountsAs,
-  /** Of the good answers, the share that has to come within the threshold; null: all the same. */
+  /** The share of good responses that must meet the threshold; null without a latency target. */
   latency: Nullable(
     Strict({ thresholdMs: Type.Integer({ minimum: 1, maximum: 600_000 }), target: Percent }),
   ),
 });
 export type ServiceLevel = Static<typeof ServiceLevel>;
 
-/** `pointer`: where the input stands. */
+/** `pointer` locates the input, for errors. */
 export function completeServiceLevel(input: ServiceLevelInput, pointer: string): ServiceLevel {
   const { latency, source } = input;
   const verdict = (['degraded', 'partial'] as const).find((name) => input[name] === 'bad');

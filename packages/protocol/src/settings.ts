@@ -1,4 +1,4 @@
-/** Settings of a process: each read on its own, so that every fault is said at once. */
+/** Reads each setting of a process separately, so that all errors are reported together. */
 import { TrustMonitorError, isTrustMonitorError } from './errors.ts';
 
 type Readers = Readonly<Record<string, () => unknown>>;

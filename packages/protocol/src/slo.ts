@@ -26,7 +26,7 @@ export const Slo = Strict({
   name: Type.String({ minLength: 1, maxLength: 200 }),
   selector: Selector,
   level: ServiceLevel,
-  /** Whom to tell; null: every channel there is. */
+  /** The channels to notify; null for all. */
   alerts: Nullable(
     Type.Array(Strict({ notify: Slug, onResolve: Type.Boolean() }), { maxItems: 16 }),
   ),

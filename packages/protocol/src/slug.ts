@@ -1,8 +1,9 @@
 /**
- * Ids made of names: a pure function, so that a monitor without an id keeps the one it has.
+ * Derives ids from names, deterministically, so that a monitor without an explicit id keeps the same
+ * one.
  *
- * What is written in Latin letters is its own id. Of any other script only digits and scattered Latin
- * letters would be left, which many names share: a digest of the whole name tells those apart.
+ * A name in Latin letters maps directly. Other scripts would leave only digits and stray letters,
+ * which collide, so a digest of the whole name is added.
  */
 const MAX_LENGTH = 63;
 const DIGEST_LENGTH = 10;

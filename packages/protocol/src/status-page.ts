@@ -1,4 +1,4 @@
-/** A public status page, as people write it and as it is kept: what outsiders may see of monitors. */
+/** Status pages, the public view of monitors: their input form and their stored form. */
 import Type, { type Static } from 'typebox';
 import { Selector } from './selector.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from './schema.ts';
@@ -115,7 +115,7 @@ export const StatusPageFiles = Strict({
       path: Type.String(),
       type: Type.String(),
       text: Type.String(),
-      /** Of a file that is no text: how its bytes are in `text`. */
+      /** For a binary file: how `text` encodes its bytes. */
       encoding: Type.Optional(Type.Literal('base64')),
     }),
   ),

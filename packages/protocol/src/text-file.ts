@@ -1,8 +1,8 @@
 /**
- * Text files as people, Windows and spreadsheets save them -> text.
+ * Decodes text files as editors, Windows and spreadsheets save them.
  *
  * A byte order mark says which Unicode it is; without one it is UTF-8, or UTF-16 where every other
- * byte of its beginning is zero. A legacy code page cannot be told from another: that is refused.
+ * byte of its beginning is zero. Legacy code pages are ambiguous, and rejected.
  */
 import { TrustMonitorError } from './errors.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Texts that people write: names, reasons, notes. They may be of any script. What cannot be seen and changes the
- * text around it (control characters, terminal escapes, direction overrides) is left out before anything looks at
- * them, so that a text stays one wherever it is shown. docs/api.md has the rule.
+ * User text in any script: names, reasons, notes. Invisible characters that affect their surroundings
+ * (control characters, terminal escapes, direction overrides) are removed before validation, so the
+ * text is safe to show anywhere. docs/api.md has the rule.
  */
 import type { Static, TSchema } from 'typebox';
 import { parseJsonText, parserOf, type Parser } from './parse.ts';
@@ -11,7 +11,7 @@ export type TextKind = 'line' | 'lines';
 
 const MARK = '~text';
 
-/** The schema for text that people write; in documents it looks as before. */
+/** Marks a schema as user text, without changing its documentation. */
 export function writtenText<S extends TSchema>(schema: S, kind: TextKind = 'line'): S {
   const properties = Object.getOwnPropertyDescriptors(schema) as PropertyDescriptorMap;
   const mark = { value: kind, enumerable: false, configurable: true };
@@ -35,7 +35,7 @@ export function cleanText(text: string, kind: TextKind = 'line'): string {
   return VISIBLE.test(plain) ? plain : '';
 }
 
-/** For what people send: their texts are brought under the rule before the schema is held against them. */
+/** A parser for user input: sanitises its text, then validates it. */
 export function inputParserOf<S extends TSchema>(schema: S): Parser<Static<S>> {
   const parser = parserOf(schema);
   const clean = cleanerOf(schema) ?? ((value) => value);
@@ -57,7 +57,7 @@ interface Node {
   readonly patternProperties?: Readonly<Record<string, Node>>;
 }
 
-/** Null where no text that people write is in there. */
+/** Null if the schema contains no user text. */
 function cleanerOf(schema: Node): Cleaner | null {
   const kind = schema[MARK];
   if (kind !== undefined) {
@@ -71,7 +71,7 @@ function cleanerOf(schema: Node): Cleaner | null {
   return cleanerOfFields(schema) ?? cleanerOfRecord(schema);
 }
 
-/** Of objects that differ by their `type`, the one that is meant. */
+/** Picks the branch by the object's `type`. */
 function cleanerOfUnion(branches: readonly Node[]): Cleaner | null {
   const cleaners = branches.flatMap((branch) => {
     const clean = cleanerOf(branch);
@@ -101,7 +101,7 @@ function cleanerOfFields({ properties = {} }: Node): Cleaner | null {
   };
 }
 
-/** People write its keys too. */
+/** Its keys are user text too. */
 function cleanerOfRecord({ patternProperties = {} }: Node): Cleaner | null {
   const [schema] = Object.values(patternProperties);
   const clean = schema === undefined ? null : cleanerOf(schema);

@@ -3,8 +3,8 @@ import Type from 'typebox';
 import type { Timestamp } from './schema.ts';
 
 /**
- * An instant as people and their tools write it: RFC 3339, with a space for the T, an offset
- * without its colon (`git log`, `date +%z`) or `UTC` for the Z.
+ * A timestamp in common notations: RFC 3339, with a space for the T, an offset without its colon
+ * (`git log`, `date +%z`) or `UTC` for the Z.
  */
 export const Instant = (description = 'RFC 3339, with Z or an offset.') =>
   Type.String({

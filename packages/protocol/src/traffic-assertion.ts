@@ -69,8 +69,8 @@ function valueOf(subject: Subject, text: string): number | null {
 }
 
 /**
- * Those among all assertions of a monitor. They need to know whose requests are meant; as defaults they are
- * left out where nobody says.
+ * Picks the traffic assertions of a monitor. They need a service; those inherited from defaults are
+ * dropped if it has none.
  */
 export function completeTraffic(
   assertions: readonly unknown[] = [],
@@ -94,7 +94,7 @@ export function requireService(
   throw misfit(pointer, 'needs the label `service`: it says whose requests are meant');
 }
 
-/** As people write it; `parseTrafficAssertion` reads the same of it. */
+/** The inverse of `parseTrafficAssertion`. */
 export function formatTrafficAssertion({ subject, op, value }: TrafficAssertion): string {
   const isShare = subject === 'errorRate' || subject === 'saturation';
   const written = isShare

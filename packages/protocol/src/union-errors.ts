@@ -1,6 +1,6 @@
 /**
- * What is wrong with a value that fits no branch of a union. The validator reports the faults of
- * every branch; people meant one of them, and want to hear of that one.
+ * Errors of a value that fits no branch of a union. The validator reports every branch, but the user
+ * meant only one.
  */
 
 /** One fault, as the validator reports it. */
@@ -12,10 +12,10 @@ export interface RawError {
   readonly message: string;
 }
 
-/** Of each union, only the faults of the branch that the value comes closest to. */
+/** For each union, keeps only the errors of the closest branch. */
 export function settleUnions(errors: readonly RawError[]): RawError[] {
   const unions = errors.filter(({ keyword }) => keyword === 'anyOf');
-  // Inner ones first: what is left of them counts as a fault of the branch that they stand in.
+  // Inner unions first: their remaining errors count towards the enclosing branch.
   unions.sort((a, b) => b.schemaPath.length - a.schemaPath.length);
   return unions.reduce<RawError[]>(settle, [...errors]);
 }
@@ -59,7 +59,7 @@ function closest(branches: readonly RawError[][], union: RawError): RawError[] {
   return branches[distances.indexOf(Math.min(...distances))] ?? [];
 }
 
-/** Of one branch, or of a union inside it. */
+/** The types expected by a branch, or by a union inside it. */
 function typesIn({ params }: RawError): string[] {
   const { type, types } = params as { type?: string; types?: string[] };
   return types ?? (type === undefined ? [] : [type]);

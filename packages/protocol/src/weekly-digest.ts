@@ -1,4 +1,4 @@
-/** Who gets the weekly digest by email. */
+/** Recipients of the weekly email digest. */
 import Type, { type Static } from 'typebox';
 import { EMAIL } from './channels/email.ts';
 import { Nullable, Slug, Strict, Timestamp } from './schema.ts';

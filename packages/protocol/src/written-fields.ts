@@ -1,4 +1,4 @@
-/** What definitions hold, as fields that people would write. */
+/** Converts parts of definitions back to input fields. */
 import { formatAssertion, parseAssertion } from './assertion-grammar.ts';
 import type { Assertion } from './assertion.ts';
 import type { HttpAuth } from './checks/http.ts';

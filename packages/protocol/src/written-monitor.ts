@@ -55,7 +55,7 @@ function withoutUsual(full: Fields): Fields {
   return { ...rest, ...present(target), ...(block === 'steps' ? { steps: full['steps'] } : {}) };
 }
 
-/** Null where too little is said for a monitor. */
+/** Null if the fields are not enough for a monitor. */
 function usualOf(bare: Fields): Fields | null {
   try {
     return fullInput(completeMonitor(bare as MonitorInput));
@@ -64,7 +64,7 @@ function usualOf(bare: Fields): Fields | null {
   }
 }
 
-/** Equal for two inputs that complete to the same monitor; null for what is none. */
+/** Equal for two inputs that complete to the same monitor; null for invalid input. */
 function meaningOf(input: Fields): string | null {
   try {
     return JSON.stringify(completeMonitor(monitorInputParser.parse(input)));
@@ -152,7 +152,7 @@ function writtenAlert({
   });
 }
 
-/** A journey has no block: its steps stand beside the other fields. */
+/** A journey has no block: its steps are a top-level field. */
 const blockName = (type: string): string => (type === 'journey' ? 'steps' : type);
 
 function writtenEvidence(check: CheckDefinition): Fields | null {

@@ -44,7 +44,7 @@ function requestOf({ url, http, content }: JourneyStep, usual: Fields): Fields {
   return { url, ...settings, ...(content === undefined ? {} : writtenContent(content)) };
 }
 
-/** Without the one that every step has where nobody writes another. */
+/** Omits the default assertion of a step. */
 function writtenAssertions({ assertions }: JourneyStep): unknown[] | null {
   const written = assertions.map(writtenAssertion);
   const asked = assertions.filter(({ subject }) => subject === 'status').length;

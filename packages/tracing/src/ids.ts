@@ -1,6 +1,6 @@
 /**
- * Ids of spans that several processes speak of. They follow from the round, as the trace's id does:
- * an agent knows its parent without being told, and nothing about traces is in any message.
+ * Ids of spans shared between processes. Like the trace id, they are derived from the round, so
+ * messages carry no trace context.
  */
 import { createHash } from 'node:crypto';
 import type { Uuid7 } from '@trustmonitor/protocol';
@@ -9,7 +9,7 @@ export function roundSpanId(round: Uuid7): string {
   return spanIdOf('round', round);
 }
 
-/** Of what one region is asked in a round, also where it is asked twice. */
+/** The span of one region's job in a round, the same if the job is sent twice. */
 export function jobSpanId(round: Uuid7, region: string): string {
   return spanIdOf('job', round, region);
 }

@@ -2,7 +2,7 @@
 import type { Attributes, Span } from './span.ts';
 
 export interface Tracing {
-  /** False where nobody wants spans: they need not be gathered. */
+  /** False if tracing is off, so spans need not be collected. */
   readonly isOn: boolean;
   /** Takes the spans that `make` returns, now or never: it does not wait, and it does not throw. */
   record(make: () => readonly Span[]): void;
@@ -16,12 +16,12 @@ export interface TraceLog {
 }
 
 export interface TracingOptions {
-  /** Of the collector's traces; null: there is none. */
+  /** The collector's traces endpoint; null if there is none. */
   readonly url: string | null;
   /** `service.name`, unless `OTEL_SERVICE_NAME` says otherwise. */
   readonly service: string;
   readonly version: string;
-  /** Of the process, for every span. */
+  /** Process attributes, added to every span. */
   readonly attributes: Attributes;
   readonly log: TraceLog;
 }

@@ -1,4 +1,4 @@
-/** Where spans go: nowhere, or to a collector. Never in the way of what they tell of. */
+/** Exports spans to a collector, if one is set, without blocking the traced work. */
 import type { Tracing, TracingOptions } from './options.ts';
 
 export const TRACING_OFF: Tracing = {
@@ -17,7 +17,7 @@ export async function openTracing(options: TracingOptions): Promise<Tracing> {
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** An endpoint that is none, by the variable that names it. */
+/** An invalid endpoint, with the variable that holds it. */
 export class EndpointError extends Error {
   readonly variable: string;
 
@@ -40,7 +40,7 @@ export function tracesUrlIn(env: Environment): string | null {
     .toLowerCase()
     .split(/\s*,\s*/);
   if (!exporters.some((name) => name === '' || name === 'otlp')) return null;
-  // That of traces alone counts first, and is used as it stands.
+  // The traces-specific endpoint takes precedence and is used unchanged.
   const ofTraces = given(TRACES_ENDPOINT);
   if (ofTraces !== '') return httpUrl(TRACES_ENDPOINT, ofTraces);
   const ofAll = given(ENDPOINT);

@@ -1,22 +1,23 @@
 /**
- * When regions agree that a monitor does not answer as usual, and have done so for long enough. What
- * is unusual about an answer is for others to say (`latency.ts`, `shape.ts`).
+ * Decides when enough regions have seen unusual responses for long enough. What counts as unusual is
+ * defined elsewhere (`latency.ts`, `shape.ts`).
  *
  *     normal    -- enough rounds of outliers, for half a minute, and most regions agree --> anomalous
  *     anomalous -- as many rounds in which most regions do not agree any more -----------> normal
  *
  * A region agrees while its last answer in this run of rounds was an outlier. Enough regions are more
- * than half of those that have a baseline and were heard lately, and two wherever there are two. A
- * rotating round asks one region, so a run goes on over rounds of different regions: it ends as soon as
- * enough regions have answered as usual that the others are too few, or when more than one round in
- * three was usual; and each such round asks for one more of outliers.
+ * than half of those that have a baseline and reported recently, and two wherever there are two. A
+ * rotating round asks one region, so a run goes on over rounds of different regions: it ends as soon
+ * as enough regions have answered as usual that the others are too few, or when more than one round
+ * in three was usual; and each such round requires one more outlier round.
  *
- * Enough rounds are those that the monitor asks for, or more where outliers are usual: a service whose
- * cache misses one time in six has three of them in a row every few hours. So many are asked for that
- * chance alone, at the share of outliers that was seen lately, makes such a run less than once a year.
+ * Enough rounds are those that the monitor asks for, or more where outliers are usual: a service
+ * whose cache misses one time in six has three of them in a row every few hours. The number is chosen
+ * so that chance alone, at the share of outliers that was seen lately, makes such a run less than
+ * once a year.
  *
- * One that has begun ends with hysteresis (`raised`), or when a state has lasted for so long that
- * regions take it for the usual one: regions that learn agree to nothing.
+ * An anomaly ends with hysteresis (`raised`), or once regions adopt the new state as their baseline:
+ * a learning region never agrees.
  */
 
 /** `raised` is too much for the end of an anomaly, and too little for its beginning. */
@@ -44,7 +45,7 @@ export interface Agreement {
 
 interface Run {
   readonly sinceMs: number;
-  /** Number of its first round: answers before it are none of its own. */
+  /** The run's first round; earlier responses do not belong to it. */
   readonly sinceRound: number;
   readonly hits: number;
   readonly misses: number;
@@ -70,9 +71,9 @@ export const NO_AGREEMENT: Agreement = {
   outlierShare: 0,
 };
 
-/** However short the interval, an anomaly lasts at least so long before it is one. */
+/** The minimum duration of an anomaly, however short the interval. */
 const HELD_MS = 30_000;
-/** A region that was not heard in so many rounds is not asked any more. */
+/** A region that has not reported for this many rounds is treated as removed. */
 const FORGOTTEN_AFTER = 1_000;
 /** Rounds that the share of outliers is remembered for. */
 const SHARE_ROUNDS = 300;
@@ -89,8 +90,8 @@ export function remembered<R extends { readonly lastRound: number }>(
 }
 
 /**
- * Of an anomaly that goes on after a restart: where its end may have begun already. None of these regions
- * was heard since `sinceRound`, and each has its say before it can be over.
+ * Restores the run of an anomaly after a restart. Each of these regions must report after
+ * `sinceRound` before the anomaly can end.
  */
 export function reopenedRun(
   sinceMs: number,
@@ -210,7 +211,7 @@ class Council {
     );
   }
 
-  /** Null where nobody who answered has a baseline. */
+  /** Null if no region that responded has a baseline. */
   isOutlierRound(): boolean | null {
     const judged = this.#all.flatMap(({ level, lastRound }) =>
       level !== null && lastRound === this.#round ? [level] : [],

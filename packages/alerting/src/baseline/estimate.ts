@@ -39,7 +39,7 @@ export function estimateOf(logs: readonly number[]): Estimate | null {
   };
 }
 
-/** Of ascending values, at least one. */
+/** `sorted` is ascending and not empty. */
 export function medianOf(sorted: readonly number[]): number {
   return quantileOf(sorted, 0.5);
 }

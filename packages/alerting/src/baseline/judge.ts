@@ -6,7 +6,7 @@ import { logOf } from './window.ts';
 export interface AnomalyLimits {
   /** More standard deviations than this are an outlier. */
   readonly z: number;
-  /** More than so many times the mean is one too. */
+  /** A response slower than this multiple of the mean is also an outlier. */
   readonly times: number;
 }
 
@@ -23,14 +23,14 @@ export interface Reading {
   readonly isHourly: boolean;
 }
 
-/** Nobody waits for less: 2 ms instead of 1 ms is no trouble, whatever the deviation. */
+/** Smaller increases do not matter: 2 ms instead of 1 ms is harmless, whatever the deviation. */
 const LEAST_EXCESS_US = 5_000;
 /** An anomaly ends below this share of its limits, so that it does not come and go. */
 const HYSTERESIS = 2 / 3;
 
 /**
- * Only slowness is judged. With an estimate for the hour of the day the milder of the two verdicts
- * holds: what is slow at this hour every day is no news, nor is what was as slow all the last half hour.
+ * Judges slowness only. With an estimate for the hour of the day, the milder verdict wins: a latency
+ * that is normal for this hour, or for the last half hour, is no outlier.
  */
 export function judge(
   latencyUs: number,

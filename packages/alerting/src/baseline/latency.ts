@@ -72,7 +72,7 @@ export function outliersOf(state: LatencyState): { region: string; reading: Read
     .toSorted((a, b) => b.reading.z - a.reading.z);
 }
 
-/** Tells regions what is usual at this hour, and forgets what they knew of others. */
+/** Replaces each region's hourly estimates. */
 export function withHourly(
   state: LatencyState,
   hourly: ReadonlyMap<string, readonly HourlyEstimate[]>,

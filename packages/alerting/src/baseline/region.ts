@@ -3,7 +3,7 @@
  *
  *     learning -- twelve minutes with an answer ------------------> steady
  *     steady   -- an outlier -------------------------------------> suspect  (it is learnt: one in
- *                                                  many is usual, and the spread is to tell how many)
+ *                                                  many is usual, and the spread must reflect that)
  *     suspect  -- an outlier right after it ----------------------> held
  *     suspect  -- any other answer -------------------------------> steady
  *     held     -- an outlier -------------------------------------> held     (nothing is learnt: an
@@ -12,7 +12,7 @@
  *     held     -- for an hour ------------------------------------> learning (a lasting level is the
  *                                                  new one: all that was known is forgotten)
  *
- * The estimate is made again each minute, and only of what is learnt.
+ * The estimate is recomputed each minute, from learnt values only.
  */
 import { estimateOf, type Estimate } from './estimate.ts';
 import { judge, type AnomalyLimits, type Reading } from './judge.ts';
@@ -22,12 +22,12 @@ export interface RegionBaseline {
   readonly window: LatencyWindow;
   /** Null while too little is known. */
   readonly estimate: Estimate | null;
-  /** Of which minute the estimate is. */
+  /** The minute in which the estimate was computed. */
   readonly estimatedAt: number;
   /** Outliers one after another, and since which minute. */
   readonly outliers: number;
   readonly outlierSince: number;
-  /** What is usual at this hour of the day, and at the next; empty where nobody knows. */
+  /** Baselines for this hour of the day and the next; empty if unknown. */
   readonly hourly: readonly HourlyEstimate[];
 }
 
@@ -37,7 +37,7 @@ export interface HourlyEstimate {
   readonly estimate: Estimate;
 }
 
-/** So long a level is an anomaly; then it is what is usual. */
+/** After this long, an anomalous level becomes the new baseline. */
 const ACCEPTED_AFTER_MINUTES = 60;
 
 export const UNKNOWN_REGION: RegionBaseline = {

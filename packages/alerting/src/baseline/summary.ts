@@ -1,4 +1,4 @@
-/** What is known of a monitor's latency, for people: a line for each region. */
+/** A readable summary of a monitor's latency baseline, one line per region. */
 import type { LatencyState } from './latency.ts';
 import { hourlyAt } from './region.ts';
 import { sinceMinute } from './window.ts';
@@ -11,7 +11,7 @@ export interface BaselineSummary {
   readonly usual: UsualLatency | null;
   /** When the oldest answer came that the window holds; null when it holds none. */
   readonly sinceMs: number | null;
-  /** Of the newest answer: deviations above what is usual. Null while the region learns. */
+  /** How many deviations the latest response is above the baseline. Null while learning. */
   readonly z: number | null;
 }
 
@@ -21,7 +21,7 @@ export interface UsualLatency {
   readonly deviationUs: number;
   readonly meanUs: number;
   readonly samples: number;
-  /** Of this hour on other days; null where too few are known. */
+  /** The baseline for this hour on other days; null without enough data. */
   readonly hourly: { readonly medianUs: number; readonly deviationUs: number } | null;
 }
 

@@ -1,4 +1,4 @@
-/** What people are notified of an anomaly of latency. */
+/** The notification text for a latency anomaly. */
 import type { Reading } from './judge.ts';
 import { inMicros } from './summary.ts';
 

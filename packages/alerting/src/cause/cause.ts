@@ -12,7 +12,7 @@ import { blameDeployment, blameMaintenance, newestDeployment } from './rules/pla
 import { blameRateLimit, blameTellingText } from './rules/telling-text.ts';
 import { clockOf, type Scene } from './scene.ts';
 
-/** The first that finds something is taken: the more a finding says of the cause, the higher it stands. */
+/** The first match wins, so more specific rules come first. */
 const RULES: readonly Rule[] = [
   blameEndedCertificate,
   blameNames,

@@ -3,7 +3,7 @@ import type { Scene, Witness } from './scene.ts';
 
 /** What a rule makes of a scene. */
 export interface Blamed {
-  /** `the database`: named after "Likely". Null where the reason is all that can be said. */
+  /** Follows "Likely", as in `the database`. Null if only the reason is known. */
   readonly subject: string | null;
   /** Why, and where it is seen. */
   readonly said: Said;

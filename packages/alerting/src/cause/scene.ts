@@ -23,7 +23,7 @@ export interface Neighbour {
   readonly name: string;
   /** What they share: this monitor depends on it, or both are at one address or in one network. */
   readonly shares: 'dependency' | 'address' | 'network';
-  /** That address or network; null for a dependency. */
+  /** The shared address or network; null for a dependency. */
   readonly place: string | null;
   readonly failedAtMs: number;
   readonly reason: string;
@@ -48,7 +48,7 @@ export interface Scene {
   readonly findings: readonly RegionFinding[];
   readonly neighbours: readonly Neighbour[];
   readonly deployments: readonly DeployedBefore[];
-  /** Of this monitor, and of what it depends on. */
+  /** Maintenance of this monitor and its dependencies. */
   readonly maintenance: readonly PlannedWork[];
 }
 

@@ -4,7 +4,7 @@ import type { Result } from '@trustmonitor/protocol';
 /** The part of a result that is compared. */
 export type Seen = Pick<Result, 'region' | 'response' | 'phases'>;
 
-/** A phase is told of from three times as long on, and a tenth of a second. */
+/** A phase is reported if it takes three times as long and a tenth of a second more. */
 const SLOWER_TIMES = 3;
 const SLOWER_BY_US = 100_000;
 /** As many as a person reads. */

@@ -7,8 +7,8 @@
  * its outcome says so or if an incident belongs to it. One that has not failed, whose window is not
  * over and that nothing has replaced is not decided yet, and is left out of the rate.
  *
- * What is told of a version in service that was rolled back later, once or more, is one deployment: the
- * first, with the outcome of the last.
+ * A deployment and later reports of its rollback count as one deployment: the first, with the outcome
+ * of the last.
  */
 import type { DeploymentOutcome } from '@trustmonitor/protocol';
 
@@ -34,8 +34,8 @@ export interface DoraInput {
   readonly windowMs: number;
   readonly nowMs: number;
   /**
-   * As they were told, oldest first, of the period and of the window on either side of it at least: those
-   * outside count nowhere, and say to which deployment an incident, or a roll-back, belongs.
+   * As reported, oldest first, covering the period plus the window on either side. Those outside the
+   * period are only used to attribute incidents and rollbacks.
    */
   readonly deployments: readonly Deployed[];
   /** Those that opened from `fromMs` on and before `toMs + windowMs`. */
@@ -136,7 +136,7 @@ const cameIntoService = ({ outcome }: Deployed): boolean => outcome !== 'failed'
 function frequencyOf(inPeriod: readonly Deployed[], { fromMs, toMs }: DoraInput): Figure {
   const n = inPeriod.filter(cameIntoService).length;
   if (toMs - fromMs < DAY_MS) return missing(n, 'the period is shorter than a day');
-  // Nobody told of any, which is not the same as that there were none.
+  // None were reported, which does not mean that there were none.
   if (n === 0) return missing(0, 'no deployment of the period is known');
   return { value: n / ((toMs - fromMs) / DAY_MS), n, reason: null };
 }
@@ -170,7 +170,7 @@ function failureRateOf(
   );
 }
 
-/** Of those that are resolved: what still lasts has no duration yet. */
+/** Counts resolved incidents only: an open one has no duration yet. */
 function restoreOf(incidents: readonly Outage[], none: string): Figure {
   const durationsMs = incidents.flatMap(({ openedAtMs, resolvedAtMs }) =>
     resolvedAtMs === null ? [] : [resolvedAtMs - openedAtMs],

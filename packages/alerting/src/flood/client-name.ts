@@ -1,8 +1,8 @@
 /** What counts as one client, and as one network. */
 
 /**
- * Of a valid IP address. For IPv6 it is the /64, since a client has all of it (RFC 6177); an IPv4 address
- * inside an IPv6 one (RFC 4291, RFC 6052) is that address.
+ * The client that a valid IP address belongs to. For IPv6 it is the /64, since a client has all of it
+ * (RFC 6177); an IPv4 address inside an IPv6 one (RFC 4291, RFC 6052) is that address.
  */
 export function clientName(address: string): string {
   if (!address.includes(':')) return address;

@@ -1,7 +1,7 @@
 /** How long a ban lasts: for clients of a monitored service, and for callers of the API. */
 
 export interface Escalation {
-  /** Of the first offence, the second, and so on; the last repeats. `Infinity` is permanent. */
+  /** For the first offence, the second, and so on; the last repeats. `Infinity` is permanent. */
   readonly banLengthsMs: readonly number[];
   /** An offence this long after the last ban ended is a first one again. */
   readonly forgiveMs: number;

@@ -54,7 +54,7 @@ function reasonOf({ refusals, guesses }: CallerState, policy: CallerPolicy): str
   return refusals >= policy.refusalsToBan ? `${refusals} requests beyond the limit` : null;
 }
 
-/** A ban holds, whoever began it. */
+/** A ban applies regardless of who imposed it. */
 export function banned(state: CallerState, { offence, until }: Ban): CallerState {
   return { ...state, offence, bannedUntil: until, refusals: 0, guesses: 0 };
 }

@@ -3,7 +3,7 @@
  * one-sided, hold for any distribution, and need no approximation that fails with a handful of requests.
  */
 
-/** Of `all` requests, `hits` are of the kind that is counted. */
+/** `hits` out of `all` requests match. */
 export interface Counted {
   readonly hits: number;
   readonly all: number;
@@ -13,8 +13,8 @@ export interface Counted {
 const NEGLIGIBLE = 1e-12;
 
 /**
- * Fisher's exact test: how likely `own` has so many hits or more, when each of the hits of both groups is as
- * likely any other request.
+ * Fisher's exact test: the probability that `own` has at least this many hits if hits are spread at
+ * random over both groups.
  */
 export function fisherExact(own: Counted, others: Counted): number {
   if (own.hits * others.all <= others.hits * own.all) return 1;
@@ -29,8 +29,8 @@ export function fisherExact(own: Counted, others: Counted): number {
 }
 
 /**
- * The exceedance test (Nelson 1963): how likely so many of `own` or more are above the `rank`-th largest of
- * `others`, when both are drawn from one distribution.
+ * The exceedance test (Nelson 1963): the probability that at least this many of `own` are above the
+ * `rank`-th largest of `others`, when both are drawn from one distribution.
  */
 export function exceedance(
   own: { readonly above: number; readonly all: number },
@@ -44,7 +44,7 @@ export function exceedance(
   return tailOf(Math.exp(first - lnChoose(n + m, n)), ratio, { from: above, last: n });
 }
 
-/** The binomial test: how likely so many hits or more are, when each request is one with this chance. */
+/** The binomial test: the probability of at least this many hits, given the chance per request. */
 export function binomialTail({ hits, all }: Counted, chance: number): number {
   if (hits <= all * chance) return 1;
   const first = lnChoose(all, hits) + hits * Math.log(chance) + (all - hits) * Math.log1p(-chance);

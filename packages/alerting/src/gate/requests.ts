@@ -18,9 +18,9 @@ const PPM = 1_000_000;
 
 /** What is less likely is not chance: one comparison in 200 of two equal versions is refused. */
 const MAX_CHANCE_PPM = 5_000;
-/** With many requests a difference is certain that nobody would notice. */
+/** With many requests, even a negligible difference is statistically significant. */
 const LEAST_TIMES = 1.5;
-/** Of fewer, a version that fails one request in ten would mostly pass. */
+/** With fewer, a version that fails one request in ten would usually pass. */
 const ENOUGH_REQUESTS = 30;
 
 /** `maxP99Us`: what the stage allows; null where it does not ask. */
@@ -32,7 +32,7 @@ export function trafficFacts(
   const [ownCount, othersCount] = [countOf(own), countOf(others)];
   const at = Math.ceil(QUANTILE * othersCount);
   const rank = othersCount - at + 1;
-  // Within the bucket of their percentile nobody knows who is slower.
+  // Requests within the percentile's own bucket cannot be ranked.
   const slow = above(own, bucketAt(others, at));
   const errors = fisherExact(
     { hits: own.errors, all: own.requests },

@@ -3,12 +3,12 @@
  *
  *     passed    the fact is there and within its threshold
  *     failed    the fact is there and beyond it
- *     unknown   the fact is missing: nobody can say, so nothing is allowed
+ *     unknown   the fact is missing, which blocks the deployment
  *     skipped   the rule does not apply: no objective, no latency, no monitor to ask about
  *
- * Rules about users' requests are there only where an agent reads them.
+ * Rules about users' requests apply only if an agent reads them.
  *
- * `deploy/policy/gate.rego` says the same, and docs/gate.md has both in one table.
+ * `deploy/policy/gate.rego` implements the same rules, and docs/gate.md has both in one table.
  */
 import {
   formatDuration,
@@ -25,7 +25,7 @@ import { hasFastRequests, hasFewErrors } from './requests.ts';
 type Judged = Pick<GateRuleResult, 'result' | 'detail'>;
 type Rule = (facts: GateFacts, thresholds: GateThresholds) => Judged;
 
-/** Of names in a sentence: the rest is counted. */
+/** How many names a sentence lists; the rest are counted. */
 const NAMES_TOLD = 5;
 const MILLI = 1_000;
 const PPM_PER_PERCENT = 10_000;

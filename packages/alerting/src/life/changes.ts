@@ -1,6 +1,6 @@
 /**
- * What people can do to a monitor, as steps of its life, and what each comes to for an incident that is
- * open. The table of `docs/alerts.md` is made of this, and a test holds the two equal.
+ * The changes that users can make to a monitor, and their effect on an open incident. A test keeps
+ * the table in `docs/alerts.md` equal to this.
  */
 import { LIVES, type Closing, type Life, type Meaning, type Notifications } from './life.ts';
 
@@ -41,9 +41,9 @@ const CHANGES: Readonly<Record<ChangeName, Change>> = {
 
 export const CHANGE_NAMES = Object.keys(CHANGES) as readonly ChangeName[];
 
-/** What a change comes to. */
+/** The effect of a change. */
 export interface Effect {
-  /** `none`: there is none to begin with, as the state before has closed it. */
+  /** `none`: the previous state has closed it already. */
   readonly incident: 'open' | 'none' | Closing;
   /** Reminders, escalations and news of it. */
   readonly notifications: Notifications;

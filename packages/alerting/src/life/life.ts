@@ -1,6 +1,6 @@
 /**
- * What a monitor is to people: the one state machine that says what a change of it means for an open
- * incident, for notifications, and for uptime and SLOs.
+ * A monitor's lifecycle: the state machine that defines what each state means for an open incident,
+ * for notifications, and for uptime and SLOs.
  *
  *     watched    -- silenced ---------------------> silenced    -- the silence ends -------> watched
  *     watched    -- maintenance begins -----------> maintained  -- maintenance ends -------> watched
@@ -8,11 +8,11 @@
  *     any        -- paused -----------------------> paused      -- resumed ----------------> watched
  *     any        -- deleted ----------------------> deleted
  *
- * An edit leaves a monitor where it is: what it says is in force from the next check, or the next
- * notification, on. What each change comes to is in `changes.ts`.
+ * An edit keeps the state, and applies from the next check or notification. The effect of each change
+ * is in `changes.ts`.
  */
 
-/** Why the system closes an incident that nobody has seen recover. */
+/** Why an incident is closed without a recovery. */
 export type Closing = 'paused' | 'deleted';
 
 export type Life = 'watched' | 'silenced' | 'maintained' | 'drained' | 'paused' | 'deleted';
@@ -23,11 +23,14 @@ export type Notifications = 'sent' | 'held' | 'ended';
 export interface Meaning {
   /** An open incident stays open, or is closed by a signed step that gives this reason. */
   readonly incident: 'open' | Closing;
-  /** Of an open incident: held ones are sent when the state ends. */
+  /** For an open incident. Held notifications are sent when the state ends. */
   readonly notifications: Notifications;
-  /** Of an error budget that the monitor alone spends. */
+  /** For an error budget that only this monitor spends. */
   readonly sloAlerts: Notifications;
-  /** Of the time in it, for uptime and SLOs. `excluded`: unless the window says `counted`. */
+  /**
+   * How time in this state counts for uptime and SLOs. A maintenance window can override `excluded`
+   * with `counted`.
+   */
   readonly time: 'measured' | 'excluded' | 'not measured';
   /** Whether a failure holds back the alerts of monitors that depend on it. */
   readonly inhibits: boolean;
@@ -78,13 +81,13 @@ export const LIVES: Readonly<Record<Life, Meaning>> = {
   },
 };
 
-/** Of a monitor as it is stored; null: it is deleted. */
+/** The state of a stored monitor; pass null for a deleted one. */
 export function lifeOf(monitor: { readonly enabled: boolean } | null): Life {
   if (monitor === null) return 'deleted';
   return monitor.enabled ? 'watched' : 'paused';
 }
 
-/** Why an open incident of a monitor that comes to this state is closed; null: it stays open. */
+/** Why entering this state closes an open incident; null if it stays open. */
 export function closingOf(life: Life): Closing | null {
   const { incident } = LIVES[life];
   return incident === 'open' ? null : incident;

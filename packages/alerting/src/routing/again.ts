@@ -1,17 +1,20 @@
-/** An alert of which there is news: who is notified from now on, and whether it is still in hand. */
+/**
+ * Updates an alert that has changed: who is notified from now on, and whether it is still
+ * acknowledged.
+ */
 import { isWorse } from '../severity.ts';
 import { tracksNow } from './merge.ts';
 import { UNTOLD } from './tracks.ts';
 import type { Acknowledged, AlertFacts, AlertState, RoutingConfig, Track } from './types.ts';
 
-/** Somebody has acknowledged it, as bad as it is now. */
+/** An acknowledgement of the alert at its current severity. */
 export function ackOf({ facts }: AlertState, id: number, atMs: number): Acknowledged {
   return { id, atMs, severity: facts.severity };
 }
 
 /**
- * Told to those whom `facts` name. Whoever took a lesser alert in hand has not taken this one: once it
- * is worse than what was acknowledged, it goes on as if nobody had.
+ * Routes the alert to the channels for `facts`. The acknowledgement is dropped if the alert is now
+ * worse than what was acknowledged.
  */
 export function namedAnew(
   alert: AlertState,
@@ -34,7 +37,7 @@ export function namedAnew(
   };
 }
 
-/** Of an alert that begins again before everybody knows that it was over. */
+/** Resets a track for an alert that fires again before every channel was notified of its end. */
 export function anew(track: Track): Track {
   return track.knows === 'over' ? { ...track, ...UNTOLD } : track;
 }

@@ -1,5 +1,5 @@
 /**
- * Monitors that go down and up again and again.
+ * Flap detection.
  *
  * Each beginning and each end of an incident is a turn; these and each change of an open incident's
  * verdict are changes.
@@ -7,16 +7,14 @@
  *     calm     -- the third turn, or the fifth change, within an hour --> flapping
  *     flapping -- no change for CALM_AFTER --------------------------> calm, and counts again
  *
- * A calm monitor is reported at once: an outage and its recovery always. The change by which it is
- * known to flap is told as that, at once, as an alert of its own. From then on incidents are recorded
- * as ever, and a channel is notified of one only when it has stayed as it is for LASTS_AFTER: what goes
- * down permanently is told as down.
+ * A calm monitor is reported at once: an outage and its recovery always. The change that makes it
+ * flap is notified at once, as a separate flapping alert. After that, incidents are still recorded,
+ * but notified only once they are stable for LASTS_AFTER, so a lasting outage is still reported.
  *
- * From the moment that a channel is notified so, or would have been told of anything while the monitor
- * flaps, it is told at no more than two moments within any hour until an hour has passed without. The
- * second is kept for bad news: whatever is not (an end, that it flaps, that it does not any more)
- * waits until nothing was said for an hour. So whoever believes that it is up can always be told that
- * it is down. What waits is told as it is by then, or not at all if it has become untrue.
+ * Once flapping affects a channel, it is notified at most twice an hour, until an hour passes without
+ * a notification. The second slot is reserved for bad news: anything else (a recovery, the start or
+ * end of flapping) waits for a quiet hour. So a channel that last saw "up" can always be notified of
+ * "down". A delayed notification carries the current state, and is dropped if it no longer applies.
  */
 import type { AlertFacts, Hold, MonitorMemory } from './types.ts';
 
@@ -29,7 +27,7 @@ const LASTS_AFTER_MS = 600_000;
 /** Longer than anything waits for a recovery to be seen. */
 const RECOVERED_FOR_MS = 24 * HOUR_MS;
 
-/** At so many moments within an hour a channel is notified of a monitor that flaps. */
+/** How often per hour a channel is notified of a flapping monitor. */
 export const LIMIT = { badNews: 2, other: 1 } as const;
 
 export const CALM: MonitorMemory = {
@@ -42,7 +40,7 @@ export const CALM: MonitorMemory = {
 
 export const flappingKey = (monitor: string): string => `flapping/${monitor}`;
 
-/** The alert that a monitor flaps, by the incident that shows it: told to the same people. */
+/** The flapping alert, routed like the incident that triggered it. */
 export function flappingFacts(incident: AlertFacts, monitor: string): AlertFacts {
   return { ...incident, key: flappingKey(monitor), kind: 'flapping' };
 }
@@ -81,7 +79,7 @@ export function calmAt(memory: MonitorMemory): number | null {
   return changedAtMs === null ? null : changedAtMs + CALM_AFTER_MS;
 }
 
-/** Until when nobody is notified of an incident, as its monitor flaps; null where it does not. */
+/** Until when flapping holds back an incident's notifications; null if the monitor is not flapping. */
 export function lastsAt(memory: MonitorMemory): number | null {
   const changedAtMs = lastChangeAt(memory);
   return changedAtMs === null ? null : changedAtMs + LASTS_AFTER_MS;
@@ -101,7 +99,7 @@ export function noteNotice(
   return { ...memory, notices: [...notices, { channel, atMs }] };
 }
 
-/** Why a channel is not told now. What is told at one moment is told together. */
+/** The hold from the hourly limit, if any. Notifications sent at the same moment count once. */
 export function tooManyNotices(
   memory: MonitorMemory,
   channel: string,
@@ -115,7 +113,7 @@ export function tooManyNotices(
   return { kind: 'flapping', why, by: null, untilMs: first.atMs + HOUR_MS };
 }
 
-/** Of one that flaps. */
+/** When a flapping monitor last changed. */
 function lastChangeAt({ changes, flappingSinceMs }: MonitorMemory): number | null {
   return flappingSinceMs === null ? null : (changes.at(-1)?.atMs ?? flappingSinceMs);
 }

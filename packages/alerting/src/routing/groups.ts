@@ -1,5 +1,5 @@
 /**
- * What is said to one channel about several alerts, put together.
+ * Groups notifications about several alerts into one message per channel.
  *
  *     quiet   -- something to say ----------------> waiting   for `groupWait`, or not at all
  *     waiting -- its time has come ---------------> sent      all that waits, in one message

@@ -1,4 +1,4 @@
-/** Why somebody is not notified of an alert now. The first reason that there is counts. */
+/** Reasons to hold back a notification. The first that applies wins. */
 import { isSelected } from '@trustmonitor/protocol';
 import { LIVES, type Life } from '../life/life.ts';
 import { isWorse } from '../severity.ts';
@@ -10,7 +10,7 @@ import type { AlertFacts, AlertState, Hold, MonitorMemory, RoutingConfig, Track 
 /** What an alert with dependencies waits at first: theirs may be about to be confirmed. */
 const DEPENDENCY_WAIT_MS = 10_000;
 
-/** What holds are told by, at one moment. */
+/** The state that holds are evaluated against. */
 export interface Surroundings {
   readonly atMs: number;
   readonly config: RoutingConfig;
@@ -18,7 +18,7 @@ export interface Surroundings {
   readonly memoryOf: (monitor: string) => MonitorMemory | undefined;
 }
 
-/** Of every channel. */
+/** A hold that applies to all channels. */
 export function holdOfAlert(alert: AlertState, around: Surroundings): Hold | null {
   const holds = dependentsOf(alert.facts, around.config).map((one) => holdOf(one, alert, around));
   const held = holds.filter((hold) => hold !== null);
@@ -109,8 +109,8 @@ function regionOut({ verdict, regionsDown }: AlertFacts, { config }: Surrounding
 }
 
 /**
- * Of an incident: while its monitor flaps and has not stayed as it is. Of that and of the flapping
- * itself: what would be said too often. `limit`: of moments within an hour; null: any number.
+ * Holds an incident while its monitor flaps and is not yet stable, and holds both it and the flapping
+ * alert beyond `limit` notifications per hour (null: unlimited).
  */
 export function flappingHold(
   { kind, monitor }: AlertFacts,

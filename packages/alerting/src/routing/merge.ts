@@ -44,7 +44,7 @@ export function tracksNow(
 const isSameReceiver = (one: Track, other: Track): boolean =>
   one.receiver !== undefined && one.receiver === other.receiver;
 
-/** Of a channel that is not named for the alert as it is now. */
+/** For a channel that the alert is no longer routed to. */
 function withoutSettings(track: Track, facts: AlertFacts, config: RoutingConfig): Track {
   const isNamedElse = SEVERITIES.some((severity) =>
     tracksOf({ ...facts, severity }, config).some(({ channel }) => channel === track.channel),
@@ -53,8 +53,8 @@ function withoutSettings(track: Track, facts: AlertFacts, config: RoutingConfig)
 }
 
 /**
- * When those were told who are notified at once, by the same rule as now: their time to see it has run since
- * then, though it may have been less bad in between, and nobody was to hear of it later.
+ * When the immediate channels were notified under the current rule. The escalation delay counts from
+ * then, even if the alert was less severe and had no escalation in between.
  */
 function toldAtOnce(before: readonly Track[], now: readonly Track[]): number[] {
   return before.flatMap(({ channel, group, firstToldAtMs }) => {

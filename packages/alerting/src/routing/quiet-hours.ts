@@ -1,4 +1,4 @@
-/** Quiet hours by the clocks on people's walls, which are turned twice a year. */
+/** Quiet hours in local time, including daylight saving changes. */
 import type { QuietHours } from '@trustmonitor/protocol';
 
 const MINUTE_MS = 60_000;

@@ -4,24 +4,24 @@
  * An alert, from its beginning to its end:
  *
  *     open -- it is over ----------------------> over
- *     over -- everybody knows who has to ------> ended    (forgotten)
+ *     over -- all its channels are notified ---> ended    (forgotten)
  *     open -- somebody acknowledges it --------> open     no reminders, no escalation
- *     open -- it is worse than acknowledged ---> open     as if nobody had
+ *     open -- it is worse than acknowledged ---> open     no longer acknowledged
  *
- * Each channel that the tree (or the monitor) names for it has a track of its own:
+ * Each channel that the tree (or the monitor) names for it has a separate track:
  *
  *     knows nothing -- its time has come, and nothing holds it --> knows it is open
- *     knows nothing -- the alert is over ------------------------> (never told)
+ *     knows nothing -- the alert is over ------------------------> (never notified)
  *     knows open    -- news, or time for a reminder, not held ---> knows open
  *     knows open    -- the alert is over, not held --------------> knows it is over
  *
- * So nobody hears of an end who has not heard of the beginning, nothing is said twice, and whatever
- * was held is said once nothing holds it, as it is by then. What holds an alert: `holds.ts`;
- * monitors that flap: `flapping.ts`; how messages are put together: `groups.ts`.
+ * So no channel gets a recovery without the alert, nothing is sent twice, and a held notification is
+ * sent with the current state once the hold ends. Holds: `holds.ts`; flapping: `flapping.ts`;
+ * grouping: `groups.ts`.
  *
- * First every open alert is brought up to date with the settings in force (`settings.ts`). Then each
- * piece of news is acted on before the next, so that a short incident is told as two things; then
- * whatever time alone has changed.
+ * First every open alert is brought up to date with the settings in force (`settings.ts`). Then
+ * events are processed in order, so that a short incident still sends both notifications. Timers come
+ * last.
  */
 import { LIVES } from '../life/life.ts';
 import { ackOf, anew, namedAnew } from './again.ts';
@@ -68,7 +68,7 @@ class Turn {
   readonly #alerts: Map<string, AlertState>;
   readonly #groups: Map<string, GroupState>;
   readonly #monitors: Map<string, MonitorMemory>;
-  /** By monitor, the incident that says `down`: an older one may be over and not told so yet. */
+  /** Each monitor's `down` incident. An older one may have ended without being notified yet. */
   readonly #down = new Map<string, string>();
   readonly #causes = new Causes();
   readonly #around: Surroundings;
@@ -124,7 +124,7 @@ class Turn {
       const isCalm = calmer === null || calmer.flappingSinceMs === null;
       if (memory.flappingSinceMs !== null && isCalm) this.#endFlapping(monitor, memory);
     }
-    // What is said of flapping first: what it holds depends on it.
+    // Flapping alerts go first: other holds depend on them.
     const keys = [...this.#alerts.keys()];
     const isNotice = (key: string): boolean => this.#alerts.get(key)?.facts.kind === 'flapping';
     for (const key of keys.filter(isNotice)) this.#say(key);
@@ -154,7 +154,7 @@ class Turn {
       ...{ openedAtMs: atMs, acknowledged: null, over: null },
     };
     if (step !== 'resolved') return alert;
-    // Its beginning was told by a release that kept no account of it.
+    // An earlier release notified its start without recording that.
     const heard = tracks.filter(({ afterMs }) => afterMs === 0);
     return {
       ...alert,
@@ -213,7 +213,7 @@ class Turn {
     this.#causes.recovered(monitor, this.#around.atMs);
   }
 
-  /** Of an incident: the monitor may flap. */
+  /** Records a change of an incident for flap detection. */
   #noteChange({ facts }: AlertState, news: News, known: AlertState | undefined): void {
     const { atMs } = this.#around;
     if (facts.kind !== 'incident' || facts.monitor === null) return;
@@ -230,7 +230,7 @@ class Turn {
   #beginFlapping(facts: AlertFacts, news: number): void {
     const { atMs, config } = this.#around;
     const known = this.#alerts.get(facts.key);
-    // Where its end was not told yet, nothing has changed for those who know that it flaps.
+    // If its end was not notified yet, nothing changes for channels that know of the flapping.
     const tracks =
       known?.tracks.map((one) => (one.knows === 'open' ? { ...one, told: news } : anew(one))) ??
       tracksOf(facts, config);
@@ -242,7 +242,7 @@ class Turn {
     this.#say(facts.key);
   }
 
-  /** Told in the words of its last incident: those of its first may be forgotten by now. */
+  /** Uses the message of the last incident: that of the first may have been pruned. */
   #endFlapping(monitor: string, { lastTurn }: MonitorMemory): void {
     const alert = this.#alerts.get(flappingKey(monitor));
     if (alert === undefined) return;
@@ -322,7 +322,7 @@ function saysDown({ facts: { verdict }, over }: AlertState): boolean {
   return over === null && verdict === 'down';
 }
 
-/** What held back those who never hear of it says nothing of when to look again. */
+/** Holds on channels that will never be notified must not schedule a wake-up. */
 function isToHear({ over }: AlertState, { knows }: Track): boolean {
   return over === null || knows === 'open';
 }

@@ -1,4 +1,4 @@
-/** One channel and one alert at one moment -> what it is told now, or what keeps it from that. */
+/** Decides what one channel is notified of for one alert now, or what holds that back. */
 import { LIMIT } from './flapping.ts';
 import { flappingHold, quietHold, type Surroundings } from './holds.ts';
 import type { AlertFacts, AlertState, Hold, ItemStep, Track } from './types.ts';
@@ -9,7 +9,7 @@ export interface Spoken {
   readonly steps: readonly ItemStep[];
 }
 
-/** `hold`: what holds the alert back from everybody. */
+/** `hold` applies to all channels of the alert. */
 export function speak(
   alert: AlertState,
   track: Track,
@@ -58,7 +58,7 @@ function speakAgain(
   const held = isNews || isDue ? holdOf(alert, track, hold, limit, around) : null;
   if (held === null && isNews) steps.push('updated');
   else if (held === null && isDue) steps.push('reminder');
-  // That somebody has acknowledged it is said in any case, to those who may be getting up.
+  // An acknowledgement is always sent: others may be about to respond.
   const isAckNews = alert.acknowledged !== null && !track.knowsAck;
   if (isAckNews) steps.push('acknowledged');
   if (steps.length === 0) return silent(track, held);
@@ -67,7 +67,7 @@ function speakAgain(
   return { track: { ...track, told, knowsAck, toldAtMs: around.atMs, held }, steps };
 }
 
-/** Whoever heard the beginning hears the end, whatever is silenced. */
+/** A channel that got the alert also gets the recovery, even during a silence. */
 function speakOfEnd(alert: AlertState, track: Track, around: Surroundings): Spoken {
   if (track.knows !== 'open') return { track, steps: [] };
   if (!track.onResolve) return { track: { ...track, knows: 'over', held: null }, steps: [] };
@@ -105,8 +105,8 @@ function inHand({ acknowledged }: AlertState): Hold | null {
 }
 
 /**
- * Counted from when the first of those was told who are notified at once, where there are any; and not
- * from before this one was named.
+ * The delay counts from the first notification of an immediate channel, if any, but not from before
+ * this channel was added.
  */
 function tooEarly({ tracks, openedAtMs }: AlertState, track: Track, atMs: number): Hold | null {
   if (track.afterMs === 0) return null;

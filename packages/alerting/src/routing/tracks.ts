@@ -1,4 +1,4 @@
-/** An alert and the tree -> the channels that hear of it. */
+/** Matches an alert against the routing tree to find its channels. */
 import { isSelected, type Routing } from '@trustmonitor/protocol';
 import type { AlertFacts, RoutingConfig, Track } from './types.ts';
 
@@ -29,7 +29,7 @@ export function tracksOf(facts: AlertFacts, config: RoutingConfig): Track[] {
   return facts.kind === 'flapping' ? noticeTracks(tracks) : tracks;
 }
 
-/** That a monitor flaps is said at once, once, and with its end. */
+/** Flapping is notified immediately, without reminders, and again when it ends. */
 function noticeTracks(tracks: readonly Track[]): Track[] {
   const first = tracks.filter(({ afterMs }) => afterMs === 0);
   return (first.length > 0 ? first : tracks).map((track) => ({

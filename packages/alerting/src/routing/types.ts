@@ -11,7 +11,7 @@ import type {
 import type { Life } from '../life/life.ts';
 import type { Severity } from '../severity.ts';
 
-/** Whom a monitor tells by itself, past the tree. */
+/** A monitor's own channels, which bypass the routing tree. */
 export interface OwnRoute {
   readonly notify: string;
   readonly afterMs: number;
@@ -46,19 +46,19 @@ export interface AlertFacts {
   /** Null for what is about no monitor. */
   readonly monitor: Selectable | null;
   readonly severity: Severity;
-  /** Of an incident: what was decided last. */
+  /** For an incident: the latest verdict. */
   readonly verdict: Verdict | null;
   readonly regionsDown: readonly string[];
   readonly dependsOn: readonly Dependency[];
   readonly settleMs: number;
   readonly alerts: readonly OwnRoute[] | null;
-  /** Of an SLO: the key of its settings in `subjects`; absent: the monitor's id. */
+  /** For an SLO: the key of its settings in `subjects`; absent: the monitor's id. */
   readonly subject?: string;
-  /** Of an SLO: the monitors that spend its budget. What holds all of them holds it. */
+  /** For an SLO: the monitors that spend its budget. It is held if all of them are. */
   readonly about?: readonly string[];
 }
 
-/** One thing that happened to an alert. `id` stands for the message that tells it, and grows. */
+/** An event of an alert. `id` is increasing and identifies the event's message. */
 export interface News {
   readonly id: number;
   readonly step: 'opened' | 'updated' | 'acknowledged' | 'resolved';
@@ -71,23 +71,23 @@ export interface Moment {
   readonly news: readonly News[];
 }
 
-/** Why somebody is not notified now. */
+/** Why a notification is held back. */
 export interface Hold {
   readonly kind: (typeof HOLD_KINDS)[number];
   /** In words. */
   readonly why: string;
   /** What holds it: a silence's id, a monitor, a region. */
   readonly by: string | null;
-  /** When it ends by itself; null: when something happens. */
+  /** When it expires; null if only an event ends it. */
   readonly untilMs: number | null;
 }
 
-/** One channel that hears of one alert: see `route.ts`. */
+/** The notification state of one channel for one alert: see `route.ts`. */
 export interface Track {
   readonly channel: string;
   /** Messages of one group are put together. */
   readonly group: string;
-  /** 0: at once; otherwise told only while nobody has acknowledged the alert. */
+  /** The escalation delay. Unless 0, the channel is notified only while the alert is unacknowledged. */
   readonly afterMs: number;
   readonly remindEveryMs: number | null;
   readonly onResolve: boolean;
@@ -95,11 +95,14 @@ export interface Track {
   readonly groupWaitMs: number;
   readonly groupIntervalMs: number;
   readonly knows: 'nothing' | 'open' | 'over';
-  /** The newest news that it was told, and when it was told anything first and last. */
+  /**
+   * The latest event notified, and the times of the first and last notification. These names are
+   * stored.
+   */
   readonly told: number | null;
   readonly firstToldAtMs: number | null;
   readonly toldAtMs: number | null;
-  /** Whether it was told that somebody has acknowledged the alert. */
+  /** Whether it was notified of the acknowledgement. */
   readonly knowsAck: boolean;
   readonly held: Hold | null;
   /** Where its messages go: a channel with another name and the same receiver takes its place. */
@@ -107,8 +110,8 @@ export interface Track {
   /** No settings name it for this alert now: it is notified of the end, and of nothing else. */
   readonly isLeft?: boolean;
   /**
-   * When it was named, or those before it were told by the same rule, if that was later than the alert
-   * began; or when it was to wait again for others.
+   * Where its delay starts, if later than the alert: when it was added, when earlier channels were
+   * notified under the same rule, or when it had to wait for others again.
    */
   readonly namedAtMs?: number;
 }
@@ -136,12 +139,12 @@ export interface AlertState {
 
 /** What is remembered of a monitor beyond its incidents: see `flapping.ts`. */
 export interface MonitorMemory {
-  /** Of its incidents, within the last hour, oldest first; `isTurn`: one began or ended. */
+  /** Changes of its incidents within the last hour, oldest first; `isTurn`: one began or ended. */
   readonly changes: readonly { readonly atMs: number; readonly isTurn: boolean }[];
   readonly flappingSinceMs: number | null;
   /** The news by which an incident changed last; null where none is known. */
   readonly lastTurn: number | null;
-  /** When which channel was told of it since it flapped, within the last hour. */
+  /** Notifications of the last hour since it began to flap. */
   readonly notices: readonly { readonly channel: string; readonly atMs: number }[];
   /** When it ceased to be down; null: not for long. */
   readonly recoveredAtMs: number | null;
@@ -150,7 +153,7 @@ export interface MonitorMemory {
 export type ItemStep =
   'opened' | 'escalated' | 'updated' | 'acknowledged' | 'reminder' | 'resolved';
 
-/** One thing to be said of one alert; `news` is where its words are. */
+/** One notification about one alert; `news` identifies its message. */
 export interface Item {
   readonly alert: string;
   readonly step: ItemStep;
@@ -171,7 +174,7 @@ export interface GroupState {
 }
 
 export interface RoutingState {
-  /** Those that are open, or over and not yet told so. */
+  /** Open alerts, and ended ones whose end is not notified yet. */
   readonly alerts: ReadonlyMap<string, AlertState>;
   readonly groups: ReadonlyMap<string, GroupState>;
   readonly monitors: ReadonlyMap<string, MonitorMemory>;
@@ -192,7 +195,7 @@ export interface Send {
 export interface Routed {
   readonly state: RoutingState;
   readonly sends: readonly Send[];
-  /** Alerts that are over for everybody: as they were in the end. */
+  /** The final state of alerts that need no more notifications. */
   readonly ended: readonly AlertState[];
   /** When time alone changes something; null: never. */
   readonly nextAtMs: number | null;

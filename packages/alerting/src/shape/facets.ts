@@ -1,6 +1,6 @@
 /**
- * What is usual of one facet of a monitor's answers: the few values that it has, and how seldom that
- * changes.
+ * The baseline of one facet of a monitor's responses: its few usual values, and how rarely they
+ * change.
  *
  *     learning -- twenty answers, and nothing new for long enough --> steady
  *     learning -- a new value --------------------------------------> learning   (from the beginning)
@@ -8,10 +8,10 @@
  *                                                                     learnt: `shape.ts` says when)
  *     steady   -- a new value is learnt ----------------------------> learning
  *
- * Long enough is an hour, or a day for the hash of the content, which whoever edits a page changes. It is
- * eight times as long for each change that is remembered; a change weighs half as much after 14 days. So
- * what changes at every request, or every hour, is never judged; what changes with a release every few
- * days is reported once or twice, and then no more.
+ * Long enough is an hour, or a day for the hash of the content, which changes with every edit of a
+ * page. It is eight times as long for each change that is remembered; a change weighs half as much
+ * after 14 days. So what changes at every request, or every hour, is never judged; what changes with
+ * a release every few days is reported once or twice, and then no more.
  */
 import { FACETS, type Facet, type FacetValue, type Form } from './form.ts';
 
@@ -48,17 +48,17 @@ const PATIENCE = 8;
 const HALF_LIFE_MS = 14 * 24 * HOUR_MS;
 const MAX_VALUES = 6;
 const MAX_STRANGE = 3;
-/** A value that came so often, and was not seen for so long between, is one that it usually has too. */
+/** A value that recurs this often, with long enough gaps, becomes a usual one. */
 const USUAL_AFTER = 3;
 const APART_MS = 10 * 60_000;
-/** Whatever lasts for so long is usual. */
+/** A value that lasts this long becomes a usual one. */
 export const ACCEPTED_AFTER_MS = 1 * HOUR_MS;
 
 export interface ReadForm {
   readonly facets: Facets;
   /** Values that no steady facet knows. */
   readonly odd: Form;
-  /** Whether any facet is steady: otherwise nothing can be said. */
+  /** Whether any facet is steady enough to judge. */
   readonly isJudged: boolean;
 }
 
@@ -125,7 +125,7 @@ function isAsUsual({ times, sinceMs = Infinity }: StrangeValue, atMs: number): b
   return times >= USUAL_AFTER || atMs - sinceMs >= ACCEPTED_AFTER_MS;
 }
 
-/** Whether it has been the same for so long that another value is odd. */
+/** Whether it has been stable long enough that another value is anomalous. */
 export function isSteady(facet: Facet, known: KnownFacet, atMs: number): boolean {
   const longEnough = leastMs(facet) * PATIENCE ** changesAt(known, atMs);
   return known.answers >= MIN_ANSWERS && atMs - known.sinceMs >= longEnough;

@@ -9,7 +9,7 @@ import { MAX_SHAPED_BYTES, type Observation } from '@trustmonitor/protocol';
 export const FACETS = ['status', 'redirect', 'type', 'json', 'size', 'headers', 'body'] as const;
 export type Facet = (typeof FACETS)[number];
 
-/** Digests are numbers of 48 bits, which chance alone does not make equal; what people read is text. */
+/** Digests are 48-bit numbers, enough to avoid chance collisions; readable values are strings. */
 export type FacetValue = string | number;
 
 /**
@@ -18,7 +18,7 @@ export type FacetValue = string | number;
  */
 export type Form = Readonly<Partial<Record<Facet, FacetValue>>>;
 
-/** Of a content that is no JSON, and of an answer that led nowhere. */
+/** The value for a body that is not JSON, and for a response without a redirect. */
 export const NONE = '';
 const MAX_TEXT = 120;
 const DIGEST_DIGITS = 12;
@@ -44,7 +44,7 @@ const mediaTypeOf = (contentType: string): string =>
 
 const numberOf = (hex: string): number => Number.parseInt(hex.slice(0, DIGEST_DIGITS), 16);
 
-/** Null where nobody looked whether it is JSON. */
+/** Null if the body was not inspected for JSON. */
 function jsonOf({ shape, bodyBytes, bodySha256 }: Observation): FacetValue | null {
   if (shape === undefined) return null;
   if (shape.json !== null) return numberOf(shape.json);

@@ -49,7 +49,7 @@ interface SeenForm {
 
 export interface ShapeStep {
   readonly state: ShapeState;
-  /** `accepted`: over, as what was new has lasted for so long that it is what is usual. */
+  /** `accepted`: ended because the new shape has become the baseline. */
   readonly change: 'began' | 'ended' | 'accepted' | null;
 }
 

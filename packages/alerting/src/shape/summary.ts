@@ -1,4 +1,4 @@
-/** What is known of the form of a monitor's answers, for people: a line for each facet. */
+/** A readable summary of the usual shape of a monitor's responses, one line per facet. */
 import { isSteady, type Facets } from './facets.ts';
 import { FACETS, bytesOfClass, type Facet, type FacetValue } from './form.ts';
 

@@ -1,4 +1,4 @@
-/** What people are notified of answers that have another form than usual. */
+/** The notification text for responses with an unusual shape. */
 import type { Facets } from './facets.ts';
 import { FACETS, NONE, bytesOfClass, type Facet, type FacetValue, type Form } from './form.ts';
 

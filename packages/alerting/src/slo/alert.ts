@@ -1,32 +1,31 @@
 /**
- * When people hear that an error budget burns. Pure.
+ * Decides when to alert on an error budget's burn rate. Pure.
  *
- * Each pair of windows stands for itself:
+ * Each pair of windows is evaluated separately:
  *
  *     quiet  -- the long window has spent the pair's share of the whole budget, the short one
  *               burns above the factor, and it is no single round --------------> firing
  *     firing -- the short window was measured, and burns below the factor ------> quiet
  *
- * A window in which nothing was measured says nothing: it neither begins nor ends anything.
+ * A window without data neither starts nor ends an alert.
  *
- * Of the pairs that fire people hear of the most severe one only:
+ * Only the most severe firing pair is notified:
  *
- *     silent -- a pair fires -----------------------------------> told     "burning"
- *     told   -- a pair above the one that was told fires -------> told     "burning", worse
- *     told   -- no pair of that severity or above fires --------> silent   "recovered"
+ *     silent   -- a pair fires ---------------------------------> notified  "burning"
+ *     notified -- a more severe pair fires ---------------------> notified  "burning", worse
+ *     notified -- no pair of that severity or above fires ------> silent    "recovered"
  *
- * The slow pairs go on for hours after an outage of minutes, as they should: they say how much of
- * the budget went. So a page ends with the fast pairs, and what is left of the same outage is known
- * already: while silent, a pair is news only above those that were firing when the end was told.
+ * Slow pairs keep firing for hours after a short outage. So a page ends with the fast pairs, and
+ * while silent, a pair alerts only if it is more severe than those still firing at the recovery.
  */
 import { BURN_PAIRS, burnRateOf, type BurnPair, type BurnPairName } from './burn.ts';
 import type { Measured } from './measured.ts';
 
 export interface BurnAlertState {
   readonly firing: readonly BurnPairName[];
-  /** The pair that people were notified of; null while there is nothing to end. */
+  /** The pair last notified; null if no alert is open. */
   readonly told: BurnPairName | null;
-  /** What was still firing when the end was told, and is: no news. */
+  /** The pair that has kept firing since the recovery. It does not alert again. */
   readonly known: BurnPairName | null;
 }
 
@@ -46,7 +45,7 @@ export interface BurnRates {
 
 export interface BurnInput {
   readonly targetPercent: number;
-  /** Of the monitors that it is about, the longest. */
+  /** The longest interval among the SLO's monitors. */
   readonly slowestIntervalMs: number;
   /** Pairs that look back further than the objective itself are left out. */
   readonly windowMs: number;
@@ -61,7 +60,7 @@ export interface BurnInput {
 
 export interface BurnNews {
   readonly type: 'burning' | 'recovered';
-  /** The pair that burns; of an end, the one that was told. */
+  /** The burning pair; for a recovery, the pair that was notified. */
   readonly pair: BurnPairName;
 }
 
@@ -70,7 +69,7 @@ export interface BurnStep {
   readonly news: BurnNews | null;
 }
 
-/** As many rounds are in a window of at least so many intervals, wherever it begins. */
+/** A window of this many intervals holds enough rounds wherever it starts. */
 const ENOUGH_INTERVALS = 3;
 
 export function burnRatesOf(input: BurnInput): BurnRates[] {
@@ -89,8 +88,8 @@ export function burnRatesOf(input: BurnInput): BurnRates[] {
 }
 
 /**
- * One bad round is no reason to wake anybody, however much time it stands for: two are asked for in
- * the short window, and in the long one where the rounds are too far apart for the short to hold two.
+ * One bad round never pages, however much time it covers. Two are required in the short window, or in
+ * the long one if the short cannot hold two rounds.
  */
 function isConfirmed(
   { shortMs }: BurnPair,

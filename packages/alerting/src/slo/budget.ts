@@ -5,7 +5,7 @@ export interface Objective {
   /** Per cent: above 0 and below 100. */
   readonly targetPercent: number;
   readonly windowMs: number;
-  /** Each has a budget of its own, and an objective about several has their sum. */
+  /** The budget of an SLO over several monitors is the sum of theirs. */
   readonly monitors: number;
 }
 
@@ -14,7 +14,7 @@ export interface Budget {
   readonly totalMs: number;
   readonly spentMs: number;
   readonly leftMs: number;
-  /** Of the whole: 1 untouched, 0 spent, below 0 overspent. */
+  /** The share left: 1 is untouched, 0 spent, below 0 overspent. */
   readonly leftRatio: number;
 }
 

@@ -1,10 +1,10 @@
 /**
- * How fast an error budget is spent, and over which windows people hear of it.
+ * Burn rates of an error budget, and the windows used for alerting.
  *
- * A burn rate of 1 spends the whole budget in exactly the window of the objective, one of 14.4 in
- * a 14.4th of it. The pairs are those of the Google SRE Workbook, chapter 5, "Alerting on SLOs",
- * table 5-8, with the ticket at 3x on a day that is in common use beside them. The long window says
- * that it matters, the short one that it still goes on.
+ * A burn rate of 1 spends the whole budget in exactly the window of the objective, one of 14.4 in a
+ * 14.4th of it. The pairs are those of the Google SRE Workbook, chapter 5, "Alerting on SLOs", table
+ * 5-8, with the ticket at 3x on a day that is in common use beside them. The long window says that it
+ * matters, the short one that it still goes on.
  */
 import { badShareOf, type Measured } from './measured.ts';
 
@@ -19,7 +19,7 @@ export interface BurnPair {
   readonly factor: number;
   readonly longMs: number;
   readonly shortMs: number;
-  /** Critical: somebody is woken. Warning: somebody looks at it in working hours. */
+  /** Critical pages; a warning can wait for working hours. */
   readonly severity: 'critical' | 'warning';
 }
 
@@ -48,7 +48,7 @@ function pair(
 
 /** The share of time that may be bad: 0.001 for a target of 99.9 %. */
 export function allowedShareOf(targetPercent: number): number {
-  // From per cent in one step: 100 - 99.9 alone is off by 1e-14 and ends in people's messages.
+  // Rounded, because 100 - 99.9 is off by 1e-14, which would show in notifications.
   return Number(((100 - targetPercent) / 100).toPrecision(12));
 }
 

@@ -1,13 +1,10 @@
-/**
- * What was measured of a service level: the good and the bad of a stretch of time. Time of which
- * nobody can tell is in neither, so it moves no figure.
- */
+/** The good and bad parts of a period for an SLO. Unknown time counts as neither. */
 
-/** In one unit: milliseconds that verdicts stood for availability, answers for latency. */
+/** The unit is milliseconds for availability, and responses for latency. */
 export interface Measured {
   readonly good: number;
   readonly bad: number;
-  /** How many rounds were bad: at least so many. */
+  /** A lower bound on the number of bad rounds. */
   readonly badRounds: number;
 }
 

@@ -13,7 +13,7 @@ export interface UsersFound {
   readonly detail: string;
 }
 
-/** Of fewer nothing can be said. */
+/** Fewer requests allow no conclusion. */
 const ENOUGH_REQUESTS = 20;
 const MAX_CHANCE = 0.005;
 const LEAST_TIMES = 1.5;

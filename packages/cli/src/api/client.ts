@@ -100,7 +100,7 @@ export class ApiClient {
     return this.#requests.get(`/v1/incidents/${segment(id)}`, answers.incidentParser);
   }
 
-  /** Says who has acknowledged it; whoever was first stays. */
+  /** Returns who acknowledged it; the first acknowledgement wins. */
   acknowledge(id: string, body: { readonly note?: string }): Promise<IncidentNoteResource> {
     return this.#requests.post(
       `/v1/incidents/${segment(id)}/ack`,
@@ -121,7 +121,7 @@ export class ApiClient {
     );
   }
 
-  /** By hand; the reason becomes part of the signed record. */
+  /** Resolves manually. The reason becomes part of the signed record. */
   resolve(id: string, reason: string): Promise<IncidentResource> {
     return this.#requests.post(
       `/v1/incidents/${segment(id)}/resolve`,
@@ -172,7 +172,7 @@ export class ApiClient {
     return this.#requests.get(`/v1/slos/${segment(id)}`, answers.sloParser);
   }
 
-  /** Who is notified of which alert. */
+  /** The alert routing. */
   async routing(): Promise<Routing> {
     const read = await this.#requests.get('/v1/routing', answers.routingParser);
     return Object.fromEntries(Object.entries(read).filter(([name]) => name !== 'spec'));

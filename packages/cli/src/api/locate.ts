@@ -1,4 +1,4 @@
-/** Finds the API and the token: what was said, or else what the local stack has written. */
+/** Finds the API and the token: as given, or else from the local stack's files. */
 import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
 import { request } from 'undici';
 import { readFile } from 'node:fs/promises';
@@ -15,7 +15,7 @@ export interface ApiOptions {
 
 export interface ApiLocation {
   readonly url: URL;
-  /** Null where none is needed: health is nobody's secret. */
+  /** Null if none is needed, as for health checks. */
   readonly token: string | null;
 }
 
@@ -98,7 +98,7 @@ function parseUrl(text: string): URL {
 
 const ANSWER_LIMIT_MS = 2_000;
 
-/** The first that says it is alive; the first of all where none does, so that its error is told. */
+/** The first live coordinator. If none is, the first of all, so that its error is reported. */
 async function answeringUrl({ apiUrl, coordinators }: StackDescription): Promise<string> {
   if (coordinators.length < 2) return apiUrl;
   for (const { url } of coordinators) if (await isAlive(url)) return url;

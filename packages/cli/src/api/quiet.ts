@@ -1,4 +1,4 @@
-/** Time in which people are not notified: maintenance, and silences. */
+/** API calls for maintenance windows and silences. */
 import type {
   MaintenanceInput,
   MaintenanceResource,

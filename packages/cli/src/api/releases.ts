@@ -21,7 +21,7 @@ export class ReleasesApi {
     return this.#requests.post('/v1/deployments', body, answers.deploymentParser);
   }
 
-  /** What was told last comes first. */
+  /** Most recently recorded first. */
   deployments(
     filter: Readonly<Record<string, string>>,
     options: ListOptions,

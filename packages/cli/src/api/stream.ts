@@ -82,7 +82,7 @@ export interface ServerSentEvent {
   readonly data: string;
 }
 
-/** Null for each sign of life that is no event: comments, and what else tells nothing. */
+/** Yields null for keepalives: comments and anything else that is not an event. */
 export async function* eventsOf(
   lines: AsyncIterable<string>,
 ): AsyncGenerator<ServerSentEvent | null> {

@@ -65,7 +65,7 @@ export function dispatcherWith(limits: Agent.Options): Agent {
   });
 }
 
-/** The address of one resource, also where the API has a path of its own behind a proxy. */
+/** The URL of a resource, keeping any path prefix of a reverse proxy. */
 export function targetOf({ url }: ApiLocation, { path, query = {} }: ApiRequest): URL {
   const target = new URL(url.pathname.replace(/\/$/, '') + path, url);
   for (const [name, value] of Object.entries(query)) target.searchParams.set(name, `${value}`);

@@ -83,7 +83,7 @@ const STATES = {
   never_seen: { text: 'never seen', colour: 'dim' },
 } as const;
 
-/** One that was told to take no jobs drains until it says that it takes none. */
+/** An agent shows as draining until it confirms that it takes no jobs. */
 function stateCell({ state, drain, regionDrained }: AgentResource): Cell {
   if (drain !== null && state === 'alive') {
     return { text: drain.confirmed ? 'drained' : 'draining', colour: 'yellow' };

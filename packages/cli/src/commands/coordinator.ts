@@ -1,4 +1,4 @@
-/** `trustmonitor coordinator`: the process alone, for a deployment of its own. */
+/** `trustmonitor coordinator`: runs only the coordinator, for custom deployments. */
 import { Command } from 'commander';
 import { action, type Context } from '../context.ts';
 import { coordinatorScript, runProcess } from '../stack/scripts.ts';

@@ -96,7 +96,7 @@ function valueOf({ value, unit }: Measure | DoraMetrics['leadTime']): string {
 
 const MINUTE_MS = 60_000;
 
-/** Two units are enough: nobody plans by the seconds of a day. */
+/** Two units are precise enough. */
 function hours(ms: number): string {
   const minutes = Math.floor(ms / MINUTE_MS);
   if (minutes < 1) return `${Math.round(ms / 1_000)}s`;

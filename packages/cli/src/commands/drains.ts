@@ -18,7 +18,7 @@ const WHAT: Readonly<Record<DrainKind, string>> = {
   agent: 'let an agent take no jobs for planned work; waits until it says so',
 };
 
-/** Agents beat every 2 s: told by the answer to one beat, an agent says so with the next. */
+/** Keepalives come every 2 s. An agent learns of the drain from one and confirms it in the next. */
 const CONFIRMED_WITHIN_MS = 10_000;
 const LOOK_EVERY_MS = 500;
 

@@ -41,7 +41,7 @@ export function command(context: Context): Command {
     );
 }
 
-/** Witnesses cosign within a second or two; somebody who asks that soon should not have to know. */
+/** Witnesses cosign within a second or two, so wait for them instead of failing. */
 const WITNESS_LIMIT_MS = 15_000;
 
 export async function whenWitnessed(

@@ -190,7 +190,7 @@ async function write(
   return EXIT.ok;
 }
 
-/** A page is a file of its own: `trustmonitor status-pages write FILE`. */
+/** Each page gets a separate file for `trustmonitor status-pages write FILE`. */
 async function writePages(
   { statusPages }: Imported,
   folder: string | undefined,

@@ -256,7 +256,7 @@ function heldWords({ kind, why, until }: NonNullable<IncidentAlert['held']>): st
 }
 
 const uuid = parserOf(Uuid7);
-/** Not as a type guard: what is no UUID is text all the same. */
+/** Not a type guard: anything else is still a string. */
 const isUuid = (text: string): boolean => uuid.check(text);
 
 /** `latest` is the incident that opened last. Throws `not_found` for what cannot be one. */

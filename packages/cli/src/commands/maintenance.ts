@@ -97,7 +97,7 @@ function addCommand(context: Context): Command {
     );
 }
 
-/** Throws `config.invalid` for what does not say about whom, or how long. */
+/** Throws `config.invalid` if the monitors or the duration are missing. */
 function windowOf(id: string, options: AddOptions, nowMs: number): MaintenanceInput {
   const { reason, counted, cron, timezone = 'UTC' } = options;
   const rest = { reason, ...(counted === true ? { uptime: 'counted' as const } : {}) };

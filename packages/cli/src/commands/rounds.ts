@@ -50,7 +50,7 @@ function printRounds(rounds: readonly RoundResource[], { terminal }: Context): v
   terminal.print(renderTable(rounds, columns, terminal.paint));
 }
 
-/** A region that was not asked, or asked in vain, is told apart from one that abstained. */
+/** Distinguishes a region that was not asked, or did not respond, from one that abstained. */
 function voteCell(
   { votes, members }: RoundResource,
   region: string,

@@ -48,7 +48,7 @@ interface Overview {
   readonly openIncidents: number;
   readonly agentsAlive: number;
   readonly agents: number;
-  /** Those that somebody has taken out, by themselves or with their region. */
+  /** Drained individually or with their region. */
   readonly agentsDrained: number;
   /** What fails in the monitoring itself. */
   readonly notices: readonly NoticeResource[];
@@ -97,7 +97,7 @@ function printStatus(
   );
 }
 
-/** One alone has said everything already. */
+/** A single coordinator needs no extra lines. */
 function replicaFacts(coordinators: readonly (Replica | Registered)[]): Fact[] {
   if (coordinators.length < 2) return [];
   return coordinators.map((one, i) => ({

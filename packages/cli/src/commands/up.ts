@@ -31,7 +31,7 @@ export function command(context: Context): Command {
     );
 }
 
-/** Each has a PostgreSQL pool and a Node process of its own: more are of no use on one machine. */
+/** Each needs a PostgreSQL pool and a Node process; more are useless on one machine. */
 const MOST_COORDINATORS = 4;
 
 function fewCoordinators(text: string): number {
@@ -53,7 +53,7 @@ class MonitorsRefused extends Error {}
 
 export async function up(options: UpOptions, context: Context): Promise<ExitCode> {
   const { terminal, settings } = context;
-  // What is wrong with the input is said before anything is started.
+  // Validate the input before starting anything.
   const http = parseHttpAddress(options.httpAddr ?? settings.httpAddress ?? DEFAULT_HTTP_ADDRESS);
   const own = options.monitors === undefined ? null : await loadOrReport(options.monitors, context);
   if (options.monitors !== undefined && own === null) return EXIT.usage;
@@ -85,7 +85,7 @@ export async function up(options: UpOptions, context: Context): Promise<ExitCode
     if (error instanceof StopAsked) return EXIT.ok;
     throw error;
   } finally {
-    // From here on a child that ends does so because it was told to.
+    // From here on, child exits are expected.
     stop.fail(new StopAsked('stopping'));
     await stopEverything(runtime, published, context);
     stop.dispose();

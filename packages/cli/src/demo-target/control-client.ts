@@ -9,7 +9,7 @@ import { readSecret } from './target-files.ts';
 const ANSWER_LIMIT_MS = 5_000;
 
 export interface DemoControl {
-  /** Of the target itself. */
+  /** The demo target's URL. */
   readonly url: string;
   get(): Promise<DemoState>;
   set(state: DemoState): Promise<DemoState>;

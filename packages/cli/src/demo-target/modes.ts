@@ -1,4 +1,4 @@
-/** How the demo target can behave, and towards whom. */
+/** The demo target's modes, and the regions that they apply to. */
 
 export const DEMO_MODES = ['ok', 'broken', 'closed', 'slow', 'wrong'] as const;
 
@@ -6,7 +6,7 @@ export type DemoMode = (typeof DEMO_MODES)[number];
 
 export interface DemoState {
   readonly mode: DemoMode;
-  /** Only agents of these regions meet the mode; everybody does when the list is empty. */
+  /** The regions that see the mode; empty for all. */
   readonly regions: readonly string[];
 }
 
@@ -33,7 +33,7 @@ export function modeFor({ mode, regions }: DemoState, userAgent: string | undefi
   return region !== undefined && regions.includes(region) ? mode : 'ok';
 }
 
-/** Null for what is no state, and for a port closed to some: a port is closed to everybody. */
+/** Null for an invalid state, including a port closed to only some regions. */
 export function parseState(text: string): DemoState | null {
   try {
     const { mode, regions } = JSON.parse(text) as { mode?: unknown; regions?: unknown };

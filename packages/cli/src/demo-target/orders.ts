@@ -1,7 +1,7 @@
 /**
- * What can be done in the shop: sign in, fill a cart, order, look at the order, cancel it.
+ * The shop's routes: sign in, fill a cart, order, look at the order, cancel it.
  *
- *     POST   /login      { user, password } -> { access_token }, and a cookie that stands for the cart
+ *     POST   /login      { user, password } -> { access_token }, and a cookie that identifies the cart
  *     PUT    /cart       { item, quantity } -> { items, total }
  *     POST   /orders     -> 201, location: /orders/ID
  *     GET    /orders/ID  -> { id, items, total, status }

@@ -1,4 +1,4 @@
-/** The demo target: a little shop that is open, or in trouble as it is told. */
+/** The demo target: a small shop that fails on request. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { modeFor, type DemoMode, type DemoState } from './modes.ts';
 import { Orders, type Reply } from './orders.ts';
@@ -45,7 +45,7 @@ export interface Shop {
   /** The port it has, or last had. */
   readonly port: number;
   readonly state: DemoState;
-  /** Rejects when the state asks for the port back and somebody else has it. */
+  /** Rejects if the port must be reopened and is in use. */
   setState(state: DemoState): Promise<void>;
   close(): Promise<void>;
 }
@@ -56,7 +56,7 @@ export async function openShop(port: number, state: DemoState): Promise<Shop> {
   const orders = new Orders();
   const server = createServer((request, response) => {
     const mode = modeFor(current, request.headers['user-agent']);
-    // Whoever goes away while it sends something has no use for an answer.
+    // A client that disconnects mid-request needs no response.
     serve(request, response, mode, orders).catch(() => response.destroy());
   });
   let own = await listen(server, port);

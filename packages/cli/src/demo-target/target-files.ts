@@ -16,7 +16,7 @@ const secretFile = (folder: string) => join(folder, 'control.secret');
 const stateFile = (folder: string) => join(folder, 'state.json');
 const targetFile = (folder: string) => join(folder, 'target.json');
 
-/** Null when there is none. */
+/** Null if the file does not exist. */
 async function readIfThere(path: string): Promise<string | null> {
   return readFile(path, 'utf8').catch(() => null);
 }

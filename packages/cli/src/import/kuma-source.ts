@@ -45,7 +45,7 @@ async function query(file: string, sql: string, env: Environment): Promise<Row[]
     () => true,
     () => false,
   );
-  // A copy alone may stand where nobody may write: nothing changes it, so nothing is locked.
+  // A standalone copy may be in a read-only folder. Nothing changes it, so it needs no lock.
   const uri = `file:${encodeURI(path).replace(/[?#]/g, encodeURIComponent)}`;
   const from = hasJournal ? `${uri}?mode=ro` : `${uri}?immutable=1`;
   const args = ['-batch', '-readonly', '-json', from, sql];

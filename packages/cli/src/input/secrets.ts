@@ -1,4 +1,4 @@
-/** Secrets that somebody types or a file holds: never on a command line, where others can see them. */
+/** Reads secrets from a prompt or a file, never from arguments, which other users can see. */
 import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
@@ -14,7 +14,7 @@ export async function firstLineOf(file: string, where: string): Promise<string> 
   throw new TrustMonitorError('config.invalid', `the first line of ${file} is empty`, { where });
 }
 
-/** Asks whoever sits at the terminal. Nothing of what is typed is shown. */
+/** Prompts on the terminal without echo. */
 export async function ask(prompt: string): Promise<string> {
   process.stderr.write(prompt);
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
@@ -27,7 +27,7 @@ export async function ask(prompt: string): Promise<string> {
   }
 }
 
-/** From whoever sits at the terminal, or the first line of what is piped in; '' where there is none. */
+/** Prompts on the terminal, or reads the first line of piped input; '' if there is none. */
 export async function askOrRead(prompt: string): Promise<string> {
   if (process.stdin.isTTY) return ask(prompt);
   const lines = createInterface({ input: process.stdin });

@@ -6,7 +6,7 @@ import { fieldName, type Path } from './pointer.ts';
 export class SourceDocument {
   readonly file: string;
   readonly value: unknown;
-  /** Names of secrets that stand in the file and nobody has set. */
+  /** Secrets that the file refers to but that are not set. */
   readonly unsetSecrets: readonly string[];
   readonly #document: Document;
   readonly #lines: LineCounter;
@@ -25,7 +25,7 @@ export class SourceDocument {
     this.unsetSecrets = unsetSecrets;
   }
 
-  /** Where the value at `path` stands; for one that is not there, what would hold it. */
+  /** The position of the value at `path`, or of its parent if it is missing. */
   placeOf(path: Path): Place {
     return placeAt(this.file, this.#lines, this.#offsetOf(path, 'value'));
   }

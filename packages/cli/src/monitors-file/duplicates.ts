@@ -10,7 +10,7 @@ import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
 import type { Path } from './pointer.ts';
 
-/** One item of a section, and where it stands. */
+/** An item of a section, with its position. */
 export interface Placed<T> {
   readonly source: SourceDocument;
   readonly path: Path;

@@ -27,14 +27,14 @@ export interface Unanswered {
 
 export interface Substitution {
   readonly faults: readonly Unanswered[];
-  /** Names that secrets refer to and nobody has set, where that is allowed. */
+  /** Unset variables that secrets refer to, if those are allowed. */
   readonly unsetSecrets: readonly string[];
 }
 
-/** `$${` stands for a plain `${`; `${NAME:-text}` gives `text` where NAME is not set or empty. */
+/** `$${` escapes a literal `${`; `${NAME:-text}` gives `text` where NAME is not set or empty. */
 const REFERENCE = /\$\$\{|\$\{([A-Za-z_][A-Za-z0-9_]*)(?::-([^}]*))?\}/g;
 
-/** Stands in for a secret that is not set, where only the form of the file is checked. */
+/** The placeholder for an unset secret when the file is only validated. */
 const UNSET = 'unset';
 
 /**

@@ -19,7 +19,7 @@ export function formatFault({ file, line, column, field, what }: Fault): string 
   return `${file}:${line}:${column} ${field === '' ? '' : `${field}: `}${what}`;
 }
 
-/** In reading order, each said once. */
+/** In file order, without duplicates. */
 export function inOrder(faults: readonly Fault[]): Fault[] {
   const byText = new Map(faults.map((fault) => [formatFault(fault), fault]));
   return [...byText.values()].toSorted(

@@ -1,4 +1,4 @@
-/** The windows of maintenance that stand inside of a monitor are no part of it. */
+/** Separates a monitor from the maintenance windows written inside it. */
 import { requireSchedule } from '@trustmonitor/alerting';
 import {
   TrustMonitorError,

@@ -43,7 +43,7 @@ export type PlanBody = Required<
 export interface LoadedMonitors {
   readonly body: PlanBody;
   readonly files: readonly string[];
-  /** Names of secrets that nobody has set; none unless that was allowed. */
+  /** Unset secrets; empty unless those are allowed. */
   readonly unsetSecrets: readonly string[];
   /** Where each part of the body comes from, for what the API finds wrong with it. */
   readonly origin: BodyOrigin;
@@ -104,7 +104,7 @@ export async function loadMonitors(
   );
   const sections = [monitors, channels, slos, stated, routing === null ? [] : [routing]];
   if (faults.length === 0) faults.push(...nothingToDo(sources, sections));
-  // What stands inside of monitors can be read only where those are sound.
+  // Windows inside monitors can be read only if the monitors are valid.
   const maintenance = [...stated, ...(faults.length === 0 ? windowsOf(monitors) : [])];
   faults.push(...duplicateWindows(maintenance));
   if (faults.length > 0) return { ok: false, faults: inOrder(faults) };

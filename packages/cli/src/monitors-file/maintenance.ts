@@ -22,7 +22,7 @@ export function readMaintenance(source: SourceDocument, faults: Fault[]): Mainte
   return items as MaintenanceInput[];
 }
 
-/** The windows inside of monitors, each about its own, at the place where it stands. */
+/** The windows written inside monitors, each scoped to its monitor, with their positions. */
 export function windowsOf(monitors: readonly Placed<FiledMonitor>[]): Placed<MaintenanceInput>[] {
   return monitors.flatMap(({ source, path, item }) =>
     (item.maintenance ?? []).map((window, i) => {

@@ -13,7 +13,7 @@ export interface Misfit {
 /** Enough for any file written by hand; a generated one shows its pattern by then. */
 const MAX_ROUNDS = 100;
 
-/** Stands in for a refused field that cannot be left out, so that the others are checked too. */
+/** Placeholders for invalid required fields, so that the other fields are still validated. */
 const STAND_INS: Readonly<Record<string, unknown>> = {
   id: 'stand-in',
   name: 'stand-in',
@@ -58,7 +58,7 @@ function misfitOf({ pointer, detail, kind }: FieldError, value: unknown, schema:
   return { ...misfit, what: `${detail}${separator} ${found}` };
 }
 
-/** Required only since what stood beside it was taken out. */
+/** An error that only appears because an invalid sibling was removed. */
 function isLeftover({ pointer, kind }: FieldError, found: Iterable<string>): boolean {
   const isInside = parentOf(pointer) !== '';
   if (kind !== 'required' && !(kind === 'missing' && isInside)) return false;

@@ -81,7 +81,7 @@ function yamlFault(file: string, lines: LineCounter, document: Document, error: 
   return { ...place, field: fieldName(path), what: `is given twice; the first is in line ${line}` };
 }
 
-/** The path of the key at `offset`, and where the key of the same name before it stands. */
+/** The path of the key at `offset`, and the position of its earlier duplicate. */
 function duplicateAt(document: Document, offset: number): { path: string[]; first: number } {
   let found = { path: [] as string[], first: offset };
   visit(document, {

@@ -1,4 +1,4 @@
-/** JSON pointers (RFC 6901) as lists of names, and as people read them. */
+/** Converts JSON pointers (RFC 6901) to paths and to readable text. */
 
 export type Path = readonly string[];
 

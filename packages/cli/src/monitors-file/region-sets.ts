@@ -5,7 +5,7 @@ import type { Fault } from './fault.ts';
 import { at } from './misfits.ts';
 import { checkValue } from './sections.ts';
 
-/** What each name stands for: regions and patterns of regions. */
+/** The regions and region patterns of each named set. */
 export type RegionSets = ReadonlyMap<string, readonly string[]>;
 
 export const RegionSet = Monitor.properties.regions;

@@ -1,4 +1,4 @@
-/** Files that commands write: secrets as names of variables, and all other text as it stands. */
+/** Prepares generated files: secrets become variable references, and other text stays literal. */
 
 /** A secret, and the variable that its value is expected in. */
 export interface NamedSecret {

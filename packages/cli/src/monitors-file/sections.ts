@@ -88,7 +88,7 @@ export function readDefaults(source: SourceDocument, faults: Fault[]): MonitorDe
   return isSound ? value : null;
 }
 
-/** Who is notified, as a file says it; null when it does not, or not well. */
+/** The file's routing; null if it is missing or invalid. */
 export function readRouting(source: SourceDocument, faults: Fault[]): RoutingInput | null {
   const path = ['routing'];
   const value = at(source.value, path);

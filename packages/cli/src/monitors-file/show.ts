@@ -4,7 +4,7 @@ import { branchesOf, type SchemaNode } from './schema-node.ts';
 
 const SHOWN_CHARACTERS = 60;
 
-/** Parts of a monitor that hold credentials: what stands there is never repeated. */
+/** Fields that hold credentials. Their values are never printed. */
 const CONFIDENTIAL = /secret|header|auth|password|token|key|body/i;
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -24,7 +24,7 @@ export function show(value: unknown, path: Path, schema: SchemaNode | undefined)
   return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}...` : text;
 }
 
-/** Whether a reference to a stored secret may stand there. */
+/** Whether the field accepts a reference to a stored secret. */
 function mayBeSecret(schema: SchemaNode | undefined): boolean {
   if (schema === undefined) return false;
   return branchesOf(schema).some(({ properties }) => properties?.['secretRef'] !== undefined);

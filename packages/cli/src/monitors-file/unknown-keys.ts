@@ -1,4 +1,4 @@
-/** Keys that nobody would read: each is named, with the known key it may stand for. */
+/** Reports unknown keys, each with the known key that was probably meant. */
 import { nearest } from '@trustmonitor/protocol';
 import type { Path } from './pointer.ts';
 import { knownKeys, memberOf, type SchemaNode } from './schema-node.ts';
@@ -33,7 +33,7 @@ function inside(value: unknown, parent: SchemaNode, path: Path): UnknownKey[] {
 const isKeyOf = (schema: SchemaNode | undefined, key: string): boolean =>
   schema !== undefined && (knownKeys(schema)?.includes(key) ?? false);
 
-/** For a key that stands one level too high: a check's own settings are in the block of its type. */
+/** For a key one level too high: a check's settings belong in the block of its type. */
 function misplaced(blocks: readonly string[], beside: object): string | null {
   if (blocks.length === 0) return null;
   const type = 'type' in beside ? beside.type : 'http';

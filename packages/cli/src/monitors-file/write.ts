@@ -21,7 +21,7 @@ export interface ExportOptions {
   readonly channels: readonly Channel[];
   /** Those of monitors come with the monitors. */
   readonly slos: readonly SloResource[];
-  /** Who is notified; left out where it says nothing. */
+  /** Omitted from the file if empty. */
   readonly routing: Routing;
   readonly maintenance: readonly MaintenanceResource[];
   /** Secrets stay references to what the server has stored; only that server can apply them. */

@@ -39,7 +39,7 @@ function describeError(error: TrustMonitorError, paint: Paint): string {
   return lines.join('\n');
 }
 
-/** The field errors that the message does not tell already. */
+/** The field errors that are not in the message already. */
 function restOf(error: TrustMonitorError): TrustMonitorError['fields'] {
   return error.fields.filter(({ detail }) => !error.message.includes(detail));
 }

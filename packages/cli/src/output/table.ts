@@ -10,7 +10,7 @@ export interface Cell {
 export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => Cell | string;
-  /** Numbers stand to the right. */
+  /** Numbers are right-aligned. */
   readonly align?: 'left' | 'right';
 }
 

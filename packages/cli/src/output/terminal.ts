@@ -4,7 +4,7 @@ import { paintFor, type ColourWishes, type Paint } from './paint.ts';
 /** What of a stream is needed; `process.stdout` is one. */
 export interface Sink {
   readonly isTTY?: boolean | undefined;
-  /** Of a terminal, in characters. */
+  /** The terminal's width in characters. */
   readonly columns?: number | undefined;
   readonly rows?: number | undefined;
   write(chunk: string | Uint8Array): unknown;
@@ -22,7 +22,7 @@ export interface Terminal {
   /** Replaces the line being written on stderr. Does nothing where that is no terminal. */
   progress(text: string): void;
   readonly stdoutIsTerminal: boolean;
-  /** Of stdout as it is now, in characters. */
+  /** The current size of stdout, in characters. */
   size(): { readonly columns: number; readonly rows: number };
   readonly stderrIsTerminal: boolean;
   /** Colours for stdout. */

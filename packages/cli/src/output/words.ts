@@ -40,7 +40,7 @@ export function agreement(votes: readonly Vote[], members: number): string {
   return `${count} of ${regions(members)} ${count === 1 ? 'voted' : 'agree'}`;
 }
 
-/** What was odd about an answer that is up all the same. */
+/** A warning about a response that still counts as up. */
 export function warningText({ code, detail }: Warning): string {
   return `warning ${code}: ${detail}`;
 }

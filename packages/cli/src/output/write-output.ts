@@ -3,7 +3,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { writeFile } from 'node:fs/promises';
 import type { Context } from '../context.ts';
 
-/** A page of JSON in a terminal helps nobody. Throws `config.invalid` with what to type. */
+/** Refuses to dump JSON to a terminal: throws `config.invalid` with the command to use. */
 export function refuseTerminal(
   output: string | undefined,
   command: string,

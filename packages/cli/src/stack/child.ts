@@ -12,7 +12,7 @@ import { identityOf } from './process-identity.ts';
 const LOG_LIMIT_BYTES = 10 * 1024 * 1024;
 
 export interface ChildSpec {
-  /** As people read it: `coordinator`, `agent eu-west-1`. */
+  /** The display name: `coordinator`, `agent eu-west-1`. */
   readonly name: string;
   readonly script: string;
   readonly args: readonly string[];
@@ -44,7 +44,7 @@ export async function startChild(spec: ChildSpec): Promise<Child> {
   try {
     const child = spawn(process.execPath, [spec.script, ...spec.args], {
       env: spec.env,
-      // In a session of its own: Ctrl-C reaches us alone, and we stop our children in order.
+      // A separate session, so that Ctrl-C reaches only us and we stop the children in order.
       detached: true,
       // A file, not a pipe: it can log on when we have been killed.
       stdio: ['ignore', log.fd, log.fd],
@@ -59,7 +59,7 @@ export async function startChild(spec: ChildSpec): Promise<Child> {
 async function watch(child: ChildProcess, spec: ChildSpec, logStart: number): Promise<Child> {
   const pid = child.pid ?? 0; // Set, once 'spawn' was emitted.
   let isTold = false;
-  // We leave without waiting: who has been told to stop before is not told again.
+  // We exit without waiting. A child that was already asked to stop is not asked again.
   const endWithUs = () => child.kill(isTold ? 'SIGKILL' : 'SIGTERM');
   process.once('exit', endWithUs);
   const exited = new Promise<ChildExit>((resolve) => {

@@ -24,7 +24,7 @@ export interface CoordinatorServers {
 
 /** One coordinator of a stack. */
 export interface Replica {
-  /** Of its process, its log and its record. */
+  /** Names its process, log and record. */
   readonly name: string;
   readonly http: HttpAddress;
 }
@@ -48,8 +48,8 @@ export async function placeReplicas(
 /**
  * Starts them; `waitUntilReady` says when one can do its job.
  *
- * They have keys, tokens and the broker's account in common, and one public address, which is that
- * of the first: whoever answers a request there, the links in it are the same.
+ * They share keys, tokens, the broker account and the first one's public address, so all produce the
+ * same links.
  */
 export async function startCoordinators(
   replicas: readonly [Replica, ...Replica[]],
@@ -121,7 +121,7 @@ function startCoordinator(
 
 /** Waits until `/readyz` says so. Throws `api.unreachable` with what is still missing. */
 export async function waitUntilReady({ name, http }: Replica, signal: AbortSignal): Promise<void> {
-  // Health is nobody's secret, and the token may not have been made yet.
+  // Health checks need no token, and it may not exist yet.
   const api = new ApiClient({ url: new URL(urlOf(http)), token: null });
   let missing = 'it does not listen yet';
   const isReady = await until(

@@ -53,7 +53,7 @@ export function outerUrlOf({ host, port }: HttpAddress): string {
 }
 
 /**
- * The wanted address, or the next free port above it; `note` is told when it is taken.
+ * The wanted address, or the next free port above it; `note` is called if it is taken.
  *
  * Throws `port.taken` when there is none, and `config.invalid` for a host that is not ours.
  */
@@ -76,7 +76,7 @@ export async function freeAddress(
   });
 }
 
-/** The port that could be had, or null when somebody has it. */
+/** The bound port, or null if it is in use. */
 function tryToBind({ host, port }: HttpAddress): Promise<number | null> {
   const server = createServer();
   return new Promise((resolve, reject) => {

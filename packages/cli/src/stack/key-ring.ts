@@ -65,7 +65,7 @@ export async function ensureKeyRing(
   return { version: next.version, isNew: true };
 }
 
-/** What the root was to revoke, and what it said of those who join, once it vouches for the agents. */
+/** Carries over pending revocations and the enrolment delegation once the root vouches for the agents. */
 function vouchedAfter(before: KeyRing, next: KeyRing): KeyRing {
   const kids = new Set(next.keys.map(({ kid }) => kid));
   const setAside = (before.setAside ?? []).filter(({ kid }) => kids.has(kid));
@@ -74,7 +74,7 @@ function vouchedAfter(before: KeyRing, next: KeyRing): KeyRing {
   return vouchedRing({ ...next, setAside, ...(delegation && { delegation }) }, { before });
 }
 
-/** A key and what it may do; since when is said by the version that first names it. */
+/** A key and its role. It is valid from the first version that lists it. */
 type WantedKey = Omit<RingKey, 'validFor' | 'revokedAtLogSize'> & Partial<RingKey>;
 
 interface Wanted {
@@ -82,7 +82,7 @@ interface Wanted {
   readonly regions: Delegation['regions'];
 }
 
-/** A key that was revoked stays so, whoever starts with it again. */
+/** A revoked key stays revoked, even if a process starts with it again. */
 function revokedIn(newest: TrustedKeyRing | null, { kid }: WantedKey): RingKey | undefined {
   const known = newest?.ring.keys.find((key) => key.kid === kid);
   return (known?.revokedAtLogSize ?? null) === null ? undefined : known;
@@ -99,7 +99,7 @@ function wantedOf(
   const kids = new Set(own.map(({ kid }) => kid));
   const others = (newest?.ring.keys ?? []).filter(({ kid, agent, validFor, revokedAtLogSize }) => {
     if (kids.has(kid)) return false;
-    // An entry that is dropped would be found in an older version, where nothing is said against it.
+    // A dropped entry would still be found, unrevoked, in an older version.
     const isRetired = revokedAtLogSize !== null || validFor.end !== null;
     return isRetired || (agent !== null && !names.has(agent));
   });

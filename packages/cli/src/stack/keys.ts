@@ -19,7 +19,7 @@ export interface StackKeys {
   readonly logKey: NoteKey;
   /** Enrols agents in the root's place. */
   readonly enrolment: Signer;
-  /** Whom the broker believes. */
+  /** The keys that the broker trusts. */
   readonly broker: BrokerSeeds;
   readonly rootFile: RootFile;
   /** True on the very first start. */

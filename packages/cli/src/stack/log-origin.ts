@@ -1,4 +1,4 @@
-/** What a network's log is called. Witnesses tell logs apart by that name alone. */
+/** The origin of a network's log. Witnesses identify a log by this name alone. */
 import { decodeUtf8, digestOf, parsePolicy, payloadOf } from '@trustmonitor/evidence';
 import { KeyRing, logOrigin, parserOf, PAYLOAD_TYPES } from '@trustmonitor/protocol';
 import { readEnvelopes } from './key-ring-file.ts';

@@ -5,7 +5,7 @@ import { printable } from '../output/printable.ts';
 const TAIL_BYTES = 16 * 1024;
 const TAIL_LINES = 8;
 
-/** The last lines after byte `from`; pino's JSON lines are told in words. */
+/** The last lines after byte `from`, with pino's JSON rendered as text. */
 export async function readTail(path: string, from: number): Promise<string[]> {
   const file = await open(path, 'r').catch(() => null);
   if (file === null) return [];

@@ -1,4 +1,4 @@
-/** The agents of a local stack: three regions on one machine, each a voting group of its own. */
+/** The agents of a local stack: three regions on one machine, in separate voting groups. */
 import { ensureIdentity, type AgentIdentity } from '@trustmonitor/agent';
 import { join } from 'node:path';
 import type { StackPaths } from './paths.ts';

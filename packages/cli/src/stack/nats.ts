@@ -1,4 +1,4 @@
-/** The broker: the user's own, or a real nats-server; it lets in whom our account vouches for. */
+/** The broker: the user's own, or a local nats-server that admits users signed by our account. */
 import { brokerTrustOf, connectBus, issueCredential, publicNkey } from '@trustmonitor/bus';
 import {
   coordinatorPermissions,
@@ -27,7 +27,7 @@ const COORDINATOR_CLIENT = 'coordinator';
 /** How long a server of the user's own may take to let us in. */
 const ACCESS_LIMIT_MS = 3_000;
 
-/** Returns the URL. `http`: where the API listens; whoever reaches it may reach the broker. */
+/** Returns the URL. The broker is reachable wherever the API's address, `http`, is. */
 export async function startNats(
   keys: StackKeys,
   http: HttpAddress,
@@ -85,7 +85,7 @@ export interface Broker {
   reload(): Promise<void>;
 }
 
-/** That of an installed server: over TLS, on a port that agents everywhere know. */
+/** The broker of an installed server: TLS, on a fixed port that remote agents know. */
 export async function startBroker(
   keys: StackKeys,
   tls: NonNullable<NatsConfig['tls']>,
@@ -134,7 +134,7 @@ async function startShared(
   return server;
 }
 
-/** Of NATS. */
+/** The default NATS port. */
 const USUAL_PORT = 4222;
 
 /** Throws `nats.unavailable` at once, where the coordinator would try and try again. */

@@ -11,7 +11,7 @@ export class PublishedStack {
   readonly #paths: StackPaths;
   readonly #pids: ReadonlyMap<string, number>;
   #description: StandingDescription | null = null;
-  /** Writes follow each other, so that the last one stands. */
+  /** Serialises writes, so that the last one wins. */
   #writing: Promise<void> = Promise.resolve();
 
   constructor(paths: StackPaths, pids: ReadonlyMap<string, number>) {

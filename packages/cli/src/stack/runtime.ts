@@ -12,7 +12,7 @@ export interface Runtime {
   readonly cleanup: Cleanup;
   /** Aborted when the stack is to stop, with the reason. */
   readonly signal: AbortSignal;
-  /** Tells the reader something that nobody asked for. */
+  /** Prints an unprompted message. */
   readonly say: (line: string, details?: readonly string[]) => void;
   /** Stops the stack with an error: something is gone that it cannot do without. */
   readonly fail: (error: TrustMonitorError) => void;
@@ -22,7 +22,7 @@ export interface Runtime {
   readonly onPidsChanged: () => void;
 }
 
-/** A process that is told to stop gets this long: its own limit is 10 s. */
+/** The time a process gets to stop; its own limit is 10 s. */
 export const STOP_GRACE_MS = 12_000;
 
 /** The parts of a child's description that follow from its name. */
@@ -36,7 +36,7 @@ export function filesOf(
   };
 }
 
-/** How the stack looks after a child: a death is told, and given up it stops the stack. */
+/** Supervises a child: reports each exit, and stops the stack once restarts are exhausted. */
 export function supervisionOf(name: string, runtime: Runtime): SupervisionOptions {
   return {
     onDeath: runtime.say,

@@ -1,4 +1,4 @@
-/** The scripts of our own processes: `main.js` beside what the package exports. */
+/** Entry points of our processes: `main.js` beside each package's exports. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -8,7 +8,7 @@ export interface StackDescription {
   readonly version: string;
   readonly network: string;
   readonly startedAt: string;
-  /** Of the first coordinator. */
+  /** The first coordinator's URL. */
   readonly apiUrl: string;
   /** All of them, the first one first. */
   readonly coordinators: readonly CoordinatorDescription[];

@@ -28,7 +28,7 @@ import type { DemoDescription } from './stack-file.ts';
 import type { Note, Outcome, Steps } from './steps.ts';
 
 export interface StartOptions {
-  /** Of the first coordinator. */
+  /** The first coordinator's address. */
   readonly http: HttpAddress;
   /** How many coordinators share the monitors. */
   readonly coordinators: number;

@@ -5,7 +5,7 @@ import { printable } from '../output/printable.ts';
 export interface Steps {
   /** Does one step. What it returns as `said` is shown beside its name. */
   run<T>(name: string, step: (note: Note) => Promise<Outcome<T>>): Promise<T>;
-  /** A line between steps: something happened that nobody asked for. */
+  /** Prints a line between steps. */
   note: Note;
 }
 

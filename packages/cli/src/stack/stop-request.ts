@@ -1,11 +1,11 @@
 /** When and why the stack is to stop. */
 
-/** Somebody asked for it: no error. */
+/** A requested stop, not a failure. */
 export class StopAsked extends Error {}
 
 export interface StopRequest {
   readonly signal: AbortSignal;
-  /** Asks for a stop with an error as the reason. The first reason stands. */
+  /** Stops with an error. The first reason wins. */
   fail(error: Error): void;
   /** Resolves when a stop was asked for; rejects with the error that made it necessary. */
   wait(): Promise<void>;

@@ -26,7 +26,7 @@ export interface RestartPolicy {
   readonly longestDelayMs: number;
   /** A life this long was a good one. */
   readonly goodLifeMs: number;
-  /** So many short lives in a row, and no more are spent. */
+  /** Give up after this many early exits in a row. */
   readonly shortLives: number;
 }
 

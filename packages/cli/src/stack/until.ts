@@ -9,8 +9,8 @@ export interface Patience {
 }
 
 /**
- * Asks `probe` again and again until it gives something, and returns that; null once the time is
- * over. Rejects with the signal's reason when that aborts, and with what `probe` throws.
+ * Polls `probe` until it returns a value; null on timeout. Rejects if the signal aborts or `probe`
+ * throws.
  */
 export async function until<T>(
   probe: () => Promise<T | null>,

@@ -2,7 +2,7 @@
 import type { CheckEvent } from '@trustmonitor/protocol';
 import { send } from './client.ts';
 
-/** Calls `tell` with each step. Resolves after the verdict. */
+/** Reports each step as it arrives. Resolves after the verdict. */
 export async function runCheck(
   body: unknown,
   tell: (event: CheckEvent) => void,

@@ -1,4 +1,4 @@
-/** The API as the console calls it: with the session's cookie, and nothing else of its own. */
+/** The console's API client, authenticated only by the session cookie. */
 import type { Problem } from '@trustmonitor/protocol';
 
 /** An answer that is no success: the server's own words about it. */
@@ -26,7 +26,7 @@ export interface Sent {
   readonly signal?: AbortSignal;
 }
 
-/** Any call. Throws `ApiProblem` for what is refused, and a plain error where nobody answers. */
+/** Throws `ApiProblem` if the server refuses, and a plain error if it is unreachable. */
 export async function send(method: string, path: string, sent: Sent = {}): Promise<Response> {
   const { body, headers, signal } = sent;
   const response = await fetch(path, {

@@ -1,4 +1,4 @@
-/** What people do to monitors and incidents from any page, each with its way back. */
+/** Actions on monitors and incidents that any page can offer, each with its undo. */
 import type {
   BulkInput,
   BulkResult,
@@ -9,7 +9,7 @@ import { clockOf, plural } from '../model/words.ts';
 import { say } from '../parts/notice.tsx';
 import { remove, write } from './client.ts';
 
-/** Whom something is done to, and how that is said. */
+/** The target of an action, and its label. */
 export interface Subject {
   readonly monitors: readonly string[];
   /** `Shop front`, `3 monitors`. */

@@ -1,9 +1,9 @@
 /**
- * The stream of events, opened again whenever it ends.
+ * The event stream, reopened whenever it ends.
  *
- * Connecting: a source is open and has not answered, or the browser connects it again by itself. Live: it
- * has. Lost: the browser has given the source up, as it does upon any answer but 200 (a proxy while the
- * server starts again, too many listeners); another is opened a while later. `close` ends all of it.
+ * Connecting: the source has not responded yet, or the browser is reconnecting it. Live: it has
+ * responded. Lost: the browser gave up, as it does on any status but 200 (a proxy during a restart,
+ * too many listeners); a new source is opened after a delay. `close` stops all of this.
  */
 import { LIVE_EVENT_TYPES, type LiveEvent } from '@trustmonitor/protocol';
 

@@ -32,7 +32,7 @@ const NONE: readonly string[] = [];
 type Shown = Pick<MonitorResource, 'id' | 'verdict' | 'lastRoundAt'>;
 
 interface BarsOptions {
-  /** False while nobody can see it. */
+  /** False while it is not visible. */
   readonly isWanted?: boolean;
   /** Regions that are asked; the same array each time. */
   readonly asked?: readonly string[];

@@ -24,7 +24,7 @@ function ownSource(): Source {
   };
 }
 
-/** Another tab may have signed out, or somebody revoked the token: this tab shows it at once. */
+/** Another tab may have signed out, or the token was revoked: show that immediately. */
 async function noticeSignOut(): Promise<void> {
   const error = await get('/v1/session').catch((caught: unknown) => caught);
   if (error instanceof ApiProblem && error.status === 401) {

@@ -1,9 +1,9 @@
 /**
- * Reads one thing, again and again, one read at a time.
+ * Reloads one resource on demand, one read at a time.
  *
- * Idle: `again` begins a read. Reading: `again` notes that what comes may be stale; the read goes on to
- * its end and is told, and then there is one more, however often it was asked for. So a long read ends
- * although things happen all the time. Stopped: the read is broken off, and nothing is told any more.
+ * Idle: `again` starts a read. Reading: `again` marks the result as stale; the read completes and is
+ * delivered, then exactly one more follows. So a slow read finishes even under constant events.
+ * Stopped: the read is aborted and nothing more is delivered.
  */
 export type Read<T> = (signal: AbortSignal) => Promise<T>;
 

@@ -1,4 +1,4 @@
-/** The newest votes of all regions, gathered for as long as somebody is signed in. */
+/** The latest votes of all regions, collected while the user is signed in. */
 import { useSyncExternalStore } from 'react';
 import { noted, type Seen, type Votes } from '../model/region-votes.ts';
 import { liveFeed } from './live.ts';

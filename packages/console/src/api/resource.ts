@@ -18,8 +18,8 @@ export interface Refresh {
   /** Read again upon such an event. A reset of the stream always counts. */
   readonly on?: (told: Told) => boolean;
   /**
-   * False for what somebody goes on to edit: nothing that was read earlier is shown first, and
-   * nothing is read again under their hands.
+   * False for data about to be edited: no cached value is shown, and it is not reloaded during the
+   * edit.
    */
   readonly isKept?: false;
 }
@@ -114,7 +114,7 @@ function useRefresh({ everyMs, on, isKept }: Refresh, reload: () => void): void 
   useEffect(() => {
     if (everyMs === undefined) return;
     const again = window.setInterval(() => {
-      // Nobody looks at a hidden page; it is read when it is shown again.
+      // A hidden page is reloaded when it becomes visible.
       if (!document.hidden) reload();
     }, everyMs);
     const shown = (): void => {

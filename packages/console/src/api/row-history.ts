@@ -48,7 +48,7 @@ function useSettled(): boolean {
   return isSettled;
 }
 
-/** Who has just come knows at once what each region saw last; what it votes from then on is told live. */
+/** Starts with each region's last result from history, then follows live votes. */
 function useRegionsOf(monitor: string, history: History | null): void {
   useEffect(() => {
     // Only cells of a minute are new enough to be called what it sees now.

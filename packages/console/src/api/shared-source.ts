@@ -14,7 +14,7 @@ const NAMES = ['stream.reset', 'stream.ended', ...LIVE_EVENT_TYPES];
 
 let isBroken = false;
 
-/** Some browsers on phones have no shared workers; there each tab has a stream of its own. */
+/** Some mobile browsers lack shared workers; there each tab opens its own stream. */
 export const canShare = (): boolean => 'SharedWorker' in globalThis && !isBroken;
 
 export function sharedSource(): Source {
@@ -31,7 +31,7 @@ export function sharedSource(): Source {
     if (message.is === 'event') tell(message.name, message.data);
     else tell(message.is);
   });
-  // Its script could not be loaded: the next source is one of our own.
+  // The worker's script failed to load: open the next stream directly.
   worker.addEventListener('error', () => {
     isBroken = true;
     isClosed = true;

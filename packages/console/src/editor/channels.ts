@@ -1,11 +1,11 @@
 /**
- * Channels as forms have them, made of each kind's schema. In a part of its own: it needs the
- * schemas. A field is one text: what is a list there is written by commas, and secrets by spaces.
+ * Channel forms, derived from each type's schema and loaded lazily with the schemas. Every field is a
+ * string: lists are separated by commas, secrets by spaces.
  */
 import { CHANNEL_KINDS, type Channel, type ChannelType } from '@trustmonitor/protocol';
 import { listOf, pairsOf } from '../model/selector.ts';
 
-/** To choose from: a browser subscribes by a button, as nobody can type what that takes. */
+/** The selectable types. Browser push is set up by a button instead, since it cannot be typed in. */
 export const kinds: readonly (readonly [ChannelType, string])[] = CHANNEL_KINDS.filter(
   ({ type }) => type !== 'webpush',
 ).map(({ type, label }) => [type, label]);
@@ -81,7 +81,7 @@ function labelOf(name: string): string {
   return label.charAt(0).toUpperCase() + label.slice(1);
 }
 
-/** What is stored, to be changed: secrets are shown to nobody, so theirs are empty. */
+/** The form values of a stored channel. Secrets are never shown, so their fields are empty. */
 export function textOfChannel(channel: Channel): ChannelText {
   const values: Readonly<Record<string, unknown>> = channel;
   const texts = fieldsOf(channel.type).map(({ name, shape }) => {

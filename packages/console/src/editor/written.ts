@@ -1,4 +1,4 @@
-/** Monitors, objectives and routes as people write them, in a part of its own: it needs the schemas and YAML. */
+/** Monitors, SLOs and routes in their file format. Loaded lazily: it needs the schemas and YAML. */
 import {
   CheckInput,
   writtenMonitor,
@@ -23,7 +23,7 @@ export function checkOf(written: Fields, id: string | null): Fields {
   return { ...Object.fromEntries(asked), ...(id === null ? {} : { secretsOf: id }) };
 }
 
-/** Of an objective about several monitors; a monitor's own is written with the monitor. */
+/** For an SLO over several monitors; a monitor's own is edited with the monitor. */
 export const writtenSloOf = ({ id, name, selector, level, alerts }: SloResource): Fields =>
   writtenSlo({ id, name, selector: selector ?? {}, level, alerts });
 

@@ -1,4 +1,4 @@
-/** What can stand at a place in a monitor's YAML, by the schema that the server holds it to. */
+/** Completions for a position in a monitor's YAML, from the server's schema. */
 import type { Completion, CompletionContext, CompletionResult } from '@codemirror/autocomplete';
 import { MonitorInput } from '@trustmonitor/protocol';
 
@@ -16,8 +16,8 @@ interface Schema {
 const LINE = /^(\s*)((?:- +)*)(?:([\w.-]+):)?/;
 
 /**
- * Keys that lead to the line `at`; `-` is an item of a list. Goes up to whatever stands further left. A list may
- * stand as far left as its key, so a dash counts as half a step further in than it stands.
+ * The keys that lead to line `at`, found by indentation; `-` is a list item. A list may be indented
+ * like its key, so a dash counts as half a step deeper.
  */
 export function pathTo(lines: readonly string[], at: number): string[] {
   const [, indent = '', dashes = ''] = LINE.exec(lines[at] ?? '') ?? [];

@@ -1,6 +1,6 @@
 /**
- * CodeMirror with a monitor's schema. It stands in a shadow root: there it brings its styles as sheets of the
- * script's own, which the console's policy allows, and not as elements, which it does not.
+ * CodeMirror with the monitor schema. In a shadow root it uses constructed style sheets, which the
+ * console's CSP allows, instead of style elements, which it forbids.
  */
 import { autocompletion, closeBrackets, completionKeymap } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
@@ -69,7 +69,7 @@ export function openYaml(place: HTMLElement, { label, text, onText }: Opening): 
         yaml(),
         syntaxHighlighting(COLOURS),
         autocompletion({ override: [completeYaml] }),
-        // Tab goes on to the next field, as everywhere: nobody is kept in here.
+        // Tab moves to the next field, so the editor is no keyboard trap.
         keymap.of([...completionKeymap, ...defaultKeymap, ...historyKeymap]),
         EditorView.lineWrapping,
         EditorView.contentAttributes.of({ 'aria-label': label }),

@@ -1,6 +1,6 @@
 /**
- * Whether the log still is what it was: the tree of an earlier checkpoint is the beginning of that of
- * a later one. A part of its own, loaded when somebody asks.
+ * The log's consistency check: an earlier checkpoint's tree must be a prefix of a later one's. Loaded
+ * on demand.
  */
 import {
   Tile,
@@ -16,7 +16,7 @@ import {
 
 export type Consistency =
   | { readonly holds: true; readonly from: number; readonly to: number }
-  /** `why` is a sentence: what of the earlier checkpoint the log does not stand by. */
+  /** `why` says in a sentence how the log contradicts the earlier checkpoint. */
   | { readonly holds: false; readonly why: string };
 
 /** A tile's bytes by its path, such as `tile/0/000`; null for one that the log has not got. */

@@ -8,7 +8,7 @@ export interface SeenCheckpoint {
 
 const keyOf = (network: string): string => `seen-checkpoint:${network}`;
 
-/** Null where there is none, or none that can be read. */
+/** Null if it is missing or unreadable. */
 export function seenCheckpoint(network: string): SeenCheckpoint | null {
   try {
     const seen = JSON.parse(window.localStorage.getItem(keyOf(network)) ?? 'null') as unknown;

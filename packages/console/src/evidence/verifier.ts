@@ -1,4 +1,4 @@
-/** The offline verifier, as a part of its own: it is loaded when evidence is looked at. */
+/** The offline verifier, loaded on demand. */
 import {
   CHECKS,
   FURTHER_CHECKS,

@@ -83,7 +83,7 @@ export function planOf(
     channels: channels.map(({ spec }) => spec),
     monitors: monitors.map(({ spec: { maintenance: _own, alerts, ...spec } }) => {
       const kept = alerts?.filter(({ notify }) => notified.has(notify)) ?? [];
-      // An empty list would notify nobody, whatever channel is added later.
+      // An empty list would disable notifications, even for channels added later.
       return kept.length === 0 ? spec : { ...spec, alerts: kept };
     }),
     ...(windows.length === 0

@@ -22,7 +22,7 @@ export interface Source {
   readonly tool: string;
   readonly imported: Imported;
   readonly secretOf?: SecretLookup;
-  /** Whether `${NAME}` in its values stands for an environment variable. */
+  /** Whether `${NAME}` in its values refers to an environment variable. */
   readonly hasVariables?: boolean;
 }
 

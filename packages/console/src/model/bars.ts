@@ -1,7 +1,6 @@
 /**
- * Bars of time: a fixed grid of cells, the same for every region and the quorum, so that what stands
- * above each other happened at the same time. A cell that nothing is known of stays empty: it is never
- * filled from its neighbours.
+ * Time bars: one fixed grid of cells for all regions and the quorum, so that columns line up in time.
+ * A cell without data stays empty and is never interpolated.
  */
 import type {
   History,
@@ -138,8 +137,8 @@ function roundsCell(
 }
 
 /**
- * The cell that runs now is not rolled up yet; its verdict is known if a round fell into it. It and those just
- * before it (`isPending`) are as what stood before them, where that is the verdict still.
+ * The current cell is not rolled up yet; its verdict is known if it has a round. It and the pending
+ * cells before it (`isPending`) repeat the previous cell if the verdict is unchanged.
  */
 function quorumNow(
   atMs: number,
@@ -191,7 +190,7 @@ function votesIn(live: readonly LiveVote[], region: string, atMs: number, stepMs
     .map(({ vote }) => vote);
 }
 
-/** How a bar reads to somebody who does not see it. */
+/** The bar's text for screen readers. */
 export function spoken(cells: readonly Cell[]): string {
   const counts = new Map<string, number>();
   for (const { state } of cells) {
@@ -203,7 +202,7 @@ export function spoken(cells: readonly Cell[]): string {
 
 /** One moment of all bars. */
 export interface Reading {
-  /** Of the cell in each bar. */
+  /** The cell's index in each bar. */
   readonly index: number;
   readonly atMs: number;
   readonly lines: readonly (Pick<Cell, 'state' | 'words'> & { readonly name: string })[];

@@ -7,12 +7,12 @@ export interface Draft {
   readonly type: string;
   /** URL, host, or the name of a plugin. */
   readonly target: string;
-  /** Of a plugin: `host: db.example`, one a line. */
+  /** For a plugin: `host: db.example`, one per line. */
   readonly arguments: string;
   readonly port: string;
   readonly interval: string;
   readonly timeout: string;
-  /** Of a heartbeat: how often its job reports, and how much later it may. */
+  /** For a heartbeat: the expected period and the grace period. */
   readonly period: string;
   readonly grace: string;
   readonly mode: string;
@@ -68,13 +68,13 @@ export const hasUrl = (type: string): boolean => type === 'http' || type === 'we
 /** A program that the agents' operators have listed. */
 export const isPlugin = (type: string): boolean => type === 'plugin';
 
-/** Nobody asks: a job reports in. It has no target, no regions and nothing to assert. */
+/** A heartbeat has no target, regions or assertions. */
 export const isHeartbeat = (type: string): boolean => type === 'heartbeat';
 
 /** Its steps say where it goes. */
 export const isJourney = (type: string): boolean => type === 'journey';
 
-/** Kinds that take a port, with the one that is usual; null where it has to be said. */
+/** Types that take a port, with its default; null if it is required. */
 const PORTS: ReadonlyMap<string, string | null> = new Map([
   ['tcp', null],
   ['tls', '443'],
@@ -122,7 +122,7 @@ export function draftOf(written: Fields): Draft {
   };
 }
 
-/** `written` with what the form says in place of what it said before. */
+/** Applies the form's values to `written`. */
 export function applyDraft(written: Fields, draft: Draft): Fields {
   const { type } = draft;
   return without({
@@ -184,7 +184,7 @@ export const keepsObjects = (written: Fields): boolean =>
   Array.isArray(written['assertions']) &&
   written['assertions'].some((assertion) => typeof assertion !== 'string');
 
-/** Stands for a value that the console is not shown. */
+/** The placeholder for a value that the server does not reveal. */
 const STORED = '(stored)';
 
 function argumentLines(written: unknown): string {

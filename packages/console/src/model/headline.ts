@@ -1,9 +1,12 @@
-/** The one sentence over all monitors: the worst of them, and never that all is well where nobody looked. */
+/**
+ * The one-line summary of all monitors. It shows the worst state, and never counts unchecked monitors
+ * as up.
+ */
 import type { ShownState } from './filters.ts';
 import { plural } from './words.ts';
 
 interface Headline {
-  /** That of the mark beside it. */
+  /** The tone of the status icon. */
   readonly tone: ShownState;
   readonly words: string;
 }

@@ -118,7 +118,7 @@ export interface Cluster {
   readonly flags: readonly Flag[];
 }
 
-/** Those that would cover each other stand as one. `xOf`: pixels. */
+/** Merges markers that would overlap. `xOf` returns pixels. */
 export function clustersOf(
   flags: readonly Flag[],
   xOf: (atMs: number) => number,

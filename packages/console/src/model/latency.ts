@@ -11,7 +11,7 @@ export interface Series {
     readonly region: string;
     readonly values: readonly (number | null)[];
   }[];
-  /** A value as people read it. */
+  /** Formats a value. */
   readonly words: (value: number) => string;
 }
 
@@ -33,7 +33,7 @@ const milliseconds = (value: number): string => `${Number(value.toFixed(1))} ms`
 
 type LatencyRow = LatencySummary & { readonly region: string };
 
-/** Of regions that had an answer. */
+/** Includes only regions with a response. */
 export function latencyTable({ regions }: Uptime): LatencyRow[] {
   return Object.entries(regions).flatMap(([region, { latency }]) =>
     latency === null ? [] : [{ region, ...latency }],

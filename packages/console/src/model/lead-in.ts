@@ -1,4 +1,4 @@
-/** Which rounds an incident is told from: those of its time, and those that led to it. */
+/** Selects the rounds shown for an incident: those during it, and those that led to it. */
 import type { IncidentDetail, RoundResource } from '@trustmonitor/protocol';
 import type { ReadRecord } from './statement.ts';
 
@@ -30,9 +30,9 @@ const firstRoundAt = ([opening]: readonly ReadRecord[]): string | null =>
   opening?.predicate.rounds[0]?.openedAt ?? null;
 
 /**
- * Of the `most` newest rounds before those that the opening rests on: the unbroken run up to it in
- * which somebody voted down, oldest first. A record names only as many rounds as confirm it. None where
- * the run has no beginning in sight: then something failed for long, and the incident came later.
+ * The unbroken run of rounds with a down vote that precedes the opening's rounds, oldest first, among
+ * the `most` latest. (A record names only the confirming rounds.) Empty if the run starts even
+ * earlier: then the failure long predates the incident.
  */
 export function leadInOf(before: readonly RoundResource[], most: number): RoundResource[] {
   const newestFirst = before.toSorted((a, b) => b.openedAt.localeCompare(a.openedAt));

@@ -12,7 +12,7 @@ export type ListItem =
     }
   | { readonly is: 'monitor'; readonly key: string; readonly monitor: MonitorUptime };
 
-/** What those without a group stand under, where there are groups. */
+/** The heading for ungrouped monitors, if there are groups. */
 const OTHERS = 'Other monitors';
 
 export function itemsOf(

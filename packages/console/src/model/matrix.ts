@@ -1,4 +1,4 @@
-/** Who voted what in which round: regions by rounds, oldest round first. */
+/** The vote matrix: regions by rounds, oldest round first. */
 import type { RoundResource, Verdict, Vote } from '@trustmonitor/protocol';
 import type { ReadRecord } from './statement.ts';
 

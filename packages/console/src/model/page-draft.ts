@@ -1,4 +1,4 @@
-/** A status page as it is edited in place: who stands in which group, and changes of that. */
+/** The draft of a status page: its groups and their monitors, and edits of them. */
 import { isSelected, type MonitorUptime, type StatusPage } from '@trustmonitor/protocol';
 
 type Groups = StatusPage['groups'];

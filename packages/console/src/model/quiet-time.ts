@@ -9,7 +9,7 @@ export interface WindowText extends SelectorText {
   readonly reason: string;
   readonly uptime: 'excluded' | 'counted';
   readonly schedule: 'once' | 'cron';
-  /** Of a `datetime-local` field, in the reader's zone. */
+  /** A `datetime-local` value in the user's time zone. */
   readonly from: string;
   readonly until: string;
   readonly cron: string;

@@ -2,7 +2,7 @@
 import type { Envelope, KeyRing, RingKey } from '@trustmonitor/protocol';
 import { textOf } from './statement.ts';
 
-/** Of all versions, oldest first. Null where there is none. */
+/** `envelopes` holds all versions, oldest first. Null if it is empty. */
 export function newestRing(envelopes: readonly Envelope[]): KeyRing | null {
   const newest = envelopes.at(-1);
   return newest === undefined ? null : (JSON.parse(textOf(newest.payload)) as KeyRing);

@@ -1,7 +1,7 @@
-/** What a region sees now: of its newest vote that was told, and its result in the newest round that was read. */
+/** A region's current state, from its latest live vote and its result in the latest loaded round. */
 import type { RawVote, RoundDetail, Vote } from '@trustmonitor/protocol';
 
-/** A vote as it was told live. */
+/** A vote from the event stream. */
 export interface Cast {
   readonly at: string;
   readonly round: string;

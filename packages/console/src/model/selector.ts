@@ -1,4 +1,4 @@
-/** Which monitors something is about, as people type it and as it is read. */
+/** Parses and formats monitor selectors. */
 import type { Selector } from '@trustmonitor/protocol';
 
 /** Lists by commas. */
@@ -18,7 +18,7 @@ export function listOf(text: string): string[] {
     .filter(Boolean);
 }
 
-/** `name=value`, by commas. Throws an error that says which is none. */
+/** Parses comma-separated `name=value` pairs. Throws an error that names an invalid one. */
 export function pairsOf(text: string): Record<string, string> {
   const pairs = listOf(text).map((pair) => {
     const at = pair.indexOf('=');
@@ -28,7 +28,7 @@ export function pairsOf(text: string): Record<string, string> {
   return Object.fromEntries(pairs);
 }
 
-/** Nothing stands for all monitors. */
+/** Empty fields select all monitors. */
 export function selectorOf({ monitors, groups, labels }: SelectorText): Selector {
   const [ids, names, pairs] = [listOf(monitors), listOf(groups), pairsOf(labels)];
   return {

@@ -56,7 +56,7 @@ export interface Head {
 /** A cosignature is 4 bytes of key id, 8 bytes of seconds and 64 of signature (C2SP tlog-cosignature). */
 const COSIGNATURE_BYTES = 76;
 
-/** From a signed note (C2SP tlog-checkpoint). Throws for what is none, and says in which line. */
+/** Parses a signed note (C2SP tlog-checkpoint). Throws an error that names the invalid line. */
 export function readCheckpoint(note: string): Head {
   const [origin = '', size = '', root = '', ...lines] = note.split('\n');
   if (!/^\d{1,15}$/.test(size)) {

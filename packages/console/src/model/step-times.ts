@@ -16,7 +16,7 @@ export interface StepRow {
 
 export interface StepTimes {
   readonly rows: readonly StepRow[];
-  /** Of the longest step, which all columns are drawn to. */
+  /** The longest step, which sets the scale of all columns. */
   readonly longestUs: number;
 }
 

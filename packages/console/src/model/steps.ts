@@ -24,7 +24,7 @@ function originOf(step: Fields | undefined): string {
   return typeof url === 'string' ? (/^https?:\/\/[^/?#]+/.exec(url)?.[0] ?? '') + '/' : 'https://';
 }
 
-/** As it is sent where nobody says another. */
+/** The request's method, or its default. */
 export const methodOf = (request: Fields): string => {
   const { method, json, form } = request;
   if (typeof method === 'string') return method;

@@ -1,6 +1,6 @@
 /**
- * One lie told in a bundle, so that everybody can see that it is found out. Keys keep their order and
- * nothing else changes, so that the file is still well-formed and the lie alone is at fault.
+ * The tamper test: falsifies one fact in a bundle to show that verification fails. Key order and
+ * everything else stay, so the file remains well-formed.
  */
 import type { Bundle, IncidentStatement } from '@trustmonitor/protocol';
 import { textOf } from './statement.ts';
@@ -8,7 +8,7 @@ import { textOf } from './statement.ts';
 export interface Lie {
   readonly id: string;
   readonly title: string;
-  /** What somebody would want of it. */
+  /** What a forger would gain. */
   readonly why: string;
   /** Null where the bundle has nothing of that kind to change. */
   readonly tell: (bundle: Bundle) => Told | null;

@@ -154,7 +154,7 @@ function saidWords({
 function told(entry: TimelineEntry): Bare[] {
   switch (entry.type) {
     case 'recorded':
-      // Told of from the record itself, which says more.
+      // Shown from the record itself, which has more detail.
       return [];
     case 'acknowledged':
     case 'noted':

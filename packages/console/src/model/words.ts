@@ -1,4 +1,4 @@
-/** Times, spans and figures as people read them. */
+/** Formats times, durations and numbers. */
 import { formatSpan, percentOf } from '@trustmonitor/protocol';
 
 const SECOND = 1_000;
@@ -57,7 +57,7 @@ export function bytes(count: number): string {
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
 
-/** A digest that can be told from others, and is not mistaken for the whole. */
+/** Abbreviates a digest, visibly, to a length that still identifies it. */
 export const shortDigest = (hex: string): string => `${hex.slice(0, 12)}…`;
 
 const CLOCK = new Intl.DateTimeFormat('en-GB', {

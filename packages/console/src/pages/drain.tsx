@@ -123,7 +123,7 @@ export function AgentDrain({ agent: { agent, drain }, reload }: AgentDrainProps)
   );
 }
 
-/** One that was told drains until it says that it takes no jobs. */
+/** An agent shows as draining until it confirms that it takes no jobs. */
 export function AgentDrainMark({ agent: { drain } }: Pick<AgentDrainProps, 'agent'>) {
   if (drain === null) return null;
   return (

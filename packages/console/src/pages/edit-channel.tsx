@@ -1,4 +1,4 @@
-/** A channel that is stored, to be changed: nobody overwrites what they have not seen. */
+/** Edits a stored channel without overwriting concurrent changes. */
 import type { Channel } from '@trustmonitor/protocol';
 import { send, write } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';

@@ -25,7 +25,7 @@ interface FormProps {
   readonly draft: Draft;
   readonly written: Fields;
   readonly onChange: (changes: Partial<Draft>) => void;
-  /** Told fields of the monitor as it is written; `undefined` takes one out. */
+  /** Called with changed fields of the monitor; `undefined` removes one. */
   readonly onWrite: (changes: Fields) => void;
   /** What the server has against a field, by its JSON pointer; null for nothing. */
   readonly faultAt: (pointer: string) => string | null;
@@ -150,7 +150,7 @@ function Interval({ draft, onChange, faultAt = noFault }: PartProps) {
   );
 }
 
-/** Of a job that reports in by itself. */
+/** The fields of a heartbeat. */
 function Reports({ draft, onChange, faultAt = noFault }: PartProps) {
   return (
     <div className="pair">

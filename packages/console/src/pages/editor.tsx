@@ -33,7 +33,7 @@ interface Writing {
 
 interface Begun {
   readonly written: Fields;
-  /** Of what is edited, so that nobody overwrites what they have not seen. */
+  /** The revision being edited, to detect concurrent changes. */
   readonly revision: number | null;
 }
 
@@ -126,7 +126,7 @@ function useWritten(given: Fields, writing: Writing) {
 }
 
 function Editor({ id, begun: given, writing }: EditorProps) {
-  // Of one reading: the revision that is saved over is that of the text which is shown.
+  // Keep the first load, so that the revision matches the text shown.
   const [begun] = useState(given);
   const { written, draft, yaml, yamlFault, ...write } = useWritten(begun.written, writing);
   const [isYaml, setIsYaml] = useState(false);

@@ -17,7 +17,7 @@ import { CheckList, Verdict } from './evidence-checks.tsx';
 import { TamperDemo } from './evidence-tamper.tsx';
 import { TrustChoice, type Trust } from './evidence-trust.tsx';
 
-/** The part of its own that verifies. */
+/** The lazily loaded verifier. */
 interface Verifier {
   readonly verify: typeof verify;
   readonly readRoot: typeof readRoot;

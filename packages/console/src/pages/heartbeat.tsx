@@ -11,7 +11,7 @@ interface Pings {
   readonly data: readonly PingResource[];
 }
 
-/** Short while somebody waits for the first one. */
+/** Poll quickly while the user waits for the first ping. */
 const WAITING_MS = 2_000;
 const READ_EVERY_MS = 15_000;
 const MOST_SHOWN = 5;

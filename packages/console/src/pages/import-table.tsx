@@ -9,7 +9,7 @@ import { useMay } from '../session.tsx';
 
 export const SKIPPED = { exists: 'Already exists', incomplete: 'Needs a value' } as const;
 
-/** Rows are listed and tested so many at a time. */
+/** How many rows are listed and tested at a time. */
 const PAGE_SIZE = 100;
 
 interface TableProps {

@@ -79,7 +79,7 @@ async function idsAt(path: string): Promise<Set<string>> {
   try {
     return new Set((await getAll<{ id: string }>(path, Infinity)).map(({ id }) => id));
   } catch (error) {
-    // Who may not read them cannot overwrite them either.
+    // A user who cannot read them cannot overwrite them either.
     if (error instanceof ApiProblem && error.status === 403) return new Set();
     throw error;
   }

@@ -1,4 +1,4 @@
-/** The head of an incident's page, which stays in view: what is wrong, and what people can do about it. */
+/** The sticky header of an incident's page: what is wrong, and the actions. */
 import type { IncidentDetail } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { acknowledge } from '../api/deeds.ts';

@@ -1,4 +1,7 @@
-/** An incident at a glance: response times, the outage, votes of each region and what people did, on one axis. */
+/**
+ * An incident at a glance: response times, the outage, votes of each region and user actions, on one
+ * axis.
+ */
 import type { DeploymentResource, History, IncidentDetail } from '@trustmonitor/protocol';
 import { useMemo, useRef } from 'react';
 import type { Page } from '../api/client.ts';
@@ -170,7 +173,7 @@ function Drawing({ lanes, span, width, incident, flagsAt }: DrawingProps) {
   );
 }
 
-/** Colours of lines, told apart by their dashes too. */
+/** Line colours; lines also differ by their dashes. */
 const LINES = 6;
 
 interface LinesProps {

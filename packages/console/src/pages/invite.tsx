@@ -1,4 +1,4 @@
-/** One more agent: a token to join with, and whether somebody came with it. */
+/** Adds an agent: creates a join token and shows when it is used. */
 import type { AgentResource, JoinTokenResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';

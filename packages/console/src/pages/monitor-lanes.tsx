@@ -53,7 +53,7 @@ interface MomentProps {
   readonly onPick: (atMs: number) => void;
 }
 
-/** One cell of all bars after the other, by keyboard or finger: what the line beneath says is said. */
+/** Steps through the cells of all bars by keyboard or touch, and announces the line beneath. */
 function MomentChoice({ bars, reading, onPick }: MomentProps) {
   const said = reading.lines.map(({ name, words }) => `${name}: ${words}`).join('; ');
   return (

@@ -1,4 +1,4 @@
-/** What was promised of a monitor, and how much of the budget is left. */
+/** A monitor's SLO and its remaining error budget. */
 import type { SliStatus, SloResource } from '@trustmonitor/protocol';
 import type { Page } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';

@@ -11,7 +11,7 @@ import { TrafficBans } from './traffic-bans.tsx';
 const READ_EVERY_MS = 10_000;
 
 interface TrafficProps {
-  /** The label of the monitor; without it nobody knows whose requests are its own. */
+  /** The monitor's label that links it to traffic. */
   readonly service: string | undefined;
   readonly range: RangeName;
 }

@@ -36,7 +36,7 @@ import { MonitorRevisions } from './monitor-revisions.tsx';
 import { MonitorSteps } from './monitor-steps.tsx';
 import { RANGE_CHOICES } from './overview-filters.tsx';
 
-/** So many that each region had its turn, where they take turns. */
+/** Enough to include every region when regions rotate. */
 const RECENT_ROUNDS = 20;
 const NONE: readonly RoundResource[] = [];
 

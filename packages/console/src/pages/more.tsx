@@ -1,4 +1,4 @@
-/** A list that is read from its beginning on: more of it each time that somebody asks. */
+/** A paginated list that loads more on request. */
 import { useEffect, useState } from 'react';
 import { get, type Page } from '../api/client.ts';
 import { useRead, type Refresh } from '../api/resource.ts';

@@ -7,7 +7,7 @@ import { Field, Select } from '../parts/field.tsx';
 
 type Kind = 'read' | 'deploy' | 'operate' | 'admin';
 
-/** What people make tokens for; the API gives out any set of scopes. */
+/** Presets for common uses; the API accepts any set of scopes. */
 const SCOPES: Readonly<Record<Kind, readonly string[]>> = {
   read: ['read'],
   deploy: ['monitors:write', 'checks:run', 'deployments:write', 'gate:ask'],

@@ -110,7 +110,7 @@ export function MonitorRow(props: RowProps) {
 
 type ReasonProps = Pick<RowProps, 'monitor' | 'incident' | 'quiet'>;
 
-/** Nothing where all is well. */
+/** Renders nothing for a healthy monitor. */
 function Reason({ monitor, incident, quiet }: ReasonProps) {
   const until = maintenanceUntil(monitor, quiet.windows);
   if (incident !== null) {

@@ -37,7 +37,7 @@ export function OverviewPage() {
   );
 }
 
-/** `npm start` brings them; they are nothing that somebody wants to monitor. */
+/** Created by `npm start`, not by the user. */
 const DEMO: ReadonlySet<string> = new Set(['demo-shop', 'demo-order']);
 
 interface ShownProps {

@@ -38,7 +38,7 @@ export function PostUpdate({ incident, onDone }: PostProps) {
   const pages = useResource<Page<StatusPage>>('/v1/status-pages?limit=1');
   const hasPage = pages.data?.data.length !== 0;
   const choose = (chosen: Phase): void => {
-    // Words of their own stay.
+    // Keep text that the user has edited.
     if (text === TEMPLATES[phase] || text.trim() === '') setText(TEMPLATES[chosen]);
     setPhase(chosen);
   };

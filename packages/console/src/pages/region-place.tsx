@@ -1,4 +1,4 @@
-/** Where a region stands on the map, and how to say that it is elsewhere. */
+/** Shows and edits a region's location on the map. */
 import type { RegionResource } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { remove, write } from '../api/client.ts';

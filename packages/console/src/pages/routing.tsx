@@ -1,4 +1,4 @@
-/** Who hears of which alert: the tree of routes, as a file would have it. */
+/** The routing rules, in their file format. */
 import type { RoutingResource } from '@trustmonitor/protocol';
 import { send, write } from '../api/client.ts';
 import { loadPart } from '../api/part.ts';

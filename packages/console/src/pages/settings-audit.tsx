@@ -1,4 +1,4 @@
-/** Who did what. What is asked of it is in the address. */
+/** The audit log. Its filters are kept in the URL. */
 import type { AuditResource } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { setQuery, useQuery } from '../navigation.tsx';

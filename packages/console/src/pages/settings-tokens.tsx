@@ -1,4 +1,4 @@
-/** Who may do what, and for how long. */
+/** API tokens, with their permissions and expiry. */
 import type { TokenResource } from '@trustmonitor/protocol';
 import { getAll, remove } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';

@@ -1,4 +1,4 @@
-/** Who may do what, who did what, and how the machinery is. */
+/** Settings: tokens, the audit log and system status. */
 import type { SystemResource } from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
 import { bytes, duration, plural } from '../model/words.ts';

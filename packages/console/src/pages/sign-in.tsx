@@ -58,7 +58,7 @@ export function SignIn({ onSignedIn, fault: earlier }: SignInProps) {
   );
 }
 
-/** Nothing where there is no provider; one that is away is said to be. */
+/** Renders nothing without a provider, and a notice if it is unreachable. */
 function ByProvider() {
   const { data } = useResource<SignInWays>('/v1/session/ways', { everyMs: 15_000 });
   const oidc = data?.oidc ?? null;

@@ -83,7 +83,7 @@ export function ChangeSlo({ slo, reload }: Props) {
 
 function ChangeForm({ slo, reload }: Props) {
   const { id, name, selector, level, alerts } = slo;
-  // Of what is written only: what is measured changes all the time, and must not clear the form.
+  // Keyed by the definition only: measurements change constantly and must not reset the form.
   const key = `edit slo ${JSON.stringify([id, name, selector, level, alerts])}`;
   const text = useRead<string>(
     key,

@@ -1,4 +1,4 @@
-/** What was promised, and what is left of it. */
+/** SLOs and their remaining error budgets. */
 import type { SliStatus, SloDetail, SloResource } from '@trustmonitor/protocol';
 import { getAll } from '../api/client.ts';
 import { useRead, useResource } from '../api/resource.ts';

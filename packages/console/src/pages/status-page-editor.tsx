@@ -1,4 +1,4 @@
-/** A status page, edited in place: what stands here is what visitors see. */
+/** Edits a status page in place, as visitors see it. */
 import type { StatusPage, UptimeOverview } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { get, send, write } from '../api/client.ts';

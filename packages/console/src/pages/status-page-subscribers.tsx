@@ -1,4 +1,4 @@
-/** Who gets the updates of a status page. */
+/** The subscribers of a status page. */
 import type { PageSubscriber } from '@trustmonitor/protocol';
 import { getAll, remove } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';

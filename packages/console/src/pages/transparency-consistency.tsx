@@ -36,7 +36,7 @@ export function ConsistencyCheck({ note }: { readonly note: string }) {
       const before = seenCheckpoint(network) ?? { note, seenAt: new Date().toISOString() };
       const { checkConsistency } = await loadPart(() => import('../evidence/consistency.ts'));
       const found = await checkConsistency(before.note, note, tileAt);
-      // What it does not stand by is kept, and held against it again.
+      // Keep a checkpoint that the log contradicts, so that it is checked again.
       if (found.holds) rememberCheckpoint(network, note);
       setOutcome({ found, before, now: note });
     });

@@ -76,7 +76,7 @@ export function Fault({ error, retry, words = 'Try again' }: FaultProps) {
   );
 }
 
-/** For what only the whole page again can mend. */
+/** For errors that only a page reload can fix. */
 export function PartFault({ error }: { readonly error: Error }) {
   const reload = () => window.location.reload();
   return <Fault error={error} retry={reload} words="Reload page" />;

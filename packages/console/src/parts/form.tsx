@@ -12,7 +12,7 @@ export interface Form<T extends Values> {
   readonly values: T;
   readonly act: Acting;
   readonly set: (changes: Partial<T>) => void;
-  /** What an input of this name shows, and whom it tells. */
+  /** The value and change handler of a named input. */
   readonly field: (name: keyof T) => {
     readonly value: string;
     readonly onText: (text: string) => void;
@@ -46,7 +46,7 @@ export function useForm<T extends Values>(empty: T, save: (values: T) => Promise
 interface YamlProps {
   readonly label: string;
   readonly hint: ReactNode;
-  /** What stands there now; empty for what is new. */
+  /** The current text; empty for a new item. */
   readonly text: string;
   readonly example: string;
   readonly action: string;
@@ -56,7 +56,7 @@ interface YamlProps {
   readonly onCancel?: () => void;
 }
 
-/** What has a shape of its own, as a file would have it. */
+/** Edits structured data as YAML. */
 export function YamlForm(props: YamlProps) {
   const { label, hint, text: before, example, action, save, onCancel } = props;
   const [text, setText] = useState(before);

@@ -1,4 +1,4 @@
-/** Line icons, 16 by 16. They stand beside words, and so say nothing themselves. */
+/** Line icons, 16 by 16. They are decorative: each has a label beside it. */
 const PATHS = {
   overview: 'M2 3h12M2 8h12M2 13h8',
   incident: 'M8 1.8 14.8 13.6H1.2zM8 6v3.6M8 11.6v.2',

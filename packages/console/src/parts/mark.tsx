@@ -1,4 +1,4 @@
-/** Verdicts and votes as marks: each has a shape of its own, so that none is told by colour alone. */
+/** Icons for verdicts and votes. Each has a distinct shape, so that none relies on colour alone. */
 import type { Verdict, Vote } from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
 
@@ -46,7 +46,7 @@ const SHAPES: Readonly<Record<Tone, ReactNode>> = {
 
 interface MarkProps {
   readonly tone: Tone;
-  /** Said instead of the tone; empty where the words stand beside it. */
+  /** The accessible name, instead of the tone; empty if there is a visible label. */
   readonly label?: string;
   readonly size?: number;
 }

@@ -1,4 +1,4 @@
-/** What was done, said for a moment at the foot of the page, with the way back where there is one. */
+/** A toast that confirms an action, with undo if available. */
 import { useEffect, useSyncExternalStore } from 'react';
 import { asError } from '../model/errors.ts';
 

@@ -23,7 +23,7 @@ function moveInList(by: 1 | -1): void {
   next?.scrollIntoView({ block: 'nearest' });
 }
 
-/** Presses what stands in the row that has the focus. */
+/** Clicks a control in the focused row. */
 const pressInRow = (selector: string): void =>
   document.activeElement?.closest('.monitor-row')?.querySelector<HTMLElement>(selector)?.click();
 

@@ -13,7 +13,7 @@ interface Command {
   readonly to: string;
   readonly icon?: IconName;
   readonly tone?: Tone;
-  /** Said beside it: a key, a group. */
+  /** Secondary text: a shortcut or a group. */
   readonly aside?: string;
 }
 

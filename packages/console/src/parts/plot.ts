@@ -3,7 +3,7 @@ import UPlot from 'uplot';
 import type { Series } from '../model/latency.ts';
 import { colourOf } from './scheme.ts';
 
-/** Told apart by their dashes too. */
+/** Lines differ by dashes as well as colour. */
 const DASHES: readonly (readonly number[])[] = [[], [6, 3], [2, 3], [10, 3, 2, 3]];
 const COLOURS = ['--plot-1', '--plot-2', '--plot-3', '--plot-4', '--plot-5', '--plot-6'];
 
@@ -56,7 +56,7 @@ export function plot(place: HTMLElement, { times, lines, words }: Series): () =>
 const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
 const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 
-/** What stands at the marks of the time axis: clocks, or days where the marks are days apart. */
+/** Tick labels of the time axis: times, or dates if the ticks are days apart. */
 function clocks(_chart: UPlot, seconds: readonly number[]): string[] {
   const [first = 0, second = 0] = seconds;
   const format = second - first >= 86_400 ? DAY : CLOCK;

@@ -23,7 +23,7 @@ const watch = (watcher: () => void): (() => void) => {
 /** Another number whenever what is drawn has to be drawn again. */
 export const useScheme = (): number => useSyncExternalStore(watch, () => version);
 
-/** What a variable such as `--up` comes to. */
+/** Resolves a CSS variable such as `--up`. */
 export function colourOf(variable: string): string {
   const before = known.get(variable);
   if (before !== undefined) return before;

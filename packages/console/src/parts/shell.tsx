@@ -1,4 +1,4 @@
-/** What stands around every page: the way to the others, and whether what is shown is live. */
+/** The layout around every page: navigation and connection status. */
 import { useEffect, useRef, useState, type ReactNode, type RefObject } from 'react';
 import type { LiveState } from '../api/feed.ts';
 import { useLiveState } from '../api/live.ts';

@@ -86,7 +86,7 @@ export function SilencePanel(props: PanelProps) {
   );
 }
 
-/** Who has acknowledged an incident gets no more alerts of it; the next one notifies again. */
+/** Acknowledging stops the alerts of this incident; the next incident notifies again. */
 async function silenceUntilFixed(
   incident: string,
   { words }: Subject,

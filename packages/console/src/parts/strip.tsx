@@ -47,7 +47,7 @@ function Canvas({ className, label, draw, onMouseMove }: CanvasProps) {
   );
 }
 
-/** Worse is higher, so that no state is told by its colour alone. */
+/** Worse is taller, so that no state relies on colour alone. */
 const SHARES: Readonly<Record<Verdict, number>> = {
   up: 0.72,
   degraded: 0.84,

@@ -26,7 +26,7 @@ interface TimeBarsProps {
   readonly size?: 'bar' | 'strip';
   /** Index of the cell that is read. */
   readonly chosen?: number | null;
-  /** Told the start of a cell that is pointed at; the keyboard needs a way of its own. */
+  /** Called with the start of the cell under the pointer. Keyboard access is separate. */
   readonly onPick?: (atMs: number) => void;
 }
 

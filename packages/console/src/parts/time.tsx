@@ -14,7 +14,7 @@ function watch(watcher: () => void): () => void {
   return () => watchers.delete(watcher);
 }
 
-/** Milliseconds since 1970, down to a whole `stepMs`: whoever asks is drawn again that often, no more. */
+/** The Unix time in ms, rounded down to `stepMs`. The component re-renders once per step. */
 export function useNow(stepMs = 1_000): number {
   return useSyncExternalStore(watch, () => Math.floor(nowMs / stepMs) * stepMs);
 }

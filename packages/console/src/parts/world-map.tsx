@@ -1,4 +1,4 @@
-/** Land and water, and where on them a place is. With its data a part of its own, loaded by who shows it. */
+/** The world map and its projection. Loaded lazily with its data. */
 import { geoNaturalEarth1, geoPath } from 'd3-geo';
 import { feature } from 'topojson-client';
 import type { ReactNode } from 'react';

@@ -14,11 +14,11 @@ import type { Queryable } from '../store/database.ts';
 export interface NewAlertEvent {
   readonly step: News['step'];
   readonly facts: AlertFacts;
-  /** What people are notified of it. */
+  /** The notification for this event. */
   readonly message: AlertMessage;
 }
 
-/** Written in the transaction that they are about; whoever routes hears of it at its commit. */
+/** Call in the transaction that causes the events; its commit wakes the router. */
 export async function insertAlertEvents(
   tx: Queryable,
   events: readonly NewAlertEvent[],
@@ -170,7 +170,7 @@ export async function deleteAlertMonitors(tx: Queryable, ids: readonly string[])
   await tx.query('delete from alert_monitor where monitor = any($1::text[])', [ids]);
 }
 
-/** The tree as it is stored; null where there is none. */
+/** The stored routing tree, or null. */
 export async function selectRouting(db: Queryable): Promise<Routing | null> {
   const { rows } = await db.query<{ definition: Routing }>('select definition from routing');
   return rows[0]?.definition ?? null;
@@ -213,7 +213,7 @@ export async function hasAckLapsed(tx: Queryable, key: string): Promise<boolean>
   return rows[0]?.lapsed ?? false;
 }
 
-/** Forgets what was over longer than so many days ago. */
+/** Deletes alerts that ended more than `days` ago. */
 export async function pruneAlerts(db: Queryable, days: number): Promise<void> {
   await db.query('delete from alert where ended_at < now() - make_interval(days => $1)', [days]);
   await db.query(

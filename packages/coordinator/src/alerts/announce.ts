@@ -38,7 +38,7 @@ export type Message =
   | AnomalyMessage
   | TestMessage;
 
-/** Sent by hand, to see whether a channel works. */
+/** A test notification for a channel. */
 export interface TestMessage {
   readonly type: 'channel.test';
   readonly at: Timestamp;
@@ -76,7 +76,7 @@ export function summarise(
   };
 }
 
-/** The failure that most regions report in that round; each said once, most frequent first. */
+/** The failure that most regions report in that round. */
 function reasonOf(results: readonly StoredResult[], round: Uuid7 | undefined): string {
   const frequency = new Map<string, number>();
   for (const { result, counted } of results) {
@@ -148,10 +148,10 @@ export interface ByHandSettings {
   readonly runbook: string | null;
 }
 
-/** Why an incident is closed: what somebody wrote, or what became of its monitor. */
+/** Why an incident is closed: a user's reason, or a change of its monitor. */
 export type Why = { readonly by: 'hand'; readonly reason: string } | { readonly by: Closing };
 
-/** What people get when an incident ends without a recovery: by hand, or with its monitor. */
+/** The notification for an incident that ends without a recovery: manually, or with its monitor. */
 export function closingMessageOf(
   incident: StoredIncident,
   why: Why,
@@ -177,7 +177,7 @@ function closingSentence(name: string, why: Why): string {
   }
 }
 
-/** What people get when one of them has acknowledged it. */
+/** The notification of an acknowledgement. */
 export function acknowledgedMessageOf(
   incident: StoredIncident,
   { actor, at, note }: Pick<IncidentNote, 'actor' | 'at' | 'note'>,

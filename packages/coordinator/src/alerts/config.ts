@@ -11,7 +11,7 @@ import { selectQuarantine } from '../fleet/quarantine/quarantine-table.ts';
 import { selectOpenSilences } from './silences-table.ts';
 import { selectSubjects } from './subjects-table.ts';
 
-/** What is read by people, in one message. */
+/** The most alerts in one message. */
 const MAX_ITEMS = 100;
 /** These are sent a request for each alert, and all of them must be done in 10 s. */
 const KEEPING_ALERTS: readonly ChannelType[] = ['pagerduty', 'opsgenie'];

@@ -18,7 +18,7 @@ export interface DependencyChange {
   readonly removed: readonly string[];
 }
 
-/** Of the monitors that are written, once all of it is done. */
+/** Checks the written monitors against the state after the whole change. */
 export async function faultyDependencies(
   db: Queryable,
   change: DependencyChange,
@@ -34,9 +34,8 @@ export async function requireUnneeded(db: Queryable, change: DependencyChange): 
 }
 
 /**
- * For the transaction that does it: until it ends nobody else writes dependencies, as two might
- * close a circle together. Throws `monitor.needed`, and `input.invalid`; the pointer is within the
- * monitor.
+ * Locks dependencies until the transaction ends, since two writers could form a cycle together.
+ * Throws `monitor.needed`, or `input.invalid` with a pointer into the monitor.
  */
 export async function requireDependencies(tx: Queryable, change: DependencyChange): Promise<void> {
   if (change.removed.length === 0 && change.written.every(isIndependent)) return;
@@ -116,7 +115,7 @@ function faultOf(id: string, other: string, all: Dependents): string | null {
   return way === null ? null : `goes in a circle: ${[id, ...way].join(' -> ')}`;
 }
 
-/** From one to another along what each depends on; null where there is none. */
+/** A path of dependencies between two monitors, or null. */
 function wayFrom(from: string, to: string, all: Dependents): string[] | null {
   const seen = new Set([from]);
   let ways: string[][] = [[from]];

@@ -22,7 +22,7 @@ export function incidentFacts(
   };
 }
 
-/** Of answers to probes, and of users' requests. */
+/** Anomalies of probe responses and of users' requests. */
 type Unusual = AnomalyKind | 'traffic' | 'flood' | 'ban';
 
 export const anomalyKey = (kind: Unusual, monitor: string): string => `anomaly/${kind}/${monitor}`;
@@ -107,7 +107,7 @@ export function ownRoutes(alerts: readonly StoredRoute[] | null): OwnRoute[] | n
   });
 }
 
-/** Of an incident that somebody does something about; `monitor` null: it is gone. */
+/** The facts for a user's action on an incident. `monitor` is null if it was deleted. */
 export function storedFacts(incident: StoredIncident, monitor: Monitor | null): AlertFacts {
   const { id, verdict, summary } = incident;
   const { regionsDown } = summary;

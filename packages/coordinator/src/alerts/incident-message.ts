@@ -1,4 +1,4 @@
-/** What people are notified of an incident; a webhook sends it as it is. */
+/** The notification about an incident; also the webhook payload. */
 import type { Timestamp, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { Dissent } from '../store/incidents.ts';
 
@@ -7,7 +7,7 @@ export interface IncidentMessage {
     | 'incident.opened'
     | 'incident.updated'
     | 'incident.resolved'
-    /** Not acknowledged in time, so that others hear of it. */
+    /** Not acknowledged in time, so further channels are notified. */
     | 'incident.escalated'
     | 'incident.reminder'
     | 'incident.acknowledged';
@@ -39,12 +39,12 @@ export interface IncidentMessage {
     readonly evidence: string;
     /** The same for programs, as JSON; a token is needed. */
     readonly api?: { readonly incident: string; readonly evidence: string };
-    /** Of the system, for a monitor that has none of its own. */
+    /** The built-in runbook, for monitors without one. */
     readonly runbook: string;
     /** Null without TM_DASHBOARD_URL_TEMPLATE. */
     readonly dashboard: string | null;
   };
-  /** Of the round that decided: what its HTTP probes sent as W3C trace id. */
+  /** The W3C trace id that the deciding round's HTTP probes sent. */
   readonly trace: { readonly id: string; readonly url: string | null } | null;
   /** A command that checks the evidence offline. */
   readonly verify: string;

@@ -1,4 +1,4 @@
-/** What people say about an incident: at most one acknowledgement, and any number of notes. */
+/** Users' notes on an incident, and its single acknowledgement. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
@@ -22,7 +22,7 @@ export interface NewIncidentNote {
   readonly isPublic: boolean;
 }
 
-/** Null for a second acknowledgement: the first one stands. */
+/** Null for a second acknowledgement: the first one wins. */
 export async function insertIncidentNote(
   tx: Queryable,
   { incident, kind, actor, note, isPublic }: NewIncidentNote,

@@ -13,7 +13,7 @@ interface Deciding {
   readonly members: readonly { readonly region: string }[];
 }
 
-/** `good`: the newest results that said up, from before the incident. */
+/** `good`: the latest up results from before the incident. */
 export function insightOf(
   round: Deciding,
   results: readonly StoredResult[],

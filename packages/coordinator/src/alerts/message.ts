@@ -1,4 +1,4 @@
-/** What is said of alerts -> the messages that people get: of one alert, or of several together. */
+/** Builds messages from the router's output, for one alert or a group. */
 import type { Item, ItemStep, Life } from '@trustmonitor/alerting';
 import { formatTimestamp, type Timestamp, type Verdict } from '@trustmonitor/protocol';
 import type { AnomalyMessage } from '../anomalies/message.ts';
@@ -6,7 +6,7 @@ import { runbookUrl } from './runbooks.ts';
 import type { SloMessage } from '../slo/message.ts';
 import type { IncidentMessage } from './incident-message.ts';
 
-/** Of one alert. Other kinds of alerts add theirs here. */
+/** A message about one alert. Add new alert types here. */
 export type AlertMessage = IncidentMessage | FlappingMessage | AnomalyMessage | SloMessage;
 
 /** Several alerts, in the order in which they happened. */
@@ -18,7 +18,7 @@ export interface GroupMessage {
   readonly alerts: readonly AlertMessage[];
 }
 
-/** A monitor that goes down and up again and again, so that nobody is notified of each time. */
+/** Sent instead of each change while a monitor is flapping. */
 export interface FlappingMessage {
   readonly type: 'monitor.flapping' | 'monitor.settled';
   readonly at: Timestamp;
@@ -32,7 +32,7 @@ export interface FlappingMessage {
   readonly links: {
     /** The incident that is open now, or was last. */
     readonly incident: string;
-    /** Of the system, for a monitor that has none of its own. */
+    /** The built-in runbook, for monitors without one. */
     readonly runbook: string;
   };
 }
@@ -46,7 +46,7 @@ const INCIDENT_TYPES: Readonly<Record<ItemStep, IncidentMessage['type']>> = {
   resolved: 'incident.resolved',
 };
 
-/** What an item needs beyond the message that it stands for. */
+/** The context that an item needs in addition to its message. */
 export interface Circumstances {
   readonly atMs: number;
   /** When the alert began. */
@@ -65,7 +65,7 @@ export function messageOf(item: Item, message: AlertMessage, around: Circumstanc
   return { ...message, type, ...again(item, message, around) };
 }
 
-/** The same words, said again: nothing else is. */
+/** Repeats the original message. */
 function again(
   { step }: Item,
   { summary, since }: Pick<AlertMessage, 'summary' | 'since'>,
@@ -142,7 +142,7 @@ function countsOf(messages: readonly AlertMessage[]): string {
   return `${messages.length} alerts: ${parts.join(', ')} (${named})`;
 }
 
-/** Of the monitor, or the objective, that it is about. */
+/** The name of its monitor or SLO. */
 function nameOf(message: AlertMessage): string {
   return 'slo' in message ? message.name : message.monitor.name;
 }

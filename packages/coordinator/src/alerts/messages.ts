@@ -21,8 +21,8 @@ export interface Moment {
 }
 
 /**
- * Returns how many. What was said so long ago that its words are forgotten is left out, as nobody
- * would ever hear of anything else.
+ * Returns the number of messages. Items whose events were pruned are skipped, or they would block all
+ * others.
  */
 export async function writeMessages(
   tx: Queryable,

@@ -9,7 +9,7 @@ import {
   type Selector,
 } from '@trustmonitor/protocol';
 
-/** `all`: whoever asks means every monitor, and says so. */
+/** `all`: the caller explicitly selects every monitor. */
 export function requireMatch(
   selector: Selector,
   all: boolean,

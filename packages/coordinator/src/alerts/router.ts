@@ -1,10 +1,9 @@
 /**
- * From what happened to who is notified: reads new alert events and what time has changed, decides by
- * the pure router, and writes its state with the messages in one transaction. One of the duties that
- * exist once; should there be two for a moment, they wait for each other at one row, and whoever was
- * overtaken reads everything again.
+ * Routes alerts: passes new events and elapsed time to the pure router, and commits its state with
+ * the messages. It runs on one coordinator at a time; if two overlap, a row lock serialises them and
+ * the second reloads the state.
  *
- * What is not committed did not happen: after a crash the same events are routed by whoever is next.
+ * After a crash, the next coordinator routes the uncommitted events again.
  */
 import {
   NO_ALERTS,
@@ -32,7 +31,7 @@ import { readRoutingConfig } from './config.ts';
 import { writeMessages } from './messages.ts';
 import { writeChanges } from './write-changes.ts';
 
-/** Looked for so often even when nobody says that there is news. */
+/** Polled this often, even without a wake-up. */
 const LOOK_EVERY_MS = 1_000;
 /** While alerts are open, what holds them (a region, a window) is looked at again. */
 const SWEEP_EVERY_MS = 5_000;
@@ -48,7 +47,7 @@ export interface AlertRouterParts {
 }
 
 interface Known {
-  /** Of the stored state; null: not read yet. */
+  /** The version of the stored state; null until it is read. */
   readonly version: number | null;
   readonly state: RoutingState;
   readonly nextAtMs: number;

@@ -6,8 +6,8 @@
 import { NOTICE_TOPICS, type NoticeTopic, type Verdict } from '@trustmonitor/protocol';
 
 /**
- * Of every type of message: of an incident it goes by the verdict, of a notice by the topic; null for
- * what needs none.
+ * The runbook of each message type. Incidents go by verdict and notices by topic; null if none is
+ * needed.
  */
 export const RUNBOOK_BY_TYPE = {
   'incident.opened': null,
@@ -33,7 +33,7 @@ export const RUNBOOK_BY_TYPE = {
 
 const BY_VERDICT = ['incident.down', 'incident.partial', 'incident.degraded'] as const;
 
-/** Of floods and bans, and of the rules for Prometheus. */
+/** For floods, bans and the Prometheus alert rules. */
 const OTHERS = ['traffic.flood', 'dora.change_failure_rate', 'dora.time_to_restore'] as const;
 
 type OfType = Exclude<(typeof RUNBOOK_BY_TYPE)[keyof typeof RUNBOOK_BY_TYPE], null>;
@@ -49,12 +49,12 @@ export const RUNBOOK_NAMES: readonly RunbookName[] = [
   ]),
 ].toSorted();
 
-/** Of an incident that stands at this, or did before it was over. */
+/** The runbook for an incident's current or last verdict. */
 export function incidentRunbook(verdict: Verdict): RunbookName {
   return BY_VERDICT.find((name) => name === `incident.${verdict}`) ?? 'incident.down';
 }
 
-/** Where people find it. */
+/** The URL at which the coordinator serves a runbook. */
 export function runbookUrl(apiUrl: string, name: RunbookName): string {
   return `${apiUrl}/runbooks/${name}.md`;
 }

@@ -1,4 +1,4 @@
-/** Silences: which monitors nobody is notified of, and for how long. */
+/** Stored silences: their monitors and duration. */
 import { TrustMonitorError, type Selector, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 

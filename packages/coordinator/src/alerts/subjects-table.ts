@@ -39,7 +39,7 @@ export async function selectSubjects(
       where m.id = any($1::text[])`,
     [keys],
   );
-  // An SLO that belongs to a monitor is told to whom the monitor is.
+  // A monitor's SLO is routed like the monitor.
   const { rows: slos } = await db.query<SloRow>(
     `select 'slo/' || id as id, updated_at::text as revision, null::jsonb as monitor,
             nullif(definition -> 'alerts', 'null') as alerts

@@ -1,4 +1,4 @@
-/** Where people look at the trace of a round. */
+/** The link to a round's trace. */
 import { traceIdOf, type Uuid7 } from '@trustmonitor/protocol';
 
 /** What a template of TM_TRACE_URL_TEMPLATE must have in it. */

@@ -20,7 +20,7 @@ interface Row {
   reason: string;
 }
 
-/** In an outage of everything the newest tell as much as all of them. */
+/** In a total outage, the newest are a sufficient sample. */
 const MOST = 200;
 
 /** Those that are open, or opened from then on; the newest first. */
@@ -49,7 +49,7 @@ export async function selectOthers(db: Queryable, sinceMs: number): Promise<Othe
   }));
 }
 
-/** Of incidents that have one. */
+/** Omits incidents without a cause. */
 export async function selectCauses(
   db: Queryable,
   incidents: readonly Uuid7[],

@@ -52,7 +52,7 @@ function sharedWith(
   return network === undefined || network === null ? null : { shares: 'network', place: network };
 }
 
-/** The smallest that is routed by itself: a /24, or a /48 of IPv6. Null for what an agent made up. */
+/** The smallest routable prefix: a /24, or a /48 for IPv6. Null for an invalid address. */
 function networkOf(address: string): string | null {
   if (isIP(address) === 0) return null;
   const parsed = ipaddr.process(address);

@@ -1,4 +1,4 @@
-/** Deployments as they were told, and what the metrics over them are made of. */
+/** Recorded deployments, and the inputs of the DORA metrics. */
 import type { DeploymentOutcome, ServiceName, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
@@ -69,7 +69,7 @@ export interface DeploymentFilter {
   readonly before: Uuid7 | null;
 }
 
-/** One page; what was told last comes first. */
+/** One page, most recently recorded first. */
 export async function selectDeploymentPage(
   db: Queryable,
   { service, from, to, before }: DeploymentFilter,
@@ -86,7 +86,7 @@ export async function selectDeploymentPage(
   return rows.map(toStored);
 }
 
-/** Of one service, from `from` on and before `to`, oldest first; at most `limit`. */
+/** A service's deployments in [`from`, `to`), oldest first, at most `limit`. */
 export async function selectDeploymentsWithin(
   db: Queryable,
   service: ServiceName,
@@ -103,7 +103,7 @@ export async function selectDeploymentsWithin(
   return rows.map(toStored);
 }
 
-/** Ids of all monitors with this label, deleted ones too: what they told of the past stays. */
+/** Ids of all monitors with this label, including deleted ones, whose history still counts. */
 export async function selectLabelled(
   db: Queryable,
   label: string,

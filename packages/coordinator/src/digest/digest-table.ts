@@ -39,7 +39,7 @@ export async function replaceRecipients(
   );
 }
 
-/** One recipient who lacks the week that ends at `until`; nobody else tries that address for an hour. */
+/** Claims, for an hour, one recipient who has not received the week ending at `until`. */
 export async function claimRecipient(
   db: Queryable,
   until: Date,

@@ -15,14 +15,14 @@ import { selectGateView, selectLatencyDelta, type GateViewMonitor } from './gate
 import { objectivesOf, type Fleet } from './objectives.ts';
 import { stageTraffic, type StageQuestion } from './stage-traffic.ts';
 
-/** A monitor that was not decided for so many of its intervals is not known any more. */
+/** A monitor without a verdict for this many intervals counts as unknown. */
 const STALE_INTERVALS = 3;
 const STALE_AFTER_MS = 60_000;
 
 const QUANTILE = 0.99;
-/** Of fewer samples the 99th percentile is the slowest one, or near it. */
+/** With fewer samples, the 99th percentile is just about the maximum. */
 const ENOUGH_SAMPLES = 10;
-/** Of these, probes succeed: whatever else is wrong, they have a latency. */
+/** Verdicts with successful probes, and therefore a latency. */
 const ANSWERING: readonly unknown[] = ['up', 'degraded', 'partial'];
 const WINDOWS_MS: readonly number[] = [30_000, 120_000, 600_000, 3_600_000];
 

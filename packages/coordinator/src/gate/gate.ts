@@ -1,6 +1,6 @@
 /**
- * The gate: collects the facts, asks the policy, and writes down what was decided before anybody is
- * told. A decision that cannot be signed, stored and logged is not given.
+ * The gate: collects the facts, evaluates the policy, and records the decision before returning it. A
+ * decision that cannot be signed, stored and logged is not returned.
  */
 import { signGate, type Signer } from '@trustmonitor/evidence';
 import {

@@ -1,4 +1,4 @@
-/** How the objectives stand that are about monitors of a service, in the words of the gate. */
+/** The status of a service's SLOs, as facts for the gate. */
 import {
   MAX_GATE_OBJECTIVES,
   TrustMonitorError,
@@ -17,7 +17,7 @@ const MILLI = 1_000;
 /** The monitors that there are: shared by all who ask, for a minute at most. */
 export type Fleet = Kept<readonly LevelledMonitor[]>;
 
-/** How long who asks may be told of monitors as they were. */
+/** How long the list of monitors is cached. */
 export const FLEET_KEPT_MS = 60_000;
 
 export interface GateObjectives {

@@ -16,7 +16,7 @@ import {
 import { cut, oneLine } from '../alerts/channels/text.ts';
 
 export interface OpaSettings {
-  /** Of the policy's document: http://127.0.0.1:8181/v1/data/trustmonitor/gate */
+  /** The URL of the policy's document: http://127.0.0.1:8181/v1/data/trustmonitor/gate */
   readonly url: string;
   readonly token: string | null;
 }
@@ -61,7 +61,7 @@ export async function askOpa(
   try {
     const response = await fetch(url, {
       method: 'POST',
-      // Who decides is for the operator to say, not for whoever answers.
+      // The operator chooses the policy server, so redirects are not followed.
       redirect: 'manual',
       headers: {
         'content-type': 'application/json',

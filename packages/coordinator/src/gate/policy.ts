@@ -19,7 +19,7 @@ export async function judgeFacts(
   thresholds: GateThresholds,
   opa: OpaSettings | null,
 ): Promise<Judged> {
-  // Whatever a policy elsewhere makes of no facts at all: nobody is let through who is not watched.
+  // A service without monitors never passes, whatever an external policy would say.
   if (opa === null || facts.monitors.length === 0) {
     const rules = judge(facts, thresholds);
     return { judgement: { policy: BUILT_IN, rules, ...conclude(rules) }, fault: null };

@@ -16,7 +16,7 @@ const REPORTED_AFTER_MS = 3_000;
 /** A stage that was read in this time and is not any more is one of which nothing is known. */
 const REMEMBERED_MS = 86_400_000;
 
-/** Null where no agent reads requests of this stage, and nobody asked for them. */
+/** Null if no agent reads this stage's requests and they are not required. */
 export async function stageTraffic(
   db: Queryable,
   { service, stage, windowMs: asked, maxP99Us }: StageQuestion,

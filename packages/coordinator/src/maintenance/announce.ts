@@ -8,10 +8,10 @@
  *                                                  over         over
  *
  * What was announced never changes: `end` only brings the end forward, to the start for what is
- * cancelled. A window that is written after it should have begun is announced late, and takes no
- * time out of uptime figures from before that.
+ * cancelled. A window that is written after it should have begun is announced late, and takes no time
+ * out of uptime figures from before that.
  *
- * Whoever calls has locked the window; then the log is locked: in that order everywhere.
+ * The caller holds the window's lock. The lock order is always window, then log.
  */
 import { occurrencesFrom, type Occurrence } from '@trustmonitor/alerting';
 import { signMaintenance, type Signer } from '@trustmonitor/evidence';

@@ -1,10 +1,10 @@
-/** Windows of maintenance: what people have written, and up to when it is announced. */
+/** Stored maintenance windows, and how far ahead each is announced. */
 import type { MaintenanceWindow, OwnerName } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
 export interface StoredWindow {
   readonly definition: MaintenanceWindow;
-  /** Who has applied it as code; null for nobody. */
+  /** The owner that manages it as code, or null. */
   readonly owner: OwnerName | null;
   /** Occurrences that begin before this are announced, or were never to be. */
   readonly plannedUntilMs: number;

@@ -106,7 +106,7 @@ export async function selectNewestOccurrences(
   return rows.map(toStored).toReversed();
 }
 
-/** Of all windows: those that run at that time. */
+/** The occurrences of all windows that are running at that time. */
 export async function selectRunning(db: Queryable, atMs: number): Promise<StoredOccurrence[]> {
   const { rows } = await db.query<Row>(
     `${SELECT} where ends_at > $1 and starts_at <= $1 order by starts_at, id`,
@@ -115,7 +115,7 @@ export async function selectRunning(db: Queryable, atMs: number): Promise<Stored
   return rows.map(toStored);
 }
 
-/** Of all windows: those that run at that time, and those that are still to come. */
+/** The occurrences of all windows that are running or upcoming at that time. */
 export async function selectAnnounced(db: Queryable, atMs: number): Promise<StoredOccurrence[]> {
   const { rows } = await db.query<Row>(
     `${SELECT} where ends_at > $1 and ends_at > starts_at order by starts_at, id`,
@@ -124,7 +124,7 @@ export async function selectAnnounced(db: Queryable, atMs: number): Promise<Stor
   return rows.map(toStored);
 }
 
-/** Of all windows: those of any of these monitors that ended in the span, the newest first. */
+/** These monitors' occurrences that ended in the span, newest first. */
 export async function selectPast(
   db: Queryable,
   monitors: readonly string[],
@@ -140,7 +140,7 @@ export async function selectPast(
   return rows.map(toStored);
 }
 
-/** That were announced for a monitor and lie in a period, in order of time. */
+/** A monitor's announced occurrences in a period, in time order. */
 export async function selectOccurrencesWithin(
   db: Queryable,
   monitor: string,
@@ -212,7 +212,7 @@ export async function insertStatement(tx: Queryable, statement: StoredStatement)
   );
 }
 
-/** Of each of these occurrences: its plan and, where there is one, its end. */
+/** The plan of each occurrence, and its end if it has one. */
 export async function selectStatements(
   db: Queryable,
   occurrences: readonly Uuid7[],

@@ -68,7 +68,7 @@ export class MaintenancePlanner implements Duty {
     return this.#repeater.stop();
   }
 
-  /** Each window in a transaction of its own: one that cannot be announced keeps back no other. */
+  /** One transaction per window, so that a failing one does not block the others. */
   async plan(): Promise<void> {
     const { database, clock, log } = this.#parts;
     const reachMs = clock() + ANNOUNCE_AHEAD_MS - STEP_MS;
@@ -93,7 +93,7 @@ export class MaintenancePlanner implements Duty {
       if (window?.definition.schedule.type !== 'cron') return;
       const { definition, plannedUntilMs } = window;
       const nowMs = clock();
-      // What should have begun while nobody planned still does.
+      // Catch up on occurrences that were due while no planner ran.
       const fromMs = Math.max(plannedUntilMs, nowMs - window.definition.schedule.durationMs);
       await announceDue(tx, definition, fromMs, nowMs, announcer);
     });

@@ -1,4 +1,4 @@
-/** What somebody wrote -> a window that is stored and announced; and how windows end. */
+/** Stores, announces and ends maintenance windows. */
 import { requireSchedule } from '@trustmonitor/alerting';
 import {
   TrustMonitorError,
@@ -25,7 +25,7 @@ import {
 import { selectBegunUntil } from './occurrences-table.ts';
 import { announceDue, endComing, type Announcer } from './announce.ts';
 
-/** Who changes windows, and when. */
+/** The author and time of a change. */
 export interface Change {
   readonly actor: Actor;
   readonly nowMs: number;
@@ -179,14 +179,14 @@ export async function applyWindows(
   }
   for (const id of pruned) {
     const stored = await selectWindow(tx, id);
-    // Somebody may have taken it over or removed it before it was locked.
+    // It may have been taken over or deleted before it was locked.
     if (stored !== null && prunes(plan, stored.owner)) await removeWindow(tx, stored, change);
   }
 }
 
 /**
- * All at once and in one order for everybody, before anything is announced: whoever has the lock of
- * the log never waits for a window.
+ * Locks all in a fixed order before announcing, so that the holder of the log's lock never waits for
+ * a window.
  */
 async function lockWindows(tx: Queryable, ids: readonly string[]): Promise<void> {
   for (const id of ids.toSorted()) await lockById(tx, 'window', id);

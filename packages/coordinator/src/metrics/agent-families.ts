@@ -1,4 +1,4 @@
-/** Who is enrolled, and what heartbeats said last. */
+/** Metrics of enrolled agents and their latest keepalives. */
 import { isPush } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../fleet/agents.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';

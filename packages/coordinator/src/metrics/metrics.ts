@@ -40,7 +40,7 @@ export interface MetricsParts {
   readonly brake: { readonly sinceMs: number | null };
   /** The shards that it decides about. */
   readonly leases: { readonly isFresh: boolean; readonly held: number };
-  /** How objectives stand. */
+  /** The status of SLOs. */
   readonly slos: Pick<SloGauges, 'known' | 'refresh'>;
   readonly remoteWrite: { families(): Family[] };
   readonly gateStats: GateStats;
@@ -49,7 +49,7 @@ export interface MetricsParts {
   readonly courier: { readonly givenUp: number };
   readonly database: Database;
   readonly isLogged: boolean;
-  /** How many monitors have series of their own. */
+  /** How many monitors get per-monitor series. */
   readonly limit: number;
   readonly clock: Clock;
   readonly log: Logger;
@@ -57,7 +57,7 @@ export interface MetricsParts {
 
 /** Prometheus gives a scrape ten seconds; what the process knows itself must be in it. */
 const DATABASE_LIMIT_MS = 2_000;
-/** A region that was not heard for so many of its turns has no newest result any more. */
+/** A region's latest result is dropped after it misses this many turns. */
 const STALE_TURNS = 3;
 const STALE_AFTER_MS = 5 * 60_000;
 
@@ -150,7 +150,7 @@ export class Metrics {
     return { all, shown };
   }
 
-  /** Of the regions that are asked about this monitor now, and were heard not too long ago. */
+  /** Recent results from the regions that currently check this monitor. */
   #probesOf({ definition }: Watched): ShownProbe[] {
     const { newest, keyRings, clock } = this.#parts;
     const regions = newest.of(definition.id);

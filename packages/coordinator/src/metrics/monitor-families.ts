@@ -4,7 +4,7 @@ import type { Watched } from '../loop/watch-list.ts';
 import type { Family } from './exposition.ts';
 import { gauge } from './loop-families.ts';
 
-/** `shown` are those of `all` that have series of their own. */
+/** `shown` is the part of `all` that gets per-monitor series. */
 export function monitorFamilies(all: readonly Watched[], shown: readonly Watched[]): Family[] {
   const byVerdict = { up: 0, degraded: 0, partial: 0, down: 0, unknown: 0, pending: 0 };
   for (const watched of all) byVerdict[verdictOf(watched)] += 1;

@@ -2,7 +2,7 @@
 import { parseTimestamp, uuid7Time, type Measurement, type Result } from '@trustmonitor/protocol';
 import type { ResultRow } from '../store/results.ts';
 
-/** Of one result, what metrics are made of. Durations in microseconds, null where there was none. */
+/** The fields of a result that metrics use. Durations are in microseconds, null if absent. */
 export interface Seen extends Pick<Result, 'round' | 'outcome' | 'phases'> {
   readonly failure: string | null;
   readonly status: number | null;
@@ -13,16 +13,16 @@ export interface Seen extends Pick<Result, 'round' | 'outcome' | 'phases'> {
   readonly contentLength: number | null;
   readonly redirects: number | null;
   readonly tlsVersion: string | null;
-  /** Of the certificate that expires first, in milliseconds since 1970. */
+  /** The earliest certificate expiry, as Unix time in ms. */
   readonly certificateExpiresAtMs: number | null;
-  /** Of the chain that was verified; null where none was. */
+  /** The expiry of the verified chain; null if none was verified. */
   readonly chainExpiresAtMs: number | null;
   readonly pingMeanUs: number | null;
   /** What a plugin reported. */
   readonly measurements: readonly Measurement[];
 }
 
-/** Clocks of coordinators may differ by as much; a round from further ahead is not believed. */
+/** The clock skew allowed between coordinators. Rounds further in the future are not trusted. */
 const AHEAD_MS = 60_000;
 
 export class NewestResults {
@@ -41,7 +41,7 @@ export class NewestResults {
       if (!result.final || uuid7Time(result.round) > nowMs + AHEAD_MS) continue;
       const regions = this.#regionsOf(result.monitor);
       const before = regions?.get(result.region);
-      // Ids of rounds are in order of time. A late result of an earlier one is no news.
+      // Round ids sort by time. Ignore a late result of an earlier round.
       if (before === undefined || before.round <= result.round) {
         regions?.set(result.region, seenIn(result));
       }

@@ -1,4 +1,4 @@
-/** How objectives stand, for whoever keeps numbers: the same whichever coordinator is asked. */
+/** SLO metrics, identical on every coordinator. */
 import { formatDuration, type SliStatus, type SloResource } from '@trustmonitor/protocol';
 import type { Family, Sample } from './exposition.ts';
 

@@ -1,4 +1,4 @@
-/** How objectives stand. */
+/** Gauges of SLO status. */
 import type { SloResource } from '@trustmonitor/protocol';
 import { loadObjectives } from '../slo/objectives.ts';
 import { statusesOf } from '../slo/status.ts';

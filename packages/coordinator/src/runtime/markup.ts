@@ -11,7 +11,7 @@ export class Markup {
 /** In UTF-8. */
 export const bytesOf = (part: Markup): number => Buffer.byteLength(part.text);
 
-/** The first of them that take no more than so many bytes together; the first one always. */
+/** The leading items that fit the byte limit, and always at least one. */
 export function firstWithin(items: readonly Markup[], mostBytes: number): readonly Markup[] {
   let bytes = 0;
   const end = items.findIndex((item, i) => {
@@ -23,13 +23,13 @@ export function firstWithin(items: readonly Markup[], mostBytes: number): readon
 
 type Part = string | number | Markup | null | readonly Markup[];
 
-/** Null stands for nothing; lists follow each other. */
+/** Null renders as nothing; lists are concatenated. */
 export function markup(strings: TemplateStringsArray, ...parts: readonly Part[]): Markup {
   const text = strings.reduce((all, next, i) => all + textOf(parts[i - 1] ?? null) + next);
   return new Markup(text);
 }
 
-/** Text that people wrote, beside words of ours: it turns none of them round, whatever its script. */
+/** Isolates user text, so that a right-to-left script cannot reorder the text around it. */
 export const said = (text: string): Markup => markup`<bdi>${text}</bdi>`;
 
 function textOf(part: Part): string {

@@ -12,7 +12,7 @@ export async function readOrCreate(file: string, create: () => string): Promise<
   try {
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
     await writeFile(draft, `${create()}\n`, { mode: 0o600, flag: 'wx' });
-    // Fails when the file is there: whoever came first is right. It appears whole or not at all.
+    // Atomic, and fails if the file exists: the first writer wins.
     await link(draft, file);
   } catch (cause) {
     if (!hasCode(cause, 'EEXIST')) throw unusable(file, 'written', 'write', cause);

@@ -1,6 +1,6 @@
 /**
- * Some work again and again, one after the other: at the times that it asks for, sooner when woken,
- * until it is stopped. It can be started again.
+ * Runs a task repeatedly without overlap: after the delay that it returns, or sooner when woken. It
+ * can be restarted after a stop.
  */
 import { Wakeup } from './wakeup.ts';
 

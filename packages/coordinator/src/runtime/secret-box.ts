@@ -20,7 +20,7 @@ export class SecretBox {
     this.#key = key;
   }
 
-  /** A key for another purpose, which tells nothing about this one (HKDF, RFC 5869). */
+  /** Derives an independent key for another purpose (HKDF, RFC 5869). */
   deriveKey(purpose: string): Buffer {
     return Buffer.from(hkdfSync('sha256', this.#key, '', purpose, KEY_BYTES));
   }
@@ -39,7 +39,7 @@ export class SecretBox {
     const bytes = Buffer.from(sealed, 'base64');
     try {
       const nonce = bytes.subarray(0, NONCE_BYTES);
-      // The length is said: a shorter tag would be easier to guess.
+      // Fix the tag length: a shorter tag would be easier to forge.
       const options = { authTagLength: TAG_BYTES };
       const decipher = createDecipheriv('aes-256-gcm', this.#key, nonce, options);
       decipher.setAAD(owner(monitor, name));

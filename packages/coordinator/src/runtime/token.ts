@@ -5,10 +5,10 @@ const PREFIX = 'tm_';
 const SECRET_BYTES = 32;
 const CHECKSUM_CHARACTERS = 8;
 
-/** What nobody can guess: of a token, a session, or a link that signs in. */
+/** A random secret for a token, a session or a sign-in link. */
 export const newSecret = (): string => randomBytes(SECRET_BYTES).toString('base64url');
 
-/** A scanner can find one in a leak, and a typo is told from a guess. */
+/** The format lets scanners find leaked tokens, and distinguishes a typo from a guess. */
 export function newToken(): string {
   const secret = newSecret();
   return `${PREFIX}${secret}_${checksum(secret)}`;

@@ -1,7 +1,6 @@
 /**
- * A heartbeat to somebody outside, for the one failure that no part of this system can tell of:
- * that all of it is gone. It is sent only while this coordinator really decides, so what is silent
- * is dead, cut off or stuck, and the service outside raises the alarm.
+ * The dead man's switch: pings an external service while this coordinator is deciding. If the whole
+ * system is dead, cut off or stuck, the pings stop and that service alerts.
  */
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';

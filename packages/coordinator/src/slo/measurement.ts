@@ -30,7 +30,7 @@ import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
 
 const MINUTE_MS = 60_000;
-/** A minute is rolled up about so long after its end. */
+/** The approximate delay before a minute is rolled up. */
 const ROLLING_MS = 60_000;
 
 export type Sli = SliStatus['sli'];
@@ -100,7 +100,7 @@ export class Measurement {
     return (spanMs) => measured(spanMs).good;
   }
 
-  /** Of the window, all the time that could have been measured. */
+  /** The part of the window that could have been measured. */
   possibleMs(objective: Objective, spanMs: number): number {
     const members = unitsOf(objective);
     const { toMs } = this.grid;
@@ -162,7 +162,7 @@ export async function measure(
     all.flatMap(({ objective, slis }) => (slis.includes(sli) ? [objective] : []));
   const budgets = withBudgets ? all.map(({ objective }) => objective.level.windowMs) : [];
   const grid = gridOf(settledMs(nowMs), [...BURN_WINDOWS_MS, ...budgets]);
-  // Of latency too: how much of its windows was measured is told by verdicts.
+  // Latency SLOs need verdicts too, to know how much of a window was measured.
   const monitors = monitorsOf(all.map(({ objective }) => objective));
   const excluded = await excludedTimes(db, monitors, {
     fromMs: grid.startsMs[0] ?? grid.toMs,

@@ -1,4 +1,4 @@
-/** An error budget that burns, or does so no more -> the message that people get. */
+/** The notifications for the start and end of a burn rate alert. */
 import { budgetWords, burnPairOf, burningWords, type BurnNews } from '@trustmonitor/alerting';
 import {
   formatDuration,

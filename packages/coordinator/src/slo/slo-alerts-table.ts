@@ -1,4 +1,4 @@
-/** What people were notified of error budgets that burn. */
+/** The stored state of burn rate alerts. */
 import type { BurnAlertState, BurnPairName } from '@trustmonitor/alerting';
 import type { SliStatus } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
@@ -7,7 +7,7 @@ export interface StoredBurn {
   readonly slo: string;
   readonly sli: SliStatus['sli'];
   readonly state: BurnAlertState;
-  /** Since when people know; null while they were not told. */
+  /** When the alert was notified; null if it was not. */
   readonly sinceMs: number | null;
 }
 
@@ -30,7 +30,7 @@ export async function selectBurns(db: Queryable): Promise<StoredBurn[]> {
   }));
 }
 
-/** The same, and nobody else writes any until the transaction ends. */
+/** Also locks the table until the transaction ends. */
 export async function lockBurns(tx: Queryable): Promise<StoredBurn[]> {
   await tx.query('lock table slo_alert in share row exclusive mode');
   return selectBurns(tx);

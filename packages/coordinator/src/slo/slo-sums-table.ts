@@ -30,7 +30,7 @@ export interface SumsOf {
 
 export type Counted = Exclude<Verdict, 'unknown'>;
 
-/** How long each verdict stood, and how many rounds said it. */
+/** The time and the number of rounds for each verdict. */
 export type VerdictSums = {
   readonly monitor: string;
   /** Index of the beginning in the grid's `startsMs`. */
@@ -73,7 +73,7 @@ export interface BadRow {
   readonly badMs: number;
 }
 
-/** Every row with time that stood at one of these verdicts. */
+/** Every row with time in one of these verdicts. */
 export async function selectBadSlices(
   db: Queryable,
   monitors: readonly string[],
@@ -104,7 +104,7 @@ export interface AnswerSums {
 
 export interface LatencyLimit {
   readonly monitor: string;
-  /** Of the histogram: what is in it, or below, came in time. */
+  /** The highest histogram bucket that meets the threshold. */
   readonly bucket: number;
 }
 
@@ -193,7 +193,7 @@ function valuesOf({ grid, excluded }: SumsOf): unknown[] {
   ];
 }
 
-/** Monitors with time that may be bad between the two. Held in an index of its own. */
+/** Monitors that may have bad time in the span. Uses a dedicated index. */
 export async function selectSuspects(
   db: Queryable,
   fromMs: number,

@@ -55,7 +55,7 @@ export async function selectSlo(db: Queryable, id: string): Promise<StoredSlo | 
   return rows[0] ?? null;
 }
 
-/** Objectives are few and seldom written: until the transaction ends nobody else writes any. */
+/** Locks all SLOs until the transaction ends: they are few and rarely written. */
 export async function lockSlos(tx: Queryable): Promise<void> {
   await tx.query('lock table slo in share row exclusive mode');
 }

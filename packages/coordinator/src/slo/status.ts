@@ -1,4 +1,4 @@
-/** How objectives stand: what was measured, what is left of the budget, and how fast it goes. */
+/** The status of SLOs: measurements, remaining budget and burn rate. */
 import {
   NOT_BURNING,
   budgetOf,
@@ -23,7 +23,7 @@ import { measure, slisOf, type Measurable, type Measurement, type Sli } from './
 import type { Objective } from './objectives.ts';
 import { countsRequests, unitsOf } from './requests.ts';
 
-/** Of these objectives, in a few statements however many they are. */
+/** Uses a fixed number of queries, however many SLOs there are. */
 export async function statusesOf(
   db: Queryable,
   objectives: readonly Objective[],
@@ -73,7 +73,7 @@ export interface Spent {
   readonly budget: Budget;
 }
 
-/** Of the objective's own window. */
+/** The budget spent over the SLO's window. */
 export function spentOf(objective: Objective, sli: Sli, measurement: Measurement): Spent {
   const { windowMs } = objective.level;
   const measured = measurement.measured(objective, sli)(windowMs);
@@ -83,7 +83,7 @@ export function spentOf(objective: Objective, sli: Sli, measurement: Measurement
     ...{ targetPercent: targetOf(objective, sli), windowMs },
     monitors: unitsOf(objective).length,
   };
-  // Of what is counted rather than timed, the bad share of the measured time is spent.
+  // For indicators that count events, the time spent is the bad share of the measured time.
   const spentMs =
     sli === 'latency' || countsRequests(objective) ? share * measuredMs : measured.bad;
   return { measured, measuredMs, budget: budgetOf(target, spentMs) };

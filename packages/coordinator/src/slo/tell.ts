@@ -1,4 +1,4 @@
-/** Messages about error budgets, for whoever routes alerts: the one place that hands them on. */
+/** Hands burn rate alerts to the alert router. */
 import { burnPairOf, type AlertFacts, type BurnNews } from '@trustmonitor/alerting';
 import { burnFacts, burnKey, commonOf } from '../alerts/facts.ts';
 import { insertAlertEvents, type NewAlertEvent } from '../alerts/alerts-table.ts';
@@ -9,10 +9,10 @@ import { sloMessage } from './message.ts';
 import type { Objective } from './objectives.ts';
 import { inFull, spentOf } from './status.ts';
 
-/** That a short window is good again is rolled up, and looked at, so long after. */
+/** The delay until the recovery of a short window is rolled up and evaluated. */
 const SEEN_AFTER_MS = 180_000;
 
-/** In the transaction that notes what they are told of. Returns how many were told. */
+/** Call in the transaction that stores the alerts' state. Returns the number of events. */
 export async function tellOfBurns(
   tx: Queryable,
   changes: readonly BurnChange[],
@@ -40,7 +40,7 @@ function stepOf({ before }: BurnChange, { type }: BurnNews): NewAlertEvent['step
   return (before?.state.told ?? null) === null ? 'opened' : 'updated';
 }
 
-/** Of one that is gone whoever heard of its beginning hears. */
+/** For a deleted SLO, the recovery goes to the channels that got the alert. */
 function factsOf(
   { slo, sli, objective }: BurnChange,
   { pair }: BurnNews,

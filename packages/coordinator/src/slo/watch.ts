@@ -1,11 +1,11 @@
 /**
- * Looks every minute at how fast error budgets burn, and raises alerts: one of the duties that exist
- * once; two for a moment wait for each other at the table of what was told. What is worth telling is
- * decided in `alerting/src/slo/alert.ts`, and who hears of it, and when, by the router (`alerts/`).
+ * Evaluates burn rates every minute and raises alerts. It runs on one coordinator at a time; if two
+ * overlap, a table lock serialises them. `alerting/src/slo/alert.ts` decides when to alert, and
+ * `alerts/` routes.
  *
- * Most budgets do not burn, and are not looked at: only those of monitors with bad time in the last
- * hours, or with an answer that was slow just now, can begin to. Those that burn are looked at until
- * they do no more. Budgets of users' requests are always looked at: nearly every hour has a failed one.
+ * Most budgets are skipped: only monitors with bad time in the last hours, or a recent slow response,
+ * can start to burn. Burning budgets are evaluated until they recover. Traffic budgets are always
+ * evaluated, since nearly every hour has a failed request.
  */
 import type { Logger } from 'pino';
 import type { Clock } from '../runtime/clock.ts';

@@ -31,7 +31,7 @@ export async function removeSlo(tx: Queryable, stored: StoredSlo, actor: Actor):
   await insertAudit(tx, { actor, action: 'slo.deleted', subject: id, before });
 }
 
-/** Channels that it names and that are not there would tell nobody, without a word. */
+/** A reference to a missing channel would lose alerts silently. */
 export function requireSloChannels(
   { alerts }: Slo,
   channels: readonly { readonly id: string }[],

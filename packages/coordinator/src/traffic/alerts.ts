@@ -13,7 +13,7 @@ export type TrafficAlertKind = 'traffic' | 'flood' | 'ban';
 export interface TrafficNews {
   readonly kind: TrafficAlertKind;
   readonly monitor: Monitor;
-  /** In words; null while all is well. */
+  /** A description; null while healthy. */
   readonly problem: string | null;
 }
 

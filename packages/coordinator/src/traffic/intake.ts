@@ -1,6 +1,6 @@
 /**
- * Takes reports of users' requests: verified like results, stored, and only then answered. Every coordinator
- * hears every report and stores it; the second one changes nothing.
+ * Receives traffic reports: verifies them like results, stores them, and only then replies. Every
+ * coordinator stores every report, idempotently.
  */
 import { onTraffic, type Bus } from '@trustmonitor/bus';
 import { openTraffic } from '@trustmonitor/evidence';
@@ -88,7 +88,7 @@ function requireWhole({ at, buckets, counts }: TrafficSum): void {
   throw new TrustMonitorError('message.malformed', `the sum of ${at} is of no step, or not whole`);
 }
 
-/** What the database rejects would be sent again and again, ahead of all later reports. */
+/** A report that the database rejects would be resent indefinitely, blocking later ones. */
 function requireStorable({ id, startedAt, until, client, reason, error }: TrafficBan): void {
   const isSpan = parseTimestamp(startedAt) < (until === null ? Infinity : parseTimestamp(until));
   if (isSpan && ![client, reason, error].join('').includes('\0')) return;

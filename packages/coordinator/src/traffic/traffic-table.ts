@@ -166,7 +166,7 @@ export async function selectTraffic(
   }));
 }
 
-/** Services of which anything was reported since, with when each stage was heard of last. */
+/** Services with reports since that time, and the latest report of each stage. */
 export async function selectTrafficStages(
   db: Queryable,
   since: Date,
@@ -197,7 +197,7 @@ export async function hasTraffic(
   return rows[0]?.there === true;
 }
 
-/** Monitors that ask something of users' requests, or of which somebody was told that they did. */
+/** Monitors with traffic assertions, or with a traffic alert still open. */
 export async function selectAsking(db: Queryable): Promise<Monitor[]> {
   const { rows } = await db.query<{ definition: Monitor }>(
     `select r.definition from monitor m
@@ -211,7 +211,7 @@ export async function selectAsking(db: Queryable): Promise<Monitor[]> {
   return rows.map(({ definition }) => definition);
 }
 
-/** What is said last of a flood at each service, within the time. */
+/** The latest flood report of each service in the span. */
 export async function selectFloods(
   db: Queryable,
   fromMs: number,

@@ -9,7 +9,7 @@ import { selectFloods, selectTraffic, type TrafficRow } from './traffic-table.ts
 const BEFORE_MS = 30 * 60_000;
 /** A flood comes before what it brings down. */
 const FLOOD_BEFORE_MS = 5 * 60_000;
-/** Of an incident that lasts for days its first hours say enough. */
+/** For a long incident, the first hours are enough. */
 const LONGEST_MS = 6 * 3_600_000;
 
 /** Until now, or until the failure ended. Empty where no agent reads requests of the monitor's service. */

@@ -16,7 +16,7 @@ const REPORTED_AFTER_MS = 3_000;
 const WINDOW_MS = 60_000;
 /** Two steps, and the time that they take to come. */
 const FLOOD_MS = 35_000;
-/** It is over when it was well for so long: what comes and goes is one alert. */
+/** An alert ends after this long healthy, so that an intermittent problem is one alert. */
 const WELL_FOR_MS = 120_000;
 
 export interface TrafficWatchParts {

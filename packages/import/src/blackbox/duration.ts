@@ -11,7 +11,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   y: 31_536_000_000,
 };
 
-/** Null for what is none. */
+/** Null if it is not a duration. */
 export function milliseconds(value: unknown): number | null {
   const text = textOf(value) ?? '';
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|[smhdwy])/g)];

@@ -53,7 +53,7 @@ export function tcp(address: string, settings: Fields, say: Say): Probed {
 const answersWithMatch = ({ expect, send }: Fields): boolean =>
   textOf(expect) !== null && /\$(?:\w|\{)/.test(textOf(send) ?? '');
 
-/** Each line is looked at by itself there, without its end. */
+/** The exporter matches each line separately, without its line ending. */
 const ofLine = (pattern: string): string =>
   `(?m)${pattern.replace(/\\.|\[(?:\\.|[^\]\\])+\]|\$/g, (part) => (part === '$' ? '\\r?$' : part))}`;
 

@@ -79,7 +79,7 @@ function filled(template: string, match: RegExpExecArray): string {
   });
 }
 
-/** A label without a value is none. */
+/** An empty value removes the label. */
 function withLabel(labels: Labels, name: string, value: string): Labels {
   if (value !== '') return { ...labels, [name]: value };
   return Object.fromEntries(Object.entries(labels).filter(([one]) => one !== name));

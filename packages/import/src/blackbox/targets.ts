@@ -33,7 +33,7 @@ export function targetsOf(job: Fields, files: readonly TargetFile[], notes: Note
         {
           where: place,
           address: after['__param_target'] ?? address,
-          // As the exporter has it where nothing is said.
+          // The exporter's default.
           module: after['__param_module'] ?? 'http_2xx',
           labels: after,
         },

@@ -1,4 +1,4 @@
-/** `alerting` of Gatus -> channels, and `alerts` of its endpoints -> whom a monitor tells, and when. */
+/** Converts Gatus's `alerting` to channels, and its endpoints' `alerts` to alert settings. */
 import { formatDuration, slugOf } from '@trustmonitor/protocol';
 import type { Note, Say } from '../draft.ts';
 import {
@@ -70,7 +70,7 @@ const CHANNELS: Readonly<Record<string, ChannelOf>> = {
 
 export interface AlertingOf {
   readonly channels: { where: string; input: Fields }[];
-  /** What `alerts` of an endpoint say: whom to tell, and how many failures make an incident. */
+  /** Reads an endpoint's `alerts`: its channels and its failure threshold. */
   readonly settingsOf: (endpoint: Fields, intervalMs: number, say: Say) => Fields;
 }
 
@@ -105,7 +105,7 @@ export function readAlerting(config: unknown, where: string, notes: Note[]): Ale
   return { channels, settingsOf };
 }
 
-/** One for all, and one for each group that has settings of its own. */
+/** One default channel, plus one for each group with overrides. */
 function channelsOf(name: string, provider: Fields, make: ChannelOf, where: string) {
   const overrides = listOf(provider['overrides']).map(fieldsOf);
   const ofGroups = overrides.map((override) => ({

@@ -91,7 +91,7 @@ function translate(condition: Condition, answering: Answering, recordType: strin
   }
 }
 
-/** Whatever a variable will stand for, it is compared as text. */
+/** A variable is compared as text, whatever its value. */
 const isTextual = ({ left, op }: Condition, name: string): boolean =>
   name === 'BODY' && !/^(?:len|has)\(/.test(left) && (op === '==' || op === '!=');
 
@@ -179,7 +179,7 @@ function length(path: string, op: string, right: string): Translated {
     : texts(present(`length(${path}) ${op} ${count}`));
 }
 
-/** Of a list its items are counted, of anything else its bytes. */
+/** Counts the items of a list, and the bytes of anything else. */
 function lengthOfBody(op: string, right: string): Translated {
   const isSome = !holds('0', op, right) && holds('1', op, right) && holds('1000000', op, right);
   if (isSome) return texts('body not matches "^(?:\\\\[\\\\s*\\\\])?$"');
@@ -189,8 +189,8 @@ function lengthOfBody(op: string, right: string): Translated {
 }
 
 /**
- * Fractions are cut, and what is no number is 0. Where 0 is good, the field may be missing: then it is
- * said what must not be.
+ * Fractions are truncated and non-numbers count as 0. If 0 passes, the field may be missing, so the
+ * assertion is written as a negation.
  */
 function ordered(path: string, op: string, bound: number): Translated {
   const [sign, value] = uncut(op, bound);

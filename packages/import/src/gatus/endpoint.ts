@@ -19,7 +19,7 @@ import { milliseconds } from './go-duration.ts';
 import { windowOf } from './maintenance.ts';
 import { holdsInSilence } from './silence.ts';
 
-/** Type, target and the block of the kind; or why there is none. */
+/** The type, target and type-specific block, or why they cannot be imported. */
 type Probe = (Fields & { readonly answering: Answering }) | { readonly why: string };
 
 const NO_KIND: Readonly<Record<string, string>> = {
@@ -75,7 +75,7 @@ export function draftEndpoint(
   ];
 }
 
-/** A variable may stand in its place. */
+/** The value may be a variable. */
 function durationAt(fields: Fields, path: readonly string[], usualMs: number, note: Say): number {
   const text = textOf(at(fields, path));
   const ms = milliseconds(text ?? '');

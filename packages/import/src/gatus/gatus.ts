@@ -9,7 +9,7 @@ import { milliseconds } from './go-duration.ts';
 import { windowOf } from './maintenance.ts';
 import { asIfSet, withOurReferences } from './references.ts';
 
-/** Sections that people would miss, and what to do instead. */
+/** Sections that are not imported, and what to use instead. */
 const SECTIONS: Readonly<Record<string, string>> = {
   suites: 'is not translated: monitors do not build on each other; write them one by one',
   remote: 'is not translated: import the configuration of each instance by itself',
@@ -17,7 +17,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
   announcements: 'are not translated: post updates to incidents instead',
 };
 
-/** Conditions that hold for other answers too, said once for all. */
+/** Conditions that also match other responses; noted once per import. */
 const NOT_QUITE: readonly { of: RegExp; kind?: string; where: string; what: string }[] = [
   {
     of: /\[BODY\](?:\.|\[)/i,
@@ -84,7 +84,7 @@ export function importGatus(files: readonly SourceText[]): Imported {
   );
 }
 
-/** Of several files each may hold a part. */
+/** The section may be spread over several files. */
 function alertingOf(sources: readonly YamlSource[], notes: Note[]): AlertingOf {
   const [source] = sources.filter(({ value }) => at(value, ['alerting']) !== undefined);
   const all = sources.map(({ value }) => fieldsOf(at(value, ['alerting'])));
@@ -123,7 +123,7 @@ function itemsOf(source: YamlSource, section: string): Item[] {
   });
 }
 
-/** What reports in by itself. */
+/** An external endpoint, which pushes its results. */
 function draftExternal(
   fields: Fields,
   where: string,

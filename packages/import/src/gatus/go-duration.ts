@@ -10,7 +10,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 
-/** Null for what is none. */
+/** Null if it is not a duration. */
 export function milliseconds(text: string): number | null {
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/g)];
   if (text === '' || parts.map(([whole]) => whole).join('') !== text) return null;

@@ -6,7 +6,7 @@ import { milliseconds } from './go-duration.ts';
 
 const DAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
 
-/** Null for one that is off, or cannot be read: that is said. */
+/** Null if it is disabled or invalid; adds a note. */
 export function windowOf(window: Fields, say: Say): Fields | null {
   if (Object.keys(window).length === 0 || isFalse(window['enabled'])) return null;
   const [, hour, minute] = /^(\d\d):(\d\d)$/.exec(textOf(window['start']) ?? '') ?? [];

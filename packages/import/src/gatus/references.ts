@@ -17,17 +17,17 @@ const REFERENCE = /(?<!\$)\$\{[A-Za-z_][^}]*\}/;
 
 export const hasReference = (text: string): boolean => REFERENCE.test(text);
 
-/** Parts of a text that stand for characters: a reference is one, as is `$${`, which stands for `${`. */
+/** Splits text into characters. A reference counts as one, as does the escape `$${`. */
 export const partsOf = (text: string): string[] =>
   text.match(/\$\$\{|\$\{[A-Za-z_][^}]*\}|[^]/g) ?? [];
 
-/** A part in a regular expression that matches just what it will stand for. */
+/** Escapes a part so that a regular expression matches its value literally. */
 export function literal(part: string): string {
   if (part === '$${') return '\\$\\{';
   return part.length > 1 && part.startsWith('${') ? `\\Q${part}\\E` : escaped(part);
 }
 
-/** Is checked as if it stood for what is usual there. */
+/** Replaces references with typical values, for validation. */
 export function asIfSet(input: unknown): unknown {
   return mapTexts(input, (text) =>
     text.replace(/^\$\{[^}]*\}(?=$|[/:])/, 'https://stand-in.invalid').replace(/\$\{[^}]*\}/g, '1'),

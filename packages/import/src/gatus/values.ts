@@ -13,7 +13,7 @@ function isEqual(actual: string, expected: string): boolean {
   return a !== null && b !== null ? a === b : actual === expected;
 }
 
-/** What stands between the brackets of `any(a, b)` or `pat(a*)`; null for anything else. */
+/** The argument of `any(a, b)` or `pat(a*)`; null for anything else. */
 export function argumentOf(text: string, name: 'any' | 'pat'): string | null {
   if (!text.startsWith(`${name}(`) || !text.endsWith(')')) return null;
   return text.slice(name.length + 1, -1);
@@ -22,7 +22,7 @@ export function argumentOf(text: string, name: 'any' | 'pat'): string | null {
 export const optionsIn = (argument: string): string[] =>
   argument.split(',').map((option) => option.trim());
 
-/** `strconv.ParseInt(text, 0, 64)` for what people write. */
+/** `strconv.ParseInt(text, 0, 64)` for the common notations. */
 function integerOf(text: string): number | null {
   if (/^[+-]?(?:0|[1-9]\d*)$/.test(text)) return Number(text);
   if (/^0x[0-9a-f]+$/i.test(text)) return Number(text);
@@ -62,7 +62,7 @@ export function patternToRegExp(pattern: string): string {
 /** A reference, an escaped character, a class of them, or a character. */
 const PARTS = /\$\$\{|\$\{[A-Za-z_][^}]*\}|\\.|\[\^?(?:\\.|[^\]\\])+\]|[^]/g;
 
-/** A text in a regular expression, whatever its references will stand for. */
+/** Escapes text for a regular expression, including the values of its references. */
 export const literally = (text: string): string => partsOf(text).map(literal).join('');
 
 function matchesPattern(pattern: string, text: string): boolean {

@@ -73,13 +73,13 @@ function timingOf(monitor: Fields): Fields {
   };
 }
 
-/** Of HTTP in seconds, of the others in milliseconds. */
+/** In seconds for HTTP, in milliseconds for other types. */
 function timeoutOf(monitor: Fields): number {
   const timeout = numberOf(monitor['request_timeout']) ?? 30;
   return timeout >= 500 ? timeout / 1_000 : timeout;
 }
 
-/** What it tells people of beside outages. */
+/** Notes its alerts other than outages. */
 function sayMore(monitor: Fields, say: Say): void {
   const days = numberOf(monitor['ssl_expiration']) ?? -1;
   if (days > 0) say(`does not alert on an expiring certificate: add cert.daysLeft >= ${days}`);
@@ -121,7 +121,7 @@ function probeOf(monitor: Fields, say: Say): Probed {
 const SECURE: ReadonlySet<number | null> = new Set([465, 993, 995]);
 const GREETINGS: Readonly<Record<string, string>> = { pop: '^\\+OK', imap: '^\\* OK' };
 
-/** Several ports may stand in one monitor. */
+/** One monitor may list several ports. */
 function port(type: string, host: string, monitor: Fields, say: Say): Probed {
   const [first = '', ...others] = (textOf(monitor['port']) ?? '').split(',');
   const number = numberOf(first.trim());

@@ -31,7 +31,7 @@ export function assertionsOf(request: Fields, say: Say): DraftAssertion[] {
 const ORDER: Readonly<Record<string, string>> = { GREATER_THAN: '>', LESS_THAN: '<' };
 const EQUALITY: Readonly<Record<string, string>> = { EQUALS: '==', NOT_EQUALS: '!=' };
 
-/** Null where there is none. */
+/** Null if there is no equivalent. */
 function assertionOf({ source, property, comparison, target }: Written): string | null {
   const order = ORDER[comparison];
   const operator = order ?? EQUALITY[comparison];

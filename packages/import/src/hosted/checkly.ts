@@ -73,7 +73,7 @@ function timingOf(check: Fields): Fields {
   };
 }
 
-/** Tried again so often, and then as many failed runs, or minutes, as people are notified after. */
+/** Combines the retries with the failed runs, or minutes, after which Checkly alerts. */
 function confirmOf(check: Fields, interval: number): Fields {
   const settings = fieldsOf(check['alertSettings']);
   const isOwn = !isTrue(check['useGlobalAlertSettings']);

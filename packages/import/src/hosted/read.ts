@@ -1,4 +1,4 @@
-/** Answers of the APIs of hosted services, as people save them: a page in each file, or all in a list. */
+/** Reads saved API responses of hosted services: one page per file, or all pages in a list. */
 import type { SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
 import { fieldsOf, listOf, type Fields } from '../values.ts';

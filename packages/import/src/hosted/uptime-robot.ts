@@ -29,7 +29,7 @@ import { itemsIn } from './read.ts';
 const HINT = 'save the answer of GET https://api.uptimerobot.com/v3/monitors';
 const TYPES = ['', 'HTTP', 'KEYWORD', 'PING', 'PORT', 'HEARTBEAT'];
 const METHODS = ['', 'HEAD', 'GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
-/** By `sub_type`: services with a port of their own. */
+/** Well-known ports by `sub_type`. */
 const PORTS: Readonly<Record<string, number>> = { 1: 80, 2: 443, 3: 21, 4: 25, 5: 110, 6: 143 };
 
 export function importUptimeRobot(files: readonly SourceText[]): Imported {

@@ -56,7 +56,7 @@ function upsideDown(type: string, monitor: Fields, say: Say): Probed {
   return 'why' in probe ? probe : { ...probe, extras: [EXPECT_DOWN] };
 }
 
-/** With a protocol of their own over TCP: that the port is open can be checked. */
+/** Other protocols over TCP, imported as port checks. */
 const OVER_TCP: readonly string[] = [
   ...['sqlserver', 'oracledb', 'kafka-producer', 'gamedig', 'steam', 'sip-options'],
 ];
@@ -79,7 +79,7 @@ function familyOf(monitor: Fields): string | null {
 function openPort(host: string, port: number | null, monitor: Fields): Probed {
   const alert = textOf(monitor['expected_tls_alert']) ?? 'none';
   if (alert !== 'none') return { why: `it expects the TLS alert ${alert}` };
-  // A certificate is looked at only where somebody is notified that it expires.
+  // The certificate is checked only if expiry notifications are on.
   const isSecure = monitor['smtp_security'] === 'secure' && isTrue(monitor['expiry_notification']);
   const tcp = isSecure ? { implicitTls: true } : null;
   return only({ type: 'tcp', host, ...given({ port, tcp }) });
@@ -156,7 +156,7 @@ function websocket(monitor: Fields, say: Say): Probed {
   const block = given({
     headers: orNull(headers),
     subprotocols,
-    // Without a certificate of its own it never ignores errors of TLS.
+    // Without a client certificate, it never ignores TLS errors.
     tls: method === 'mtls' ? orNull(tlsOf(monitor, 'websocket')) : null,
   });
   const input = {

@@ -31,7 +31,7 @@ export interface KumaSource extends PageRows {
   readonly notifications: readonly Fields[];
   /** With `monitors` (ids) put in. */
   readonly maintenance: readonly Fields[];
-  /** Of the server; null where it is not known. */
+  /** The server's time zone; null if unknown. */
   readonly timezone: string | null;
 }
 
@@ -160,7 +160,7 @@ function generalOf(monitor: Fields, tree: MonitorTree): Fields {
   });
 }
 
-/** Down after so many failures more, each a retry interval after the one before. */
+/** Kuma reports down after its retries, each one retry interval apart. */
 function confirmOf(monitor: Fields, interval: number): Fields {
   const retries = numberOf(monitor['maxretries']) ?? 0;
   const retryInterval = numberOf(monitor['retry_interval']) || interval;

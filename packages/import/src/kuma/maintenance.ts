@@ -6,11 +6,11 @@ import { epochMs } from './wall-clock.ts';
 
 export interface Clock {
   readonly nowMs: number;
-  /** Of their server, for `SAME_AS_SERVER`; null where it is not known. */
+  /** Kuma's time zone, for `SAME_AS_SERVER`; null if unknown. */
   readonly timezone: string | null;
 }
 
-/** When it is; null for one that is over, or that no window says, which is said. */
+/** The schedule. Null, with a note, if it is over or cannot be expressed as a window. */
 export function whenOf(row: Fields, clock: Clock, say: Say): Fields | null {
   const timezone = zoneOf(row, clock, say);
   const untilMs = epochMs(textOf(row['end_date']), timezone);
@@ -60,7 +60,7 @@ function cronOf(row: Fields, strategy: string): string | null {
       return days.length === 0 ? null : `${time} * * ${days.join(',')}`;
     }
     case 'recurring-day-of-month': {
-      // Of the last days of a month cron knows the very last.
+      // Cron can express the last day of a month, but not those before it.
       const days = daysIn(row['days_of_month']).map((day) => (day === 'lastDay1' ? 'L' : day));
       const known = days.filter((day) => /^(?:\d+|L)$/.test(day));
       return known.length === 0 ? null : `${time} ${known.join(',')} * *`;

@@ -65,13 +65,13 @@ const CHANNELS: Readonly<Record<string, (config: Fields) => Fields>> = {
   }),
 };
 
-/** Where a server may do without it, mail is sent over TLS all the same. */
+/** Uses TLS even where Kuma treats it as optional. */
 function securityOf(config: Fields): string | null {
   if (isTrue(config['smtpSecure'])) return 'tls';
   return isTrue(config['smtpIgnoreSTARTTLS']) ? 'none' : null;
 }
 
-/** Of `"Alerts" <alerts@example.com>`. */
+/** Extracts the address from `"Alerts" <alerts@example.com>`. */
 const addressIn = (text: string): string => (/<([^>]+)>/.exec(text)?.[1] ?? text).trim();
 
 /** Null for the usual address. */

@@ -1,4 +1,4 @@
-/** Kinds of Uptime Kuma with a protocol of their own -> the recipes of docs/plugins.md. */
+/** Maps Uptime Kuma's protocol-specific monitor types to the recipes in docs/plugins.md. */
 import type { DraftAssertion, Probed, Say } from '../draft.ts';
 import { given, listOf, numberOf, textOf, type Fields } from '../values.ts';
 

@@ -1,4 +1,4 @@
-/** The tables of Uptime Kuma's database, joined; whoever calls it brings a reader of SQLite. */
+/** Joins the tables of Uptime Kuma's database. The caller supplies the SQLite reader. */
 import { numberOf, textOf, type Fields } from '../values.ts';
 import type { KumaSource } from './kuma.ts';
 

@@ -8,7 +8,7 @@ import type { Content, Recorded } from './recorded.ts';
 
 export interface Exchange {
   readonly recorded: Recorded;
-  /** Of the answer; null for what is no JSON. */
+  /** The response body; null if it is not JSON. */
   readonly json: unknown;
   readonly headers: readonly (readonly [name: string, value: string])[];
 }

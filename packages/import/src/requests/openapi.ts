@@ -249,7 +249,7 @@ class Api {
     }
   }
 
-  /** What a `$ref` inside the document stands for. */
+  /** Resolves a local `$ref`. */
   #resolved(value: unknown, depth = 0): Fields {
     const fields = fieldsOf(value);
     const ref = textOf(fields['$ref']);

@@ -32,7 +32,7 @@ export interface Journey {
   readonly name: string;
   readonly where: string;
   readonly requests: readonly Recorded[];
-  /** A skeleton does nothing before somebody has looked at it. */
+  /** A skeleton stays inactive until the user reviews it. */
   readonly isSkeleton?: boolean;
 }
 

@@ -14,7 +14,7 @@ const STATUS =
 const FRAME =
   /^(?:\}|\)|\{|\/\/|pm\.test\(|client\.test\(|(?:var|let|const)\s+\w+\s*=\s*(?:pm\.response\.json\(\)|JSON\.parse\(|response\.body\b)|$)/;
 
-/** Of Postman (`pm.*`) and of JetBrains' HTTP client (`client.*`, `response.*`). */
+/** Reads scripts of Postman (`pm.*`) and of JetBrains' HTTP client (`client.*`, `response.*`). */
 export function readScript(text: string): Scripted {
   const bodies = [
     ...text.matchAll(

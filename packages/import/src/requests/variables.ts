@@ -6,7 +6,7 @@ import type { Note } from '../draft.ts';
 import { fieldsOf, listOf } from '../values.ts';
 
 const REFERENCE = /\{\{\s*([^{}]+?)\s*\}\}/g;
-/** Of variables that refer to others. */
+/** The nesting limit for variables that refer to others. */
 const MAX_DEPTH = 10;
 const SCHEMES = /^(Bearer|Basic|Token|ApiKey) +(?=\S)/i;
 
@@ -48,7 +48,7 @@ export class Variables {
     });
   }
 
-  /** What stands in JSON without quotes: a number for one. */
+  /** The value for an unquoted place in JSON, such as a number. */
   value(name: string): unknown {
     const text = this.text(`{{${name}}}`);
     return /^(?:-?\d+(?:\.\d+)?|true|false|null)$/.test(text)
@@ -62,7 +62,7 @@ export class Variables {
     return /^(?:https?:\/\/|\$\{)/i.test(url) ? url : `http://${url}`;
   }
 
-  /** A text as it stands where it is made of saved values; else a secret by name. */
+  /** Keeps text that consists of saved values; anything else becomes a named secret. */
   secret(written: string, name: string): string | { readonly secret: string } {
     const text = this.#unaliased(written);
     const names = [...text.matchAll(REFERENCE)].map(([, one = '']) => one);
@@ -73,7 +73,7 @@ export class Variables {
     return { secret: eachPart(text, literal, (one) => this.#ask(one)) };
   }
 
-  /** A variable that stands for another one is that one. */
+  /** Resolves variables that are aliases of others. */
   #unaliased(text: string): string {
     let plain = text;
     for (let depth = 0; depth < MAX_DEPTH; depth += 1) {

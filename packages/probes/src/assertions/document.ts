@@ -1,4 +1,4 @@
-/** The content as text and as JSON, made when somebody first asks for it. */
+/** The body as text and as JSON, decoded lazily. */
 import type { Answer } from '../answer.ts';
 import { decodeText } from '../http/charset.ts';
 import type { JSONValue } from './engines.ts';

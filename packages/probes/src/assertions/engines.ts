@@ -1,9 +1,9 @@
 /**
  * The languages that assertions may contain: regular expressions, JSON paths and JSON schemas.
  *
- * Both the text and what it is applied to come from people we do not know. So: no back-tracking
- * (re2js), no functions that would bring it back (`match` and `search` of RFC 9535 are off), no
- * schema from elsewhere, and a limit of time on every evaluation. Compiled once for each text.
+ * Both the expression and its input are untrusted. So: no back-tracking (re2js), no functions that
+ * would bring it back (`match` and `search` of RFC 9535 are off), no remote schemas, and a time limit
+ * on every evaluation. Compiled once for each text.
  */
 import { createContext, Script } from 'node:vm';
 import type { AnySchemaObject, ErrorObject, Options, ValidateFunction } from 'ajv';

@@ -13,7 +13,7 @@ import type { Document } from './document.ts';
 import { compileSchema, type JSONValue, matches, select } from './engines.ts';
 
 const DAY_MS = 86_400_000;
-/** Of a text that is shown: what is in there is cleaned before it is cut to its place. */
+/** How much of a displayed text is redacted before it is truncated. */
 const LOOKED_AT = 100_000;
 
 /** An assertion that does not hold: what was there instead, and in which part of the answer. */
@@ -230,7 +230,7 @@ function inspectAnswers(
   const normal = answers.map(normalAnswer);
   const listed = [...new Set(value.split(',').map(normalAnswer))].toSorted().join(',');
   const same = [...new Set(normal)].toSorted().join(',') === listed;
-  // People write patterns for what `dig` shows, and that has the dot.
+  // Users write patterns for the output of `dig`, which has the trailing dot.
   const matchesEither = (answer: string): boolean =>
     matches(value, answer) || matches(value, `${answer}.`);
   const holds = {

@@ -17,7 +17,7 @@ async function requireClosed(run: Run, check: CheckDefinition): Promise<void> {
   try {
     answers = await reach(run, check);
   } catch (error) {
-    // A name that is gone, or a fault of our own, proves nothing about a port.
+    // A DNS failure or an internal error proves nothing about a port.
     if (error instanceof ProbeFailure && isClosed(error)) return;
     throw error;
   }

@@ -122,7 +122,7 @@ async function ask(
   }
 }
 
-/** That nothing listens where this machine looks for names says nothing of any name. */
+/** If the local resolver is down, that says nothing about the name. */
 function ofOwnServers(error: unknown): unknown {
   const isRefused = error instanceof ProbeFailure && error.attribution === 'target';
   return isRefused

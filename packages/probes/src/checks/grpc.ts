@@ -17,7 +17,7 @@ import { revealHeaders } from '../secrets.ts';
 
 const METHOD = '/grpc.health.v1.Health/Check';
 const MAX_MESSAGE_BYTES = 4_096;
-/** Of one session: pings, settings and half-sent headers included. */
+/** Per session, pings, settings and half-sent headers included. */
 const MAX_SESSION_MB = 4;
 const SERVING_STATUS = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'] as const;
 

@@ -26,7 +26,7 @@ export async function request(run: Run, check: HttpCheck, cookies?: Cookies): Pr
   return redirects.request.url;
 }
 
-/** One request, over a connection of its own, with its answer written down. */
+/** Sends one request over a new connection and records the response. */
 async function leadsOn(run: Run, check: HttpCheck, redirects: Redirects): Promise<boolean> {
   const { socket, exchange, request: sent } = await connectFor(run, check, redirects.request);
   const { proxy } = check.http;

@@ -1,9 +1,9 @@
 /**
- * `journey`: the requests of its steps one after the other, each by the client of `http`, and one attempt
- * of it all.
+ * `journey`: the requests of its steps one after the other, each by the client of `http`, and one
+ * attempt of it all.
  *
  *     steps    run in order until one fails, which is the failure of the attempt. Those with `always`
- *              run all the same, once what they use is known, and decide nothing: what goes wrong there
+ *              run regardless, once what they use is known, and decide nothing: what goes wrong there
  *              is a warning
  *     time     a step has its own timeout, and no more than is left of the budget for all. The time of
  *              `always` steps is kept free, and is no part of the latency
@@ -49,7 +49,7 @@ class Journey {
   private readonly steps: Step[] = [];
   /** URL of the latest answer. */
   private base: URL | null = null;
-  /** Of the latest step that decides. */
+  /** The attempt of the latest step that affects the verdict. */
   private decisive: Attempt | null = null;
   private ofWhole: Observation | null = null;
 
@@ -69,7 +69,7 @@ class Journey {
       if (step.always === true) await this.tidy(run, step);
       else if (failed === null) {
         failed = await this.decide(run, step);
-        // What comes for tidiness is nothing that people wait for.
+        // Cleanup steps do not count towards the latency.
         run.endAt(performance.now());
       }
     }
@@ -109,7 +109,7 @@ class Journey {
     if (seen.failure !== null) run.warn('step_failed', `${step.name}: ${seen.failure.detail}`);
   }
 
-  /** Time in which this process stood still does not count against the budget. */
+  /** Stalls of this process do not count against the budget. */
   private budgetLeftMs(): number {
     const now = performance.now();
     const usedMs = now - this.startedAt - stalledMs(this.startedAt, now);

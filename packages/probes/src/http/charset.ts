@@ -2,7 +2,7 @@
 
 import { TextDecoder } from 'node:util';
 
-/** A byte order mark counts more than anything that is said elsewhere. */
+/** A byte order mark overrides any declared charset. */
 const MARKS: readonly (readonly [mark: Buffer, charset: string])[] = [
   [Buffer.from([0xef, 0xbb, 0xbf]), 'utf-8'],
   [Buffer.from([0xfe, 0xff]), 'utf-16be'],

@@ -5,10 +5,10 @@ import type { ResponseHead } from './response-head.ts';
 /** Shorter ones are languages and flags, and no credentials. */
 const MIN_SECRET_CHARS = 8;
 
-/** Of one attempt: nothing is kept for the next. */
+/** The cookie jar of a single attempt. */
 export class Cookies {
   private jar: CookieJar | null = null;
-  /** Values that let somebody in, for all that is known: no report may have them. */
+  /** Values that may be credentials and must not appear in reports. */
   readonly secrets: string[] = [];
 
   take({ cookies }: ResponseHead, url: URL): void {

@@ -36,7 +36,7 @@ export type Exchange = (
 /** Bytes of all heads of one response, as in Chromium (`kMaxHeaderBufSize`). */
 export const MAX_HEAD_BYTES = 262_144;
 
-/** Servers may wait for content of these that nobody announced as empty (RFC 9110 section 8.6). */
+/** For these methods, servers may wait for a body unless it is declared empty (RFC 9110 section 8.6). */
 const WITH_CONTENT: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH']);
 
 /** For `content-length`; null where the request has none. */
@@ -86,8 +86,8 @@ export class Intake {
   }
 
   /**
-   * Content that does not end in time is an answer all the same where nobody looks at it: the
-   * head was the answer, and the clock stops there. Null where it is none.
+   * If nothing inspects the body, a response whose body times out still counts, timed up to its
+   * headers. Otherwise null.
    */
   endUnread(): Response | null {
     if (this.response?.content?.skip() !== true) return null;

@@ -24,7 +24,7 @@ export interface Filled {
 interface Known {
   readonly saved: SavedValues;
   readonly secrets: Secrets;
-  /** Of the latest answer: what a saved URL is relative to. */
+  /** The URL of the latest response, which saved URLs are relative to. */
   readonly base: URL | null;
 }
 

@@ -1,4 +1,4 @@
-/** HTTP/1.1 over a socket of our own: what most probes are, with nothing in between. */
+/** HTTP/1.1 directly over a socket: the path that most probes take. */
 import { closedFailure, socketFailure } from '../failure.ts';
 import { type Exchange, Intake, lengthOf, type WireRequest } from './exchange.ts';
 import { malformed } from './response-head.ts';
@@ -26,7 +26,7 @@ export const exchangeHttp1: Exchange = (run, socket, request, contentOf) => {
         try {
           const response = isComplete() ? intake.end() : null;
           if (response === null) return;
-          // Its close is no failure any more, and a failure that nobody needs costs a stack trace.
+          // A close is no longer a failure, and creating an unused error costs a stack trace.
           socket.removeAllListeners('close').pause();
           done(response);
         } catch (error) {

@@ -13,15 +13,15 @@ import { closedFailure, ProbeFailure, socketFailure } from '../failure.ts';
 import { type Exchange, Intake, lengthOf, MAX_HEAD_BYTES, type WireRequest } from './exchange.ts';
 import { addHeader, type ResponseHead } from './response-head.ts';
 
-/** Of one session: pings, settings and half-sent headers included. */
+/** Per session, pings, settings and half-sent headers included. */
 const MAX_SESSION_MB = 4;
 const MAX_HEADER_LINES = 4_096;
 /** Interim (1xx) responses before the real one. */
 const MAX_INTERIM_RESPONSES = 64;
 
 /**
- * Node's own client. undici's would do, but in 7.30 it throws where nobody can catch when the
- * socket under an HTTP/2 session is closed, which would end the agent.
+ * Node's own client. undici's would do, but in 7.30 it throws an uncatchable error when the socket
+ * under an HTTP/2 session is closed, which would crash the agent.
  */
 export const exchangeHttp2: Exchange = (run, socket, request, contentOf) => {
   const intake = new Intake(run, contentOf);

@@ -29,8 +29,8 @@ export async function connectToProxy(run: Run, proxy: HttpProxy, target: string)
 }
 
 /**
- * The guard judges what this agent knows of a target: its address, or what its name stands for
- * here. Whom else the proxy may reach is for the proxy to say.
+ * The guard checks the target's address as this agent resolves it. Any further restriction is up to
+ * the proxy.
  */
 async function requirePermitted(run: Run, host: string): Promise<void> {
   const addresses = isIP(host) === 0 ? await addressesOf(run, host) : [host];
@@ -51,7 +51,7 @@ async function addressesOf(run: Run, host: string): Promise<string[]> {
   return answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
 }
 
-/** For plain HTTP: the proxy is asked for the whole URL, and told who asks. */
+/** For plain HTTP: sends the absolute URL and the credentials to the proxy. */
 export function requestThrough(run: Run, proxy: HttpProxy, request: WireRequest): WireRequest {
   const { origin, pathname, search } = request.url;
   const authorization = proxyAuthorization(run, proxy);

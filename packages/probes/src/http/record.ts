@@ -45,7 +45,7 @@ export function recordShape(run: Run, { headers }: ResponseHead): void {
 
 function keep(run: Run, head: Pick<ResponseHead, 'headers'>, name: string): void {
   const value = head.headers.get(name);
-  // Cookies are credentials, whoever asks for them.
+  // Cookies are credentials, and are never recorded even on request.
   if (value === undefined || name === 'set-cookie') return;
   // Cleaned before it is cut: half a secret would not be recognised.
   run.seen.headers[name] = excerpt(withoutSecrets(value, run.sensitive), MAX_HEADER_CHARS);

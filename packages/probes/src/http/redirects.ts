@@ -129,7 +129,7 @@ export class Redirects {
   }
 }
 
-/** The same origin, or the same host by way of TLS: nobody gets more than before. */
+/** The same origin, or an upgrade to TLS on the same host: no new party sees the request. */
 function keepsHost(from: URL, to: URL): boolean {
   const isSecured = from.protocol === 'http:' && to.protocol === 'https:';
   return from.origin === to.origin || (isSecured && from.hostname === to.hostname);

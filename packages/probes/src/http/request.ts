@@ -26,7 +26,7 @@ export function firstHop(run: Run, check: HttpCheck): Hop {
   };
 }
 
-/** With the parameters that are secret. They are sent encoded, and may be told back like that. */
+/** Includes the secret parameters. They are sent encoded, and may be echoed that way. */
 function urlOf(run: Run, check: HttpCheck): URL {
   const url = new URL(check.url);
   const added = Object.entries(check.http.query ?? {}).map(([name, ref]) => {
@@ -94,7 +94,7 @@ function isAboutData(assertion: Assertion): boolean {
       return true;
     case 'body':
     case 'header':
-      // One address may give people a page and scripts JSON.
+      // One URL may serve HTML to browsers and JSON to scripts.
       return (
         'value' in assertion && (/json|^\s*[{[]|":/i.test(assertion.value) || assertion.op === '==')
       );

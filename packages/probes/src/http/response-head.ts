@@ -1,7 +1,7 @@
 /**
- * The head of an HTTP/1 response, read as browsers read it: what is odd is put right or left out
- * and becomes a warning. Refused is what Chromium refuses (net/http/http_response_headers.cc), so
- * that an answer is broken exactly when people cannot see it.
+ * Parses the head of an HTTP/1 response as browsers do: oddities are corrected or dropped with a
+ * warning. It rejects what Chromium rejects (net/http/http_response_headers.cc), so a response fails
+ * exactly when users cannot see it.
  */
 import { ProbeFailure } from '../failure.ts';
 
@@ -12,7 +12,7 @@ export interface ResponseHead {
   readonly status: number;
   /** Names in lower case; the values of a repeated header joined by `, `. */
   readonly headers: ReadonlyMap<string, string>;
-  /** Values of `set-cookie`, which may have commas of their own. */
+  /** Values of `set-cookie`, which may contain commas. */
   readonly cookies: readonly string[];
 }
 
@@ -100,7 +100,7 @@ function takeSecond(headers: Map<string, string>, name: string, value: string, w
   }
 }
 
-/** Browsers refuse it, so people do not get to see the answer. */
+/** Browsers reject such a response. */
 export function conflict(name: string): ProbeFailure {
   return malformed(`the header ${name} is sent more than once, with different values`);
 }

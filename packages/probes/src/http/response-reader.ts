@@ -61,7 +61,7 @@ export class ResponseReader {
     return this.state === 'close' || this.state === 'done';
   }
 
-  /** Content bytes that were promised and did not come. */
+  /** Body bytes that were announced but not received. */
   get missingBytes(): number {
     return this.state === 'length' ? this.left : 0;
   }
@@ -157,7 +157,7 @@ export class ResponseReader {
     this.state = this.left === 0 ? 'trailers' : 'chunk';
   }
 
-  /** Nobody looks at trailers: the empty line behind them is the end. */
+  /** Trailers are ignored up to the empty line that ends them. */
   private takeTrailer(line: string): void {
     this.countHead(line.length);
     if (line === '') this.state = 'done';

@@ -5,7 +5,7 @@
  */
 import { hash } from 'node:crypto';
 
-/** Of an array so many are looked at. */
+/** How many elements of an array are inspected. */
 const MAX_ELEMENTS = 200;
 /** Below that, everything is alike. */
 const MAX_DEPTH = 24;
@@ -15,17 +15,17 @@ export function isJsonType(contentType: string): boolean {
   return /^[^;]*[/+]json\s*(;|$)/i.test(contentType);
 }
 
-/** Of a document as it was parsed. */
+/** The shape of a parsed JSON document. */
 export function jsonShapeOf(value: unknown): string {
   return shortDigest(written(value, 0));
 }
 
-/** Of the names of headers, in any order. */
+/** A digest of the header names, independent of their order. */
 export function headerNamesOf(headers: ReadonlyMap<string, string>): string {
   return shortDigest([...headers.keys()].sort().join('\n'));
 }
 
-/** 64 bits: two shapes of one monitor are not made equal by chance, and nobody is proved anything by it. */
+/** 64 bits avoid chance collisions within one monitor. The digest is not used as proof. */
 function shortDigest(text: string): string {
   return hash('sha256', text).slice(0, DIGEST_CHARS);
 }

@@ -52,10 +52,10 @@ function find(where: SavedValue, run: Run, cookies: Cookies, url: URL): JSONValu
   }
 }
 
-/** A request that is told back in JSON, and quoted by an assertion, is JSON in JSON in JSON. */
+/** A request that is echoed in JSON, and quoted by an assertion, is JSON in JSON in JSON. */
 const JSON_DEPTH = 3;
 
-/** How a text may come back: as it is, and as it stands in a URL, in HTML and in JSON. */
+/** The forms in which text may be echoed: raw, and encoded for URLs, HTML and JSON. */
 export function spellingsOf(text: string): string[] {
   const html = text
     .replaceAll('&', '&amp;')

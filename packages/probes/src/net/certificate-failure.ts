@@ -85,7 +85,7 @@ function nameFailure({ names, path }: Peer, name: string): ProbeFailure | null {
         `issue it for DNS:${name}`,
     );
   }
-  // Of a certificate it looks at these two.
+  // It reads only these two fields of a certificate.
   const certificate = { subject: { CN: '' }, subjectaltname: wholeWildcards(names) };
   const error = checkServerIdentity(name, certificate as PeerCertificate);
   if (error === undefined) return null;
@@ -97,7 +97,7 @@ function nameFailure({ names, path }: Peer, name: string): ProbeFailure | null {
 
 /** Node takes `shop*.example.com`, which browsers do not (RFC 9525 section 6.3). */
 function wholeWildcards(names: string): string {
-  // Quoted names hold separators of their own: those stay as they are.
+  // Quoted names may contain separators, so leave them unchanged.
   if (names.includes('"') || !names.includes('*')) return names;
   const isWhole = (name: string): boolean => !name.includes('*') || /^DNS:\*\.[^*]+$/.test(name);
   return names.split(', ').filter(isWhole).join(', ');

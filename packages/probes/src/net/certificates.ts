@@ -28,7 +28,7 @@ export interface Peer {
   readonly lacksIntermediate: boolean;
 }
 
-/** Of a certificate, what is said to people. */
+/** The fields of a certificate that messages show. */
 export interface PathCertificate {
   readonly subject: string;
   readonly issuer: string;
@@ -81,7 +81,7 @@ function readPeer(leaf: X509Certificate, anchors: TrustAnchors): Peer {
       notAfter: formatTimestamp(millisOf(validTo)),
     })),
     expiresAtMs: Math.min(...expiries),
-    // Whoever names the CAs to trust would have named the issuer; public ones say where theirs is.
+    // A custom CA list would include the issuer; public certificates link to theirs.
     lacksIntermediate:
       others.length === 0 && (anchors.areNamed || (leaf.infoAccess ?? '').includes('CA Issuers')),
   };
@@ -105,7 +105,7 @@ function pathFrom(
   return path;
 }
 
-/** A date that cannot be read is no promise of any future. */
+/** An unreadable date counts as past. */
 function millisOf(date: string): number {
   const ms = Date.parse(date);
   return Number.isNaN(ms) ? 0 : ms;

@@ -9,8 +9,8 @@ import { type Candidates, Race } from './race.ts';
 const ATTEMPT_DELAY_MS = 250;
 
 /**
- * `open` begins a connection to an address. The socket that is returned keeps a listener for
- * errors: between two steps of a probe nobody else listens, and that would end the process.
+ * `open` starts a connection to an address. The returned socket keeps an error listener: an unhandled
+ * error between two steps of a probe would crash the process.
  */
 export async function connectFirst<S extends Socket>(
   run: Run,

@@ -117,7 +117,7 @@ function secure(
   run.onClose(() => socket.destroy());
   return run.step('tls', (done, fail) => {
     const onClose = (): void => fail(closedFailure('tls'));
-    // Stays: an error that nobody listens to would end the process.
+    // Never removed: an unhandled error would crash the process.
     socket.on('error', (error: Error) => fail(tlsFailure(error, profile)));
     socket.once('close', onClose);
     socket.once('secureConnect', () => {

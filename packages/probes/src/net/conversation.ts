@@ -6,7 +6,7 @@ import type { Run } from '../run.ts';
 import { type Endpoint, upgradeToTls } from './connect.ts';
 import type { TlsProfile } from './tls-profile.ts';
 
-/** Of everything received: greetings and short answers, not documents. */
+/** The limit on all received data: enough for greetings and short replies. */
 const MAX_BYTES = 65_536;
 /** An answer in single bytes would have the expectation looked at for each of them. */
 const MAX_PIECES = 256;
@@ -37,8 +37,8 @@ export class Conversation {
   }
 
   /**
-   * Waits for an answer. Something else than `wanted`, up to the deadline or the end of the
-   * connection, is an answer that is wrong; nothing at all is none.
+   * Waits for a reply. Anything but `wanted`, by the deadline or the close, is a wrong reply; silence
+   * is a missing one.
    */
   async expect<T>(wanted: string, recognise: Recognise<T>): Promise<T> {
     try {
@@ -56,7 +56,7 @@ export class Conversation {
   }
 
   async startTls(profile: TlsProfile): Promise<void> {
-    // Plain text after the go-ahead may have been put there by somebody else (CVE-2011-0411).
+    // Plain text after the go-ahead may have been injected (CVE-2011-0411).
     if (this.fresh !== '') {
       throw new ProbeFailure('protocol_error', 'plain text was sent ahead of the TLS handshake');
     }

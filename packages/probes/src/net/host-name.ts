@@ -1,4 +1,4 @@
-/** A host as somebody wrote it, in the one form that the guard, the name server and TLS see. */
+/** Normalises a host name to the one form that the guard, DNS and TLS all use. */
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import ipaddr from 'ipaddr.js';
@@ -32,7 +32,7 @@ export function isLocalhost(name: string): boolean {
   return /(?:^|\.)localhost\.?$/.test(name);
 }
 
-/** Top-level names that no registry gives out, and that people write in examples and tests. */
+/** Reserved top-level domains, as used in examples and tests. */
 const RESERVED: ReadonlySet<string> = new Set(['example', 'invalid', 'onion', 'test']);
 
 /** Whether `name` is below a top-level domain of the Internet, and not one of a private network. */

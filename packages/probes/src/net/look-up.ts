@@ -1,8 +1,8 @@
 /**
  * Names to addresses: the hosts file, then the name servers.
  *
- * Asks through c-ares (`getaddrinfo` blocks one of four threads) with a resolver of its own, so
- * that no answer of another probe is used: c-ares keeps a cache in each channel.
+ * Asks through c-ares (`getaddrinfo` blocks one of four threads) with a new resolver, so that no
+ * answer of another probe is used: c-ares keeps a cache in each channel.
  */
 import { Resolver } from 'node:dns/promises';
 import type { IpFamily } from '@trustmonitor/protocol';
@@ -28,7 +28,7 @@ export async function lookUp(run: Run, name: string, family: IpFamily): Promise<
   const known = await addressesFromHosts(name.replace(/\.$/, ''), path);
   if (known.length > 0) return { addresses: known, later: null };
 
-  // With name servers of its own an agent asks for names as they stand.
+  // With custom name servers, the search list is not applied.
   const names = settings?.servers === undefined ? await candidateNames(name) : [name];
   let failure: unknown = null;
   for (const candidate of names) {
@@ -88,7 +88,7 @@ async function ask(resolver: Resolver, name: string, family: IpFamily): Promise<
   return { addresses, later: isComplete ? null : later };
 }
 
-/** One name server that says the name does not exist is believed before one that is silent. */
+/** NXDOMAIN from one name server outranks a timeout from another. */
 function worstOf(name: string, codes: readonly string[]): ProbeFailure {
   const own = codes.find(isExhausted);
   if (own !== undefined) {
@@ -103,7 +103,7 @@ function worstOf(name: string, codes: readonly string[]): ProbeFailure {
   if (codes.every((code) => code === 'ENODATA')) {
     return new ProbeFailure('dns_failure', `${name} exists but has no address`);
   }
-  // That nothing listens where this machine looks for names says nothing of any name.
+  // If the local resolver is down, that says nothing about the name.
   if (codes.every((code) => code === 'ECONNREFUSED')) {
     return new ProbeFailure('dns_failure', 'no name server of this agent is there', 'network');
   }

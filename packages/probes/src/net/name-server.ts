@@ -104,7 +104,7 @@ const askUdp: Ask = (server, question, packet, signal, done, fail) => {
   });
   socket.on('message', (data) => {
     const reply = read(data);
-    // A broken packet may be anybody's; one with our identifier and question is the server's.
+    // A malformed packet could come from anywhere; one with our id and question is the server's.
     const isReply = reply !== null && isReplyTo(reply, question);
     if (!isReply && data.length >= 2 && data.readUInt16BE(0) !== question.id) return;
     close();

@@ -24,7 +24,7 @@ export interface Echoes {
   readonly sent: number;
   /** At least one. */
   readonly received: number;
-  /** Of each reply, in order. */
+  /** The round-trip time of each reply, in order. */
   readonly timesUs: readonly number[];
 }
 
@@ -50,7 +50,7 @@ export async function ping(address: string, options: PingOptions): Promise<Echoe
   return { sent, received, timesUs };
 }
 
-/** Null where echo requests can be sent, else why not. Asks loopback, and nobody else. */
+/** Why echo requests cannot be sent; null if they can. Pings loopback only. */
 export async function whyNoPing(): Promise<string | null> {
   const options = { count: 1, withinMs: 1_000, signal: new AbortController().signal };
   try {

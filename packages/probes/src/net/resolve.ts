@@ -1,4 +1,4 @@
-/** From a host, as somebody wrote it, to the addresses that may and will be connected to. */
+/** Resolves a host to the permitted addresses to connect to. */
 import { isIP } from 'node:net';
 import type { IpFamily } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
@@ -54,7 +54,7 @@ function permitted(run: Run, name: string, addresses: readonly string[]): string
     addresses.map((address) => [address, context.guard.refusal(address, name)]),
   );
   const passing = addresses.filter((address) => refusals.get(address) === null);
-  // That this machine has two loopback addresses is nothing odd about it.
+  // Two loopback addresses are normal.
   const isOdd = passing.length > 0 && !isLocalhost(name);
   for (const [address, refusal] of isOdd ? refusals : []) {
     if (refusal !== null) run.warn('address_blocked', `${address} is not probed: ${refusal}`);

@@ -31,7 +31,7 @@ async function hostsOf(path: string): Promise<ReadonlyMap<string, readonly strin
 }
 
 /**
- * The names to ask for, in order, when somebody writes `name` (resolv.conf(5), ndots:1).
+ * The names to query, in order, for `name` (resolv.conf(5), ndots:1).
  *
  * The search list completes names of a private network (`db`, `shop.default.svc`) only: else the
  * intranet's `*.corp.example` would answer for a public domain that was lost.

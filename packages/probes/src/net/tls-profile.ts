@@ -15,7 +15,7 @@ export interface TlsProfile {
   readonly context: SecureContext;
   /** The same with all key exchanges, for servers that take none of the usual ones. */
   readonly wholeContext: () => SecureContext;
-  /** That one for servers without secure renegotiation (RFC 5746); null where they are refused. */
+  /** The context for servers without secure renegotiation (RFC 5746); null if they are refused. */
   readonly legacyContext: (() => SecureContext) | null;
   readonly verify: boolean;
   /** The name to send (SNI) and to check; null for that of the host. */
@@ -99,7 +99,7 @@ function cached<T>(kept: Map<string, T>, wants: unknown, make: () => T): T {
 function makeContext({ ca, client, minVersion, maxVersion, isOld, hello }: Wants): SecureContext {
   try {
     return createSecureContext({
-      // A certificate that somebody names is trusted, a root or not, as curl and browsers do.
+      // Trust a configured certificate even if it is not a root, as curl and browsers do.
       ...(ca !== null && { ca, allowPartialTrustChain: true }),
       ...(client !== null && { cert: client.certificate, key: client.key }),
       minVersion: nodeVersion(minVersion),

@@ -1,4 +1,4 @@
-/** The certificates that a check trusts, to be found by whom they have issued. */
+/** The certificates that a check trusts, indexed to find a certificate's issuer. */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import tls from 'node:tls';

@@ -28,7 +28,7 @@ const Size = Type.String({
   patternErrorMessage: 'must be a size such as 256MiB',
 });
 
-/** Without an `option` the value stands alone, behind all options. */
+/** Without an `option`, the value is a positional argument after all options. */
 const common = { option: Type.Optional(Option), required: Type.Optional(Type.Boolean()) };
 const number = {
   ...common,

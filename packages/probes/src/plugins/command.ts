@@ -27,7 +27,7 @@ export async function commandFor(
   const options: string[] = [];
   const operands: string[] = [];
   const environment: Record<string, string> = { ...plugin.environment };
-  // In the operator's order: where arguments have no options, it is all that tells them apart.
+  // Keep the operator's order: positional arguments depend on it.
   for (const [name, rule] of plugin.rules) {
     const written = Object.hasOwn(given, name) ? given[name] : undefined;
     if (written === undefined) {

@@ -1,7 +1,8 @@
 /**
- * Where Linux lets a user make namespaces, a plugin runs in some of its own: it does not see the agent's
- * key folder, cannot look into the agent's process, and nothing that it starts outlives it, whatever it
- * does. Elsewhere it has the rights of the agent's user, and `process-tree.ts` looks for what it left.
+ * If Linux allows user namespaces, a plugin runs in separate ones: it does not see the agent's key
+ * folder, cannot look into the agent's process, and nothing that it starts outlives it, whatever it
+ * does. Elsewhere it has the rights of the agent's user, and `process-tree.ts` looks for what it
+ * left.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

@@ -1,6 +1,6 @@
 /**
- * What a plugin prints (https://www.monitoring-plugins.org/doc/guidelines.html): one line for people and,
- * behind a bar, its performance data; more lines may follow, and more data behind a bar in them.
+ * What a plugin prints (https://www.monitoring-plugins.org/doc/guidelines.html): a status line and,
+ * after a `|`, its performance data; more lines may follow, and more data after a `|` in them.
  */
 import { stripVTControlCharacters } from 'node:util';
 import type { Measurement } from '@trustmonitor/protocol';
@@ -14,7 +14,7 @@ const MAX_NAME = 100;
 const MAX_DIGITS = 30;
 
 export interface PluginOutput {
-  /** The first line, for people. */
+  /** The status line. */
   readonly line: string;
   /** All lines without performance data. */
   readonly text: string;

@@ -4,7 +4,7 @@ import { readdir, readFile } from 'node:fs/promises';
 
 export interface TreeSize {
   readonly processes: number;
-  /** Of memory that is in use. */
+  /** Memory in use. */
   readonly bytes: number;
 }
 
@@ -23,7 +23,7 @@ export async function sizeOf(pid: number, most: number): Promise<TreeSize> {
   return { processes, bytes };
 }
 
-/** Of its own: what programs and libraries share would be counted for each. */
+/** Private memory only: shared pages would be counted once per process. */
 async function memoryOf(pid: string): Promise<number> {
   const status = await read(`/proc/${pid}/status`);
   const kib = [...status.matchAll(/^Rss(?:Anon|Shmem):\s*(\d+) kB$/gm)].map(([, size]) =>
@@ -32,7 +32,7 @@ async function memoryOf(pid: string): Promise<number> {
   return kib.reduce((a, b) => a + b, 0) * 1_024;
 }
 
-/** Of all its threads: each may start some. */
+/** Includes the children of all its threads. */
 async function childrenOf(pid: string): Promise<string[]> {
   const threads = await readdir(`/proc/${pid}/task`).catch(() => []);
   const lists = await Promise.all(
@@ -62,7 +62,7 @@ function end(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // It has ended by itself.
+    // It has exited already.
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Runs one of the operator's programs: without the agent's environment and open files, in a folder of its
- * own, and in a session of its own that is ended whole, with limits on time, memory and output.
+ * Runs one of the operator's programs without the agent's environment or open files, in a separate
+ * folder and a new session that is killed as a whole. Time, memory and output are limited.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -78,7 +78,7 @@ async function runMarked(
         TMPDIR: folder,
         ...(mark === null ? {} : { TM_PLUGIN_RUN: mark }),
       },
-      // A session, and so a process group, of its own.
+      // A new session, and so a new process group.
       detached: true,
       // Nothing in place of each file that it would inherit.
       stdio: ['ignore', 'pipe', 'pipe', ...Array<number>(limits.host.inheritedFiles).fill(nothing)],
@@ -153,7 +153,7 @@ class Running {
 
   #stop(why: string): void {
     this.#stopped ??= why;
-    // Whatever still writes gets nobody to read it.
+    // Discard any further output.
     this.#child.stdout?.destroy();
     this.#child.stderr?.destroy();
     void this.#endAll();
@@ -165,7 +165,7 @@ class Running {
     try {
       process.kill(-pid, 'SIGKILL');
     } catch {
-      // Nobody is left in the group.
+      // The process group is empty.
     }
     if (this.#mark !== null) await endMarked(this.#mark);
   }

@@ -1,3 +1,3 @@
-/** Checks of what people write, without the probes: a command that validates a file loads no more. */
+/** Input validation without the probes, so that commands that only validate load less. */
 export { validateMonitor } from './monitor.ts';
 export { writtenAt } from './written-at.ts';

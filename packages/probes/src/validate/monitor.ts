@@ -1,4 +1,4 @@
-/** What somebody wrote -> a complete monitor, checked as far as it can be without a server. */
+/** Completes a monitor from user input, and validates it as far as possible offline. */
 import {
   TrustMonitorError,
   assertionPlaces,

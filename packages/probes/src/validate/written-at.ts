@@ -1,6 +1,6 @@
 import { type MonitorInput, stepWrittenAt } from '@trustmonitor/protocol';
 
-/** Where people write what the complete monitor holds elsewhere. */
+/** Maps paths in a completed monitor to their paths in the input. */
 const WRITTEN_AT: readonly (readonly [complete: string, written: string])[] = [
   ['/intervalMs', '/interval'],
   ['/check/timeoutMs', '/timeout'],

@@ -9,7 +9,7 @@
  */
 
 export interface Complaint {
-  /** Of the component or field: `db`; keys that only hold others are left out. */
+  /** The component or field, such as `db`. Container keys are skipped. */
   readonly name: string;
   readonly says: string;
 }
@@ -23,10 +23,10 @@ const HOLDERS: ReadonlySet<string> = new Set([
   ...['checks', 'components', 'dependencies', 'details', 'entries', 'health', 'info', 'results'],
   ...['services', 'state', 'status', 'subsystems', 'value', 'data'],
 ]);
-/** Keys whose text tells a person what is wrong. */
+/** Keys that hold an error description. */
 const TELLING =
   /^(?:error|errors|message|msg|detail|reason|description|output|title|exception|cause)$/i;
-/** Keys that are true when all is well. */
+/** Keys that are true when healthy. */
 const WELL = /(?:^|[_.-])(?:ok|up|healthy|alive|ready|connected|available|reachable|success)$/i;
 const BAD =
   /^(?:down|fail(?:ed|ing|ure)?|error|critical|unhealthy|unavailable|unreachable|disconnected|offline|out[ _]of[ _]service|not[ _](?:ok|ready|connected)|nok|ko|dead|broken|refused|timed?[ _-]?out|overloaded|full)\b/i;
@@ -71,7 +71,7 @@ function nameOf(path: readonly string[]): string {
   return (own.length === 0 ? path.slice(-1) : own).join('.').replaceAll(': ', ':');
 }
 
-/** That the whole is down says nothing beside which part of it is. */
+/** A failing component is more informative than the overall status. */
 function mostSpecific(found: readonly Complaint[]): Complaint[] {
   const isGeneral = ({ name }: Complaint): boolean => isHolder(name);
   const parts = found.filter((one) => !isGeneral(one));

@@ -15,7 +15,7 @@ import { isPublicName } from '../net/host-name.ts';
 import { askNameServer, type Question } from '../net/name-server.ts';
 import type { ResolverSettings } from '../probe.ts';
 
-/** Of a zone; the others say the same, or are dead too. */
+/** Per zone; more would only repeat the result. */
 const MAX_SERVERS = 3;
 const ANSWER_WITHIN_MS = 1_000;
 const NO_ANSWER = 'no answer';
@@ -24,7 +24,7 @@ export interface NamesContext {
   readonly guard: Guard;
   readonly signal: AbortSignal;
   readonly resolver?: ResolverSettings;
-  /** What this region's resolver said: addresses, or its failure. */
+  /** The result from this region's resolver: addresses, or its failure. */
   readonly resolved: readonly string[];
   /** Whether it answered with an error, which it may have made up by DNSSEC. */
   readonly isRefused: boolean;
@@ -88,7 +88,7 @@ function findingOf(
   };
 }
 
-/** Of an answer, or of the referral that servers of the parent give (RFC 1034 section 4.3.2). */
+/** The name servers in an answer, or in the parent zone's referral (RFC 1034 section 4.3.2). */
 function serversIn(packet: DecodedPacket): string[] {
   const referred = (packet.authorities ?? []).flatMap((one: Answer) =>
     one.type === 'NS' ? [one.data] : [],

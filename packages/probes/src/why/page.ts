@@ -22,7 +22,7 @@ export interface PageText {
   readonly lines: readonly string[];
 }
 
-/** Of plain text, its lines. */
+/** Plain text is split into lines. */
 export function textOfPage(text: string): PageText {
   const isMarkup = /<(?:!doctype|html|head|body|title|h1|p|div|center)\b/i.test(text);
   if (!isMarkup) return { title: null, lines: linesOf(text) };

@@ -1,6 +1,6 @@
 /**
- * The path of TCP packets to a port, by the system's `traceroute` or `mtr`, where one of them may send such
- * packets. Debian's `mtr` has the right to for everybody; its `traceroute` needs CAP_NET_RAW.
+ * The path of TCP packets to a port, by the system's `traceroute` or `mtr`, where one of them may
+ * send such packets. Debian's `mtr` allows this for all users; its `traceroute` needs CAP_NET_RAW.
  */
 import { spawn } from 'node:child_process';
 import { isIP } from 'node:net';
@@ -72,7 +72,7 @@ function findingOf({ address, port }: Endpoint, hops: ReadonlyMap<number, string
   const end = [...hops].find(([, hop]) => hop === address)?.[0];
   const known = [...hops].filter(([hop]) => end === undefined || hop <= end);
   const length = Math.max(...known.map(([hop]) => hop));
-  // Whoever may see how an agent reaches the Internet need not see the network that it is in.
+  // Show the path across the Internet, but not the agent's private network.
   const hidesOwn = isGlobal(address);
   const shown = (hop: string | undefined): string => {
     if (hop === undefined) return '*';

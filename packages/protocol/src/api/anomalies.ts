@@ -32,7 +32,7 @@ const RegionBaseline = Strict({
   ),
   /** When the oldest of these answers came. */
   since: Nullable(Timestamp),
-  /** Of the newest answer. */
+  /** The z-score of the latest response. */
   z: Nullable(Type.Number()),
 });
 
@@ -42,8 +42,8 @@ const FacetBaseline = Strict({
   /** Whether another value would be odd; otherwise it is still learnt what is usual. */
   steady: Type.Boolean(),
   /**
-   * What is usual, the newest last. Bytes, about, of `size`; of `json`, `headers` and `body` a digest,
-   * which says only whether they are the same. Empty text: there is none.
+   * The usual values, newest last: approximate bytes for `size`, and a digest for `json`, `headers`
+   * and `body`. An empty string means absent.
    */
   values: Type.Array(Type.String()),
   /** When one of these was learnt last. */

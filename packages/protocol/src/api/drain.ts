@@ -6,7 +6,7 @@ import { writtenText } from '../text.ts';
 const Reason = Type.String({ maxLength: 300, examples: ['kernel updates'] });
 
 export const DrainInput = Strict({
-  /** For whoever looks at it meanwhile. */
+  /** Shown while the drain lasts. */
   reason: Type.Optional(writtenText(Reason)),
   /** Also where those who are left could not judge everything: what they cannot judge is `unknown`. */
   force: Type.Optional(Type.Boolean()),
@@ -19,7 +19,7 @@ export type DrainInput = Static<typeof DrainInput>;
 
 export const DrainResource = Strict({
   since: Timestamp,
-  /** Who has drained it: the name of a token or of a person. */
+  /** The token or user that drained it. */
   by: Type.String(),
   /** Empty where none was given. */
   reason: Reason,
@@ -28,10 +28,7 @@ export type DrainResource = Static<typeof DrainResource>;
 
 export const AgentDrainResource = Strict({
   ...DrainResource.properties,
-  /**
-   * Whether the agent has said that it takes no jobs. One that is not connected, or of a release that
-   * knows nothing of drains, has not.
-   */
+  /** Whether the agent has confirmed that it takes no jobs. False if it is offline or predates drains. */
   confirmed: Type.Boolean(),
 });
 export type AgentDrainResource = Static<typeof AgentDrainResource>;

@@ -51,7 +51,7 @@ export const JoinedResource = Strict({
   apiUrl: Type.String({ maxLength: 1_024 }),
   /** Verifier key of the log that the agent witnesses; null where there is none. */
   logVkey: Nullable(Type.String({ maxLength: 1_024 })),
-  /** For the broker, and not for long; null where the broker has a list of its own. */
+  /** A short-lived broker credential; null if the broker has a static user list. */
   credential: Nullable(Type.String({ maxLength: 8_192 })),
   root: RootFile,
 });

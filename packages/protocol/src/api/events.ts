@@ -11,7 +11,7 @@ const incident = {
   verdict: Verdict,
 };
 
-/** What `GET /v1/events` tells, each told after it is committed. */
+/** The events of `GET /v1/events`, each sent after its commit. */
 export const LiveEvent = Type.Union([
   Strict({
     type: Type.Literal('vote.cast'),
@@ -50,7 +50,7 @@ export const LiveEvent = Type.Union([
     monitors: Type.Array(Slug),
   }),
   Strict({
-    /** It goes down and up again and again; it does not any more. */
+    /** The monitor starts or stops flapping. */
     type: Type.Enum(['monitor.flapping', 'monitor.settled']),
     at: Timestamp,
     monitor: Slug,

@@ -1,7 +1,10 @@
 import Type, { type Static } from 'typebox';
 import { Code, Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
-/** Of probes that were up. Quantiles are within 2 % of the exact ones, over any regions and time. */
+/**
+ * The latency of successful probes. Quantiles are within 2 % of the exact ones, over any regions and
+ * time.
+ */
 export const LatencySummary = Strict({
   count: Count,
   meanUs: Count,
@@ -13,12 +16,12 @@ export type LatencySummary = Static<typeof LatencySummary>;
 
 const Share = Type.Number({ minimum: 0, maximum: 1 });
 
-/** What one region's final results said. */
+/** A summary of one region's final results. */
 export const RegionHistory = Strict({
   up: Count,
   down: Count,
   abstain: Count,
-  /** Of those up, and counted as votes: slower than the monitor allows. */
+  /** Up votes that exceeded the monitor's latency limit. */
   slow: Count,
   /** By failure class. */
   failures: Type.Record(Code, Count),
@@ -40,10 +43,10 @@ export type RegionHistory = Static<typeof RegionHistory>;
 const byVerdict = <T extends typeof Count>(each: T) =>
   Strict({ up: each, degraded: each, partial: each, down: each, unknown: each });
 
-/** What the rounds decided, weighed by how long each verdict stood. */
+/** The rounds' verdicts, weighted by their duration. */
 export const QuorumHistory = Strict({
   rounds: byVerdict(Count),
-  /** Milliseconds. A verdict stands until the next round, and for two intervals at most. */
+  /** Milliseconds. A verdict lasts until the next round, and for two intervals at most. */
   timeMs: byVerdict(Count),
   /** Time with a verdict other than `unknown`. */
   measuredMs: Count,

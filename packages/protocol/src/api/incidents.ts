@@ -26,7 +26,7 @@ export const IncidentResource = Strict({
   reason: Type.String(),
   /** Why it is likely down, in one sentence with its reasons; null where nothing that was found says so. */
   cause: Type.Optional(Nullable(Type.String())),
-  /** Who has acknowledged it. */
+  /** The acknowledgement, if any. */
   acknowledged: Nullable(
     Strict({ by: Type.String(), at: Timestamp, note: Nullable(Type.String()) }),
   ),
@@ -69,13 +69,13 @@ export const TimelineEntry = Type.Union([
 ]);
 export type TimelineEntry = Static<typeof TimelineEntry>;
 
-/** A channel that is to hear of an incident: when it was told, or what keeps it from that. */
+/** A channel that an incident is routed to: when it was notified, or what holds that back. */
 export const IncidentAlert = Strict({
   channel: Slug,
   /** First and last time that a message was written for it; the timeline says how it arrived. */
   firstToldAt: Nullable(Timestamp),
   lastToldAt: Nullable(Timestamp),
-  /** Why it is not told now, or never was. */
+  /** Why the notification is held, or was never sent. */
   held: Nullable(
     Strict({
       kind: Type.Enum([...HOLD_KINDS]),
@@ -89,7 +89,7 @@ export const IncidentAlert = Strict({
 });
 export type IncidentAlert = Static<typeof IncidentAlert>;
 
-/** Where a record stands in the log, by the first cosigned head over it. */
+/** A record's position in the log, with the first cosigned head that covers it. */
 const RecordLog = Strict({
   index: Type.Integer({ minimum: 0 }),
   /** Leaves under that head. */
@@ -100,7 +100,7 @@ const RecordLog = Strict({
 });
 export type RecordLog = Static<typeof RecordLog>;
 
-/** Where anybody may see the proof of an incident, and who shared it. */
+/** The public link to an incident's proof, and who shared it. */
 export const ProofLinkResource = Strict({
   url: Type.String(),
   by: Type.String(),
@@ -148,7 +148,7 @@ export const IncidentNoteInput = Strict({
   ),
 });
 
-/** Why an incident is closed by hand: part of the signed record, which outsiders read. */
+/** The reason for resolving manually. It becomes part of the public, signed record. */
 export const IncidentResolveInput = Strict({ reason: writtenText(AmendmentReason) });
 
 export const IncidentNoteResource = Strict({

@@ -9,7 +9,7 @@ export const CheckpointResource = Strict({
   signedAt: Timestamp,
   /** When as many witnesses as the policy asks for had answered. */
   cosignedAt: Timestamp,
-  /** Who cosigned it and when, to the second; as the note says, which has the signatures. */
+  /** The witnesses and times, to the second, from the note's cosignatures. */
   cosignatures: Type.Array(
     Strict({ witness: Type.String({ examples: ['example/eu-west-1'] }), at: Timestamp }),
   ),

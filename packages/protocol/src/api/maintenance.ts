@@ -32,7 +32,7 @@ export const MaintenanceResource = Strict({
 });
 export type MaintenanceResource = Static<typeof MaintenanceResource>;
 
-/** What a monitor is in while its failures are told to nobody. */
+/** The maintenance that currently suppresses a monitor's notifications. */
 export const InMaintenanceResource = Strict({
   window: Slug,
   until: Timestamp,

@@ -23,7 +23,7 @@ export const MonitorResource = Strict({
    */
   shown: Strict({ state: Nullable(Verdict), reason: Type.Enum(['verdict', 'anomaly']) }),
   openAnomalies: Type.Array(AnomalyResource),
-  /** True where one voting group alone decides: nobody confirms what it says. */
+  /** True if a single voting group decides, without a cross-check. */
   unconfirmed: Type.Boolean(),
   /** Why no region can run its check; absent where one can. */
   unable: Type.Optional(Type.String()),
@@ -33,14 +33,14 @@ export const MonitorResource = Strict({
    */
   pingUrl: Nullable(Type.String()),
   openIncident: Nullable(Uuid7),
-  /** Whether it goes down and up again and again, so that its incidents are not told one by one. */
+  /** Set while the monitor is flapping and its incidents are not notified individually. */
   flapping: Nullable(Strict({ since: Timestamp })),
   /** The window that it is in now: of several the one that ends last. */
   inMaintenance: Nullable(InMaintenanceResource),
   lastRoundAt: Nullable(Timestamp),
   createdAt: Timestamp,
   updatedAt: Timestamp,
-  /** Who has applied it as code; null for nobody. */
+  /** The owner that manages it as code, or null. */
   owner: Nullable(OwnerName),
 });
 export type MonitorResource = Static<typeof MonitorResource>;

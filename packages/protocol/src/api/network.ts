@@ -59,7 +59,7 @@ export const RegionResource = Strict({
   alive: Type.Integer(),
   /** How many of its agents are flagged. */
   flagged: Type.Integer(),
-  /** That of its agents, in the mean; null before the first vote. */
+  /** The mean over its agents; null before the first vote. */
   agreement: Nullable(Type.Number({ minimum: 0, maximum: 1 })),
   /** While it is not asked in rounds; null otherwise. */
   quarantine: Nullable(
@@ -76,7 +76,7 @@ export const RegionResource = Strict({
   ),
   /** While an operator has taken it out of the rounds; null otherwise. */
   drain: Nullable(DrainResource),
-  /** For maps: as somebody has said, or as its name lets one think; null where neither says. */
+  /** For maps: set by an operator or inferred from the name; null if unknown. */
   location: Nullable(
     Strict({ ...RegionLocationInput.properties, source: Type.Enum(['set', 'name']) }),
   ),

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict, Timestamp, Uuid7 } from '../schema.ts';
 
-/** The parts of the monitoring itself that people are notified of when they fail. */
+/** The failures of the monitoring itself that are notified. */
 export const NOTICE_TOPICS = [
   'rounds.overdue',
   'outbox.growing',
@@ -28,7 +28,7 @@ export const NoticeResource = Strict({
   /** One sentence: what fails. */
   detail: Type.String(),
   state: Type.Enum(['open', 'ended']),
-  /** Whether a message was sent; false where another one had said as much. */
+  /** Whether it was notified; false if another notification covered it. */
   told: Type.Boolean(),
   beganAt: Timestamp,
   endedAt: Nullable(Timestamp),

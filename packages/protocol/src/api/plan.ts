@@ -8,7 +8,7 @@ import { SloInput } from '../slo.ts';
 import { Count, Nullable, Slug, Strict } from '../schema.ts';
 import { Problem } from './problem.ts';
 
-/** Who applies monitors as code, mostly the name of a repository: `acme/shop`. */
+/** The owner of monitors managed as code, usually a repository: `acme/shop`. */
 export const OwnerName = Type.String({
   pattern: '^[a-z0-9](?:[a-z0-9._/-]{0,98}[a-z0-9])?$',
   patternErrorMessage: 'must be 1 to 100 lower-case letters, digits and . _ - /, such as acme/shop',
@@ -17,7 +17,7 @@ export const OwnerName = Type.String({
 });
 export type OwnerName = Static<typeof OwnerName>;
 
-/** For whoever applies monitors and gives no name. */
+/** Used if an apply names no owner. */
 export const DEFAULT_OWNER: OwnerName = 'default';
 
 export const PlanInput = Strict({
@@ -50,7 +50,7 @@ export type PlanInput = Static<typeof PlanInput>;
 export const MonitorChange = Strict({
   id: Slug,
   action: Type.Enum(['create', 'update', 'unchanged', 'delete']),
-  /** Who had applied the monitor before; null for nobody. */
+  /** The monitor's previous owner, or null. */
   previousOwner: Nullable(OwnerName),
 });
 export type MonitorChange = Static<typeof MonitorChange>;
@@ -70,7 +70,7 @@ export const PlanResult = Strict({
 });
 export type PlanResult = Static<typeof PlanResult>;
 
-/** A line of an apply that tells how far it is. */
+/** A progress line of an apply. */
 export const ApplyEvent = Type.Union([
   Strict({
     type: Type.Literal('apply.progress'),

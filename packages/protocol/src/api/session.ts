@@ -7,9 +7,9 @@ const Secret = Type.String({ minLength: 1, maxLength: 200 });
 export const SessionInput = Type.Union([Strict({ token: Secret }), Strict({ code: Secret })]);
 export type SessionInput = Static<typeof SessionInput>;
 
-/** Who asks. */
+/** The caller's identity. */
 export const SessionResource = Strict({
-  /** Of the token. */
+  /** The token's name. */
   name: Type.String(),
   scopes: Type.Array(Type.String()),
   network: Slug,
@@ -18,11 +18,11 @@ export const SessionResource = Strict({
 });
 export type SessionResource = Static<typeof SessionResource>;
 
-/** It stands behind `/#sign-in=` in a link to the console. */
+/** Follows `/#sign-in=` in a link to the console. */
 export const SignInCode = Strict({ code: Secret, expiresAt: Timestamp });
 export type SignInCode = Static<typeof SignInCode>;
 
-/** How people can sign in, beside a token. */
+/** Sign-in methods other than a token. */
 export const SignInWays = Strict({
   /** Null while no identity provider is configured. */
   oidc: Nullable(

@@ -25,7 +25,7 @@ export const SilenceResource = Strict({
   reason: Type.String(),
   createdAt: Timestamp,
   createdBy: Type.String(),
-  /** By hand, before its time. */
+  /** Set if it was ended early. */
   endedAt: Nullable(Timestamp),
   endedBy: Nullable(Type.String()),
 });

@@ -41,9 +41,9 @@ export const SliStatus = Strict({
   ratio: Nullable(Ratio),
   /** Time with a verdict that counts. */
   measuredMs: Millis,
-  /** Time of the window in which the monitors existed and nobody can tell how they were. */
+  /** Time in the window during which the monitors existed but had no verdict. */
   unknownMs: Millis,
-  /** Of latency: answers, and those that were slower than the threshold. Null of availability. */
+  /** For latency: all responses, and those above the threshold. Null for availability. */
   answers: Nullable(Strict({ all: Count, slow: Count })),
   /** With `source: traffic`: users' requests, and those that failed or were slow. */
   requests: Type.Optional(Strict({ all: Count, bad: Count })),
@@ -52,13 +52,13 @@ export const SliStatus = Strict({
     spentMs: Millis,
     /** Negative if more was spent than there was. */
     leftMs: Type.Integer(),
-    /** Of the whole: 1 untouched, 0 spent, below 0 overspent. */
+    /** The share left: 1 is untouched, 0 spent, below 0 overspent. */
     leftRatio: Type.Number({ maximum: 1 }),
   }),
   burn: Type.Array(SloBurn),
   alert: Strict({
     state: Type.Enum(['quiet', 'burning']),
-    /** What people were notified of. */
+    /** The pair of windows that was notified. */
     pair: Nullable(BurnPairName),
     severity: Nullable(Type.Enum(['critical', 'warning'])),
     since: Nullable(Timestamp),
@@ -92,7 +92,7 @@ export const SloIncident = Strict({
   /** Null while it is open. */
   resolvedAt: Nullable(Timestamp),
   spentMs: Millis,
-  /** Of the whole budget. */
+  /** As a share of the whole budget. */
   spentRatio: Type.Number({ minimum: 0 }),
 });
 export type SloIncident = Static<typeof SloIncident>;

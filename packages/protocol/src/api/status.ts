@@ -10,7 +10,7 @@ export const StatusResource = Strict({
   monitors: Strict({
     total: Count,
     paused: Count,
-    /** Of any verdict. */
+    /** Regardless of verdict. */
     inMaintenance: Count,
     /** By verdict; `pending` have not been judged yet. Paused ones are not among them. */
     up: Count,
@@ -19,9 +19,9 @@ export const StatusResource = Strict({
     down: Count,
     unknown: Count,
     pending: Count,
-    /** Of any verdict: those that go down and up again and again. */
+    /** Regardless of verdict. */
     flapping: Count,
-    /** Of those that are up: shown as degraded, because answers are not as usual. */
+    /** Monitors that are up, but shown as degraded because of an anomaly. */
     anomalous: Count,
   }),
   openIncidents: Count,

@@ -26,7 +26,7 @@ export const SystemResource = Strict({
     version: Count,
     expiresAt: Timestamp,
     root: Strict({ threshold: Count, keys: Count }),
-    /** Of the key that enrols agents in the root's place; null where the root has named none. */
+    /** The expiry of the key that enrols agents for the root; null without a delegation. */
     delegationExpiresAt: Nullable(Timestamp),
     /** The key that this coordinator signs records with. Older coordinators do not say. */
     reportKey: Type.Optional(
@@ -51,7 +51,7 @@ export const SystemResource = Strict({
         /** Database's clock minus coordinator's. */
         skewMs: Type.Integer(),
       }),
-      /** Registered, and heard of lately. */
+      /** Registered and recently seen. */
       coordinators: Count,
       /** The same one by one. Older coordinators do not say. */
       replicas: Type.Optional(

@@ -54,7 +54,7 @@ export const TrafficSource = Strict({
   agents: Type.Array(Slug),
   /** The newest step that was reported. */
   lastAt: Timestamp,
-  /** Of the last five minutes; null where nothing was reported in them. */
+  /** The last five minutes; null without reports. */
   recent: Nullable(TrafficFigures),
 });
 export type TrafficSource = Static<typeof TrafficSource>;

@@ -12,7 +12,7 @@ export const MonitorUptime = Strict({
   uptime: Nullable(Type.Number({ minimum: 0, maximum: 1 })),
   measuredMs: Count,
   downMs: Count,
-  /** Of the newest answers: the mean over the regions. Null where none is known. */
+  /** The mean of the regions' latest responses; null if unknown. */
   latencyUs: Nullable(Count),
   lastRoundAt: Nullable(Timestamp),
 });

@@ -1,4 +1,4 @@
-/** An Apprise API server, for receivers that have no kind of their own. */
+/** An Apprise API server, for services without a built-in channel type. */
 import Type from 'typebox';
 import { misfit } from '../checks/input.ts';
 import { Line, PublicUrl } from './common.ts';
@@ -10,7 +10,7 @@ export const APPRISE = channelKind('apprise', {
   fields: {
     /** What `/notify` comes after. */
     url: PublicUrl,
-    /** Of the stored addresses of `key`: those that are meant. */
+    /** Selects among the addresses stored under `key`. */
     tag: Type.Optional(Line(200)),
   },
   secrets: {

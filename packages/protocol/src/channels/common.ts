@@ -7,7 +7,7 @@ export const HTTP_URL = {
   maxLength: 2_048,
 } as const;
 
-/** Shown to everybody who may read channels: it must not hold credentials. */
+/** Visible with read access to channels, so it must not hold credentials. */
 export const PublicUrl = Type.String(HTTP_URL);
 
 /** Printable text of one line. */

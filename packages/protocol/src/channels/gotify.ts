@@ -5,6 +5,6 @@ import { channelKind, secret } from './kind.ts';
 export const GOTIFY = channelKind('gotify', {
   label: 'Gotify',
   fields: { url: PublicUrl },
-  /** Of the application, not of a client. */
+  /** An application token, not a client token. */
   secrets: { token: secret({ pattern: '^[\\x21-\\x7e]{1,200}$' }) },
 });

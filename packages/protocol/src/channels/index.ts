@@ -1,4 +1,4 @@
-/** The kinds of channels, in the order in which people look for theirs. A new one is a file and a line. */
+/** The channel types, in display order. To add one, add a file and a line here. */
 import { ALERTMANAGER } from './alertmanager.ts';
 import { APPRISE } from './apprise.ts';
 import { DISCORD } from './discord.ts';

@@ -8,7 +8,7 @@ export const JSM = channelKind('jsm', {
   label: 'Jira Service Management',
   fields: {
     tags: Type.Optional(AlertTags),
-    /** Of a proxy in front of the service. */
+    /** The URL of a proxy in front of the service. */
     apiUrl: Type.Optional(PublicUrl),
   },
   secrets: { apiKey: secret({ pattern: '^[\\x21-\\x7e]{8,200}$' }) },

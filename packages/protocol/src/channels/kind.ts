@@ -52,7 +52,7 @@ export const optionalSecrets = (
 interface Description<F extends TProperties, S extends SecretFields> {
   /** As the service writes its own name. */
   readonly label: string;
-  /** Shown to everybody who may read channels: they must not hold credentials. */
+  /** Visible with read access to channels, so they must not hold credentials. */
   readonly fields: F;
   /** Stored encrypted, and never shown. */
   readonly secrets: S;

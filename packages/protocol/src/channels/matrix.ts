@@ -1,4 +1,4 @@
-/** A room of Matrix, written to by an account of its own. */
+/** A Matrix room, posted to by a dedicated account. */
 import Type from 'typebox';
 import { PublicUrl } from './common.ts';
 import { channelKind, secret } from './kind.ts';
@@ -6,7 +6,7 @@ import { channelKind, secret } from './kind.ts';
 export const MATRIX = channelKind('matrix', {
   label: 'Matrix',
   fields: {
-    /** Of the account's homeserver, such as `https://matrix.example`. */
+    /** The account's homeserver, such as `https://matrix.example`. */
     url: PublicUrl,
     roomId: Type.String({
       pattern: '^![^\\s/?#]{1,254}$',

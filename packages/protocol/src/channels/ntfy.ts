@@ -5,9 +5,9 @@ import { channelKind, optionalSecret, secret } from './kind.ts';
 
 export const NTFY = channelKind('ntfy', {
   label: 'ntfy',
-  /** `url`: of a server of one's own; `https://ntfy.sh` by default. */
+  /** `url`: a self-hosted server; `https://ntfy.sh` by default. */
   fields: { url: Type.Optional(PublicUrl) },
-  /** Where nobody asks for a token, anyone who knows the topic reads it and writes to it. */
+  /** Without access control, anyone who knows the topic reads it and writes to it. */
   secrets: {
     topic: secret({
       pattern: '^[A-Za-z0-9_-]{1,64}$',

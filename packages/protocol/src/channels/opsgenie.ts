@@ -9,7 +9,7 @@ export const AlertTags = Type.Array(Line(50), { maxItems: 20 });
 export const OPSGENIE = channelKind('opsgenie', {
   label: 'Opsgenie',
   fields: {
-    /** Of another region: `https://api.eu.opsgenie.com`. */
+    /** For another region: `https://api.eu.opsgenie.com`. */
     apiUrl: Type.Optional(PublicUrl),
     tags: Type.Optional(AlertTags),
   },

@@ -11,10 +11,10 @@ const KEY = {
 export const PUSHOVER = channelKind('pushover', {
   label: 'Pushover',
   fields: {
-    /** Of a critical alert. `emergency` sounds every minute until somebody confirms it. */
+    /** The priority of critical alerts. `emergency` repeats every minute until acknowledged. */
     critical: Type.Optional(Type.Enum(['high', 'emergency'])),
     device: Type.Optional(Line(25)),
-    /** Of a proxy in front of the service. */
+    /** The URL of a proxy in front of the service. */
     apiUrl: Type.Optional(PublicUrl),
   },
   /** `token`: of the application; `user`: key of the user or group. */

@@ -13,7 +13,7 @@ export const TELEGRAM = channelKind('telegram', {
     }),
     /** A topic of the chat. */
     threadId: Type.Optional(Type.Integer({ minimum: 1 })),
-    /** Of a Bot API server of one's own. */
+    /** The URL of a self-hosted Bot API server. */
     apiUrl: Type.Optional(PublicUrl),
   },
   secrets: {

@@ -1,4 +1,4 @@
-/** Any HTTP receiver that wants a request of its own form: its body is a Liquid template. */
+/** An HTTP receiver with a custom format: the body is a Liquid template. */
 import Type from 'typebox';
 import { HTTP_URL, Line } from './common.ts';
 import { channelKind, optionalSecret, secret } from './kind.ts';

@@ -32,7 +32,7 @@ export const TWILIO = channelKind('twilio', {
         patternErrorMessage: 'must be the SID of an API key: SK and 32 hexadecimal digits',
       }),
     ),
-    /** Of another region. */
+    /** For another Twilio region. */
     apiUrl: Type.Optional(PublicUrl),
   },
   secrets: { authToken: secret({ pattern: '^[\\x21-\\x7e]{8,200}$' }) },

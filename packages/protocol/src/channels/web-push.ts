@@ -10,10 +10,10 @@ export const WEB_PUSH = channelKind('webpush', {
   fields: {
     /** Where the console was open; a push service can see it. */
     site: PublicUrl,
-    /** For people, such as `Chrome on Android`. */
+    /** A label, such as `Chrome on Android`. */
     device: Type.Optional(Line(100)),
   },
-  /** Of the subscription (RFC 8030 and 8291). Whoever has all three can write to the browser. */
+  /** The subscription (RFC 8030 and 8291). Together, these three allow pushing to the browser. */
   secrets: {
     url: secret(HTTP_URL),
     p256dh: secret({ pattern: '^[A-Za-z0-9_-]{87}=?$', patternErrorMessage: BASE64URL }),

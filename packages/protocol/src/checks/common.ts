@@ -45,7 +45,7 @@ export const Secrets = Type.Record(
 );
 export type Secrets = Static<typeof Secrets>;
 
-/** Text that goes to the target: public as it stands, or a reference to a secret. */
+/** Text sent to the target: a public literal, or a reference to a secret. */
 export const SentText = Type.Union([Type.String({ maxLength: 65_536 }), SecretRef]);
 export type SentText = Static<typeof SentText>;
 

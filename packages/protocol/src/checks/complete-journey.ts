@@ -1,4 +1,4 @@
-/** Steps as people write them -> the definition of a journey, with its secrets put aside. */
+/** Completes a journey's input steps into its definition, and extracts its secrets. */
 import { parseAssertion } from '../assertion-grammar.ts';
 import { subjectsOf } from '../assertion-subjects.ts';
 import type { Assertion } from '../assertion.ts';
@@ -160,7 +160,7 @@ function savedBy({ save = {} }: StepInput, at: string): Record<string, SavedValu
   );
 }
 
-/** Where in the input stands what the definition holds at `pointer` (of a step, without its place). */
+/** Maps a `pointer` within a step's definition to its position in the input. */
 export function stepWrittenAt(pointer: string, step: StepInput | undefined): string {
   const [, index, rest = ''] = /^\/assertions\/(\d+)(.*)$/.exec(pointer) ?? [];
   if (index !== undefined) {

@@ -22,7 +22,7 @@ export const DnsCheck = Strict({
     server: Nullable(Server),
     recordType: RecordType,
     transport: Transport,
-    /** Of the name server's address; absent for any. */
+    /** The family of the name server's address; absent for any. */
     ipFamily: Type.Optional(IpFamily),
   }),
 });

@@ -1,4 +1,4 @@
-/** How check kinds are written by people: the parts that their input blocks share. */
+/** The parts that the input blocks of all check types share. */
 import Type, { type Static } from 'typebox';
 import { parseDuration } from '../duration.ts';
 import { TrustMonitorError, type FieldError } from '../errors.ts';
@@ -20,8 +20,8 @@ export const DurationInput = Type.Union(
 );
 
 /**
- * Text as it stands; `{ secret: VALUE }`, which is kept out of the definition; or the
- * `{ secretRef: NAME }` that a definition shows in its place, which keeps the stored value.
+ * Literal text; `{ secret: VALUE }`, which is kept out of the definition; or the `{ secretRef: NAME
+ * }` that a definition shows in its place, which keeps the stored value.
  */
 export const TextInput = Type.Union([
   Type.String({ maxLength: 65_536 }),
@@ -92,7 +92,7 @@ export class SecretCollector {
   }
 }
 
-/** Headers that carry credentials by their nature, even when nobody marked them as secret. */
+/** Headers that always count as secrets, even if not marked. */
 export const CREDENTIAL_HEADERS: ReadonlySet<string> = new Set([
   'authorization',
   'proxy-authorization',

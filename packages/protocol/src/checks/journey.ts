@@ -17,7 +17,7 @@ const Name = Type.String({ pattern: SAVED_NAME });
 export const StepContent = Type.Union([
   Strict({
     as: Type.Literal('json'),
-    /** JSON, with `null` where a secret stands. */
+    /** JSON, with `null` in place of each secret. */
     text: Type.String({ maxLength: 65_536 }),
     /** By the JSON pointer of its place. */
     secrets: Type.Optional(Type.Record(Type.String({ maxLength: 1_024 }), SecretRef)),
@@ -49,7 +49,7 @@ export const JourneyCheck = Strict({
   type: Type.Literal('journey'),
   ...CheckCommon,
   journey: Strict({
-    /** Of `timeoutMs`, what the steps have that decide. The rest is for those that always run. */
+    /** The part of `timeoutMs` for steps that affect the verdict. The rest is for `always` steps. */
     budgetMs: Type.Integer({ minimum: 50, maximum: 300_000 }),
     steps: Type.Array(JourneyStep, { minItems: 1, maxItems: MAX_STEPS }),
   }),

@@ -7,7 +7,7 @@ import { misfit, missing, type SecretCollector, type TargetInput } from './input
 const MAX_ARGUMENTS = 32;
 const NAME = '^[a-z][A-Za-z0-9_-]{0,62}$';
 
-/** Arguments that are credentials by their names, even when nobody marked them as secret. */
+/** Argument names that always count as secrets, even if not marked. */
 const CREDENTIAL =
   /(?:pass(?:word|wd|phrase)?|secret|token|community|credentials?|(?:^|[-_]|api)key)$/i;
 
@@ -21,8 +21,8 @@ const ArgumentText = Type.String({
 const ArgumentName = Type.String({ pattern: NAME });
 
 /**
- * A program that the operators of agents have listed under this name. What it is, and which arguments
- * it takes, stands in their file alone: a definition can name no program.
+ * A program that agents' operators have listed under this name. Only their file defines the program
+ * and its arguments: a monitor cannot name an executable.
  */
 export const PluginCheck = Strict({
   type: Type.Literal('plugin'),
@@ -37,7 +37,7 @@ export const PluginCheck = Strict({
 });
 export type PluginCheck = Static<typeof PluginCheck>;
 
-/** The plugin's name; its arguments stand beside it. */
+/** The plugin's name; its arguments are a sibling field. */
 export const PluginInput = Type.String({
   ...Slug,
   description: 'Name of a plugin, as the operators of the agents have listed it.',

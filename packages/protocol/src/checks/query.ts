@@ -12,7 +12,7 @@ export type SecretQuery = Static<typeof SecretQuery>;
 export const SecretQueryInput = Type.Record(Name, TextInput);
 export type SecretQueryInput = Static<typeof SecretQueryInput>;
 
-/** Parameters that carry credentials by their nature, even when nobody marked them as secret. */
+/** Parameters that always count as secrets, even if not marked. */
 const CREDENTIAL_PARAMETERS: ReadonlySet<string> = new Set([
   'access_token',
   'api-key',

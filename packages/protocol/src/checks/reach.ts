@@ -18,7 +18,7 @@ export const ExpectInput = Type.Optional(
   }),
 );
 
-/** Of a monitor as it is written, what this is about. */
+/** The fields of a monitor's input that this file reads. */
 interface Written {
   readonly type?: CheckType | undefined;
   readonly ipFamily?: IpFamily | undefined;

@@ -3,7 +3,7 @@ import Type, { type Static } from 'typebox';
 import { Cursor } from '../assertion-cursor.ts';
 import { Strict } from '../schema.ts';
 
-/** `$${` stands for a plain `${`. */
+/** `$${` escapes a literal `${`. */
 const REFERENCE = /\$\$\{|\$\{([^}]*)\}?/g;
 const NAME = /^[A-Za-z_][A-Za-z0-9_]{0,63}$/;
 
@@ -27,7 +27,7 @@ export const SavedValue = Type.Union([
     }),
     matches: Type.Optional(Matches),
   }),
-  /** As the cookies stand once the step is over. */
+  /** From the cookie jar after the step. */
   Strict({
     from: Type.Literal('cookie'),
     name: Type.String({ minLength: 1, maxLength: 256 }),
@@ -85,7 +85,7 @@ export function referencesTo(text: string): string[] {
 
 export const isSavedName = (name: string): boolean => NAME.test(name);
 
-/** The text with each reference replaced, and `$${` by what it stands for. */
+/** Replaces each reference, and unescapes `$${`. */
 export function fillIn(text: string, valueOf: (name: string, at: number) => string): string {
   return text.replace(REFERENCE, (_whole, name: string | undefined, at: number) =>
     name === undefined ? '${' : valueOf(name, at),

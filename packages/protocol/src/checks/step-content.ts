@@ -27,7 +27,7 @@ export function contentOf(
   return { as: 'json', text, ...(Object.keys(found).length === 0 ? {} : { secrets: found }) };
 }
 
-/** Also those that nobody marked: a definition is published. */
+/** Includes unmarked names, because definitions are published. */
 const isSecretName = (name: string): boolean =>
   isCredential(name) || /^(?:pass(?:wd|code|phrase)?|pwd|otp|pin|refresh_token)$/i.test(name);
 

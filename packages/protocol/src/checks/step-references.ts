@@ -5,7 +5,7 @@ import { escapePointer } from '../pointer.ts';
 import type { StepInput } from './journey.ts';
 import { isSavedName, referencesTo } from './saved-values.ts';
 
-/** These say how a request is sent, and are taken as they stand. */
+/** These control how a request is sent, and are taken literally. */
 const LITERAL: ReadonlySet<string> = new Set(['auth', 'proxy', 'tls']);
 
 /** Throws `input.invalid`, with all faults at once. */

@@ -18,7 +18,7 @@ interface Aside {
   readonly restore: (completed: Completed) => Completed;
 }
 
-/** Stands in for a saved URL. */
+/** The placeholder for a saved URL. */
 const PLACEHOLDER = 'http://saved.invalid';
 
 export function putAside({ url: written, ...http }: Request, at: string): Aside {
@@ -101,7 +101,7 @@ function literalAuth(auth: NonNullable<HttpInput['auth']>, at: string): typeof a
   return auth;
 }
 
-/** Parameters that are credentials by their names or by where they stand, and are saved values. */
+/** Parameters that are credentials by name or position, and are saved values. */
 function withoutParameters(
   url: string,
   query: NonNullable<HttpInput['query']>,

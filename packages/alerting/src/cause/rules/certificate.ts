@@ -11,7 +11,7 @@ export const blameEndedCertificate = namedByRegions(
     const { certificates } = response;
     const at = ended(certificates, failedAtMs);
     const notAfter = certificates[at]?.notAfter;
-    // By its dates it is good: then it is a clock that is wrong, and nobody knows whose.
+    // Its dates are valid, so a clock is wrong, but we cannot tell whose.
     if (notAfter === undefined) return null;
     const key = at === 0 ? 'the certificate' : 'an intermediate certificate';
     return { key, text: `it expired on ${notAfter.slice(0, 10)}, seen` };

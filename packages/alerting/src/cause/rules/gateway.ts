@@ -1,4 +1,4 @@
-/** What stands in front answers, and says that what is behind it does not (RFC 9110 sections 15.6.3 and 15.6.5). */
+/** A gateway responds and reports that its upstream does not (RFC 9110 sections 15.6.3 and 15.6.5). */
 import { namedByRegions, type Says } from '../rule.ts';
 import { findingOf } from '../scene.ts';
 
@@ -13,7 +13,7 @@ export const blameBehindGateway = namedByRegions((_scene, { response, reason }) 
   return { key: `a server behind ${front}`, text: reason ?? `HTTP ${status}` };
 }, true);
 
-/** That it fails is known: only a text says more. */
+/** The failure is known already; only a text adds information. */
 const TEXT =
   /^(?:\S+\.)?(?:error|message|msg|detail|reason|description|output|title|exception|cause): /i;
 
@@ -27,7 +27,7 @@ const quoted: Says = (scene, witness) => {
   };
 };
 
-/** Whatever it means: its own words are better than none, and blame nobody. */
+/** The fallback: quote the response without assigning blame. */
 export const quoteAnswer = (scene: Parameters<typeof quoted>[0]) => {
   const blamed = namedByRegions(quoted, true)(scene);
   return blamed === null ? null : { ...blamed, subject: null };

@@ -40,7 +40,7 @@ function isInZone(scene: Scene, witness: Witness): boolean {
   return answers.length > 0 && answers.every((answer) => /^[\da-f]*[.:]/.test(answer));
 }
 
-/** A server of its own answers there, and it alone fails. */
+/** The region is served by a separate server, and only that one fails. */
 function blameOwnAddress(scene: Scene, { response, reason }: Witness): Blamed | null {
   const address = response?.address ?? null;
   const isOwn = downOf(scene).every((one) => one.response?.address === address);

@@ -25,7 +25,7 @@ const named = (all: readonly Neighbour[]): string => {
   return listed(all.length > 3 ? [...names, `${all.length - 3} more`] : names);
 };
 
-/** Answers of one server may fail for reasons of their own; that none connects has one. */
+/** Bad responses from one server may be unrelated; failed connections share a cause. */
 export const blameServer: Rule = (scene) => {
   const others = beside(scene.neighbours, 'address', scene.failedAtMs);
   const [first] = others;

@@ -1,4 +1,4 @@
-/** What people did just before: planned work, and a new version. */
+/** Causes from recent changes: maintenance and deployments. */
 import { saidBy } from '../agreement.ts';
 import { isUnreached, known, upOf, type Rule } from '../rule.ts';
 import { clockOf, type DeployedBefore, type Scene } from '../scene.ts';
@@ -20,7 +20,10 @@ export function newestDeployment({ deployments, failedAtMs }: Scene): DeployedBe
   return last ?? null;
 }
 
-/** Of what a new version can do: it answers wrongly, or does not listen. Names, routes and certificates are others'. */
+/**
+ * A deployment can explain wrong responses or a closed port, but not DNS, routing or certificate
+ * failures.
+ */
 export const blameDeployment: Rule = (scene) => {
   const last = newestDeployment(scene);
   if (last === null || upOf(scene).length > 0) return null;

@@ -15,7 +15,7 @@ import { faultsOfRefusal } from '../../monitors-file/server-faults.ts';
 import { printable } from '../../output/printable.ts';
 import { plural } from '../../output/words.ts';
 
-/** Null, with the faults said on stderr, when anything is wrong. */
+/** Prints any errors to stderr and returns null for them. */
 export async function loadOrReport(
   path: string,
   { terminal, settings }: Context,
@@ -46,8 +46,8 @@ export function planOf({ body }: LoadedMonitors, options: PlanOptions): PlanInpu
 }
 
 /**
- * Sends the monitors to be planned or applied. The API refuses all or none; null, with the
- * faults said at the lines they come from, when it refuses.
+ * Sends the monitors to be planned or applied, atomically. If the API refuses, prints the errors with
+ * their source lines and returns null.
  */
 export async function sendOrReport(
   api: ApiClient,

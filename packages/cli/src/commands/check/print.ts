@@ -26,7 +26,7 @@ export class CheckPrinter {
     this.#hasTiming = hasTiming;
   }
 
-  /** One line for people who wait. */
+  /** A progress line shown while the check runs. */
   started({ target, members, required }: Started): string {
     this.#width = Math.max(...members.map(({ region }) => region.length));
     const names = members.map(({ region }) => region).join(', ');

@@ -1,4 +1,4 @@
-/** What stands on the command line -> what is to be checked. */
+/** Turns command-line arguments into the check to run. */
 import {
   matchRegions,
   TrustMonitorError,
@@ -39,8 +39,8 @@ export function targetFrom(text: string): Target {
 }
 
 /**
- * `eu,us` -> region patterns: a name stands for the region, or for all that begin with it and a
- * dash. In the order given, with what each was made from.
+ * Turns `eu,us` into region patterns, in order and with their source text. A name matches that
+ * region, or all that start with it and a dash.
  */
 export function wishesFrom(texts: readonly string[]): { text: string; patterns: string[] }[] {
   const names = texts.flatMap((text) => text.split(',')).map((name) => name.trim());

@@ -9,7 +9,7 @@ export interface Finding {
   readonly name: string;
   readonly level: Level;
   readonly seen: string;
-  /** What to do about it; null where all is well. */
+  /** How to fix it; null if nothing is wrong. */
   readonly advice: string | null;
 }
 

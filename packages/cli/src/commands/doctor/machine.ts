@@ -43,7 +43,7 @@ async function diskFinding(folder: string): Promise<Finding> {
   return free < DISK_WARN_BYTES ? warn('disk', seen, advice) : ok('disk', seen);
 }
 
-/** That a process lives says little, that it does not says all. */
+/** A live process proves little, but a dead one explains everything. */
 async function processFinding({ pids }: StackDescription): Promise<Finding> {
   const names = Object.keys(pids);
   const alive = await Promise.all(Object.values(pids).map((pid) => identityOf(pid)));
@@ -57,7 +57,7 @@ async function processFinding({ pids }: StackDescription): Promise<Finding> {
       );
 }
 
-/** Only what is wrong: of the others the API tells. */
+/** Reports problems only: the API covers healthy coordinators. */
 function replicaFindings({ url, ready, detail }: Replica): Finding[] {
   if (ready) return [];
   const advice = 'see its log in logs/ of the data folder; other coordinators have its share';

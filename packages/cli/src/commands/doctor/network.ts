@@ -6,7 +6,7 @@ import { fail, ok, warn, type Finding } from './finding.ts';
 export interface NetworkSeen {
   readonly system: SystemResource;
   readonly agents: readonly AgentResource[];
-  /** Of this command. */
+  /** The version of this CLI. */
   readonly version: string;
   readonly url: string;
   /** How long `/v1/system` took to answer. */
@@ -15,7 +15,7 @@ export interface NetworkSeen {
   readonly nowMs: number;
 }
 
-/** Beyond this, times in logs and records no longer tell what came first. */
+/** Beyond this skew, timestamps in logs and records no longer show the order of events. */
 const CLOCK_WARN_MS = 2_000;
 /** Half of what a verifier allows (120 s): soon an agent's votes will not count. */
 const CLOCK_FAIL_MS = 60_000;
@@ -235,7 +235,7 @@ function reportKeyFindings({ system: { keyring, at } }: NetworkSeen): Finding[] 
 
 const CERTIFICATE_WARN_MS = 30 * 86_400_000;
 
-/** Keys have findings of their own. */
+/** Keys are reported separately. */
 function certificateFindings({ endings = [], at }: SystemResource): Finding[] {
   const certificates = endings.filter(({ name }) => /^(certificate|authority) /.test(name));
   const advice = 'renew it and reload its server: see docs/runbooks/credential.ending.md';

@@ -10,11 +10,11 @@ const PATH = /^(?:[a-z0-9][a-z0-9-]*\/)*[a-z0-9][a-z0-9-]*\.[a-z]+$/;
 const MANIFEST = '.trustmonitor-files.json';
 
 /**
- * Afterwards the folder holds these files, and none that an earlier call wrote and this one does not;
- * whatever else is in it stays. What is written is listed before it is, so that a call that was cut off
- * is cleared up by the next. Returns the paths that were deleted.
+ * Writes these files and deletes those left from an earlier call; other files stay. Paths are listed
+ * before they are written, so the next call cleans up after an interrupted one. Returns the paths
+ * that were deleted.
  *
- * Throws `data.unwritable`, and `message.malformed` for a path that is none.
+ * Throws `data.unwritable`, and `message.malformed` for an invalid path.
  */
 export async function writeFiles(
   folder: string,

@@ -14,10 +14,10 @@ export interface Row {
   readonly verdict: Verdict | null;
   /** Regions that are asked about it, in order. */
   readonly regions: readonly string[];
-  /** The newest round that votes were told of; its votes by region. */
+  /** The latest round with votes, and its votes by region. */
   readonly round: string | null;
   readonly votes: ReadonlyMap<string, Vote>;
-  /** Of the newest vote that has one. */
+  /** From the latest vote that has a latency. */
   readonly latencyUs: number | null;
   /** Id of the incident that is open. */
   readonly incident: string | null;
@@ -77,7 +77,7 @@ function rowWith(row: Row, event: LiveEvent): Row {
   }
 }
 
-/** Votes of one round stand together. Ids of rounds are in order of time. */
+/** Keeps the votes of one round together. Round ids sort by time. */
 function withVote(row: Row, event: Extract<LiveEvent, { type: 'vote.cast' }>): Row {
   const { round, region, vote } = event;
   if (row.round !== null && round < row.round) return row;
@@ -112,7 +112,7 @@ export class LiveBoard {
     const meanwhile: LiveEvent[] = [];
     this.#meanwhile = meanwhile;
     const fresh = await this.#read(this.#board).catch(() => this.#board);
-    // What was read may be older than what was told: told again, it is true in any case.
+    // The snapshot may be older than the events received meanwhile, so replay them.
     this.#board = meanwhile.reduce(withEvent, fresh);
     this.#meanwhile = null;
   }

@@ -1,10 +1,9 @@
 /**
- * What happens in the network, for as long as somebody watches. A connection that breaks is made
- * again, and goes on where it left off:
+ * Follows the event stream. A broken connection is reopened and resumes where it left off:
  *
  *     connecting -> open -> (word | event | reset)... -> lost -> connecting
  *
- * Only before the first connection is a failure an error: later it may pass by itself.
+ * A failure is an error only before the first connection; later ones are retried.
  */
 import {
   isTrustMonitorError,
@@ -85,7 +84,7 @@ async function* connection(
 
 function noticeOf(sent: ServerSentEvent | null): Notice {
   if (sent?.event === 'stream.reset') return { type: 'reset' };
-  // A newer coordinator may tell of what this build does not know.
+  // A newer coordinator may send events that this build does not know.
   if (sent === null || !isKnown(sent.event)) return { type: 'word' };
   return { type: 'event', id: sent.id, event: eventParser.parseJson(sent.data, 'an event') };
 }

@@ -19,7 +19,7 @@ const SYMBOL: Readonly<Record<Vote, Cell>> = {
 };
 const NOT_ASKED: Cell = { text: '·', colour: 'dim' };
 
-/** `status` stands below the monitors. */
+/** `status` is drawn below the monitors. */
 export function frameOf(
   board: Board,
   status: Cell,

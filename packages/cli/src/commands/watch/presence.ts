@@ -1,4 +1,4 @@
-/** Whether what is shown is still true: when word was had last, and why there is none now. */
+/** Tracks whether the display is current: when data last arrived, and why it stopped. */
 import { formatDuration } from '@trustmonitor/protocol';
 import type { Cell } from '../../output/table.ts';
 import { instant } from '../../output/words.ts';
@@ -23,7 +23,7 @@ export class Presence {
     if (this.#isOpen) this.#lastWordAtMs = nowMs;
   }
 
-  /** For a line that is drawn again and again. */
+  /** For a status line that is redrawn continuously. */
   status(nowMs: number): Cell {
     if (this.#isSilent(nowMs)) return { text: this.#silence(nowMs), colour: 'red' };
     return this.#isOpen ? { text: 'live', colour: 'dim' } : { text: 'connecting', colour: 'dim' };

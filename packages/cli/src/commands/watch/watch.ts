@@ -43,9 +43,9 @@ export interface WatchOptions extends ApiOptions {
   readonly json?: boolean | undefined;
 }
 
-/** A vote is seen as soon as it is told; more often than this nobody could read it. */
+/** Fast enough to look immediate. */
 const DRAW_EVERY_MS = 100;
-/** Monitors that were added, paused or deleted are told of by no event. */
+/** No event announces added, paused or deleted monitors. */
 const READ_EVERY_MS = 30_000;
 
 /** Until aborted. Throws `not_found` for a monitor that is not there. */

@@ -1,7 +1,7 @@
 /** Pages of an SQLite file with its write-ahead log (https://sqlite.org/fileformat2.html, 1.3 and 4). */
 
 export interface Pages {
-  /** Of each page, without its reserved end. */
+  /** The page size without the reserved bytes. */
   readonly usableBytes: number;
   /** Pages count from 1. */
   read(page: number): Promise<DataView>;

@@ -8,9 +8,9 @@ import { storiesOf } from './story.ts';
 import { linesOf, oneLine, plainUrl } from './text.ts';
 
 /**
- * Alertmanager ends an alert that it does not hear of again (`resolve_timeout`), unless the alert
- * says until when it holds. A message is sent once, so it holds until its end is sent; this is for
- * an end that never is.
+ * Alertmanager resolves an alert that is not repeated (`resolve_timeout`) unless it has an end time.
+ * We send each alert once, so it gets a distant one, which matters only if the recovery is never
+ * sent.
  */
 const HOLDS_MS = 7 * 86_400_000;
 /**
@@ -33,7 +33,7 @@ const ALERT_NAMES: Readonly<Record<string, string>> = {
   slo: 'TrustMonitorErrorBudget',
 };
 
-/** An alert of which several things are said at once is as the last of them says. */
+/** If a message has several updates of one alert, the last wins. */
 function payloadOf(payload: Payload, channel: OpenedChannel<'alertmanager'>): object[] {
   const name = ALERT_NAMES[payload.type.split('.')[0] ?? ''] ?? 'TrustMonitorMonitoring';
   const alerts = storiesOf(payload).flatMap((story) => alertsOf(story, channel, name));

@@ -9,18 +9,18 @@ export interface Message {
   readonly payload: Payload;
   /** When the message was written, not when it is sent. */
   readonly createdAt: Date;
-  /** Of a channel with several recipients: those who have not got it, once others have. */
+  /** After a partial delivery: the recipients that are still missing it. */
   readonly recipients?: readonly string[];
 }
 
 /**
- * How a delivery ended. A refusal is retried `slowly` where only somebody's hand can mend it: the
- * address is gone, the key is not valid, the message not understood. It is retried all the same,
- * because the same is answered by gateways and in the middle of a deployment, and a message that is
- * given up at the first 404 is an alert that is lost. `never`: the receiver wants no more of it.
+ * The outcome of a delivery. `slowly` is for failures that usually need a manual fix: an unknown
+ * address, an invalid key, a rejected message. They are still retried, because gateways return the
+ * same during deployments, and giving up at the first 404 loses an alert. `never`: the receiver wants
+ * no retry.
  *
- * `refusedFor`: those who were refused where others of the channel have got the message, now or
- * before. It is sent again to them alone.
+ * `refusedFor`: the recipients that failed while others got the message, now or earlier. Only they
+ * are retried.
  */
 export type Delivery =
   | { readonly ok: true }

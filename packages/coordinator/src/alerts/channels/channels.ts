@@ -1,4 +1,4 @@
-/** What somebody wrote -> a channel whose secrets are sealed; and back, for who delivers to it. */
+/** Seals a channel's secrets for storage, and unseals them for delivery. */
 import { createHmac } from 'node:crypto';
 import { canonicalText } from '@trustmonitor/evidence';
 import {
@@ -115,7 +115,7 @@ export function unsealChannel(
   );
 }
 
-/** The same for two channels that differ in nothing but their ids; it tells nothing of their secrets. */
+/** Equal for channels that differ only by id. Reveals nothing about their secrets. */
 function receiverOf(channel: StoredChannel, box: SecretBox): string {
   const { id: _id, ...receiver } = unsealChannel(channel, box);
   return createHmac('sha256', box.deriveKey('receiver'))
@@ -123,7 +123,7 @@ function receiverOf(channel: StoredChannel, box: SecretBox): string {
     .digest('base64url');
 }
 
-/** Of what is stored, so that it tells a new secret from the old and nothing of either. */
+/** A digest of the stored form: it changes with a secret without revealing it. */
 export function digestOfChannel({ definition, sealedSecrets }: StoredChannel): string {
   return digestOfState({ definition, sealedSecrets });
 }

@@ -29,7 +29,7 @@ import { vapidKeysOf, type VapidKeys } from './vapid.ts';
 const SEND_TIMEOUT_MS = 10_000;
 /** Longer than sending one message can take, so that none is sent twice at once. */
 const CLAIM_SECONDS = 20;
-/** The outbox is looked at this often even when nobody says that it changed. */
+/** The outbox is polled this often, even without a wake-up. */
 const LOOK_EVERY_MS = 5_000;
 /** `timestamptz` is finer than a timer: looking a little late finds the message due. */
 const LOOK_LATE_MS = 2;
@@ -44,9 +44,9 @@ const LONGEST_SLOW_SECONDS = 3_600;
 /** About three days of trying, too. */
 const MAX_SLOW_ATTEMPTS = 100;
 /**
- * Where some of a channel's recipients have got a message and others were refused, those others are
- * tried for about a quarter of an hour, which is longer than greylisting takes. What comes next about
- * the same waits, and nobody may wait for days because one address is no more.
+ * After a partial delivery, failed recipients are retried for about 15 minutes, longer than
+ * greylisting takes. Later messages on the same subject wait for this, so one dead address must not
+ * block them for days.
  */
 const MAX_ATTEMPTS_IN_PART = 10;
 
@@ -74,7 +74,7 @@ export class Courier {
     this.#log = log;
   }
 
-  /** Messages that nobody gets any more, since this process began. */
+  /** Messages given up since this process started. */
   get givenUp(): number {
     return this.#givenUp;
   }
@@ -130,7 +130,7 @@ export class Courier {
       }
       this.#wakeup.wake();
     } catch (error) {
-      // Looked at again after `LOOK_EVERY_MS`: a database that is away is not asked in a loop.
+      // Retried at the next poll, to avoid a busy loop while the database is down.
       this.#log.error({ err: error, channel }, 'messages of a channel cannot be worked on');
     } finally {
       this.#workers.delete(channel);
@@ -186,7 +186,7 @@ interface Names {
   readonly traceIds?: readonly string[];
 }
 
-/** Of a message in the log, with the traces of the rounds that it is about. */
+/** Log fields for a message, with the trace ids of its rounds. */
 function namesOf({ id, channel, payload }: OutboxRow): Names {
   const [traceId, ...others] = traceIdsOf(payload as Payload);
   if (traceId === undefined) return { channel, message: id };
@@ -206,7 +206,7 @@ function nextTryOf(
   delivery: Delivery & { ok: false },
 ): number | null {
   if (delivery.refusedFor === undefined) return retryInSeconds(attempts, delivery);
-  // Who is refused for the first time is tried again, however often all were before.
+  // The first partial failure is always retried, regardless of earlier attempts.
   if (recipients !== null && attempts >= MAX_ATTEMPTS_IN_PART) return null;
   return retryInSeconds(attempts, { ...delivery, retry: 'soon' });
 }
@@ -216,8 +216,8 @@ function failed(retry: (Delivery & { ok: false })['retry'], error: string): Deli
 }
 
 /**
- * Exponential with a ceiling and half of it at random, and never before the receiver said; null
- * when trying has an end. A receiver can ask for an hour at most.
+ * Capped exponential backoff, half of it jitter; null to give up. Honours the receiver's delay, up to
+ * an hour.
  */
 export function retryInSeconds(
   attempts: number,

@@ -18,7 +18,7 @@ function payloadOf(payload: Payload): object {
   const story = storyOf(payload);
   return {
     username: 'TrustMonitor',
-    // Nobody is mentioned, whatever the text says.
+    // Disable mentions, whatever the text contains.
     allowed_mentions: { parse: [] },
     embeds: [
       {

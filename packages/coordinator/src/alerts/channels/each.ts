@@ -1,4 +1,4 @@
-/** Channels with several recipients, each of whom is written to alone. */
+/** Delivery for channels that send separately to each recipient. */
 import type { Delivery } from './channel.ts';
 
 /** What is hoped for most, first. */
@@ -31,7 +31,7 @@ export async function sendToEach<R extends Recipient>(
   if (first === undefined) return { ok: true };
   const { delivery: failed } = first;
   if (rest === undefined && refused.length === left.length) return failed;
-  // Whom nobody can reach is not waited for.
+  // Permanent failures are not retried.
   const again = refused.filter(({ delivery }) => delivery.retry !== 'never');
   return {
     ...failed,

@@ -44,7 +44,7 @@ function recipientsOf({ to }: OpenedChannel<'email'>, { recipients }: Message): 
   return to.filter((address) => rest.has(normalised(address)));
 }
 
-/** As nodemailer tells of it. */
+/** The address as nodemailer reports it. */
 function normalised(address: string): string {
   const at = address.lastIndexOf('@');
   return `${address.slice(0, at)}@${domainToASCII(address.slice(at + 1))}`;
@@ -57,7 +57,7 @@ interface Refusal {
   readonly responseCode?: number;
 }
 
-/** In what nodemailer says of a mail that was sent, or in its error where nobody took it. */
+/** Rejected recipients, from nodemailer's result, or from its error if all were rejected. */
 function refusalsIn(outcome: unknown): readonly Refusal[] {
   return (outcome as { rejectedErrors?: readonly Refusal[] }).rejectedErrors ?? [];
 }
@@ -72,7 +72,7 @@ function refusedInPart(refusals: readonly Refusal[]): Delivery {
   };
 }
 
-/** To the server of a channel; whoever opens it closes it. */
+/** A transport to the channel's server. The caller closes it. */
 export function transportOf({
   host,
   port,
@@ -100,8 +100,8 @@ export function transportOf({
 }
 
 /**
- * All mails about one alert refer to the same message, which nobody was sent, and have the same subject:
- * Gmail shows them as one conversation only with both
+ * All mails about one alert refer to one fictitious message and have the same subject: Gmail shows
+ * them as one conversation only with both
  * (https://workspaceupdates.googleblog.com/2019/03/threading-changes-in-gmail-conversation-view.html).
  */
 function mailOf({ id, payload, createdAt }: Message, { from, to }: OpenedChannel<'email'>) {
@@ -119,7 +119,7 @@ function mailOf({ id, payload, createdAt }: Message, { from, to }: OpenedChannel
     references: thread,
     inReplyTo: thread,
     headers: {
-      // No answers of absent people (RFC 3834).
+      // Suppress out-of-office replies (RFC 3834).
       'auto-submitted': 'auto-generated',
       'x-trustmonitor-type': payload.type,
     },
@@ -127,8 +127,8 @@ function mailOf({ id, payload, createdAt }: Message, { from, to }: OpenedChannel
 }
 
 /**
- * 5xx: refused by the server, for good as far as it knows (RFC 5321 section 4.2.1). One refusal of
- * several that is over soon (greylisting, a full disk) is reason enough to come back soon.
+ * 5xx is a permanent failure (RFC 5321 section 4.2.1). One temporary failure among several
+ * (greylisting, a full disk) is enough to retry soon.
  */
 function retryOf(errors: readonly unknown[]): 'soon' | 'slowly' {
   const isForGood = errors.every((error) => {

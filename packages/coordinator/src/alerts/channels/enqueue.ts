@@ -7,8 +7,8 @@ import { insertOutbox } from './outbox-table.ts';
 import { storyOf } from './story.ts';
 
 /**
- * Writes the message for each channel, in the transaction of what it tells of. It is sent after those
- * that are about the same, and waits for no other.
+ * Queues the message for each channel, in the transaction of its event. It waits only for earlier
+ * messages on the same subject.
  */
 export async function enqueue(
   tx: Queryable,

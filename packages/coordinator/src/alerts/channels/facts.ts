@@ -1,4 +1,4 @@
-/** What a story is made of: the same for all that is told, and without any markup. Pure. */
+/** The building blocks of a story, shared by all message types, without markup. Pure. */
 import type { Severity } from '@trustmonitor/alerting';
 import { formatSpan, type Timestamp } from '@trustmonitor/protocol';
 
@@ -16,11 +16,11 @@ export interface Story {
   /** One line: what happened and who agrees. */
   readonly title: string;
   readonly facts: readonly Fact[];
-  /** How many more there are, of which nothing is said here. */
+  /** How many more facts are omitted. */
   readonly unnamed: number;
   /** HTTP addresses only. */
   readonly links: readonly Link[];
-  /** Checks the evidence offline; null where there is none. */
+  /** The command that verifies the evidence offline; null without evidence. */
   readonly command: string | null;
   readonly severity: Severity;
   /** What it does to an alert of a receiver that keeps alerts; `pulse`: opened and closed at once. */
@@ -47,7 +47,7 @@ export function markOf({ alert, severity }: Story): string {
   return alert === 'close' ? '🟢' : MARKS[severity];
 }
 
-/** At most so many lines; where there are more facts the last of them says how many, and where. */
+/** Limits the number of lines. If facts are cut, the last line says how many, and where to find them. */
 export function factsWithin({ facts, unnamed, links }: Story, max = Infinity): readonly Fact[] {
   if (unnamed === 0 && facts.length <= max) return facts;
   const told = facts.slice(0, max - 1);
@@ -88,7 +88,7 @@ export function runbookOf(of: {
   return of.runbook !== null && isHttp(of.runbook) ? of.runbook : (of.links.runbook ?? '');
 }
 
-/** A runbook that is no address is told in words. */
+/** A runbook that is not a URL is shown as text. */
 export function runbookFacts(runbook: string | null): Fact[] {
   return runbook === null || isHttp(runbook) ? [] : [fact('Runbook', runbook)];
 }

@@ -1,4 +1,4 @@
-/** Jira Service Management: Opsgenie's calls, at a place of their own. */
+/** Jira Service Management: Opsgenie's API at a different URL. */
 import type { Deliver } from './channel.ts';
 import { sendAlerts } from './opsgenie.ts';
 

@@ -30,7 +30,7 @@ function contentOf(payload: Payload): object {
   );
   const command = story.command === null ? '' : `<p><code>${escapeHtml(story.command)}</code></p>`;
   return {
-    // People are notified of `m.text`, and not of `m.notice`.
+    // Clients notify for `m.text`, but not for `m.notice`.
     msgtype: 'm.text',
     body: cut([title, ...linesOf(story)].join('\n'), MAX.text),
     format: 'org.matrix.custom.html',
@@ -40,7 +40,7 @@ function contentOf(payload: Payload): object {
       links.join(' · '),
       command,
     ].join(''),
-    // Nobody is mentioned, whatever the text says.
+    // Disable mentions, whatever the text contains.
     'm.mentions': {},
   };
 }

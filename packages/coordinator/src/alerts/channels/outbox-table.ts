@@ -39,8 +39,8 @@ export interface OutboxRow {
 }
 
 /**
- * Of `w`, a message that waits: nothing earlier of its channel about the same waits, so that nobody
- * hears of an end before the beginning.
+ * True if no earlier message of the same channel and subject is queued before `w`, so that a recovery
+ * never overtakes its alert.
  */
 const HAS_TURN = `
   w.delivered_at is null and w.given_up_at is null

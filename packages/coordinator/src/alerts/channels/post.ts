@@ -22,7 +22,10 @@ export interface Answer {
 
 type Refusal = Delivery & { readonly ok: false };
 
-/** What differs from what the status says; `delivered` for a refusal that is none; null for nothing. */
+/**
+ * Overrides what the status code implies; `delivered` for an error that means success; null for no
+ * override.
+ */
 export type Judgement = Partial<Omit<Refusal, 'ok'>> | 'delivered' | null;
 
 /** Headers of a body that is a form. */
@@ -45,13 +48,13 @@ const GONE = 410;
 /** Refusals that are over by themselves. */
 const PASSING: readonly number[] = [408, 421, 423, 425, 429];
 
-/** Posts JSON; text goes out as it stands. */
+/** Posts JSON; a string body is sent unchanged. */
 export async function post(request: Post, signal: AbortSignal): Promise<Delivery> {
   const { url, method = 'POST', body, judge } = request;
   try {
     const response = await fetch(url, {
       method,
-      // Not followed: where alerts go is for the operator to say, not for whoever answers.
+      // The operator decides where alerts go, not the server that responds.
       redirect: 'manual',
       headers: {
         'content-type': 'application/json',
@@ -121,7 +124,7 @@ function sentenceOf(status: number, words: string): string {
   return [
     `HTTP ${status} ${STATUS_CODES[status] ?? ''}`.trim(),
     isRedirect ? '; redirects are not followed' : '',
-    // A page for people says nothing in so few characters.
+    // A short excerpt of an HTML page is useless.
     said === '' || said.startsWith('<') ? '' : `: ${said}`,
   ].join('');
 }

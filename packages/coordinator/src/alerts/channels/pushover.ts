@@ -35,7 +35,7 @@ function silencersOf(story: Story, channel: OpenedChannel<'pushover'>, api: stri
 }
 
 function bodyOf(story: Story, channel: OpenedChannel<'pushover'>): string {
-  // A longer address is refused; it stands in the text too.
+  // Pushover rejects longer URLs. The link is also in the text.
   const link = story.links.find(({ url }) => plainUrl(url).length <= MAX.url);
   return formOf({
     token: channel.token,

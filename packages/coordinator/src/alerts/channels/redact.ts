@@ -1,4 +1,4 @@
-/** What goes wrong is told to whoever reads logs and deliveries: without the channel's secrets. */
+/** Removes a channel's secrets from errors before they reach logs and the delivery history. */
 import { secretFieldsOf, type OpenedChannel } from '@trustmonitor/protocol';
 
 /** Shorter ones would take words out of every sentence, and are no secrets. */
@@ -6,7 +6,7 @@ const SHORTEST = 4;
 
 /** Receivers repeat what they were sent, and errors of the network name addresses. */
 export function withoutSecrets(text: string, channel: OpenedChannel): string {
-  // The address of a webhook is shown to nobody who only reads.
+  // A webhook's URL is hidden from read-only users.
   const fields = channel.type === 'webhook' ? ['url'] : [];
   const values = [...secretFieldsOf(channel.type), ...fields]
     .flatMap((field) => (channel as Readonly<Record<string, unknown>>)[field])
@@ -17,7 +17,7 @@ export function withoutSecrets(text: string, channel: OpenedChannel): string {
   return values.reduce((rest, value) => rest.replaceAll(value, '[secret]'), text);
 }
 
-/** As it stands; in a URL, in JSON, in basic authentication; and the secret part of a hook's URL. */
+/** Raw, and encoded for URLs, JSON and basic authentication; also the secret part of a hook's URL. */
 function spellingsOf(value: string): string[] {
   const path = URL.canParse(value) ? [new URL(value).pathname + new URL(value).search] : [];
   const base64 = Buffer.from(value).toString('base64');

@@ -48,10 +48,7 @@ const DELIVER: { readonly [T in ChannelType]: Deliver<T> } = {
   webpush: deliverWebPush,
 };
 
-/**
- * Delivers one message, before `signal` aborts. What went wrong is told without secrets; throws
- * `internal` where it is our own fault.
- */
+/** Delivers one message before `signal` aborts. Errors are redacted. Throws `internal` for bugs. */
 export async function deliver(
   channel: OpenedChannel,
   message: Message,

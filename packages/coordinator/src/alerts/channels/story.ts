@@ -1,6 +1,6 @@
 /**
- * A message, told the same in every format: a title, facts, links. Pure, plain text: what is said
- * holds names and words from outside, and each format escapes them by its own rules.
+ * A story is a message in a format-neutral form: title, facts, links. It is plain text with untrusted
+ * parts, which each format must escape. Pure.
  */
 import { isWorse, rateWords, severityOf, type Severity } from '@trustmonitor/alerting';
 import type { Timestamp } from '@trustmonitor/protocol';
@@ -27,7 +27,7 @@ import {
   type Story,
 } from './facts.ts';
 
-/** One for each alert: for receivers that keep alerts, and want to hear of each by itself. */
+/** One story per alert, for receivers that track alerts individually. */
 export function storiesOf(message: Message): Story[] {
   return message.type === 'alerts.grouped' ? message.alerts.map(storyOf) : [storyOf(message)];
 }
@@ -131,7 +131,7 @@ function ofFlapping(message: OlderFlapping): Story {
 
 const MAX_TOLD = 20;
 
-/** For people: a line for each alert, as far as they can be read at a glance. */
+/** One line per alert, up to a readable number. */
 function ofGroup(message: GroupMessage): Story {
   const stories = message.alerts.map(storyOf);
   const open = stories.filter(({ alert }) => alert !== 'close');
@@ -159,7 +159,7 @@ function placesOf(stories: readonly Story[]): Link[] {
   return [{ label: 'Incidents', url: incident.url.replace(/\/[^/]*$/, '') }];
 }
 
-/** Who agrees, and who does not. */
+/** Which regions agree, and which do not. */
 function agreement({ regions, regionsDown, ...message }: IncidentMessage): Fact[] {
   const others = regions.filter((region) => !regionsDown.includes(region));
   // What an older coordinator wrote does not say what they saw.
@@ -210,7 +210,7 @@ function ofNotice(message: NoticeMessage): Story {
     ],
     links: withRunbook({ label: 'Notices', url: message.links.notices }, message.links),
     severity: 'error',
-    // Told together, they end one by one.
+    // Notified together, but resolved individually.
     keys: subjects.length === 0 ? [topic] : subjects.map((subject) => `${topic}/${subject}`),
     thread: `Monitoring: ${[topic, ...subjects.slice(0, 1)].join(' ')}`,
     subject: 'monitoring',
@@ -251,7 +251,7 @@ function ofFlags(message: FlagMessage): Story {
     }),
     links: withRunbook({ label: 'Agents', url: message.links.agents }, message.links),
     severity: 'warning',
-    // Nobody is notified that an agent is trusted again.
+    // No recovery is sent when an agent is trusted again.
     alert: 'pulse',
     keys: message.agents.map(({ agent }) => `agent/${agent}`),
     thread: message.summary,
@@ -284,7 +284,10 @@ function ofAnomaly(message: AnomalyMessage): Story {
   };
 }
 
-/** Of a test; and of what a newer coordinator wrote, which says at least this. */
+/**
+ * For test messages, and for unknown types from a newer coordinator, which have at least these
+ * fields.
+ */
 function ofTest(message: { type: string; at: Timestamp; summary: string }): Story {
   return {
     ...commonOf({ ...message, since: message.at }, false),

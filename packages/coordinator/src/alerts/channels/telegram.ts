@@ -40,8 +40,8 @@ function payloadOf(payload: Payload, channel: OpenedChannel<'telegram'>): object
 }
 
 /**
- * Telegram makes mentions, commands and tags of plain text by itself; an invisible joiner after the
- * sign keeps it from that, and is nothing to see.
+ * Telegram turns plain text into mentions, commands and tags. An invisible joiner after the sign
+ * prevents that.
  */
 function escape(text: string): string {
   return text

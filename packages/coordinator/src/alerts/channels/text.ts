@@ -8,14 +8,14 @@ export function cut(text: string, limit: number): string {
   return `${text.slice(0, limit - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
 }
 
-/** The longest beginning with so many bytes of UTF-8; what is cut off is marked. */
+/** Truncates to `limit` bytes of UTF-8, and marks the cut. */
 export function cutBytes(text: string, limit: number): string {
   if (Buffer.byteLength(text) <= limit) return text;
   const bytes = Buffer.from(text).subarray(0, limit - Buffer.byteLength('…'));
   return `${bytes.toString('utf8').replace(/\uFFFD+$/, '')}…`;
 }
 
-/** A URL that ends no link it stands in, whatever the format. */
+/** Escapes characters that would end a link in any format. */
 export function plainUrl(url: string): string {
   return new URL(url).href.replace(
     /[<>|()"`\\]/g,

@@ -9,7 +9,7 @@ import { storyOf } from './story.ts';
 import { cut, oneLine, plainUrl } from './text.ts';
 
 const API = 'https://api.twilio.com';
-/** An SMS of 1600 characters is ten; people pay for each, and read the first. */
+/** 1600 characters are billed as ten SMS, so keep it short. */
 const MAX = { text: 300, spoken: 500, url: 150 };
 
 /**
@@ -51,7 +51,7 @@ function written(story: Story): string {
   return url === '' || url.length > MAX.url ? title : `${title}\n${url}`;
 }
 
-/** Twice, as whoever is woken by it misses the beginning. */
+/** Spoken twice: someone just woken misses the beginning. */
 function spoken({ title }: Story): string {
   const words = escapeHtml(cut(oneLine(title), MAX.spoken));
   return `<Response><Say loop="2">TrustMonitor. ${words}.</Say></Response>`;

@@ -25,7 +25,7 @@ export const deliverWebPush: Deliver<'webpush'> = async (channel, { payload }, s
       contentEncoding: 'aes128gcm',
       TTL: KEPT_SECONDS,
       urgency: story.alert === 'open' || story.alert === 'pulse' ? 'high' : 'normal',
-      // Of several about one alert that wait for a device, it gets the newest.
+      // An offline device gets only the latest message of an alert.
       topic: tagOf(story),
     },
   );
@@ -55,7 +55,7 @@ function tagOf({ keys }: Story): string {
   return createHash('sha256').update(keys.join('\n')).digest('base64url').slice(0, 32);
 }
 
-/** Whom a push service may turn to (RFC 8292 section 2.1): an https or a mailto URL. */
+/** The contact for the push service (RFC 8292 section 2.1): an https or a mailto URL. */
 function contactOf({ site }: OpenedChannel<'webpush'>): string {
   const { protocol, origin, hostname } = new URL(site);
   return protocol === 'https:' ? origin : `mailto:trustmonitor@${hostname}`;

@@ -5,7 +5,7 @@ import { post } from './post.ts';
 
 export const deliverWebhook: Deliver<'webhook'> = async (channel, message, signal) => {
   const body = JSON.stringify(message.payload);
-  // Of the attempt, not of the message: receivers refuse what is old, against replays.
+  // The time of the attempt, not of the message: receivers reject old timestamps as replays.
   const attempt = { id: message.id, atSeconds: Math.floor(Date.now() / 1_000), body };
   return post(
     { url: channel.url, body, headers: webhookHeaders(attempt, channel.secrets) },

@@ -74,7 +74,7 @@ export function spansOfRound(
   return [root, ...jobs, decide];
 }
 
-/** What people see of it. */
+/** The round's user-visible effects. */
 function eventsOf(round: string, { verdicts, incidents }: Decisions): SpanEvent[] {
   const changed = verdicts.filter(({ effect }) => effect.round === round);
   const steps = incidents.filter(({ effect }) => effect.rounds.at(-1)?.id === round);

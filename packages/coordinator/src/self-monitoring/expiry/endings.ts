@@ -12,7 +12,7 @@ import { certificateEnd, type Greeting, type Peer } from './peer-certificate.ts'
 const LOOK_EVERY_MS = 3_600_000;
 const DAY_MS = 86_400_000;
 
-/** People are notified when so many days are left. */
+/** Notify when this many days are left. */
 const DAYS_AHEAD = [30, 7, 1] as const;
 
 export interface Ending {
@@ -33,14 +33,14 @@ export interface EndingsParts {
   >;
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly reportKey: Pick<ReportKey, 'state'>;
-  /** PEM file with authorities of one's own; undefined for none. */
+  /** A PEM file with private CAs, if any. */
   readonly authoritiesFile: string | undefined;
   readonly log: Logger;
 }
 
 export class Endings {
   readonly #parts: EndingsParts;
-  /** As they were seen last: a server that is away keeps what was known of it. */
+  /** The last known expiries, kept while a server is unreachable. */
   readonly #certificates = new Map<string, number>();
   readonly #repeater = new Repeater(async () => {
     await this.look();

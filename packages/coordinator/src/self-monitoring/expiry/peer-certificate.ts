@@ -13,8 +13,8 @@ export interface Peer {
 }
 
 /**
- * When the first certificate of its chain ends, in ms since the epoch; null for a server that has no TLS.
- * It is read, not believed. Rejects when the server does not answer in time.
+ * The earliest expiry in a server's chain, as Unix time in ms; null without TLS. The chain is not
+ * verified. Rejects on timeout.
  */
 export async function certificateEnd({ host, port, greeting }: Peer): Promise<number | null> {
   const socket = connectTcp({ host, port });

@@ -19,7 +19,7 @@ const SEND_TIMEOUT_MS = 10_000;
 const RETRY_MS = 30_000;
 
 export interface DirectParts {
-  /** Of this coordinator. */
+  /** This coordinator's name. */
   readonly name: string;
   readonly apiUrl: string;
   readonly secretBox: SecretBox;

@@ -7,7 +7,7 @@ import type { Unknown, UnknownDetail } from './unknown-table.ts';
 
 const MAX_MONITORS_NAMED = 20;
 
-/** About the monitoring itself: monitors of which nobody can say whether they are up. */
+/** The notification that monitors have no verdict, or have one again. */
 export interface MonitoringMessage {
   readonly type: 'monitoring.unknown' | 'monitoring.restored';
   readonly at: Timestamp;

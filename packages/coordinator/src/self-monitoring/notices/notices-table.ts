@@ -127,7 +127,7 @@ export async function selectNoticePage(
   }));
 }
 
-/** Forgets what was over longer than so many days ago. */
+/** Deletes notices that ended more than `days` ago. */
 export async function pruneNotices(db: Queryable, days: number): Promise<void> {
   await db.query('delete from notice where ended_at < now() - make_interval(days => $1)', [days]);
 }
@@ -169,8 +169,8 @@ export interface GivenUp {
 }
 
 /**
- * Channels to which messages were given up since `since`. Left out is what was sent by hand, and what
- * says just this: a channel that takes nothing would never come to an end.
+ * Channels with messages given up since `since`. Excludes test messages and this notice's own, which
+ * would keep it open indefinitely.
  */
 export async function selectGivenUp(db: Queryable, since: Date): Promise<GivenUp[]> {
   const { rows } = await db.query<GivenUp>(

@@ -17,13 +17,13 @@ import type { Failing, Trouble } from './notices.ts';
 
 /** A message that waits this long was tried several times. */
 const STUCK_AFTER_MS = 300_000;
-/** Nobody gets these any more: they are shown for so long after the last of them. */
+/** How long the notice stays open after the last message was given up. */
 const GIVEN_UP_FOR_MS = 86_400_000;
-/** That too many regions fail is noted every 10 s. */
+/** A withheld quarantine is refreshed every 10 s. */
 const WITHHELD_FOR_MS = 30_000;
-/** That incidents are held back is noted every 10 s. */
+/** A held fleet is refreshed every 10 s. */
 const HELD_FOR_MS = 30_000;
-/** A witness that refuses for so long will not agree by itself. */
+/** A witness that refuses for this long will not recover unaided. */
 const REFUSED_FOR_MS = 15_000;
 const ABOUT_REGIONS: readonly Trouble['topic'][] = ['region.lost', 'region.quarantined'];
 
@@ -31,7 +31,7 @@ export interface TroubleParts {
   readonly database: Queryable;
   readonly bus: Pick<Bus, 'connected'>;
   readonly keyRings: Pick<KeyRings, 'members' | 'voters'>;
-  /** What expires; nothing where nobody looks. */
+  /** Expiring certificates and keys, if they are tracked. */
   readonly endings?: { readonly known: readonly Ending[] };
 }
 
@@ -68,8 +68,8 @@ export async function findTroubles(
 }
 
 /**
- * People are not notified that a region is out which somebody has taken out. What they were told before
- * goes on as it is: its end would say that the region is well again.
+ * Drained regions raise no new notices. An open one stays open, since ending it would announce a
+ * recovery.
  */
 function isNewsUnless(
   drained: ReadonlyMap<string, unknown>,
@@ -88,8 +88,8 @@ function lostMessages({ channel, messages, error }: GivenUp): Trouble {
 }
 
 /**
- * While no coordinator has a broker, no agent is connected, and nothing new can be said of the regions.
- * One that alone has none hears nothing either, and the others judge in its place.
+ * While no coordinator reaches the broker, the regions' state is unknown and stays as it was. If only
+ * one is cut off, the others take over its monitors.
  */
 async function brokerTroubles(
   parts: TroubleParts,
@@ -135,7 +135,7 @@ const REASONS: Readonly<Record<QuarantineReason, string>> = {
   lost: 'none of its agents is connected',
 };
 
-/** Of one that is lost people are notified as such. */
+/** A lost region is notified as `region.lost` instead. */
 function quarantinedRegions(records: readonly RegionRecord[]): Trouble[] {
   return records
     .filter(({ sinceMs }) => sinceMs !== null)
@@ -158,7 +158,7 @@ function withheldRegions(records: readonly RegionRecord[], nowMs: number): Troub
   return [{ topic: 'quarantine.withheld', subject: '', detail, blinds: true }];
 }
 
-/** As many monitors as when it began: people are notified once. */
+/** Uses the counts from the start of the hold, and is notified once. */
 function heldFleet(held: readonly HeldFleet[]): Trouble[] {
   if (held.length === 0) return [];
   const total = (of: (one: HeldFleet) => number): number => held.reduce((n, one) => n + of(one), 0);
@@ -170,7 +170,7 @@ function heldFleet(held: readonly HeldFleet[]): Trouble[] {
   return [{ topic: 'fleet.held', subject: '', detail, blinds: false, isSure: true }];
 }
 
-/** One for each step: the first goes on while the next begins, so that people are notified of each. */
+/** One notice per threshold passed, so that each is notified. */
 function endingSoon(endings: readonly Ending[], nowMs: number): Trouble[] {
   return endings.flatMap((ending) => {
     const at = new Date(ending.endsAtMs).toISOString().slice(0, 10);

@@ -34,7 +34,7 @@ export interface ApiContext {
   readonly bus: Bus;
   readonly cycle: Cycle;
   readonly roster: AgentRoster;
-  /** Who is drained; to be looked at again when that was changed. */
+  /** Drained agents and regions. Refresh after a change. */
   readonly drains: Pick<DrainKeeper, 'look' | 'regions'>;
   readonly keyRings: KeyRings;
   readonly secretBox: SecretBox;
@@ -44,7 +44,7 @@ export interface ApiContext {
   readonly transparency: Transparency | null;
   readonly pings: PingAddresses;
   readonly enrolment: Enrolment;
-  /** Lets agents into the broker; null where the broker has a list of its own. */
+  /** Issues agents' broker credentials; null if the broker has a static user list. */
   readonly credentials: Credentials | null;
   /** Certificates and keys that expire. */
   readonly endings: Pick<Endings, 'known'>;

@@ -4,7 +4,7 @@
  *     free -> claimed -> answered (2xx) -> free after a day
  *               |  \
  *               |   refused (4xx): nothing happened, the key is free again
- *               5xx, or the process died: nobody knows what happened, so the key stays claimed
+ *               5xx, or the process died: the outcome is unknown, so the key stays claimed
  */
 import { createHash } from 'node:crypto';
 import { PassThrough, Readable } from 'node:stream';
@@ -32,7 +32,7 @@ const KEPT_HEADERS = ['content-type', 'location', 'etag'];
 /** No request takes longer; one that did not end by then never will. */
 const LONGEST_REQUEST_MS = 60_000;
 const MAX_KEPT_BYTES = 4 * 1024 * 1024;
-/** The name that bodies are sealed under, where a monitor's stands: no monitor has it. */
+/** Used in place of a monitor id when sealing bodies; no monitor can have it. */
 const SEALED_UNDER = 'idempotency key';
 
 export function installIdempotency(app: FastifyInstance, context: ApiContext): void {
@@ -142,7 +142,7 @@ function copying(
       context.log.warn({ err: error }, 'an answer could not be kept for its Idempotency-Key'),
     );
   });
-  // Whoever hangs up ends the work behind it, as without a key.
+  // A client that disconnects cancels the work, as it does without a key.
   copy.on('close', () => payload.destroy());
   return payload.pipe(copy);
 }

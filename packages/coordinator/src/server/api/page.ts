@@ -19,7 +19,7 @@ export interface Page<T> {
 
 export const limitOf = (query: { limit?: number }): number => query.limit ?? DEFAULT_LIMIT;
 
-/** What a cursor stands for; null for the first page. Throws `input.invalid`. */
+/** Decodes a cursor; null for the first page. Throws `input.invalid`. */
 export function readCursor(cursor: string | undefined, pattern: RegExp): string | null {
   if (cursor === undefined) return null;
   const id = Buffer.from(cursor, 'base64url').toString('utf8');
@@ -54,7 +54,7 @@ export const Instant = (description: string) =>
     description,
   });
 
-/** Null when it was not given. Throws `input.invalid` for a date that there is none of. */
+/** Null if absent. Throws `input.invalid` for a date that does not exist. */
 export function instantOf(text: string | undefined, pointer: string): Date | null {
   if (text === undefined) return null;
   const date = new Date(text);

@@ -1,4 +1,4 @@
-/** `If-Match` and `If-None-Match` (RFC 9110 section 13): nobody overwrites what they have not seen. */
+/** `If-Match` and `If-None-Match` (RFC 9110 section 13), which prevent lost updates. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 

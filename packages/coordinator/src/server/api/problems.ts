@@ -103,7 +103,7 @@ function sendProblem(
   return reply.status(http).type(MEDIA_TYPE).send(problemOf(error, request.id));
 }
 
-/** Of an answer that has begun: the problem is a part of it. */
+/** For a response that has already started, and must carry the problem in its body. */
 export function problemOfError(error: unknown, log: Logger): Problem {
   const known = asKnown(error);
   const requestId = randomUUID();

@@ -44,7 +44,7 @@ export function asReleased<T>(request: FastifyRequest, payload: T): T {
   return known === UNKNOWN ? payload : (known as T);
 }
 
-/** Of a `type` that the release has no place for, such as a monitor of a later kind: lists go without it. */
+/** Marks a `type` that the release does not know, such as a newer monitor type. Lists omit it. */
 const UNKNOWN = Symbol('unknown');
 
 function reduced(value: unknown, reference: Reference, shapes: readonly Shape[]): unknown {
@@ -65,7 +65,7 @@ function reduced(value: unknown, reference: Reference, shapes: readonly Shape[])
   if ('*' in shape) return Object.fromEntries(fields.map(([key, m]) => [key, of(m, shape['*'])]));
   const known = fields
     .filter(([key]) => key in shape)
-    // Of a later format all that the first one has is the same.
+    // Later formats keep every field of the first.
     .map(([key, member]) => [key, key === 'v' ? 1 : of(member, shape[key])] as const);
   return known.some(([, member]) => member === UNKNOWN) ? UNKNOWN : Object.fromEntries(known);
 }

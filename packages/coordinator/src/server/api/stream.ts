@@ -25,7 +25,7 @@ export class OutStream {
     return !this.#ended && !this.readable.destroyed;
   }
 
-  /** False once nobody reads any more, or the reader fell too far behind and was dropped. */
+  /** False once the client has disconnected, or was dropped for falling behind. */
   write(text: string): boolean {
     if (this.#ended) return false;
     this.readable.push(text);
@@ -47,7 +47,7 @@ export class OutStream {
     this.#ended = true;
   }
 
-  /** Ends with the caller's permission; `last` is what is still said, such as why. */
+  /** Ends the stream when the caller's permission ends. `last` builds a final message. */
   endWith(permission: Permission | null, last?: (why: Error) => string): void {
     permission?.signal.addEventListener('abort', () => {
       if (last !== undefined) this.write(last(permission.signal.reason as Error));

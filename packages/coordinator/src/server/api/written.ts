@@ -7,7 +7,7 @@ import { TrustMonitorError, type FieldError } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 
 export interface Forms<Spec extends object, Complete extends object> {
-  /** The complete form as it stands in a read; what else a read shows cannot be written. */
+  /** The complete form as a GET returns it, without the read-only fields. */
   readonly complete: { parse(value: unknown): Complete };
   readonly fields: readonly string[];
   readonly written: (complete: Complete) => Spec;

@@ -1,8 +1,8 @@
 /**
- * Whom of those that an identity provider knows is let in, and what they may then do. Pure.
+ * Decides which users of the identity provider may sign in, and with which scopes. Pure.
  *
- * An entry of a list is `email:ada@example.com` or `group:sre`. Who has none of the entries has no
- * scopes, and without scopes nobody gets in.
+ * A list entry is `email:ada@example.com` or `group:sre`. A user who matches none has no scopes and
+ * is refused.
  */
 import type { Scope } from '@trustmonitor/protocol';
 
@@ -30,24 +30,24 @@ const ROLES: readonly (readonly [Role, readonly Scope[]])[] = [
 
 export type Claims = Readonly<Record<string, unknown>>;
 
-/** An entry as somebody wrote it: what has an `@` is an address, unless it says that it is a group. */
+/** Parses an entry. One with an `@` is an email address, unless it is marked as a group. */
 export function readEntry(text: string): string {
   if (text.startsWith('group:')) return text;
   if (text.startsWith('email:')) return text.toLowerCase();
   return text.includes('@') ? `email:${text.toLowerCase()}` : `group:${text}`;
 }
 
-/**
- * The address that the provider has verified; null without one. An address that is only claimed
- * could be anybody's.
- */
+/** The email address if the provider has verified it, else null. An unverified one could be anyone's. */
 export function verifiedEmail({ email, email_verified }: Claims): string | null {
   // Amazon Cognito sends the text "true" (https://docs.aws.amazon.com/cognito/latest/developerguide/userinfo-endpoint.html).
   const isVerified = email_verified === true || email_verified === 'true';
   return typeof email === 'string' && isVerified ? email.toLowerCase() : null;
 }
 
-/** What a provider says of somebody in two places. An address and whether it is verified come from one. */
+/**
+ * Merges ID token and UserInfo claims. The email address and its verification come from the same
+ * source.
+ */
 export function mergeClaims(idToken: Claims, userInfo: Claims): Claims {
   const merged = { ...idToken, ...userInfo };
   return userInfo['email'] === undefined
@@ -66,7 +66,7 @@ export function entriesOf(claims: Claims, groupsClaim: string, admission: Admiss
   return [...new Set(Object.values(admission).flat())].filter((entry) => held.has(entry));
 }
 
-/** Empty for somebody whom nobody has let in. */
+/** Empty for a user who is on no list. */
 export function scopesOf(entries: readonly string[], admission: Admission): readonly Scope[] {
   const role = ROLES.find(([name]) => admission[name].some((entry) => entries.includes(entry)));
   return role?.[1] ?? [];

@@ -1,6 +1,6 @@
 /**
- * The people who are let in. Each has a token that nobody holds the text of: it expires with the newest
- * session, an operator can revoke it as any other, and the audit log has its name.
+ * Signed-in users. Each has a token whose secret is never issued: it expires with their latest
+ * session, can be revoked like any other, and names them in the audit log.
  */
 import { TrustMonitorError, cleanText } from '@trustmonitor/protocol';
 import { hashToken, newSecret } from '../../runtime/token.ts';
@@ -18,12 +18,12 @@ import { entriesOf, scopesOf, verifiedEmail } from './admission.ts';
 import type { Person } from './provider.ts';
 import type { OidcSettings } from './settings.ts';
 
-/** As the audit log has them: an address that nobody has verified names nobody. */
+/** The name for the audit log. An unverified email address is never used. */
 export function nameOf({ subject, claims }: Person): string {
   return `oidc:${cleanText(verifiedEmail(claims) ?? subject)}`;
 }
 
-/** Lets somebody in. Throws `oidc.unlisted` for whom no list has. */
+/** Admits a user. Throws `oidc.unlisted` if they are on no list. */
 export async function admit(
   tx: Queryable,
   person: Person,
@@ -55,10 +55,7 @@ async function makeToken(
   return id;
 }
 
-/**
- * Revokes the tokens of people whom the settings do not let in any more, or let do something else: at
- * each start, so that who is taken off a list is out with it.
- */
+/** Revokes the tokens of users whose access the settings have removed or changed. Runs at each start. */
 export async function dismissUnlisted(
   database: Database,
   settings: OidcSettings | null,

@@ -1,6 +1,6 @@
 /**
- * The identity provider, as it is asked: authorization code with PKCE, state and nonce (OpenID Connect
- * Core 3.1, RFC 7636, RFC 9700). Its library is loaded when somebody signs in with it, not before.
+ * The client of the identity provider: authorization code with PKCE, state and nonce (OpenID Connect
+ * Core 3.1, RFC 7636, RFC 9700). Its library is loaded at the first sign-in.
  */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type * as openid from 'openid-client';
@@ -26,7 +26,7 @@ export interface Begun {
   readonly verifier: string;
 }
 
-/** Who somebody is, by the provider's word. */
+/** A user, as the provider identifies them. */
 export interface Person {
   readonly issuer: string;
   readonly subject: string;
@@ -87,8 +87,8 @@ export class OidcProvider {
   }
 
   /**
-   * Who came back. `query`: what the provider sent the browser back with.
-   * Throws `oidc.unavailable`, and `oidc.refused` for whatever does not fit what was begun.
+   * Completes a sign-in from the callback's `query`. Throws `oidc.unavailable`, or `oidc.refused` if
+   * the response does not match the request.
    */
   async finish(query: string, begun: Omit<Begun, 'url'>): Promise<Person> {
     const { library, configuration } = await this.#discover();
@@ -192,7 +192,7 @@ function unavailable(name: string, cause: unknown): TrustMonitorError {
   });
 }
 
-/** What of somebody is notified only there: many providers keep ID tokens short. */
+/** Claims available only from UserInfo: many providers keep ID tokens short. */
 async function userInfo(
   library: Library,
   configuration: openid.Configuration,
@@ -203,14 +203,14 @@ async function userInfo(
   return library.fetchUserInfo(configuration, accessToken, subject);
 }
 
-/** Away, broken, or told other settings than ours: nothing that the person could mend. */
+/** The provider is down, broken or misconfigured: nothing that the user can fix. */
 function isItsFault(error: unknown, library: Library): boolean {
   if (isClientRefused(error, library)) return true;
   if (error instanceof library.ResponseBodyError) {
     return error.status >= 500 || error.error === 'unauthorized_client';
   }
   const { code } = error as { code?: unknown };
-  // What `fetch` throws where nobody answers has no code of the library's.
+  // A network error from `fetch` has no library code.
   return code === 'OAUTH_TIMEOUT' || (error instanceof TypeError && code === undefined);
 }
 

@@ -1,4 +1,4 @@
-/** Who vouches for people, and whom of them to let in: the `TM_OIDC_*` settings. */
+/** The `TM_OIDC_*` settings: the identity provider, and who may sign in. */
 import { invalid } from '../../runtime/setting-problem.ts';
 import { readEntry, type Admission } from './admission.ts';
 
@@ -10,9 +10,9 @@ export interface OidcSettings {
   readonly clientSecret: string | null;
   /** How the client is registered to prove that it has the secret; null: whichever the provider takes. */
   readonly clientAuth: ClientAuth | null;
-  /** What people call the provider. */
+  /** The provider's display name. */
   readonly name: string;
-  /** What it is asked to tell, by spaces. */
+  /** The scopes to request, separated by spaces. */
   readonly scope: string;
   /** The claim that holds a person's groups. */
   readonly groupsClaim: string;
@@ -66,7 +66,7 @@ function requireIssuer(issuer: string): void {
   const name = 'TM_OIDC_ISSUER';
   if (!URL.canParse(issuer)) throw invalid(name, `is "${issuer}", not a URL`);
   const url = new URL(issuer);
-  // Asked for like that, nobody would hold what the document says against where it came from.
+  // With a direct discovery URL, the document's issuer would not be checked.
   if (url.pathname.includes('/.well-known/')) {
     throw invalid(name, 'is the URL of a document: leave out /.well-known/ and what follows');
   }
@@ -79,7 +79,7 @@ export function isPlain({ protocol, hostname }: URL): boolean {
   return protocol === 'http:' && /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])$/.test(hostname);
 }
 
-/** Without `openid` a provider says nothing about who somebody is. */
+/** Without `openid`, the provider returns no identity. */
 function scopeOf(text: string): string {
   const scopes = text.split(/[\s,]+/).filter(Boolean);
   if (scopes.includes('openid')) return scopes.join(' ');

@@ -1,7 +1,7 @@
 /**
- * Ninety days as one small picture. All components of a page end at the same day, so bars stand under
- * each other. Days that follow each other and look the same are one rectangle, and the gaps between
- * days are one line over all of it: a good year costs no more than a good day.
+ * Ninety days as one small picture. All components of a page end at the same day, so bars line up.
+ * Consecutive equal days are one rectangle, and the gaps between days are one line over all of it: a
+ * good year costs no more than a good day.
  */
 import { markup, type Markup } from '../../runtime/markup.ts';
 import { DAYS, type ComponentView, type DayView } from './view.ts';
@@ -33,7 +33,7 @@ export function barsOf({ name, days }: Pick<ComponentView, 'name' | 'days'>): Ma
   return markup`<svg viewBox="0 0 ${DAYS} 20" preserveAspectRatio="none" role="img" aria-label="${label}">${runsOf(days).map(rectangleOf)}<use href="#gaps"/></svg>`;
 }
 
-/** Bad days stand alone, as each has its own words; so does nothing else. */
+/** Merges equal days into runs. Bad days stay separate, since each has its own text. */
 function runsOf(days: readonly DayView[]): Run[] {
   const runs: Run[] = [];
   for (const [i, { worst, downMs }] of days.entries()) {

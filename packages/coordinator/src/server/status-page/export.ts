@@ -31,8 +31,8 @@ export async function filesToExport(
 }
 
 /**
- * Evidence that cannot be had is left out, and the page of its incident says so: a page must never stay as
- * it was because of its evidence. `onFault` hears of what is worse than to wait for witnesses.
+ * Unavailable evidence is omitted, with a note on the incident's page: it must never block an update.
+ * `onFault` gets any error other than waiting for witnesses.
  */
 export async function filesOf(
   site: Site,

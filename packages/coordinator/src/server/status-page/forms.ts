@@ -76,7 +76,7 @@ export const subscribeForm = (page: StatusPage, fault: string | null = null): Fo
   body: markup`${alertOf(fault)}<p>One message for each incident and update. Unsubscribe at any time.</p><ul class="incidents">${kindsOf(page).map((kind) => markup`<li><form method="post">${FIELDS[kind]}</form></li>`)}<li><b>Feeds</b><br><a href="feed.atom">Atom</a> · <a href="feed.rss">RSS</a> · <a href="calendar.ics">Maintenance calendar</a></li></ul>`,
 });
 
-/** The same whether the address is known or not: nobody learns who has subscribed. */
+/** The same for known and unknown addresses, so that it does not reveal subscribers. */
 export const CONFIRMATION_SENT: Form = {
   heading: 'One more step',
   body: markup`<p>Unless that address is subscribed already, we are sending it a link. Open the link to confirm.</p>`,

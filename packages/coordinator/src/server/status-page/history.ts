@@ -9,7 +9,7 @@ import type { PageView } from './view.ts';
 
 /** What is around the entries of a page takes less than the rest. */
 const MOST_ENTRY_BYTES = MOST_BYTES - 10_000;
-/** Of a heading, which may stand before any entry. */
+/** Reserved for a heading, which may precede any entry. */
 const HEADING_BYTES = 80;
 
 interface Entry {

@@ -8,7 +8,7 @@ import { agreementOf, incidentTitle, storyOf, type StoryEntry } from './words.ts
 /** Where its evidence is: to be had from the operator, beside the page, or there before long. */
 export type Proof = 'on request' | 'here' | 'to follow';
 
-/** What goes on for long has more to tell than a page takes. */
+/** A long incident's timeline may not fit the page. */
 const MOST_STORY_BYTES = 40_000;
 
 export function incidentPage(view: PageView, incident: IncidentView, proof: Proof): string {

@@ -5,7 +5,7 @@ import { STATE_SIGNS, durationWords, happened, phaseOf, timeWords } from './word
 
 const MOST_NOTE_CHARACTERS = 300;
 
-/** Of one that is open, with what was said last. */
+/** An open incident includes its latest update. */
 export function incidentItem(incident: IncidentView, nowMs: number): Markup {
   const isOpen = incident.resolvedAtMs === null;
   const state = isOpen ? incident.kind : 'operational';
@@ -14,7 +14,7 @@ export function incidentItem(incident: IncidentView, nowMs: number): Markup {
   return markup`<li><span class="s-${state}">${sign(state)}</span> <a href="incidents/${incident.id}.html"><b>${titleOf(incident)}</b></a>${note}<br><small>${spanOf(incident, nowMs)} · <a href="incidents/${incident.id}.html#verify">Verify this incident</a></small></li>`;
 }
 
-/** What was said, with how far people are where it says so. */
+/** An update, with its phase if it names one. */
 export function noteOf(note: string): Markup {
   const { phase, text } = phaseOf(note);
   const label = phase === null ? null : markup`<span class="phase">${phase}</span> - `;

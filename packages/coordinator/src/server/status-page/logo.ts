@@ -25,7 +25,7 @@ export interface OwnLogo {
   readonly bytes: Uint8Array;
 }
 
-/** Null where the page has none of its own. */
+/** Null if the page has no custom logo. */
 export function ownLogoOf({ logo }: Pick<StatusPage, 'logo'>): OwnLogo | null {
   const parsed = parseLogo(logo);
   return parsed && { path: `logo.${parsed.form.extension}`, bytes: parsed.bytes };

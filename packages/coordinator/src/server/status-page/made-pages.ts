@@ -1,6 +1,6 @@
 /**
- * Pages and their files as they were made last. Anybody may ask for them, so each is made at most once
- * in some seconds, however many ask; and only so many are kept.
+ * A bounded cache of rendered pages and their files. They are public, so each is rendered at most
+ * once every few seconds.
  */
 import { createHash } from 'node:crypto';
 import type { StatusPage } from '@trustmonitor/protocol';

@@ -1,4 +1,4 @@
-/** The page that most people see: what is now, 90 days of each component, and the last two weeks. */
+/** The main page: current status, 90 days of each component, and the last two weeks. */
 import { GAPS, barsOf } from './bars.ts';
 import { MOST_BYTES, document } from './document.ts';
 import { incidentItem, maintenanceItem, sign } from './items.ts';
@@ -9,7 +9,7 @@ import { HEADLINES, STATE_WORDS, durationWords, percent } from './words.ts';
 const RECENT_MS = 14 * DAY_MS;
 /** What all lists have together, however much the components take. */
 const LEAST_LIST_BYTES = 9_000;
-/** Of headings, and of what says that there is more. */
+/** Reserved for headings and "more" links. */
 const SECTION_BYTES = 1_000;
 
 interface Lists {

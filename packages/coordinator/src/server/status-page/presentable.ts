@@ -3,7 +3,7 @@ import { TrustMonitorError, type FieldError, type StatusPage } from '@trustmonit
 import { READABLE, contrastOf } from './colours.ts';
 import { faultOfLogo } from './logo.ts';
 
-/** Throws `input.invalid` for a logo that is none, and for text that many could not read. */
+/** Throws `input.invalid` for an invalid logo, or for text with too little contrast. */
 export function requirePresentable(page: StatusPage): void {
   const fields = [...faultsOfColours(page), ...faultsOf('/logo', faultOfLogo(page))];
   const [first] = fields;

@@ -15,7 +15,7 @@ import type { IncidentView, PageView } from './view.ts';
 /** What makes each file, by its path in the folder. A file is made when it is asked for. */
 export type Site = ReadonlyMap<string, () => Content | Promise<Content>>;
 
-/** Text, or what is none. */
+/** Text or binary content. */
 export type Content = string | Uint8Array;
 
 const TYPES = {
@@ -32,7 +32,7 @@ const TYPES = {
   webp: 'image/webp',
 } as const;
 
-/** Of a path that is in a site. */
+/** The media type of a site's file. */
 export function mediaTypeOf(path: string): string {
   return TYPES[path.slice(path.lastIndexOf('.') + 1) as keyof typeof TYPES];
 }
@@ -92,12 +92,12 @@ export function siteOf(view: PageView, parts: SiteParts): Site {
   ]);
 }
 
-/** Of a path in a site. */
+/** Whether a site's file is evidence. */
 export const isEvidence = (path: string): boolean => path.startsWith('evidence/');
 
 /**
- * An incident that goes on is signed again while a page is made: a bundle that was not there when it was
- * asked for is not promised by a page that is made later.
+ * An ongoing incident may be signed again during rendering, so the page links only to bundles that
+ * were actually fetched.
  */
 function provingOf({ page }: PageView, { evidence, isProven }: SiteParts) {
   const missing = new Set<string>();

@@ -39,7 +39,7 @@ export async function selectStatusPages(
   return rows.map(({ definition }) => definition);
 }
 
-/** What anybody may be told of at once, by id. */
+/** The pages that are listed publicly, by id. */
 export async function selectListedPages(
   db: Queryable,
   limit: number,
@@ -101,7 +101,7 @@ export async function selectPublicMonitors(db: Queryable, page: string): Promise
   return rows;
 }
 
-/** An incident as far as anybody may know it. */
+/** The public part of an incident. */
 export interface PublicIncident {
   readonly id: Uuid7;
   readonly monitor: string;
@@ -112,7 +112,7 @@ export interface PublicIncident {
   readonly regionsDown: number;
   readonly regions: number;
   readonly steps: readonly PublicStep[];
-  /** What people have said to the public. Oldest first. */
+  /** Public updates, oldest first. */
   readonly notes: readonly PublicNote[];
 }
 
@@ -133,7 +133,7 @@ export interface PublicNote {
 
 const TIMESTAMP = `'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"'`;
 
-/** Of the statement that a record signs: `json` keeps what `jsonb` refuses, and is only looked into. */
+/** Reads the verdict from a record's signed statement. `json` accepts text that `jsonb` rejects. */
 const VERDICT_OF_RECORD = `convert_from(decode(r.envelope ->> 'payload', 'base64'), 'UTF8')::json
                               -> 'predicate' ->> 'verdict'`;
 

@@ -1,7 +1,7 @@
 /**
- * The page as the JSON that Atlassian Statuspage serves under `/api/v2`, so that what reads those can
- * read this. Field names and values as its public documentation gives them; what it has no word for
- * (nobody knows) is `degraded_performance`, as that is never better than the truth.
+ * The page in the JSON format of Atlassian Statuspage's `/api/v2`, following its public
+ * documentation. That format has no unknown state, so unknown is reported as `degraded_performance`,
+ * never as operational.
  */
 import {
   worstOf,
@@ -107,7 +107,7 @@ interface Component {
   readonly page_id: string;
   readonly group: boolean;
   readonly only_show_if_degraded: boolean;
-  /** Of a group: the ids of its members. */
+  /** For a group: the ids of its members. */
   readonly components?: readonly string[];
 }
 
@@ -136,7 +136,7 @@ function componentsOf(view: PageView): Component[] {
   });
   return view.groups.flatMap(({ name, components }, i) => {
     const id = `group-${i + 1}`;
-    // Of a group that shows nothing there is nothing to warn of.
+    // An empty group has nothing to warn of.
     const states = components.map(({ state }) => state);
     const state = states.length === 0 ? 'operational' : worstOf(states);
     const createdAtMs = Math.min(view.atMs, ...components.map((one) => one.createdAtMs));

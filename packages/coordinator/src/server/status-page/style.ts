@@ -46,10 +46,7 @@ export function styleSheet({
 ${RULES}`;
 }
 
-/**
- * What a page brings along decides what else can be told apart on it: a colour that could not be read on
- * the background gives way to the colour of the text.
- */
+/** With custom colours, any colour that is unreadable on the background falls back to the text colour. */
 function variables(
   scheme: Scheme,
   own: NonNullable<StatusPage['colours']>['light'],

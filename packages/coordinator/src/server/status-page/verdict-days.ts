@@ -7,13 +7,13 @@ import { DAY_MS } from '../../store/partitions.ts';
 
 const HOUR_MS = 3_600_000;
 
-/** How long each verdict stood on one day (UTC), in milliseconds. */
+/** The time in each verdict on one day (UTC), in milliseconds. */
 export type VerdictDay = Readonly<Record<Verdict, number>> & {
   readonly monitor: string;
   readonly day: Date;
 };
 
-/** Of so many days until now, in their order, without maintenance that is excluded. */
+/** The most recent days in order, without excluded maintenance. */
 export async function readVerdictDays(
   db: Queryable,
   monitors: readonly string[],

@@ -24,7 +24,7 @@ export type State =
   | 'partial'
   | 'down'
   | 'maintenance'
-  /** Nobody can say, or not yet. */
+  /** No recent data. */
   | 'unknown';
 
 export interface DayView {
@@ -87,11 +87,11 @@ export interface PageView {
   readonly maintenance: readonly MaintenanceView[];
   /** What is over, newest first. */
   readonly past: readonly MaintenanceView[];
-  /** Where people subscribe to updates; a whole address, as an exported page is on another host. */
+  /** The subscription URL. Absolute, since an exported page is on another host. */
   readonly subscribeUrl?: string;
 }
 
-/** An occurrence of maintenance, as far as anybody may know it. */
+/** The public part of a maintenance occurrence. */
 export interface PublicWindow extends PlannedWindow {
   readonly announcedAtMs: number;
   /** Ids of those that it was announced for. */
@@ -188,7 +188,7 @@ function daysByMonitor(rows: readonly VerdictDay[]): Map<string, VerdictDay[]> {
   return byMonitor;
 }
 
-/** Of none: nobody knows. */
+/** `unknown` for an empty list. */
 export function worstOf(states: readonly State[]): State {
   return ORDER.findLast((state) => states.includes(state)) ?? 'unknown';
 }
@@ -258,7 +258,7 @@ function comingMaintenance(
     });
 }
 
-/** Of those that it was announced for: a selector says who fits now, and not who did then. */
+/** Uses the monitors that it was announced for: the selector may match others now. */
 function pastMaintenance(
   windows: readonly PublicWindow[],
   names: ReadonlyMap<string, string>,

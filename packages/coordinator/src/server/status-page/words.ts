@@ -1,4 +1,4 @@
-/** States and times as people read them. */
+/** Labels for states and times. */
 import { formatSpan, percentOf, type Verdict } from '@trustmonitor/protocol';
 import type { PublicStep } from './status-pages-table.ts';
 import { STATES, type IncidentView, type State } from './view.ts';
@@ -21,7 +21,7 @@ export const HEADLINES: Readonly<Record<State, string>> = {
   unknown: 'We’re currently unable to confirm the status of some systems',
 };
 
-/** A shape beside each colour: colour alone says nothing to many people. */
+/** A shape for each state, so that none relies on colour alone. */
 export const STATE_SIGNS: Readonly<Record<State, string>> = {
   operational: '✓',
   degraded: '~',
@@ -45,19 +45,19 @@ function stepWords(step: PublicStep['step'], verdict: Verdict | null): string {
   return `${STEP_WORDS[step]}: ${state.charAt(0).toLowerCase()}${state.slice(1)}`;
 }
 
-/** One thing that the public is told of an incident. */
+/** An entry in an incident's public timeline. */
 export interface StoryEntry {
   /** The digest of a signed record in hex, or the id of a note. */
   readonly id: string;
   readonly at: string;
   readonly words: string;
-  /** A signed step, or what somebody wrote. */
+  /** A signed step, or a posted update. */
   readonly kind: 'record' | 'note';
   /** Whether the incident was over by then. */
   readonly isOver: boolean;
 }
 
-/** What is signed and what people say of it, oldest first. */
+/** Signed steps and posted updates, oldest first. */
 export function storyOf(incident: IncidentView): StoryEntry[] {
   const { steps, notes, resolvedAtMs } = incident;
   const isOver = (at: string): boolean => resolvedAtMs !== null && Date.parse(at) >= resolvedAtMs;
@@ -89,7 +89,7 @@ export function happened({ kind, resolvedAtMs }: IncidentView): string {
   return `${resolvedAtMs === null ? 'is' : 'was'} ${what}`;
 }
 
-/** Text that is written from right to left, so that what stands beside it stays where it is (UAX #9). */
+/** Isolates right-to-left text, so that it does not reorder its surroundings (UAX #9). */
 function isolated(text: string): string {
   return /[\u0590-\u08FF\uFB1D-\uFDFF\uFE70-\uFEFC]/.test(text) ? `\u2068${text}\u2069` : text;
 }
@@ -114,7 +114,7 @@ export const dayWords = (atMs: number): string => new Date(atMs).toISOString().s
 export const durationWords = (ms: number): string =>
   formatSpan(Math.max(1, Math.round(ms / 60_000)) * 60_000);
 
-/** How far people are with an incident, as the console's templates begin. */
+/** The phase of an incident, with which the console's templates begin. */
 const PHASE = /^(Investigating|Identified|Monitoring|Resolved):\s*/;
 
 /** `Identified: the disk is full` -> its phase and the rest; no phase where a note has none. */

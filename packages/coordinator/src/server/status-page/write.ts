@@ -27,7 +27,7 @@ export async function writePage(
     passwordDigest === stored?.passwordDigest && page.access === stored.page.access;
   if (before === after && isSameAccess) return page;
   await upsertStatusPage(tx, page, passwordDigest);
-  // Updates would go on telling them what the page no longer shows them.
+  // Subscribers would otherwise keep getting updates of a page that they can no longer open.
   if (isPrivate(page) && !isSameAccess) await deleteAllSubscribers(tx, page.id);
   await insertAudit(tx, { actor, action: 'status_page.written', subject: page.id, before, after });
   return page;

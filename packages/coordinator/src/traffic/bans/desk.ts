@@ -1,4 +1,4 @@
-/** Stores and audits what an agent reports of its bans, and answers with what to lift and whom to protect. */
+/** Stores and audits an agent's bans, and replies with the bans to lift and the addresses to protect. */
 import { isIP } from 'node:net';
 import {
   MAX_PROTECTED_ADDRESSES,

@@ -16,7 +16,7 @@ import { hashToken, isWellFormed, newToken } from '../../../runtime/token.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Who asks, as the audit log names them. */
+    /** The caller, as named in the audit log. */
     actor: Actor;
     /** The token that authorised the request; null on public routes. */
     token: StoredToken | null;
@@ -71,7 +71,7 @@ interface Caller {
   readonly session: { readonly hash: string; readonly endsAt: Date } | null;
 }
 
-/** The token that was sent or that a session stands for. Throws `auth.missing|refused|forbidden`. */
+/** The request's token, or its session's. Throws `auth.missing|refused|forbidden`. */
 async function identify(
   request: FastifyRequest,
   context: ApiContext,

@@ -1,7 +1,7 @@
 /**
- * Tokens for a route that must answer while the database is away, because it is what tells of that.
- * One that was valid within the last hour passes until the database answers again, and what that
- * says holds at once: whoever was revoked is refused by the first answer. Only hashes are kept.
+ * Authenticates a route that must report a database outage. A token that was valid in the last hour
+ * is accepted until the database responds again; a revocation then applies immediately. Only hashes
+ * are cached.
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';

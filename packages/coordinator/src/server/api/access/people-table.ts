@@ -1,4 +1,4 @@
-/** People whom an identity provider vouches for. What they may do is in the token that each has. */
+/** Users from the identity provider. Each has a token that holds their permissions. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../store/database.ts';
 import type { StoredToken } from './tokens-table.ts';
@@ -24,7 +24,7 @@ export interface PersonRow {
   readonly token: Uuid7;
 }
 
-/** Notes that somebody has signed in, with the token that is theirs from now on. */
+/** Records a sign-in and the user's current token. */
 export async function upsertPerson(tx: Queryable, person: PersonRow): Promise<void> {
   await tx.query(
     `insert into person (issuer, subject, entries, token_id)
@@ -53,7 +53,7 @@ export interface StandingPerson extends PersonRow {
   readonly scopes: readonly string[];
 }
 
-/** Everybody whose token is in force. */
+/** All users with a valid token. */
 export async function selectStandingPeople(db: Queryable): Promise<StandingPerson[]> {
   const { rows } = await db.query<Omit<StandingPerson, 'token'> & { uid: Uuid7 }>(
     `select issuer, subject, entries, uid, name, scopes

@@ -120,10 +120,10 @@ function endOf({ token, session, scopes }: Grant, standing: Standing): TrustMoni
   return new TrustMonitorError('auth.forbidden', `the token no longer has the scope "${lost}"`);
 }
 
-/** An answer that has not begun is the error; one that has begun is cut, unless it ends by itself. */
+/** Sends the error if the response has not started; otherwise aborts it, unless it ends itself. */
 function end(reply: FastifyReply, error: unknown): void {
   if (!reply.raw.headersSent) {
-    // Who still sends a body is not waited for.
+    // Do not wait for the rest of the request body.
     void reply.header('connection', 'close').send(error);
     return;
   }

@@ -3,7 +3,7 @@ import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../store/database.ts';
 import type { StoredToken } from './tokens-table.ts';
 
-/** A session that nobody has used for so long is over. */
+/** A session expires after this much inactivity. */
 export const SESSION_IDLE = "interval '12 hours'";
 
 export interface StoredSession {
@@ -98,7 +98,7 @@ export async function pruneSessions(db: Queryable): Promise<void> {
   );
 }
 
-/** Drops codes that nobody has used in time. */
+/** Deletes expired codes. */
 export async function pruneSignInCodes(db: Queryable): Promise<void> {
   await db.query('delete from sign_in_code where expires_at < now()');
 }

@@ -1,9 +1,9 @@
-/** What of the permissions that requests were let in by still stands. */
+/** Checks whether the permissions of running requests are still valid. */
 import type { Queryable } from '../../../store/database.ts';
 import { SESSION_IDLE } from './sessions-table.ts';
 
 export interface Standing {
-  /** Of the tokens in force, by id. */
+  /** The scopes of valid tokens, by id. */
   readonly scopes: ReadonlyMap<string, readonly string[]>;
   /** Hashes (hex) of the sessions in force. */
   readonly sessions: ReadonlySet<string>;

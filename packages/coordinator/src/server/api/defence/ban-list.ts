@@ -1,6 +1,6 @@
 /**
- * Who is banned: the bans of every replica as the database has them, and at once, without waiting
- * for it, those that this process begins.
+ * Active bans: those of all coordinators from the database, plus this process's, which apply before
+ * they are stored.
  */
 import { banAfter, type Ban, type CallerPolicy } from '@trustmonitor/alerting';
 import type { Clock } from '../../../runtime/clock.ts';
@@ -18,8 +18,8 @@ export interface BanListParts {
 interface OwnBan {
   until: number;
   /**
-   * Whether it is known to be written: what is read from then on is right about it. One that could not be
-   * holds to its end all the same, here.
+   * Whether it is stored, which makes later reads authoritative. An unstored ban still applies
+   * locally until it ends.
    */
   isWritten: boolean;
 }
@@ -39,7 +39,7 @@ export class BanList {
     return Math.max(this.#read.get(subject) ?? 0, this.#own.get(subject)?.until ?? 0);
   }
 
-  /** Reads the bans in force. Returns those who would still be banned, had nobody lifted it. */
+  /** Reloads active bans. Returns the callers whose bans were lifted early. */
   async refresh(): Promise<string[]> {
     const written = [...this.#own].filter(([, { isWritten }]) => isWritten);
     const active = await selectActiveBans(this.#parts.database);
@@ -69,7 +69,10 @@ export class BanList {
     return held;
   }
 
-  /** Of its own that nobody said were written: those that are over go, and one that is read was. */
+  /**
+   * Settles local bans with unconfirmed writes: drops expired ones, and confirms those that were read
+   * back.
+   */
   #settle(nowMs: number): void {
     for (const [subject, own] of this.#own) {
       if (own.until <= nowMs) this.#own.delete(subject);

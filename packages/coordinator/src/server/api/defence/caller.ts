@@ -8,14 +8,14 @@ const LOOPBACK = /^(?:127\.\d+\.\d+\.\d+|::1|::ffff:127\.\d+\.\d+\.\d+)$/;
 
 /**
  * The address of the nearest hop that is not one of `TM_TRUSTED_PROXIES`: Fastify reads
- * `X-Forwarded-For` from its end, and only as far as those go. A proxy that hands on what is no
- * address has told nothing, and is the caller itself.
+ * `X-Forwarded-For` from its end, and only as far as those go. A proxy that forwards an invalid
+ * address counts as the caller.
  */
 export function addressOf({ ip, socket }: Pick<FastifyRequest, 'ip' | 'socket'>): string {
   return isIP(ip) === 0 ? (socket.remoteAddress ?? ip) : ip;
 }
 
-/** Who is counted and banned. */
+/** The key under which an address is counted and banned. */
 export function subjectOf(address: string): string {
   return `address:${isIP(address) === 0 ? address : clientName(address)}`;
 }

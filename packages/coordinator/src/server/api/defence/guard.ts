@@ -1,4 +1,4 @@
-/** Who is shut out for a while: bans are in the database and hold at every coordinator. */
+/** Temporary bans, shared by all coordinators through the database. */
 import {
   banned,
   blame,

@@ -1,7 +1,7 @@
 /**
- * How much each caller has asked in the current window, for `@fastify/rate-limit`: counted here at once, and
- * added to what the other coordinators have counted, as the database had it a second ago. Windows are the same
- * for all, by the clock. While the database is away each counts for itself.
+ * The store for `@fastify/rate-limit`: each caller's local count, plus the other coordinators' counts
+ * from the database, up to a second old. Windows are aligned to the clock. During a database outage
+ * each coordinator counts alone.
  */
 import type { Logger } from 'pino';
 import { randomUUID } from 'node:crypto';
@@ -10,7 +10,7 @@ import type { Queryable } from '../../../store/database.ts';
 import { exchangeCounts } from './counts-table.ts';
 
 const EXCHANGE_MS = 1_000;
-/** Who has asked less is far from any limit, and is not worth a row. */
+/** Lower counts are far from any limit and not worth a row. */
 const WORTH_SHARING = 50;
 
 export interface Counted {
@@ -52,7 +52,7 @@ export class SharedCounts {
     return { current: own + (this.#others.get(key) ?? 0), ttl };
   }
 
-  /** Tells the others, and hears from them. */
+  /** Publishes local counts and reads the others'. */
   async exchange(): Promise<void> {
     const shared = [...this.#own].filter(([, count]) => count >= WORTH_SHARING);
     if (shared.length === 0) return;

@@ -26,7 +26,7 @@ export interface Answered {
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
 }
 
-/** Of one answer; null for a refusal. */
+/** The headers of one response; pass null for an error. */
 export function headersOf(answered: Answered | null): Record<string, { $ref: string }> {
   const names = answered === null ? [...ALWAYS, 'Retry-After' as const] : namesOf(answered);
   return Object.fromEntries(

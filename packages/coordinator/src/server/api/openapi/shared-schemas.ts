@@ -12,7 +12,7 @@ interface Union {
   }[];
 }
 
-/** A shorter one is read more easily where it stands. */
+/** Shorter schemas read better inline. */
 const SHORTEST = 90;
 
 export class SharedSchemas {

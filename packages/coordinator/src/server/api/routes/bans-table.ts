@@ -85,7 +85,7 @@ export async function selectBan(db: Queryable, id: Uuid7): Promise<StoredBan | n
   return rows[0] === undefined ? null : toStored(rows[0]);
 }
 
-/** Null if there is none; one that is over or lifted stays as it is. */
+/** Null if it does not exist. An expired or lifted ban is unchanged. */
 export async function liftBan(tx: Queryable, id: Uuid7, by: string): Promise<StoredBan | null> {
   await tx.query(
     `update ban set lifted_at = now(), lifted_by = $2

@@ -1,4 +1,4 @@
-/** Who the API does not serve for a while, and how to forgive them. */
+/** Lists and lifts API bans. */
 import {
   BanResource,
   PageOf,

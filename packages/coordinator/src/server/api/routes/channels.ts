@@ -151,7 +151,7 @@ function deleteRoute(instance: FastifyInstance, { database }: ApiContext): void 
     },
     async ({ params: { id }, actor, headers }, reply) => {
       await database.transaction(async (tx) => {
-        // Nobody comes to name it before it is gone.
+        // Prevents new references to it until it is deleted.
         await lock(tx, 'telling');
         await lockById(tx, 'channel', id);
         const stored = await requireChannel(tx, id);
@@ -184,8 +184,8 @@ function sendChannel(
 }
 
 /**
- * What stands behind the host of a webhook is its secret: anyone who has it can speak in our name. Only
- * a token that may change channels is shown it. Other kinds show references to their secrets.
+ * A webhook's path is a credential, so only tokens that may edit channels see it. Other types show
+ * references to their secrets.
  */
 function shown(channel: Channel, token: StoredToken | null): Channel {
   if (channel.type !== 'webhook') return channel;
@@ -193,7 +193,7 @@ function shown(channel: Channel, token: StoredToken | null): Channel {
   return { ...channel, url: `${new URL(channel.url).origin}/...` };
 }
 
-/** A monitor that names a channel which is gone would tell nobody, without a word. */
+/** A monitor that refers to a deleted channel would silently lose its notifications. */
 async function requireUntold(tx: Queryable, id: string): Promise<void> {
   const routing = channelsOf((await selectRouting(tx)) ?? {});
   if (routing.some(({ channel }) => channel === id)) {

@@ -1,4 +1,4 @@
-/** Whether a channel works: a message sent by hand, and the log of those that were sent. */
+/** Test notifications, and the delivery history of a channel. */
 import {
   DeliveryResource,
   PageOf,
@@ -25,7 +25,7 @@ import { limitOf, pageOf, readCursor } from '../page.ts';
 const tags = ['channels'];
 const Path = Strict({ id: Slug });
 const NUMBER_CURSOR = /^[1-9]\d{0,15}$/;
-/** Whoever pressed the button waits. */
+/** A user is waiting for the result. */
 const TEST_TIMEOUT_MS = 10_000;
 
 export function deliveryRoutes(instance: FastifyInstance, context: ApiContext): void {

@@ -1,4 +1,4 @@
-/** Deployments, told by whoever deploys, and the DORA metrics of a service. */
+/** Records deployments, and serves a service's DORA metrics. */
 import {
   DeploymentInput,
   DeploymentResource,
@@ -31,7 +31,7 @@ const tags = ['deployments'];
 const READ = { scope: 'deployments:read' as const };
 const WRITE = { scope: 'deployments:write' as const };
 
-/** How far the clock of whoever deploys may be ahead. */
+/** How far the client's clock may be ahead. */
 const MOST_AHEAD_MS = 5 * 60_000;
 const DAY_MS = 86_400_000;
 const DEFAULT_PERIOD_MS = 30 * DAY_MS;

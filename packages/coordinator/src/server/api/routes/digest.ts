@@ -1,4 +1,4 @@
-/** Who gets the weekly digest. */
+/** Recipients of the weekly digest. */
 import { TrustMonitorError, WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import type { FastifyInstance } from 'fastify';

@@ -1,4 +1,4 @@
-/** `/docs`: the document for people. One page of our own, which asks nobody but this server. */
+/** `/docs`: the API reference, as one page that loads nothing from other servers. */
 import { readFile } from 'node:fs/promises';
 import type { FastifyInstance } from 'fastify';
 import { documentOf } from '../openapi/document.ts';

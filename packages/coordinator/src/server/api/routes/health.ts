@@ -44,7 +44,7 @@ export async function healthOf(context: ApiContext): Promise<HealthResource> {
 
 type Check = HealthResource['checks'][number];
 
-/** An answer that comes later is as good as none to whoever asks. */
+/** A slower database counts as unavailable. */
 const DATABASE_LIMIT_MS = 2_000;
 
 async function checksOf(context: ApiContext): Promise<Check[]> {
@@ -68,7 +68,7 @@ async function databaseCheck({ database, cycle }: ApiContext): Promise<Check> {
   return { name: 'database', ok: away === null, detail: away ?? 'reachable' };
 }
 
-/** One that has no shard is ready all the same: others have them, and it stands by. */
+/** A coordinator without shards is still ready: it is a standby. */
 function leaseCheck({ leases: { isFresh, held } }: ApiContext): Check {
   const detail = isFresh
     ? `decides about ${held} of ${SHARD_COUNT} shards`

@@ -1,4 +1,4 @@
-/** What people do about an incident: take it in hand, say what they found, close it by hand. */
+/** Actions on an incident: acknowledge, add a note, resolve manually. */
 import {
   IncidentAckInput,
   IncidentResolveInput,
@@ -57,7 +57,7 @@ function resolveRoute(instance: FastifyInstance, context: ApiContext): void {
       },
     },
     async ({ params: { id }, body: { reason }, actor }) => {
-      // What a person says is signed, or not said.
+      // Refuse the action if it cannot be signed.
       reportKey.inForce();
       await changeSigned(context, actor, (_tx, { closings }) =>
         closings.add(id, { by: 'hand', reason }),
@@ -173,7 +173,7 @@ async function audit(
   });
 }
 
-/** It ends reminders and escalation, and whoever was notified hears of it. */
+/** Stops reminders and escalation, and informs the channels already notified. */
 async function tellOfAck(
   tx: Queryable,
   incident: StoredIncident,

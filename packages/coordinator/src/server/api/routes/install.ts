@@ -51,7 +51,8 @@ export function installRoutes(app: FastifyInstance, context: ApiContext): void {
   app.get('/install/node', options, (_request, reply) =>
     reply.type('application/octet-stream').send(createReadStream(process.execPath)),
   );
-  // The script waits for this, and has no token. The time tells a new process from the one before it.
+  // The install script polls this without a token. The time distinguishes a new process from the
+  // previous one.
   app.get<{ Params: { agent: string } }>(
     '/install/votes/:agent',
     { config: options.config, schema: { hide: true, params: Strict({ agent: Slug }) } },

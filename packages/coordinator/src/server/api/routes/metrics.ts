@@ -1,7 +1,7 @@
 /**
- * `/metrics`, for Prometheus. It names monitors and regions and tells what is down, as `read` does
- * elsewhere, so it asks for that scope; `TM_METRICS_PUBLIC=1` is for a network that keeps
- * strangers out itself. It also tells that the database is away, so it answers then.
+ * `/metrics`, for Prometheus. It reveals monitors, regions and outages, so it needs the `read` scope;
+ * `TM_METRICS_PUBLIC=1` is for trusted networks. It keeps responding during a database outage, in
+ * order to report it.
  */
 import type { FastifyInstance } from 'fastify';
 import { METRICS_TYPE } from '../../../metrics/exposition.ts';

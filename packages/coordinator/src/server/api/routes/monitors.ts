@@ -250,7 +250,7 @@ function patchRoute(app: App, context: ApiContext): void {
   );
 }
 
-/** Who only pauses or resumes changes nothing else, also of what a later default would say. */
+/** Pausing or resuming changes nothing else, even if defaults have changed since. */
 function patched(
   { definition }: StoredMonitor,
   { enabled, ...others }: Static<typeof MonitorPatch>,

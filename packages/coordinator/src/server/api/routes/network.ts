@@ -108,7 +108,7 @@ export interface Standing {
   readonly trust: ReadonlyMap<string, StoredTrust>;
   readonly quarantine: ReadonlyMap<string, RegionRecord>;
   readonly drains: Drains;
-  /** Where operators have said that regions are. */
+  /** Region locations set by operators. */
   readonly locations: ReadonlyMap<string, Coordinates>;
 }
 
@@ -122,7 +122,7 @@ async function selectStanding(db: Queryable): Promise<Standing> {
 }
 
 export function agentsOf({ keyRings, roster }: ApiContext, standing: Standing): AgentResource[] {
-  // The coordinator's own vote key is no agent's: nothing would ever be heard of one.
+  // The coordinator's vote key belongs to no agent, and would always look offline.
   const keys = keyRings.ring.standingKeysOf('agent-vote').filter((key) => !isPush(key));
   // An agent may have more than one key.
   const newest = new Map(keys.map((key) => [key.agent, key]));

@@ -25,7 +25,7 @@ const SUMMARIES = {
   start: 'A job reports that it starts',
 } as const;
 
-/** A job may send its whole output, and has reported all the same: what is kept of its two ends. */
+/** A job may send its whole output. The ping still counts, and the start and end are kept. */
 const FIRST_BYTES = 2_048;
 const LAST_BYTES = 65_536;
 

@@ -1,4 +1,7 @@
-/** A proof as a link: who may write incidents opens and closes it, and anybody who has it may look. */
+/**
+ * Proof links: created and revoked with write access to incidents, and readable by anyone with the
+ * link.
+ */
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import { readProofPage } from '@trustmonitor/evidence/node';
 import {
@@ -27,7 +30,7 @@ import { showProofLink } from './show-incident.ts';
 
 const tags = ['incidents'];
 const WRITE = { scope: 'incidents:write' as const };
-/** For people, and so no part of the API's document. */
+/** HTML pages, left out of the OpenAPI document. */
 const FOR_PEOPLE = { config: { scope: 'public' as const }, schema: { hide: true } };
 const Path = Strict({ id: Uuid7 });
 
@@ -88,7 +91,7 @@ function sharingRoutes(instance: FastifyInstance, { database, settings }: ApiCon
   );
 }
 
-/** What the page asks for stands below it, so that it works behind any prefix. */
+/** The page's resources are below its path, so it works behind any prefix. */
 function publicRoutes(instance: FastifyInstance, { database, keyRings }: ApiContext): void {
   const app = instance.withTypeProvider<TypeBoxTypeProvider>();
   const options = { ...FOR_PEOPLE, schema: { ...FOR_PEOPLE.schema, params: Path } };

@@ -1,4 +1,4 @@
-/** Where a region stands on the map: an operator's word for what its name does not say, or says wrongly. */
+/** Sets a region's location on the map, if its name implies none or a wrong one. */
 import { RegionLocationInput, Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import type { FastifyInstance } from 'fastify';

@@ -83,7 +83,7 @@ export async function writeRouting(tx: Queryable, routing: Routing, actor: Actor
   await insertAudit(tx, { ...entry, before: stored === null ? null : before, after });
 }
 
-/** An alert to nobody is worse than none. `at`: pointer of the tree. */
+/** A route to a missing channel would lose alerts silently. `at` is the tree's pointer. */
 export function requireNamedChannels(
   input: RoutingInput,
   channels: readonly { readonly id: string }[],

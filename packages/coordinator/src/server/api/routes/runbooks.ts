@@ -10,7 +10,7 @@ const FOLDER = new URL('../../../../../../docs/runbooks/', import.meta.url);
 export function runbookRoutes(app: FastifyInstance): void {
   app.get<{ Params: { file: string } }>(
     '/runbooks/:file',
-    // Pages for people, and so no part of the API's document. They hold no secrets.
+    // Documentation without secrets, left out of the OpenAPI document.
     { config: { scope: 'public' }, schema: { hide: true } },
     async ({ params: { file } }, reply) => {
       // Only names of the list become paths.

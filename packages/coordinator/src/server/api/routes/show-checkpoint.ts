@@ -24,7 +24,7 @@ export function showPlace({ index, checkpoint }: CosignedPlace): RecordLog | nul
   return { index, size, cosignedAt, witnesses: cosignatures.map(({ witness }) => witness) };
 }
 
-/** Where nobody has measured it, the last witness's word; a policy may ask for none. */
+/** If it was not measured, the time of the last cosignature. A policy may require none. */
 function cosignedMs(
   { signedAtMs, cosignedAtMs }: CosignedCheckpoint,
   cosignatures: readonly { readonly timeS: number }[],

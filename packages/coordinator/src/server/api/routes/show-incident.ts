@@ -1,4 +1,4 @@
-/** An incident as it is stored, with what was said and sent about it -> as the API shows it. */
+/** Converts a stored incident, with its notes and notifications, to its API resource. */
 import type { AlertState, Track } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
@@ -44,13 +44,13 @@ export function showIncident(
 
 export interface IncidentParts {
   readonly records: readonly StoredRecord[];
-  /** Of the records, by digest. */
+  /** The records' positions in the log, by digest. */
   readonly places: ReadonlyMap<string, CosignedPlace>;
   readonly notes: readonly IncidentNote[];
   readonly deliveries: readonly StoredDelivery[];
   /** Null before it is routed. */
   readonly alert: AlertState | null;
-  /** Of the rounds that the records rest on. */
+  /** Warnings from the rounds behind the records. */
   readonly warnings: readonly StoredWarnings[];
   /** Null where the proof is not shared. */
   readonly proofLink: ProofLink | null;
@@ -82,7 +82,7 @@ export function showIncidentDetail(incident: StoredIncident, parts: IncidentPart
   };
 }
 
-/** As whoever has it opens it. */
+/** The link as its recipients open it. */
 export function showProofLink(
   incident: Uuid7,
   { by, at }: ProofLink,

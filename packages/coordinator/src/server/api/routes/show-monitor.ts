@@ -101,7 +101,7 @@ function whyUnable(check: CheckDefinition, isOld: boolean): string {
     : `No region can run checks of type ${check.type}.`;
 }
 
-/** Of a monitor that is paused, or looks for none, nothing is known that goes on. */
+/** A monitor that is paused, or has detection off, has no ongoing anomalies. */
 export function anomaliesOf({ definition, openAnomalies }: StoredMonitor): AnomalyResource[] {
   if (!definition.enabled) return [];
   const shown = openAnomalies.filter(({ kind }) => anomalyModeOf(definition, kind) !== 'off');

@@ -1,4 +1,4 @@
-/** Silences: what nobody is notified of for a time, who wanted that, and why. */
+/** Routes for silences. */
 import {
   PageOf,
   PageQuery,

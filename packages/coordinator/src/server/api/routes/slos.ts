@@ -1,4 +1,4 @@
-/** Service level objectives: how they stand, and those about several monitors to be written. */
+/** Routes to read the status of SLOs, and to write those that span several monitors. */
 import {
   PageOf,
   PageQuery,
@@ -221,7 +221,7 @@ async function requireSlo(db: Queryable, id: string): Promise<StoredSlo> {
   return stored;
 }
 
-/** What stands in a file would come back, or change back, with the next apply. */
+/** The next apply would undo a change to an SLO from a file. */
 function requireMadeHere(stored: StoredSlo | null): void {
   if (stored === null || stored.owner === null) return;
   const { definition, owner } = stored;

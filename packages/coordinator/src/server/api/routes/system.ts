@@ -1,4 +1,4 @@
-/** How the machinery is: for `trustmonitor doctor`, and for whoever else looks after it. */
+/** System status, for `trustmonitor doctor` and operators. */
 import { SystemResource, formatTimestamp } from '@trustmonitor/protocol';
 import type { FastifyInstance } from 'fastify';
 import { within } from '@trustmonitor/timeouts';
@@ -9,7 +9,7 @@ import { COORDINATOR_VERSION } from '../../../runtime/version.ts';
 import type { ApiContext } from '../context.ts';
 import { healthOf } from './health.ts';
 
-/** What takes longer is as good as away to whoever asks. */
+/** A slower component counts as unavailable. */
 const ANSWER_LIMIT_MS = 2_000;
 
 export function systemRoutes(app: FastifyInstance, context: ApiContext): void {

@@ -115,7 +115,7 @@ async function requireToken(db: Queryable, id: Uuid7): Promise<ListedToken> {
   return stored;
 }
 
-/** Nobody gives away, or takes away, more than they have. */
+/** A token cannot grant or revoke scopes that it lacks. */
 function requireHeld(scopes: readonly string[], held: readonly string[]): void {
   const lacking = scopes.find((scope) => !covers(held, scope as Scope));
   if (lacking === undefined) return;
@@ -176,7 +176,7 @@ function isScope(scope: string): boolean {
   return scope === 'admin' || scope === 'read' || scope.includes(':');
 }
 
-/** Without one nobody could make another. */
+/** Without an admin token, no new token could be created. */
 async function requireAnotherAdmin(tx: Queryable, token: ListedToken): Promise<void> {
   const isLasting = token.scopes.includes('admin') && token.expiresAt === null;
   if (!isLasting || token.revokedAt !== null) return;

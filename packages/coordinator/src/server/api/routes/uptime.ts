@@ -15,7 +15,7 @@ import { Instant, instantOf } from '../page.ts';
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
-/** Rolling up the last minutes takes about so long. */
+/** The approximate lag of rollups. */
 const ROLLING_MS = 2 * MINUTE_MS;
 
 const Query = Strict({

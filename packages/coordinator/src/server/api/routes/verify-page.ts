@@ -5,7 +5,7 @@ import type { FastifyInstance } from 'fastify';
 export function verifyPageRoutes(app: FastifyInstance): void {
   app.get(
     '/verify',
-    // A page for people, and so no part of the API's document.
+    // An HTML page, left out of the OpenAPI document.
     { config: { scope: 'public' }, schema: { hide: true } },
     async (_request, reply) =>
       reply

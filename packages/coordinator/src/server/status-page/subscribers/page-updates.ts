@@ -1,9 +1,9 @@
 /**
- * Sends what happens on a status page to those who subscribed to it.
+ * Sends a status page's updates to its subscribers.
  *
- * Each subscriber has a mark: what happened until then was sent. It moves on once the receiver has accepted the
- * messages, so that none is lost; after a crash in between one may come twice. What is younger than `BLIP_MS`
- * waits, so that an outage which is over by then, and about which nobody wrote, bothers nobody.
+ * Each subscriber has a cursor, which advances once the receiver accepts the messages: none is lost,
+ * but a crash may duplicate one. Events wait for `BLIP_MS`, so a shorter outage without a public
+ * update sends nothing.
  */
 import type { StatusPage } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -34,7 +34,7 @@ const MOST_INCIDENTS = 100;
 interface UpdatesParts extends DeliveryParts {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Address of the coordinator, as people know it. */
+  /** The coordinator's public URL. */
   readonly publicUrl: string;
   readonly settleMs?: number;
 }

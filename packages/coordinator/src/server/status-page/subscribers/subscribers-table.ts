@@ -1,16 +1,16 @@
-/** Who gets the updates of a status page. */
+/** The subscribers of status pages. */
 import type { PageSubscriber } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../store/database.ts';
 import type { Destination } from './destination.ts';
 
-/** Others can type anybody's address: it gets one confirmation in so long, and a page has only so many open. */
+/** Anyone can enter any address, so confirmations are limited per address and per page. */
 const ASK_AGAIN = '1 hour';
 const MOST_PENDING = 500;
 const PENDING_FOR = '2 days';
 /** About 20 hours of trying. */
 const MOST_FAILURES = 48;
 
-/** The secret of whom a confirmation is to be sent to; null where none is. */
+/** The secret for the confirmation to send; null if none is due. */
 export async function requestSubscription(
   tx: Queryable,
   page: string,
@@ -34,7 +34,7 @@ export async function requestSubscription(
   return rows[0]?.secret ?? null;
 }
 
-/** False for a secret that nobody has. */
+/** False for an unknown secret. */
 export async function confirmSubscription(
   db: Queryable,
   page: string,
@@ -86,7 +86,7 @@ export async function markSent(db: Queryable, secret: string, until: Date): Prom
   );
 }
 
-/** Who cannot be reached for days is no subscriber any more. */
+/** A subscriber who is unreachable for days is removed. */
 export async function markUnreachable(db: Queryable, secret: string): Promise<void> {
   await db.query(
     `update status_page_subscriber

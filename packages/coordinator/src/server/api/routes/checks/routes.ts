@@ -1,4 +1,4 @@
-/** `POST /v1/checks`: a check that is run once, and told as it goes. */
+/** `POST /v1/checks`: runs a check once and streams its progress. */
 import {
   CheckEvent,
   CheckInput,
@@ -87,9 +87,9 @@ export function checkRoutes(instance: FastifyInstance, context: ApiContext): voi
 }
 
 /**
- * With `secretsOf` the check keeps secrets of a stored monitor as a new revision of it would: each
- * goes only where it was written for (`openSecrets`). So it tells nobody more than saving that
- * revision would, and whoever may save one may run this.
+ * With `secretsOf`, the check reuses a stored monitor's secrets as a new revision would: each goes
+ * only to its original destination (`openSecrets`). It reveals no more than saving that revision, and
+ * needs the same permission.
  */
 async function prepare(
   { secretsOf, ...body }: CheckInput,
@@ -112,7 +112,7 @@ async function prepare(
   const able = named.filter(({ region }) => !unable.has(region));
   // As in rounds: where no region is able, all are asked, and say so.
   const members = able.length > 0 ? able : named;
-  // Who names a region that is drained wants to see whether it is well again.
+  // A drained region can be named explicitly, to test whether it works again.
   const unaware = roster.unaware(check.type);
   const asked = members.filter(
     ({ region }) =>

@@ -1,4 +1,4 @@
-/** The web console at `/`: files that anybody may read; what they show, the API lets them read. */
+/** The web console at `/`. Its files are public; the API protects the data. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { ConsoleSite, type SiteFile } from './site.ts';
@@ -43,7 +43,7 @@ export function consoleRoutes(app: FastifyInstance): void {
       const { headers, url } = request;
       // A program that follows a link of a message with its token wants what the page shows.
       const resource = path.endsWith('/*') ? `/v1${url}` : LINKED[path];
-      // Proxies in front of the console send credentials of their own.
+      // Proxies in front of the console may send their own credentials.
       if (resource !== undefined && /^bearer +tm_/i.test(headers.authorization ?? '')) {
         return reply.redirect(resource, 307);
       }

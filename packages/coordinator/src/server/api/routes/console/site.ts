@@ -40,7 +40,10 @@ export class ConsoleSite {
     this.#folder = folder;
   }
 
-  /** What keeps its name, such as `index.html`. Read and compressed once for each build: anybody can ask for it. */
+  /**
+   * A file with a stable name, such as `index.html`. It is public, so it is read and compressed only
+   * once per build.
+   */
   async page(name: string): Promise<SiteFile | null> {
     const url = new URL(name, this.#folder);
     const known = await stat(url).catch(() => null);
@@ -61,7 +64,7 @@ export class ConsoleSite {
     const known = this.#assets.get(name);
     if (known !== undefined) return known;
     const file = read(new URL(`assets/${name}`, this.#folder), extension);
-    // What is not there may come with the next build, and anybody can ask for it.
+    // Do not cache misses: the next build may add the file, and anyone can request any name.
     if ((await file) !== null) this.#assets.set(name, file);
     return file;
   }

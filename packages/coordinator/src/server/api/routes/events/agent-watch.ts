@@ -1,4 +1,4 @@
-/** Tells once, whichever coordinator is first to see it, that nothing is connected an agent. */
+/** Emits one event for a lost agent, from whichever coordinator notices first. */
 import { formatTimestamp } from '@trustmonitor/protocol';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../../../fleet/lost.ts';
 import type { Clock } from '../../../../runtime/clock.ts';

@@ -21,7 +21,7 @@ export type Listener = (events: readonly NumberedEvent[]) => void;
 export class EventFeed {
   readonly #database: Database;
   readonly #log: Logger;
-  /** With the next row that each is to be told of. */
+  /** Each listener, with the next row to send it. */
   readonly #listeners = new Map<Listener, number>();
   #timer: NodeJS.Timeout | null = null;
   #closed = false;
@@ -32,8 +32,8 @@ export class EventFeed {
   }
 
   /**
-   * Tells `listener` everything from row `from` on; returns how to stop. Who is far behind holds
-   * up the others, so they catch up by `readFrom` before they come here.
+   * Sends `listener` every row from `from` on, and returns a function to unsubscribe. A listener far
+   * behind delays the others, so catch up with `readFrom` first.
    */
   listen(from: number, listener: Listener): () => void {
     this.#listeners.set(listener, from);

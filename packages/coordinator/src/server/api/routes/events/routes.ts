@@ -1,4 +1,4 @@
-/** `GET /v1/events`: what happens, as it is committed, to whoever listens. */
+/** `GET /v1/events`: streams events as they are committed. */
 import { LIVE_EVENT_TYPES, LiveEvent, Slug, Strict } from '@trustmonitor/protocol';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import type { FastifyInstance } from 'fastify';

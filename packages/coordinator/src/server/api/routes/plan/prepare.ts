@@ -155,7 +155,7 @@ function prepareEach<Input, Prepared>(
   });
 }
 
-/** Of the plan as a whole: monitors may depend on others of it. */
+/** Checks the plan as a whole, since its monitors may depend on each other. */
 async function faultsOfDependencies(
   prepared: readonly PreparedMonitor[],
   plan: PlanInput,

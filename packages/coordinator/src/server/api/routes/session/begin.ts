@@ -17,7 +17,7 @@ export interface BegunSession {
   readonly endsAt: Date;
 }
 
-/** Begins a session that stands for `token`. `how`: for the audit log. */
+/** Starts a session with the permissions of `token`. `how` goes to the audit log. */
 export async function beginSession(
   tx: Queryable,
   token: StoredToken,

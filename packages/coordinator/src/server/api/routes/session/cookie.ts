@@ -2,8 +2,9 @@
 import type { FastifyRequest } from 'fastify';
 
 /**
- * Browsers take a `__Host-` name only over https, with `Secure` and without a domain. So over https only
- * that name is read: a page of another subdomain can plant the plain one, with the session of somebody else.
+ * Browsers take a `__Host-` name only over https, with `Secure` and without a domain. So over https
+ * only that name is read: a page of another subdomain can plant the plain one, with another user's
+ * session.
  */
 const nameOf = (name: string, isSecure: boolean): string => (isSecure ? `__Host-${name}` : name);
 const SESSION = 'tm_session';
@@ -38,7 +39,7 @@ export function pendingCookie(sealed: string, seconds: number, isSecure: boolean
   return `${nameOf(SIGN_IN, isSecure)}=${sealed}; Path=/; Max-Age=${seconds}; HttpOnly; SameSite=Lax${secure}`;
 }
 
-/** Of each request by itself: the same API may be asked through a proxy, and on its own machine without. */
+/** Decided per request: the API may be reached both through a proxy and directly. */
 export function isOverHttps(
   { protocol, host }: Pick<FastifyRequest, 'protocol' | 'host'>,
   publicUrl: string,

@@ -1,12 +1,11 @@
 /**
- * A browser sends its cookies with whatever it is made to send, so what a cookie authorises must come
- * from a page of ours. `SameSite=Strict` sees to that in part; a page on another port or subdomain is
- * of the same site all the same.
+ * CSRF protection: a request authorised by a cookie must come from our own origin. `SameSite=Strict`
+ * is not enough, since other ports and subdomains count as the same site.
  */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 
-/** A page of another origin cannot set it without being allowed to, and nobody is. */
+/** Another origin cannot set this header without CORS permission, which none has. */
 const CONSOLE_HEADER = 'x-trustmonitor-console';
 
 /** Throws `auth.forbidden` for a write that is not known to come from a page of this origin. */

@@ -1,4 +1,4 @@
-/** Who can open a private page: visitors who know its password, or who are signed in to the console. */
+/** Access to a private page: by its password, or by a console session. */
 import { covers } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { hashToken, isWellFormed } from '../../../../runtime/token.ts';

@@ -15,7 +15,7 @@ export function statusPageRoutes(app: FastifyInstance, api: ApiContext): void {
   definitionRoutes(app, context);
   subscriberRoutes(app, context);
   serveDomains(app, context);
-  // A scope of their own: the API takes no HTML forms.
+  // A separate Fastify scope, since the API accepts no HTML forms.
   void app.register((visited, _options, done) => {
     readForms(visited);
     fileRoutes(visited, context);
