@@ -3,7 +3,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { Journal } from './kernel/journal.ts';
 import { runPlan, type Outcome } from './run.ts';
-import { SCENARIOS, type ScenarioName } from './scenario/scenarios.ts';
+import { SCENARIOS, largeNetwork, type ScenarioName } from './scenario/scenarios.ts';
 import { EXPERIMENTS } from './stats/experiments.ts';
 import { DEFAULT_ROUNDS, isExperiment, runExperiments } from './stats/run.ts';
 
@@ -15,10 +15,12 @@ const USAGE = `npm run sim -- [--scenario ${Object.keys(SCENARIOS).join('|')}] [
 
        npm run sim -- --stats all|${Object.keys(EXPERIMENTS).join('|')} [--seed N] [--rounds M]
        npm run sim -- --long
+       npm run sim -- --monitors 200000 [--seed N]
 
 --seed N    the first seed (default 1)
 --rounds M  how many seeds, from N on (default 100; 1 replays one); with --stats, how many rounds
             of the engine (default ${DEFAULT_ROUNDS})
+--monitors  one run with so many monitors on four coordinators, whose shards are split on the way
 --long      every scenario over 1,000 seeds, each run twice, and every experiment over 10^8 rounds`;
 
 export function main(args: readonly string[]): number {
@@ -28,6 +30,7 @@ export function main(args: readonly string[]): number {
       scenario: { type: 'string' },
       seed: { type: 'string', default: '1' },
       rounds: { type: 'string' },
+      monitors: { type: 'string' },
       stats: { type: 'string' },
       long: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
@@ -38,11 +41,29 @@ export function main(args: readonly string[]): number {
     return 0;
   }
   const seed = Number(values.seed);
+  if (values.monitors !== undefined) return runLarge(seed, Number(values.monitors));
   if (values.long) return runLong(seed);
   if (values.stats !== undefined) return runStats(values.stats, seed, values.rounds);
   const count = Number(values.rounds ?? DEFAULT_SEEDS);
   const names = values.scenario === undefined ? scenarioNames() : [values.scenario];
   return names.every((name) => runScenario(name, seed, count) !== null) ? 0 : 1;
+}
+
+function runLarge(seed: number, monitors: number): number {
+  if (!Number.isInteger(monitors) || monitors < 1_000) {
+    print(`--monitors must be a whole number of 1000 or more\n\n${USAGE}`);
+    return 1;
+  }
+  const { breach, events, rounds, shares, incidents, detectionMs } = runPlan(
+    largeNetwork(seed, monitors),
+    seed,
+  );
+  print(
+    `${monitors} monitors, shards held ${shares.join(' + ')}: ${events} events, ${rounds} rounds, ` +
+      `${incidents} incidents, detection p50 ${quantile(detectionMs, 0.5)} ms, ` +
+      `at most ${quantile(detectionMs, 1)} ms, ${breach?.error.message ?? 'no breach'}`,
+  );
+  return breach === null ? 0 : 1;
 }
 
 /** What docs/benchmarks/accuracy.md holds; takes hours. */

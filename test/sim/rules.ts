@@ -2,6 +2,8 @@
 export interface Rules {
   /** A deciding transaction checks its epochs. */
   readonly fencing: boolean;
+  /** A split raises the epoch of the shard that it divides. */
+  readonly fencesSplits: boolean;
   /** (round, agent, attempt) is unique. */
   readonly uniqueResults: boolean;
   /** A monitor has at most one open incident. */
@@ -26,6 +28,7 @@ export interface Rules {
 
 export const ALL_RULES: Rules = {
   fencing: true,
+  fencesSplits: true,
   uniqueResults: true,
   oneOpenIncident: true,
   knowsTurns: true,

@@ -9,6 +9,9 @@ export interface Outcome {
   readonly events: number;
   /** Over the journal: equal for equal seeds. */
   readonly hash: string;
+  readonly rounds: number;
+  /** How many shards each coordinator holds in the end. */
+  readonly shares: readonly number[];
   readonly incidents: number;
   /** Milliseconds from outages to their incidents. */
   readonly detectionMs: readonly number[];
@@ -26,6 +29,8 @@ export function runPlan(plan: Plan, seed: number, rules: Rules = ALL_RULES): Out
     seed,
     events,
     hash: journal.hash,
+    rounds: world.store.rounds.size,
+    shares: world.coordinators.map(({ shards }) => shards.length),
     incidents: world.store.incidents.size,
     detectionMs: world.detection.delays,
     moves: world.moves,

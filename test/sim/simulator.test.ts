@@ -46,6 +46,12 @@ test('opens nothing while processes stand still under targets that answer in tim
   expect(outcomes.map(({ incidents }) => incidents)).toEqual(outcomes.map(() => 0));
 });
 
+test('shares the work among more than 16 coordinators once shards were split', () => {
+  const outcome = runPlan(SCENARIOS.growth(2), 2);
+  expect(told(outcome)).toBeNull();
+  expect(outcome.shares).toEqual(times(20, () => 2));
+});
+
 test('a seed is a run: the same log, to the last line', () => {
   const [first, again] = [1, 2].map(() => seeds(20, 6).map((seed) => shortRun(seed).hash));
   expect(again).toEqual(first);
@@ -71,6 +77,7 @@ const BROKEN: readonly {
     invariants: ['I6'],
     faults: times(3, (who) => fault('coordinator-cut-from-store', 30_000 + who, 25_000, who)),
   },
+  { rules: ['fencesSplits'], invariants: ['I10'], scenario: 'growth' },
   { rules: ['uniqueResults'], invariants: ['I1'], faults: [fault('storm', 20_000, 20_000)] },
   { rules: ['receiptsAfterCommit'], invariants: ['I1'], faults: [] },
   {

@@ -79,6 +79,9 @@ export class World {
       this.sim.after(chance.below(1_000), party, 'starts', () => this.start(party));
     }
     schedule(this, plan.faults);
+    for (const atMs of plan.splitsAtMs ?? []) {
+      this.sim.after(atMs, null, 'split', () => tables.leases.split(rules.fencesSplits));
+    }
     if (plan.endsSteady && plan.noise.loss > 0) {
       this.sim.after(plan.durationMs - SETTLED_MS, null, 'noise is over', () => this.#quieten());
     }
@@ -155,10 +158,12 @@ function watchOf(planned: PlannedMonitor, index: number): Watch {
 
 /** Monitors of these shards, as the store has them. */
 export function monitorsIn(world: World, shards: readonly number[]): StoredMonitor[] {
+  const { leases } = world.store;
   return [...world.watches.values()]
-    .filter(({ stored }) => shards.includes(stored.shard))
+    .filter(({ stored }) => shards.includes(leases.shardOf(stored.definition.id)))
     .map(({ stored }) => ({
       ...stored,
+      shard: leases.shardOf(stored.definition.id),
       state: world.store.stateOf(stored.definition.id),
       lastRoundAt: world.store.lastRoundAtOf(stored.definition.id),
     }));

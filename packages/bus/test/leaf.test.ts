@@ -15,7 +15,6 @@ import {
   type Bus,
 } from '@trustmonitor/bus';
 import {
-  SHARD_COUNT,
   agentPermissions,
   beatSubject,
   coordinatorPermissions,
@@ -74,7 +73,7 @@ beforeAll(async () => {
   const binary = await testNatsBinary();
   const trust = await brokerTrustOf(seeds, 'acme');
   await writeFile(join(folder, 'trust.conf'), renderTrust(trust).join('\n'));
-  const leaf = await client('leaf-eu', leafPermissions('eu', ['eu-1', 'eu-2']));
+  const leaf = await client('leaf-eu', leafPermissions('eu', ['eu-1', 'eu-2'], 256));
   const creds = join(folder, 'leaf.creds');
   await writeFile(creds, credentialFile(leaf.credential, leaf.seed));
   const account = trust.accounts[0]!.publicKey;
@@ -109,7 +108,7 @@ test('what agents behind it say and hear passes; what agents of other regions do
 
   stranger.publish(resultSubject(3, 'us-1'), bytes('x'));
   await stranger.flush();
-  const shards = Array.from({ length: SHARD_COUNT }, (_, shard) => resultSubject(shard, 'eu-1'));
+  const shards = Array.from({ length: 256 }, (_, shard) => resultSubject(shard, 'eu-1'));
   for (const subject of shards) agent.publish(subject, bytes('x'));
   const said = [jobSubject('us'), jobSubject('eu'), witnessSubject('eu-1'), seenSubject].concat(
     receiptSubject('eu-1'),

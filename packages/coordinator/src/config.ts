@@ -3,7 +3,7 @@ import type { TrustSettings } from './server/tls-settings.ts';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
-import { decodeText, readAll } from '@trustmonitor/protocol';
+import { SHARD_CHOICES, SHARD_COUNT, decodeText, readAll } from '@trustmonitor/protocol';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
 import type { DeadManSettings } from './self-monitoring/dead-man.ts';
 import { readAuthorityUrls } from './evidence/timestamps/setting.ts';
@@ -60,6 +60,8 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly adminTokenFile: string;
   /** Key that encrypts monitors' secrets at rest; made at the first start. */
   readonly secretKeyFile: string;
+  /** The network grows to so many shards; it never shrinks. */
+  readonly shards: number;
   readonly retention: Retention;
   readonly metrics: MetricsSettings;
   readonly remoteWrite: RemoteWriteSettings | null;
@@ -119,6 +121,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     adminTokenFile,
     secretKeyFile: () =>
       given(env, 'TM_SECRET_KEY_FILE') ?? join(dirname(adminTokenFile()), 'secret.key'),
+    shards: () => Number(oneOf(env, 'TM_SHARDS', SHARD_CHOICES, `${SHARD_COUNT}`)),
     retention: () =>
       readAll({
         rawDays: () => days(env, 'TM_RETENTION_RAW_DAYS', 14),

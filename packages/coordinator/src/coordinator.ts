@@ -155,6 +155,7 @@ async function start(
     {
       ...{ clock, log, push, duties, drains, roster, network, databaseUrl, leaseTimes },
       links: linksOf(config),
+      shards: config.shards,
       onAlert: () => router.wake(),
       onCommitted: watchCommits(newest, common, closing),
       onDecided: (decisions) => tracer.observe(decisions, clock()),

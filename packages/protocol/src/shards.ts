@@ -1,22 +1,38 @@
-/** Monitors fall into a fixed number of shards; a shard is the unit of ownership. */
+/**
+ * Monitors fall into shards, the units of ownership, by linear hashing: one more shard takes half of the
+ * monitors of one other, and nothing else moves.
+ */
 import type { Monitor } from './monitor.ts';
 
+/** What a network starts with. These shards always exist. */
 export const SHARD_COUNT = 16;
 
+/** What a network can be set to: at powers of two all shards have the same size. */
+export const SHARD_CHOICES: readonly string[] = ['16', '32', '64', '128', '256'];
+
 /**
- * Whoever owns this shard has the duties that exist once, too. The votes on heartbeat monitors
+ * The owner of this shard also has the duties that exist once. The votes on heartbeat monitors
  * are one of them, so these monitors are all in it.
  */
 export const DUTY_SHARD = 0;
 
-export function shardOfMonitor({ id, check }: Pick<Monitor, 'id' | 'check'>): number {
-  return check.type === 'heartbeat' ? DUTY_SHARD : shardOf(id);
+export function shardOfMonitor(
+  { id, check }: Pick<Monitor, 'id' | 'check'>,
+  count: number,
+): number {
+  return check.type === 'heartbeat' ? DUTY_SHARD : shardOf(id, count);
 }
 
-/** FNV-1a (32 bit) of the monitor's id: stable across versions and cheap. */
-export function shardOf(monitor: string): number {
-  return fnv1a(monitor) % SHARD_COUNT;
+/** Among `count` shards, by FNV-1a (32 bit) of the monitor's id: stable across versions and cheap. */
+export function shardOf(monitor: string, count = SHARD_COUNT): number {
+  const shard = fnv1a(monitor) % (2 * highestBit(count));
+  return shard < count ? shard : parentOfShard(shard);
 }
+
+/** The shard that is split to make this one. */
+export const parentOfShard = (shard: number): number => shard - highestBit(shard);
+
+const highestBit = (value: number): number => 2 ** (31 - Math.clz32(value));
 
 /** Also spreads the start offsets of monitors over their interval. */
 export function fnv1a(text: string): number {

@@ -84,8 +84,12 @@ export function agentPermissions(agent: string, region: string): Permissions {
  * publish, so results are listed shard by shard. And nats-server 2.9 looks for a queue's subscription
  * under its subject and its queue as if they were one subject, of one token more.
  */
-export function leafPermissions(region: string, agents: readonly string[]): Permissions {
-  const shards = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
+export function leafPermissions(
+  region: string,
+  agents: readonly string[],
+  shardCount = SHARD_COUNT,
+): Permissions {
+  const shards = Array.from({ length: shardCount }, (_, shard) => shard);
   return {
     publish: agents.flatMap((agent) => [
       ...shards.map((shard) => resultSubject(shard, agent)),

@@ -9,6 +9,7 @@ export const INVARIANTS = {
   I7: 'after healing, everything is steady and nothing piles up',
   I8: 'while much of the fleet fails at once, what opens rests on canaries that were asked again',
   I9: 'a region that was known to be in quarantine is not counted',
+  I10: 'each monitor is decided about by the owner of its shard alone, and still checked in the end',
   detection: 'an outage of a healthy network is found within 1.5 intervals and 5 s',
 } as const;
 export type Invariant = keyof typeof INVARIANTS;

@@ -6,12 +6,11 @@
  * longer, and is one there still. It begins when a monitor waits to open, and holds from the time by
  * which every coordinator must have noticed.
  */
-import { shardOf } from '@trustmonitor/protocol';
 import type { ClosedRound, MonitorState } from '@trustmonitor/quorum';
 import type { About, IncidentEffect } from '../../../packages/coordinator/src/loop/decide.ts';
 import type { Holder } from '../model/lease-table.ts';
 import type { Notary } from '../model/notary.ts';
-import type { Store } from '../model/store.ts';
+import type { Store, Writes } from '../model/store.ts';
 import { Breach } from './breach.ts';
 
 const WINDOW_MS = 50_000;
@@ -31,6 +30,8 @@ export class FleetCheck {
   readonly #notary: Notary;
   readonly #holders: ReadonlyMap<number, Holder>;
   readonly #flips = new Map<string, Flip>();
+  /** Monitors that ever failed: no others can have flipped. */
+  readonly #suspects = new Set<string>();
 
   constructor(notary: Notary, holders: ReadonlyMap<number, Holder>) {
     this.#notary = notary;
@@ -38,7 +39,10 @@ export class FleetCheck {
   }
 
   /** After each transaction of a coordinator. */
-  committed(owner: string, nowMs: number, store: Store): void {
+  committed({ owner, decisions }: Writes, nowMs: number, store: Store): void {
+    for (const [id, { state }] of decisions.states) {
+      if (state.incident !== null || state.streak?.towards === 'down') this.#suspects.add(id);
+    }
     const before = this.#flips.get(owner);
     const isKnown = before !== undefined && nowMs - before.seenMs <= GAP_MS;
     const { isFlip, isWaiting } = this.#count(owner, nowMs, store);
@@ -75,14 +79,19 @@ export class FleetCheck {
 
   #count(owner: string, nowMs: number, store: Store): { isFlip: boolean; isWaiting: boolean } {
     const since = nowMs - WINDOW_MS;
-    const own = [...store.states].filter(
-      ([monitor]) => this.#holders.get(shardOf(monitor))?.owner === owner,
-    );
-    const settled = own.map(([, state]) => state).filter(({ standing }) => standing !== null);
+    const isCounted = (monitor: string): boolean =>
+      (store.stateOf(monitor)?.standing ?? null) !== null &&
+      this.#holders.get(store.leases.shardOf(monitor))?.owner === owner;
+    const settled = [...this.#suspects].filter(isCounted).flatMap((id) => store.stateOf(id) ?? []);
     const waiting = settled.filter((state) => isWaitingSince(state, since));
     const open = settled.filter(({ incident }) => (incident?.openedAt ?? -Infinity) >= since);
     const flipped = waiting.length + open.length;
-    const isFlip = flipped >= LEAST && flipped > settled.length * SHARE;
+    let isFlip = flipped >= LEAST;
+    let all = 0;
+    for (const monitor of store.states.keys()) {
+      if (!isFlip) break;
+      if (isCounted(monitor)) isFlip = flipped > ++all * SHARE;
+    }
     return { isFlip, isWaiting: waiting.length > 0 };
   }
 }

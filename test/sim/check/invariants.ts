@@ -11,7 +11,7 @@ import type { Simulation } from '../kernel/simulation.ts';
 import type { Holder } from '../model/lease-table.ts';
 import type { Notary, SealedBatch } from '../model/notary.ts';
 import type { OutboxRow } from '../model/outbox.ts';
-import type { Committed, Inserted, Store } from '../model/store.ts';
+import type { Committed, Inserted, Store, Writes } from '../model/store.ts';
 import { Breach } from './breach.ts';
 import { FleetCheck } from './fleet.ts';
 import { RegionCheck } from './regions.ts';
@@ -64,13 +64,14 @@ export class Invariants {
 
   committed({ writes, inserted, incidents }: Committed): void {
     this.#guard(() => this.#checkEpochs(writes.owner, writes.epochs));
+    this.#guard(() => this.#checkShards(writes));
     for (const row of inserted) this.#guard(() => this.#checkRow(row));
     for (const step of incidents) this.#guard(() => this.#checkStep(step));
     const { now } = this.#sim;
     for (const step of incidents) {
       this.#guard(() => this.#fleet.stepDecided(step, writes.owner, now, this.#store));
     }
-    this.#fleet.committed(writes.owner, now, this.#store);
+    this.#fleet.committed(writes, now, this.#store);
   }
 
   receipted(receipt: Receipt, sealed: SealedBatch | undefined): void {
@@ -105,6 +106,15 @@ export class Invariants {
         'I6',
         `${owner} wrote in shard ${shard} under epoch ${epoch}; it is ${latest?.owner ?? 'nobody'}'s under ${latest?.epoch ?? 0}`,
       );
+    }
+  }
+
+  #checkShards({ owner, epochs, decisions }: Writes): void {
+    for (const { watched } of decisions.rounds) {
+      const { id } = watched.definition;
+      const shard = this.#store.leases.shardOf(id);
+      if (epochs.has(shard)) continue;
+      throw new Breach('I10', `${owner} decided about ${id} without the lease of shard ${shard}`);
     }
   }
 

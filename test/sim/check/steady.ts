@@ -8,13 +8,22 @@ export const SETTLED_MS = 60_000;
 export function requireSteady(world: World): void {
   requireEmptySpools(world);
   requireDelivered(world);
-  for (const monitor of world.watches.keys()) requireTruth(world, monitor);
+  for (const monitor of world.watches.keys()) {
+    requireTruth(world, monitor);
+    requireChecked(world, monitor);
+  }
 }
 
-function requireEmptySpools({ agents, coordinators }: World): void {
+function requireChecked({ store, sim }: World, monitor: string): void {
+  const idleMs = sim.now - (store.lastRoundAtOf(monitor)?.getTime() ?? 0);
+  if (idleMs > SETTLED_MS) throw new Breach('I10', `${monitor} had no round for ${idleMs} ms`);
+}
+
+function requireEmptySpools({ agents, coordinators, watches }: World): void {
+  // Some batches are always in flight, and more with more monitors.
+  const inFlight = 4 + Math.floor(watches.size / 20_000);
   for (const { name, spooled } of agents) {
-    // A batch or two may just be in progress.
-    if (spooled > 4) throw new Breach('I7', `${name} still has ${spooled} batches`);
+    if (spooled > inFlight) throw new Breach('I7', `${name} still has ${spooled} batches`);
   }
   for (const { name, backlog } of coordinators) {
     if (backlog > 100) throw new Breach('I7', `${name} still has ${backlog} batches to take in`);

@@ -2,7 +2,6 @@
  * The shards that one life of a coordinator holds, with their monitors: what `lease/keeper.ts` and
  * `lease/tenancy.ts` do, with the waiting taken out.
  */
-import { shardOf } from '@trustmonitor/protocol';
 import type { Clock } from '../../../packages/coordinator/src/runtime/clock.ts';
 import {
   BrokerLink,
@@ -105,7 +104,9 @@ export class Holding {
       done();
       for (const shard of fresh) this.#shards.set(shard, held.get(shard) ?? 0);
       for (const stored of monitors) {
-        if (fresh.includes(shardOf(stored.definition.id))) watchList.watch(stored, clock());
+        if (!fresh.includes(stored.shard)) continue;
+        watchList.forget(stored.definition.id);
+        watchList.watch(stored, clock());
       }
       onLoaded();
     });

@@ -1,5 +1,5 @@
 /** The tables `shard` and `coordinator`, and the transaction in which a coordinator keeps both. */
-import { SHARD_COUNT } from '@trustmonitor/protocol';
+import { SHARD_COUNT, parentOfShard, shardOf } from '@trustmonitor/protocol';
 import type { BrokerState } from '../../../packages/coordinator/src/lease/broker-link.ts';
 import { planLeases, type LeaseRow } from '../../../packages/coordinator/src/lease/plan.ts';
 
@@ -28,6 +28,22 @@ export class LeaseTable {
       epoch: 0,
       expiresAtMs: nowMs,
     }));
+  }
+
+  shardOf(monitor: string): number {
+    return shardOf(monitor, this.#leases.length);
+  }
+
+  /** The transaction of `split-table.ts`. */
+  split(isFenced: boolean): void {
+    const child = this.#leases.length;
+    const parent = this.#leases[parentOfShard(child)];
+    if (parent === undefined) throw new RangeError(`shard ${child} has no parent`);
+    const epoch = parent.epoch + Number(isFenced);
+    for (const shard of [parent.shard, child]) {
+      this.#put({ ...parent, shard, epoch });
+      if (parent.owner !== null) this.#holders.set(shard, { epoch, owner: parent.owner });
+    }
   }
 
   holds(owner: string, shard: number, epoch: number): boolean {

@@ -24,6 +24,8 @@ export interface Plan {
   readonly weather: Weather;
   readonly noise: RegionNoise;
   readonly faults: readonly Fault[];
+  /** When one more shard is added, in milliseconds after the run begins. */
+  readonly splitsAtMs?: readonly number[];
   readonly durationMs: number;
   /** Whether the end is long enough after the last fault for everything to be steady. */
   readonly endsSteady: boolean;

@@ -191,6 +191,47 @@ function pauses(seed: number): Plan {
   };
 }
 
+/** 16 shards become 40 under 20 coordinators, while everything else goes wrong too. */
+function growth(seed: number): Plan {
+  const rng = new Rng(seed, 'growth');
+  const plan = chaos(seed);
+  return {
+    ...plan,
+    coordinators: 20,
+    monitors: [...plan.monitors, ...drawMonitors(rng, FAULTS_END_MS)],
+    splitsAtMs: Array.from({ length: 24 }, () => 20_000 + rng.below(60_000)),
+  };
+}
+
+/** Very many monitors at 30 s on four coordinators. 16 shards become 32, and then 100 targets go down. */
+export function largeNetwork(seed: number, monitors: number): Plan {
+  const rng = new Rng(seed, 'plan');
+  const input = monitor('one of many', { mode: 'rotate', interval: '30s', timeout: '10s' });
+  const outage = (): Spell => ({
+    kind: 'down',
+    from: 70_000 + rng.below(10_000),
+    to: 600_000,
+    regions: null,
+  });
+  return {
+    ...BASE,
+    regions: 3,
+    agentsPerRegion: 4,
+    coordinators: 4,
+    weather: CALM,
+    monitors: Array.from({ length: monitors }, (_, i) => ({
+      input,
+      spells: i < 100 ? [outage()] : [],
+      isSilentWhenDown: false,
+    })),
+    faults: [],
+    splitsAtMs: Array.from({ length: 16 }, (_, i) => 60_000 + 250 * i),
+    durationMs: 145_000,
+    endsSteady: true,
+    isHealthy: true,
+  };
+}
+
 /** So many that each of two coordinators has enough of them. */
 const FLEET = 48;
 
@@ -202,8 +243,13 @@ const BASE = {
   noise: QUIET,
 } as const;
 
-export const SCENARIOS = { healthy, chaos, noise, fleet, wrong, pauses } as const satisfies Record<
-  string,
-  (seed: number) => Plan
->;
+export const SCENARIOS = {
+  healthy,
+  chaos,
+  noise,
+  fleet,
+  wrong,
+  pauses,
+  growth,
+} as const satisfies Record<string, (seed: number) => Plan>;
 export type ScenarioName = keyof typeof SCENARIOS;

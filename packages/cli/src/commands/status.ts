@@ -37,7 +37,9 @@ async function registered(api: ApiClient): Promise<Registered[]> {
   return (system?.stored?.replicas ?? []).map(({ name, connected, shards }) => ({
     name,
     ready: connected,
-    detail: connected ? `decides about ${shards} of 16 shards` : 'does not reach the broker',
+    detail: connected
+      ? `decides about ${shards} ${shards === 1 ? 'shard' : 'shards'}`
+      : 'does not reach the broker',
   }));
 }
 

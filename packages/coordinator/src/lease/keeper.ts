@@ -58,8 +58,6 @@ const MARGIN = 0.1;
 /** One that is silent for this part of a lease is not given anything. */
 const LIVE = 0.5;
 
-const ALL_SHARDS = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
-
 export interface KeeperParts {
   /** Its own connection: a renewal must not wait for decisions. */
   readonly database: Database;
@@ -84,6 +82,7 @@ export class LeaseKeeper {
   readonly #mine = new Map<number, number>();
   readonly #releasing = new Set<number>();
   #freshUntil = -Infinity;
+  #shardCount = SHARD_COUNT;
   #stopping = false;
   #running: Promise<void> = Promise.resolve();
 
@@ -95,6 +94,11 @@ export class LeaseKeeper {
   /** Whether its leases are known to hold. */
   get isFresh(): boolean {
     return performance.now() < this.#freshUntil;
+  }
+
+  /** Of the whole network. */
+  get shardCount(): number {
+    return this.#shardCount;
   }
 
   /** Takes its share of what is free, and resolves when that is watched. */
@@ -120,7 +124,7 @@ export class LeaseKeeper {
     await this.#running;
     const { database, me, log } = this.#parts;
     try {
-      await releaseShards(database, me.id, ALL_SHARDS);
+      await releaseShards(database, me.id, null);
       await deregister(database, me.id);
       await notify(database, 'lease', me.id);
     } catch (error) {
@@ -150,6 +154,7 @@ export class LeaseKeeper {
     this.#renewed(askedAt);
     const live = await selectLiveCoordinators(database, ttlSeconds, ttlSeconds * LIVE);
     const { leases, nowMs } = await selectLeases(database);
+    this.#shardCount = leases.length;
     const { take, release } = planLeases({ leases, live, me: me.id, nowMs });
     for (const [shard, epoch] of await takeShards(database, me.id, take, ttlSeconds)) {
       owned.set(shard, epoch);
@@ -170,7 +175,8 @@ export class LeaseKeeper {
     const { tenant, log } = this.#parts;
     for (const [shard, epoch] of this.#mine) {
       if (owned.get(shard) === epoch) continue;
-      log.warn({ shard, epoch }, 'shard lost: another coordinator has it');
+      if (owned.has(shard)) log.info({ shard, epoch }, 'shard has a new epoch; reloading it');
+      else log.warn({ shard, epoch }, 'shard lost: another coordinator has it');
       this.#mine.delete(shard);
       void tenant.drop(shard);
     }

@@ -77,15 +77,15 @@ export async function takeShards(
   return toEpochs(rows);
 }
 
-/** Gives shards back; only when nothing decides about them any more. */
+/** Gives these shards back, or all (null); only when nothing decides about them any more. */
 export async function releaseShards(
   db: Queryable,
   owner: string,
-  shards: readonly number[],
+  shards: readonly number[] | null,
 ): Promise<void> {
   await db.query(
     `update shard set owner = null, expires_at = clock_timestamp()
-      where owner = $1 and id = any($2::smallint[])`,
+      where owner = $1 and ($2::smallint[] is null or id = any($2))`,
     [owner, shards],
   );
 }

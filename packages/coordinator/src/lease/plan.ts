@@ -8,7 +8,7 @@
  *     held  -- released: owner cleared, expires now -------> free
  *     held  -- not renewed until it expires ---------------> free
  *
- * Nobody takes a shard that is held. The epoch is raised on taking and never otherwise, so that
+ * Nobody takes a shard that is held. The epoch is raised on taking and by a split, so that
  * an owner that was paused finds itself one behind in the transaction that would have decided.
  *
  * Shares are fair when they differ by one at most. Of `n` live coordinators, those that hold the

@@ -154,6 +154,8 @@ export class Tenancy {
     if (shard === DUTY_SHARD) await duties.start();
     const stored = await selectShardMonitors(database, shard);
     watchList.forgetShard(shard);
+    // After a split they may still be listed under the parent, and would be dropped with it.
+    for (const { definition } of stored) watchList.forget(definition.id);
     for (const monitor of stored) stats.missedRounds += takeUp(watchList, monitor, clock(), log);
     this.#held.set(shard, epoch);
     this.#subscriptions.get(shard)?.unsubscribe();

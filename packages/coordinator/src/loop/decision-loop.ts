@@ -11,6 +11,7 @@ import type { Foundations } from '../foundations.ts';
 import type { Duties } from '../lease/duties.ts';
 import { LeaseKeeper, type LeaseTimes } from '../lease/keeper.ts';
 import { News } from '../lease/news.ts';
+import { shardSplitter } from '../lease/splitter.ts';
 import { Tenancy } from '../lease/tenancy.ts';
 import type { LinkSettings } from '../alerts/links.ts';
 import { QuarantineKeeper, type QuarantineParts } from '../fleet/quarantine/keeper.ts';
@@ -33,6 +34,8 @@ export interface LoopParts extends Pick<
   readonly databaseUrl: string;
   readonly network: string;
   readonly links: LinkSettings;
+  /** The network grows to so many. */
+  readonly shards: number;
   readonly leaseTimes: LeaseTimes | undefined;
 }
 
@@ -52,6 +55,7 @@ export interface DecisionLoop {
   readonly isFresh: boolean;
   /** How many shards are decided about. */
   readonly held: number;
+  readonly shardCount: number;
 }
 
 /** Closing ends the loop first, and gives the shards back when nothing decides any more. */
@@ -87,16 +91,11 @@ export function openDecisionLoop(
     commit: commitContext(foundations, parts),
     onForeign: (monitor) => hastenElsewhere(foundations, monitor, log),
   });
-  const news = newsFor(
-    { database, ...parts },
-    { watchList, tenancy },
-    {
-      lease: (by) => {
-        if (by !== me.id) keeper.wake();
-      },
-      alert: parts.onAlert,
-    },
-  );
+  const lease = (by: string): void => {
+    if (by !== me.id) keeper.wake();
+  };
+  const on = { lease, alert: parts.onAlert };
+  const news = newsFor({ database, ...parts }, { watchList, tenancy }, on);
   return {
     cycle,
     anomalies,
@@ -116,10 +115,14 @@ export function openDecisionLoop(
       await news.start();
       closing.add(() => news.stop());
       await keeper.start();
+      begin(shardSplitter(database, parts.shards, log), closing);
       log.info({ shards: tenancy.held.size, monitors: watchList.size }, 'monitors loaded');
     },
     get isFresh() {
       return keeper.isFresh;
+    },
+    get shardCount() {
+      return keeper.shardCount;
     },
     get held() {
       return tenancy.held.size;

@@ -1,6 +1,7 @@
 /** The immutable revisions of monitors. */
 import { shardOfMonitor, type Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
+import { selectShardCount } from './shards.ts';
 
 export interface NewRevision {
   readonly definition: Monitor;
@@ -14,13 +15,14 @@ export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]
   if (all.length === 0) return;
   const ids = all.map(({ definition }) => definition.id);
   const revisions = all.map(({ revision }) => revision);
+  const shards = await selectShardCount(tx);
   await tx.query(
     `insert into monitor (id, revision, shard)
      select * from unnest($1::text[], $2::int[], $3::smallint[])
      on conflict (id) do update
        set revision = excluded.revision, shard = excluded.shard, updated_at = now(),
            deleted_at = null`,
-    [ids, revisions, all.map(({ definition }) => shardOfMonitor(definition))],
+    [ids, revisions, all.map(({ definition }) => shardOfMonitor(definition, shards))],
   );
   await tx.query(
     `insert into monitor_revision (monitor, revision, definition, check_digest, sealed_secrets)

@@ -14,6 +14,7 @@ import {
   selectLeases,
   takeShards,
 } from '../../src/lease/lease-table.ts';
+import { splitNextShard } from '../../src/lease/split-table.ts';
 import { testStore } from '../support/database.ts';
 
 const TTL_SECONDS = 10;
@@ -133,4 +134,14 @@ test('a coordinator lives while it renews, and ends an earlier one of its name',
   expect(await held(first, 'x', x)).toEqual([]);
   await deregister(first, 'y');
   expect(await live()).toEqual([]);
+});
+
+test('a split fences what was decided about the parent, and its owner keeps both halves', async () => {
+  await expire(0);
+  const before = await take(first, 'splitting', 0);
+  expect(await second.transaction((tx) => splitNextShard(tx, 17))).toBe(16);
+  expect(await second.transaction((tx) => splitNextShard(tx, 17))).toBeNull();
+  expect(await held(first, 'splitting', before)).toEqual([]);
+  const after = await renewShards(first, 'splitting', TTL_SECONDS);
+  expect(await held(first, 'splitting', after)).toEqual([0, 16]);
 });

@@ -61,7 +61,7 @@ export const SystemResource = Strict({
             name: Type.String(),
             /** Whether it reaches the broker. */
             connected: Type.Boolean(),
-            /** Shares of the monitors that it decides about, of 16. */
+            /** Shares of the monitors that it decides about. */
             shards: Count,
           }),
         ),

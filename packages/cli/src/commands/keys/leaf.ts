@@ -10,10 +10,12 @@ import {
   formatTimestamp,
   leafPermissions,
   parserOf,
+  SHARD_CHOICES,
+  SHARD_COUNT,
   Slug,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { join } from 'node:path';
 import { action, type Context } from '../../context.ts';
 import { dataOption, positiveInteger } from '../../input/options.ts';
@@ -25,6 +27,7 @@ interface Options {
   readonly region: string;
   readonly agent: readonly string[];
   readonly days: number;
+  readonly shards: string;
   readonly output?: string;
 }
 
@@ -34,6 +37,11 @@ export function leafCommand(context: Context): Command {
     .requiredOption('--region <name>', 'the region that it stands in')
     .requiredOption('--agent <name...>', 'the agents that connect to it, and no others')
     .option('--days <n>', 'how long it is good', positiveInteger, 365)
+    .addOption(
+      new Option('--shards <n>', 'TM_SHARDS of the coordinators')
+        .choices(SHARD_CHOICES)
+        .default(`${SHARD_COUNT}`),
+    )
     .option('-o, --output <file>', 'where it is written (leaf-REGION.creds in the data folder)')
     .option(...dataOption)
     .addHelpText('after', NOTES)
@@ -45,6 +53,7 @@ export function leafCommand(context: Context): Command {
           region: options.region,
           agents: options.agent,
           days: options.days,
+          shards: Number(options.shards),
           output: options.output ?? null,
         });
         terminal.say(
@@ -67,6 +76,7 @@ export interface LeafOptions {
   readonly region: string;
   readonly agents: readonly string[];
   readonly days: number;
+  readonly shards: number;
   /** Null for `leaf-REGION.creds` in the data folder. */
   readonly output: string | null;
 }
@@ -96,7 +106,7 @@ async function makeLeafCredential(options: LeafOptions): Promise<LeafCredential>
   const credential = await issueCredential(accountSeed, {
     nkey: publicNkey(seed),
     name: `leaf-${region}`,
-    ...leafPermissions(region, agents),
+    ...leafPermissions(region, agents, options.shards),
     expiresAtMs,
   });
   const file = options.output ?? join(paths.root, `leaf-${region}.creds`);

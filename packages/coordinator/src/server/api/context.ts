@@ -25,6 +25,7 @@ export interface Leases {
   readonly isFresh: boolean;
   /** How many shards it has; the rest is other coordinators'. */
   readonly held: number;
+  readonly shardCount: number;
 }
 
 export interface ApiContext {

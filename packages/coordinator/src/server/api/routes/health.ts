@@ -1,5 +1,5 @@
 /** `/healthz`: the process lives. `/readyz`: it can do its job, and if not, why. */
-import { HealthResource, SHARD_COUNT, Strict, isPush } from '@trustmonitor/protocol';
+import { HealthResource, Strict, isPush } from '@trustmonitor/protocol';
 import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { within } from '@trustmonitor/timeouts';
@@ -69,9 +69,9 @@ async function databaseCheck({ database, cycle }: ApiContext): Promise<Check> {
 }
 
 /** A coordinator without shards is still ready: it is a standby. */
-function leaseCheck({ leases: { isFresh, held } }: ApiContext): Check {
+function leaseCheck({ leases: { isFresh, held, shardCount } }: ApiContext): Check {
   const detail = isFresh
-    ? `decides about ${held} of ${SHARD_COUNT} shards`
+    ? `decides about ${held} of ${shardCount} shards`
     : 'its leases could not be renewed; it decides about nothing';
   return { name: 'lease', ok: isFresh, detail };
 }

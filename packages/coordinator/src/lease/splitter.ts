@@ -1,0 +1,31 @@
+/**
+ * Grows the network to `TM_SHARDS`, one shard at a time, while all others are decided about as usual.
+ *
+ *     parent, epoch e -- split, in one transaction --> parent and child, same owner, epoch e + 1
+ *
+ * To the owner this is a handover to itself: it finds a new epoch, drops the parent and loads both halves.
+ * Earlier releases do the same, and agents answer to the shard that each job names. Any coordinator may split,
+ * and one that dies in between leaves a valid number of shards.
+ */
+import type { Logger } from 'pino';
+import { Repeater } from '../runtime/repeater.ts';
+import type { Database } from '../store/database.ts';
+import { splitNextShard } from './split-table.ts';
+
+const SPLIT_EVERY_MS = 250;
+const RETRY_MS = 5_000;
+const IDLE_MS = 3_600_000;
+
+export function shardSplitter(database: Database, wanted: number, log: Logger): Repeater {
+  return new Repeater(async () => {
+    try {
+      const shard = await database.transaction((tx) => splitNextShard(tx, wanted));
+      if (shard === null) return IDLE_MS;
+      log.info({ shard, wanted }, 'shard added');
+      return SPLIT_EVERY_MS;
+    } catch (error) {
+      log.warn({ err: error }, 'cannot add a shard; retrying');
+      return RETRY_MS;
+    }
+  });
+}
