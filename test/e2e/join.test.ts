@@ -72,6 +72,12 @@ function showLogs(): void {
 
 test('an agent joins a running network, is counted and heard as a witness, and is revoked', async () => {
   showLogs();
+  await until(
+    'the rule to be logged, although the root has not vouched',
+    async () => ((await api.call('GET', '/log/monitors/demo-shop')).status === 200 ? true : null),
+    240_000,
+    500,
+  );
   const early = await tm('agents', 'invite', '--region', 'sa-east');
   expect([early.code, early.err]).toEqual([2, expect.stringContaining('keys region add')]);
   await ok('keys', 'region', 'add', 'sa-east', '--group', 'ovh', '--operator', 'contractor');

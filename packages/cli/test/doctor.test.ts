@@ -187,6 +187,11 @@ describe('the network', () => {
       { system: { keyring: { ...SYSTEM.keyring, delegationExpiresAt: daysLater(-1) } } },
       /^warn enrolment: .*no longer join/,
     ],
+    [
+      'rules that are not logged',
+      { system: { keyring: { ...SYSTEM.keyring, logsRules: false } } },
+      /^warn rules: not logged/,
+    ],
     ['no log', { stored: { log: null } }, /^warn log: the network keeps none/],
     [
       'a log that nobody cosigns',

@@ -4693,6 +4693,7 @@ export interface components {
                     keys: number;
                 };
                 delegationExpiresAt: components["schemas"]["Timestamp"] | null;
+                logsRules?: boolean;
                 reportKey?: {
                     kid: string | null;
                     endsAt: components["schemas"]["Timestamp"] | null;

@@ -122,6 +122,7 @@ export {
   TAKEN_ON_TRUST,
   wasVacuous,
   type Authorities,
+  type AsOf,
   type CheckCode,
   type CheckResult,
   type UptimeVerification,
@@ -196,3 +197,6 @@ export {
   type KnownTree,
 } from './log/witness.ts';
 export { compareCheckpoints, type Beginning, type Comparison } from './log/compare.ts';
+export { asOfFile, sourceOfAsOf } from './verify/as-of.ts';
+export { regionsOutside } from './rule/regions.ts';
+export { logsRules } from './rule/logged.ts';

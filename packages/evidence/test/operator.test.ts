@@ -26,7 +26,7 @@ const verify = (world: Pick<World, 'root'>, bytes: Uint8Array, options = {}) => 
   const report = verifyBundle(bytes, world.root, { ...options, verifier: nodeVerifier });
   const failed = report.checks.find(({ ok }) => !ok);
   const detailOf = (code: CheckCode) => report.checks.find((one) => one.code === code)?.detail;
-  return { failed, detailOf };
+  return { failed, detailOf, asOf: report.asOf };
 };
 
 describe('an operator that holds', () => {
@@ -98,6 +98,28 @@ describe('an honest network whose root vouches for its agents', () => {
     expect(detailOf('record.rule')).toBe(
       'revision 1 (quorum majority, regions *) was logged by 2026-01-31T11:01:40.000Z',
     );
+  });
+
+  it('may leave out a region of the rule, and says so where the verdict depends on it', () => {
+    const world = new World();
+    world.logRule(when);
+    const among = (count: number) =>
+      verify(world, world.incident(AGENTS.slice(0, count), OPENED, RESOLVED)).detailOf(
+        'record.rule',
+      );
+    expect(among(2)).toMatch(/^revision 1 .* was logged by/);
+    expect(among(1)).toMatch(/only by leaving out ap-\S+, us-east, which revision 1 names$/);
+  });
+
+  it('is as of its checkpoint, and no fresher under a later one', () => {
+    const world = new World();
+    const bytes = world.incident(AGENTS, OPENED, RESOLVED);
+    expect(verify(world, bytes).asOf).toEqual({ at: '2026-01-31T12:01:11.000Z', checkpoint: 3 });
+    const signed = { at: '2026-01-31T12:01:10.500Z', checkpoint: null };
+    expect(verify(world, bytes, { insecureIgnoreWitnesses: true }).asOf).toEqual(signed);
+    const tlogProof = world.prove(2, world.checkpoint({ atMs: T0 + 191_000 }), world.ring);
+    const refreshed = canonicalBytes({ ...(JSON.parse(decodeUtf8(bytes)) as Bundle), tlogProof });
+    expect(verify(world, refreshed).asOf).toEqual(signed);
   });
 
   it('replaces an agent under its old name, which counts at once, and revokes one', () => {

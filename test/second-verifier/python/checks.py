@@ -1,5 +1,6 @@
 """The section "Checks, in order": each method is the check of its name."""
 import math
+from fnmatch import fnmatchcase
 from types import SimpleNamespace
 
 from conventions import SKEW_MS, Refused, Signed, canonical, digest, hashes, ms
@@ -304,6 +305,8 @@ class Verification:
             for record in need(under):
                 need(record.value["subject"] == rule.value["subject"])
                 need(all(record.says[name] == rule.says[name] for name in ("network", "monitor", "policy")))
+                for member in record.says["members"]:
+                    need(any(fnmatchcase(member["region"], pattern) for pattern in rule.says["regions"]))
 
     @check
     def time_authority(self):

@@ -2,8 +2,10 @@
 import {
   creditInWords,
   NOT_PROVEN,
+  sourceOfAsOf,
   TAKEN_ON_TRUST,
   uptimeInWords,
+  type AsOf,
   type UptimeVerification,
   type VerificationReport,
 } from '@trustmonitor/evidence';
@@ -48,11 +50,14 @@ export function presentBundle(report: VerificationReport, nowMs: number): Presen
     incident: statement?.predicate.incident ?? null,
     checks: (paint) =>
       renderChecks(report, open, `incident ${incident} of ${monitor} (${step})`, paint),
-    facts: (paint) => (statement === null ? '' : factsOf(statement, nowMs, paint)),
+    facts: (paint) =>
+      statement === null
+        ? ''
+        : renderFacts([...factsOf(statement), ...asOfFacts(report.asOf, nowMs)], paint),
     json: (withStatement) =>
       asJson(
         report,
-        { ...(findings.length === 0 ? {} : { findings }), ...asOfJson(statement?.predicate) },
+        { ...(findings.length === 0 ? {} : { findings }), ...asOfJson(report.asOf) },
         withStatement,
       ),
   };
@@ -70,11 +75,14 @@ export function presentReport(report: UptimeVerification, nowMs: number): Presen
     report,
     incident: null,
     checks: (paint) => renderChecks(report, open, `uptime of ${monitor}: ${uptime}`, paint),
-    facts: (paint) => (statement === null ? '' : renderFacts(uptimeFacts(statement, nowMs), paint)),
+    facts: (paint) =>
+      statement === null
+        ? ''
+        : renderFacts([...uptimeFacts(statement), ...asOfFacts(report.asOf, nowMs)], paint),
     json: (withStatement) =>
       asJson(
         report,
-        { takenOnTrust: report.passed ? TAKEN_ON_TRUST : [], ...asOfJson(statement?.predicate) },
+        { takenOnTrust: report.passed ? TAKEN_ON_TRUST : [], ...asOfJson(report.asOf) },
         withStatement,
       ),
   };
@@ -110,10 +118,10 @@ function lastLine(
 }
 
 /** The verified statement in a few lines. */
-function factsOf({ subject, predicate }: IncidentStatement, nowMs: number, paint: Paint): string {
+function factsOf({ subject, predicate }: IncidentStatement): Fact[] {
   const { incident, monitor, step, verdict, network, openedAt, resolvedAt } = predicate;
   const { amendment } = predicate;
-  const facts: Fact[] = [
+  return [
     { name: 'Incident', text: incident },
     { name: 'Network', text: network },
     { name: 'Monitor', text: monitor },
@@ -125,27 +133,19 @@ function factsOf({ subject, predicate }: IncidentStatement, nowMs: number, paint
     { name: 'Quorum', text: predicate.policy.quorum },
     { name: 'Opened', text: instant(openedAt) },
     { name: 'Resolved', text: resolvedAt === null ? 'not by then' : instant(resolvedAt) },
-    asOf(predicate, nowMs),
   ];
-  return renderFacts(facts, paint);
 }
 
-interface Recorded {
-  readonly recordedAt: string;
-}
-
-/**
- * The time of the newest record in the file, which nobody can change who cuts later ones off. What came after
- * it only the network knows.
- */
-function asOf({ recordedAt }: Recorded, nowMs: number): Fact {
-  const days = Math.floor(Math.max(0, nowMs - Date.parse(recordedAt)) / DAY_MS);
+function asOfFacts(asOf: AsOf | null, nowMs: number): Fact[] {
+  if (asOf === null) return [];
+  const days = Math.floor(Math.max(0, nowMs - Date.parse(asOf.at)) / DAY_MS);
   const age = days === 0 ? 'today' : `${plural(days, 'day')} old`;
-  return { name: 'As of', text: `${instant(recordedAt)} (${age}); --url asks for later records` };
+  const text = `${instant(asOf.at)} (${age}), ${sourceOfAsOf(asOf)}; --url asks for later records`;
+  return [{ name: 'As of', text }];
 }
 
-const asOfJson = (recorded: Recorded | undefined): object =>
-  recorded === undefined ? {} : { asOf: recorded.recordedAt };
+const asOfJson = (asOf: AsOf | null): object =>
+  asOf === null ? {} : { asOf: asOf.at, asOfCheckpoint: asOf.checkpoint };
 
 /** Of the round that decided; by hand nothing is. */
 function votesOf({ rounds, votes, members }: IncidentPredicate): Fact {
@@ -167,7 +167,7 @@ function asJson(report: VerificationReport<object>, more: object, withStatement:
   };
 }
 
-function uptimeFacts({ subject, predicate }: UptimeStatement, nowMs: number): Fact[] {
+function uptimeFacts({ subject, predicate }: UptimeStatement): Fact[] {
   const { network, monitor, from, to, time, figure, incidents, sla } = predicate;
   return [
     { name: 'Monitor', text: monitor },
@@ -184,7 +184,6 @@ function uptimeFacts({ subject, predicate }: UptimeStatement, nowMs: number): Fa
     { name: 'Unknown', text: `${lasting(time.unknownMs)}, not counted` },
     { name: 'Not measured', text: `${lasting(time.unmeasuredMs)}, not counted` },
     { name: 'Maintenance', text: `${lasting(time.maintenanceMs ?? 0)}, not counted` },
-    asOf(predicate, nowMs),
   ];
 }
 

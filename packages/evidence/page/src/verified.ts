@@ -7,6 +7,7 @@ import {
   creditInWords,
   isReportFile,
   nobleVerifier,
+  sourceOfAsOf,
   uptimeInWords,
   verifyBundle,
   verifyReport,
@@ -43,16 +44,21 @@ export function verifyFile(bytes: Uint8Array, root: RootFile): Verified {
 
 function verifyIncident(bytes: Uint8Array, root: RootFile): Verified {
   const report = verifyBundle(bytes, root, { verifier: nobleVerifier });
-  const facts = report.statement === null ? [] : incidentFacts(report.statement);
+  const facts =
+    report.statement === null ? [] : [...incidentFacts(report.statement), ...asOfFacts(report)];
   return { report, codes: codesOf(CHECKS, report), facts, openEnds: [UNPROVEN] };
 }
 
 function verifyUptime(bytes: Uint8Array, root: RootFile): Verified {
   const report = verifyReport(bytes, root, { verifier: nobleVerifier });
-  const facts = report.statement === null ? [] : uptimeFacts(report.statement);
+  const facts =
+    report.statement === null ? [] : [...uptimeFacts(report.statement), ...asOfFacts(report)];
   const openEnds = [['What this takes on trust', TAKEN_ON_TRUST] as const, UNPROVEN];
   return { report, codes: codesOf(REPORT_CHECKS, report), facts, openEnds };
 }
+
+const asOfFacts = ({ asOf }: Verified['report']): Facts =>
+  asOf === null ? [] : [['As of', `${asOf.at} (${sourceOfAsOf(asOf)})`]];
 
 function incidentFacts({ subject, predicate }: IncidentStatement): Facts {
   const last = predicate.rounds.at(-1)?.round;
@@ -67,7 +73,7 @@ function incidentFacts({ subject, predicate }: IncidentStatement): Facts {
       ? ['Votes', `${said}; of ${predicate.members.length} regions, by ${predicate.policy.quorum}`]
       : ['By hand', amendment.reason],
     ['Opened', predicate.openedAt],
-    ['Resolved', predicate.resolvedAt ?? 'not yet'],
+    ['Resolved', predicate.resolvedAt ?? 'not in this file'],
     ['Network', predicate.network],
     ['Incident', predicate.incident],
   ];

@@ -17,8 +17,8 @@ export interface Story {
   readonly openedAtMs: number;
   /** Null for an incident that had not ended when the newest record was made. */
   readonly resolvedAtMs: number | null;
-  /** When the newest record was made: of what came later this file knows nothing. */
-  readonly asOfMs: number;
+  /** When the newest record was made. */
+  readonly recordedAtMs: number;
   /** By region, in the order of their names. */
   readonly regions: readonly Witnessing[];
   readonly steps: readonly Step[];
@@ -53,7 +53,7 @@ export function storyOf(bundle: Bundle): Story {
     target,
     openedAtMs: Date.parse(last.openedAt),
     resolvedAtMs: last.resolvedAt === null ? null : Date.parse(last.resolvedAt),
-    asOfMs: Date.parse(last.recordedAt),
+    recordedAtMs: Date.parse(last.recordedAt),
     regions: regionsOf(steps, first, bundle),
     steps: steps.map(stepOf),
   };

@@ -1,27 +1,39 @@
 /** Runs a list of checks to its end, or to the first that does not hold. */
 import { digestOf } from '../digest.ts';
 import { NotABundle } from './format.ts';
-import { Checklist, Stopped, type VerificationReport, type VerifyOptions } from './report.ts';
+import {
+  Checklist,
+  Stopped,
+  type AsOf,
+  type VerificationReport,
+  type VerifyOptions,
+} from './report.ts';
+
+export interface Conclusion<S> {
+  readonly statement: S;
+  readonly asOf: AsOf;
+}
 
 export function conclude<S>(
   bytes: Uint8Array,
   { verifier }: VerifyOptions,
-  verify: (list: Checklist) => S,
+  verify: (list: Checklist) => Conclusion<S>,
 ): VerificationReport<S> {
   const list = new Checklist();
-  let statement: S | null = null;
+  let found: Conclusion<S> | null = null;
   let malformed = false;
   try {
-    statement = verify(list);
+    found = verify(list);
   } catch (error) {
     if (!(error instanceof Stopped)) throw error;
     malformed = error.cause instanceof NotABundle;
   }
   return {
-    passed: statement !== null,
+    passed: found !== null,
     malformed,
     checks: list.results,
-    statement,
+    statement: found?.statement ?? null,
+    asOf: found?.asOf ?? null,
     bundleDigest: digestOf(bytes, verifier.sha256),
   };
 }

@@ -70,6 +70,13 @@ export interface CheckResult {
   readonly detail: string;
 }
 
+/** A file knows nothing of what came after this. */
+export interface AsOf {
+  readonly at: string;
+  /** Size of the checkpoint that witnesses saw then; null where `at` is the statement's own time. */
+  readonly checkpoint: number | null;
+}
+
 export interface VerificationReport<S = IncidentStatement> {
   readonly passed: boolean;
   /** The input is not such a file at all, so there was nothing to verify. */
@@ -78,6 +85,8 @@ export interface VerificationReport<S = IncidentStatement> {
   readonly checks: readonly CheckResult[];
   /** The newest record's statement, or the report's; null unless everything holds. */
   readonly statement: S | null;
+  /** Null unless everything holds. */
+  readonly asOf: AsOf | null;
   /** SHA-256 of the whole file. */
   readonly bundleDigest: string;
   /** Of an incident: what may explain it. It decided nothing. */

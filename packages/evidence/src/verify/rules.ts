@@ -4,6 +4,7 @@ import type { SignatureVerifier } from '../ed25519/types.ts';
 import { invalidSignature } from '../errors.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
+import { regionsMissed, regionsOutside } from '../rule/regions.ts';
 import { parseRule, termsOf } from '../rule/statement.ts';
 import { openLogged, type Logged } from './logged.ts';
 import type { Proven } from './proven.ts';
@@ -32,11 +33,18 @@ export function checkRules(
     if (under.some(({ statement }) => termsOf(statement) !== termsOf(rule.statement))) {
       throw new CheckFailed(`revision ${revision} was logged with another rule than was applied`);
     }
+    const [outside] = under.flatMap(({ predicate }) =>
+      regionsOutside(rule.statement.predicate, predicate),
+    );
+    if (outside !== undefined) {
+      throw new CheckFailed(`the rule of revision ${revision} does not name the region ${outside}`);
+    }
     rules.set(revision, rule);
   }
-  const late = decided.find((record) => !isAhead(rules.get(record.predicate.revision), record));
-  if (late === undefined) return checked(null, [...rules.values()].map(inWords).join('; '));
-  const why = `the file does not show that revision ${late.predicate.revision} was logged beforehand`;
+  const [why] = decided.flatMap(
+    (record) => doubtOf(rules.get(record.predicate.revision), record) ?? [],
+  );
+  if (why === undefined) return checked(null, [...rules.values()].map(inWords).join('; '));
   if (context.requireRule === true) throw new CheckFailed(why);
   return checked(null, nothingChecked(why));
 }
@@ -54,9 +62,20 @@ export function openRule(
   }
 }
 
-function isAhead(rule: Logged<RuleStatement> | undefined, { predicate }: VerifiedRecord): boolean {
+/** Why the file does not prove that the record followed an agreed rule; null where it does. */
+function doubtOf(rule: Logged<RuleStatement> | undefined, record: VerifiedRecord): string | null {
+  const { revision } = record.predicate;
+  if (rule === undefined || !isAhead(rule, record)) {
+    return `the file does not show that revision ${revision} was logged beforehand`;
+  }
+  const missed = regionsMissed(rule.statement.predicate, record.predicate, record.ring);
+  if (missed.length === 0) return null;
+  return `the quorum was reached only by leaving out ${missed.join(', ')}, which revision ${revision} names`;
+}
+
+function isAhead(rule: Logged<RuleStatement>, { predicate }: VerifiedRecord): boolean {
   const beganMs = parseTimestamp((predicate.rounds[0] ?? predicate).openedAt);
-  return (rule?.existedByMs ?? Infinity) <= beganMs + MAX_CLOCK_SKEW_MS;
+  return (rule.existedByMs ?? Infinity) <= beganMs + MAX_CLOCK_SKEW_MS;
 }
 
 function inWords({ statement, existedByMs }: Logged<RuleStatement>): string {

@@ -8,7 +8,8 @@ import { verifyKeyRings } from '../keyring/verify.ts';
 import type { IncidentSteps } from '../uptime/standing.ts';
 import { parseUptimeStatement } from '../uptime/statement.ts';
 import { checkExistedBy } from './bracket.ts';
-import { conclude } from './conclude.ts';
+import { asOfFile } from './as-of.ts';
+import { conclude, type Conclusion } from './conclude.ts';
 import { checkFigure } from './figure.ts';
 import { checkReportFormat } from './format.ts';
 import { verifyIncident } from './incident.ts';
@@ -48,7 +49,7 @@ function verifyAll(
   root: RootFile,
   options: VerifyOptions,
   list: Checklist,
-): UptimeStatement {
+): Conclusion<UptimeStatement> {
   const { verifier } = options;
   const file = list.run('report.format', () => checkReportFormat(bytes));
   const newest = list.run('keyring.chain', () => {
@@ -72,7 +73,7 @@ function verifyAll(
   if (file.timestamps !== undefined || options.authorities !== undefined) {
     list.run('time.authority', () => checkTimestamps(file.timestamps ?? [], [report], options));
   }
-  return report.statement;
+  return { statement: report.statement, asOf: asOfFile(file, report.predicate, newest, options) };
 }
 
 type VerifiedReport = ReturnType<typeof checkSignature>['value'];

@@ -10,7 +10,8 @@ import { verifyKeyRings } from '../keyring/verify.ts';
 import { findingsIn, type ReportedFinding } from './findings.ts';
 import { checkFormat } from './format.ts';
 import { verifyIncident } from './incident.ts';
-import { conclude } from './conclude.ts';
+import { asOfFile } from './as-of.ts';
+import { conclude, type Conclusion } from './conclude.ts';
 import { checkSuccession } from './succession.ts';
 import { checked, type Checklist, type VerificationReport, type VerifyOptions } from './report.ts';
 
@@ -25,9 +26,9 @@ export function verifyBundle(
 ): VerificationReport {
   let findings: readonly ReportedFinding[] = [];
   const report = conclude(bytes, options, (list) => {
-    const { bundle, statement } = verifyAll(bytes, root, options, list);
+    const { bundle, ...found } = verifyAll(bytes, root, options, list);
     findings = findingsIn(bundle);
-    return statement;
+    return found;
   });
   return { ...report, findings };
 }
@@ -37,7 +38,7 @@ function verifyAll(
   root: RootFile,
   options: VerifyOptions,
   list: Checklist,
-): { readonly bundle: Bundle; readonly statement: IncidentStatement } {
+): Conclusion<IncidentStatement> & { readonly bundle: Bundle } {
   const bundle = list.run('bundle.format', () => checkFormat(bytes));
   const newest = list.run('keyring.chain', () => {
     const ring = verifyKeyRings(bundle.keyrings, root, options.verifier);
@@ -47,5 +48,6 @@ function verifyAll(
     checkSuccession(bundle, newest, root, options),
   );
   const records = verifyIncident(list, bundle, newest, { ...options, succession });
-  return { bundle, statement: (records.at(-1) ?? records[0]).statement };
+  const { statement, predicate } = records.at(-1) ?? records[0];
+  return { bundle, statement, asOf: asOfFile(bundle, predicate, newest, options) };
 }

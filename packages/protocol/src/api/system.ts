@@ -28,6 +28,8 @@ export const SystemResource = Strict({
     root: Strict({ threshold: Count, keys: Count }),
     /** The expiry of the key that enrols agents for the root; null without a delegation. */
     delegationExpiresAt: Nullable(Timestamp),
+    /** Whether monitors' rules and markers are logged. Older coordinators do not say. */
+    logsRules: Type.Optional(Type.Boolean()),
     /** The key that this coordinator signs records with. Older coordinators do not say. */
     reportKey: Type.Optional(
       Strict({

@@ -44,6 +44,7 @@ export function examineNetwork(seen: NetworkSeen): Finding[] {
     ...reportKeyFindings(seen),
     ...certificateFindings(seen.system),
     logFinding(seen.system),
+    ...ruleFindings(seen.system),
     outboxFinding(seen.system),
   ];
 }
@@ -277,6 +278,15 @@ function logFinding({ stored }: SystemResource): Finding {
   if (waiting > 0 && checkpoint.ageSeconds > UNWITNESSED_FAIL_S) return fail('log', seen, advice);
   if (waiting > 0 && checkpoint.ageSeconds > UNWITNESSED_WARN_S) return warn('log', seen, advice);
   return ok('log', seen);
+}
+
+/** Nothing where they are logged, or where there is no log to put them in. */
+function ruleFindings({ keyring, stored }: SystemResource): Finding[] {
+  if (keyring.logsRules !== false || (stored?.log ?? null) === null) return [];
+  const seen = 'not logged: `verify --require-rule` and `log audit --monitor` fail';
+  const advice =
+    'run `trustmonitor keys vouch`; readers of your evidence then need a current verifier';
+  return [warn('rules', seen, advice)];
 }
 
 function outboxFinding({ stored }: SystemResource): Finding {

@@ -1,5 +1,6 @@
 /** What the document of an incident or a report says. All of it is read from the signed file that it carries. */
 import {
+  asOfFile,
   creditInWords,
   dayOf,
   decodeUtf8,
@@ -8,11 +9,14 @@ import {
   parseUptimeStatement,
   payloadOf,
   rootFingerprint,
+  sourceOfAsOf,
   storyOf,
   TAKEN_ON_TRUST,
   timeOf,
   uptimeInWords,
+  verifyKeyRings,
 } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
   formatSpan,
   PAYLOAD_TYPES,
@@ -41,9 +45,8 @@ export interface EvidenceDocument {
 
 export function incidentDocument(bytes: Uint8Array, root: RootFile): EvidenceDocument {
   const bundle = JSON.parse(decodeUtf8(bytes)) as Bundle;
-  const { incident, monitor, openedAt, resolvedAt, recordedAt, policy } = predicateOf(
-    bundle.incident,
-  );
+  const predicate = predicateOf(bundle.incident);
+  const { incident, monitor, openedAt, resolvedAt, recordedAt, policy } = predicate;
   const { headline, target, regions, steps } = storyOf(bundle);
   const evidence = { name: `incident-${incident}`, bytes };
   const facts: Row[] = [
@@ -53,7 +56,7 @@ export function incidentDocument(bytes: Uint8Array, root: RootFile): EvidenceDoc
     ['Resolved', resolvedAt === null ? `not by ${moment(recordedAt)}` : moment(resolvedAt)],
     ['Regions that must agree', policy.quorum],
     ['Incident', incident],
-    ['As of', moment(recordedAt)],
+    asOfRow(bundle, predicate, root),
   ];
   const sections: Section[] = [
     { heading: 'Summary', rows: facts },
@@ -68,8 +71,8 @@ export function incidentDocument(bytes: Uint8Array, root: RootFile): EvidenceDoc
 }
 
 export function reportDocument(bytes: Uint8Array, root: RootFile): EvidenceDocument {
-  const { report } = JSON.parse(decodeUtf8(bytes)) as ReportFile;
-  const { subject, predicate } = parseUptimeStatement(payloadOf(report, PAYLOAD_TYPES.record));
+  const file = JSON.parse(decodeUtf8(bytes)) as ReportFile;
+  const { subject, predicate } = parseUptimeStatement(payloadOf(file.report, PAYLOAD_TYPES.record));
   const { monitor, from, to, recordedAt, figure, time, sla } = predicate;
   const evidence = { name: `uptime-${monitor}-${from.slice(0, 10)}`, bytes };
   const facts: Row[] = [
@@ -82,7 +85,7 @@ export function reportDocument(bytes: Uint8Array, root: RootFile): EvidenceDocum
     ['Degraded (counted as up)', lasting(time.degradedMs)],
     ['Maintenance (not counted)', lasting(time.maintenanceMs ?? 0)],
     ['No verdict (not counted)', lasting(time.unknownMs + time.unmeasuredMs)],
-    ['As of', moment(recordedAt)],
+    asOfRow(file, predicate, root),
   ];
   return {
     title: `Uptime of ${monitor}, ${dayOf(from)} to ${dayOf(Date.parse(to) - 1)}`,
@@ -94,6 +97,16 @@ export function reportDocument(bytes: Uint8Array, root: RootFile): EvidenceDocum
     ],
     evidence,
   };
+}
+
+function asOfRow(
+  file: Bundle | ReportFile,
+  newest: Pick<UptimePredicate, 'recordedAt' | 'keyring'>,
+  root: RootFile,
+): Row {
+  const ring = verifyKeyRings(file.keyrings, root, nodeVerifier);
+  const asOf = asOfFile(file, newest, ring, { verifier: nodeVerifier });
+  return ['As of', `${moment(asOf.at)} (${sourceOfAsOf(asOf)})`];
 }
 
 function eventsOf({ incidents, maintenance }: UptimePredicate): Section[] {

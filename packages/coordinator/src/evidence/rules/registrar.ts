@@ -1,11 +1,10 @@
 /**
  * Logs the rule of each new revision of a monitor, and a marker for each new record and report. It follows the
  * tables, so it catches up after an upgrade or a missing key, and a large `apply` never holds the log's lock.
- *
- * It begins when the root vouches. Until then the log holds only what auditors of the first release can read.
  */
 import {
   digestOf,
+  logsRules,
   markerPayload,
   saltDigestOf,
   signEnvelope,
@@ -72,7 +71,8 @@ export class Registrar implements Duty {
   /** Returns how many leaves were added. */
   async #logNext(): Promise<number> {
     const { database, keyRings, reportKey, clock } = this.#parts;
-    if (!keyRings.ring.isWitnessed) return 0;
+    // Before the first agent joins, no witness could date a rule.
+    if (!logsRules(keyRings.ring) || keyRings.ring.policy?.quorum === null) return 0;
     const revisions = await selectUnloggedRevisions(database, AT_ONCE);
     const unmarked = await selectUnmarked(database, AT_ONCE);
     if (revisions.length + unmarked.length === 0) return 0;

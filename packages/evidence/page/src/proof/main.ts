@@ -1,5 +1,12 @@
 /** The proof of one incident as a link: fetched from the site that it is on, and verified on this device. */
-import { dayOf, storyOf, timeOf, type Story } from '@trustmonitor/evidence';
+import {
+  dayOf,
+  sourceOfAsOf,
+  storyOf,
+  timeOf,
+  type AsOf,
+  type Story,
+} from '@trustmonitor/evidence';
 import { parserOf, RootFile, type Bundle } from '@trustmonitor/protocol';
 import { element, find, markOf } from '../dom.ts';
 import { checksOf, endsOf, holdingOf } from '../result.ts';
@@ -57,6 +64,7 @@ function show(given: Given): void {
 }
 
 function partsOf(story: Story, { root, places }: Given, verified: Verified): Node[] {
+  const { asOf } = verified.report;
   const map = mapOf(story.regions, places);
   return [
     element('h1', { id: 'headline' }, story.headline),
@@ -81,14 +89,15 @@ function partsOf(story: Story, { root, places }: Given, verified: Verified): Nod
       { class: 'steps' },
       ...story.steps.map(({ atMs, words }) => element('li', {}, momentOf(atMs), ` ${words}`)),
     ),
-    element(
-      'p',
-      { class: 'hint' },
-      `Complete up to ${timeOf(story.asOfMs)} UTC on ${dayOf(story.asOfMs)}.`,
-    ),
+    ...(asOf === null ? [] : [asOfHint(asOf)]),
     vouchingOf(root),
     detailsOf(verified),
   ];
+}
+
+function asOfHint(asOf: AsOf): Node {
+  const text = `As of ${timeOf(asOf.at)} UTC on ${dayOf(asOf.at)} (${sourceOfAsOf(asOf)}).`;
+  return element('p', { class: 'hint' }, text);
 }
 
 function momentOf(atMs: number): Node {

@@ -10,8 +10,8 @@ const AXIS = 24;
 /** Before the first vote and after the last, as a share of the time between. */
 const MARGIN = 0.06;
 
-export function lanesOf({ regions, openedAtMs, resolvedAtMs, asOfMs }: Story): Node {
-  const endMs = resolvedAtMs ?? asOfMs;
+export function lanesOf({ regions, openedAtMs, resolvedAtMs, recordedAtMs }: Story): Node {
+  const endMs = resolvedAtMs ?? recordedAtMs;
   const times = [
     openedAtMs,
     endMs,

@@ -38,7 +38,7 @@ export function monitorLogRoutes(app: FastifyInstance, { database, keyRings }: A
       const first = await selectFirstRule(database, id);
       if (first === null) {
         throw new TrustMonitorError('not_found', `the log has no rule of a monitor ${id}`, {
-          hint: 'Check the id. Rules are logged once the root vouches: `trustmonitor keys vouch`.',
+          hint: 'Check the id. `trustmonitor doctor` shows whether this network logs rules.',
         });
       }
       const documents = await selectMarkedDocuments(database, id, after, PAGE);

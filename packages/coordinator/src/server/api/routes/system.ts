@@ -1,4 +1,5 @@
 /** System status, for `trustmonitor doctor` and operators. */
+import { logsRules } from '@trustmonitor/evidence';
 import { SystemResource, formatTimestamp } from '@trustmonitor/protocol';
 import type { FastifyInstance } from 'fastify';
 import { within } from '@trustmonitor/timeouts';
@@ -52,6 +53,7 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
       expiresAt: ring.expires,
       root: { threshold: ring.root.threshold, keys: ring.root.keys.length },
       delegationExpiresAt: ring.delegation?.expires ?? null,
+      logsRules: logsRules(context.keyRings.ring),
       reportKey: reportKeyOf(context),
     },
     endings: context.endings.known.map(({ name, endsAtMs }) => ({

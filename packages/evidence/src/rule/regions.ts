@@ -1,0 +1,56 @@
+/** A record's members against the regions of its rule. */
+import {
+  isPush,
+  matchRegions,
+  type IncidentPredicate,
+  type Member,
+  type RulePredicate,
+} from '@trustmonitor/protocol';
+import { decideRound, requiredOf } from '@trustmonitor/quorum';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { wasValid } from '../keyring/validity.ts';
+
+type Rule = Pick<RulePredicate, 'regions'>;
+
+/** Members that the rule does not name. */
+export function regionsOutside({ regions }: Rule, { members }: IncidentPredicate): string[] {
+  const named = matchRegions(regions, members);
+  return members.filter((member) => !named.includes(member)).map(({ region }) => region);
+}
+
+/**
+ * Regions that the rule names and the record leaves out, where that lowered the quorum enough to change a round's
+ * verdict. An honest coordinator leaves out those that cannot run the check.
+ */
+export function regionsMissed(
+  { regions }: Rule,
+  record: IncidentPredicate,
+  ring: TrustedKeyRing,
+): string[] {
+  const { members, policy, rounds, votes } = record;
+  if (members.some(isPush)) return [];
+  const missed = matchRegions(regions, enrolledAt(ring, (rounds[0] ?? record).openedAt)).filter(
+    ({ region }) => !members.some((member) => member.region === region),
+  );
+  const verdictsAmong = (all: readonly Member[]): string =>
+    rounds
+      .map(({ round }) => {
+        const cast = votes
+          .filter((vote) => vote.round === round)
+          .map((vote) => ({ ...vote, slow: false }));
+        return decideRound(all, cast, requiredOf(policy.quorum, all), { final: true });
+      })
+      .join();
+  const isSame = verdictsAmong(members) === verdictsAmong([...members, ...missed]);
+  return isSame ? [] : missed.map(({ region }) => region);
+}
+
+/** Keys that are set aside count: the coordinator can set them aside by itself. */
+function enrolledAt(ring: TrustedKeyRing, at: string): Member[] {
+  const groups = new Map<string, string>();
+  for (const key of ring.keysOf('agent-vote')) {
+    if (key.revokedAtLogSize !== null || isPush(key) || !wasValid(key, at)) continue;
+    if (key.region !== null && key.group !== null) groups.set(key.region, key.group);
+  }
+  return [...groups].map(([region, group]) => ({ region, group }));
+}
