@@ -51,8 +51,8 @@ const REPLACE_REGION = `
  * What the final results of each region said in these minutes, from the raw rows. Only results
  * of rounds that were closed count: nobody else's word makes a round.
  *
- * The rounds are found first, and apart: else the planner, which takes conditions on two ids that are the
- * same for independent, looks up the results of all rounds of the minute for some of its monitors.
+ * Every step is an index lookup or a grouping, and `offset 0` keeps it so. The planner expects one result where
+ * there are thousands, and a join that it is free to plan takes quadratic time.
  */
 export async function rollMinutesByRegion(
   tx: Queryable,
@@ -60,44 +60,38 @@ export async function rollMinutesByRegion(
 ): Promise<void> {
   await tx.query(
     `with ${MINUTES},
-     closed as materialized (
-       select d.monitor, d.at, r.id, r.votes
-         from due d
-         join round r on r.monitor = d.monitor
-                     and r.id >= uuid7_floor(d.at) and r.id < uuid7_floor(d.at + interval '1 minute')
-                     and r.id >= uuid7_floor($3) and r.id < uuid7_floor($4)),
      seen as (
-       select c.monitor, c.at, s.region, s.outcome, s.failure,
+       select d.monitor, d.at, s.region, s.outcome, s.failure,
               coalesce(s.total_us, s.duration_ms * 1000) as total_us,
-              s.counted and c.votes @> jsonb_build_array(
+              s.counted and r.votes @> '[{"slow": true}]' and r.votes @> jsonb_build_array(
                 jsonb_build_object('agent', s.agent, 'slow', true)) as slow
-         from closed c
-         join result s on s.round = c.id and s.monitor = c.monitor and s.final
-                      and s.round >= uuid7_floor($3) and s.round < uuid7_floor($4)),
-     histogram as (
-       select monitor, at, region, array_agg(bucket order by bucket) as buckets,
-              array_agg(n order by bucket) as counts
-         from (select monitor, at, region, latency_bucket(total_us) as bucket, count(*)::int as n
-                 from seen where outcome = 'up' group by 1, 2, 3, 4) as b
-        group by 1, 2, 3),
-     failed as (
-       select monitor, at, region, jsonb_object_agg(failure, n) as failures
-         from (select monitor, at, region, failure, count(*) as n
-                 from seen where failure is not null group by 1, 2, 3, 4) as f
-        group by 1, 2, 3),
-     counted as (
-       select monitor, at, region, count(*) filter (where outcome = 'up')::int as up,
-              count(*) filter (where outcome = 'down')::int as down,
-              count(*) filter (where outcome = 'abstain')::int as abstain,
-              count(*) filter (where slow)::int as slow,
-              coalesce(sum(total_us) filter (where outcome = 'up'), 0)::bigint as total_us
-         from seen group by 1, 2, 3),
+         from (select monitor, at, uuid7_floor(at) as lo,
+                      uuid7_floor(at + interval '1 minute') as hi from due offset 0) as d,
+         lateral (select id, votes from round
+                   where monitor = d.monitor and id >= d.lo and id < d.hi offset 0) as r,
+         lateral (select monitor, region, agent, outcome, failure, total_us, duration_ms, counted
+                    from result where round = r.id and final
+                     and round >= uuid7_floor($3) and round < uuid7_floor($4) offset 0) as s
+        where s.monitor = d.monitor),
+     part as (
+       select monitor, at, region, outcome, null as failure,
+              case when outcome = 'up' then latency_bucket(total_us) end as bucket,
+              count(*)::int as n, count(*) filter (where slow)::int as slow,
+              sum(total_us)::bigint as total_us
+         from seen group by 1, 2, 3, 4, 6
+       union all
+       select monitor, at, region, null, failure, null, count(*)::int, 0, 0
+         from seen where failure is not null group by 1, 2, 3, 5),
      written as (
        insert into rollup_minute (${REGION_COLUMNS})
-       select monitor, region, at, up, down, abstain, slow, failures, total_us,
-              coalesce(buckets, '{}'), coalesce(counts, '{}')
-         from counted left join histogram using (monitor, at, region)
-                      left join failed using (monitor, at, region)
+       select monitor, region, at, coalesce(sum(n) filter (where outcome = 'up'), 0),
+              coalesce(sum(n) filter (where outcome = 'down'), 0),
+              coalesce(sum(n) filter (where outcome = 'abstain'), 0), sum(slow),
+              jsonb_object_agg(failure, n) filter (where failure is not null),
+              coalesce(sum(total_us) filter (where outcome = 'up'), 0),
+              coalesce(array_agg(bucket order by bucket) filter (where outcome = 'up'), '{}'),
+              coalesce(array_agg(n order by bucket) filter (where outcome = 'up'), '{}')
+         from part group by monitor, at, region
        ${REPLACE_REGION}
        returning monitor, at)
      ${MARK_DUE}`,
@@ -233,27 +227,24 @@ export async function rollUpByRegion(
               p.buckets, p.counts
          from due d join rollup_${parts} p on p.monitor = d.monitor
                      and p.at >= d.at and p.at < d.at + ${width} and p.at >= $3 and p.at < $4),
-     histogram as (
-       select monitor, at, region, array_agg(bucket order by bucket) as buckets,
-              array_agg(n order by bucket) as counts
-         from (select monitor, at, region, bucket, sum(n)::int as n
-                 from part, unnest(buckets, counts) as b (bucket, n) group by 1, 2, 3, 4) as b
-        group by 1, 2, 3),
-     failed as (
-       select monitor, at, region, jsonb_object_agg(class, n) as failures
-         from (select monitor, at, region, class, sum(n::int) as n
-                 from part, jsonb_each_text(failures) as f (class, n) group by 1, 2, 3, 4) as f
-        group by 1, 2, 3),
-     counted as (
-       select monitor, at, region, sum(up)::int as up, sum(down)::int as down,
-              sum(abstain)::int as abstain, sum(slow)::int as slow,
-              sum(total_us)::bigint as total_us
-         from part group by 1, 2, 3)
+     -- Grouped, not joined: see rollMinutesByRegion.
+     fact as (
+       select monitor, at, region, null::smallint as bucket, null as class, null::int as n,
+              sum(up) as up, sum(down) as down, sum(abstain) as abstain, sum(slow) as slow,
+              sum(total_us) as total_us
+         from part group by 1, 2, 3
+       union all
+       select monitor, at, region, bucket, null, sum(n)::int, 0, 0, 0, 0, 0
+         from part, unnest(buckets, counts) as b (bucket, n) group by 1, 2, 3, 4
+       union all
+       select monitor, at, region, null, class, sum(n::int)::int, 0, 0, 0, 0, 0
+         from part, jsonb_each_text(failures) as f (class, n) group by 1, 2, 3, 5)
      insert into rollup_${level} (${REGION_COLUMNS})
-     select monitor, region, at, up, down, abstain, slow, failures, total_us,
-            coalesce(buckets, '{}'), coalesce(counts, '{}')
-       from counted left join histogram using (monitor, at, region)
-                    left join failed using (monitor, at, region)
+     select monitor, region, at, sum(up), sum(down), sum(abstain), sum(slow),
+            jsonb_object_agg(class, n) filter (where class is not null), sum(total_us),
+            coalesce(array_agg(bucket order by bucket) filter (where bucket is not null), '{}'),
+            coalesce(array_agg(n order by bucket) filter (where bucket is not null), '{}')
+       from fact group by monitor, at, region
      ${REPLACE_REGION}`,
     [...columnsOf(buckets), ...boundsOf(buckets, widthMs)],
   );
