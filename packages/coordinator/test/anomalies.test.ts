@@ -333,7 +333,7 @@ test('of one kind that is turned off nothing goes on, and it can begin again; fo
 
   await turn({ mode: 'alert', shape: 'off' });
   expect([tracker.latencyOf(id)?.isAnomalous, tracker.shapeOf(id)]).toEqual([false, null]);
-  expect(tracker.formsOf(watched)).toBe(forms);
+  expect(tracker.formsOf(watched)).toEqual(forms);
   // It is as slow as before, against what is stored: that is news.
   for (let i = 0; i < 4; i += 1) round(list.get(id)!, tracker, 820_000);
   await keeper.look();

@@ -1,7 +1,7 @@
 /**
  * The latencies that a baseline is made of: one value for each minute that had any, so that the
  * window is as small for a monitor that is asked every second as for one that is asked every minute,
- * and its spread is that of single answers. Thirty numbers.
+ * and its spread is that of single answers. At most thirty numbers.
  */
 
 const WINDOW_MINUTES = 30;
@@ -33,7 +33,8 @@ export function withLatency(
   const last = window.at(-1);
   if (last !== undefined && minuteOf(last) >= minute) return window;
   const packed = minute * SCALE + Math.round(logOf(latencyUs) * LOG_SCALE);
-  return [...window.slice(1 - WINDOW_MINUTES), packed];
+  const recent = window.filter((earlier) => minuteOf(earlier) > minute - WINDOW_MINUTES);
+  return [...window.slice(-Math.max(recent.length, MIN_SAMPLES - 1)), packed];
 }
 
 /** Logarithms of the last 30 minutes, or of the newest twelve answers where there are fewer. */

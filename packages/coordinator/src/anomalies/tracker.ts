@@ -44,6 +44,7 @@ import {
 import type { Decisions } from '../loop/decide.ts';
 import type { Watched, WatchList } from '../loop/watch-list.ts';
 import { endReason, type AnomalyEnd } from './message.ts';
+import { Packed } from './packed.ts';
 
 /** An anomaly that began or ended, to be written and told. */
 export interface AnomalyChange {
@@ -68,16 +69,21 @@ interface Followed {
   readonly checkDigest: string;
   /** By which it is judged; another one since is noticed by `sweep`. */
   definition: Monitor;
-  /** Null until its past was read, and while it is not looked for. */
-  latency: LatencyState | null;
   /** Null until its past was read. */
-  shape: ShapeState | null;
+  baselines: Packed<Baselines> | null;
   /** Votes of the round that is open, or was last. */
   round: OpenRound | null;
   /** The last hour that is known of; whole hours since 1970. */
   hour: number;
-  /** What of its forms is stored, and since when. */
-  stored: { readonly facets: Facets; readonly atMs: number };
+  /** How often what is known of its forms has changed. */
+  formChanges: number;
+  formsStoredAtMs: number;
+}
+
+interface Baselines {
+  /** Null while it is not looked for, and until its past was read again. */
+  latency: LatencyState | null;
+  shape: ShapeState;
 }
 
 interface OpenRound {
@@ -90,6 +96,7 @@ interface OpenRound {
 export interface UnsavedForms {
   readonly watched: Watched;
   readonly facets: Facets;
+  readonly formChanges: number;
 }
 
 export class AnomalyTracker {
@@ -126,12 +133,12 @@ export class AnomalyTracker {
 
   /** Null while its past is not read, and where it is not looked for. */
   latencyOf(id: string): LatencyState | null {
-    return this.#followed.get(id)?.latency ?? null;
+    return this.#followed.get(id)?.baselines?.read().latency ?? null;
   }
 
   /** Null in the same cases, and of what has no form. */
   shapeOf(id: string): ShapeState | null {
-    const shape = this.#followed.get(id)?.shape ?? null;
+    const shape = this.#followed.get(id)?.baselines?.read().shape ?? null;
     return shape === null || shape.regions.size === 0 ? null : shape;
   }
 
@@ -144,7 +151,8 @@ export class AnomalyTracker {
   without(hour: number, limit: number): Watched[] {
     if (hour > this.#hour) for (const id of this.#followed.keys()) this.#behind.add(id);
     this.#hour = Math.max(hour, this.#hour);
-    const isBehind = ({ latency, hour: known }: Followed) => latency !== null && known < hour;
+    const isBehind = ({ definition, hour: known }: Followed) =>
+      known < hour && !this.#unlearnt.has(definition.id) && isLookedFor(definition, 'latency');
     return this.#some(this.#behind, limit, isBehind);
   }
 
@@ -154,42 +162,48 @@ export class AnomalyTracker {
     if (followed?.checkDigest !== checkDigest) return;
     this.#unlearnt.delete(definition.id);
     this.#behind.add(definition.id);
-    if (isLookedFor(definition, 'latency')) followed.latency ??= latency;
-    if (followed.shape !== null) return;
-    followed.shape = shape;
-    followed.stored = { facets: shape.facets, atMs };
+    if (followed.baselines === null) followed.formsStoredAtMs = atMs;
+    followed.baselines ??= new Packed<Baselines>({ latency: null, shape });
+    followed.hour = 0;
+    update(followed, (known) => {
+      if (isLookedFor(definition, 'latency')) known.latency ??= latency;
+    });
   }
 
   /** Those that have learnt something of forms since they were stored, at this time or before. */
   unsaved(storedByMs: number, limit: number): UnsavedForms[] {
-    const isOldEnough = ({ stored }: Followed): boolean => stored.atMs <= storedByMs;
+    const isOldEnough = (followed: Followed): boolean => followed.formsStoredAtMs <= storedByMs;
     return this.#some(this.#unsaved, limit, isOldEnough).map((watched) => {
-      const facets = this.#followed.get(watched.definition.id)?.shape?.facets;
-      return { watched, facets: facets ?? {} };
+      const formChanges = this.#followed.get(watched.definition.id)?.formChanges ?? 0;
+      return { watched, facets: this.formsOf(watched) ?? {}, formChanges };
     });
   }
 
   /** What is known of forms; null of another check. */
   formsOf({ definition, checkDigest }: Pick<Watched, 'definition' | 'checkDigest'>): Facets | null {
     const followed = this.#followed.get(definition.id);
-    return followed?.checkDigest === checkDigest ? (followed.shape?.facets ?? null) : null;
+    return followed?.checkDigest === checkDigest
+      ? (followed.baselines?.read().shape.facets ?? null)
+      : null;
   }
 
   /** They are stored like this. */
   saved(forms: readonly UnsavedForms[], atMs: number): void {
-    for (const { watched, facets } of forms) {
+    for (const { watched, formChanges } of forms) {
       const followed = this.#followed.get(watched.definition.id);
       if (followed?.checkDigest !== watched.checkDigest) continue;
-      followed.stored = { facets, atMs };
-      if (followed.shape?.facets === facets) this.#unsaved.delete(watched.definition.id);
+      followed.formsStoredAtMs = atMs;
+      if (followed.formChanges === formChanges) this.#unsaved.delete(watched.definition.id);
     }
   }
 
   /** `hour`: the last that `estimates`, by region, know of. */
   learnHours(id: string, hour: number, estimates: ReadonlyMap<string, HourlyEstimate[]>): void {
     const followed = this.#followed.get(id);
-    if (followed === undefined || followed.latency === null) return;
-    followed.latency = withHourly(followed.latency, estimates);
+    if (followed === undefined) return;
+    update(followed, (known) => {
+      known.latency &&= withHourly(known.latency, estimates);
+    });
     followed.hour = hour;
     this.#behind.delete(id);
   }
@@ -245,8 +259,13 @@ export class AnomalyTracker {
     const known = this.#followed.get(definition.id);
     if (known?.checkDigest === checkDigest) return known;
     const followed: Followed = {
-      ...{ checkDigest, definition, latency: null, shape: null, round: null, hour: 0 },
-      stored: { facets: {}, atMs: 0 },
+      checkDigest,
+      definition,
+      baselines: null,
+      round: null,
+      hour: 0,
+      formChanges: 0,
+      formsStoredAtMs: 0,
     };
     this.#forget(definition.id);
     this.#followed.set(definition.id, followed);
@@ -263,41 +282,37 @@ export class AnomalyTracker {
   /** To the kinds that are looked for now: of another nothing goes on, and its row ends as well (`keeper.ts`). */
   #adapt(followed: Followed, definition: Monitor): void {
     followed.definition = definition;
-    const { latency, shape } = followed;
-    if (isLookedFor(definition, 'latency')) {
-      if (latency === null) this.#unlearnt.add(definition.id);
-    } else {
-      followed.latency = null;
-      followed.hour = 0;
-    }
-    if (shape === null || isLookedFor(definition, 'shape')) return;
-    if (shape.isAnomalous || shape.rounds > 0) {
-      followed.shape = { ...UNKNOWN_SHAPE, facets: shape.facets };
-    }
+    update(followed, (known) => {
+      if (!isLookedFor(definition, 'latency')) known.latency = null;
+      else if (known.latency === null) this.#unlearnt.add(definition.id);
+      if (!isLookedFor(definition, 'shape')) {
+        known.shape = { ...UNKNOWN_SHAPE, facets: known.shape.facets };
+      }
+    });
   }
 
   #close(watched: Watched, id: Uuid7): void {
     const { definition, checkDigest } = watched;
     const followed = this.#followed.get(definition.id);
     if (followed?.round?.id !== id || followed.checkDigest !== checkDigest) return;
-    if (followed.shape === null) return;
     const { round } = followed;
     followed.round = null;
     const atMs = uuid7Time(id);
-    if (isLookedFor(definition, 'latency')) this.#judgeLatency(watched, followed, round, atMs);
-    if (isLookedFor(definition, 'shape')) this.#judgeShape(watched, followed, round, atMs);
+    update(followed, (known) => {
+      const { facets } = known.shape;
+      if (isLookedFor(definition, 'latency')) this.#judgeLatency(watched, known, round, atMs);
+      if (isLookedFor(definition, 'shape')) this.#judgeShape(watched, known, round, atMs);
+      if (known.shape.facets === facets) return;
+      followed.formChanges += 1;
+      this.#unsaved.add(definition.id);
+    });
   }
 
-  #judgeLatency(
-    watched: Watched,
-    followed: Followed,
-    { latencies }: OpenRound,
-    atMs: number,
-  ): void {
-    if (followed.latency === null) return;
+  #judgeLatency(watched: Watched, known: Baselines, { latencies }: OpenRound, atMs: number): void {
+    if (known.latency === null) return;
     const rules = anomalyPolicyOf(watched.definition);
-    const { state, change } = observeRound(followed.latency, atMs, latencies, rules);
-    followed.latency = state;
+    const { state, change } = observeRound(known.latency, atMs, latencies, rules);
+    known.latency = state;
     if (change === 'ended') this.end(watched, 'latency', atMs, 'usual');
     if (change !== 'began') return;
     const seen = outliersOf(state);
@@ -308,12 +323,10 @@ export class AnomalyTracker {
     });
   }
 
-  #judgeShape(watched: Watched, followed: Followed, { forms }: OpenRound, atMs: number): void {
-    if (followed.shape === null) return;
+  #judgeShape(watched: Watched, known: Baselines, { forms }: OpenRound, atMs: number): void {
     const rules = anomalyPolicyOf(watched.definition);
-    const { state, change } = observeForms(followed.shape, atMs, forms, rules);
-    followed.shape = state;
-    if (state.facets !== followed.stored.facets) this.#unsaved.add(watched.definition.id);
+    const { state, change } = observeForms(known.shape, atMs, forms, rules);
+    known.shape = state;
     if (change === 'ended') this.end(watched, 'shape', atMs, 'usual');
     if (change === 'accepted') this.end(watched, 'shape', atMs, 'accepted');
     if (change !== 'began') return;
@@ -327,6 +340,14 @@ export class AnomalyTracker {
   #note(change: AnomalyChange): void {
     this.#changes.set(keyOf(change), change);
   }
+}
+
+/** Does nothing until the monitor's past was read. */
+function update({ baselines }: Followed, change: (known: Baselines) => void): void {
+  if (baselines === null) return;
+  const known = baselines.read();
+  change(known);
+  baselines.write(known);
 }
 
 const keyOf = ({ kind, watched }: AnomalyChange): string => `${kind}/${watched.definition.id}`;
