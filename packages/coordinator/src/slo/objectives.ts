@@ -9,6 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import {
+  selectEverLevelled,
   selectLevelledMonitors,
   selectSlos,
   type LevelledMonitor,
@@ -43,8 +44,10 @@ const ownSloId = (monitor: string): SloId => OWN + monitor;
 export async function loadObjectives(db: Queryable, selection: SloSelection): Promise<Objective[]> {
   const { id, monitor } = selection;
   const isOwn = id?.startsWith(OWN) === true;
-  const monitors = await selectLevelledMonitors(db, isOwn ? [id.slice(OWN.length)] : null);
   const slos = isOwn ? [] : await selectSlos(db);
+  const ids = isOwn ? [id.slice(OWN.length)] : await selectEverLevelled(db);
+  // A selector may match any monitor.
+  const monitors = await selectLevelledMonitors(db, slos.length === 0 ? ids : null);
   return objectivesOf(monitors, slos).filter(
     (objective) =>
       (id === undefined || objective.id === id) &&

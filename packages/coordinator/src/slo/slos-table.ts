@@ -35,6 +35,14 @@ export async function selectLevelledMonitors(
   return rows.map(({ created_at, ...row }) => ({ ...row, createdAtMs: created_at.getTime() }));
 }
 
+/** Monitors with an `slo` in any revision. */
+export async function selectEverLevelled(db: Queryable): Promise<string[]> {
+  const { rows } = await db.query<{ monitor: string }>(
+    `select distinct monitor from monitor_revision where definition -> 'slo' <> 'null'`,
+  );
+  return rows.map(({ monitor }) => monitor);
+}
+
 export interface StoredSlo {
   readonly definition: Slo;
   readonly owner: OwnerName | null;

@@ -1,6 +1,7 @@
 /** The engine's state of each monitor. */
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { Queryable } from './database.ts';
+import { textArray } from './text-array.ts';
 
 export interface StateRow {
   readonly monitor: string;
@@ -19,7 +20,8 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
   await tx.query(
     `insert into monitor_state (monitor, state, verdict, last_round_at)
      select decided.monitor, decided.state, decided.verdict, decided.last_round_at
-       from unnest($1::text[], $2::jsonb[], $3::text[], $4::timestamptz[], $5::smallint[])
+       from unnest($1::text[], $2::text[]::jsonb[], $3::text[], $4::timestamptz[],
+                   $5::smallint[])
          as decided (monitor, state, verdict, last_round_at, shard)
        join monitor m on m.id = decided.monitor and m.shard = decided.shard
      on conflict (monitor) do update
@@ -27,7 +29,7 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
            last_round_at = excluded.last_round_at, updated_at = now()`,
     [
       rows.map((row) => row.monitor),
-      rows.map((row) => JSON.stringify(row.state)),
+      textArray(rows.map((row) => JSON.stringify(row.state))),
       rows.map((row) => row.state.verdict),
       rows.map((row) => new Date(row.lastRoundAtMs)),
       rows.map((row) => row.shard),

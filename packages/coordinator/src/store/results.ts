@@ -11,6 +11,7 @@ import { selectPacked, type UnpackedResult } from './blocks/blocks-table.ts';
 import { selectPackedBatches } from './blocks/log-tiles-table.ts';
 import { selectArchivedIndexes } from './blocks/log-archive-table.ts';
 import type { Queryable } from './database.ts';
+import { textArray } from './text-array.ts';
 import type { BatchRow } from './stored-batch.ts';
 
 export interface ResultRow {
@@ -70,7 +71,7 @@ export async function insertResults(tx: Queryable, rows: readonly ResultRow[]): 
       rows.map((row) => row.counted),
       rows.map((row) => row.batch),
       rows.map((row) => row.index),
-      rows.map((row) => row.leaf),
+      textArray(rows.map((row) => row.leaf)),
     ],
   );
 }

@@ -2,6 +2,7 @@
 import { uuid7Time, type Member, type Uuid7, type Verdict } from '@trustmonitor/protocol';
 import { packedHours, selectPacked } from './blocks/blocks-table.ts';
 import type { Queryable } from './database.ts';
+import { textArray } from './text-array.ts';
 import type { StoredRound, StoredVote } from './stored-round.ts';
 
 export type { StoredRound, StoredVote };
@@ -14,7 +15,8 @@ export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]
        insert into round (id, monitor, revision, opened_at, closed_at, verdict, required,
                           members, votes)
        select * from unnest($1::uuid[], $2::text[], $3::int[], $4::timestamptz[],
-                            $5::timestamptz[], $6::text[], $7::int[], $8::jsonb[], $9::jsonb[])
+                            $5::timestamptz[], $6::text[], $7::int[], $8::text[]::jsonb[],
+                            $9::text[]::jsonb[])
        returning id, monitor)
      insert into rollup_dirty (minute, monitors)
      select date_bin('1 minute', uuid7_time(id), 'epoch'), array_agg(distinct monitor)
@@ -27,8 +29,8 @@ export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]
       rounds.map((round) => new Date(round.closedAtMs)),
       rounds.map((round) => round.verdict),
       rounds.map((round) => round.required),
-      rounds.map((round) => JSON.stringify(round.members)),
-      rounds.map((round) => JSON.stringify(round.votes)),
+      textArray(rounds.map((round) => JSON.stringify(round.members))),
+      textArray(rounds.map((round) => JSON.stringify(round.votes))),
     ],
   );
 }

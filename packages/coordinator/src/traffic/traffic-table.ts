@@ -197,15 +197,18 @@ export async function hasTraffic(
   return rows[0]?.there === true;
 }
 
+const ALERTED_ON_TRAFFIC = `select substr(key, length('anomaly/traffic/') + 1) from alert
+  where ended_at is null and key like 'anomaly/traffic/%'`;
+
 /** Monitors with traffic assertions, or with a traffic alert still open. */
 export async function selectAsking(db: Queryable): Promise<Monitor[]> {
   const { rows } = await db.query<{ definition: Monitor }>(
     `select r.definition from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.deleted_at is null
-        and (r.definition ? 'traffic'
-             or m.id in (select substr(key, length('anomaly/traffic/') + 1) from alert
-                          where ended_at is null and key like 'anomaly/traffic/%'))
+        and m.id = any (array(select monitor from monitor_revision where definition ? 'traffic'
+                              union ${ALERTED_ON_TRAFFIC}))
+        and (r.definition ? 'traffic' or m.id in (${ALERTED_ON_TRAFFIC}))
       order by m.id`,
   );
   return rows.map(({ definition }) => definition);
@@ -238,6 +241,9 @@ export async function selectAlerting(
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
        left join alert a on a.key = 'anomaly/' || $3 || '/' || m.id and a.ended_at is null
       where m.deleted_at is null
+        -- Decided once: mostly no monitor needs to be read.
+        and (cardinality($2::text[]) > 0
+             or exists (select from alert where ended_at is null and key like 'anomaly/' || $3 || '/%'))
         and (a.key is not null
              or (r.definition -> 'labels' ->> $1 = any ($2::text[])
                  and (r.definition ->> 'enabled')::boolean))

@@ -10,7 +10,8 @@ export async function insertUnknownMonitor(database: Queryable, now: number): Pr
     [Buffer.alloc(32), new Date(now)],
   );
   await database.query(
-    `insert into monitor_state (monitor, state, last_round_at) values ('blind', $1, $2)`,
+    `insert into monitor_state (monitor, state, verdict, last_round_at)
+     values ('blind', $1, 'unknown', $2)`,
     [{ unknown: { alerted: true, since: now } }, new Date(now)],
   );
 }

@@ -21,7 +21,7 @@ const UNKNOWN = `
   from monitor_state s
   join monitor m on m.id = s.monitor and m.deleted_at is null
   join monitor_revision r on r.monitor = m.id and r.revision = m.revision
- where s.state -> 'unknown' -> 'alerted' = 'true'::jsonb
+ where s.verdict = 'unknown' and s.state -> 'unknown' -> 'alerted' = 'true'::jsonb
    and (r.definition ->> 'enabled')::boolean`;
 
 export async function selectUnknown(db: Queryable): Promise<Unknown> {
