@@ -169,7 +169,8 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
   await heartbeat.first;
   const traffic = await assembleTraffic(parts, clock);
   const canReport = () => !attest.blocked;
-  const jobs = takeJobs({ ...config, bus, clock, queue, canReport, abstain, drained, log });
+  const intake = { ...config, bus, clock, queue, canReport, abstain, drained, log };
+  const jobs = takeJobs({ ...intake, requestChecks: heartbeat.requestChecks });
   // Ready is when the broker knows; one that is lost just now will be told when it is back.
   await bus.flush().catch(() => undefined);
 
@@ -251,6 +252,7 @@ function assembleReporting(
     keeper: spool,
     seen: () => witness?.seen.newest ?? null,
     inBacklog: (shard) => report.inBacklog(shard),
+    isWindowFull: (shard) => report.isWindowFull(shard),
     onKept: (batches) => report.add(batches),
     log,
   });

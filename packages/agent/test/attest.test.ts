@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openBatch, type OpenedBatch } from '@trustmonitor/evidence';
 import { generateSigner, nodeVerifier } from '@trustmonitor/evidence/node';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Attest, type BatchKeeper } from '../src/attest/attest.ts';
 import { Gather, heldUntil } from '../src/attest/gather.ts';
 import type { NewBatch } from '../src/spool/file.ts';
@@ -32,7 +32,7 @@ beforeEach(async () => {
 
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-const attestTo = (keeper: BatchKeeper, inBacklog = false): Attest =>
+const attestTo = (keeper: BatchKeeper, inBacklog = false, isWindowFull = inBacklog): Attest =>
   new Attest({
     network: 'test-net',
     agent: 'eu-1',
@@ -40,6 +40,7 @@ const attestTo = (keeper: BatchKeeper, inBacklog = false): Attest =>
     keeper,
     seen: () => null,
     inBacklog: () => inBacklog,
+    isWindowFull: () => isWindowFull,
     onKept: (batches) => kept.push(...batches),
     log: logTo(),
   });
@@ -80,6 +81,19 @@ describe('batches', () => {
     for (const result of [someResult(), aFailure(), someResult()]) attest.add(alertAt(1), [result]);
     await vi.waitFor(() => expect(kept).not.toEqual([]), 10_000);
     expect(opened().map(({ leaves }) => leaves.length)).toEqual([3]);
+  });
+
+  test('behind a full window are larger, but a failure goes first', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const attest = attestTo(spool, false, true);
+    for (let i = 0; i < 3; i += 1) {
+      attest.add(alertAt(1), [someResult()]);
+      await vi.advanceTimersByTimeAsync(50);
+    }
+    attest.add(alertAt(1), [aFailure()]);
+    await attest.close();
+    expect(opened().map(({ leaves }) => leaves.length)).toEqual([1, 3]);
   });
 
   test('that began behind a backlog hold up nothing that comes after it', () => {

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { connectBus, createNkeySeed, publicNkey, type Bus } from '@trustmonitor/bus';
+import { connectBus, createNkeySeed, publicNkey, sendShortJobs, type Bus } from '@trustmonitor/bus';
 import {
   formatTimestamp,
   type CheckDefinition,
@@ -8,6 +8,7 @@ import {
 } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Drained } from '../src/jobs/drained.ts';
+import { createKnownChecks } from '../src/jobs/known-checks.ts';
 import { httpCheck, logTo, startNetwork, type LogLine, type TestNetwork } from './kit/network.ts';
 import { closedPort, startTarget, type Target } from './kit/target.ts';
 
@@ -54,6 +55,35 @@ function send(check: CheckDefinition, changes: Partial<Job> = {}): Job {
 async function handled(): Promise<void> {
   await arrived(send(httpCheck(target.url)).round);
 }
+
+describe('a short job', () => {
+  const short = (job: Job) => ({ ...job, check: job.check.digest });
+
+  test('runs the definition that an earlier job brought', async () => {
+    await arrived(send(httpCheck(target.url)).round);
+    const job = network.job(httpCheck(target.url));
+    sendShortJobs(raw, 'eu', [short(job)]);
+    expect(await arrived(job.round)).toMatchObject([{ check: job.check.digest, outcome: 'up' }]);
+  });
+
+  test('of a changed definition is asked for whole, and not run with the old one', async () => {
+    await arrived(send(httpCheck(target.url), { monitor: 'changed' }).round);
+    const job = network.job(httpCheck(`${target.url}?new`), { monitor: 'changed' });
+    sendShortJobs(raw, 'eu', [short(job)]);
+    const missing = () => network.coordinator.beats.flatMap((beat) => beat.missingChecks ?? []);
+    await vi.waitFor(() => expect(missing()).toEqual(['changed']), 120_000);
+    network.coordinator.send(job);
+    expect(await arrived(job.round)).toMatchObject([{ check: job.check.digest, outcome: 'up' }]);
+  });
+
+  test('finds no definition that has made room for newer ones', () => {
+    const check = httpCheck(target.url);
+    const jobs = ['a', 'b', 'c'].map((monitor) => network.job(check, { monitor }));
+    const checks = createKnownChecks(2 * JSON.stringify(check).length);
+    for (const job of jobs) checks.matches(job);
+    expect(jobs.map((job) => checks.complete(short(job)))).toEqual([null, jobs[1], jobs[2]]);
+  });
+});
 
 describe('a job', () => {
   test('becomes one signed result that says what was seen', async () => {

@@ -1,3 +1,4 @@
+export { compress } from './compression.ts';
 export {
   connectBus,
   type Bus,
@@ -34,6 +35,7 @@ export {
   sendJob,
   sendReceipt,
   sendSeen,
+  sendShortJobs,
   sendWitnessReply,
   sendWitnessRequest,
   type OnMalformed,

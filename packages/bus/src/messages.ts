@@ -1,5 +1,6 @@
 /** Each message the parts exchange, sent and received in the types of the protocol. */
 import {
+  MAX_SHORT_JOBS,
   TrustMonitorError,
   allBeats,
   allCosignatures,
@@ -19,6 +20,7 @@ import {
   resultsOfShard,
   seenNoticeParser,
   seenSubject,
+  shortJobParser,
   trafficReceiptParser,
   trafficSubject,
   witnessReplyParser,
@@ -30,10 +32,12 @@ import {
   type Parser,
   type Receipt,
   type SeenNotice,
+  type ShortJob,
   type TrafficReceipt,
   type WitnessReply,
   type WitnessRequest,
 } from '@trustmonitor/protocol';
+import { compress, decompress, isCompressed } from './compression.ts';
 import type { Bus } from './connection.ts';
 
 const encoder = new TextEncoder();
@@ -54,16 +58,41 @@ export function sendJob(bus: Bus, job: Job, agent: string | null = null): boolea
   );
 }
 
+/** Sends jobs compressed, a line each, at most once. One with secrets goes alone. */
+export function sendShortJobs(bus: Bus, region: string, jobs: readonly ShortJob[]): void {
+  const lines: string[] = [];
+  const alone: ShortJob[] = [];
+  for (const job of jobs) {
+    if (Object.keys(job.secrets).length === 0) lines.push(JSON.stringify(job));
+    else alone.push(job);
+  }
+  while (lines.length > 0) {
+    const text = lines.splice(0, MAX_SHORT_JOBS).join('\n');
+    bus.publish(jobSubject(region), compress(Buffer.from(text)));
+  }
+  for (const job of alone) {
+    bus.publish(jobSubject(region), compress(encode(job), { hasSecrets: true }));
+  }
+}
+
 /** Takes jobs of a region; each job goes to one of the region's agents. */
 export function onJob(
   bus: Bus,
   region: string,
   handle: (job: Job) => void,
   onMalformed: OnMalformed,
+  handleShort?: (jobs: readonly ShortJob[]) => void,
 ): Stop {
   return bus.subscribe(
     jobSubject(region),
     ({ subject, data }) => {
+      if (handleShort !== undefined && isCompressed(data)) {
+        const lines = linesOf(decompress(data), MAX_SHORT_JOBS);
+        handleShort(
+          lines.flatMap((line) => decode(subject, line, shortJobParser, onMalformed) ?? []),
+        );
+        return;
+      }
       const job = decode(subject, data, jobParser, onMalformed);
       if (job !== null) handle(job);
     },
@@ -98,7 +127,7 @@ export function onBatch(
   return bus.subscribe(resultsOfShard(shard), ({ subject, data }) => {
     const agent = subject.slice(subject.lastIndexOf('.') + 1);
     // Of all shards: reports of users' requests come beside them.
-    if (subject !== trafficSubject(agent)) handle(agent, data);
+    if (subject !== trafficSubject(agent)) handle(agent, decompress(data));
   });
 }
 
@@ -225,6 +254,12 @@ function namesAnother(subject: string, what: string): TrustMonitorError {
   return new TrustMonitorError('message.malformed', `${what} names another agent`, {
     where: subject,
   });
+}
+
+/** The last of `limit` lines has all that is left. */
+function linesOf(data: Uint8Array, limit: number): Uint8Array[] {
+  const end = limit > 1 ? data.indexOf(0x0a) : -1;
+  return end < 0 ? [data] : [data.subarray(0, end), ...linesOf(data.subarray(end + 1), limit - 1)];
 }
 
 function encode(message: unknown): Uint8Array {

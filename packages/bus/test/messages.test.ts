@@ -1,4 +1,5 @@
 import {
+  compress,
   connectBus,
   onBatch,
   onBeat,
@@ -8,6 +9,7 @@ import {
   sendBatch,
   sendJob,
   sendReceipt,
+  sendShortJobs,
   type Bus,
 } from '@trustmonitor/bus';
 import {
@@ -17,6 +19,7 @@ import {
   type Beat,
   type Job,
   type Receipt,
+  type ShortJob,
 } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { testBroker } from './broker.ts';
@@ -228,5 +231,43 @@ describe('heartbeats', () => {
     await expect(requestBeat(eu1Bus, beat('eu-1'), 5_000)).rejects.toMatchObject({
       code: 'message.malformed',
     });
+  });
+});
+
+describe('compressed messages', () => {
+  test('carry short jobs by the fifty, and a secret alone and uncompressed', async () => {
+    const lists: (readonly ShortJob[])[] = [];
+    const sent: Buffer[] = [];
+    stops.push(
+      onJob(
+        eu1Bus,
+        'eu',
+        () => expect.unreachable(),
+        note,
+        (jobs) => lists.push(jobs),
+      ),
+      eu1Bus.subscribe('tm.v1.job.eu', ({ data }) => sent.push(Buffer.from(data))),
+    );
+    await eu1Bus.flush();
+    const secret = 'abc'.repeat(20);
+    const jobs = Array.from({ length: 61 }, (_, i): ShortJob => ({
+      ...job(i),
+      check: job(i).check.digest,
+      secrets: i === 60 ? { token: secret } : {},
+    }));
+    sendShortJobs(coordinatorBus, 'eu', jobs);
+    await vi.waitFor(() => expect([lists.length, sent.length]).toEqual([3, 3]), 60_000);
+    expect(lists).toEqual([jobs.slice(0, 50), jobs.slice(50, 60), jobs.slice(60)]);
+    expect(sent.map((data) => data.includes(secret))).toEqual([false, false, true]);
+  });
+
+  test('give a batch back byte for byte; a damaged or oversized one stays unreadable', async () => {
+    const received: Buffer[] = [];
+    stops.push(onBatch(coordinatorBus, 3, (_, message) => received.push(Buffer.from(message))));
+    await coordinatorBus.flush();
+    const batch = Buffer.from('{"é":1}\n'.repeat(100));
+    const unreadable = [compress(batch).subarray(0, 9), compress(Buffer.alloc(2 ** 20 + 1))];
+    for (const message of [compress(batch), ...unreadable]) sendBatch(eu1Bus, 3, 'eu-1', message);
+    await vi.waitFor(() => expect(received).toEqual([batch, ...unreadable]), 60_000);
   });
 });

@@ -3,6 +3,7 @@ import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { readConfig } from './config.ts';
 import { startCoordinator } from './coordinator.ts';
+import { limitHeapGrowth } from './runtime/heap.ts';
 import { readTrustSettings } from './server/tls-settings.ts';
 
 const EXIT_FAILED = 1;
@@ -11,6 +12,7 @@ const EXIT_USAGE = 2;
 const STOP_GRACE_MS = 10_000;
 
 async function main(): Promise<void> {
+  limitHeapGrowth();
   const config = { ...readConfig(process.env), ...readTrustSettings(process.env) };
   const log = pino({ level: config.logLevel, name: 'coordinator' });
   let stopping = false;

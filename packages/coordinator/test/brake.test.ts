@@ -57,10 +57,14 @@ test('a fleet that fails at once opens nothing unless canaries that are asked ag
   expect(await heldGauge()).toBe(false);
   expect(await sql.count('notice', `topic = 'fleet.held'`)).toBe(1);
 
+  await Promise.all(FLEET.map((id) => network.api.verdict(id, 'up')));
   world = 'down';
   const incidents = await Promise.all(FLEET.map((id) => network.api.incidentOf(id, 'open')));
   for (const { id, monitor } of incidents) {
-    const { data } = await network.api.rounds(monitor);
+    // An undecided round neither counts nor ends a streak.
+    const data = (await network.api.rounds(monitor)).data.filter(
+      (one) => one.verdict !== 'unknown',
+    );
     const failed = data.findIndex(({ verdict }) => verdict !== 'down');
     const confirmed = data.findIndex((round) => round.id === id);
     // Two would do: each has one more, and the record lists what the policy asks for.

@@ -43,6 +43,7 @@ describe('a receipt', () => {
     await release();
     expect(await eu.receiptOf(sealed)).toEqual({
       v: 1,
+      compression: true,
       agent: 'eu-1',
       seq: sealed.seq,
       batch: sealed.digest,

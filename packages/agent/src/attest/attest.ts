@@ -42,6 +42,8 @@ export interface AttestOptions {
   readonly seen: () => SeenCheckpoint | null;
   /** Whether another batch of the shard would wait for receipts that are overdue. */
   readonly inBacklog: (shard: number) => boolean;
+  /** Whether a batch of the shard that is sealed now could not be sent yet. */
+  readonly isWindowFull: (shard: number) => boolean;
   /** Takes over batches that are kept, in order of the chain. */
   readonly onKept: (batches: readonly NewBatch[]) => void;
   readonly log: Logger;
@@ -60,6 +62,11 @@ const LIMITS: GatherLimits = {
   batchResults: 100,
   maxResults: 20_000,
 };
+/**
+ * Small batches behind a full window would carry only a few results for each receipt. Less than a decided round
+ * waits for its last votes; failures never wait.
+ */
+const FULL_WINDOW_LINGER_MS = 200;
 const RETRY_MS = 1_000;
 
 export class Attest {
@@ -93,10 +100,13 @@ export class Attest {
   }
 
   /** Takes the results of a job, in order of attempt. They may wait `until` then (`heldUntil`). */
-  add(job: Pick<Job, 'shard' | 'phase'>, results: JobResults, until?: number): void {
+  add(job: Pick<Job, 'shard' | 'phase'>, results: JobResults, until = -Infinity): void {
     if (results.length === 0) return;
     const pace = paceOf(job, this.#options.inBacklog(job.shard));
-    if (this.#gather.add(job.shard, results, performance.now(), pace, until)) this.#schedule();
+    const now = performance.now();
+    const sendableAt = this.#options.isWindowFull(job.shard) ? now + FULL_WINDOW_LINGER_MS : now;
+    const heldUntil = Math.max(until, sendableAt);
+    if (this.#gather.add(job.shard, results, now, pace, heldUntil)) this.#schedule();
     else this.#limited('full', {}, 'no room for results; they are lost', 'error');
   }
 

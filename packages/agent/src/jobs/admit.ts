@@ -26,7 +26,7 @@ export interface AdmissionContext {
   readonly network: string;
   readonly region: string;
   readonly seen: SeenRounds;
-  readonly checks: KnownChecks;
+  readonly checks: Pick<KnownChecks, 'matches'>;
   /** Our monotonic clock. */
   readonly now: number;
   /** The clock of the coordinator that sent it; null while it has answered no heartbeat. */
@@ -39,7 +39,7 @@ export function admit(job: Job, context: AdmissionContext): Admission {
   const remainingMs = remainingOf(job, context.coordinatorNow);
   // Written so that an impossible date (NaN) is refused too.
   if (!(remainingMs > 0)) return refused('expired');
-  if (!context.checks.matches(job.check)) return refused('digest_mismatch');
+  if (!context.checks.matches(job)) return refused('digest_mismatch');
   const deadlineAt = context.now + remainingMs;
   // Last, so that a bad job cannot use up the round of a good one.
   if (!context.seen.add(job.round, deadlineAt, context.now)) return refused('repeated');

@@ -1,6 +1,6 @@
 /** From the broker to the queue: parsed -> admitted -> queued, or refused and counted. */
 import { onDirectJob, onJob, type Bus, type OnMalformed } from '@trustmonitor/bus';
-import type { Job } from '@trustmonitor/protocol';
+import type { Job, ShortJob } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { limitLog } from '../log-limit.ts';
 import type { NetworkClock } from '../vitals/clock.ts';
@@ -21,6 +21,8 @@ export interface JobIntake {
   readonly canReport: () => boolean;
   /** Reports a job that there is no room for as an abstention, with the reason. */
   readonly abstain: (job: AdmittedJob) => void;
+  /** Asks for the whole jobs of these monitors. */
+  readonly requestChecks: (monitors: readonly string[]) => void;
   /** While it is, this agent is none of those that the broker shares the region's jobs among. */
   readonly drained: Pick<Drained, 'follow'>;
   readonly log: Logger;
@@ -55,10 +57,20 @@ export function takeJobs(intake: JobIntake): { stop(): void } {
     }
   }
 
+  function handleShort(jobs: readonly ShortJob[]): void {
+    const missing: string[] = [];
+    for (const short of jobs) {
+      const job = checks.complete(short);
+      if (job === null) missing.push(short.monitor);
+      else handle(job);
+    }
+    if (missing.length > 0) intake.requestChecks(missing);
+  }
+
   const refuse: OnMalformed = (subject, error) =>
     warn('malformed', { subject, code: error.code, reason: error.message }, 'job refused');
   const open = () => [
-    onJob(bus, region, handle, refuse),
+    onJob(bus, region, handle, refuse, handleShort),
     onDirectJob(bus, intake.agent, handle, refuse),
   ];
   let isStopped = false;

@@ -1,28 +1,52 @@
-/** Check definitions whose digest was verified, so that the same one costs nothing next time. */
+/** The verified check definition of each monitor, so that later jobs need only name its digest. */
 import { canonicalBytes, digestOf } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
-import type { Job } from '@trustmonitor/protocol';
+import type { CheckDefinition, Job, ShortJob } from '@trustmonitor/protocol';
 
 export interface KnownChecks {
-  /** Whether the definition is the one that the digest names. */
-  matches(check: Job['check']): boolean;
+  /** Whether the definition is the one that the digest names; if so, it is remembered. */
+  matches(job: Pick<Job, 'monitor' | 'check'>): boolean;
+  /** Null when the definition is not known. */
+  complete(job: ShortJob): Job | null;
 }
 
-/**
- * An agent is sent the same definitions again and again, spelled the same way. Comparing the
- * spelling takes 2 us; canonicalising and hashing 60. `limit` bounds the memory to some 10 MB.
- */
-export function createKnownChecks(limit = 10_000): KnownChecks {
-  /** By digest, the text that was found to have it. */
-  const verified = new Map<string, string>();
+/** Some 100,000 ordinary checks. */
+const MAX_CHARACTERS = 64_000_000;
+
+export function createKnownChecks(maxCharacters = MAX_CHARACTERS): KnownChecks {
+  /** By monitor, oldest first. As text: it is smaller, and comparing it takes 2 us where hashing takes 60. */
+  const known = new Map<string, { readonly digest: string; readonly text: string }>();
+  let characters = 0;
+
+  function forget(monitor: string): void {
+    characters -= known.get(monitor)?.text.length ?? 0;
+    known.delete(monitor);
+  }
+
+  function textOf(monitor: string, digest: string): string | null {
+    const check = known.get(monitor);
+    return check?.digest === digest ? check.text : null;
+  }
+
   return {
-    matches({ digest, definition }) {
+    matches({ monitor, check: { digest, definition } }) {
       const text = JSON.stringify(definition);
-      if (verified.get(digest) === text) return true;
+      if (textOf(monitor, digest) === text) return true;
       if (digestOf(canonicalBytes(definition), nodeVerifier.sha256) !== digest) return false;
-      if (verified.size >= limit) verified.clear();
-      verified.set(digest, text);
+      forget(monitor);
+      known.set(monitor, { digest, text });
+      characters += text.length;
+      for (const oldest of known.keys()) {
+        if (characters <= maxCharacters) break;
+        forget(oldest);
+      }
       return true;
+    },
+    complete(job) {
+      const text = textOf(job.monitor, job.check);
+      if (text === null) return null;
+      const definition = JSON.parse(text) as CheckDefinition;
+      return { ...job, check: { digest: job.check, definition } };
     },
   };
 }

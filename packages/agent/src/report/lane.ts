@@ -25,7 +25,7 @@ export interface LaneOptions {
   /** The message of a batch from disk; null when it is lost. */
   readonly read: (batch: KeptBatch) => Promise<Uint8Array | null>;
   /** False, and nothing sent, while the broker is away. */
-  readonly send: (message: Uint8Array) => boolean;
+  readonly send: (message: Uint8Array, isFirst: boolean) => boolean;
   /** Milliseconds to wait for a receipt after sending for the nth time. */
   readonly patienceMs: (sendings: number) => number;
 }
@@ -36,6 +36,8 @@ export type Sent = Readonly<Pick<InFlight, 'batch' | 'message'>>;
 interface InFlight {
   readonly batch: KeptBatch;
   readonly message: Uint8Array;
+  wasSent: boolean;
+  /** Since the broker or the coordinator came back. */
   sendings: number;
   resendAt: number;
 }
@@ -130,13 +132,14 @@ export class Lane {
   }
 
   #launch(batch: KeptBatch, message: Uint8Array, now: number): void {
-    const entry: InFlight = { batch, message, sendings: 0, resendAt: now };
+    const entry: InFlight = { batch, message, wasSent: false, sendings: 0, resendAt: now };
     this.#inFlight.set(batch.seq, entry);
     this.#send(entry, now);
   }
 
   #send(entry: InFlight, now: number): boolean {
-    if (!this.#options.send(entry.message)) return false;
+    if (!this.#options.send(entry.message, !entry.wasSent)) return false;
+    entry.wasSent = true;
     entry.sendings += 1;
     entry.resendAt = now + this.#options.patienceMs(entry.sendings);
     return true;

@@ -1,5 +1,5 @@
 /** Kept batches to the coordinator, until each has its receipt. */
-import { onReceipt, sendBatch, type Bus } from '@trustmonitor/bus';
+import { compress, onReceipt, sendBatch, type Bus } from '@trustmonitor/bus';
 import type { Receipt } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { limitLog } from '../log-limit.ts';
@@ -27,6 +27,8 @@ const WINDOW = 8;
 const FIRST_PATIENCE_MS = 2_000;
 const LAST_PATIENCE_MS = 15_000;
 const SWEEP_MS = 250;
+/** A smaller batch gains little, and may be a failure that every coordinator must read at once. */
+const COMPRESS_FROM_BYTES = 8_192;
 /** Batches with a receipt that are kept until the log shows them: minutes of a busy agent. */
 const MAX_UNPROVEN = 4_096;
 /** And no more than this share of the spool: what has no receipt needs the room. */
@@ -37,6 +39,8 @@ const PACE = 0.75 + Math.random() / 2;
 export class Report {
   readonly #options: ReportOptions;
   readonly #lanes = new Map<number, Lane>();
+  /** Shards whose last receipt came from a coordinator that reads compressed batches. */
+  readonly #compressing = new Set<number>();
   readonly #limited: ReturnType<typeof limitLog>;
   readonly #subscription: { unsubscribe(): void };
   readonly #sweep: NodeJS.Timeout;
@@ -69,6 +73,10 @@ export class Report {
   /** Whether another batch of the shard would wait for receipts that are overdue. */
   inBacklog(shard: number): boolean {
     return this.#lanes.get(shard)?.isBehind(performance.now()) ?? false;
+  }
+
+  isWindowFull(shard: number): boolean {
+    return (this.#lanes.get(shard)?.size ?? 0) >= WINDOW;
   }
 
   /** Age of the oldest batch without a receipt, from the start of this run at most; 0 without one. */
@@ -129,15 +137,23 @@ export class Report {
   #lane(shard: number): Lane {
     const known = this.#lanes.get(shard);
     if (known !== undefined) return known;
-    const { bus, agent, spool } = this.#options;
+    const { spool } = this.#options;
     const lane = new Lane({
       window: WINDOW,
       read: (batch) => spool.read(batch),
-      send: (message) => sendBatch(bus, shard, agent, message),
+      send: (message, isFirst) => this.#send(shard, message, isFirst),
       patienceMs,
     });
     this.#lanes.set(shard, lane);
     return lane;
+  }
+
+  #send(shard: number, message: Uint8Array, isFirst: boolean): boolean {
+    const { bus, agent } = this.#options;
+    // No receipt came: the shard may have moved to an older coordinator.
+    if (!isFirst) this.#compressing.delete(shard);
+    const compresses = this.#compressing.has(shard) && message.length >= COMPRESS_FROM_BYTES;
+    return sendBatch(bus, shard, agent, compresses ? compress(message) : message);
   }
 
   #resendDue(): void {
@@ -146,10 +162,12 @@ export class Report {
     this.#tellIfDrained();
   }
 
-  #receipted({ seq, batch: digest, status, reason }: Receipt): void {
+  #receipted({ seq, batch: digest, status, reason, compression }: Receipt): void {
     const sent = this.#takeOut(seq, digest);
     // A second receipt of a batch that was sent twice, or one for a batch not sent yet.
     if (sent === null) return;
+    if (compression === true) this.#compressing.add(sent.batch.shard);
+    else this.#compressing.delete(sent.batch.shard);
     const { spool, onCommitted } = this.#options;
     if (status === 'committed') {
       if (onCommitted === null) spool.settle(sent.batch);

@@ -37,6 +37,8 @@ export interface HeartbeatOptions {
 export interface Heartbeat {
   /** Resolves when the first beat has been answered or given up. */
   readonly first: Promise<void>;
+  /** Sends an extra beat that names monitors whose definitions are missing. */
+  readonly requestChecks: (monitors: readonly string[]) => void;
   stop(): void;
 }
 
@@ -65,9 +67,15 @@ export function startHeartbeat(options: HeartbeatOptions): Heartbeat {
     }
   }
 
+  function requestChecks(monitors: readonly string[]): void {
+    const asking = { ...compose(options, startedAt), missingChecks: [...monitors] };
+    // If it is lost, so are the jobs: their rounds ask other regions.
+    requestBeat(options.bus, asking, TIMEOUT_MS).catch(() => undefined);
+  }
+
   const first = beat();
   const timer = setInterval(() => void beat(), INTERVAL_MS);
-  return { first, stop: () => clearInterval(timer) };
+  return { first, requestChecks, stop: () => clearInterval(timer) };
 }
 
 function compose(options: HeartbeatOptions, startedAt: string): Beat {
@@ -85,6 +93,7 @@ function compose(options: HeartbeatOptions, startedAt: string): Beat {
     ...options.state(),
     drained: options.drained.now,
     directJobs: true,
+    shortJobs: true,
     laterChecks: [...LATER_CHECK_TYPES],
     ...(options.unsupported.length === 0 ? {} : { unsupported: [...options.unsupported] }),
     plugins: [...options.plugins],

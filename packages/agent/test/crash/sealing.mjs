@@ -73,6 +73,7 @@ const attest = new Attest({
   keeper: spool,
   seen: () => null,
   inBacklog: () => false,
+  isWindowFull: () => false,
   onKept: (batches) => {
     at('before-publishing');
     for (const batch of batches) publish(batch, batch.message);

@@ -21,6 +21,7 @@ import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
   coordinatorPermissions,
   formatTimestamp,
+  resultsOfShard,
   type Beat,
   type Job,
   type Receipt,
@@ -44,6 +45,10 @@ export class TestCoordinator {
   readonly deliveries: OpenedBatch[] = [];
   readonly beats: Beat[] = [];
   readonly subjects: number[] = [];
+  /** For each delivery, whether it came compressed. */
+  readonly compressed: boolean[] = [];
+  /** Whether receipts say that it may. */
+  compression = false;
   /** Reports of users' requests by their ids, each proved. */
   readonly traffic = new Map<string, TrafficReport>();
   /** Whether such reports are answered. */
@@ -87,6 +92,7 @@ export class TestCoordinator {
     const bus = await connectBus({ url, client: NAME, seed: this.#seed }, 60_000);
     this.#bus = bus;
     onBeat(bus, (beat) => this.#beat(beat), fail);
+    bus.subscribe(resultsOfShard('*'), ({ data }) => this.compressed.push(data[0] === 0));
     onBatch(bus, '*', (agent, message) => this.#take(agent, message));
     onTraffic(bus, (_agent, message) => {
       if (!this.takesTraffic) return Promise.resolve(null);
@@ -115,7 +121,15 @@ export class TestCoordinator {
     if (this.#bus === null) return;
     const { agent, seq } = batch.batch;
     const reason = status === 'refused' ? 'batch.invalid: a test says so' : '';
-    sendReceipt(this.#bus, { v: 1, agent, seq, batch: batch.digest, status, reason });
+    sendReceipt(this.#bus, {
+      v: 1,
+      agent,
+      seq,
+      batch: batch.digest,
+      status,
+      reason,
+      ...(this.compression && { compression: true }),
+    });
   }
 
   /** What has arrived, each batch once, in order of its number. */

@@ -34,12 +34,16 @@ export class AgentRoster {
   readonly #idle = new Set<string>();
   /** Agents that said with their last beat that they take jobs in their own inbox. */
   readonly #direct = new Set<string>();
+  /** Agents that said with their last beat that they take short jobs. */
+  readonly #short = new Set<string>();
   readonly #revocations: Revocations;
   readonly #abilities = new Abilities();
   readonly #addresses = new Map<string, readonly string[]>();
   readonly #clock: Clock;
   readonly #database: Database;
   readonly #log: Logger;
+  /** Called when an enrolled agent lacks the definitions of these monitors. */
+  onMissingChecks: ((agent: string, monitors: readonly string[]) => void) | null = null;
   #subscription: { unsubscribe(): void } | null = null;
   #timer: NodeJS.Timeout | null = null;
 
@@ -75,6 +79,9 @@ export class AgentRoster {
         const now = this.#clock();
         const standing = this.#revocations.standingOf(beat);
         if (standing !== 'revoked') this.#note(beat, now);
+        if (standing === 'enrolled' && beat.missingChecks !== undefined) {
+          this.onMissingChecks?.(beat.agent, beat.missingChecks);
+        }
         const credential = standing === 'enrolled' ? this.#credentials?.forBeat(beat) : undefined;
         const [coordinator, receivedAt] = [this.#coordinator, formatTimestamp(now)];
         const drained = standing === 'revoked' || this.#drains.agents.has(beat.agent);
@@ -106,6 +113,8 @@ export class AgentRoster {
     else this.#idle.delete(beat.agent);
     if (beat.directJobs === true) this.#direct.add(beat.agent);
     else this.#direct.delete(beat.agent);
+    if (beat.shortJobs === true) this.#short.add(beat.agent);
+    else this.#short.delete(beat.agent);
     this.#abilities.note(beat);
     this.#addresses.set(beat.agent, beat.addresses ?? []);
     this.#unwritten.add(beat.agent);
@@ -151,6 +160,15 @@ export class AgentRoster {
     if (ready.length === 0 && direct.length < agents.length) return null;
     const among = ready.length > 0 ? ready : direct;
     return among[fnv1a(round + issuedAt) % among.length] ?? null;
+  }
+
+  /** Since when all agents of a region have been keeping definitions; Infinity where it needs whole jobs. */
+  keepsChecksSince(region: string): number {
+    if (this.#revocations.isExposed(region)) return Infinity;
+    const starts = [...this.#statuses.values()]
+      .filter((status) => status.region === region && this.isAlive(status.agent))
+      .map(({ agent, startedAtMs }) => (this.#short.has(agent) ? startedAtMs : Infinity));
+    return starts.length === 0 ? Infinity : Math.max(...starts);
   }
 
   /** Names of the plugins that an agent has said that it can run. */

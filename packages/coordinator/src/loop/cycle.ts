@@ -20,7 +20,7 @@ import type { Clock } from '../runtime/clock.ts';
 import type { CommitContext } from './commit.ts';
 import { countTurn, type CycleStats } from './cycle-stats.ts';
 import { Decisions, type About, type Ask, type Guard } from './decide.ts';
-import { dispatch, type DispatchContext } from './dispatch.ts';
+import type { JobSender } from './job-sender.ts';
 import type { ReportKey } from '../evidence/report-key.ts';
 import { RingSuperseded, type KeyRings, type KeyRingSnapshot } from '../fleet/keyrings.ts';
 import { takeIn, type ReceivedBatch } from './intake.ts';
@@ -42,6 +42,8 @@ const MAX_BYTES_PER_TURN = 4 * 1024 * 1024;
  * slow, rounds open late and are asked in time, instead of ending in silence and asking everybody.
  */
 const MAX_DUE_PER_TURN = 500;
+/** What is due waits a millisecond for each thousand monitors, so that many share a turn and a message. */
+const LONGEST_GRACE_MS = 50;
 const RETRY_MS = 500;
 /** The timer is never set for longer, so that a missed wake-up costs a second at most. */
 const LONGEST_WAIT_MS = 1_000;
@@ -56,7 +58,7 @@ export interface CycleParts {
   /** Which keys may vote, and where their regions are. */
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
   readonly bus: Bus;
-  readonly roster: DispatchContext['roster'];
+  readonly jobs: Pick<JobSender, 'send'>;
   /** Which regions are not asked; told of every result that is stored. */
   readonly quarantine: Guard & { observe(results: Decisions['results']): void };
   /** Holds incidents back while the fleet changes as a whole; told of every round that closed. */
@@ -180,7 +182,9 @@ export class Cycle {
     if (!isFresh()) return LONGEST_WAIT_MS;
     if (this.#backlog.size > 0) return 0;
     const dueAt = watchList.nextDueAt;
-    return dueAt === null ? LONGEST_WAIT_MS : Math.min(dueAt - clock(), LONGEST_WAIT_MS);
+    if (dueAt === null) return LONGEST_WAIT_MS;
+    const graceMs = Math.min(LONGEST_GRACE_MS, Math.floor(watchList.size / 1_000));
+    return Math.min(dueAt + graceMs - clock(), LONGEST_WAIT_MS);
   }
 
   /**
@@ -279,7 +283,7 @@ export class Cycle {
 
   /** Makes what was committed so: in memory first, then on the bus. */
   #carryOut(decisions: Decisions, due: readonly string[]): void {
-    const { watchList, tenancy, push, bus, clock, commit, log, onCommitted } = this.#parts;
+    const { watchList, push, clock, onCommitted } = this.#parts;
     for (const [id, decided] of decisions.states) watchList.adopt(id, decided);
     watchList.reschedule(due.filter((id) => !decisions.states.has(id)));
     this.#unknownLimit.note(decisions);
@@ -290,15 +294,9 @@ export class Cycle {
     this.#parts.brake.observe(decisions.rounds);
     const now = clock();
     for (const tick of decisions.ticks) this.stats.lateness.observe(now - tick);
-    dispatch(
+    this.#parts.jobs.send(
       decisions.asks.filter((ask) => !isHeartbeat(ask)),
-      {
-        ...{ bus, network: commit.network, coordinator: commit.owner, log },
-        roster: this.#parts.roster,
-        recheckCanaries: decisions.heldSinceMs !== null,
-        held: [...tenancy.held.keys()],
-        results: decisions.results,
-      },
+      decisions,
     );
     push?.ask(decisions.asks.filter(isHeartbeat));
     if (decisions.mustBeWritten) onCommitted(decisions);

@@ -26,7 +26,7 @@ import { step, type Effect, type EngineEvent, type MonitorState } from '@trustmo
 import type { Loggable } from '../evidence/log/append.ts';
 import { missedTicks, nextTick } from './schedule.ts';
 import type { BatchRow, ResultRow } from '../store/results.ts';
-import { membersOf, type Watched, type WatchList } from './watch-list.ts';
+import { NONE_HEARD, membersOf, type Watched, type WatchList } from './watch-list.ts';
 
 export type Ask = Extract<Effect, { type: 'ask' }>;
 export type ClosedRoundEffect = Extract<Effect, { type: 'round.closed' }>;
@@ -292,7 +292,7 @@ export class Decisions {
     this.states.set(watched.definition.id, {
       state,
       nextTickAt,
-      heard: isSameRound ? heard : new Set(),
+      heard: isSameRound ? heard : NONE_HEARD,
     });
     for (const effect of effects) this.#collect(watched, effect);
     return effects;

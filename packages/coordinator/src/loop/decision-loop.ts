@@ -15,6 +15,7 @@ import { shardSplitter } from '../lease/splitter.ts';
 import { Tenancy } from '../lease/tenancy.ts';
 import type { LinkSettings } from '../alerts/links.ts';
 import { QuarantineKeeper, type QuarantineParts } from '../fleet/quarantine/keeper.ts';
+import { JobSender, type JobSenderParts } from './job-sender.ts';
 import { newRoundId } from './round-id.ts';
 import { notify } from '../store/notifications.ts';
 import { WatchList } from './watch-list.ts';
@@ -26,7 +27,7 @@ export interface LoopParts extends Pick<
   /** The regions that operators have taken out. */
   readonly drains: QuarantineParts['drains'];
   /** What agents say that they cannot run. */
-  readonly roster: QuarantineParts['roster'];
+  readonly roster: QuarantineParts['roster'] & JobSenderParts['roster'];
   /** Called when there is an alert to be routed. */
   readonly onAlert: () => void;
   readonly clock: Clock;
@@ -84,6 +85,7 @@ export function openDecisionLoop(
   const anomalies = new AnomalyKeeper({ ...foundations, ...parts, watchList, tenancy });
   const cycle = new Cycle({
     ...{ ...judging, tenancy, stats, quarantine, brake },
+    jobs: new JobSender({ ...judging, sender, tenancy, brake }),
     onCommitted: (written) => {
       anomalies.observe(written);
       parts.onCommitted(written);

@@ -48,5 +48,5 @@ export function refusedUnopened(
 
 function receipt(opened: OpenedBatch, status: Receipt['status'], reason: string): Receipt {
   const { agent, seq } = opened.batch;
-  return { v: 1, agent, seq, batch: opened.digest, status, reason };
+  return { v: 1, agent, seq, batch: opened.digest, status, reason, compression: true };
 }

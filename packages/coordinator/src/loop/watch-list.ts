@@ -1,5 +1,6 @@
 /** The monitors this coordinator decides about, with the engine's state of each, in memory. */
 import {
+  fnv1a,
   isPush,
   matchRegions,
   type Member,
@@ -18,6 +19,7 @@ import type { Logger } from 'pino';
 import { nextTick, resumeSchedule, type Resumption } from './schedule.ts';
 import type { SecretBox } from '../runtime/secret-box.ts';
 import type { StoredMonitor } from '../store/monitors.ts';
+import { SharedValues } from './shared-values.ts';
 import { TimerHeap } from './timer-heap.ts';
 
 /** How long a finished job may take to come back: linger, network, verification. */
@@ -28,6 +30,9 @@ const URGENT_PER_SECOND = 500;
 
 /** Regions a hundred milliseconds further away still get a word in the record. */
 const LINGER_MS = 400;
+
+export const NONE_HEARD: ReadonlySet<string> = new Set();
+const NO_SECRETS: Secrets = {};
 
 export interface Watched {
   readonly definition: Monitor;
@@ -60,6 +65,8 @@ export class WatchList {
   readonly #secretBox: SecretBox;
   readonly #watched = new Map<string, Watched>();
   readonly #shards = new Map<number, Set<string>>();
+  readonly #shared = new SharedValues();
+  readonly #census = { settled: 0, failing: 0 };
   readonly #due = new TimerHeap();
   /** When the next of those may be asked that do not wait for a tick. */
   #urgentAt = 0;
@@ -70,6 +77,11 @@ export class WatchList {
 
   get size(): number {
     return this.#watched.size;
+  }
+
+  /** Of the monitors that agents check: those with a settled verdict, and those of them that may be failing. */
+  get census(): { readonly settled: number; readonly failing: number } {
+    return this.#census;
   }
 
   get(id: string): Watched | undefined {
@@ -101,7 +113,8 @@ export class WatchList {
    * probes without it would find a failure that is none.
    */
   watch(stored: StoredMonitor, nowMs: number): number {
-    const { definition, revision, checkDigest, shard } = stored;
+    const { revision, checkDigest, shard } = stored;
+    const definition = this.#shared.ofMonitor(stored.definition);
     const before = this.#watched.get(definition.id);
     if (before !== undefined && before.revision >= revision) return 0;
     this.forget(definition.id);
@@ -119,10 +132,10 @@ export class WatchList {
       revision,
       checkDigest,
       shard,
-      secrets,
+      secrets: Object.keys(secrets).length === 0 ? NO_SECRETS : secrets,
       nextTickAt: place.nextTickAt,
-      state,
-      heard: new Set(),
+      state: { ...state, config: this.#shared.of(state.config) },
+      heard: NONE_HEARD,
     });
     if (place.isUrgent) this.#hurry(definition.id, definition.intervalMs, nowMs);
     return place.missed;
@@ -138,6 +151,7 @@ export class WatchList {
   forget(id: string): void {
     const watched = this.#watched.get(id);
     if (watched === undefined) return;
+    this.#count(watched, -1);
     this.#watched.delete(id);
     this.#shards.get(watched.shard)?.delete(id);
     this.#due.delete(id);
@@ -160,7 +174,7 @@ export class WatchList {
     if (watched === undefined) return;
     const { intervalMs } = watched.definition;
     const state = { ...suspend(watched.state), wantsRoundAt: null };
-    this.adopt(id, { state, nextTickAt: nextTick(id, intervalMs, nowMs), heard: new Set() });
+    this.adopt(id, { state, nextTickAt: nextTick(id, intervalMs, nowMs), heard: NONE_HEARD });
   }
 
   /** Makes the next round due now, or as soon as the one that is open has closed. */
@@ -178,7 +192,16 @@ export class WatchList {
     }
   }
 
+  #count({ definition, state }: Watched, sign: 1 | -1): void {
+    if (definition.check.type === 'heartbeat' || state.standing === null) return;
+    this.#census.settled += sign;
+    if (state.streak !== null || state.incident !== null) this.#census.failing += sign;
+  }
+
   #set(id: string, watched: Watched): void {
+    const before = this.#watched.get(id);
+    if (before !== undefined) this.#count(before, -1);
+    this.#count(watched, 1);
     this.#watched.set(id, watched);
     this.#due.set(id, dueAt(watched));
     const ofShard = this.#shards.get(watched.shard);
@@ -188,7 +211,9 @@ export class WatchList {
 }
 
 function resume(stored: StoredMonitor, config: EngineConfig): MonitorState {
-  return stored.state === null ? initialState(stored.revision, config) : suspend(stored.state);
+  if (stored.state !== null) return suspend(stored.state);
+  // Monitors that are created together would otherwise all ask the same region, interval after interval.
+  return { ...initialState(stored.revision, config), rotation: fnv1a(stored.definition.id) >>> 8 };
 }
 
 /** When the next round is due of a monitor that `known` is known of. */

@@ -7,13 +7,13 @@ test.each([
   ['primary', [], 5],
   ['verify', [5, 3, 9], 5],
 ] as const)('what a %s job of shard 5 saw, held %j, goes to shard %i', (phase, held, shard) => {
-  expect(answerShard({ phase }, { shard: 5, state: { pastRounds: ['earlier'] } }, held)).toBe(
-    shard,
-  );
+  expect(
+    answerShard({ phase }, { shard: 5, state: { pastRounds: ['earlier'], unknown: null } }, held),
+  ).toBe(shard);
 });
 
 test('first rounds share a batch, although they ask every region', () => {
-  const first = { shard: 5, state: { pastRounds: [] } };
+  const first = { shard: 5, state: { pastRounds: [], unknown: null } };
   expect(answerShard({ phase: 'verify' }, first, [5, 3, 9])).toBe(3);
 });
 

@@ -21,7 +21,7 @@ const why = new TrustMonitorError('signature.invalid', 'x'.repeat(500));
 
 describe('a receipt', () => {
   test('names the batch and says what became of it', () => {
-    const name = { v: 1, agent: 'eu-1', seq: 7, batch: sealed.digest };
+    const name = { v: 1, agent: 'eu-1', seq: 7, batch: sealed.digest, compression: true };
     expect(committed(opened)).toEqual({ ...name, status: 'committed', reason: '' });
     expect(refused(opened, 'no')).toEqual({ ...name, status: 'refused', reason: 'no' });
   });

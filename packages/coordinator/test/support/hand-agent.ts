@@ -22,6 +22,7 @@ import {
   type Receipt,
   type Result,
   type ResultV1,
+  type ShortJob,
   type Vote,
 } from '@trustmonitor/protocol';
 import { NETWORK, type AgentKeys } from './keys.ts';
@@ -38,6 +39,7 @@ export class HandAgent {
   readonly keys: AgentKeys;
   readonly bus: Bus;
   readonly jobs: Job[] = [];
+  readonly shortJobs: ShortJob[] = [];
   readonly receipts: Receipt[] = [];
   readonly #behaviours = new Map<string, Behaviour>();
   readonly #last = new Map<string, Job>();
@@ -56,7 +58,13 @@ export class HandAgent {
     const fail = (_subject: string, error: Error): never => {
       throw error;
     };
-    onJob(bus, keys.region, (job) => agent.#take(job), fail);
+    onJob(
+      bus,
+      keys.region,
+      (job) => agent.#take(job),
+      fail,
+      (jobs) => agent.shortJobs.push(...jobs),
+    );
     onDirectJob(bus, keys.agent, (job) => agent.#take(job), fail);
     onReceipt(bus, keys.agent, (receipt) => agent.receipts.push(receipt), fail);
     await bus.flush();

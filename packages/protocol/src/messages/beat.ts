@@ -1,5 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Nkey } from '../evidence/join.ts';
+import { MAX_SHORT_JOBS } from './job.ts';
 import { messageParserOf } from '../parse.ts';
 import { CoordinatorId, Count, Micros, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
@@ -21,6 +22,10 @@ export const Beat = Strict({
   drained: Type.Optional(Type.Boolean()),
   /** Whether it also takes jobs in its own inbox; older agents do not. */
   directJobs: Type.Optional(Type.Boolean()),
+  /** Whether it takes short jobs; older agents do not. */
+  shortJobs: Type.Optional(Type.Boolean()),
+  /** Monitors whose short job it could not run: their coordinator sends the whole job to its inbox. */
+  missingChecks: Type.Optional(Type.Array(Slug, { maxItems: MAX_SHORT_JOBS })),
   /** Kinds of checks that it cannot run, such as `icmp` without a usable `ping`; absent for none. */
   unsupported: Type.Optional(Type.Array(Slug, { maxItems: 32 })),
   /** Kinds of checks that came after the first release, and that it can run. */

@@ -5,7 +5,7 @@ import { messageParserOf } from '../parse.ts';
 import { CoordinatorId, Millis, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 
 /**
- * What one region is to do in one round. Self-contained: the agent keeps no monitor.
+ * What one region is to do in one round. Self-contained: it needs nothing that came before.
  *
  * Sent on `tm.v1.job.<region>`, at most once.
  */
@@ -43,4 +43,12 @@ export const Job = Strict({
 });
 export type Job = Static<typeof Job>;
 
+/** A job that names its check by digest. An agent that lacks the definition says so in a beat. */
+export const ShortJob = Strict({ ...Job.properties, check: Sha256Hex });
+export type ShortJob = Static<typeof ShortJob>;
+
+/** In one message, which goes to one agent of the region. */
+export const MAX_SHORT_JOBS = 50;
+
 export const jobParser = messageParserOf(Job);
+export const shortJobParser = messageParserOf(ShortJob);

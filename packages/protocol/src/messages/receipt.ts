@@ -15,6 +15,8 @@ export const Receipt = Strict({
   status: Type.Enum(['committed', 'refused']),
   /** For `refused`: a stable code and a sentence. Empty for `committed`. */
   reason: Type.String({ maxLength: 300 }),
+  /** Whether this coordinator reads compressed batches; older ones do not. */
+  compression: Type.Optional(Type.Boolean()),
 });
 export type Receipt = Static<typeof Receipt>;
 

@@ -3,10 +3,10 @@ import { wouldOpen, type MonitorState } from '@trustmonitor/quorum';
 import type { Clock } from '../../runtime/clock.ts';
 import type { About, ClosedRoundEffect } from '../../loop/decide.ts';
 import type { WatchList } from '../../loop/watch-list.ts';
-import { countFlip, nextHold, type Flip } from './flip.ts';
+import { countFlip, isFleetWide, nextHold, type Flip } from './flip.ts';
 
 export interface BrakeParts {
-  readonly watchList: Pick<WatchList, 'all' | 'get'>;
+  readonly watchList: Pick<WatchList, 'all' | 'get' | 'census'>;
   readonly clock: Clock;
   readonly log: Readonly<Record<'info' | 'warn', (flip: Flip, words: string) => void>>;
 }
@@ -49,7 +49,9 @@ export class FleetBrake {
 
   /** Begins or ends, by what is known now. */
   look(): void {
-    const { clock, log } = this.#parts;
+    const { clock, log, watchList } = this.#parts;
+    const { failing, settled } = watchList.census;
+    if (this.#hold === null && !isFleetWide({ flipped: failing, settled })) return;
     const nowMs = clock();
     const flip = countFlip(this.#states(), nowMs, this.#hold !== null);
     const sinceMs = nextHold(this.sinceMs, flip, nowMs);

@@ -49,6 +49,6 @@ export function nextHold(heldSince: number | null, flip: Flip, nowMs: number): n
   return heldSince ?? (flip.waiting > 0 ? nowMs : null);
 }
 
-function isFleetWide({ flipped, settled }: Flip): boolean {
+export function isFleetWide({ flipped, settled }: Omit<Flip, 'waiting'>): boolean {
   return flipped >= MIN_FLIPPED && flipped > settled * SHARE;
 }

@@ -1,0 +1,28 @@
+/**
+ * Binary messages: a zero byte, with which no JSON begins, then raw DEFLATE (RFC 1951).
+ * Signed results must arrive byte for byte, and their values repeat as much as their keys: compression suits
+ * them better than another encoding.
+ */
+import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
+
+const MARK = 0;
+/** The broker's default limit: compression lets nothing in that could not come without it. */
+const MAX_BYTES = 1024 * 1024;
+
+/** `hasSecrets`: framed only, because a compressed length says something about the content. */
+export function compress(message: Uint8Array, { hasSecrets = false } = {}): Uint8Array {
+  const level = hasSecrets ? constants.Z_NO_COMPRESSION : constants.Z_BEST_SPEED;
+  return Buffer.concat([Uint8Array.of(MARK), deflateRawSync(message, { level })]);
+}
+
+export const isCompressed = (data: Uint8Array): boolean => data[0] === MARK;
+
+/** What is damaged or too large is returned unchanged: every parser refuses its first byte. */
+export function decompress(data: Uint8Array): Uint8Array {
+  if (!isCompressed(data)) return data;
+  try {
+    return inflateRawSync(data.subarray(1), { maxOutputLength: MAX_BYTES });
+  } catch {
+    return data;
+  }
+}

@@ -1,0 +1,70 @@
+/** The loop's jobs: short where the agents should have the definition, and whole when one says that it has not. */
+import type { AgentRoster } from '../fleet/agents.ts';
+import type { FleetBrake } from '../fleet/brake/brake.ts';
+import type { KeyRings } from '../fleet/keyrings.ts';
+import type { Tenancy } from '../lease/tenancy.ts';
+import type { Clock } from '../runtime/clock.ts';
+import type { About, Ask, Decisions } from './decide.ts';
+import { dispatch, dispatchAgain, type DispatchContext, type Sender } from './dispatch.ts';
+import type { WatchList } from './watch-list.ts';
+
+export interface JobSenderParts extends Pick<DispatchContext, 'bus' | 'log'> {
+  readonly sender: Sender;
+  readonly roster: Pick<AgentRoster, 'recipientOf' | 'keepsChecksSince' | 'onMissingChecks'>;
+  readonly watchList: Pick<WatchList, 'get'>;
+  readonly tenancy: Pick<Tenancy, 'held'>;
+  readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
+  readonly brake: Pick<FleetBrake, 'sinceMs'>;
+  readonly clock: Clock;
+}
+
+export class JobSender {
+  readonly #parts: JobSenderParts;
+
+  constructor(parts: JobSenderParts) {
+    this.#parts = parts;
+    parts.roster.onMissingChecks = (agent, monitors) => this.#sendAgain(agent, monitors);
+  }
+
+  send(asks: readonly About<Ask>[], { results, heldSinceMs }: Decisions): void {
+    if (asks.length === 0) return;
+    const { roster, keyRings, clock } = this.#parts;
+    const { members } = keyRings;
+    const keptMs = new Map(
+      members.map(({ region }) => [region, clock() - roster.keepsChecksSince(region)]),
+    );
+    dispatch(asks, {
+      ...this.#context(heldSinceMs),
+      results,
+      // An agent that has just started gets whole jobs until each region has had its turn.
+      knowsCheck: (region, { definition }) =>
+        (keptMs.get(region) ?? 0) > definition.intervalMs * members.length,
+    });
+  }
+
+  #sendAgain(agent: string, monitors: readonly string[]): void {
+    const { watchList, keyRings, brake } = this.#parts;
+    // Jobs carry secrets: the region is the key ring's, whatever the agent says.
+    const voter = keyRings.ring.voters().find((one) => one.agent === agent);
+    if (voter === undefined) return;
+    const context = this.#context(brake.sinceMs);
+    for (const id of new Set(monitors)) {
+      const watched = watchList.get(id);
+      if (watched !== undefined) dispatchAgain(watched, voter, context);
+    }
+  }
+
+  #context(heldSinceMs: number | null): DispatchContext {
+    const { sender, bus, roster, tenancy, log } = this.#parts;
+    const held = [...tenancy.held.keys()];
+    return {
+      ...sender,
+      bus,
+      roster,
+      log,
+      held,
+      results: [],
+      recheckCanaries: heldSinceMs !== null,
+    };
+  }
+}
