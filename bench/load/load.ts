@@ -1,37 +1,41 @@
 /** The load run of `main.mjs`. */
-import { readFile } from 'node:fs/promises';
 import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fnv1a } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import {
-  expectInvariants,
-  footprint,
-  type Footprint,
-} from '../../test/faults/support/invariants.ts';
+import { expectInvariants, footprint } from '../../test/faults/support/invariants.ts';
 import { fragileBroker, fragilePostgres } from '../../test/faults/support/servers.ts';
 import { DOWN, UP } from '../../test/faults/support/truth.ts';
-import { startWorld, type World } from '../../test/faults/support/world.ts';
+import { startWorld } from '../../test/faults/support/world.ts';
 import { until } from '../../test/support/until.ts';
+import { NO_REFERENCE, measureReference } from '../reference/prometheus.mjs';
+import { bytesRead, cpuSeconds, peakMb } from './usage.ts';
 
 const MONITORS = Number(process.env['TM_LOAD_MONITORS']);
 const INTERVAL_MS = Number(process.env['TM_LOAD_INTERVAL_S']) * 1_000;
 const MINUTES = Number(process.env['TM_LOAD_MINUTES']);
 const ANSWERED = process.env['TM_LOAD_ANSWERED'] === '1';
+const REFERENCE = process.env['TM_LOAD_REFERENCE'] === '1';
 const NODE_OPTIONS = process.env['TM_LOAD_NODE_OPTIONS'] ?? '';
 const REGIONS = ['ap-south', 'eu-west', 'sa-east', 'us-east', 'za-south'];
 const OUTAGES = 20;
 const PER_CALL = ANSWERED ? 5_000 : 100;
-const SETTLE_MS = 30_000;
+const SETTLE_MS = 60_000;
 const PAUSE_MS = 2_000;
-const CLOCK_TICKS_PER_S = 100;
+/** The last rounds of the run are closed by then. */
+const CLOSING_MS = 12_000;
 
 const postgres = await fragilePostgres();
+let brokerPid = 0;
 const world = await startWorld({
   regions: REGIONS,
   databaseUrl: postgres.url,
-  broker: (config) => fragileBroker(config),
+  broker: async (config) => {
+    const broker = await fragileBroker(config);
+    brokerPid = broker.pid;
+    return broker;
+  },
   env: (name) => (name === 'coordinator' ? { NODE_OPTIONS } : {}),
   ...(ANSWERED ? { agentScript: resolve(import.meta.dirname, 'answering-agent.mjs') } : {}),
 });
@@ -43,39 +47,65 @@ test('load', async () => {
   const started = performance.now();
   await watchAll();
   print(`${MONITORS} monitors up after ${seconds(performance.now() - started)} s`);
-  await pause(SETTLE_MS);
+  // Until agents have had every definition, and the first rounds are rolled up.
+  await pause(Math.max(SETTLE_MS, started + REGIONS.length * INTERVAL_MS - performance.now()));
 
-  const [before, cpuBefore, bytesBefore] = [
-    await footprint(world),
-    await cpu(world),
-    await bytes(),
-  ];
+  const before = await footprint(world);
+  const usedBefore = await usage();
   const [since, began] = [Date.now(), performance.now()];
-  const largest = new Map<string, number>();
   const loads: number[] = [];
   for (let minute = 0; minute < MINUTES; minute += 1) {
-    await outages(minute);
-    for (let i = 0; i < 6; i += 1) {
-      noteLargest(largest, await footprint(world));
-      loads.push(loadavg()[0] ?? 0);
-      await pause(Math.max(0, began + (minute * 6 + i + 1) * 10_000 - performance.now()));
-    }
+    outages(minute);
+    await pause(began + (minute + 1) * 60_000 - performance.now());
+    loads.push(loadavg()[0] ?? 0);
   }
+  const used = await usage();
   const ranS = (performance.now() - began) / 1_000;
-  const [cpuAfter, bytesAfter] = [await cpu(world), await bytes()];
   for (const id of ids) if (truth.isDown(id)) truth.set(id, UP);
+  await pause(CLOSING_MS);
 
-  await report({ since, ranS, loads });
-  print('| process | memory at most | CPU |');
-  print('| --- | ---: | ---: |');
-  for (const [name, mb] of largest) {
-    const used = ((cpuAfter.get(name) ?? 0) - (cpuBefore.get(name) ?? 0)) / ranS;
-    print(`| ${name} | ${Math.round(mb)} MB | ${(used * 100).toFixed(1)} % of a core |`);
+  const rounds = await report({ since, ranS, loads });
+  print(
+    `through the broker: ${Math.round((used.published - usedBefore.published) / rounds)} bytes a round`,
+  );
+  print(
+    `database, before packing: ${Math.round((used.stored - usedBefore.stored) / rounds)} bytes a round`,
+  );
+  print('| process | CPU for a round | of a core | memory at most |\n| --- | ---: | ---: | ---: |');
+  for (const [name, pid] of processes()) {
+    const cpuS = (used.cpu.get(name) ?? 0) - (usedBefore.cpu.get(name) ?? 0);
+    // Its memory is spread over processes that share it.
+    const mb = pid === postgres.pid ? null : await peakMb(pid);
+    printCost(name, (cpuS * 1_000) / rounds, rounds / ranS, mb);
   }
-  print(`database: ${((bytesAfter - bytesBefore) / 1e6 / (ranS / 60)).toFixed(1)} MB a minute`);
   // One that is unknown is asked again at its next tick.
   await expectInvariants(world, 'load', before, 2 * INTERVAL_MS + 60_000);
 });
+
+test.runIf(REFERENCE)('the same targets with Prometheus and blackbox_exporter', async () => {
+  for (const [, child] of network.running) await child.end('SIGKILL');
+  const reference = await measureReference({
+    targets: MONITORS,
+    intervalMs: INTERVAL_MS,
+    durationMs: 2 * INTERVAL_MS,
+  });
+  if (reference === null) return void print(NO_REFERENCE);
+  const { prometheus, blackbox, probesPerSecond, allKnownMs, failedProbes } = reference;
+  expect(probesPerSecond).toBeGreaterThan(0);
+  printCost('Prometheus', prometheus.cpuMsPerProbe, probesPerSecond, prometheus.rssMb);
+  printCost('blackbox_exporter', blackbox.cpuMsPerProbe, probesPerSecond, blackbox.rssMb);
+  print(
+    `Prometheus knew all after ${seconds(allKnownMs)} s; ` +
+      `${probesPerSecond.toFixed(1)} probes/s, ${failedProbes} failed`,
+  );
+});
+
+function printCost(name: string, cpuMs: number, perSecond: number, mb: number | null): void {
+  const share = ((cpuMs * perSecond) / 10).toFixed(1);
+  print(
+    `| ${name} | ${cpuMs.toFixed(2)} ms | ${share} % | ${mb === null ? '' : `${Math.round(mb)} MB`} |`,
+  );
+}
 
 async function watchAll(): Promise<void> {
   for (let from = 0; from < ids.length; from += PER_CALL) {
@@ -100,25 +130,23 @@ async function watchAll(): Promise<void> {
 }
 
 /** In the first half some go down, and in the second they come back. */
-async function outages(minute: number): Promise<void> {
+function outages(minute: number): void {
   for (const id of ids.slice(0, OUTAGES)) {
-    if (minute === 1) truth.set(id, DOWN);
+    if (minute === 0) truth.set(id, DOWN);
     if (minute === Math.ceil(MINUTES / 2)) truth.set(id, UP);
   }
-  await Promise.resolve();
 }
 
-async function report(run: { since: number; ranS: number; loads: number[] }): Promise<void> {
+/** Returns the number of rounds. */
+async function report(run: { since: number; ranS: number; loads: number[] }): Promise<number> {
   const { since, ranS, loads } = run;
   const rounds = await sql.rows<{ monitor: string; at: number; ms: number; verdict: string }>(
     `select monitor, verdict, (extract(epoch from opened_at) * 1000)::float8 as at,
             (extract(epoch from closed_at - opened_at) * 1000)::float8 as ms
-       from round where opened_at > to_timestamp($1::float8 / 1000)`,
-    [since],
+       from round where opened_at > to_timestamp($1::float8 / 1000)
+                    and opened_at <= to_timestamp($2::float8 / 1000)`,
+    [since, since + ranS * 1_000],
   );
-  const results = await sql.count('result', 'received_at > to_timestamp($1::float8 / 1000)', [
-    since,
-  ]);
   // A round of a monitor that is being confirmed is at no tick of its own.
   const ofTicks = rounds.filter(({ monitor }) => !ids.slice(0, OUTAGES).includes(monitor));
   const late = ofTicks.map(({ monitor, at }) => (at - fnv1a(monitor)) % INTERVAL_MS);
@@ -129,10 +157,11 @@ async function report(run: { since: number; ranS: number; loads: number[] }): Pr
     `${MONITORS} monitors every ${INTERVAL_MS / 1_000} s from ${REGIONS.length} regions for ` +
       `${Math.round(ranS)} s; load average of the machine ${meanLoad.toFixed(1)}`,
   );
-  print(`rounds ${(rounds.length / ranS).toFixed(1)}/s, results ${(results / ranS).toFixed(1)}/s`);
+  print(`rounds ${(rounds.length / ranS).toFixed(1)}/s`);
   print(`lateness of rounds: ${quantiles(late)}; from opening to verdict: ${quantiles(took)}`);
   print(`rounds that could not be decided: ${undecided} of ${rounds.length}`);
   print(`incidents: ${await sql.count('incident')} of ${OUTAGES} outages`);
+  return rounds.length;
 }
 
 function quantiles(values: number[]): string {
@@ -143,18 +172,15 @@ function quantiles(values: number[]): string {
 
 const seconds = (ms: number): string => (ms / 1_000).toFixed(1);
 
-function noteLargest(largest: Map<string, number>, now: Footprint): void {
-  for (const [name, { rssMb }] of now) largest.set(name, Math.max(largest.get(name) ?? 0, rssMb));
+function processes(): Map<string, number> {
+  const ours = [...network.running].map(([name, { pid }]) => [name, pid] as const);
+  return new Map([...ours, ['PostgreSQL', postgres.pid], ['nats-server', brokerPid]]);
 }
 
-/** Seconds of CPU of each process so far. */
-async function cpu({ network: { running } }: World): Promise<Map<string, number>> {
-  const used = new Map<string, number>();
-  for (const [name, { pid }] of running) {
-    const fields = (await readFile(`/proc/${pid}/stat`, 'utf8')).split(') ')[1]?.split(' ') ?? [];
-    used.set(name, (Number(fields[11]) + Number(fields[12])) / CLOCK_TICKS_PER_S);
-  }
-  return used;
+async function usage() {
+  const cpu = new Map<string, number>();
+  for (const [name, pid] of processes()) cpu.set(name, await cpuSeconds(pid));
+  return { cpu, published: await bytesRead(brokerPid), stored: await bytes() };
 }
 
 async function bytes(): Promise<number> {

@@ -5,6 +5,7 @@
 //     npm run bench:load [-- --monitors 10000 --interval 60 --minutes 10 --answered]
 //
 // With `--answered` all targets but those that fail are probed once only; see answering-agent.mjs.
+// Prometheus with blackbox_exporter then probes as many targets, unless `--no-reference` is given.
 //
 // Vitest only runs it: it starts and ends the processes as the tests do. docs/benchmarks/load.md has
 // the figures.
@@ -19,6 +20,7 @@ const { values: options } = parseArgs({
     minutes: { type: 'string', default: '10' },
     // Of the coordinator.
     'node-options': { type: 'string', default: '' },
+    'no-reference': { type: 'boolean', default: false },
     answered: { type: 'boolean', default: false },
   },
 });
@@ -33,6 +35,7 @@ const child = spawn(process.execPath, [join(root, 'node_modules/vitest/vitest.mj
     TM_LOAD_INTERVAL_S: options.interval,
     TM_LOAD_MINUTES: options.minutes,
     TM_LOAD_NODE_OPTIONS: options['node-options'],
+    TM_LOAD_REFERENCE: options['no-reference'] ? '' : '1',
     TM_LOAD_ANSWERED: options.answered ? '1' : '',
   },
 });

@@ -43,6 +43,10 @@ export class FragileServer {
     return this.#running.url;
   }
 
+  get pid(): number {
+    return this.#running.pid;
+  }
+
   get address(): { readonly host: string; readonly port: number } {
     return { host: '127.0.0.1', port: this.#running.port };
   }
