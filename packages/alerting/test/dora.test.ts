@@ -20,7 +20,7 @@ const dora = (changes: Partial<DoraInput>) =>
   });
 
 describe('the metrics', () => {
-  test('of a version that was rolled back later: one deployment, which failed', () => {
+  test('a version that is rolled back later counts as one failed deployment', () => {
     const [version, outcome] = ['v2', 'rolled_back'] as const;
     const found = dora({
       deployments: [
@@ -30,7 +30,7 @@ describe('the metrics', () => {
         deployed('c', 4 * DAY, { version, outcome }),
         // It is tried again, and stays.
         deployed('d', 5 * DAY, { version }),
-        // Nobody said that it came into service: that is all that is known of it.
+        // Its deployment was never reported, so only this is known.
         deployed('e', 6 * DAY, { version: 'v3', outcome }),
       ],
       incidents: [outage('of a', 2 * DAY + MINUTE, 2 * DAY + 11 * MINUTE)],
@@ -48,7 +48,7 @@ describe('the metrics', () => {
     ]);
   });
 
-  test('of a history that can be counted by hand', () => {
+  test('match a small worked example', () => {
     const found = dora({
       deployments: [
         deployed('before', -30 * MINUTE),
@@ -117,7 +117,7 @@ describe('the metrics', () => {
     });
   });
 
-  test('of any history: each incident belongs to one deployment at most, within the window', () => {
+  test('each incident belongs to at most one deployment, within the window', () => {
     const time = fc.integer({ min: 0, max: 3 * DAY });
     const outcome = fc.constantFrom(
       'succeeded' as const,

@@ -37,7 +37,7 @@ test("Fisher's exact test counts the ways in which the hits can fall", () => {
   expect(fisherExact({ hits: 10, all: 1e5 }, { hits: 1, all: 1e6 })).toBeLessThan(1e-7);
 });
 
-test('the exceedance test counts the orders in which both can stand', () => {
+test('the exceedance test counts the possible orderings of both samples', () => {
   for (const [own, above, others, rank] of [
     [5, 3, 7, 2],
     [4, 4, 6, 1],
@@ -63,7 +63,7 @@ test('the binomial test adds up the tail', () => {
   expect(binomialTail({ hits: 1, all: 100 }, 0.01)).toBe(1);
 });
 
-/** Requests that took so long, in ms; some of them failed. */
+/** Requests with these durations in ms, some of them failed. */
 const requests = (count: number, ms: (i: number) => number, errors = 0) => ({
   ...histogramOf(Array.from({ length: count }, (_, i) => ms(i) * 1_000)),
   requests: count,

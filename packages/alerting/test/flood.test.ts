@@ -122,7 +122,7 @@ test('hours of flooding from one address neither become usual nor hide another',
   expect(floods.map(({ name }) => name)).toEqual(['bot 0', 'second']);
 });
 
-test('a new level from everywhere bans nobody, and is accepted after an hour', () => {
+test('a new level from everywhere causes no bans, and is accepted after an hour', () => {
   const { alarms, bans } = live(200, (minute) => (minute >= 40 ? some(500, 50) : []));
   expect([alarms[0], bans]).toEqual([40, 0]);
   expect(alarms.at(-1)).toBeGreaterThanOrEqual(100);

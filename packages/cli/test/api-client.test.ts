@@ -55,7 +55,7 @@ describe('an answer', () => {
     expect(api.asked[0]?.url).toBe('/v1/monitors/shop/rounds?limit=5');
   });
 
-  test('of evidence is handed on byte by byte', async () => {
+  test('with evidence is passed on byte for byte', async () => {
     const client = await clientWith({ body: '{ "spelling":  "kept" }' });
     expect(new TextDecoder().decode(await client.evidence('latest', 'bundle'))).toBe(
       '{ "spelling":  "kept" }',
@@ -133,7 +133,7 @@ describe('a problem becomes an error of ours:', () => {
 });
 
 describe('no answer', () => {
-  test('where nobody listens', async () => {
+  test('when nothing listens', async () => {
     const server = createHttpServer();
     const port = await listen(server, 0);
     await stop(server);
@@ -143,7 +143,7 @@ describe('no answer', () => {
     });
   });
 
-  test('where somebody hangs up', async () => {
+  test('when the server hangs up', async () => {
     const server = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as { port: number };
@@ -190,7 +190,7 @@ describe('the API is found', () => {
     expect(await locate({ data: '/nonexistent' }, env)).toMatchObject({ token: 'from-env' });
   });
 
-  test('and the local admin token is sent to nobody else', async () => {
+  test('and the local admin token is sent to no other server', async () => {
     const data = await folderWithStack();
     await expect(locate({ data, url: 'http://elsewhere.example' })).rejects.toMatchObject({
       code: 'auth.missing',

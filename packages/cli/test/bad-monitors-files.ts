@@ -1,4 +1,4 @@
-/** Monitors files that are refused: what is written, and every line that is said about it. */
+/** Invalid monitors files, with their expected error output. */
 import { CHANNEL_KINDS } from '@trustmonitor/protocol';
 
 export const HEAD = 'apiVersion: trustmonitor/v1\n';

@@ -86,7 +86,7 @@ const UP = [
 ];
 
 describe('check', () => {
-  test('shows each region, then the verdict, and asks for what was said', async () => {
+  test('sends the given options, and shows each region, then the verdict', async () => {
     const args = ['shop.example', '--from', 'eu,us-east', '--timeout', '5s', '--quorum', 'all'];
     const asserts = ['--assert', 'status == 200', '--assert', 'latency < 1s'];
     const ran = await check([...args, ...asserts], UP);
@@ -170,7 +170,7 @@ describe('check', () => {
     ['tcp://db.example:5432', { type: 'tcp', host: 'db.example', port: 5432 }],
     ['dns://shop.example', { type: 'dns', host: 'shop.example' }],
     ['wss://shop.example/live', { type: 'websocket', url: 'wss://shop.example/live' }],
-  ])('%s is a check of its own kind', async (target, body) => {
+  ])('%s selects the matching check type', async (target, body) => {
     const { asked } = await check([target], UP);
     expect(asked[0]?.body).toEqual(body);
   });

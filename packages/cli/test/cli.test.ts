@@ -47,7 +47,7 @@ describe('the exit code', () => {
     [['demo', 'break', '--hard', '--region', 'eu-west']],
     [['up', '--no-such-option']],
     [[]],
-  ])('is 2 for the usage %j, which is said on stderr', async (args) => {
+  ])('is 2 for the usage %j, with an error on stderr', async (args) => {
     const { code, stdout, stderr } = await tm(args);
     expect([code, stdout]).toEqual([EXIT.usage, '']);
     expect(stderr).not.toBe('');
@@ -103,7 +103,7 @@ describe('the exit code', () => {
 });
 
 describe('incidents', () => {
-  test('are a table for people', async () => {
+  test('are printed as a table', async () => {
     const { stdout, stderr, code } = await tmWith(['incidents'], () => page(INCIDENT));
     const [header, row] = stdout.split('\n');
     expect([code, stderr]).toEqual([0, '']);
@@ -120,7 +120,7 @@ describe('incidents', () => {
     expect(JSON.parse(stdout)).toEqual([INCIDENT]);
   });
 
-  test('are an empty list for programs, and a sentence on stderr for people', async () => {
+  test('are an empty list in JSON, and otherwise a message on stderr', async () => {
     expect(await tmWith(['incidents', '--json'], () => page())).toMatchObject({ stdout: '[]\n' });
     expect(await tmWith(['incidents'], () => page())).toMatchObject({
       stdout: '',
@@ -128,7 +128,7 @@ describe('incidents', () => {
     });
   });
 
-  test('that are open are asked for as such', async () => {
+  test('can be filtered to open ones', async () => {
     const { asked } = await tmWith(['incidents', '--open', '-n', '3'], () => page(INCIDENT));
     expect(asked[0]?.url).toBe('/v1/incidents?state=open&limit=3');
   });
@@ -187,7 +187,7 @@ describe('incidents', () => {
   });
 
   test.each([[], ['--public']])(
-    'are written about, in public only when told to: %j',
+    'take notes, which are public only on request: %j',
     async (...options) => {
       const isPublic = options.length > 0;
       const note = {
@@ -203,7 +203,7 @@ describe('incidents', () => {
     },
   );
 
-  test('are resolved by hand, and never without a reason', async () => {
+  test('are resolved manually, and only with a reason', async () => {
     const silent = await tmWith(['incidents', 'resolve', ID], () => ({ body: INCIDENT }));
     expect(silent).toMatchObject({ code: EXIT.usage, asked: [] });
     expect(silent.stderr).toContain('--reason');
@@ -216,7 +216,7 @@ describe('incidents', () => {
   });
 });
 
-test('silences are of some monitors, or of all where that is said', async () => {
+test('silences match some monitors, or all if that is explicit', async () => {
   const silence = {
     ...{ id: ID, match: {}, state: 'active', reason: 'x', createdBy: 'ann', endedBy: null },
     ...{ from: '2026-01-31T12:00:00.000Z', until: '2026-01-31T14:00:00.000Z' },
@@ -268,15 +268,15 @@ describe('planned work', () => {
 
   test('waits until an agent says that it takes no jobs', async () => {
     let asked = 0;
-    const told = { ...agent, drain: { ...drain, confirmed: false } };
+    const draining = { ...agent, drain: { ...drain, confirmed: false } };
     const ran = await tmWith(['agents', 'drain', 'eu-1'], ({ method }) => {
       if (method === 'PUT') return { body: drain };
       asked += 1;
-      return page(asked === 1 ? told : agent);
+      return page(asked === 1 ? draining : agent);
     });
     expect(ran.asked.map(({ method }) => method)).toEqual(['PUT', 'GET', 'GET']);
     expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining('is drained') as string });
-    const listed = await tmWith(['agents'], () => page(agent, told));
+    const listed = await tmWith(['agents'], () => page(agent, draining));
     expect(listed.stdout).toMatch(/ drained .*\n.* draining /);
     const seen = await tmWith(['status'], ({ url }) => {
       if (url === '/readyz') return { body: { status: 'ok', checks: [] } };
@@ -284,7 +284,7 @@ describe('planned work', () => {
     });
     expect(seen.stdout).toContain('1 of 1 alive, 1 drained');
     const lost = await tmWith(['agents', 'drain', 'eu-1'], ({ method }) =>
-      method === 'PUT' ? { body: drain } : page({ ...told, state: 'lost' }),
+      method === 'PUT' ? { body: drain } : page({ ...draining, state: 'lost' }),
     );
     expect(lost).toMatchObject({ code: EXIT.failed });
     expect(lost.stderr).toContain('has not said');
@@ -341,7 +341,7 @@ describe('evidence', () => {
     });
   });
 
-  test('of what is no id is not asked for', async () => {
+  test('is not requested for an invalid id', async () => {
     const ran = await tmWith(['evidence', 'the-outage'], answer);
     expect(ran).toMatchObject({ code: EXIT.notFound, stdout: '', asked: [] });
     expect(ran.stderr).toContain('there is no incident "the-outage"');

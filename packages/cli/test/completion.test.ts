@@ -22,7 +22,7 @@ _trustmonitor; printf '%s\\n' "\${COMPREPLY[@]}"`;
   expect(stdout.trim().split('\n')).toEqual(expected);
 });
 
-test('fish and zsh have scripts of their own, and other shells are refused', async () => {
+test('fish and zsh have separate scripts, and other shells are refused', async () => {
   expect((await tm(['completion', 'fish'])).stdout).toContain(
     "complete -c tm -n '__fish_seen_subcommand_from demo; and __fish_seen_subcommand_from break'",
   );

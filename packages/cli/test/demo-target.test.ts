@@ -55,8 +55,8 @@ describe('the demo target', () => {
     await tm(['demo', 'break', '--hard', '--data', data]);
     await expect(fetch(url)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
 
-    const mended = await tm(['demo', 'mend', '--data', data]);
-    expect(mended).toMatchObject({
+    const restored = await tm(['demo', 'mend', '--data', data]);
+    expect(restored).toMatchObject({
       code: 0,
       stdout: `The demo target ${url} answers as it should.\n`,
     });
@@ -107,7 +107,7 @@ describe('the demo target', () => {
     expect(shop.state).toEqual(WELL);
   });
 
-  test('that does not run is said to', async () => {
+  test('that is not running is reported as such', async () => {
     const data = await scratchFolder();
     expect(await tm(['demo', 'break', '--data', data])).toMatchObject({
       code: 5,

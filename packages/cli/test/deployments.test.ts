@@ -33,7 +33,7 @@ const DORA = {
   ],
 };
 
-test('deployments are told, listed and counted', async () => {
+test('deployments are recorded, listed and counted', async () => {
   const { url, asked } = await fakeApi(({ method, url: path }) => {
     if (method === 'POST') return { status: 201, body: DEPLOYMENT };
     if (path.startsWith('/v1/dora')) return { body: DORA };

@@ -262,7 +262,7 @@ describe('the command', () => {
     expect(ran.stdout).toMatch(/1 thing wrong, 0 warnings\n$/);
   });
 
-  test('ends with 5 when nothing answers, and tells of this machine all the same', async () => {
+  test('exits with 5 when nothing responds, and still reports on this machine', async () => {
     const data = await scratchFolder();
     const url = 'http://127.0.0.1:1';
     // No process has this id: Linux ends at 2^22.

@@ -55,7 +55,7 @@ const WRITTEN: readonly MonitorInput[] = [
 const COMPLETE = WRITTEN.map((input) => completeMonitorWithSecrets(input));
 const CHANNEL = { id: 'ops', type: 'webhook', url: 'https://hooks.example/x' };
 
-/** As the API shows them: the database has put the keys into an order of its own. */
+/** As the API returns them, with keys reordered by the database. */
 const RESOURCES = COMPLETE.map(({ monitor }, i) => ({
   ...(JSON.parse(JSON.stringify(monitor, reversed)) as typeof monitor),
   spec: writtenMonitor(monitor),
@@ -120,7 +120,7 @@ function listAt(url: string): readonly unknown[] {
   return url.startsWith('/v1/channels') ? [CHANNEL] : RESOURCES;
 }
 
-/** What the names stand for, in files that end with a line break. */
+/** The secrets' values, in files that end with a line break. */
 const SECRETS = {
   SHOP_HTTP_HEADERS_X_TENANT: 'tenant one',
   SHOP_HTTP_BODY: '{"a": "${Z}"}\nsecond line',

@@ -1,4 +1,4 @@
-/** A real HTTP server that answers as it is told, and remembers what it was asked. */
+/** A real HTTP server with scripted responses, which records its requests. */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -109,19 +109,19 @@ test('decisions become Markdown, read from what was signed, with who asked', asy
   );
   expect(ran.stdout).toContain('- incidents.open: 1 incident open \\<b\\>');
   expect(ran.stdout).toContain('- Signature: **does not verify**');
-  // One that nobody can read is bad also where no signature is checked.
+  // An unreadable one fails even if no signature is checked.
   expect(ran.code).toBe(EXIT.failed);
   expect(ran.stderr).toContain('who asked is left out');
   const entry = {
     ...{ id: ID, at: PREDICATE.recordedAt, actor: 'ci*', action: 'gate.decided', requestId: 'r-1' },
     ...{ subject: 'checkout', detail: { decision: ID }, address: null, before: null, after: null },
   };
-  const told = await tmWith(args, ({ url }) => ({
+  const reported = await tmWith(args, ({ url }) => ({
     body: { data: [url.startsWith('/v1/audit') ? entry : decisionOf()], nextCursor: null },
   }));
-  expect(told.stdout).toContain('- Asked by: ci\\*, request `r-1`');
-  expect(told.code).toBe(EXIT.ok);
-  const [decisions, entries] = told.asked.map(({ url }) => new URL(url, 'http://x'));
+  expect(reported.stdout).toContain('- Asked by: ci\\*, request `r-1`');
+  expect(reported.code).toBe(EXIT.ok);
+  const [decisions, entries] = reported.asked.map(({ url }) => new URL(url, 'http://x'));
   expect([decisions!.pathname, entries!.pathname]).toEqual(['/v1/gate/decisions', '/v1/audit']);
   // No more of the history is read than the period asks for.
   expect(Object.fromEntries(entries!.searchParams)).toMatchObject({
@@ -131,7 +131,7 @@ test('decisions become Markdown, read from what was signed, with who asked', asy
 });
 
 test('the auditor finds a decision by an old size of the log, or of another time', () => {
-  const told = (logSize: number, at: string, recordedAt = at) => {
+  const reported = (logSize: number, at: string, recordedAt = at) => {
     const findings = new Findings();
     const decisions = new GateDecisions(findings);
     const record = (index: number, minute: string) =>
@@ -147,18 +147,18 @@ test('the auditor finds a decision by an old size of the log, or of another time
     decisions.finish();
     return findings.list().map(({ ok, detail }) => (ok ? 'sound' : detail));
   };
-  expect(told(40, '20')).toEqual(['sound']);
-  expect(told(21, '20')).toEqual(['sound']);
+  expect(reported(40, '20')).toEqual(['sound']);
+  expect(reported(21, '20')).toEqual(['sound']);
   // Clocks differ, and a record is in the log a moment after its time.
-  expect(told(20, '11')).toEqual(['sound']);
-  expect(told(20, '13')).toEqual([expect.stringContaining('20 leaves, without leaf 20')]);
-  expect(told(5, '20')).toEqual([expect.stringContaining('5 leaves, without leaf 10')]);
-  expect(told(20, '05')).toEqual([expect.stringContaining('dated before leaf 20')]);
-  expect(told(40, '20', '25')).toEqual([expect.stringContaining('of another time')]);
+  expect(reported(20, '11')).toEqual(['sound']);
+  expect(reported(20, '13')).toEqual([expect.stringContaining('20 leaves, without leaf 20')]);
+  expect(reported(5, '20')).toEqual([expect.stringContaining('5 leaves, without leaf 10')]);
+  expect(reported(20, '05')).toEqual([expect.stringContaining('dated before leaf 20')]);
+  expect(reported(40, '20', '25')).toEqual([expect.stringContaining('of another time')]);
 });
 
 test('the auditor finds a decision that leaves out what was open after its leaves', () => {
-  const told = (logSize: number | null, named: readonly string[], monitors = ['shop']) => {
+  const reported = (logSize: number | null, named: readonly string[], monitors = ['shop']) => {
     const findings = new Findings();
     const decisions = new GateDecisions(findings);
     const record = (index: number, incident: string, resolvedAt: string | null) =>
@@ -182,13 +182,13 @@ test('the auditor finds a decision that leaves out what was open after its leave
   const leavesOut = (incident: string) => [
     `false leaf 40: it leaves out incident ${incident} of shop, which was open`,
   ];
-  expect(told(10, [])).toEqual(sound);
-  expect(told(11, [])).toEqual(leavesOut('A'));
-  expect(told(11, ['A'])).toEqual(sound);
-  expect(told(20, [])).toEqual(leavesOut('A'));
-  expect(told(21, [])).toEqual(sound);
-  expect(told(31, ['A'])).toEqual(leavesOut('B'));
-  expect(told(31, [], ['other'])).toEqual(sound);
-  expect(told(41, ['B'])[0]).toContain('the log had 41 leaves before it');
-  expect(told(null, [])[0]).toContain('the log had no leaves');
+  expect(reported(10, [])).toEqual(sound);
+  expect(reported(11, [])).toEqual(leavesOut('A'));
+  expect(reported(11, ['A'])).toEqual(sound);
+  expect(reported(20, [])).toEqual(leavesOut('A'));
+  expect(reported(21, [])).toEqual(sound);
+  expect(reported(31, ['A'])).toEqual(leavesOut('B'));
+  expect(reported(31, [], ['other'])).toEqual(sound);
+  expect(reported(41, ['B'])[0]).toContain('the log had 41 leaves before it');
+  expect(reported(null, [])[0]).toContain('the log had no leaves');
 });

@@ -241,7 +241,7 @@ const DATABASE = `
   insert into "group" values (1, 'Shop', 1, 1);
   insert into monitor_group values (1, 2, 1, 1);`;
 
-test.runIf(hasSqlite)('a database says the same, also a copy that nobody may write', async () => {
+test.runIf(hasSqlite)('a database gives the same result, even a read-only copy', async () => {
   const folder = await scratchFolder();
   const [database, copy] = [join(folder, 'kuma.db'), join(folder, 'a copy?.db')];
   const pages = join(folder, 'pages');

@@ -15,7 +15,7 @@ import { scratchFolder, tm } from './harness.ts';
 
 const SHOP_PASSWORD = DEMO_LOGIN.password;
 
-/** The example, as a file of its own that goes to `url`. */
+/** A copy of the example that targets `url`. */
 async function exampleAt(url: string): Promise<string> {
   const document = await readFile(new URL('../../../docs/monitors.md', import.meta.url), 'utf8');
   const [, yaml = ''] = /<!-- journey -->\s+```yaml\n(.*?)```/s.exec(document) ?? [];

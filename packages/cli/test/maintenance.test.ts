@@ -104,7 +104,7 @@ monitors:
   ]);
 });
 
-test('faults are said at their lines', async () => {
+test('errors are reported with their lines', async () => {
   const result = await load(`maintenance:
   - id: db
     selector: {}

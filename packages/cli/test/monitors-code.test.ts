@@ -62,7 +62,7 @@ describe('monitors as code', () => {
     expect(JSON.parse(ran.stdout)).toEqual(CHANGES.body);
   });
 
-  test('with a fault are sent to nobody', async () => {
+  test('with an error are not sent', async () => {
     const ran = await tmWith(['apply', await fileOf(`${FILE}    mod: all\n`)], () => CHANGES);
     expect(ran).toMatchObject({ code: EXIT.usage, asked: [], stdout: '' });
     expect(ran.stderr).toMatch(
@@ -70,7 +70,7 @@ describe('monitors as code', () => {
     );
   });
 
-  test('refused by the API are told by line', async () => {
+  test('refused by the API are reported with their lines', async () => {
     const refusal = problem(422, 'quorum.unreachable', {
       hint: 'Lower the quorum, or add regions in other voting groups.',
       errors: [{ pointer: '/monitors/0/quorum', detail: 'needs 2 voting groups; there is 1' }],

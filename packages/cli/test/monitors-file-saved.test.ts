@@ -1,4 +1,7 @@
-/** Monitors files as people, Windows and chat programs save them: read as meant, or the cause is named. */
+/**
+ * Monitors files as editors, Windows and chat programs save them: read correctly, or with a clear
+ * error.
+ */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -81,7 +84,7 @@ describe('the cause is named:', () => {
   });
 });
 
-test('names of every script make ids of their own, alike for any spelling', async () => {
+test('names in every script get distinct ids, the same for any spelling', async () => {
   const names = [
     'Магазин 1',
     'Магазин 2',

@@ -216,21 +216,21 @@ describe('what the API refuses', () => {
       fields: [{ pointer, detail: 'needs 4 voting groups, but there are only 3' }],
     });
 
-  test('is told at the line that it comes from', async () => {
+  test('is reported at its source line', async () => {
     const monitors = await loaded(`${SHOP}    quorum: 4\n`);
     expect(faultsOfRefusal(refusal('/monitors/0/quorum'), monitors)).toMatchObject([
       { line: 5, column: 13, field: 'monitors[0].quorum' },
     ]);
   });
 
-  test('is told at the defaults when the monitor has it from there', async () => {
+  test('is reported at the defaults if it is inherited from there', async () => {
     const monitors = await loaded(`${SHOP}defaults:\n  quorum: 4\n`);
     expect(faultsOfRefusal(refusal('/monitors/0/quorum'), monitors)).toMatchObject([
       { line: 6, column: 11, field: 'defaults.quorum' },
     ]);
   });
 
-  test('is told at the channel', async () => {
+  test('is reported at the channel', async () => {
     const monitors = await loaded(
       `${SHOP}notifications:\n  - {id: ops, type: webhook, url: "http://a"}\n`,
     );

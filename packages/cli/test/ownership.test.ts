@@ -35,7 +35,7 @@ describe('an owner', () => {
     expect(fromFlag.sent).not.toHaveProperty('prune');
   });
 
-  test('is not sent when nobody says it, and pruning then asks for it', async () => {
+  test('is not sent unless given, and pruning then requires it', async () => {
     const folder = await folderOf(FILE);
     expect((await run(['plan', folder], NOTHING)).sent).not.toHaveProperty('owner');
     const refused = await run(['apply', folder, '--prune'], NOTHING);

@@ -3,7 +3,7 @@ import { parserOf } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { tm } from './harness.ts';
 
-test('the schema that is published is the one that is printed, and tells good from bad', async () => {
+test('the published schema equals the printed one, and accepts only valid files', async () => {
   const { code, stdout } = await tm(['schema']);
   expect(code).toBe(0);
   const file = new URL('../../../docs/trustmonitor.schema.json', import.meta.url);

@@ -1,4 +1,4 @@
-/** Objectives from the command line: what is promised, what is left, and what spent it. */
+/** SLOs on the command line: targets, remaining budget, and what spent it. */
 import type { SliStatus, SloDetail } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { EXIT } from '../src/exit.ts';

@@ -49,7 +49,7 @@ async function untilLogged(spec: ChildSpec, text: string): Promise<void> {
 const isThere = async (pid: number) => (await identityOf(pid)) !== null;
 
 describe('a child', () => {
-  test('stops when told to, and leaves no record', async () => {
+  test('stops on request, and leaves no record', async () => {
     const spec = await childOf(SERVES);
     const child = await startChild(spec);
     await untilLogged(spec, 'ready');
@@ -95,7 +95,7 @@ describe('supervision', () => {
     return { spec, child, pids, deaths, givenUp };
   }
 
-  test('starts a child again that has died, and tells why', async () => {
+  test('restarts a child that has died, and reports why', async () => {
     const { spec, child, pids, deaths } = await supervised(SERVES);
     await untilLogged(spec, 'ready');
     process.kill(pids[0]!, 'SIGKILL');
@@ -105,7 +105,7 @@ describe('supervision', () => {
     expect(await isThere(pids[1]!)).toBe(false);
   });
 
-  test('gives up on a child that dies again and again, with its last words', async () => {
+  test('gives up on a child that keeps dying, and shows its last output', async () => {
     const { pids, deaths, givenUp, spec } = await supervised(DIES);
     await vi.waitFor(() => expect(givenUp).toHaveLength(1), { timeout: 120_000 });
     expect([pids.length, deaths.length]).toEqual([3, 2]);

@@ -361,7 +361,7 @@ describe('cleaning up', () => {
 });
 
 describe('the end of a log', () => {
-  test('is told in words, from where this run began', async () => {
+  test('is shown as text, from the start of this run', async () => {
     const folder = await scratchFolder();
     await mkdir(join(folder, 'logs'));
     const file = join(folder, 'logs', 'x.log');

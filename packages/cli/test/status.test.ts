@@ -15,7 +15,7 @@ describe('status', () => {
     expect(ran).toMatchObject({ code: EXIT.failed, stdout: 'database  failing: gone\n' });
   });
 
-  test('tells of each coordinator of the local stack, and of what fails', async () => {
+  test('shows each coordinator of the local stack, and open notices', async () => {
     const checks = [{ name: 'lease', ok: true, detail: 'decides about 8 of 16 shards' }];
     const listOf = (url: string) => (url.startsWith('/v1/notices') ? [LOST_REGION] : []);
     const answerTo = ({ url }: Asked) => ({

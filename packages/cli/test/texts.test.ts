@@ -1,4 +1,4 @@
-/** Text stays text: awkward ones go through every field that people write, and come out of every way there is. */
+/** Awkward text goes into every user-editable field, and must stay text in every output. */
 import { cleanText, type StatusPageFiles } from '@trustmonitor/protocol';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -180,7 +180,7 @@ describe('every way out has it as text', () => {
     await api.call('PUT', '/v1/status-pages/page', {
       body: { ...page, title: 'עגלה | <b>', description: ALL },
     });
-    // Of this incident: regions and agents are told of as well.
+    // Only this incident: there are also notifications about regions and agents.
     const isMeant = (text: string) => text.includes('xfdp');
     await until('each channel to have been notified', () => {
       const mails = smtp.mails.map(({ text }) => decoded(text)).filter(isMeant);
@@ -204,7 +204,7 @@ describe('every way out has it as text', () => {
     expect(JSON.parse(webhook ?? '{}')).toMatchObject({ monitor: { name: KEPT } });
   });
 
-  test('right-to-left words stand apart in chats', () => {
+  test('right-to-left text is isolated in chats', () => {
     for (const mark of ['"blocks"', '"embeds"', '"chat_id"', '"msgtype"', 'AdaptiveCard']) {
       expect(received.find((text) => text.includes(mark))).toContain('\u2068עגלה سلة');
     }
@@ -261,7 +261,7 @@ describe('every way out has it as text', () => {
       expect([args, STEERING.exec(stdout + stderr)]).toEqual([args, null]);
     }
     const { stdout } = await tm(['export', 'shop'], { env });
-    // `$$` stands for a dollar sign where `${A}` would be a variable.
+    // `$$` escapes a dollar sign where `${A}` would be a variable.
     const name = KEPT.replace('${', () => '$${');
     expect(parse(stdout)).toMatchObject({ monitors: [{ name }] });
   });

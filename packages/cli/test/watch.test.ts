@@ -60,7 +60,7 @@ describe('the board', () => {
     expect(frame(two)[1]).toBe('shop     up        eu ?  us ·    9.4ms');
   });
 
-  test('follows verdicts and incidents, and knows nobody else’s', () => {
+  test('follows verdicts and incidents, and ignores those of other monitors', () => {
     const down = after(empty, verdict('shop', 'down'), incident('opened', 'shop'));
     expect(frame(down)[1]).toMatch(`shop     down      eu ·  us ·           incident ${INCIDENT}`);
     expect(frame(after(down, incident('resolved', 'shop')))[1]).not.toContain('incident');
@@ -84,7 +84,7 @@ describe('the board', () => {
   });
 });
 
-test('silence is told after it has lasted, with its reason where there is one', () => {
+test('a lasting silence is reported, with its reason if known', () => {
   const start = Date.parse(AT);
   const presence = new Presence(start);
   presence.note({ type: 'open' }, start);
@@ -211,7 +211,7 @@ describe('watching', () => {
     expect(stdout.text.endsWith('live\n\u001B[J')).toBe(true);
   });
 
-  test('of a monitor that is not there ends with 3, of an API that is not there with 5', async () => {
+  test('exits with 3 for an unknown monitor, and with 5 for an unreachable API', async () => {
     const api = await liveApi(() => [monitor('shop')]);
     const env = { TM_URL: api.url, TM_TOKEN: 't' };
     const missing = await tm(['watch', 'ship'], { env });

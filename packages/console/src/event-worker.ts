@@ -16,21 +16,21 @@ let source: EventSource | null = null;
 /** Names that are listened to already. */
 let names: readonly string[] = [];
 
-const tell = (message: FromWorker): void => {
+const emit = (message: FromWorker): void => {
   for (const tab of tabs) tab.postMessage(message);
 };
 
 function connect(): EventSource {
   const opened = new EventSource('/v1/events');
-  opened.addEventListener('open', () => tell({ is: 'open' }));
+  opened.addEventListener('open', () => emit({ is: 'open' }));
   opened.addEventListener('error', () => {
     const isClosed = opened.readyState === EventSource.CLOSED;
     if (isClosed && source === opened) source = null;
-    tell({ is: 'error', isClosed });
+    emit({ is: 'error', isClosed });
   });
   for (const name of names) {
     opened.addEventListener(name, ({ data }: MessageEvent<string>) => {
-      tell({ is: 'event', name, data });
+      emit({ is: 'event', name, data });
     });
   }
   return opened;

@@ -1,6 +1,6 @@
 /** How the console reads: what is loaded later, one read at a time, and a feed that comes back. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { LiveFeed, type Source, type Told } from '../src/api/feed.ts';
+import { LiveFeed, type Source, type FeedEvent } from '../src/api/feed.ts';
 import { loadPart } from '../src/api/part.ts';
 import { Reader } from '../src/api/reader.ts';
 import { asError } from '../src/model/errors.ts';
@@ -20,37 +20,37 @@ describe('a reader', () => {
   function start() {
     const begun: { end: (data: number) => void; fail: (error: Error) => void }[] = [];
     const signals: AbortSignal[] = [];
-    const told: unknown[] = [];
+    const received: unknown[] = [];
     const read = (signal: AbortSignal) => {
       signals.push(signal);
       return new Promise<number>((end, fail) => begun.push({ end, fail }));
     };
-    const tell = (what: unknown) => void told.push(what);
-    return { reader: new Reader(read, { onData: tell, onError: tell }), begun, signals, told };
+    const emit = (what: unknown) => void received.push(what);
+    return { reader: new Reader(read, { onData: emit, onError: emit }), begun, signals, received };
   }
   const settled = () => new Promise(setImmediate);
 
   test('ends what it has begun, and then reads again however often it was asked', async () => {
-    const { reader, begun, signals, told } = start();
+    const { reader, begun, signals, received } = start();
     reader.again();
     for (let i = 0; i < 9; i++) reader.again();
     await settled();
     expect([begun.length, signals[0]?.aborted]).toEqual([1, false]);
     begun[0]?.end(1);
     await settled();
-    expect([told, begun.length]).toEqual([[1], 2]);
+    expect([received, begun.length]).toEqual([[1], 2]);
     const fault = new Error('away');
     begun[1]?.fail(fault);
     await settled();
-    expect([told, begun.length]).toEqual([[1, fault], 2]);
+    expect([received, begun.length]).toEqual([[1, fault], 2]);
     reader.again();
     begun[2]?.end(3);
     await settled();
-    expect([told, begun.length]).toEqual([[1, fault, 3], 3]);
+    expect([received, begun.length]).toEqual([[1, fault, 3], 3]);
   });
 
-  test('tells nothing after it was stopped, and reads no more', async () => {
-    const { reader, begun, signals, told } = start();
+  test('neither delivers nor reads after it is stopped', async () => {
+    const { reader, begun, signals, received } = start();
     reader.again();
     reader.again();
     reader.stop();
@@ -59,7 +59,7 @@ describe('a reader', () => {
     await settled();
     reader.again();
     await settled();
-    expect([told, begun.length]).toEqual([[], 1]);
+    expect([received, begun.length]).toEqual([[], 1]);
   });
 });
 
@@ -99,17 +99,17 @@ describe('the feed', () => {
       sources.push(source);
       return source;
     });
-    const told: Told['type'][] = [];
-    feed.listen(({ type }) => told.push(type));
+    const received: FeedEvent['type'][] = [];
+    feed.listen(({ type }) => received.push(type));
     feed.open();
-    return { feed, sources, told };
+    return { feed, sources, received };
   }
 
   test('is opened again after an answer that ended it, and says that events were missed', () => {
-    const { feed, sources, told } = start();
+    const { feed, sources, received } = start();
     sources[0]?.say('open');
     sources[0]?.say('vote.cast', '{"type":"vote.cast"}');
-    expect([feed.state, told]).toEqual(['live', ['vote.cast']]);
+    expect([feed.state, received]).toEqual(['live', ['vote.cast']]);
     sources[0]?.refuse();
     feed.open();
     expect([feed.state, sources.length]).toEqual(['lost', 1]);
@@ -120,7 +120,7 @@ describe('the feed', () => {
     sources[1]?.refuse();
     vi.advanceTimersByTime(7_500);
     sources[2]?.say('open');
-    expect([feed.state, told]).toEqual(['live', ['vote.cast', 'reset']]);
+    expect([feed.state, received]).toEqual(['live', ['vote.cast', 'reset']]);
   });
 
   test('leaves to the browser what the browser connects again, and stays closed', () => {

@@ -1,4 +1,4 @@
-/** What the forms of the console send: as people write it, and as the server takes it. */
+/** What the console's forms send, and that the server accepts it. */
 import { CheckInput, completeMonitor, monitorInputParser } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { checkOf } from '../src/editor/written.ts';

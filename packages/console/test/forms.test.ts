@@ -107,7 +107,7 @@ describe('a window of maintenance', () => {
   const text = { ...noWindow('Europe/Berlin'), id: 'upgrade', reason: 'upgrade' };
   const taken = (input: unknown) => completeMaintenance(maintenanceInputParser.parse(input));
 
-  test('comes once, or again and again, with a say about uptime', () => {
+  test('is one-off or recurring, and sets how it counts for uptime', () => {
     const once = { ...text, from: '2026-11-21T10:00', until: '2026-11-21T12:00', groups: 'Web' };
     expect(taken(windowOf({ ...once, cron: 'left over' }))).toMatchObject({
       ...{ selector: { groups: ['Web'] }, uptime: 'excluded' },

@@ -38,11 +38,11 @@ describe('a lie', () => {
     expect(verify(textOfBundle(bundle)).passed).toBe(true);
   });
 
-  test.each(LIES)('$id is found out', ({ tell }) => {
-    const told = tell(bundle);
-    expect(told).not.toBeNull();
-    expect(told!.before).not.toBe(told!.after);
-    const report = verify(textOfBundle(told!.bundle));
+  test.each(LIES)('$id is found out', ({ apply }) => {
+    const tampered = apply(bundle);
+    expect(tampered).not.toBeNull();
+    expect(tampered!.before).not.toBe(tampered!.after);
+    const report = verify(textOfBundle(tampered!.bundle));
     const failed = report.checks.find(({ ok }) => !ok);
     expect([report.passed, report.malformed]).toEqual([false, false]);
     // A lie that only made the file unreadable would show nothing.
@@ -75,12 +75,12 @@ describe('the timeline', () => {
     expect(events[0]).toMatchObject({ afterMs: 0, kind: 'failed', detail: 'refused' });
     expect(events[0]?.title).toContain('eu');
     expect(events.map(({ at }) => at)).toEqual(events.map(({ at }) => at).toSorted());
-    const { recordedMs, toldMs } = milestonesOf(events);
+    const { recordedMs, notifiedMs } = milestonesOf(events);
     expect(recordedMs).toBe(Date.parse(open!.recordedAt) - Date.parse(at(40)));
-    expect(toldMs).toBe(9_000_000 - 40);
+    expect(notifiedMs).toBe(9_000_000 - 40);
   });
 
-  test('tells apart what was written for colleagues and what for the public', () => {
+  test('distinguishes internal notes from public updates', () => {
     const said = events.filter(({ kind }) => kind === 'said');
     expect(said.map(({ title, detail }) => [title, detail])).toEqual([
       ['Note by ada', 'looked'],
@@ -88,7 +88,7 @@ describe('the timeline', () => {
     ]);
   });
 
-  test('tells of each record when it was logged, and counts to the opening', () => {
+  test('shows when each record was logged, and the time to the opening', () => {
     const seen = events.filter(({ kind }) => kind === 'witnessed');
     expect(seen[0]?.title).toBe('Evidence sealed (2 witnesses)');
     expect(seen.at(-1)?.detail).toContain(`entry ${16 + records.length} of the log`);
@@ -113,7 +113,7 @@ describe('the timeline', () => {
     expect(milestonesOf(later).recordedMs).toBeNull();
   });
 
-  test('tells of a delivery that failed as one', () => {
+  test('shows a failed delivery as failed', () => {
     const [entry] = incident.timeline.slice(-1);
     const failed = { ...entry, state: 'given_up' } as IncidentDetail['timeline'][number];
     const shown = timelineOf({
@@ -164,7 +164,7 @@ describe('the picture', () => {
   });
 });
 
-test('what changed is told of one region, with what differs alone', () => {
+test('changes are shown for one region, and only the differences', () => {
   const vote = (region: string, outcome: string, status: number) => ({
     result: {
       ...{ region, outcome, final: true, phases: { totalUs: 5_000 } },
@@ -182,7 +182,7 @@ test('what changed is told of one region, with what differs alone', () => {
 });
 
 describe('the table of votes', () => {
-  test('never leaves out a round that a record rests on, and tells silence from not being asked', () => {
+  test('keeps every round behind a record, and distinguishes no response from not asked', () => {
     const { rounds, members } = open!.predicate;
     const listed = Array.from({ length: 40 }, (_, i) => ({
       id: `other-${i}`,
@@ -204,7 +204,7 @@ describe('the table of votes', () => {
   });
 });
 
-test('cosignatures are read from a checkpoint, and nothing from what is none', () => {
+test('cosignatures are read from a checkpoint, and none from invalid text', () => {
   const seconds = 1_795_267_449;
   const raw = new Uint8Array(76);
   new DataView(raw.buffer).setBigUint64(4, BigInt(seconds));
@@ -270,7 +270,7 @@ describe('the rounds of an incident', () => {
     expect(begun('')).toEqual([]);
     // All of what is kept: nothing says that it was up before.
     expect(begun('pd')).toEqual(['0', '1']);
-    // What has failed for as long as anybody looks is not how this began.
+    // A failure older than all loaded rounds is not this incident's lead-in.
     expect(begun('pppp', 4)).toEqual([]);
   });
 });

@@ -56,7 +56,7 @@ describe('a log', () => {
     expect(found).toEqual({ holds: true, from, to });
   });
 
-  test('that has not grown needs no tile to say so', async () => {
+  test('that has not grown needs no tile', async () => {
     const { asked, note, tileAt } = logOf(leaves(5));
     expect(await checkConsistency(note(5), note(5), tileAt)).toMatchObject({ holds: true });
     expect(asked).toEqual([]);
@@ -65,7 +65,7 @@ describe('a log', () => {
   test.each([
     ['the first leaf', 0],
     ['the last that was seen', 299],
-  ])('that changed %s is found out by its own tiles', async (_, at) => {
+  ])('that changed %s is detected by its own tiles', async (_, at) => {
     const forked = logOf(leaves(1_000, [at]));
     const seen = log.note(300);
     const found = await checkConsistency(seen, forked.note(1_000), forked.tileAt);
@@ -76,7 +76,7 @@ describe('a log', () => {
     });
   });
 
-  test('that changed what nobody had seen is as it was', async () => {
+  test('that changed only unseen leaves is consistent', async () => {
     const forked = logOf(leaves(1_000, [300]));
     const found = await checkConsistency(log.note(300), forked.note(1_000), forked.tileAt);
     expect(found).toMatchObject({ holds: true });
@@ -98,19 +98,19 @@ describe('a log', () => {
       () => Promise.resolve(new Uint8Array(HASH_BYTES)),
       'shows less of tile/',
     ],
-  ] as const)('that %s is found out', async (_, note, tileAt, why) => {
+  ] as const)('that %s is detected', async (_, note, tileAt, why) => {
     const found = await checkConsistency(log.note(300), note, tileAt);
     expect(found).toEqual({ holds: false, why: expect.stringContaining(why) });
   });
 
-  test('is not called rewritten where nobody answers, or what is shown is no checkpoint', async () => {
+  test('is not reported as rewritten if the server is unreachable or the checkpoint invalid', async () => {
     const away: TileReader = () => Promise.reject(new Error('away'));
     await expect(checkConsistency(log.note(300), log.note(700), away)).rejects.toThrow('away');
     await expect(checkConsistency(log.note(300), 'x', log.tileAt)).rejects.toThrow('not signed');
   });
 });
 
-test('a list is read as far as somebody asks, in as few pages as it takes', async () => {
+test('a list is loaded as far as requested, in as few pages as possible', async () => {
   const all = Array.from({ length: 450 }, (_, i) => i);
   const asked: string[] = [];
   const read = (path: string) => {

@@ -52,7 +52,7 @@ describe('bars', () => {
   const states = (cells: readonly { state: string | null }[]) =>
     cells.slice(-4).map(({ state }) => state);
 
-  test('stand above each other, say the worst of their time, and leave open what nobody knows', () => {
+  test('line up, show the worst state of each cell, and leave unknown cells empty', () => {
     const { quorum: all, regions, measuredMs } = barsOf(history, grid);
     expect(all.length).toBe(60);
     expect(grid.toMs - grid.fromMs).toBe(3_600_000);
@@ -79,7 +79,7 @@ describe('bars', () => {
       ['eu', 'down'],
       ['us', null],
     ]);
-    // The newest minutes are not rolled up yet: what stood before them stands on, unless it changed.
+    // The latest minutes are not rolled up yet: they repeat the previous state, unless it changed.
     const known = { ...history, to: minute(1) };
     const [, , last] = history.buckets;
     const steady = {
@@ -129,7 +129,7 @@ describe('bars', () => {
       isEarlier,
     ];
     expect(fields(seen(null))).toEqual(['up', at(10), 5, false]);
-    // The feed was away meanwhile: what it told last is old.
+    // The feed was disconnected meanwhile, so its last vote is stale.
     expect(fields(seen({ round: 'a', at: at(5) }))).toEqual(['up', at(10), 5, false]);
     expect(fields(seen({ round: 'b', at: at(9) }))).toEqual(['down', at(9), 7, false]);
     expect(fields(seen({ round: 'c', at: at(15) }))).toEqual(['down', at(15), 7, true]);
@@ -281,7 +281,7 @@ describe('the map', () => {
       lastMs: 3,
     });
     expect(toneOf(vote(mixed, 'shop', 'down', 4))).toBe('down');
-    // Who abstains says nothing about the rest.
+    // An abstention does not affect the rest.
     expect(toneOf(vote(mixed, 'shop', 'unknown', 4))).toBe('down');
     expect(toneOf(vote(none, 'shop', 'unknown', 1))).toBe('unknown');
     expect(stateOfRegion(mixed, 'eu', new Set(['shop'])).tone).toBe('up');

@@ -118,8 +118,8 @@ async function start(
   closing.add(() => courier.stop());
 
   // Which agents are trusted.
-  const onTold = (): void => courier.wake();
-  const trust = new TrustKeeper({ ...common, apiUrl: config.publicUrl, onTold });
+  const onQueued = (): void => courier.wake();
+  const trust = new TrustKeeper({ ...common, apiUrl: config.publicUrl, onQueued });
   trust.start();
   closing.add(() => trust.stop());
 
@@ -130,7 +130,7 @@ async function start(
   );
 
   // What exists once among all coordinators: partitions, rollups, the log's heads, alerts, gaps, ...
-  const router = new AlertRouter({ ...common, apiUrl, onTold });
+  const router = new AlertRouter({ ...common, apiUrl, onQueued });
   const isLogged = foundations.transparency !== null;
   const remoteWrite = openRemoteWrite(config, common);
   const duties = new Duties(
@@ -141,7 +141,7 @@ async function start(
       ...(push === null ? [] : [push]),
       router,
       ...signingDutiesOf(foundations, { clock, log, network, apiUrl }),
-      ...watchesOf(foundations, { ...common, apiUrl, onTold }, config, closing),
+      ...watchesOf(foundations, { ...common, apiUrl, onQueued }, config, closing),
     ],
     log,
   );

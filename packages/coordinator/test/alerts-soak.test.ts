@@ -60,7 +60,7 @@ class World {
     this.atMs = atMs;
     this.#router = new AlertRouter({
       ...{ database, clock: () => this.atMs, apiUrl: 'https://tm.example' },
-      ...{ onTold: () => undefined, log: pino({ level: 'silent' }) },
+      ...{ onQueued: () => undefined, log: pino({ level: 'silent' }) },
     });
   }
 
@@ -81,9 +81,9 @@ class World {
     while (await this.#router.look()) continue;
     this.got.push(...(await this.#delivered()));
     for (const [i, model] of this.#model.entries()) {
-      const told = model.notify(this.atMs, this.#teams[model.team]!);
+      const notified = model.notify(this.atMs, this.#teams[model.team]!);
       this.expected.push(
-        ...told.map(([receiver, type]) => this.#line(RECEIVERS[receiver], type, this.#id(i))),
+        ...notified.map(([receiver, type]) => this.#line(RECEIVERS[receiver], type, this.#id(i))),
       );
     }
   }
@@ -183,7 +183,7 @@ class World {
     const row = incidentRow({ id: newId(this.atMs), monitor: this.#id(i), openedAtMs: this.atMs });
     this.#incidents.set(i, row.id);
     await insertIncident(database, row);
-    await this.#tell(i, row.id, 'opened');
+    await this.#emit(i, row.id, 'opened');
   }
 
   async #recover(i: number): Promise<void> {
@@ -194,10 +194,10 @@ class World {
     model.recoveredAtMs = this.atMs;
     model.turns += 1;
     await resolveIncident(database, incident, 'up', this.atMs);
-    await this.#tell(i, incident, 'resolved');
+    await this.#emit(i, incident, 'resolved');
   }
 
-  async #tell(i: number, id: Uuid7, step: 'opened' | 'resolved'): Promise<void> {
+  async #emit(i: number, id: Uuid7, step: 'opened' | 'resolved'): Promise<void> {
     const verdict = step === 'opened' ? 'down' : 'up';
     const facts = incidentFacts(this.#definition(i), { id, verdict, regionsDown: ['eu'] });
     const monitor = { id: this.#id(i), name: this.#id(i), target: 'https://shop.example/' };

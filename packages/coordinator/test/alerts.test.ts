@@ -26,7 +26,7 @@ function routerOn(db: Database): AlertRouter {
   const log = pino({ level: 'silent' });
   const apiUrl = 'https://tm.example';
   return new AlertRouter({
-    ...{ database: db, clock: () => nowMs, apiUrl, onTold: () => undefined, log },
+    ...{ database: db, clock: () => nowMs, apiUrl, onQueued: () => undefined, log },
   });
 }
 
@@ -64,7 +64,7 @@ function eventOf(
   };
 }
 
-const told = () =>
+const notified = () =>
   sql.rows<{ channel: string; type: string; incident: string | null; payload: IncidentMessage }>(
     `select channel, payload ->> 'type' as type, incident, payload from outbox order by number`,
   );
@@ -74,13 +74,13 @@ async function route(router: AlertRouter): Promise<void> {
   while (await router.look()) continue;
 }
 
-test('what happens is told in its words, in its order, and shown by its incident', async () => {
+test('events are notified with their messages, in order, and shown on their incident', async () => {
   const id = await incident();
   const router = routerOn(database);
   await insertAlertEvents(database, [eventOf(id), eventOf(id, 'resolved')]);
   await route(router);
-  expect(await told()).toMatchObject([{ channel: 'ops', type: 'alerts.grouped', incident: id }]);
-  expect((await told())[0]?.payload).toMatchObject({
+  expect(await notified()).toMatchObject([{ channel: 'ops', type: 'alerts.grouped', incident: id }]);
+  expect((await notified())[0]?.payload).toMatchObject({
     alerts: [eventOf(id).message, eventOf(id, 'resolved').message],
   });
   expect(await sql.count('alert', 'ended_at is not null')).toBe(1);
@@ -106,7 +106,7 @@ test('a transaction that is broken off writes nothing, and all of it comes again
   await release();
   expect(await sql.count('alert')).toBe(0);
   await route(routerOn(other));
-  expect(await told()).toMatchObject([{ type: 'incident.opened', incident: id }]);
+  expect(await notified()).toMatchObject([{ type: 'incident.opened', incident: id }]);
 });
 
 test('two that route at once say everything once', async () => {
@@ -123,11 +123,11 @@ test('two that route at once say everything once', async () => {
     // Far enough apart not to flap.
     nowMs += 3_600_000;
   }
-  const steps = (await told()).map((row) => `${row.type} ${row.incident ?? ''}`);
+  const steps = (await notified()).map((row) => `${row.type} ${row.incident ?? ''}`);
   expect(steps).toEqual(ids.flatMap((id) => [`incident.opened ${id}`, `incident.resolved ${id}`]));
 });
 
-test('what a router knew is not believed after another has routed', async () => {
+test('a router reloads its state after another has routed', async () => {
   const [first, second] = [routerOn(database), routerOn(other)];
   const id = await incident();
   await insertAlertEvents(database, [eventOf(id)]);
@@ -137,7 +137,7 @@ test('what a router knew is not believed after another has routed', async () => 
   await route(second);
   nowMs += 10_000;
   await route(first);
-  expect((await told()).map(({ type }) => type)).toEqual([
+  expect((await notified()).map(({ type }) => type)).toEqual([
     ...['incident.opened', 'incident.resolved'],
   ]);
 });
@@ -161,7 +161,7 @@ test('a thousand incidents of one second are a handful of messages about each of
   await route(router);
   nowMs += 10_000;
   await route(router);
-  const messages = await told();
+  const messages = await notified();
   expect(messages).toHaveLength(1 + 10);
   const about = await sql.rows<{ n: number }>(
     'select count(distinct one)::int as n from outbox, unnest(incidents) as one',
@@ -169,7 +169,7 @@ test('a thousand incidents of one second are a handful of messages about each of
   expect(about).toEqual([{ n: 1_000 }]);
 });
 
-test('a monitor that flaps is said to, once, and is shown as such until it is calm', async () => {
+test('flapping is notified once, and shown until the monitor is stable', async () => {
   await sql.rows(`insert into routing (definition) values ('{"groupIntervalMs": 0}')`);
   const router = routerOn(database);
   for (let i = 0; i < 10; i++) {
@@ -181,20 +181,20 @@ test('a monitor that flaps is said to, once, and is shown as such until it is ca
     }
   }
   expect((await selectMonitor(database, 'checkout'))?.flappingSince).not.toBeNull();
-  const [flapping] = (await told()).slice(-1);
+  const [flapping] = (await notified()).slice(-1);
   expect(flapping?.payload).toMatchObject({
     ...{ type: 'monitor.flapping', monitor: { id: 'checkout' } },
     summary: expect.stringContaining('is flapping, and is up now') as string,
     links: { runbook: 'https://tm.example/runbooks/monitor.flapping.md' },
   });
-  expect(await told()).toHaveLength(3);
+  expect(await notified()).toHaveLength(3);
   // As after 90 days of it: what it began with is forgotten.
   const last = 'select max(id) from alert_event';
   await sql.rows(`delete from alert_event where id < (${last})`);
-  // Calm since half an hour ago, and an hour after it was said that it flaps.
+  // Stable for half an hour, and an hour after the flapping was notified.
   nowMs += 3_600_000;
   await route(router);
-  expect((await told()).slice(-1)[0]?.payload).toMatchObject({
+  expect((await notified()).slice(-1)[0]?.payload).toMatchObject({
     ...{ type: 'monitor.settled', summary: 'Checkout has stopped flapping: it is up' },
   });
   expect((await selectMonitor(database, 'checkout'))?.flappingSince).toBeNull();
@@ -236,10 +236,10 @@ test('an alert whose words are gone is left out, and does not keep back the othe
   await sql.rows('delete from alert_event where key = $1', [lost]);
   nowMs += 60_000;
   await route(routerOn(other));
-  expect((await told()).slice(1)).toMatchObject([{ type: 'incident.opened', incident: kept }]);
+  expect((await notified()).slice(1)).toMatchObject([{ type: 'incident.opened', incident: kept }]);
 });
 
-test('nobody is notified of what opens in maintenance, until it is over and still open', async () => {
+test('an incident that opens in maintenance is notified only if it outlasts the maintenance', async () => {
   const begin = nowMs;
   const definition = { id: 'disks', selector: { monitors: ['checkout'] }, reason: 'New disks' };
   await sql.rows(
@@ -255,10 +255,10 @@ test('nobody is notified of what opens in maintenance, until it is over and stil
   const router = routerOn(database);
   await insertAlertEvents(database, [eventOf(id)]);
   await route(router);
-  expect(await told()).toEqual([]);
+  expect(await notified()).toEqual([]);
   nowMs = begin + 60_001;
   await route(router);
-  expect(await told()).toMatchObject([{ channel: 'ops', type: 'incident.opened', incident: id }]);
+  expect(await notified()).toMatchObject([{ channel: 'ops', type: 'incident.opened', incident: id }]);
   await sql.rows('delete from maintenance_occurrence');
   nowMs = begin;
 });

@@ -138,7 +138,7 @@ test.each(Object.keys(LOSSES))('when %s, all that goes on for the caller ends', 
   expect(download.text().length).toBeLessThan(declared);
   await until('the refusal', () => /HTTP\/1\.1 40[13] /.test(apply.text()));
   await release();
-  // Who applies under the same name waits for it.
+  // An apply by the same owner waits for it.
   expect((await first.call('POST', '/v1/apply', { body: { monitors: [] } })).status).toBe(200);
   expect(await sql.count('monitor', "id = 'late'")).toBe(0);
   expect([401, 403]).toContain(

@@ -20,7 +20,7 @@ afterAll(() => receiver.close());
 
 const PLANTED = 'Planted0Secret0Planted0Secret012';
 const { origin } = new URL(receiver.url);
-/** Nobody listens there. */
+/** Nothing listens there. */
 const NOWHERE = 'http://127.0.0.1:9';
 const base64 = Buffer.from(PLANTED).toString('base64');
 
@@ -193,7 +193,7 @@ test.each([
   [{ type: 'slack', routingKey: 'x', url: 'http://x' }, '/routingKey', 'is not a known field'],
   [{ type: 'telegram', chatId: '1' }, '/botToken', 'is required'],
   [{ type: 'apprise', url: 'http://x' }, '/key', 'or urls is required'],
-])('what is wrong with %j is said of its own kind', async (fields, pointer, detail) => {
+])('errors in %j are reported for its channel type', async (fields, pointer, detail) => {
   const { status: code, body } = await put({ id: 'wrong', ...fields });
   expect(code).toBe(422);
   const { errors } = body as unknown as { errors: { pointer: string; detail: string }[] };

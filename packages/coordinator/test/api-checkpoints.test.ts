@@ -10,7 +10,7 @@ await network.start();
 const { api, sql } = network;
 beforeEach(() => network.showLogsOnFailure());
 
-test('an incident says of each record where it stands in the log, once witnesses have seen it', async () => {
+test('an incident shows each record\'s position in the log once it is cosigned', async () => {
   network.voteAll('broken', 'down');
   await api.create('broken');
   const { id } = await api.incidentOf('broken', 'open');
@@ -33,7 +33,7 @@ test('an incident says of each record where it stands in the log, once witnesses
     );
     return cosigned;
   };
-  // Neither is over it: one is too small, and nobody has cosigned the other.
+  // Neither covers it: one is too small, the other is not cosigned.
   const small = await head(5, [1_800_000_000]);
   await head(6, []);
   expect(await logs()).toEqual([null]);

@@ -54,7 +54,7 @@ const operations = Object.entries(document.paths).flatMap(([path, methods]) =>
     operation,
   })),
 );
-/** Another for each operation: each has requests of its own. */
+/** A new token per operation, so that each has a separate rate limit. */
 let admin = '';
 const lacking = new Map<Scope, string>();
 beforeEach(() => network.showLogsOnFailure());
@@ -184,7 +184,7 @@ const STORED = [
   'monitor',
   'monitor_revision',
   'channel',
-  // Without what the network does and says by itself meanwhile: regions without agents are left alone.
+  // Ignore what the network does in the background, such as handling regions without agents.
   `(select * from audit where actor <> 'system')`,
   'incident',
   'incident_note',
@@ -197,7 +197,7 @@ const STORED = [
   'maintenance_window',
   'gate_decision',
   'keyring',
-  // Nor what it decides: nobody answers for the monitors here, which takes as long as it takes.
+  // Also ignore verdicts: no agent answers here, so rounds time out at any moment.
   `(select * from event where events -> 0 ->> 'type' !~ '^(region|agent|verdict)[.]')`,
   '(select uid, name, scopes, revoked_at from token)',
   '(select hash, token_id from session)',
@@ -247,15 +247,15 @@ describe('an operation that is called wrongly', () => {
     for (const call of callsOf(operation)) {
       called += 1;
       const { status, type, body } = await ask(call);
-      const told = `${call.what}: ${JSON.stringify(body)}`;
-      expect([told, status < 500]).toEqual([told, true]);
-      if (call.status !== undefined) expect([told, status]).toEqual([told, call.status]);
+      const label = `${call.what}: ${JSON.stringify(body)}`;
+      expect([label, status < 500]).toEqual([label, true]);
+      if (call.status !== undefined) expect([label, status]).toEqual([label, call.status]);
       const after = await stored();
       if (status >= 400) {
-        expect([told, type]).toEqual([told, expect.stringContaining('application/problem+json')]);
-        expect([told, problemParser.check(body)]).toEqual([told, true]);
+        expect([label, type]).toEqual([label, expect.stringContaining('application/problem+json')]);
+        expect([label, problemParser.check(body)]).toEqual([label, true]);
         expect(body).toMatchObject({ status, requestId: expect.stringMatching(/^[0-9a-f-]{36}$/) });
-        expect([told, after === before]).toEqual([told, true]);
+        expect([label, after === before]).toEqual([label, true]);
       }
       before = after;
     }

@@ -28,7 +28,7 @@ function guard(laterMs = 0): Guard {
   return made;
 }
 
-test('who goes on after the limit is banned, at every replica, and it is audited', async () => {
+test('a caller that keeps exceeding the limit is banned at every replica, and audited', async () => {
   const [one, two] = [guard(), guard()];
   for (let i = 0; i < 3; i += 1) one.blame('address:203.0.113.9', 'refusal');
   expect(one.bannedFor('address:203.0.113.9')).toBeGreaterThan(0);
@@ -56,7 +56,7 @@ test('offences count over restarts and replicas, and a ban that is lifted is for
   const [restarted, other] = [guard(31_000), guard(31_000)];
   overdo(restarted);
   await until('the second, twice as long', () => (restarted.bannedFor(subject) ?? 0) > 50);
-  // It has not heard of it yet: it is the same ban.
+  // This replica does not know of it yet; it must be the same ban.
   overdo(other);
   await until('the other to hold it as well', () => (other.bannedFor(subject) ?? 0) > 50);
   expect(await offences()).toEqual([1, 2]);
@@ -163,15 +163,15 @@ describe('X-Forwarded-For', () => {
     return row?.address ?? null;
   }
 
-  test('is not believed of anybody', async () => {
+  test('is ignored by default', async () => {
     expect(await seenAs(api, '203.0.113.7')).toBe('127.0.0.1');
   });
 
-  test('is believed of a trusted proxy, from its end and no further than the proxies go', async () => {
+  test('is read from the end, and only as far as trusted proxies go', async () => {
     const behind = await proxied();
     expect(await seenAs(behind, '203.0.113.7')).toBe('203.0.113.7');
     expect(await seenAs(behind, '2001:db8::7, 10.1.2.3')).toBe('2001:db8::7');
-    // What a caller wrote itself stands before what the proxy added.
+    // The caller's own value precedes what the proxy added.
     expect(await seenAs(behind, '127.0.0.1, 198.51.100.4, 203.0.113.7, 10.1.2.3')).toBe(
       '203.0.113.7',
     );
@@ -189,7 +189,7 @@ describe('X-Forwarded-For', () => {
   });
 });
 
-test('over https no session is believed that another subdomain can plant; without it there is one', async () => {
+test('over https, a session cookie that another subdomain could plant is ignored; over http it works', async () => {
   const behind = (await proxied()).as(null);
   const ours = { 'x-trustmonitor-console': '1' };
   const https = { ...ours, 'x-forwarded-proto': 'https' };
@@ -205,7 +205,7 @@ test('over https no session is believed that another subdomain can plant; withou
     '__Host-tm_session',
     'tm_session',
   ]);
-  // It stands first: it was set for a longer path.
+  // It comes first: it was set for a longer path.
   expect(await statusOf('GET', `${plain}; ${cookie}`)).toBe(200);
   await statusOf('DELETE', `${plain}; ${cookie}`);
   expect(await statusOf('GET', `${plain}; ${cookie}`)).toBe(401);

@@ -1,4 +1,4 @@
-/** docs/api.md, run as it stands: each request gives the answer that stands below it. */
+/** Runs docs/api.md: each request must return the response shown below it. */
 import { SCOPES } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { beforeEach, expect, test } from 'vitest';
@@ -35,7 +35,7 @@ test('has examples, and names every scope', () => {
   expect(SCOPES.filter((scope) => !text.includes(`\`${scope}\``))).toEqual([]);
 });
 
-test('is beside a page that asks nobody else', async () => {
+test('has a page that loads nothing from other servers', async () => {
   const page = await network.api.as(null).call('GET', '/docs');
   expect([page.status, page.type]).toEqual([200, 'text/html; charset=utf-8']);
   expect(page.headers.get('content-security-policy')).toContain("default-src 'none'");

@@ -1,7 +1,6 @@
 /**
- * The API as its own document describes it: every route called well, every answer as promised, and
- * given again, without doing it again, to who sends a request again under its key. Wrong calls
- * are in api-contract.test.ts.
+ * Tests the API against its OpenAPI document: a valid call of every route, the documented response,
+ * and its replay under the same idempotency key. Invalid calls are in api-contract.test.ts.
  */
 import type { CreatedToken, MonitorResource, SilenceResource } from '@trustmonitor/protocol';
 import { Compile } from 'typebox/compile';
@@ -50,12 +49,12 @@ beforeAll(async () => {
   network.voteAll('retired', 'down');
   await api.create('retired');
   stuck = (await api.incidentOf('retired', 'open')).id;
-  // Nobody says anything about it any more: it stays open.
+  // No more votes, so it stays open.
   network.vote('retired', {});
   const disposable = { name: 'disposable', scopes: ['read'] };
   token = (await api.call<CreatedToken>('POST', '/v1/tokens', { body: disposable })).body.id;
-  const told = { service: 'shop', version: '1.0' };
-  const added = await api.call<{ id: string }>('POST', '/v1/deployments', { body: told });
+  const reported = { service: 'shop', version: '1.0' };
+  const added = await api.call<{ id: string }>('POST', '/v1/deployments', { body: reported });
   deployment = added.body.id;
   const asked = { body: { service: 'shop' } };
   decision = (await api.call<{ id: string }>('POST', '/v1/gate', asked)).body.id;
@@ -202,7 +201,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'GET /v1/regions/{region}': () => ({ path: '/v1/regions/eu', status: 200 }),
 };
 
-/** What needs keys of its own is tested in enrolment.test.ts, streams in api-live.test.ts. */
+/** Routes that need separate keys are tested in enrolment.test.ts, streams in api-live.test.ts. */
 const ELSEWHERE = [
   '/v1/agents/join',
   '/v1/agents/{agent}/credential',
@@ -307,7 +306,7 @@ describe('lists', () => {
     let added = 0;
     const ids = await walk('/v1/monitors?limit=3', async () => {
       added += 1;
-      // Before and behind the place where the walk stands.
+      // Both before and after the cursor.
       await api.create(`page-${added % 10}`, asleep);
       await api.create(`page-${added % 10}z`, asleep);
     });

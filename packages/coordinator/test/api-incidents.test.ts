@@ -1,4 +1,4 @@
-/** Incidents and channels over the API: acknowledged, noted, told of, and found again. */
+/** Incidents and channels over the API: acknowledgements, notes, notifications and search. */
 import type {
   AuditResource,
   Channel,
@@ -57,7 +57,7 @@ beforeAll(async () => {
 });
 
 describe('an incident', () => {
-  test('is acknowledged once, by whoever was first', async () => {
+  test('is acknowledged once, by the first caller', async () => {
     const ack = (note: string) =>
       api.call<IncidentNoteResource>('POST', `/v1/incidents/${id}/ack`, { body: { note } });
     const [one, two] = [await ack('on it'), await ack('me too')];
@@ -70,13 +70,13 @@ describe('an incident', () => {
     expect(data.map(({ action }) => action)).toEqual(['incident.acknowledged']);
   });
 
-  test('shows what was recorded, said and sent, in order of time', async () => {
+  test('shows records, notes and notifications in time order', async () => {
     const body = { note: 'the database is full' };
     expect((await api.call('POST', `/v1/incidents/${id}/notes`, { body })).status).toBe(201);
     const { timeline } = await until('the message to arrive', async () => {
       const detail = await api.get<IncidentDetail>(`/v1/incidents/${id}`);
-      const told = detail.timeline.filter((e) => e.type === 'notified' && e.state === 'delivered');
-      return told.length === 2 ? detail : null;
+      const notified = detail.timeline.filter((e) => e.type === 'notified' && e.state === 'delivered');
+      return notified.length === 2 ? detail : null;
     });
     expect(timeline.map(({ type }) => type).toSorted()).toEqual([
       'acknowledged',
@@ -87,7 +87,7 @@ describe('an incident', () => {
     ]);
     expect(timeline.map(({ at }) => at)).toEqual(timeline.map(({ at }) => at).toSorted());
     expect(timeline).toContainEqual(expect.objectContaining({ type: 'recorded', step: 'open' }));
-    // Not for the public, as nobody said so.
+    // Private by default.
     const noted = { type: 'noted', ...body, public: false };
     expect(timeline).toContainEqual(expect.objectContaining(noted));
   });
@@ -183,7 +183,7 @@ describe('an incident', () => {
     expect([wrong.status, wrong.body.code]).toEqual([422, 'input.invalid']);
   });
 
-  test('that is not there takes no words', async () => {
+  test('that does not exist accepts no notes', async () => {
     const path = '/v1/incidents/01900000-0000-7000-8000-000000000000';
     expect((await api.call('POST', `${path}/ack`, { body: {} })).status).toBe(404);
     expect((await api.call('POST', `${path}/notes`, { body: { note: 'x' } })).status).toBe(404);
@@ -206,7 +206,7 @@ describe('a channel', () => {
     expect((await api.call('DELETE', '/v1/channels/hook', { headers })).status).toBe(412);
   });
 
-  test('is tested by hand, and says what its receiver said', async () => {
+  test('can be tested, and reports the receiver\'s response', async () => {
     await api.call('PUT', '/v1/channels/dead', { body: dead });
     const tested = (channel: string) =>
       api.call<DeliveryResource>('POST', `/v1/channels/${channel}/test`);
@@ -231,7 +231,7 @@ describe('a channel', () => {
   });
 });
 
-test('what is silenced is shown as such, and told when the silence ends', async () => {
+test('a silenced incident is shown as such, and notified when the silence ends', async () => {
   const until_ = '2999-01-01T00:00:00.000Z';
   const silence = (body: object) => api.call<SilenceResource>('POST', '/v1/silences', { body });
   network.voteAll('quiet', 'up');
@@ -298,7 +298,7 @@ describe('an incident that no vote will end', () => {
   const resolve = (incident: string, reason = 'retired') =>
     api.call<IncidentResource>('POST', `/v1/incidents/${incident}/resolve`, { body: { reason } });
 
-  test('is resolved by hand, with a record that verifies', async () => {
+  test('is resolved manually, with a record that verifies', async () => {
     network.voteAll('retired', 'down');
     await api.create('retired');
     const { id: stuck } = await api.incidentOf('retired', 'open');
@@ -315,8 +315,8 @@ describe('an incident that no vote will end', () => {
     await expectVerified(network, stuck);
     await until('the message to arrive', async () => {
       const { timeline } = await api.get<IncidentDetail>(`/v1/incidents/${stuck}`);
-      const told = timeline.filter((e) => e.type === 'notified' && e.state === 'delivered');
-      return told.length === 2 ? true : null;
+      const notified = timeline.filter((e) => e.type === 'notified' && e.state === 'delivered');
+      return notified.length === 2 ? true : null;
     });
     const { data } = await api.get<List<AuditResource>>(`/v1/audit?subject=${stuck}`);
     expect(data.map(({ action }) => action)).toEqual(['incident.resolved']);

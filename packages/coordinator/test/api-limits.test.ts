@@ -14,7 +14,7 @@ const SMALL =
   'apply-maintenance=2,event-streams=2,checks=3,checks-per-token=2,check-seconds=2,requests=60';
 
 const network = await testNetwork();
-// Each caller of the limit of requests has an address of its own.
+// Each caller in the rate limit tests has a separate address.
 await network.start({ apiLimits: readLimits(SMALL), trustedProxies: ['127.0.0.0/8'] });
 const limited = network.api;
 await network.start();
@@ -108,7 +108,7 @@ test('the docs have the same table', async () => {
   expect(readLimits('checks=7')).toEqual({ ...DEFAULT_LIMITS, checks: 7 });
 });
 
-test('many monitors are applied as lines, all or none, and tell how far they are', async () => {
+test('many monitors are applied as NDJSON, atomically and with progress', async () => {
   // More than there are locks by id; TM_TEST_MONITORS=50000 is what the docs promise.
   const count = Number(process.env['TM_TEST_MONITORS'] ?? 2_000);
   const apply = (lines: readonly unknown[]) =>

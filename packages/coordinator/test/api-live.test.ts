@@ -31,7 +31,7 @@ async function listen(query = '', lastId?: string): Promise<Listener> {
 }
 
 describe('events', () => {
-  test('tell of votes, verdicts and incidents, and go on where one left off', async () => {
+  test('carry votes, verdicts and incidents, and resume where a client left off', async () => {
     const listener = await listen('?monitor=lively');
     network.voteAll('lively', 'up');
     await api.create('lively');
@@ -50,7 +50,7 @@ describe('events', () => {
     expect(resumed.events.slice(0, missed.length).map(({ id }) => id)).toEqual(missed);
   });
 
-  test('of one kind only are told to those who ask for them', async () => {
+  test('can be filtered by type', async () => {
     const listener = await listen('?type=verdict.changed&type=incident.resolved');
     network.voteAll('narrow', 'up');
     await api.create('narrow');
@@ -58,7 +58,7 @@ describe('events', () => {
     expect(listener.events.filter(({ event }) => event === 'vote.cast')).toEqual([]);
   });
 
-  test('that are no longer kept are said to be missing', async () => {
+  test('that have expired are reported as missing', async () => {
     await sql.rows("insert into event (events) values ('[]')");
     const listener = await listen('', '0-0');
     const reset = await listener.until('stream.reset');
@@ -96,7 +96,7 @@ const check = (settings: Record<string, unknown> = {}, headers = {}) =>
 const last = (events: readonly CheckEvent[]) => events.at(-1)!;
 
 describe('a check that is run once', () => {
-  test('is told region by region, then decided by quorum', async () => {
+  test('is streamed region by region, then decided by quorum', async () => {
     network.vote(ONE_OFF, { eu: 'up', us: 'down', ap: 'up' });
     const answer = await check({ quorum: 2 });
     expect([answer.status, answer.type]).toEqual([200, 'application/x-ndjson']);
@@ -257,7 +257,7 @@ describe('an Idempotency-Key', () => {
     expect(again.text).toBe(first.text);
   });
 
-  test.each(['', 'with space', 'x'.repeat(201)])('that is none: %j', async (key) => {
+  test.each(['', 'with space', 'x'.repeat(201)])('that is invalid: %j', async (key) => {
     expect((await post(key, body)).status).toBe(422);
   });
 });

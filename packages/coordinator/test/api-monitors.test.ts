@@ -44,7 +44,7 @@ describe('a monitor', () => {
 
   test('is not created twice, not even by two at once', async () => {
     const create = () => api.call('POST', '/v1/monitors', { body: quick('twice') });
-    // Nobody may write yet: all four have looked for it before the first of them writes it.
+    // Block writes, so that all four look it up before the first one writes.
     const release = await sql.hold('lock table monitor in share mode');
     const creating = Promise.all([create(), create(), create(), create()]);
     await until('all four to wait', async () => {
@@ -72,7 +72,7 @@ describe('a monitor', () => {
     expect(refused?.body.hint).toContain('"2"');
   });
 
-  test('is not changed under an ETag that is none', async () => {
+  test('is not changed under an invalid ETag', async () => {
     await put('etags', quick('etags'));
     for (const etag of ['1', 'W/"1"', '"one', '"1" "2"', 'one, two']) {
       const answer = await put<Problem>('etags', quick('etags'), { 'if-match': etag });
@@ -94,7 +94,7 @@ describe('a monitor', () => {
     expect([gone.status, gone.body.code]).toEqual([412, 'conflict']);
   });
 
-  test('is paused and resumed by whoever says what they saw, and keeps every revision', async () => {
+  test('is paused and resumed with a matching ETag, and keeps every revision', async () => {
     await put('paused', quick('paused', { enabled: true }));
     const patch = (enabled: boolean, headers = {}) =>
       api.call<Problem & MonitorResource>('PATCH', '/v1/monitors/paused', {

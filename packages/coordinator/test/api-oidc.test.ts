@@ -1,4 +1,4 @@
-/** Signing in with a real OpenID provider: who gets in, as whom, and every way in which nobody does. */
+/** Sign-in with a real OpenID provider: who is admitted, under which name, and every refusal. */
 import type { AuditResource, SessionResource, SignInWays } from '@trustmonitor/protocol';
 import { CLIENT, startIdentityProvider } from '@trustmonitor/testkit/identity';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
@@ -48,14 +48,14 @@ async function onItsWay(next = '/'): Promise<{ browser: TestBrowser; back: strin
   return { browser, back: await browser.goUntil(begin, '/v1/session/oidc/callback') };
 }
 
-/** Changes what waits in the browser, as only somebody with the key can. */
+/** Alters the pending sign-in cookie, using the server's key. */
 function tamper(browser: TestBrowser, changes: Partial<Pending>): void {
   const pending = openPending(box, browser.cookie(SIGN_IN) ?? '', Date.now());
   if (pending === null) throw new Error('the browser has begun no sign-in');
   browser.setCookie(SIGN_IN, sealPending(box, { ...pending, ...changes }));
 }
 
-describe('who is on a list', () => {
+describe('a listed user', () => {
   test('is let in as who they are, for as long as it is configured, and is in the audit log', async () => {
     const { body } = await network.api.as(null).call<SignInWays>('GET', '/v1/session/ways');
     const url = `${PUBLIC_URL}/v1/session/oidc`;
@@ -104,7 +104,7 @@ describe('who is on a list', () => {
   });
 });
 
-describe('nobody gets in', () => {
+describe('sign-in is refused', () => {
   test.each<[string, string, (browser: TestBrowser, back: string) => string]>([
     [
       'with another state',
@@ -153,7 +153,7 @@ describe('nobody gets in', () => {
     expect([browser.cookie(SESSION), browser.cookie(SIGN_IN)]).toEqual([null, null]);
   });
 
-  test('by a sign-in of somebody else, planted by a page of another subdomain', async () => {
+  test('for another user\'s sign-in, planted by a page of another subdomain', async () => {
     const somebody = await onItsWay();
     const victim = browse();
     victim.setCookie('tm_sign_in', somebody.browser.cookie(SIGN_IN));
@@ -186,7 +186,7 @@ describe('nobody gets in', () => {
 });
 
 describe('a session by a provider', () => {
-  test('ends when its token is revoked; whoever is still on the list can come back', async () => {
+  test('ends when its token is revoked; a user who is still listed can sign in again', async () => {
     const { browser, back } = await onItsWay();
     await browser.go(back);
     const [token] = await network.sql.rows<{ uid: string }>(
@@ -199,7 +199,7 @@ describe('a session by a provider', () => {
     expect((await sessionOf(again.browser)).status).toBe(200);
   });
 
-  test('ends when its person is taken off the list, and nobody else’s does', async () => {
+  test('ends when its user is removed from the list, while others go on', async () => {
     const [ada, bob] = [await onItsWay(), browse()];
     await ada.browser.go(ada.back);
     provider.become('bob', { groups: ['sre'] });

@@ -1,4 +1,4 @@
-/** Signing in to the console: what a cookie lets do, for whom, and when that ends. */
+/** Console sessions: what a cookie permits, and when it expires. */
 import type {
   AuditResource,
   CreatedToken,
@@ -43,7 +43,7 @@ const makeToken = async (scopes: readonly string[]): Promise<CreatedToken> =>
   (await api.call<CreatedToken>('POST', '/v1/tokens', { body: { name: 'browser', scopes } })).body;
 
 describe('a session', () => {
-  test('stands for its token: the same scopes, and the same name in the audit log', async () => {
+  test('has its token\'s scopes, and its name in the audit log', async () => {
     const made = await makeToken(['monitors:write']);
     const cookie = await signIn({ token: made.token });
     const who = await nobody.call<SessionResource>('GET', '/v1/session', { headers: { cookie } });
@@ -63,7 +63,7 @@ describe('a session', () => {
     );
   });
 
-  test('ends when its token is revoked, when it is signed out, and when nobody uses it', async () => {
+  test('ends when its token is revoked, on sign-out, and when idle', async () => {
     const made = await makeToken(['read']);
     const get = async (cookie: string) =>
       (await nobody.call('GET', '/v1/agents', { headers: { cookie } })).status;
@@ -96,7 +96,7 @@ describe('a session', () => {
     });
     expect([refused.status, refused.body.code]).toEqual([403, 'auth.forbidden']);
     expect(await sql.count('monitor', "id = 'forged'", [])).toBe(0);
-    // Nor is anybody signed in as somebody else by another page.
+    // Another page cannot sign the browser in as a different user either.
     const token = await network.token();
     const pushed = await nobody.call('POST', '/v1/session', { body: { token }, headers });
     expect(pushed.status).toBe(403);
@@ -107,7 +107,7 @@ describe('a session', () => {
     const cookie = await signIn({ code });
     const again = await nobody.call('POST', '/v1/session', { body: { code }, headers: OURS });
     expect([again.status, again.body.code]).toEqual([401, 'auth.refused']);
-    // Whoever has only the session cannot make it last.
+    // A session alone cannot extend itself.
     const more = await nobody.call('POST', '/v1/session/codes', { headers: { cookie, ...OURS } });
     expect(more.status).toBe(403);
     const old = (await api.call<SignInCode>('POST', '/v1/session/codes')).body;

@@ -105,7 +105,7 @@ describe('a token', () => {
     [{ name: 'x', scopes: ['read'], expiresAt: '2020-01-01T00:00:00.000Z' }, '/expiresAt'],
     [{ name: 'x', scopes: ['read'], expiresAt: '2099-13-41T00:00:00.000Z' }, '/expiresAt'],
     [{ name: 'x', scopes: ['read'], expiresAt: 'tomorrow' }, '/expiresAt'],
-  ])('that is none: %j', async (body, pointer) => {
+  ])('that is invalid: %j', async (body, pointer) => {
     const before = (await tokens()).length;
     const answer = await api.call('POST', '/v1/tokens', { body });
     expect([answer.status, answer.body.errors[0]?.pointer]).toEqual([422, pointer]);

@@ -12,7 +12,7 @@ await network.start();
 const { api, sql } = network;
 beforeEach(() => network.showLogsOnFailure());
 
-/** That an answer is a problem in every detail that callers may rely on. */
+/** Asserts every part of a problem response that callers may rely on. */
 function expectProblem(answer: Answer<Problem>, code: keyof typeof ERROR_CATALOGUE): Problem {
   expect(answer.type).toContain('application/problem+json');
   expect(problemParser.check(answer.body)).toBe(true);
@@ -197,7 +197,7 @@ describe('refusals', () => {
     ['GET', '/v1/monitors/%zz', 'input.malformed'],
   ] as const)('%s %s: %s', async (method, path, code) => {
     const answer = await api.call(method, path);
-    // A query string that cannot be decoded is taken as it stands.
+    // A query string that cannot be decoded is taken literally.
     if (path.includes('%%%')) expect([400, 422]).toContain(answer.status);
     else expectProblem(answer, code);
   });
@@ -214,7 +214,7 @@ describe('refusals', () => {
     expect(JSON.parse(body!)).toMatchObject({ code: 'input.malformed', status: 400 });
   });
 
-  test('a fault of our own shows nothing of itself, and is in the log under its request', async () => {
+  test('an internal error reveals nothing, and is logged with its request', async () => {
     await sql.rows('alter table channel rename to hidden');
     const answer = await api.call('GET', '/v1/channels');
     await sql.rows('alter table hidden rename to channel');
@@ -226,7 +226,7 @@ describe('refusals', () => {
   });
 });
 
-test('a channel that monitors tell cannot be deleted under them', async () => {
+test('a channel that monitors use cannot be deleted', async () => {
   const channel = { id: 'told', type: 'webhook', url: 'http://127.0.0.1:9/' };
   await api.call('PUT', '/v1/channels/told', { body: channel });
   const monitor = quick('teller', { alerts: [{ notify: 'told' }] });

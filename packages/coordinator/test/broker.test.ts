@@ -1,4 +1,4 @@
-/** The broker stops answering: nothing is decided wrongly, it is said, and all goes on after it. */
+/** The broker stops responding: no wrong verdicts, the outage is reported, and everything recovers. */
 import { expect, test } from 'vitest';
 import { testNetwork } from './support/network.ts';
 import { until } from './support/until.ts';
@@ -11,7 +11,7 @@ const health = () =>
   api.call<{ checks: { name: string; ok: boolean; detail: string }[] }>('GET', '/readyz');
 const brokerCheck = async () => (await health()).body.checks.find(({ name }) => name === 'broker');
 
-test('a paused broker is away in readiness, and nothing comes of the silence but unknown', async () => {
+test('a paused broker fails readiness, and monitors only turn unknown', async () => {
   network.showLogsOnFailure();
   network.voteAll('through-it-all', 'up');
   await api.create('through-it-all');
@@ -21,7 +21,7 @@ test('a paused broker is away in readiness, and nothing comes of the silence but
   process.kill(network.brokerPid, 'SIGSTOP');
   try {
     await api.verdict('through-it-all', 'unknown');
-    // Its connection stands; that it does not answer is found out by pings.
+    // The connection stays open; pings detect that it is dead.
     await until('readiness to say so', async () => (await brokerCheck())?.ok === false);
     const { status, body } = await health();
     expect(status).toBe(503);

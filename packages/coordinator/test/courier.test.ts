@@ -15,7 +15,7 @@ await network.start();
 const { sql } = network;
 beforeEach(() => network.showLogsOnFailure());
 
-/** A channel of its own, and an incident of a monitor that tells it. */
+/** A new channel, and an incident of a monitor that notifies it. */
 async function incidentFor(channel: string): Promise<string> {
   const url = new URL(`/${channel}`, receiver.url).href;
   await network.api.call('PUT', `/v1/channels/${channel}`, {
@@ -67,7 +67,7 @@ describe.concurrent('a receiver that', () => {
       'webhook-timestamp': expect.stringMatching(/^\d{10}$/) as string,
     });
     expect(receiver.of('/good')).toHaveLength(1);
-    // Whoever looks for the trace finds what was told of it.
+    // The notification can be found by its trace id.
     const { id: traceId } = message!.body['trace'] as { id: string };
     expect(network.logs).toContainEqual(
       expect.objectContaining({ msg: 'message delivered', message: message?.id, traceId }),
@@ -82,7 +82,7 @@ describe.concurrent('a receiver that', () => {
     expect(await delivered('failing')).toMatchObject({ attempts: 3 });
   });
 
-  test('asks to be left alone is left alone for so long', async () => {
+  test('asks for a delay is not retried before it ends', async () => {
     receiver.react('/busy', status(429, { 'retry-after': '4' }));
     await incidentFor('busy');
     const [first, second] = await attempts('busy', 2);
@@ -125,7 +125,7 @@ describe.concurrent('a receiver that', () => {
     expect(all.map(({ body }) => body['type'])).toEqual(['incident.opened', 'incident.resolved']);
   });
 
-  test('hangs keeps nobody else waiting', async () => {
+  test('hangs does not delay other channels', async () => {
     receiver.always('/hanging', hang);
     await incidentFor('hanging');
     await attempts('hanging', 1);
@@ -136,7 +136,7 @@ describe.concurrent('a receiver that', () => {
     receiver.react('/hanging');
   });
 
-  test('fails at first never hears of the end before the beginning', async () => {
+  test('fails at first never gets the recovery before the alert', async () => {
     receiver.react('/ordered', status(503), status(503));
     await incidentFor('ordered');
     await attempts('ordered', 1);
@@ -180,8 +180,8 @@ test('a recipient who is refused is tried again alone, and holds the others up f
   const server = await startSmtp({ onRcptTo: (...args) => onRcptTo(...args) });
   onTestFinished(server.close);
   await network.api.call('PUT', '/v1/channels/mail', { body: { ...server.channel } });
-  // Of the monitoring itself every channel is notified.
-  const told = () =>
+  // Self-monitoring notifies every channel.
+  const notified = () =>
     server.mails
       .filter(({ text }) => text.includes('Subject: Incident: mailed'))
       .map(({ to }) => to.join());
@@ -197,12 +197,12 @@ test('a recipient who is refused is tried again alone, and holds the others up f
   await row('one of them to be refused', first, `recipients = '{b@example.com}'`);
   onRcptTo = accept;
   await row('it to be delivered', first, 'delivered_at is not null');
-  expect(told()).toEqual(['a@example.com', 'b@example.com']);
+  expect(notified()).toEqual(['a@example.com', 'b@example.com']);
 
   onRcptTo = refuse(550, 'b@example.com');
   network.voteAll('mailed', 'up');
   await row('it to be refused again', second, `recipients = '{b@example.com}'`);
   await sql.rows(`update outbox set attempts = 9, next_attempt_at = now() where id = ${second}`);
   await row('it to be given up', second, 'given_up_at is not null and attempts = 10');
-  expect(told()).toEqual(['a@example.com', 'b@example.com', 'a@example.com']);
+  expect(notified()).toEqual(['a@example.com', 'b@example.com', 'a@example.com']);
 });

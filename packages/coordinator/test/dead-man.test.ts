@@ -65,9 +65,9 @@ test('it is sent while decisions can be made, and not while they cannot', async 
 
 test.each([
   ['nobody answers at', 'http://127.0.0.1:9/planted', { error: 'TypeError' }],
-  // As a setting would be that nobody has looked at: fetch repeats it in its message.
+  // An unvalidated setting: fetch repeats it in its error.
   ['fetch refuses', 'http://user:planted@127.0.0.1/', { error: 'TypeError', code: null }],
-])('an address that %s is told of without the address', async (_what, url, reason) => {
+])('an address that %s is logged without the address', async (_what, url, reason) => {
   const lines: string[] = [];
   const log = pino({}, { write: (line: string) => void lines.push(line) });
   const whyNot = () => Promise.resolve(null);

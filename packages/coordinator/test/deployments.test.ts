@@ -23,15 +23,15 @@ const ago = (ms: number): string => new Date(NOW - ms).toISOString();
 const add = (body: object, headers: Record<string, string> = {}) =>
   api.call<DeploymentResource>('POST', '/v1/deployments', { body, headers });
 
-test('a deployment is told once, listed and audited', async () => {
-  const told = { service: 'told', version: 'v1', committedAt: '2026-01-31T12:00:00+02:00' };
-  const first = await add(told, { 'idempotency-key': 'run-1' });
+test('a deployment is recorded once, listed and audited', async () => {
+  const reported = { service: 'told', version: 'v1', committedAt: '2026-01-31T12:00:00+02:00' };
+  const first = await add(reported, { 'idempotency-key': 'run-1' });
   expect([first.status, first.text]).toEqual([201, expect.any(String)]);
   expect(first.body).toMatchObject({
     ...{ service: 'told', version: 'v1', outcome: 'succeeded', createdBy: 'admin' },
     committedAt: '2026-01-31T10:00:00.000Z',
   });
-  const again = await add(told, { 'idempotency-key': 'run-1' });
+  const again = await add(reported, { 'idempotency-key': 'run-1' });
   expect(again.body).toEqual(first.body);
   const { id } = first.body;
   expect(await api.get(first.headers.get('location')!)).toEqual(first.body);
@@ -71,8 +71,8 @@ test('a token for deployments can do only that', async () => {
   const body = { name: 'ci', scopes: ['deployments:write'] };
   const { token } = (await api.call<CreatedToken>('POST', '/v1/tokens', { body })).body;
   const ci = api.as(token);
-  const told = { service: 'by-ci', version: '1' };
-  expect((await ci.call('POST', '/v1/deployments', { body: told })).status).toBe(201);
+  const reported = { service: 'by-ci', version: '1' };
+  expect((await ci.call('POST', '/v1/deployments', { body: reported })).status).toBe(201);
   expect((await ci.call('GET', '/v1/dora?service=by-ci')).status).toBe(200);
   for (const path of ['/v1/monitors', '/v1/incidents', '/v1/audit', '/v1/gate/decisions']) {
     expect([path, (await ci.call('GET', path)).status]).toEqual([path, 403]);
@@ -134,7 +134,7 @@ test('the metrics are of the deployments and of the incidents of monitors with t
       'trustmonitor_dora_resolved_incidents{service="shop"} 2',
     ]);
 
-  // Another window, another answer; and what it means is said with it.
+  // Another window gives another result, with its explanation.
   const wide = await api.get<DoraMetrics>(`/v1/dora?service=shop&from=${ago(10 * DAY)}&window=3h`);
   expect(wide.changeFailureRate).toMatchObject({ value: 0.75, n: 4 });
   expect(wide.changeFailureRate.definition).toContain('within 3h');

@@ -1,4 +1,4 @@
-/** What expires is seen on the server itself, and people are notified of it step by step. */
+/** Expiries are read from the servers themselves, and notified at each threshold. */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:tls';
 import type { AddressInfo } from 'node:net';

@@ -52,7 +52,7 @@ async function ring(): Promise<TrustedKeyRing> {
 const labels = { service: 'shop' };
 
 describe('the gate', () => {
-  test('allows what is well, refuses what is not, and signs both', async () => {
+  test('allows a healthy service, refuses an unhealthy one, and signs both', async () => {
     const { api } = network;
     network.voteAll('shop', 'up');
     await api.create('shop', { labels });
@@ -124,7 +124,7 @@ describe('the gate', () => {
     );
   });
 
-  test('refuses a service that nobody watches, and does not know every stage', async () => {
+  test('refuses a service without monitors, and an unknown stage', async () => {
     const { body } = await ask({ service: 'typo' });
     expect(body).toMatchObject({
       outcome: 'refused',
@@ -139,7 +139,7 @@ describe('the gate', () => {
     }
   });
 
-  test('is told of the objectives about its monitors, and of no others', async () => {
+  test('considers only the SLOs of its monitors', async () => {
     network.voteAll('paid', 'up');
     await network.api.create('paid', { labels: { service: 'paid' }, slo: { target: 99.9 } });
     await network.api.create('unpaid', { enabled: false, slo: { target: 99 } });
@@ -149,12 +149,12 @@ describe('the gate', () => {
     const { facts, rules } = (await ask({ service: 'paid' })).body;
     expect(facts.pausedObjectives).toEqual(['monitor:paid-old']);
     expect(facts.objectives).toMatchObject([{ objective: 'monitor:paid', sli: 'availability' }]);
-    // It is measured by whole minutes: before the first one nobody knows.
+    // It is measured in whole minutes, so it is unknown before the first.
     const budget = rules.find(({ rule }) => rule === 'budget.left');
     expect(['passed', 'unknown']).toContain(budget?.result);
   });
 
-  test('decides once under one key, and for whoever may ask', async () => {
+  test('decides once per idempotency key, and only for permitted callers', async () => {
     const body = { name: 'ci gate', scopes: ['gate:ask'] };
     const { token } = (await network.api.call<CreatedToken>('POST', '/v1/tokens', { body })).body;
     const ci = network.api.as(token);
@@ -168,7 +168,7 @@ describe('the gate', () => {
     expect((await network.api.as(null).call('POST', '/v1/gate', call)).status).toBe(401);
   });
 
-  test('leaves it to a policy elsewhere, and stays closed while that is away', async () => {
+  test('defers to an external policy, and stays closed while that is unreachable', async () => {
     const { url, asked, answer } = await policyServer();
     const gate = { stages: DEFAULT_STAGES, opa: { url, token: 's3cret' } };
     await network.stop();
@@ -223,7 +223,7 @@ describe('what it rests on', () => {
          from generate_series(1, 1201) as n`,
     );
     const [checkout] = await selectLevelledMonitors(database, ['checkout']);
-    // The fleet is there for who is selected: objectives of its own are nobody's question.
+    // The fleet is used for selection only: its other SLOs must not be evaluated.
     const ownAsked = vi.fn(() => null);
     const other = Object.defineProperty({ ...checkout!, id: 'other' }, 'level', { get: ownAsked });
     const about = await objectivesAbout(database, ['checkout'], () =>

@@ -242,7 +242,7 @@ describe('in the log', () => {
     ]);
   });
 
-  test('what is announced and cancelled, or ended, is said to be', async () => {
+  test('cancelling or ending an announced window is announced too', async () => {
     const nowMs = day(2) + 60 * MINUTE;
     await change(nowMs, async (tx, all) => {
       await lockById(tx, 'window', 'nights');
@@ -318,7 +318,7 @@ describe('in the log', () => {
     expect(await selectNewestOccurrences(database, 'shared', 9)).toHaveLength(2);
   });
 
-  test('who applies windows waits for all of them before anything is logged', async () => {
+  test('an apply locks all its windows before it logs anything', async () => {
     await change(day(30), (tx, all) => applyWindows(tx, applied('c', ['w1', 'w9']), all));
     let applying: Promise<unknown> = Promise.resolve();
     await database.transaction(async (tx) => {
@@ -332,7 +332,7 @@ describe('in the log', () => {
         );
         return rows.length > 0;
       });
-      // As whoever announces that window does next.
+      // The next step in announcing that window.
       await lockLogTree(tx);
     });
     await applying;

@@ -1,4 +1,4 @@
-/** When people hear that a part of the monitoring fails: on a real database, with a clock by hand. */
+/** Self-monitoring notifications, with a real database and a fake clock. */
 import type { Voter } from '@trustmonitor/evidence';
 import { pino } from 'pino';
 import { afterAll, expect, test, vi } from 'vitest';
@@ -39,7 +39,7 @@ const watch = (on = database): NoticeWatch =>
     endings,
     name: 'here:8080',
     secretBox: new SecretBox(Buffer.alloc(32, 7)),
-    onTold: () => undefined,
+    onQueued: () => undefined,
     log: pino({ level: 'silent' }),
   });
 
@@ -52,7 +52,7 @@ async function heardFrom(...regions: string[]): Promise<void> {
   await upsertAgentStatuses(database, rows);
 }
 
-const told = () => takeMessages(database);
+const notified = () => takeMessages(database);
 
 /** One look every five seconds; regions that are named are heard from before each. */
 async function looks(by: NoticeWatch, seconds: number, ...alive: string[]): Promise<string[]> {
@@ -61,12 +61,12 @@ async function looks(by: NoticeWatch, seconds: number, ...alive: string[]): Prom
     await heardFrom(...alive);
     await by.look();
   }
-  return told();
+  return notified();
 }
 
 const ALL = ['ap', 'eu', 'us'];
 
-test('regions that are lost are one message, told once, also by another coordinator', async () => {
+test('lost regions send one notification, which another coordinator does not repeat', async () => {
   await heardFrom(...ALL, 'elsewhere');
   const first = watch();
   expect(await looks(first, 40, ...ALL)).toEqual([]);
@@ -100,7 +100,7 @@ test('a region that has joined and was never heard is lost too, unless it sends 
   await heardFrom('us');
 });
 
-test('of a region that is drained nobody is notified, unless they were told before', async () => {
+test('a drained region is not notified, unless its notice was already open', async () => {
   const by = watch();
   const drain = (region: string) =>
     database.query(
@@ -116,7 +116,7 @@ test('of a region that is drained nobody is notified, unless they were told befo
   await drain('ap');
   expect(await looks(by, 60, 'us')).toEqual([]);
   expect(await looks(by, 5, 'ap', 'us')).toEqual(['monitoring.recovered region.lost ap']);
-  // All that have a vote: that blinds, whoever is drained.
+  // All voting regions are lost, which blinds regardless of drained ones.
   await database.query(`delete from drain where name = 'ap'`);
   expect(await looks(by, 60)).toEqual(['monitoring.failing region.lost ap us']);
   expect(await hasBlindingNotice(database)).toBe(true);
@@ -137,18 +137,18 @@ test('of a region that is drained nobody is notified, unless they were told befo
   expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost eu']);
 });
 
-test('two coordinators that look at once tell people once', async () => {
+test('two coordinators that check at once notify once', async () => {
   const both = [watch(), watch()];
   for (let passed = 0; passed < 60; passed += 5) {
     now += 5_000;
     await heardFrom('ap', 'eu');
     await Promise.all(both.map((one) => one.look()));
   }
-  expect(await told()).toEqual(['monitoring.failing region.lost us']);
+  expect(await notified()).toEqual(['monitoring.failing region.lost us']);
   expect(await looks(both[0]!, 5, ...ALL)).toHaveLength(1);
 });
 
-test('a broker that is away is one trouble that hides no other, and a short gap none', async () => {
+test('a broker outage is one notice that hides no other, and a short gap is ignored', async () => {
   const by = watch();
   bus.connected = false;
   expect(await looks(by, 25)).toEqual([]);
@@ -164,14 +164,14 @@ test('a broker that is away is one trouble that hides no other, and a short gap 
   ]);
 });
 
-test('one coordinator without the broker is told of by its name, and blinds nobody', async () => {
+test('one coordinator without the broker is notified by name, and inhibits nothing', async () => {
   const isRegistered = (name: string, broker: BrokerState) =>
     register(database, { id: name, name }, broker, 600);
   await isRegistered('host-1:7070', 'there');
   await isRegistered('host-2:7070', 'away');
   const by = watch();
   expect(await looks(by, 60, ...ALL)).toEqual(['monitoring.failing broker.away host-2:7070']);
-  // The one that looks has just lost it too: the other hears agents, and regions are judged by that.
+  // The checking coordinator has just lost it too, but the other still reports on the agents.
   await isRegistered('host-2:7070', 'there');
   bus.connected = false;
   expect(await looks(by, 60, 'ap', 'eu')).toEqual([
@@ -190,7 +190,7 @@ test('one coordinator without the broker is told of by its name, and blinds nobo
   ]);
 });
 
-test('what blinds the whole network is told once: that monitors are unknown says it too', async () => {
+test('unknown monitors inhibit other notices about an outage of the whole network', async () => {
   await insertUnknownMonitor(database, now);
   expect(await looks(watch(), 5)).toEqual(['monitoring.unknown']);
   // Coordinators of earlier releases read and write the same row.
@@ -198,10 +198,10 @@ test('what blinds the whole network is told once: that monitors are unknown says
   const by = watch();
   expect(await looks(by, 60)).toEqual([]);
   const shown = await selectNoticePage(database, { state: 'open', before: null }, 10);
-  expect(shown.map(({ subject, told }) => [subject, told]).toSorted()).toEqual(
+  expect(shown.map(({ subject, told: notified }) => [subject, notified]).toSorted()).toEqual(
     ALL.map((region) => [region, false]),
   );
-  // They are known again, and yet no agent is: now it is told.
+  // No monitor is unknown any more, but the agents are still lost: now that is notified.
   await database.query('update monitor set deleted_at = now()');
   expect(await looks(by, 5)).toEqual(['monitoring.restored']);
   expect(await looks(by, 5)).toEqual(['monitoring.failing region.lost ap eu us']);
@@ -243,9 +243,9 @@ test('rounds that are overdue and messages that wait are reported, each once', a
   expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered outbox.growing pager']);
 });
 
-test('messages that were given up are reported, though none waits, and by hand ones are not', async () => {
+test('messages that were given up are reported, except test messages', async () => {
   const by = watch();
-  // Days pass, and nobody asks.
+  // Days will pass without checks.
   await database.query('update monitor set deleted_at = now()');
   const giveUp = (payload: object) =>
     database.query(
@@ -290,7 +290,7 @@ test('regions in quarantine are reported at once, those that are lost as such on
   expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered quarantine.withheld']);
 });
 
-test('a fleet that is held is told once for all coordinators, until the last says so no more', async () => {
+test('a held fleet is notified once for all coordinators, until the last releases it', async () => {
   const note = (coordinator: string) =>
     upsertHeldFleet(
       database,
@@ -306,11 +306,11 @@ test('a fleet that is held is told once for all coordinators, until the last say
   expect(await looks(by, 25, ...ALL)).toEqual([]);
   const [shown] = await selectNoticePage(database, { state: 'open', before: null }, 1);
   expect(shown?.detail).toContain('20 of 40 monitors');
-  // It died: nobody notes it again.
+  // The coordinator died, so its row is not refreshed.
   expect(await looks(by, 10, ...ALL)).toEqual(['monitoring.recovered fleet.held']);
 });
 
-test('a database that is away is told straight to the channels, once, and its return', async () => {
+test('a database outage is sent directly to the channels once, followed by its recovery', async () => {
   const proxy = await startPostgresProxy(url);
   const far = await openDatabase({ url: proxy.url, poolSize: 1 });
   const by = watch(far);
@@ -332,7 +332,7 @@ test('a database that is away is told straight to the channels, once, and its re
   const [notice] = await selectNoticePage(database, { state: 'ended', before: null }, 1);
   expect(notice).toMatchObject({ topic: 'database.away', told: true });
 
-  // Cut off alone, it loses the duty before it looks: the end is told all the same, and once.
+  // Only this coordinator is cut off and loses the duty: it still sends the recovery, once.
   proxy.cut();
   for (let passed = 0; passed < 60; passed += 5) {
     now += 5_000;
@@ -342,7 +342,7 @@ test('a database that is away is told straight to the channels, once, and its re
   await by.stop();
   proxy.mend();
   const end = await until('the end to be told', async () => {
-    const heard = await told();
+    const heard = await notified();
     return heard.length > 0 ? heard : null;
   });
   expect(end).toEqual(['monitoring.recovered database.away here:8080']);
@@ -353,7 +353,7 @@ test('a database that is away is told straight to the channels, once, and its re
   expect(begun).toHaveBeenCalledTimes(1);
   begun.mockRestore();
   await by.close();
-  expect(await told()).toEqual([]);
+  expect(await notified()).toEqual([]);
   await far.close();
   await proxy.close();
 });

@@ -1,4 +1,4 @@
-/** Runbooks are there for whoever asks, and nothing else is. */
+/** Runbooks are served publicly, and no other files are. */
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import Fastify from 'fastify';
@@ -15,7 +15,7 @@ test('every type of message says which is its own', () => {
   expect(RUNBOOK_NAMES).toEqual(expect.arrayContaining(named));
 });
 
-test('every message that has one links to it, in every form that people read', () => {
+test('every message that has one links to it, in every readable format', () => {
   const types = new Set<Message['type']>(PAYLOADS.map(({ type }) => type));
   expect(Object.keys(RUNBOOK_BY_TYPE).filter((type) => !types.has(type as never))).toEqual([
     // The same as when it began.

@@ -1,4 +1,4 @@
-/** From rounds to what people are notified of an error budget: on a real database, with a clock by hand. */
+/** From rounds to burn rate notifications, with a real database and a fake clock. */
 import { checkDigest } from '@trustmonitor/evidence';
 import type { Verdict } from '@trustmonitor/protocol';
 import { pino } from 'pino';
@@ -41,7 +41,7 @@ const watch = (on = database): SloWatch =>
     log: pino({ level: 'silent' }),
   });
 const router = new AlertRouter({
-  ...{ database, clock: () => now, apiUrl: 'https://tm.example', onTold: () => undefined },
+  ...{ database, clock: () => now, apiUrl: 'https://tm.example', onQueued: () => undefined },
   log: pino({ level: 'silent' }),
 });
 
@@ -103,7 +103,7 @@ const statusesFor = async (selection: SloSelection) =>
   statusesOf(database, await loadObjectives(database, selection), now);
 
 /** What was written to channels since the last call: channel, type, objective, indicator, pair. */
-async function told(): Promise<string[]> {
+async function notified(): Promise<string[]> {
   return (await messages()).map(({ channel, payload: { type, slo, sli, burn } }) =>
     [channel, type, slo, sli, burn.pair].join(' '),
   );
@@ -125,11 +125,11 @@ async function minutes(by: SloWatch, count: number, verdicts?: Record<string, Ve
   }
 }
 
-test('a budget that burns is told once, with the arithmetic, and so is its end', async () => {
+test('a burning budget is notified once, with the arithmetic, and so is its recovery', async () => {
   await goOn(T0 + 3 * HOUR);
   const first = watch();
   await first.look();
-  expect(await told()).toEqual([]);
+  expect(await notified()).toEqual([]);
   // 14.4 x 0.5 % of an hour are 259 s. The longer windows are by all of their time, measured or not.
   await minutes(first, 8, { shop: 'down' });
   const began = (await messages()).filter(({ channel }) => channel === 'ops');
@@ -156,7 +156,7 @@ test('a budget that burns is told once, with the arithmetic, and so is its end',
   // Another coordinator says nothing again; two at once say the end once.
   const both = [watch(), watch(await testing.open())];
   await both[0]!.look();
-  expect(await told()).toEqual([]);
+  expect(await notified()).toEqual([]);
   for (let i = 0; i < 40; i += 1) {
     await goOn(now + MINUTE);
     await Promise.all(both.map((one) => one.look()));
@@ -208,8 +208,8 @@ test('what is bad in maintenance is left out, unless that says that it counts', 
   // Figures end a minute ago: one minute of the twelve was before the maintenance.
   const knownMs = after.map((spent, i) => spent.knownMs - before[i]!.knownMs);
   expect(knownMs).toEqual([12 * MINUTE, MINUTE]);
-  // Burning is one thing, and being told of it another: nobody is, of one monitor or of several.
-  expect(await told()).toEqual([]);
+  // The budgets burn, but neither the monitor's SLO nor the shared one notifies.
+  expect(await notified()).toEqual([]);
   const held = await sql.rows(
     `select key, state -> 'tracks' -> 0 -> 'held' ->> 'kind' as held from alert
       where ended_at is null order by key`,
@@ -221,10 +221,10 @@ test('what is bad in maintenance is left out, unless that says that it counts', 
   ]);
   await goOn(now + 3 * HOUR);
   await one.look();
-  expect(await told()).toEqual([]);
+  expect(await notified()).toEqual([]);
 });
 
-/** How the monitor's own objective stands; `knownMs`: of its window, measured or not. */
+/** The status of the monitor's SLO. `knownMs` covers its window, measured or not. */
 async function spentOf(monitor: string) {
   const [objective] = await loadObjectives(database, { id: `monitor:${monitor}` });
   const [status] = (await statusesOf(database, [objective!], now))[0]!.indicators;
@@ -236,15 +236,15 @@ async function spentOf(monitor: string) {
   return { spentMs: budget.spentMs, besideMs, knownMs: measuredMs + unknownMs };
 }
 
-test('slow answers spend a budget of their own, and what is deleted or paused ends', async () => {
-  await told();
+test('slow responses spend a separate budget, and deleting or pausing ends the alert', async () => {
+  await notified();
   const one = watch();
   // 6 x 10 % of six hours are 216 minutes; of the seven that the window may begin before, 252.
   for (let i = 0; i < 30; i += 1) {
     await goOn(now + 10 * MINUTE, {}, 900);
     await one.look();
   }
-  const burning = (await told()).filter((line) => line.includes('cart'));
+  const burning = (await notified()).filter((line) => line.includes('cart'));
   expect(burning[0]).toMatch(/^ops slo.burning monitor:cart latency /);
   const [cart] = await statusesFor({ id: 'monitor:cart' });
   const [available, latency] = cart!.indicators;
@@ -268,11 +268,11 @@ test('the alert of a budget is routed by the name and labels that its monitor ha
     { groupIntervalMs: 0, notify: [], routes },
   ]);
   await minutes(watch(), 5, { quiet: 'down' });
-  expect(await told()).toEqual([expect.stringMatching(/^ops slo.burning monitor:quiet /)]);
+  expect(await notified()).toEqual([expect.stringMatching(/^ops slo.burning monitor:quiet /)]);
   const definition = monitorOf('quiet', { slo: { target: 99.9 }, labels: { team: 'web' } });
   await insertRevisions(database, [
     { definition, revision: 2, checkDigest: checkDigest(definition.check), sealedSecrets: {} },
   ]);
   now += MINUTE;
-  expect(await told()).toEqual([expect.stringMatching(/^web slo.burning monitor:quiet /)]);
+  expect(await notified()).toEqual([expect.stringMatching(/^web slo.burning monitor:quiet /)]);
 });

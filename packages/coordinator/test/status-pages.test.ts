@@ -1,4 +1,4 @@
-/** Public pages as anybody sees them, over a running coordinator; and how they are written. */
+/** Status pages on a running coordinator: viewing and editing. */
 import type { AuditResource, StatusPage, StatusPageFiles } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
@@ -41,7 +41,7 @@ beforeAll(async () => {
 });
 
 describe('a page', () => {
-  test('is there for anybody, and says what is open', async () => {
+  test('is public, and shows ongoing incidents', async () => {
     const redirect = await fetch(`${api.url}/status`, { redirect: 'manual' });
     expect(redirect.headers.get('location')).toBe('/status/shop/');
     const { status, text, headers } = await anybody.call('GET', '/status/shop/');
@@ -77,7 +77,7 @@ describe('a page', () => {
       secretBox: await openSecretBox(network.config.secretKeyFile),
       ...{ clock: Date.now, log: pino({ level: 'silent' }), publicUrl: api.url, settleMs: 0 },
     });
-    const tell = async (note: string) => {
+    const postNote = async (note: string) => {
       const body = { note, public: true };
       await api.call('POST', `/v1/incidents/${incident}/notes`, { body });
       await updates.sendDue();
@@ -85,16 +85,16 @@ describe('a page', () => {
 
     expect(await (await fetch(`${at}/`)).text()).toContain('Get updates');
     expect((await post(`${at}/subscribe`, { email: 'nobody' })).status).toBe(400);
-    // Twice, and one mail: nobody fills the mailbox of others.
+    // Two requests send one email, so the form cannot flood a mailbox.
     for (let i = 0; i < 2; i++) await post(`${at}/subscribe`, { email: 'ada@example.com' });
     const [asked] = await until('a confirmation', () => (sent().length > 0 ? sent() : null));
     const confirm = linkIn(asked!.text, 'confirm');
     // Looking at the link confirms nothing.
     expect(await (await fetch(confirm)).text()).toContain('<button>');
-    await tell('Too early for anybody');
+    await postNote('Too early for anybody');
     expect(sent()).toHaveLength(1);
     expect((await post(confirm)).status).toBe(200);
-    await tell('Identified: a disk is full');
+    await postNote('Identified: a disk is full');
     await updates.sendDue();
     expect(sent().map(({ to }) => to)).toEqual([['ada@example.com'], ['ada@example.com']]);
     const { text } = sent()[1]!;
@@ -102,7 +102,7 @@ describe('a page', () => {
     expect(text).not.toContain('Too early for anybody');
     expect(text).toContain('List-Unsubscribe-Post: List-Unsubscribe=One-Click');
     await post(linkIn(text, 'unsubscribe'), { 'List-Unsubscribe': 'One-Click' });
-    await tell('Monitoring: it was replaced');
+    await postNote('Monitoring: it was replaced');
     expect(sent()).toHaveLength(2);
     expect((await post(confirm)).status).toBe(404);
   });
@@ -118,12 +118,12 @@ describe('a page', () => {
     expect(verifier.headers.get('content-security-policy')).toBeNull();
   });
 
-  test('says what people say of an incident to the public, and nothing that they say to others', async () => {
+  test('shows an incident\'s public updates, and no internal notes', async () => {
     const note = (body: object) => api.call('POST', `/v1/incidents/${incident}/notes`, { body });
     await note({ note: 'It was Eve who pulled the plug' });
     const { body } = await note({ note: 'We know why, and mend it', public: true });
     expect(body).toMatchObject({ kind: 'note', public: true });
-    // A page that nobody has looked at is made again.
+    // A page that is not cached yet is rendered from current data.
     await put({ ...PAGE, id: 'told' });
     const { files } = await api.get<StatusPageFiles>(
       '/v1/status-pages/told/files?base=https://status.example/',
@@ -137,7 +137,7 @@ describe('a page', () => {
     expect(text.get(`incidents/${incident}.html`)).toContain('Outage confirmed: down.');
   });
 
-  test('tells of maintenance that is over, of what it shows', async () => {
+  test('shows past maintenance of its monitors', async () => {
     const at = (agoMs: number) => new Date(Date.now() - agoMs).toISOString();
     const definition = { selector: {}, reason: 'A new rack' };
     await network.sql.rows(
@@ -157,7 +157,7 @@ describe('a page', () => {
     expect(json.body).toMatchObject({ scheduled_maintenances: [{ status: 'completed' }] });
   });
 
-  test('gives away the evidence of what it shows, where it is told to, and it verifies', async () => {
+  test('publishes evidence for its incidents if enabled, and it verifies', async () => {
     const { text } = await anybody.call('GET', `/status/shop/evidence/${incident}.json`);
     await expectVerifies(network, Buffer.from(text));
     await put({ ...PAGE, id: 'silent', evidence: false });
@@ -218,7 +218,7 @@ describe('what a page is made of', () => {
     ]);
   });
 
-  test('may have a logo of its own, which is served as what it is', async () => {
+  test('may have a custom logo, served with its media type', async () => {
     const png = Buffer.from('89504e470d0a1a0a00ff', 'hex');
     const logo = `data:image/png;base64,${png.toString('base64')}`;
     expect((await put({ ...PAGE, id: 'branded', logo })).status).toBe(200);

@@ -45,7 +45,7 @@ test('a round is one trace: its jobs, its decision, and the incident that it ope
   }
 });
 
-test('a collector that is away changes nothing for the rounds', async () => {
+test('an unreachable collector does not affect rounds', async () => {
   await network.start({ tracesUrl: 'http://127.0.0.1:1/v1/traces' });
   network.voteAll('untraced', 'up');
   await network.api.create('untraced');

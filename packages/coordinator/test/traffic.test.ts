@@ -39,7 +39,7 @@ const STEP = 10_000;
 const HOUR = 3_600_000;
 const floorTo = (at: number, width: number): number => Math.floor(at / width) * width;
 
-/** So many requests of one step that all took so long. */
+/** One step's requests, all with the same duration. */
 const sumOf = (
   stage: string,
   atMs: number,
@@ -140,7 +140,7 @@ test('the gate compares the requests of the canary with all others', async () =>
   );
 });
 
-test('hours say what their steps said', async () => {
+test('hourly rollups equal the sum of their steps', async () => {
   const now = floorTo(Date.now(), HOUR);
   const add = (atMs: number, requests: number): Promise<void> =>
     insertReport(database, reportOf([sumOf('stable', atMs, { requests })]), new Date(0));
@@ -161,7 +161,7 @@ test('hours say what their steps said', async () => {
   expect((await read()).buckets[3]!.stages['stable']?.requests).toBe(12);
 });
 
-test('monitors are told once that users’ requests are not as they ask, and once that they are', async () => {
+test('a failing traffic assertion is notified once, and so is its recovery', async () => {
   const labels = { service: 'shop' };
   const assertions = ['traffic.errorRate < 1%', 'traffic.p99 < 800ms'];
   await insertMonitor(database, 'asking', { labels, assertions });
@@ -178,7 +178,7 @@ test('monitors are told once that users’ requests are not as they ask, and onc
     apiUrl: 'https://tm.example',
     log,
   });
-  const told = async () => {
+  const notified = async () => {
     await watch.look();
     const { rows } = await database.query<{ step: string; key: string; reason: string }>(
       `select step, key, message ->> 'reason' as reason from alert_event order by id`,
@@ -186,25 +186,25 @@ test('monitors are told once that users’ requests are not as they ask, and onc
     return rows.map(({ step, key, reason }) => [step, key, reason]);
   };
   await report({ requests: 100, errors: 1 });
-  expect(await told()).toEqual([]);
+  expect(await notified()).toEqual([]);
   await report({ requests: 100, errors: 20 });
   const opened = [
     ...['opened', 'anomaly/traffic/asking'],
     'traffic.errorRate < 1%, but it is 11% of 600 requests',
   ];
-  expect(await told()).toEqual([opened]);
-  expect(await told()).toEqual([opened]);
+  expect(await notified()).toEqual([opened]);
+  expect(await notified()).toEqual([opened]);
   const [found] = await usersFindings(database, { labels }, nowMs - 2 * STEP, null);
   expect(found?.code).toBe('users_fine');
   nowMs += 70_000;
   await report({ requests: 100 });
-  expect(await told()).toEqual([opened]);
+  expect(await notified()).toEqual([opened]);
   nowMs += 70_000;
   await report({ requests: 100 });
-  expect((await told()).map(([step]) => step)).toEqual(['opened', 'resolved']);
+  expect((await notified()).map(([step]) => step)).toEqual(['opened', 'resolved']);
 });
 
-test('a flood is an alert of one monitor of its service, and said by incidents', async () => {
+test('a flood alerts through one monitor of its service, and is mentioned in incidents', async () => {
   const labels = { service: 'flooded' };
   for (const id of ['flooded-a', 'flooded-b']) await insertMonitor(database, id, { labels });
   let nowMs = floorTo(Date.now(), STEP) + 5_000;
@@ -218,19 +218,19 @@ test('a flood is an alert of one monitor of its service, and said by incidents',
     apiUrl: 'https://tm.example',
     log,
   });
-  const told = async () => {
+  const notified = async () => {
     await watch.look();
     const { rows } = await database.query<{ key: string; message: { reason: string } }>(
       `select key, message from alert_event where key like 'anomaly/flood/%' order by id`,
     );
     return rows.map(({ key, message }) => [key, message.reason]);
   };
-  expect(await told()).toEqual([['anomaly/flood/flooded-a', flood]]);
+  expect(await notified()).toEqual([['anomaly/flood/flooded-a', flood]]);
   expect(await usersFindings(database, { labels }, nowMs, null)).toMatchObject([
     { code: 'users_flood', detail: flood },
   ]);
   nowMs += 200_000;
-  expect(await told()).toHaveLength(1);
+  expect(await notified()).toHaveLength(1);
 });
 
 const banOf = (client: string, more: Partial<TrafficBan> = {}): TrafficBan => ({
@@ -274,7 +274,7 @@ test('a ban is audited once, and lifted only when its agent confirms', async () 
   expect((await report(6, [banOf('\0')])).status).toBe('refused');
 });
 
-test('each ban is notified, and agents learn whom to protect', async () => {
+test('each ban is notified, and agents learn which addresses to protect', async () => {
   await insertMonitor(database, 'banning', { labels: { service: 'banning' } });
   for (const [address, action] of [
     ['192.0.2.1', 'session.begun'],
@@ -296,7 +296,7 @@ test('each ban is notified, and agents learn whom to protect', async () => {
     database,
     clock: () => Date.now(),
     apiUrl: 'https://tm.example',
-    onTold: () => undefined,
+    onQueued: () => undefined,
     log: network.log(),
   });
   while (await router.look()) continue;

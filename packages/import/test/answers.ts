@@ -1,4 +1,4 @@
-/** A target that gives each answer at a path of its own. */
+/** A target that serves each response at a separate path. */
 import { createServer, type OutgoingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 

@@ -1,6 +1,6 @@
 /**
- * What blackbox_exporter says of these answers: a digit for each, 1 for `probe_success`. It said so itself:
- * release 0.23 was run against the same targets.
+ * blackbox_exporter's `probe_success` for these responses, one digit each, recorded from release 0.23
+ * against the same targets.
  */
 import type { Answer } from './answers.ts';
 
@@ -39,7 +39,7 @@ export const HTTP_VERDICTS: Verdicts = [
   [{ fail_if_not_ssl: true }, '000000'],
 ];
 
-/** Of the speakers of sockets.ts: mail, SSH, and one that answers PONG. */
+/** For the servers of sockets.ts: mail, SSH, and one that answers PONG. */
 export const TCP_VERDICTS: Verdicts = [
   [{}, '111'],
   [{ query_response: [{ expect: '^220 ' }] }, '100'],
@@ -50,7 +50,7 @@ export const TCP_VERDICTS: Verdicts = [
   [{ query_response: [{ send: 'PING' }, { expect: '^PONG \\d$' }] }, '001'],
 ];
 
-/** Of the names of sockets.ts. */
+/** For the names of sockets.ts. */
 export const DNS_VERDICTS: Verdicts = [
   [{ query_name: 'one.example', query_type: 'A' }, '1'],
   [{ query_name: 'none.example', query_type: 'A' }, '1'],

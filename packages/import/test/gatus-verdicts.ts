@@ -114,7 +114,7 @@ export const GATUS_DNS_VERDICTS: readonly (readonly [
   ['gone.example', 'A', '[CONNECTED] == true', '1'],
 ];
 
-/** Of the speakers of sockets.ts, by `CanCreateNetworkConnection` and `CheckSSHBanner`. */
+/** For the servers of sockets.ts, by `CanCreateNetworkConnection` and `CheckSSHBanner`. */
 export const GATUS_TCP_VERDICTS: readonly (readonly [
   scheme: string,
   body: string,

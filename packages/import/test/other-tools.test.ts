@@ -1,4 +1,4 @@
-/** Monitors of blackbox_exporter and of hosted services: what each becomes, and what is said to be missing. */
+/** Imports from blackbox_exporter and hosted services: the resulting monitors and notes. */
 import { expect, test } from 'vitest';
 import {
   importBetterStack,

@@ -1,4 +1,4 @@
-/** The same targets, under the rules of the tool that people leave and under the imported monitors. */
+/** Compares the original tool's verdicts with those of the imported monitors, on the same targets. */
 import type { FiledMonitor } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { probeAt } from '../../probes/test/support/probing.ts';
@@ -56,7 +56,7 @@ const gatus = (endpoints: readonly object[]): Imported => {
   return importGatus([{ file: 'gatus.yaml', text: JSON.stringify({ endpoints: named }) }]);
 };
 
-/** A field of what is no object, from the fifth answer on: said in a line, and not the same. */
+/** From the fifth response on, the body is no object: verdicts differ, and a note says so. */
 const sameFor = (condition: string): number => (/\[BODY\](?:\.|\[)/.test(condition) ? 4 : 6);
 
 test('Gatus', LIMIT, async () => {

@@ -1,4 +1,4 @@
-/** Assertions against real answers, and what is said when they do not hold. */
+/** Assertions against real responses, and their failure messages. */
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { isTrustMonitorError, parseAssertion } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -16,7 +16,7 @@ const DOCUMENT = JSON.stringify({
   nothing: null,
 });
 
-/** An assertion, and what it comes to for `DOCUMENT` with a 200; `null` when it holds. */
+/** An assertion, and its actual value for `DOCUMENT` with a 200; `null` when it holds. */
 const TABLE: readonly [assertion: string, actual: string | null][] = [
   ['status == 200', null],
   ['status in 200..204, 304', null],

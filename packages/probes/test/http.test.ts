@@ -56,7 +56,7 @@ describe('http', () => {
     );
   });
 
-  it('sends method, headers, body, credentials and traceparent, on a connection of its own', async () => {
+  it('sends method, headers, body, credentials and traceparent, on a new connection', async () => {
     const seen: unknown[] = [];
     const target = await using(
       startHttpTarget((request, response) => {
@@ -275,7 +275,7 @@ describe('https', () => {
     expect(attempt.phases.tlsUs).toBeGreaterThan(0);
   });
 
-  it('says so when it was told not to verify', async () => {
+  it('reports when verification is turned off', async () => {
     const target = await secureTarget();
     const attempt = await probeAt({
       url: `https://localhost:${target.port}/`,

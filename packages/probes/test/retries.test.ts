@@ -8,7 +8,7 @@ describe('retries', () => {
   const failing = (status: number, headers: Record<string, string> = {}) =>
     using(startHttpTarget((_request, response) => response.writeHead(status, headers).end()));
 
-  it('repeats what may pass by itself, and keeps every attempt', async () => {
+  it('retries transient failures, and keeps every attempt', async () => {
     let asked = 0;
     const target = await using(
       startRawTarget((socket) => {

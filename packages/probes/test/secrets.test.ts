@@ -63,13 +63,13 @@ it.each([
   if (quoted === null) expect(excerpt).toBeUndefined();
   else expect(excerpt).toMatch(quoted);
   expect(excerpt?.length ?? 0).toBeLessThanOrEqual(512);
-  // Of an answer that is as it should be nothing is quoted.
+  // Nothing is quoted from a successful response.
   const sound = checkOf({ ...settings, assertions: ['status == 200'] });
   const [up] = await runCheck(sound.check, contextOf({ secrets }));
   expect([up?.outcome, up?.response?.bodyExcerpt]).toEqual(['up', undefined]);
 });
 
-it('takes a reference back in, and sends the value it stands for', async () => {
+it('accepts a reference, and sends its value', async () => {
   const met: unknown[] = [];
   const target = await using(
     startHttpTarget((request, response) => {

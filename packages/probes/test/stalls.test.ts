@@ -1,4 +1,4 @@
-/** This process stands still in the middle of a probe: the target has its whole time all the same. */
+/** This process stalls during a probe: the target still gets its full timeout. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, expect, test } from 'vitest';
@@ -9,7 +9,7 @@ const TIMEOUT_MS = 2_000;
 /** The request goes out after it: from then on the answer takes longer than what is left. */
 const STALL_MS = 1_500;
 
-/** In a process of its own, which goes on while this one stands still. */
+/** A separate process, which keeps running while this one stalls. */
 const server = spawn(process.execPath, [
   '--eval',
   `require('node:http')

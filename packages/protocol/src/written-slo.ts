@@ -5,12 +5,12 @@ import type { Slo, SloInput } from './slo.ts';
 
 /** The shortest input that completes to the same. */
 export function writtenSlo({ id, name, selector, level, alerts }: Slo): SloInput {
-  const told = alerts?.map(({ notify, onResolve }) =>
+  const writtenAlerts = alerts?.map(({ notify, onResolve }) =>
     onResolve ? { notify } : { notify, onResolve },
   );
   return {
     ...{ id, name, selector, ...writtenLevel(level) },
-    ...(told === undefined ? {} : { alerts: told }),
+    ...(writtenAlerts === undefined ? {} : { alerts: writtenAlerts }),
   };
 }
 

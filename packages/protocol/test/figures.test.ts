@@ -1,4 +1,4 @@
-/** Spans and shares as people read them. */
+/** Formatting of durations and percentages. */
 import { expect, test } from 'vitest';
 import { formatSpan, percentOf } from '../src/index.ts';
 

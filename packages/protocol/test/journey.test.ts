@@ -1,4 +1,4 @@
-/** Journeys as people write them: what each comes to, what is refused, and in which words. */
+/** Journey input: its completed form, and its errors. */
 import { describe, expect, test } from 'vitest';
 import {
   completeMonitorWithSecrets,

@@ -1,4 +1,4 @@
-/** Every kind as people write it, what becomes of it, and what is refused. */
+/** The input of every check type: its completed form, and its errors. */
 import { describe, expect, it } from 'vitest';
 import { targetOf } from '../src/check.ts';
 import { isTrustMonitorError } from '../src/errors.ts';

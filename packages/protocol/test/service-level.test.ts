@@ -1,4 +1,4 @@
-/** Objectives as people write them: completed, refused with the field, and written back. */
+/** SLO input: completed, rejected with the field, and written back. */
 import { expect, test } from 'vitest';
 import {
   completeMonitor,
@@ -17,7 +17,7 @@ const shop = (slo?: MonitorInput['slo']): MonitorInput => ({
   ...(slo === undefined ? {} : { slo }),
 });
 
-test('a target is enough, and nothing is promised where nothing is written', () => {
+test('a target is enough, and there is no SLO by default', () => {
   const level = { target: 99.9, windowMs: 30 * DAY, degraded: 'good', partial: 'good' };
   expect(completeMonitor(shop({ target: '99.9%' })).slo).toEqual({ ...level, latency: null });
   expect(completeMonitor(shop())).not.toHaveProperty('slo');

@@ -6,7 +6,7 @@ const input = (assertions: string[], rest: Partial<MonitorInput> = {}): MonitorI
   ...rest,
 });
 
-test('what users’ requests must be like stands among the other assertions', () => {
+test('traffic assertions are written among the other assertions', () => {
   const written = [
     'status == 200',
     'traffic.errorRate < 0.5%',

@@ -75,7 +75,7 @@ test('spans arrive as they are, under their own ids and times', async () => {
   ]);
 });
 
-test('a collector that is away, or full, holds nobody up', async () => {
+test('an unreachable or overloaded collector blocks nothing', async () => {
   const { tracing, lines } = await tracingTo('http://127.0.0.1:1/v1/traces');
   // Far beyond the queue: what has no room is dropped.
   for (let i = 0; i < 20; i++) tracing.record(() => Array.from({ length: 1_000 }, () => span()));

@@ -72,8 +72,8 @@ export function observeLatency(
   const outliers = baseline.outliers + 1;
   const outlierSince = outliers === 1 ? minute : baseline.outlierSince;
   if (minute - outlierSince >= ACCEPTED_AFTER_MINUTES) {
-    const anew = { ...UNKNOWN_REGION, hourly: baseline.hourly };
-    return { baseline: learnt(anew, minute, latencyUs), reading: null };
+    const fresh = { ...UNKNOWN_REGION, hourly: baseline.hourly };
+    return { baseline: learnt(fresh, minute, latencyUs), reading: null };
   }
   const suspect = { ...baseline, outliers, outlierSince };
   return { baseline: outliers === 1 ? learnt(suspect, minute, latencyUs) : suspect, reading };

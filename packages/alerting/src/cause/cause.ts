@@ -9,7 +9,7 @@ import { blamePartOfWorld } from './rules/one-region.ts';
 import { blameDependency, blameNetwork, blameServer } from './rules/others.ts';
 import { blamePathEnd, blameRoute } from './rules/path.ts';
 import { blameDeployment, blameMaintenance, newestDeployment } from './rules/planned.ts';
-import { blameRateLimit, blameTellingText } from './rules/telling-text.ts';
+import { blameRateLimit, blameErrorText } from './rules/error-text.ts';
 import { clockOf, type Scene } from './scene.ts';
 
 /** The first match wins, so more specific rules come first. */
@@ -19,7 +19,7 @@ const RULES: readonly Rule[] = [
   blameNewAddress,
   blameNewCertificate,
   blameNamedPart,
-  blameTellingText,
+  blameErrorText,
   blameRateLimit,
   blameRoute,
   blamePartOfWorld,

@@ -8,7 +8,7 @@ export type Seen = Pick<Result, 'region' | 'response' | 'phases'>;
 const SLOWER_TIMES = 3;
 const SLOWER_BY_US = 100_000;
 /** As many as a person reads. */
-const MOST_TOLD = 8;
+const MAX_LISTED = 8;
 
 const PHASES = {
   resolveUs: 'resolving the name',
@@ -34,7 +34,7 @@ export function changesSince(before: readonly Seen[], now: readonly Seen[]): str
   }
   return [...regionsOf]
     .toSorted(([, a], [, b]) => b.length - a.length)
-    .slice(0, MOST_TOLD)
+    .slice(0, MAX_LISTED)
     .map(([words, regions]) => `${words} (${regions.join(', ')})`);
 }
 

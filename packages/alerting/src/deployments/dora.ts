@@ -72,8 +72,8 @@ export interface Dora {
 
 const DAY_MS = 86_400_000;
 
-export function doraOf(told: DoraInput): Dora {
-  const input = { ...told, deployments: withoutRollbacks(told.deployments) };
+export function doraOf(reported: DoraInput): Dora {
+  const input = { ...reported, deployments: withoutRollbacks(reported.deployments) };
   const { fromMs, toMs, deployments, incidents } = input;
   const isWithin = (atMs: number): boolean => atMs >= fromMs && atMs < toMs;
   const inPeriod = deployments.filter(({ deployedAtMs }) => isWithin(deployedAtMs));
@@ -100,10 +100,10 @@ export function doraOf(told: DoraInput): Dora {
 }
 
 /** Each deployment once: a version that is rolled back is the one that came into service last. */
-function withoutRollbacks(told: readonly Deployed[]): Deployed[] {
+function withoutRollbacks(reported: readonly Deployed[]): Deployed[] {
   const newest = new Map<string, number>();
   const all: Deployed[] = [];
-  for (const one of told) {
+  for (const one of reported) {
     const at = newest.get(one.version);
     const before = at === undefined ? undefined : all[at];
     if (one.outcome === 'rolled_back' && at !== undefined && before !== undefined) {

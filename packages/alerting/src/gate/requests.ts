@@ -86,29 +86,29 @@ function countWhere({ buckets, counts }: Histogram, isMeant: (bucket: number) =>
 /** More of the stage's requests fail than of the others. */
 export function hasFewErrors(traffic: GateTraffic): Judged {
   const { own, others, errorsByChancePpm } = traffic;
-  const told = `${shareOf(own.errors, own.requests)} failed, of the others ${shareOf(others.errors, others.requests)}`;
+  const summary = `${shareOf(own.errors, own.requests)} failed, of the others ${shareOf(others.errors, others.requests)}`;
   const isMore = own.errors * others.requests >= LEAST_TIMES * others.errors * own.requests;
-  if (errorsByChancePpm <= MAX_CHANCE_PPM && isMore) return { result: 'failed', detail: told };
-  return enough(traffic) ?? { result: 'passed', detail: told };
+  if (errorsByChancePpm <= MAX_CHANCE_PPM && isMore) return { result: 'failed', detail: summary };
+  return enough(traffic) ?? { result: 'passed', detail: summary };
 }
 
 /** They are slower than the others, or than the stage allows. */
 export function hasFastRequests(traffic: GateTraffic, maxP99Us: number | null): Judged {
   const { own, others, slow, slowByChancePpm, overLimitByChancePpm } = traffic;
   const limit = maxP99Us === null ? '' : `, at most ${milliseconds(maxP99Us)} allowed`;
-  const told = `p99 ${milliseconds(own.p99Us)}, of the others ${milliseconds(others.p99Us)}${limit}`;
+  const summary = `p99 ${milliseconds(own.p99Us)}, of the others ${milliseconds(others.p99Us)}${limit}`;
   if (overLimitByChancePpm !== null && overLimitByChancePpm <= MAX_CHANCE_PPM) {
-    return { result: 'failed', detail: told };
+    return { result: 'failed', detail: summary };
   }
   const isMore = (slow ?? 0) >= LEAST_TIMES * (1 - QUANTILE) * own.requests;
   if (slowByChancePpm !== null && slowByChancePpm <= MAX_CHANCE_PPM && isMore) {
-    return { result: 'failed', detail: told };
+    return { result: 'failed', detail: summary };
   }
   const missing = enough(traffic);
   if (missing !== null) return missing;
   return own.p99Us === null || others.p99Us === null
     ? { result: 'skipped', detail: 'the log has no latencies' }
-    : { result: 'passed', detail: told };
+    : { result: 'passed', detail: summary };
 }
 
 /** Null where there are enough requests of both to say that nothing is wrong. */

@@ -26,7 +26,7 @@ type Judged = Pick<GateRuleResult, 'result' | 'detail'>;
 type Rule = (facts: GateFacts, thresholds: GateThresholds) => Judged;
 
 /** How many names a sentence lists; the rest are counted. */
-const NAMES_TOLD = 5;
+const MAX_NAMES_LISTED = 5;
 const MILLI = 1_000;
 const PPM_PER_PERCENT = 10_000;
 
@@ -102,10 +102,10 @@ function isCurrent({ monitors, incidents, incidentsHeld }: GateFacts): Judged {
 
 function hasFewIncidents({ incidents }: GateFacts, { maxOpenIncidents }: GateThresholds): Judged {
   if (incidents.length === 0) return passed('none is open');
-  const told = `${counted(incidents.length, 'incident')} open, ${maxOpenIncidents} allowed: ${names(
+  const summary = `${counted(incidents.length, 'incident')} open, ${maxOpenIncidents} allowed: ${names(
     incidents.map(({ monitor, kind }) => `${monitor} (${kind})`),
   )}`;
-  return incidents.length > maxOpenIncidents ? failed(told) : passed(told);
+  return incidents.length > maxOpenIncidents ? failed(summary) : passed(summary);
 }
 
 function hasBudget(
@@ -168,8 +168,8 @@ function isFast({ latency }: GateFacts, { maxP99Us }: GateThresholds): Judged {
   const { p99Us, samples, windowMs } = latency;
   const over = `the last ${formatDuration(windowMs)}`;
   if (p99Us === null) return unknown(`no probe succeeded in ${over}`);
-  const told = `${milliseconds(p99Us)} over ${counted(samples, 'probe')} of ${over}, at most ${milliseconds(maxP99Us)} allowed`;
-  return p99Us > maxP99Us ? failed(told) : passed(told);
+  const summary = `${milliseconds(p99Us)} over ${counted(samples, 'probe')} of ${over}, at most ${milliseconds(maxP99Us)} allowed`;
+  return p99Us > maxP99Us ? failed(summary) : passed(summary);
 }
 
 const passed = (detail: string): Judged => ({ result: 'passed', detail });
@@ -182,6 +182,6 @@ const percent = (ppm: number): string => `${ppm / PPM_PER_PERCENT} %`;
 const milliseconds = (us: number): string => `${Math.round(us / MILLI)} ms`;
 
 function names(all: readonly string[]): string {
-  const told = all.slice(0, NAMES_TOLD).join(', ');
-  return all.length > NAMES_TOLD ? `${told} and ${all.length - NAMES_TOLD} more` : told;
+  const summary = all.slice(0, MAX_NAMES_LISTED).join(', ');
+  return all.length > MAX_NAMES_LISTED ? `${summary} and ${all.length - MAX_NAMES_LISTED} more` : summary;
 }

@@ -4,7 +4,7 @@
  */
 import { isWorse } from '../severity.ts';
 import { tracksNow } from './merge.ts';
-import { UNTOLD } from './tracks.ts';
+import { NOT_NOTIFIED } from './tracks.ts';
 import type { Acknowledged, AlertFacts, AlertState, RoutingConfig, Track } from './types.ts';
 
 /** An acknowledgement of the alert at its current severity. */
@@ -16,13 +16,13 @@ export function ackOf({ facts }: AlertState, id: number, atMs: number): Acknowle
  * Routes the alert to the channels for `facts`. The acknowledgement is dropped if the alert is now
  * worse than what was acknowledged.
  */
-export function namedAnew(
+export function rerouted(
   alert: AlertState,
   facts: AlertFacts,
   config: RoutingConfig,
   atMs: number,
 ): AlertState {
-  const tracks = tracksNow(alert.tracks.map(anew), facts, config, atMs);
+  const tracks = tracksNow(alert.tracks.map(resetTrack), facts, config, atMs);
   const { acknowledged } = alert;
   const known = acknowledged?.severity ?? alert.facts.severity;
   if (acknowledged === null || !isWorse(facts.severity, known)) return { ...alert, tracks };
@@ -38,6 +38,6 @@ export function namedAnew(
 }
 
 /** Resets a track for an alert that fires again before every channel was notified of its end. */
-export function anew(track: Track): Track {
-  return track.knows === 'over' ? { ...track, ...UNTOLD } : track;
+export function resetTrack(track: Track): Track {
+  return track.knows === 'over' ? { ...track, ...NOT_NOTIFIED } : track;
 }

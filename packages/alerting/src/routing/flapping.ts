@@ -106,9 +106,9 @@ export function tooManyNotices(
   limit: number,
   atMs: number,
 ): Hold | null {
-  const told = recentNotices(memory, atMs).filter((notice) => notice.channel === channel);
-  const first = told.at(-limit);
-  if (first === undefined || told.at(-1)?.atMs === atMs) return null;
+  const notified = recentNotices(memory, atMs).filter((notice) => notice.channel === channel);
+  const first = notified.at(-limit);
+  if (first === undefined || notified.at(-1)?.atMs === atMs) return null;
   const why = 'enough was said within an hour of a monitor that flaps';
   return { kind: 'flapping', why, by: null, untilMs: first.atMs + HOUR_MS };
 }

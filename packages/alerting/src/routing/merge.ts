@@ -21,7 +21,7 @@ export function tracksNow(
 ): Track[] {
   const now = tracksOf(facts, config);
   const isNamed = ({ channel }: Track): boolean => now.some((track) => track.channel === channel);
-  const newSinceMs = Math.min(atMs, ...toldAtOnce(before, now));
+  const newSinceMs = Math.min(atMs, ...firstNotifiedTimes(before, now));
   const renamed = new Set<Track>();
   const merged = now.map((track): Track => {
     const known =
@@ -56,7 +56,7 @@ function withoutSettings(track: Track, facts: AlertFacts, config: RoutingConfig)
  * When the immediate channels were notified under the current rule. The escalation delay counts from
  * then, even if the alert was less severe and had no escalation in between.
  */
-function toldAtOnce(before: readonly Track[], now: readonly Track[]): number[] {
+function firstNotifiedTimes(before: readonly Track[], now: readonly Track[]): number[] {
   return before.flatMap(({ channel, group, firstToldAtMs }) => {
     const isNamed = now.some(
       (one) => one.afterMs === 0 && one.channel === channel && one.group === group,

@@ -24,7 +24,7 @@
  * last.
  */
 import { LIVES } from '../life/life.ts';
-import { ackOf, anew, namedAnew } from './again.ts';
+import { ackOf, resetTrack, rerouted } from './again.ts';
 import {
   CALM,
   calmAt,
@@ -170,7 +170,7 @@ class Turn {
       case 'updated':
         if (alert.over !== null && step === 'updated') return null;
         return {
-          ...namedAnew(alert, facts, config, atMs),
+          ...rerouted(alert, facts, config, atMs),
           ...{ facts, newest: id, over: null },
         };
       case 'acknowledged':
@@ -232,7 +232,7 @@ class Turn {
     const known = this.#alerts.get(facts.key);
     // If its end was not notified yet, nothing changes for channels that know of the flapping.
     const tracks =
-      known?.tracks.map((one) => (one.knows === 'open' ? { ...one, told: news } : anew(one))) ??
+      known?.tracks.map((one) => (one.knows === 'open' ? { ...one, told: news } : resetTrack(one))) ??
       tracksOf(facts, config);
     const settings = settingsOf(facts, config);
     this.#put({

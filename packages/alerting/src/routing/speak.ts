@@ -36,9 +36,9 @@ function speakFirst(
     holdOf(alert, track, hold, limit, around);
   if (held !== null) return silent(track, held);
   const { atMs } = around;
-  const told = { knows: 'open' as const, told: alert.newest, firstToldAtMs: atMs, toldAtMs: atMs };
+  const notified = { knows: 'open' as const, told: alert.newest, firstToldAtMs: atMs, toldAtMs: atMs };
   return {
-    track: { ...track, ...told, held: null },
+    track: { ...track, ...notified, held: null },
     steps: [track.afterMs > 0 ? 'escalated' : 'opened'],
   };
 }
@@ -62,9 +62,9 @@ function speakAgain(
   const isAckNews = alert.acknowledged !== null && !track.knowsAck;
   if (isAckNews) steps.push('acknowledged');
   if (steps.length === 0) return silent(track, held);
-  const told = held === null && isNews ? alert.newest : track.told;
+  const notified = held === null && isNews ? alert.newest : track.told;
   const knowsAck = track.knowsAck || isAckNews;
-  return { track: { ...track, told, knowsAck, toldAtMs: around.atMs, held }, steps };
+  return { track: { ...track, told: notified, knowsAck, toldAtMs: around.atMs, held }, steps };
 }
 
 /** A channel that got the alert also gets the recovery, even during a silence. */
@@ -111,8 +111,8 @@ function inHand({ acknowledged }: AlertState): Hold | null {
 function tooEarly({ tracks, openedAtMs }: AlertState, track: Track, atMs: number): Hold | null {
   if (track.afterMs === 0) return null;
   const first = tracks.filter(({ afterMs }) => afterMs === 0);
-  const told = first.flatMap(({ firstToldAtMs }) => firstToldAtMs ?? []);
-  const sinceMs = first.length === 0 ? openedAtMs : told.length === 0 ? null : Math.min(...told);
+  const notified = first.flatMap(({ firstToldAtMs }) => firstToldAtMs ?? []);
+  const sinceMs = first.length === 0 ? openedAtMs : notified.length === 0 ? null : Math.min(...notified);
   const untilMs =
     sinceMs === null ? null : Math.max(sinceMs, track.namedAtMs ?? sinceMs) + track.afterMs;
   if (untilMs !== null && atMs >= untilMs) return null;

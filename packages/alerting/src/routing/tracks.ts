@@ -11,7 +11,7 @@ type Rules = Pick<
 >;
 
 /** A channel that has heard nothing. */
-export const UNTOLD = {
+export const NOT_NOTIFIED = {
   knows: 'nothing',
   told: null,
   firstToldAtMs: null,
@@ -53,7 +53,7 @@ function ownTracks({ alerts }: AlertFacts, { tree }: RoutingConfig): Track[] {
   const { groupWaitMs, groupIntervalMs } = { ...DEFAULT_GROUP, ...tree };
   const rules = { quietHours: null, groupWaitMs, groupIntervalMs };
   return (alerts ?? []).map(({ notify, ...own }) => ({
-    ...UNTOLD,
+    ...NOT_NOTIFIED,
     ...rules,
     ...own,
     channel: notify,
@@ -67,7 +67,7 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
     const notify = route.notify ?? everyone;
     const values = (route.groupBy ?? []).map((field) => fieldOf(facts, field));
     const trackTo = (channel: string, afterMs: number): Track => ({
-      ...UNTOLD,
+      ...NOT_NOTIFIED,
       ...rulesOf(route, groupKey(path, values, channel)),
       ...{ channel, afterMs, onResolve: true },
     });

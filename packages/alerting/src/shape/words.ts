@@ -29,13 +29,13 @@ export function shapeWords(
 ): string {
   const [first] = seen;
   if (first === undefined) return '';
-  const told = FACETS.flatMap((facet) => {
+  const sentences = FACETS.flatMap((facet) => {
     const is = first.odd[facet];
     const was = facets[facet]?.values.at(-1);
     return is === undefined || was === undefined ? [] : [WORDS[facet](is, was)];
   });
   const regions = seen.map(({ region }) => region).toSorted();
-  return `${told.join('; ')} (${regions.join(', ')})`;
+  return `${sentences.join('; ')} (${regions.join(', ')})`;
 }
 
 const whither = (was: FacetValue): string => (was === NONE ? 'nowhere' : `to ${was}`);

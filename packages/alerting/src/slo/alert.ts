@@ -105,21 +105,21 @@ export function stepBurnAlert(before: BurnAlertState, rates: readonly BurnRates[
   const firing = rates.filter((rate) => fires(rate, before)).map(({ pair }) => pair.name);
   const [highest = null] = firing;
   if (before.told === null) return whileSilent(before, firing, highest);
-  if (highest !== null && isAbove(highest, before.told)) return tell(firing, highest);
-  const told = before.told;
+  if (highest !== null && isAbove(highest, before.told)) return startAlert(firing, highest);
+  const notified = before.told;
   const goesOn = firing.some(
-    (name) => isAbove(name, told) || severityOf(name) === severityOf(told),
+    (name) => isAbove(name, notified) || severityOf(name) === severityOf(notified),
   );
-  if (goesOn) return { state: { firing, told, known: null }, news: null };
+  if (goesOn) return { state: { firing, told: notified, known: null }, news: null };
   return {
     state: { firing, told: null, known: highest },
-    news: { type: 'recovered', pair: told },
+    news: { type: 'recovered', pair: notified },
   };
 }
 
 /** What there is nothing to say about any more: it was deleted, or is not watched. */
-export function endBurnAlert({ told }: BurnAlertState): BurnStep {
-  return { state: NOT_BURNING, news: told === null ? null : { type: 'recovered', pair: told } };
+export function endBurnAlert({ told: notified }: BurnAlertState): BurnStep {
+  return { state: NOT_BURNING, news: notified === null ? null : { type: 'recovered', pair: notified } };
 }
 
 function whileSilent(
@@ -129,11 +129,11 @@ function whileSilent(
 ): BurnStep {
   if (highest === null) return { state: NOT_BURNING, news: null };
   const isNews = known === null || isAbove(highest, known);
-  if (isNews) return tell(firing, highest);
+  if (isNews) return startAlert(firing, highest);
   return { state: { firing, told: null, known: highest }, news: null };
 }
 
-function tell(firing: BurnPairName[], pair: BurnPairName): BurnStep {
+function startAlert(firing: BurnPairName[], pair: BurnPairName): BurnStep {
   return { state: { firing, told: pair, known: null }, news: { type: 'burning', pair } };
 }
 

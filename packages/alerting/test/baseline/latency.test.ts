@@ -31,7 +31,7 @@ describe('what is an anomaly', () => {
     expect(outliersOf(state).map(({ reading }) => reading.times > RULES.times)).toEqual([true]);
   });
 
-  test('a millisecond more of two is none, whatever the deviation', () => {
+  test('3 ms instead of 2 ms is not an anomaly, whatever the deviation', () => {
     const course = { regions: THREE, mode: 'all', seed: 3, sigma: 0.02, baseUs: 2_000 } as const;
     expect(play({ ...course, factor: slowFrom(LEARNT, 1.5) }, LEARNT + 60).changes).toEqual([]);
   });
@@ -62,7 +62,7 @@ describe('what is an anomaly', () => {
     expect(play(course(1.28), LEARNT + 14).changes.map(({ change }) => change)).toEqual(['began']);
   });
 
-  test('what is slow at this hour every day is none', () => {
+  test('latency that is usual at this hour is not an anomaly', () => {
     const course = { regions: THREE, mode: 'all', seed: 7, factor: slowFrom(LEARNT, 3) } as const;
     const { state } = play(course, LEARNT);
     const hour = Math.floor((START_MS + LEARNT * 30_000) / 3_600_000);
@@ -123,7 +123,7 @@ describe('whatever the series', () => {
     );
   });
 
-  test('what is kept stays small, and the same series comes to the same', () => {
+  test('the state stays small and is deterministic', () => {
     fc.assert(
       fc.property(topologies, fc.double({ min: 0.5, max: 9, noNaN: true }), (topology, factor) => {
         const course = { ...topology, factor: slowFrom(LEARNT, factor) };

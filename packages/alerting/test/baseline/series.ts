@@ -32,7 +32,7 @@ export interface Course {
   readonly factor?: (round: number, region: string) => number;
 }
 
-export interface Told {
+export interface Notified {
   readonly state: LatencyState;
   /** Rounds after which it was anomalous. */
   readonly anomalous: readonly number[];
@@ -40,7 +40,7 @@ export interface Told {
 }
 
 /** Plays rounds `from` to `to` of a course, on top of what is known. */
-export function play(course: Course, to: number, from = 0, known = UNKNOWN_LATENCY): Told {
+export function play(course: Course, to: number, from = 0, known = UNKNOWN_LATENCY): Notified {
   const anomalous: number[] = [];
   const changes: { round: number; change: 'began' | 'ended' }[] = [];
   let state = known;

@@ -1,4 +1,4 @@
-/** Outages of DNS, and what is said of each. */
+/** DNS outages and their expected causes. */
 import { UP, fails, moved, names, refused, response, type Case } from './staged.ts';
 
 const nxdomain = { ...fails('dns_nxdomain', 'the name does not exist'), response: null };

@@ -1,4 +1,4 @@
-/** A router to drive by hand: time, incidents, and what each channel has heard. */
+/** A test harness for the router: controls time and incidents, and records notifications. */
 import type { Monitor } from '@trustmonitor/protocol';
 import {
   NO_ALERTS,
@@ -58,7 +58,7 @@ export class Bench {
   }
 
   /** Something happens to alerts, now. */
-  tell(...some: readonly (readonly [News['step'], string, Facts?])[]): void {
+  emit(...some: readonly (readonly [News['step'], string, Facts?])[]): void {
     this.#turn(
       some.map(([step, key, facts = {}]) => {
         this.#news += 1;
@@ -68,11 +68,11 @@ export class Bench {
   }
 
   open(key: string, facts: Facts = {}): void {
-    this.tell(['opened', key, facts]);
+    this.emit(['opened', key, facts]);
   }
 
   resolve(key: string, facts: Facts = {}): void {
-    this.tell(['resolved', key, { verdict: 'up', ...facts }]);
+    this.emit(['resolved', key, { verdict: 'up', ...facts }]);
   }
 
   /** Time passes, as the router asks to be called. */

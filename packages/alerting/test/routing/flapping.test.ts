@@ -1,4 +1,4 @@
-/** Monitors that go down and up again and again, scene by scene. */
+/** Scenarios of flapping monitors. */
 import { describe, expect, test } from 'vitest';
 import { Bench, HOUR, MINUTE, SECOND, T0 } from './bench.ts';
 
@@ -7,7 +7,7 @@ describe('a monitor that flaps', () => {
   const heardOf = (bench: Bench) =>
     bench.heard.map(({ atMs, step, alert }) => [(atMs - T0) / MINUTE, `${step} ${alert}`]);
 
-  test('every 45 s is told of with its first outage, that it flaps, and how it is in the end', () => {
+  test('every 45 s notifies of the first outage, the flapping and the final state', () => {
     const bench = alone();
     for (let i = 0; i < 40; i++) {
       bench.open(`m#${i}`);
@@ -41,12 +41,12 @@ describe('a monitor that flaps', () => {
     expect(bench.state.monitors.size).toBe(0);
   });
 
-  test('in what an open incident says is told of alike, and an outage by parts is not', () => {
+  test('in an open incident\'s verdict is notified alike, but a gradual outage is not', () => {
     const partial = { verdict: 'partial', severity: 'error' } as const;
     const bench = alone();
     const turns = [{}, partial, {}] as const;
     bench.open('tail', partial);
-    for (const facts of turns.slice(0, 2)) bench.tell(['updated', 'tail', facts]);
+    for (const facts of turns.slice(0, 2)) bench.emit(['updated', 'tail', facts]);
     bench.resolve('tail');
     expect(bench.said()).toEqual([
       ...['ops opened tail', 'ops updated tail', 'ops updated tail', 'ops resolved tail'],
@@ -54,7 +54,7 @@ describe('a monitor that flaps', () => {
     bench.open('m', partial);
     for (const facts of [...turns.slice(0, 2), ...turns, partial]) {
       bench.wait(MINUTE);
-      bench.tell(['updated', 'm', facts]);
+      bench.emit(['updated', 'm', facts]);
     }
     bench.wait(2 * HOUR);
     expect(heardOf(bench)).toEqual([

@@ -117,7 +117,7 @@ class Story {
       if (one.do === 'turn') {
         this.#open.delete(one.monitor);
         bench.resolve(key, facts);
-      } else bench.tell([one.do === 'ack' ? 'acknowledged' : 'updated', key, facts]);
+      } else bench.emit([one.do === 'ack' ? 'acknowledged' : 'updated', key, facts]);
     }
   }
 }
@@ -125,7 +125,7 @@ class Story {
 const runs = { numRuns: 300 };
 const stories = [trees, fc.array(deed, { maxLength: 40 })] as const;
 
-function told(tree: ReturnType<typeof completeRouting>, deeds: readonly Deed[]): Story {
+function simulate(tree: ReturnType<typeof completeRouting>, deeds: readonly Deed[]): Story {
   const story = new Story(tree);
   story.live(deeds);
   return story;
@@ -143,10 +143,10 @@ function byTrack(heard: readonly Heard[]): Heard[][] {
 const isFirst = ({ step }: Heard): boolean => step === 'opened' || step === 'escalated';
 
 describe('whatever happens,', () => {
-  test('a channel hears of the beginning first, of the end last, and of each once', () => {
+  test('a channel gets the alert first and the recovery last, each once', () => {
     fc.assert(
       fc.property(...stories, (tree, deeds) => {
-        const story = told(tree, deeds);
+        const story = simulate(tree, deeds);
         story.end();
         for (const track of byTrack(story.bench.heard)) {
           const isIncident = !track[0]!.alert.startsWith('flapping/');
@@ -163,21 +163,21 @@ describe('whatever happens,', () => {
     );
   });
 
-  test('an open incident is told, or held by a reason that is shown', () => {
+  test('an open incident is notified, or held with a visible reason', () => {
     fc.assert(
       fc.property(...stories, (tree, deeds) => {
-        const { bench, open } = told(tree, deeds);
+        const { bench, open } = simulate(tree, deeds);
         const pending = [...bench.state.groups.values()].flatMap((group) => group.pending);
         for (const key of open) {
           const tracks = bench.state.alerts.get(key)!.tracks;
           expect(tracks.length).toBeGreaterThan(0);
           for (const { channel, knows, held } of tracks) {
-            const isTold = bench.heard.some(
+            const isNotified = bench.heard.some(
               (heard) => heard.channel === channel && heard.alert === key && isFirst(heard),
             );
             const isPending = pending.some((item) => item.alert === key);
             if (knows === 'nothing') expect(held).not.toBeNull();
-            else expect(isTold || isPending).toBe(true);
+            else expect(isNotified || isPending).toBe(true);
           }
         }
       }),
@@ -185,10 +185,10 @@ describe('whatever happens,', () => {
     );
   });
 
-  test('an incident that stays open is told once nothing holds it, unless it is acknowledged', () => {
+  test('an incident that stays open is notified once nothing holds it, unless it is acknowledged', () => {
     fc.assert(
       fc.property(...stories, (tree, deeds) => {
-        const story = told(tree, deeds);
+        const story = simulate(tree, deeds);
         story.calm();
         for (const key of story.open) {
           const alert = story.bench.state.alerts.get(key)!;
@@ -202,7 +202,7 @@ describe('whatever happens,', () => {
     );
   });
 
-  /** What one channel hears of a monitor that begins and ends an incident after each gap. */
+  /** One channel's notifications for a monitor that opens or resolves an incident after each gap. */
   const heardBy = (gaps: readonly number[], silenced: readonly number[] = []) => {
     const bench = new Bench({
       channels: new Map([['ops', { maxItems: 9 }]]),
@@ -224,7 +224,7 @@ describe('whatever happens,', () => {
     fc.integer({ min: SECOND, max: 70 * MINUTE }),
   );
   const gaps = fc.array(gap, { maxLength: 60 });
-  /** What is said at one moment counts once. */
+  /** Notifications at the same moment count once. */
   const moments = (heard: readonly Heard[]): number[] => [
     ...new Set(heard.map(({ atMs }) => atMs)),
   ];
@@ -232,7 +232,7 @@ describe('whatever happens,', () => {
     moments(heard).filter((atMs) => atMs >= since && atMs < since + HOUR).length;
   const isOfFlapping = ({ alert }: Heard): boolean => alert === 'flapping/m';
 
-  test('of a monitor nobody hears more than five times an hour, nor than twice once it flaps', () => {
+  test('a monitor notifies at most five times an hour, and twice once it flaps', () => {
     fc.assert(
       fc.property(gaps, (some) => {
         const bench = heardBy(some);
@@ -253,7 +253,7 @@ describe('whatever happens,', () => {
     );
   });
 
-  test('nor than seven times, where verdicts change and what was silenced is told late', () => {
+  test('at most seven times if verdicts change and silences delay notifications', () => {
     fc.assert(
       fc.property(
         fc.array(fc.record({ gap, update: fc.boolean() }), { maxLength: 60 }),
@@ -265,7 +265,7 @@ describe('whatever happens,', () => {
             const [verdict, severity] = i % 2 === 0 ? ['down', 'critical'] : ['partial', 'error'];
             const facts = { verdict, severity } as { verdict: 'down'; severity: 'critical' };
             if (open === null) bench.open((open = `m#${i}`), facts);
-            else if (update) bench.tell(['updated', open, facts]);
+            else if (update) bench.emit(['updated', open, facts]);
             else {
               bench.resolve(open);
               open = null;
@@ -285,7 +285,7 @@ describe('whatever happens,', () => {
     );
   });
 
-  test('a first outage and its end are told at once, and one that stays within 10 minutes', () => {
+  test('a first outage and its recovery are notified at once, a lasting one within 10 minutes', () => {
     fc.assert(
       fc.property(gaps, fc.integer({ min: HOUR, max: 3 * HOUR }), (some, calm) => {
         // It ends up, or down, and stays so.
@@ -295,7 +295,7 @@ describe('whatever happens,', () => {
         const knows = [...bench.state.alerts.values()].filter(({ facts: { kind }, tracks }) => {
           return kind === 'incident' && tracks.some((track) => track.knows === 'open');
         });
-        // Told of this incident; or not told yet that another is over.
+        // Notified of this incident, or not yet of another's recovery.
         if (isDown) expect(knows.length).toBeGreaterThan(0);
         bench.wait(2 * HOUR);
         if (isDown) bench.resolve(`m#${(some.length - 1) / 2}`);
@@ -311,12 +311,12 @@ describe('whatever happens,', () => {
     );
   });
 
-  test('what happens to different monitors in one moment is told in any order of it', () => {
+  test('the order of simultaneous events of different monitors does not matter', () => {
     fc.assert(
       fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4, 5, 6, 7], { minLength: 8 }), (order) => {
         const bench = new Bench();
-        bench.tell(...order.map((i) => ['opened', `m${i}`] as const));
-        bench.tell(...order.toReversed().map((i) => ['resolved', `m${i}`] as const));
+        bench.emit(...order.map((i) => ['opened', `m${i}`] as const));
+        bench.emit(...order.toReversed().map((i) => ['resolved', `m${i}`] as const));
         for (const track of byTrack(bench.heard)) {
           expect(track.map(({ step }) => step)).toEqual(['opened', 'resolved']);
         }

@@ -1,4 +1,4 @@
-/** Who hears of what, and when: one table of scenes for each rule. */
+/** Alert routing: one table of scenarios per rule. */
 import { completeRouting, type RoutingInput } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import type { Silence } from '../../src/index.ts';
@@ -13,10 +13,10 @@ const silence = (changes: Partial<Silence> = {}): Silence => ({
 });
 
 describe('without a tree', () => {
-  test('every channel hears of each step, once', () => {
+  test('every channel is notified of each step once', () => {
     const bench = new Bench();
     bench.open('a');
-    bench.tell(['updated', 'a', { verdict: 'partial', severity: 'error' }]);
+    bench.emit(['updated', 'a', { verdict: 'partial', severity: 'error' }]);
     bench.resolve('a');
     bench.wait(HOUR);
     expect(bench.said()).toEqual([
@@ -28,15 +28,15 @@ describe('without a tree', () => {
     expect(bench.ended).toHaveLength(1);
   });
 
-  test('a step is told although the next is known already', () => {
+  test('a step is notified even if the next is already known', () => {
     const bench = new Bench();
-    bench.tell(['opened', 'a'], ['resolved', 'a'], ['opened', 'b']);
+    bench.emit(['opened', 'a'], ['resolved', 'a'], ['opened', 'b']);
     expect(bench.said().filter((words) => words.startsWith('ops'))).toEqual([
       ...['ops opened a', 'ops resolved a', 'ops opened b'],
     ]);
   });
 
-  test('the end of what was told by an earlier release is told', () => {
+  test('sends the recovery of an alert that an earlier release notified', () => {
     const bench = new Bench();
     bench.resolve('old');
     expect(bench.said()).toEqual(['ops resolved old', 'team resolved old']);
@@ -51,7 +51,7 @@ describe("a monitor's own alerts", () => {
     ...changes,
   });
 
-  test('are told to the channels that they name, and ends to those that want them', () => {
+  test('go to the channels that they name, and recoveries to those that want them', () => {
     const bench = new Bench({ tree: treeOf({ notify: ['team'] }) });
     const alerts = [own({ notify: 'ops', onResolve: false }), own({ notify: 'team' })];
     const named = [...alerts, own({ notify: 'ops' }), own({ notify: 'gone' })];
@@ -62,7 +62,7 @@ describe("a monitor's own alerts", () => {
     expect(bench.said()).toEqual([]);
   });
 
-  test('escalate and remind until somebody acknowledges', () => {
+  test('escalate and remind until acknowledged', () => {
     const bench = new Bench();
     const alerts = [
       own({ notify: 'ops', remindEveryMs: 10 * MINUTE }),
@@ -82,15 +82,15 @@ describe("a monitor's own alerts", () => {
       [20, 'ops', 'reminder'],
     ]);
     bench.said();
-    bench.tell(['acknowledged', 'a']);
-    bench.tell(['acknowledged', 'a']);
+    bench.emit(['acknowledged', 'a']);
+    bench.emit(['acknowledged', 'a']);
     bench.wait(HOUR);
     expect(bench.said()).toEqual(['ops acknowledged a', 'team acknowledged a']);
     bench.resolve('a');
     expect(bench.said()).toEqual(['ops resolved a', 'team resolved a']);
 
     bench.open('b', { alerts });
-    bench.tell(['acknowledged', 'b']);
+    bench.emit(['acknowledged', 'b']);
     bench.wait(HOUR);
     expect(bench.said()).toEqual(['ops opened b', 'ops acknowledged b']);
     expect(bench.holdOf('b', 'team')?.kind).toBe('acknowledged');
@@ -139,10 +139,10 @@ describe('the tree', () => {
     expect(whoHears(name, facts as never)).toEqual(channels);
   });
 
-  test('tells more people of what has become worse, and what it told goes on', () => {
+  test('notifies more channels when an alert gets worse, and keeps the earlier ones', () => {
     const labels = { monitor: { labels: { team: 'shop' } } };
     bench.open('worse', { ...labels, verdict: 'partial', severity: 'error' });
-    bench.tell(['updated', 'worse', labels]);
+    bench.emit(['updated', 'worse', labels]);
     bench.resolve('worse', labels);
     expect(bench.said()).toEqual([
       ...['team opened worse', 'team updated worse', 'pager opened worse'],
@@ -189,17 +189,17 @@ describe('together', () => {
     const tree = completeRouting({ groupBy: ['labels.team', 'severity'], groupWait: '5s' });
     const bench = new Bench({ tree });
     const of = (team: string) => ({ monitor: { labels: { team } } });
-    bench.tell(['opened', 'a', of('x')], ['opened', 'b', of('x')], ['opened', 'c', of('y')]);
+    bench.emit(['opened', 'a', of('x')], ['opened', 'b', of('x')], ['opened', 'c', of('y')]);
     expect(bench.messages).toBe(0);
     bench.wait(5 * SECOND);
     expect(bench.messages).toBe(4);
   });
 });
 
-describe('is held and told when the reason ends:', () => {
+describe('is held, and notified when the reason ends:', () => {
   test('by a silence, which says so', () => {
     const bench = new Bench({ silences: [silence({ match: { monitors: ['a*'] } })] });
-    bench.tell(['opened', 'a1'], ['opened', 'b']);
+    bench.emit(['opened', 'a1'], ['opened', 'b']);
     expect(bench.said()).toEqual(['ops opened b', 'team opened b']);
     expect(bench.holdOf('a1')).toEqual({
       ...{ kind: 'silence', by: 's1', why: 'we know', untilMs: T0 + 10 * MINUTE },
@@ -209,7 +209,7 @@ describe('is held and told when the reason ends:', () => {
     expect(bench.holdOf('a1')).toBeNull();
   });
 
-  test('and is not told when it is over by then', () => {
+  test('and is dropped if it has ended by then', () => {
     const bench = new Bench({ silences: [silence()] });
     bench.open('a');
     bench.resolve('a');
@@ -218,11 +218,11 @@ describe('is held and told when the reason ends:', () => {
     expect(bench.ended[0]?.tracks[0]?.held?.kind).toBe('silence');
   });
 
-  test('the end of what was told is told all the same', () => {
+  test('the recovery of a notified alert is still sent', () => {
     const bench = new Bench();
     bench.open('a');
     bench.set({ silences: [silence()] });
-    bench.tell(['updated', 'a', { severity: 'error' }]);
+    bench.emit(['updated', 'a', { severity: 'error' }]);
     bench.resolve('a');
     expect(bench.said()).toEqual([
       ...['ops opened a', 'team opened a', 'ops resolved a', 'team resolved a'],
@@ -256,7 +256,7 @@ describe('is held and told when the reason ends:', () => {
     expect(bench.said()).toEqual(['ops opened api']);
   });
 
-  test('by a dependency that is partly up again, and by one whose last incident is not told yet', () => {
+  test('by a dependency that is partly up again, and by one whose last incident is not notified yet', () => {
     const quietHours = { from: '13:01', to: '15:00', timezone: 'Europe/Berlin' };
     const bench = new Bench({
       channels: new Map([['ops', { maxItems: 9 }]]),
@@ -265,7 +265,7 @@ describe('is held and told when the reason ends:', () => {
     const facts = { dependsOn: ['db'], settleMs: MINUTE };
     bench.open('db#1');
     bench.wait(2 * MINUTE);
-    bench.tell(['updated', 'db#1', { verdict: 'partial', severity: 'error' }]);
+    bench.emit(['updated', 'db#1', { verdict: 'partial', severity: 'error' }]);
     bench.open('api#1', facts);
     bench.wait(30 * SECOND);
     expect(bench.holdOf('api#1')).toMatchObject({ kind: 'inhibition', by: 'db' });

@@ -27,7 +27,7 @@ const tree = (input: RoutingInput, version = 'b') => ({
 });
 
 describe('a channel', () => {
-  test('that is not named any more hears no reminder, and the end', () => {
+  test('that is removed from the route gets the recovery but no reminders', () => {
     const alerts = [to('ops', { remindEveryMs: MINUTE }), to('team', { afterMs: 10 * MINUTE })];
     const bench = new Bench(subjects(subject('a', { alerts })));
     bench.open('a');
@@ -35,13 +35,13 @@ describe('a channel', () => {
     expect(bench.said()).toEqual(['ops opened a', 'ops reminder a']);
     bench.set(subjects(subject('a', { alerts: [] })));
     bench.wait(HOUR);
-    bench.tell(['updated', 'a', { verdict: 'partial', severity: 'error' }], ['acknowledged', 'a']);
+    bench.emit(['updated', 'a', { verdict: 'partial', severity: 'error' }], ['acknowledged', 'a']);
     expect(bench.said()).toEqual([]);
     bench.resolve('a');
     expect(bench.said()).toEqual(['ops resolved a']);
   });
 
-  test('that is named only now hears at once how it is, and is reminded from then on', () => {
+  test('that is added to the route is notified at once, then reminded', () => {
     const bench = new Bench(subjects(subject('a', { alerts: [to('ops')] })));
     bench.open('a');
     bench.wait(HOUR);
@@ -51,7 +51,7 @@ describe('a channel', () => {
     expect(bench.said()).toEqual(['ops opened a', 'team opened a', 'team reminder a']);
   });
 
-  test('that a route names is the one of the tree in force', () => {
+  test('is taken from the current routing tree', () => {
     const bench = new Bench(tree({ notify: ['ops'], remindEvery: '10m' }, 'a'));
     bench.open('a');
     bench.set(tree({ notify: ['team'] }));
@@ -62,7 +62,7 @@ describe('a channel', () => {
     ]);
   });
 
-  test('that gets another name goes on under it, and hears nothing twice', () => {
+  test('that is renamed keeps its state and gets no duplicates', () => {
     const alerts = [to('ops', { remindEveryMs: MINUTE })];
     const bench = new Bench({
       ...subjects(subject('a', { alerts })),
@@ -79,7 +79,7 @@ describe('a channel', () => {
     expect(bench.said()).toEqual(['ops opened a', 'hook reminder a', 'hook resolved a']);
   });
 
-  test('that gets another name while a message waits for it is sent that message', () => {
+  test('that is renamed still gets its pending message', () => {
     const bench = new Bench({
       ...tree({ groupInterval: '10s' }, '1'),
       ...channels(['ops', 'https://hook']),
@@ -105,7 +105,7 @@ describe('a channel', () => {
 describe('a monitor that is paused', () => {
   const shop = subject('shop', { dependsOn: ['db'] });
 
-  test('holds back nobody who depends on it, from that moment on', () => {
+  test('stops holding back its dependents immediately', () => {
     const bench = new Bench({ ...subjects(subject('db'), shop), ...channels(['ops', null]) });
     bench.open('db');
     bench.open('shop');
@@ -116,7 +116,7 @@ describe('a monitor that is paused', () => {
     expect(bench.said()).toEqual(['ops resolved db', 'ops opened shop']);
   });
 
-  test('flaps no more, and that is said at once', () => {
+  test('stops flapping, which is notified at once', () => {
     const bench = new Bench({ ...subjects(subject('a')), ...channels(['ops', null]) });
     for (const i of [1, 2]) {
       bench.open(`a#${i}`);
@@ -169,7 +169,7 @@ describe('a dependency by labels', () => {
         labelled('b', { of: 'b' }, needs({ of: 'a' })),
       ),
     });
-    bench.tell(['opened', 'a'], ['opened', 'b']);
+    bench.emit(['opened', 'a'], ['opened', 'b']);
     bench.wait(MINUTE);
     expect(bench.said()).toEqual(['ops opened a', 'ops opened b']);
   });

@@ -1,4 +1,4 @@
-/** Alerts that become worse than somebody has taken in hand. */
+/** Alerts that get worse after being acknowledged. */
 import { completeRouting, type RoutingInput } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { Bench, HOUR, MINUTE, T0 } from './bench.ts';
@@ -21,26 +21,26 @@ describe('what is acknowledged and becomes worse', () => {
     ],
   });
 
-  test('is told to those who are named now, and escalates, until somebody acknowledges that', () => {
+  test('notifies its current channels and escalates until acknowledged again', () => {
     const bench = new Bench({ tree, channels });
     bench.open('a', less);
-    bench.tell(['acknowledged', 'a', less]);
+    bench.emit(['acknowledged', 'a', less]);
     bench.wait(HOUR);
     expect(bench.said()).toEqual(['chat opened a', 'chat acknowledged a']);
-    bench.tell(['updated', 'a']);
+    bench.emit(['updated', 'a']);
     bench.wait(25 * MINUTE);
     expect(bench.said()).toEqual([
       ...['pager opened a', 'chat updated a', 'boss escalated a', 'pager reminder a'],
     ]);
     expect(bench.heard).toEqual([]);
-    bench.tell(['acknowledged', 'a']);
+    bench.emit(['acknowledged', 'a']);
     bench.wait(2 * HOUR);
     expect(bench.said().toSorted()).toEqual([
       ...['boss acknowledged a', 'chat acknowledged a', 'pager acknowledged a'],
     ]);
-    // Less, and as bad as it was in hand: nothing new.
-    bench.tell(['updated', 'a', less]);
-    bench.tell(['updated', 'a']);
+    // Better, then as bad as when acknowledged: no notification.
+    bench.emit(['updated', 'a', less]);
+    bench.emit(['updated', 'a']);
     bench.wait(2 * HOUR);
     expect(bench.said().filter((words) => !words.includes('updated'))).toEqual([]);
     bench.resolve('a');
@@ -55,7 +55,7 @@ describe('what is acknowledged and becomes worse', () => {
     const bench = new Bench({ tree, channels });
     bench.open('a', less);
     bench.wait(HOUR);
-    bench.tell(['updated', 'a']);
+    bench.emit(['updated', 'a']);
     expect(bench.said()).toEqual(['chat opened a', 'pager opened a', 'chat updated a']);
     expect(bench.holdOf('a', 'boss')).toMatchObject({
       ...{ kind: 'escalation', untilMs: T0 + 75 * MINUTE },
@@ -66,7 +66,7 @@ describe('what is acknowledged and becomes worse', () => {
     bench.open('b', { ...less, alerts: mine });
     bench.wait(14 * MINUTE);
     // One that was named all along is not put off.
-    bench.tell(['updated', 'b', { alerts: mine }]);
+    bench.emit(['updated', 'b', { alerts: mine }]);
     bench.said();
     bench.wait(MINUTE);
     expect(bench.said()).toContain('boss escalated b');
@@ -88,9 +88,9 @@ describe('what is acknowledged and becomes worse', () => {
     });
     bench.open('a');
     bench.wait(10 * MINUTE);
-    bench.tell(['updated', 'a', less]);
+    bench.emit(['updated', 'a', less]);
     bench.wait(15 * MINUTE);
-    bench.tell(['updated', 'a']);
+    bench.emit(['updated', 'a']);
     expect(bench.holdOf('a', 'boss')).toMatchObject({ untilMs: T0 + 30 * MINUTE });
     bench.wait(4 * MINUTE);
     expect(bench.said()).not.toContain('boss escalated a');
@@ -99,22 +99,22 @@ describe('what is acknowledged and becomes worse', () => {
     // As long as it took, and not so bad just then: at once when it is that bad again.
     bench.open('b');
     bench.wait(20 * MINUTE);
-    bench.tell(['updated', 'b', less]);
+    bench.emit(['updated', 'b', less]);
     bench.wait(20 * MINUTE);
     expect(bench.said()).not.toContain('boss escalated b');
-    bench.tell(['updated', 'b']);
+    bench.emit(['updated', 'b']);
     expect(bench.said()).toContain('boss escalated b');
   });
 
   test('as noted by an earlier release, which did not say how bad it was, it is worse too', () => {
     const bench = new Bench({ tree, channels });
     bench.open('a', less);
-    bench.tell(['acknowledged', 'a', less]);
+    bench.emit(['acknowledged', 'a', less]);
     const alert = bench.state.alerts.get('a')!;
     const { id, atMs } = alert.acknowledged!;
     const alerts = new Map([['a', { ...alert, acknowledged: { id, atMs } }]]);
     bench.state = { ...bench.state, alerts };
-    bench.tell(['updated', 'a']);
+    bench.emit(['updated', 'a']);
     expect(bench.said()).toContain('pager opened a');
   });
 });

@@ -52,7 +52,7 @@ test.each(['rotate', 'all'] as const)('%s: another form everywhere is reported, 
   );
   const over = play({ mode, form: () => USUAL }, from + 60, from + 20, broken.state);
   expect(over.changes).toEqual([expect.stringMatching(/^ended/)]);
-  // It was no change of what is usual: the same again is told of again.
+  // The baseline did not change, so a repeat is reported again.
   const again = play({ mode, form: () => ERROR_PAGE }, from + 70, from + 60, over.state);
   expect(again.changes).toEqual([expect.stringMatching(/^began/)]);
 });
@@ -72,7 +72,7 @@ test('what is learnt can be read', () => {
   expect(facetSummariesOf(facets, 60_000).map(({ isSteady }) => isSteady)).not.toContain(true);
 });
 
-test('nothing is said in the first hour, of one region alone, or of two rounds', () => {
+test('reports nothing in the first hour, for one region alone, or for two rounds', () => {
   const early = (round: number) => (round < HOUR - 10 ? USUAL : ERROR_PAGE);
   expect(play({ form: early }, HOUR).changes).toEqual([]);
   const alone = (_: number, region: string) => (region === 'eu' ? ERROR_PAGE : USUAL);
@@ -101,7 +101,7 @@ test('what changes at each request is never judged, and hides nothing else', () 
   ]);
 });
 
-test('what lasts for an hour is usual, and a form that changes often is told of less and less', () => {
+test('a shape that lasts an hour becomes the baseline, and frequent changes are reported less and less', () => {
   const changing = (everyHours: number) => (round: number) => ({
     ...USUAL,
     json: Math.floor(round / HOUR / everyHours),
@@ -139,7 +139,7 @@ test('what is known survives being stored, and so does what goes on', () => {
   expect(play({ form: () => ERROR_PAGE }, from + 40, from + 20, restored).changes).toEqual([]);
   const over = play({ form: () => USUAL }, from + 40, from + 20, restored).changes;
   expect(over).toEqual([expect.stringMatching(/^ended/)]);
-  // Without what was usual nothing can be said, and nothing goes on.
+  // Without a baseline, the anomaly cannot continue.
   const unknown = restoredShape({}, open, RULES);
   expect(play({ form: () => USUAL }, from + 40, from + 20, unknown).changes).toHaveLength(1);
 });
@@ -175,7 +175,7 @@ test('an answer of an older agent has a form too, and one without HTTP has none'
   const shape = { headers: '00000000000000ff', json: null };
   const text = { ...response, shape, bodySha256: 'f'.repeat(64) };
   expect(formOf(text)).toMatchObject({ headers: 0, json: '' });
-  // What nobody looked at is not said to be no JSON: it has outgrown that, or nothing of it is kept.
+  // A body that was too large or not kept must not count as "not JSON".
   expect(formOf({ ...text, bodyBytes: 65_536 })).toMatchObject({ json: '' });
   for (const unseen of [{ bodyBytes: 65_537 }, { bodySha256: null }]) {
     expect(formOf({ ...text, ...unseen })).toMatchObject({ headers: 0 });

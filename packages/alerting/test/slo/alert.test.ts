@@ -24,7 +24,7 @@ interface Round {
   readonly kind: Kind;
 }
 
-/** Every round one by one: it stands until the next, for two intervals at most. */
+/** A reference that adds up single rounds: each lasts until the next, at most two intervals. */
 function bruteForce(rounds: readonly Round[], intervalMs: number, fromMs: number, toMs: number) {
   let [good, bad, badRounds] = [0, 0, 0];
   for (const [i, { atMs, kind }] of rounds.entries()) {
@@ -37,11 +37,11 @@ function bruteForce(rounds: readonly Round[], intervalMs: number, fromMs: number
   return { good, bad, badRounds };
 }
 
-interface Told extends BurnNews {
+interface Notified extends BurnNews {
   readonly atMs: number;
 }
 
-/** Looks at the end of every step of time; what people hear. */
+/** Evaluates after each time step, and returns the notifications. */
 function watch(
   rounds: readonly Round[],
   {
@@ -57,8 +57,8 @@ function watch(
     everyMs?: number;
     untilMs?: number;
   },
-): { told: Told[]; states: BurnAlertState[] } {
-  const told: Told[] = [];
+): { notified: Notified[]; states: BurnAlertState[] } {
+  const notified: Notified[] = [];
   const states: BurnAlertState[] = [];
   let state = NOT_BURNING;
   const last = Math.max(untilMs, rounds.at(-1)?.atMs ?? 0);
@@ -72,9 +72,9 @@ function watch(
     );
     state = step.state;
     states.push(state);
-    if (step.news !== null) told.push({ ...step.news, atMs: now });
+    if (step.news !== null) notified.push({ ...step.news, atMs: now });
   }
-  return { told, states };
+  return { notified, states };
 }
 
 const regular = (count: number, intervalMs: number, kindOf: (i: number) => Kind): Round[] =>
@@ -94,7 +94,7 @@ describe('never by a single bad round', () => {
           const rounds = regular(40, intervalMs, (i) => (i === at ? 'bad' : others));
           const everyMs = Math.max(1_000, intervalMs / 3);
           const settings = { intervalMs, targetPercent, windowMs: days * DAY, everyMs };
-          expect(watch(rounds, settings).told).toEqual([]);
+          expect(watch(rounds, settings).notified).toEqual([]);
         },
       ),
       { numRuns: 150 },
@@ -104,8 +104,8 @@ describe('never by a single bad round', () => {
   test('nor is a page that has ended begun again by one more, while it is in the long window', () => {
     const bad = (i: number) => (i >= 10 && i < 30) || i === 60;
     const rounds = regular(140, 30_000, (i) => (bad(i) ? 'bad' : 'good'));
-    const { told } = watch(rounds, { intervalMs: 30_000, targetPercent: 99.9 });
-    expect(told.filter(({ type }) => type === 'burning')).toHaveLength(1);
+    const { notified } = watch(rounds, { intervalMs: 30_000, targetPercent: 99.9 });
+    expect(notified.filter(({ type }) => type === 'burning')).toHaveLength(1);
   });
 });
 
@@ -119,7 +119,7 @@ const looks = fc.array(
 );
 const rank = (name: BurnPairName) => PAIRS.indexOf(name);
 
-test('people hear a beginning, what is worse, and one end', () => {
+test('notifies of the start, of each worsening, and of one recovery', () => {
   fc.assert(
     fc.property(looks, (all) => {
       let state = NOT_BURNING;
@@ -158,41 +158,41 @@ describe('an outage', () => {
     regular(count, intervalMs, (i) => (i >= from && i < to ? 'bad' : 'good'));
 
   test('is a page that ends soon after it, and no ticket is made of the rest', () => {
-    const { told, states } = watch(outage(1_100, 120, 160), {
+    const { notified, states } = watch(outage(1_100, 120, 160), {
       ...{ intervalMs: 30_000, targetPercent: 99.9 },
     });
-    expect(told.map(({ type, pair }) => [type, pair])).toEqual([
+    expect(notified.map(({ type, pair }) => [type, pair])).toEqual([
       ['burning', '14.4x'],
       ['recovered', '14.4x'],
     ]);
     // 52 s of an hour are 14.4 times what 99.9 % allows.
-    expect(told[0]!.atMs).toBe(61 * MINUTE);
+    expect(notified[0]!.atMs).toBe(61 * MINUTE);
     // Twenty minutes of bad: the half hour that the second pair looks at is clear when they are out.
-    expect(told[1]!.atMs).toBe(110 * MINUTE);
+    expect(notified[1]!.atMs).toBe(110 * MINUTE);
     expect(states[110]!.known).toBe('3x');
     expect(states[400]!.known).toBe('1x');
     expect(states.at(-1)).toEqual(NOT_BURNING);
   });
 
-  test('of a monitor that is looked at once a day is told at the second bad round', () => {
-    const { told } = watch(outage(12, 4, 7, DAY), {
+  test('of a monitor checked once a day is notified at the second bad round', () => {
+    const { notified } = watch(outage(12, 4, 7, DAY), {
       ...{ intervalMs: DAY, targetPercent: 99, everyMs: 60 * MINUTE },
     });
-    expect(told.map(({ type, pair }) => [type, pair])[0]).toEqual(['burning', '1x']);
-    expect(told[0]!.atMs / DAY).toBeCloseTo(5, 1);
-    expect(told.at(-1)!.type).toBe('recovered');
+    expect(notified.map(({ type, pair }) => [type, pair])[0]).toEqual(['burning', '1x']);
+    expect(notified[0]!.atMs / DAY).toBeCloseTo(5, 1);
+    expect(notified.at(-1)!.type).toBe('recovered');
   });
 
-  test('that gets worse is told again, and does not end where nothing is known', () => {
-    // One in twenty rounds is bad, then all, then nobody looks.
+  test('that gets worse is notified again, and does not end without data', () => {
+    // One in twenty rounds is bad, then all, then there is no data.
     const kindOf = (i: number): Kind => {
       if (i >= 1_500) return 'unknown';
       return i >= 1_400 || (i > 300 && i % 20 === 0) ? 'bad' : 'good';
     };
-    const { told } = watch(regular(2_000, 30_000, kindOf), {
+    const { notified } = watch(regular(2_000, 30_000, kindOf), {
       ...{ intervalMs: 30_000, targetPercent: 99 },
     });
-    expect(told.map(({ type, pair }) => [type, pair])).toEqual([
+    expect(notified.map(({ type, pair }) => [type, pair])).toEqual([
       ['burning', '1x'],
       ['burning', '3x'],
       ['burning', '6x'],
@@ -210,7 +210,7 @@ test('pairs that look back further than the objective are left out', () => {
   expect(BURN_WINDOWS_MS.map((ms) => ms / MINUTE)).toEqual([5, 30, 60, 120, 360, 1_440, 4_320]);
 });
 
-test('a monitor that is a minute old and failed for 9 s pages nobody', () => {
+test('a monitor that is a minute old and failed for 9 s does not page', () => {
   const MINUTE_OLD = { good: 51_000, bad: 9_000, badRounds: 3 };
   const rates = burnRatesOf({
     ...{ targetPercent: 99.5, windowMs: 30 * DAY, slowestIntervalMs: 3_000 },

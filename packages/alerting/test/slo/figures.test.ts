@@ -34,7 +34,7 @@ describe('a budget', () => {
     expect(of(99.9, 86.4).leftRatio).toBeCloseTo(-1, 12);
   });
 
-  test('is told with its arithmetic', () => {
+  test('is explained with its arithmetic', () => {
     expect(burningWords(of(99.5, 151.2), MONTH, 14.4)).toBe(
       "at 14.4x the 216 minutes of this month's budget last 50 hours; " +
         '64.8 minutes are left, enough for 15 hours',
@@ -95,7 +95,7 @@ test('windows of rows in three widths are what every single minute adds up to', 
         );
         const segments = new Map<number, Measured>();
         for (const [at, measured] of minutes) {
-          // As the database has them: a row of an hour or a day stands at its beginning.
+          // As in the database, an hourly or daily row is dated at its start.
           const row =
             at >= grid.minutesFromMs ? at : floor(at, at >= grid.hoursFromMs ? HOUR : DAY);
           const segment = grid.startsMs.filter((start) => start <= row).length - 1;

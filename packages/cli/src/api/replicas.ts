@@ -23,6 +23,6 @@ async function ask({ url, pid }: CoordinatorDescription): Promise<Replica> {
   const health = await api.readiness().catch(() => null);
   if (health === null) return { url, pid, ready: false, detail: 'does not answer' };
   const ready = health.status === 'ok';
-  const told = health.checks.filter(({ name, ok }) => (ready ? name === 'lease' : !ok));
-  return { url, pid, ready, detail: told.map(({ detail }) => detail).join('; ') };
+  const relevant = health.checks.filter(({ name, ok }) => (ready ? name === 'lease' : !ok));
+  return { url, pid, ready, detail: relevant.map(({ detail }) => detail).join('; ') };
 }

@@ -77,9 +77,9 @@ function printMetrics(metrics: DoraMetrics, { terminal }: Context): void {
 type Failure = DoraMetrics['failures'][number];
 
 function whyOf({ outcome, incident }: Failure): string {
-  const told = outcome === 'succeeded' ? [] : [outcome.replace('_', ' ')];
+  const outcomes = outcome === 'succeeded' ? [] : [outcome.replace('_', ' ')];
   const followed = incident === null ? [] : [`followed by incident ${incident}`];
-  return [...told, ...followed].join(', ');
+  return [...outcomes, ...followed].join(', ');
 }
 
 function valueOf({ value, unit }: Measure | DoraMetrics['leadTime']): string {

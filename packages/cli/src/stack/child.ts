@@ -58,9 +58,9 @@ export async function startChild(spec: ChildSpec): Promise<Child> {
 
 async function watch(child: ChildProcess, spec: ChildSpec, logStart: number): Promise<Child> {
   const pid = child.pid ?? 0; // Set, once 'spawn' was emitted.
-  let isTold = false;
+  let isStopRequested = false;
   // We exit without waiting. A child that was already asked to stop is not asked again.
-  const endWithUs = () => child.kill(isTold ? 'SIGKILL' : 'SIGTERM');
+  const endWithUs = () => child.kill(isStopRequested ? 'SIGKILL' : 'SIGTERM');
   process.once('exit', endWithUs);
   const exited = new Promise<ChildExit>((resolve) => {
     const settle = (code: number | null, signal: NodeJS.Signals | null) => {
@@ -83,7 +83,7 @@ async function watch(child: ChildProcess, spec: ChildSpec, logStart: number): Pr
     pid,
     exited: gone,
     async stop(graceMs) {
-      isTold = true;
+      isStopRequested = true;
       child.kill('SIGTERM');
       if (!(await finishesWithin(graceMs, gone))) child.kill('SIGKILL');
       await gone;

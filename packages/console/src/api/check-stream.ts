@@ -5,7 +5,7 @@ import { send } from './client.ts';
 /** Reports each step as it arrives. Resolves after the verdict. */
 export async function runCheck(
   body: unknown,
-  tell: (event: CheckEvent) => void,
+  onEvent: (event: CheckEvent) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const headers = { accept: 'application/x-ndjson' };
@@ -17,7 +17,7 @@ export async function runCheck(
     const { value, done } = await reader.read();
     const lines = (rest + (value ?? '')).split('\n');
     rest = lines.pop() ?? '';
-    for (const line of lines) if (line !== '') tell(JSON.parse(line) as CheckEvent);
+    for (const line of lines) if (line !== '') onEvent(JSON.parse(line) as CheckEvent);
     if (done) return;
   }
 }

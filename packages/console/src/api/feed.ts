@@ -8,8 +8,8 @@
 import { LIVE_EVENT_TYPES, type LiveEvent } from '@trustmonitor/protocol';
 
 /** `reset`: events were missed, so what is shown must be read again. */
-export type Told = LiveEvent | { readonly type: 'reset' };
-type Listener = (told: Told) => void;
+export type FeedEvent = LiveEvent | { readonly type: 'reset' };
+type Listener = (event: FeedEvent) => void;
 export type LiveState = 'connecting' | 'live' | 'lost';
 
 /** What is used of an `EventSource`. */
@@ -49,7 +49,7 @@ export class LiveFeed {
     source.addEventListener('open', () => {
       this.#become('live');
       // The browser goes on from the last event it saw; one that saw none has nothing to go on from.
-      if (this.#wasLost) this.#tell({ type: 'reset' });
+      if (this.#wasLost) this.#emit({ type: 'reset' });
       this.#wasLost = false;
     });
     source.addEventListener('error', () => {
@@ -57,9 +57,9 @@ export class LiveFeed {
       if (!source.isClosed()) this.#become('connecting');
       else if (source === this.#source) this.#openLater();
     });
-    source.addEventListener('stream.reset', () => this.#tell({ type: 'reset' }));
+    source.addEventListener('stream.reset', () => this.#emit({ type: 'reset' }));
     for (const type of LIVE_EVENT_TYPES) {
-      source.addEventListener(type, ({ data }) => this.#tell(JSON.parse(data) as LiveEvent));
+      source.addEventListener(type, ({ data }) => this.#emit(JSON.parse(data) as LiveEvent));
     }
   }
 
@@ -108,8 +108,8 @@ export class LiveFeed {
     );
   }
 
-  #tell(told: Told): void {
-    for (const listener of this.#listeners) listener(told);
+  #emit(event: FeedEvent): void {
+    for (const listener of this.#listeners) listener(event);
   }
 
   #become(state: LiveState): void {

@@ -55,10 +55,10 @@ export function useBars(
 
   const rounds = useRecentRounds(history, toMs);
   const [live, setLive] = useState<readonly (LiveVote & { round: string })[]>([]);
-  useLive((told) => {
-    if (told.type !== 'vote.cast' || told.monitor !== id) return;
-    const vote = { atMs: Date.parse(told.at), region: told.region, vote: told.vote };
-    setLive((before) => [...before.slice(-MOST_LIVE_VOTES), { ...vote, round: told.round }]);
+  useLive((event) => {
+    if (event.type !== 'vote.cast' || event.monitor !== id) return;
+    const vote = { atMs: Date.parse(event.at), region: event.region, vote: event.vote };
+    setLive((before) => [...before.slice(-MOST_LIVE_VOTES), { ...vote, round: event.round }]);
   });
   const bars = useMemo(() => {
     const now = { verdict, lastRoundMs: lastRoundAt === null ? null : Date.parse(lastRoundAt) };

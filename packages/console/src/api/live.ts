@@ -1,7 +1,7 @@
 /** One stream of events for the whole console, and who listens to it. */
 import { useEffect, useRef, useSyncExternalStore } from 'react';
 import { ApiProblem, SIGNED_OUT, get } from './client.ts';
-import { LiveFeed, type LiveState, type Source, type Told } from './feed.ts';
+import { LiveFeed, type LiveState, type Source, type FeedEvent } from './feed.ts';
 import { canShare, sharedSource } from './shared-source.ts';
 
 function connect(): Source {
@@ -43,10 +43,10 @@ export function useLiveState(): LiveState {
 }
 
 /** Calls the newest `listener` with everything that happens while the component is shown. */
-export function useLive(listener: (told: Told) => void): void {
+export function useLive(listener: (event: FeedEvent) => void): void {
   const newest = useRef(listener);
   useEffect(() => {
     newest.current = listener;
   });
-  useEffect(() => liveFeed.listen((told) => newest.current(told)), []);
+  useEffect(() => liveFeed.listen((event) => newest.current(event)), []);
 }

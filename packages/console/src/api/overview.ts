@@ -10,11 +10,11 @@ import { isSelected } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { RANGES, type RangeName } from '../model/bars.ts';
 import { get, getAll } from './client.ts';
-import type { Told } from './feed.ts';
+import type { FeedEvent } from './feed.ts';
 import { useLastSeen, useRead, type Resource } from './resource.ts';
 
 /** Votes alone change no list; what they lead to does. */
-const changesList = ({ type }: Told): boolean => type !== 'vote.cast';
+const changesList = ({ type }: FeedEvent): boolean => type !== 'vote.cast';
 
 /** Every monitor with its state, uptime and last latency over `range`. */
 export function useMonitorList(range: RangeName): Resource<readonly MonitorUptime[]> {

@@ -36,8 +36,8 @@ export class Reader<T> {
   async #readOn(): Promise<void> {
     const { signal } = this.#stop;
     const { onData, onError } = this.#listener;
-    const unlessStopped = (tell: () => void): void => {
-      if (!signal.aborted) tell();
+    const unlessStopped = (emit: () => void): void => {
+      if (!signal.aborted) emit();
     };
     this.#isReading = true;
     while (this.#isStale && !signal.aborted) {

@@ -14,10 +14,10 @@ class RegionVotes {
   #timer: number | null = null;
 
   constructor() {
-    liveFeed.listen((told) => {
-      if (told.type !== 'vote.cast') return;
-      const state = told.vote === 'abstain' ? 'unknown' : told.vote;
-      this.note(told.region, told.monitor, { state, atMs: Date.parse(told.at) });
+    liveFeed.listen((event) => {
+      if (event.type !== 'vote.cast') return;
+      const state = event.vote === 'abstain' ? 'unknown' : event.vote;
+      this.note(event.region, event.monitor, { state, atMs: Date.parse(event.at) });
     });
   }
 

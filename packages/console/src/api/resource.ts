@@ -2,7 +2,7 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { get } from './client.ts';
 import { asError } from '../model/errors.ts';
-import type { Told } from './feed.ts';
+import type { FeedEvent } from './feed.ts';
 import { useLive } from './live.ts';
 import { Reader, type Read } from './reader.ts';
 
@@ -16,7 +16,7 @@ export interface Refresh {
   /** Read again so often, in ms. */
   readonly everyMs?: number;
   /** Read again upon such an event. A reset of the stream always counts. */
-  readonly on?: (told: Told) => boolean;
+  readonly on?: (event: FeedEvent) => boolean;
   /**
    * False for data about to be edited: no cached value is shown, and it is not reloaded during the
    * edit.
@@ -97,9 +97,9 @@ export function useLastSeen<T>({ data }: Pick<Resource<T>, 'data'>): T | null {
 
 function useRefresh({ everyMs, on, isKept }: Refresh, reload: () => void): void {
   const timer = useRef<number | null>(null);
-  useLive((told) => {
+  useLive((event) => {
     if (isKept === false) return;
-    if (told.type !== 'reset' && on?.(told) !== true) return;
+    if (event.type !== 'reset' && on?.(event) !== true) return;
     timer.current ??= window.setTimeout(() => {
       timer.current = null;
       reload();

@@ -22,20 +22,20 @@ export function sharedSource(): Source {
   const { port } = worker;
   const listeners = new Map<string, ((event: { readonly data: string }) => void)[]>();
   let isClosed = false;
-  const tell = (name: string, data = ''): void => {
+  const emit = (name: string, data = ''): void => {
     for (const listener of listeners.get(name) ?? []) listener({ data });
   };
   port.addEventListener('message', ({ data: message }: MessageEvent<FromWorker>) => {
     if (isClosed) return;
     if (message.is === 'error') isClosed = message.isClosed;
-    if (message.is === 'event') tell(message.name, message.data);
-    else tell(message.is);
+    if (message.is === 'event') emit(message.name, message.data);
+    else emit(message.is);
   });
   // The worker's script failed to load: open the next stream directly.
   worker.addEventListener('error', () => {
     isBroken = true;
     isClosed = true;
-    tell('error');
+    emit('error');
   });
   port.start();
   const post = (message: ToWorker): void => port.postMessage(message);

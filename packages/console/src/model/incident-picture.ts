@@ -91,7 +91,7 @@ export interface Flag {
 
 const KINDS: Partial<Record<TimelineEvent['kind'], FlagKind>> = {
   record: 'confirmed',
-  told: 'notified',
+  notified: 'notified',
   waiting: 'notified',
   said: 'said',
   resolved: 'resolved',
@@ -101,7 +101,7 @@ export function flagsOf(
   events: readonly TimelineEvent[],
   deployments: readonly DeploymentResource[],
 ): Flag[] {
-  const told = events.flatMap(({ at, kind, title }): Flag[] => {
+  const eventFlags = events.flatMap(({ at, kind, title }): Flag[] => {
     const known = KINDS[kind];
     return known === undefined ? [] : [{ atMs: Date.parse(at), kind: known, words: title }];
   });
@@ -110,7 +110,7 @@ export function flagsOf(
     kind: 'deployed',
     words: `Deployed ${service} ${version}`,
   }));
-  return [...told, ...deployed].toSorted((a, b) => a.atMs - b.atMs);
+  return [...eventFlags, ...deployed].toSorted((a, b) => a.atMs - b.atMs);
 }
 
 export interface Cluster {

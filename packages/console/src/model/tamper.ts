@@ -11,10 +11,10 @@ export interface Lie {
   /** What a forger would gain. */
   readonly why: string;
   /** Null where the bundle has nothing of that kind to change. */
-  readonly tell: (bundle: Bundle) => Told | null;
+  readonly apply: (bundle: Bundle) => Tampered | null;
 }
 
-export interface Told {
+export interface Tampered {
   readonly bundle: Bundle;
   readonly where: string;
   readonly before: string;
@@ -26,44 +26,44 @@ export const LIES: readonly Lie[] = [
     id: 'vote',
     title: 'Flip a vote',
     why: 'The provider says: that region saw us up.',
-    tell: turnVote,
+    apply: turnVote,
   },
   {
     id: 'verdict',
     title: 'Change what was decided',
     why: 'The record shall say something milder.',
-    tell: (bundle) => rewriteRecord(bundle, 'predicate.verdict', milderVerdict),
+    apply: (bundle) => rewriteRecord(bundle, 'predicate.verdict', milderVerdict),
   },
   {
     id: 'time',
     title: 'Change the start time',
     why: 'A shorter outage costs less.',
-    tell: (bundle) => rewriteRecord(bundle, 'predicate.openedAt', laterOpening),
+    apply: (bundle) => rewriteRecord(bundle, 'predicate.openedAt', laterOpening),
   },
   {
     id: 'quorum',
     title: 'Change the quorum rule',
     why: 'Under another rule it would have been no incident.',
-    tell: (bundle) => rewriteRecord(bundle, 'predicate.policy.quorum', otherQuorum),
+    apply: (bundle) => rewriteRecord(bundle, 'predicate.policy.quorum', otherQuorum),
   },
   {
     id: 'signature',
     title: 'Flip one bit of the signature',
     why: 'Somebody without the key signs for the network.',
-    tell: flipSignature,
+    apply: flipSignature,
   },
   {
     id: 'drop',
     title: 'Remove a vote',
     why: 'What is not there cannot be read.',
-    tell: dropVote,
+    apply: dropVote,
   },
 ];
 
 /** The text of a bundle with the lie in it. */
 export const textOfBundle = (bundle: Bundle): string => JSON.stringify(bundle);
 
-function turnVote(bundle: Bundle): Told | null {
+function turnVote(bundle: Bundle): Tampered | null {
   const at = bundle.votes.findIndex(({ leaf }) => leaf.includes('"outcome":"down"'));
   const vote = bundle.votes[at];
   if (vote === undefined) return null;
@@ -74,7 +74,7 @@ function turnVote(bundle: Bundle): Told | null {
 
 type Change = (statement: IncidentStatement) => { before: string; after: string };
 
-function rewriteRecord(bundle: Bundle, where: string, change: Change): Told | null {
+function rewriteRecord(bundle: Bundle, where: string, change: Change): Tampered | null {
   const statement = JSON.parse(textOf(bundle.incident.payload)) as IncidentStatement;
   const { before, after } = change(statement);
   if (before === after) return null;
@@ -100,7 +100,7 @@ function otherQuorum({ predicate }: IncidentStatement): { before: string; after:
   return { before, after: predicate.policy.quorum };
 }
 
-function flipSignature(bundle: Bundle): Told | null {
+function flipSignature(bundle: Bundle): Tampered | null {
   const [signature] = bundle.incident.signatures;
   if (signature === undefined) return null;
   const raw = atob(signature.sig);
@@ -117,7 +117,7 @@ function flipSignature(bundle: Bundle): Told | null {
   };
 }
 
-function dropVote(bundle: Bundle): Told | null {
+function dropVote(bundle: Bundle): Tampered | null {
   if (bundle.votes.length === 0) return null;
   return {
     bundle: { ...bundle, votes: bundle.votes.slice(1) },

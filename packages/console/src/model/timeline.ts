@@ -7,7 +7,7 @@ import type { ReadRecord } from './statement.ts';
 import { capitalised, plural } from './words.ts';
 
 export type EventKind =
-  'failed' | 'round' | 'record' | 'witnessed' | 'told' | 'waiting' | 'said' | 'resolved';
+  'failed' | 'round' | 'record' | 'witnessed' | 'notified' | 'waiting' | 'said' | 'resolved';
 
 export interface TimelineEvent {
   readonly at: string;
@@ -35,7 +35,7 @@ export function timelineOf(parts: TimelineParts): TimelineEvent[] {
     ...roundEvents(parts.records),
     ...parts.records.map(recordEvent),
     ...parts.records.flatMap(witnessEvent),
-    ...parts.incident.timeline.flatMap(told),
+    ...parts.incident.timeline.flatMap(eventsOfEntry),
   ];
   const zero = first === null ? null : Date.parse(first.at);
   return events
@@ -49,7 +49,7 @@ const ORDER: readonly EventKind[] = [
   'round',
   'record',
   'resolved',
-  'told',
+  'notified',
   'waiting',
   'witnessed',
   'said',
@@ -151,7 +151,7 @@ function saidWords({
   return isPublic ? `Status update by ${actor}` : `Note by ${actor}`;
 }
 
-function told(entry: TimelineEntry): Bare[] {
+function eventsOfEntry(entry: TimelineEntry): Bare[] {
   switch (entry.type) {
     case 'recorded':
       // Shown from the record itself, which has more detail.
@@ -178,7 +178,7 @@ function told(entry: TimelineEntry): Bare[] {
       return [
         {
           at,
-          kind: state === 'delivered' ? 'told' : 'waiting',
+          kind: state === 'delivered' ? 'notified' : 'waiting',
           tone: state === 'given_up' ? 'down' : null,
           title: `${words[state]} ${channel}`,
           detail: [message, tries, state === 'delivered' ? '' : (lastError ?? '')]
@@ -195,7 +195,7 @@ export interface Milestones {
   readonly recordedMs: number | null;
   /** When witnesses had cosigned a head of the log over the opening. */
   readonly witnessedMs: number | null;
-  readonly toldMs: number | null;
+  readonly notifiedMs: number | null;
   readonly resolvedMs: number | null;
 }
 
@@ -205,7 +205,7 @@ export function milestonesOf(events: readonly TimelineEvent[]): Milestones {
   return {
     recordedMs: first(({ kind }) => kind === 'record'),
     witnessedMs: first(({ kind }) => kind === 'witnessed'),
-    toldMs: first(({ kind }) => kind === 'told'),
+    notifiedMs: first(({ kind }) => kind === 'notified'),
     resolvedMs: first(({ kind }) => kind === 'resolved'),
   };
 }

@@ -20,7 +20,7 @@ export function RegionDrain({ region: { region, drain }, mayWrite, reload }: Reg
     return (
       <>
         <p>
-          <Verdictly tone="paused">drained</Verdictly> <Told drain={drain} />
+          <Verdictly tone="paused">drained</Verdictly> <DrainDetails drain={drain} />
         </p>
         {mayWrite && (
           <div>
@@ -39,7 +39,7 @@ export function RegionDrain({ region: { region, drain }, mayWrite, reload }: Reg
   );
 }
 
-function Told({ drain: { by, since, reason } }: { readonly drain: DrainResource }) {
+function DrainDetails({ drain: { by, since, reason } }: { readonly drain: DrainResource }) {
   return (
     <>
       by <bdi>{by}</bdi> since <Moment at={since} show="clock" />
@@ -131,7 +131,7 @@ export function AgentDrainMark({ agent: { drain } }: Pick<AgentDrainProps, 'agen
       {' '}
       <Verdictly tone="paused">{drain.confirmed ? 'drained' : 'draining'}</Verdictly>{' '}
       <span className="muted">
-        <Told drain={drain} />
+        <DrainDetails drain={drain} />
       </span>
     </>
   );

@@ -1,7 +1,7 @@
 /** How a verification ended, check by check. */
 import type { IncidentPredicate } from '@trustmonitor/protocol';
 import type { ShownCheck, Verified } from '../evidence/verifier.ts';
-import type { Told } from '../model/tamper.ts';
+import type { Tampered } from '../model/tamper.ts';
 import { duration, shortDigest } from '../model/words.ts';
 import { Facts } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
@@ -11,7 +11,7 @@ interface VerdictProps {
   readonly verified: Verified;
   readonly trust: Trust;
   /** What was changed before it was verified. */
-  readonly lie: Told | null;
+  readonly lie: Tampered | null;
 }
 
 export function Verdict({ verified, trust, lie }: VerdictProps) {

@@ -7,7 +7,7 @@ import { useRead } from '../api/resource.ts';
 import { pinnedRoot } from '../evidence/pinned-root.ts';
 import type { Verified, readRoot, verify } from '../evidence/verifier.ts';
 import { attempt } from '../model/errors.ts';
-import { textOfBundle, type Told } from '../model/tamper.ts';
+import { textOfBundle, type Tampered } from '../model/tamper.ts';
 import { Link } from '../navigation.tsx';
 import { Copyable, Fault, Loading, PageHead, PartFault, Section } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -27,7 +27,7 @@ export function EvidencePage({ id }: { readonly id: string }) {
   const evidence = useRead<string>(
     `evidence ${id}`,
     async (signal) => (await send('GET', `/v1/incidents/${id}/evidence`, { signal })).text(),
-    { on: (told) => 'incident' in told && told.incident === id },
+    { on: (event) => 'incident' in event && event.incident === id },
   );
   const { error, reload } = evidence;
   const isPending = error instanceof ApiProblem && error.status === 409;
@@ -73,7 +73,7 @@ function Verification({ id, text }: VerificationProps) {
   const served = useRead<string>('root', async (signal) =>
     (await send('GET', '/v1/keys/root', { signal })).text(),
   );
-  const [lie, setLie] = useState<Told | null>(null);
+  const [lie, setLie] = useState<Tampered | null>(null);
   const root = pinned ?? served.data;
   const trust: Trust = pinned !== null ? 'pinned' : 'served';
   const shown = lie === null ? text : textOfBundle(lie.bundle);
@@ -118,7 +118,7 @@ function Verification({ id, text }: VerificationProps) {
         {bundle instanceof Error ? (
           <Fault error={new Error(`The evidence of ${id} is no JSON: ${bundle.message}`)} />
         ) : (
-          <TamperDemo bundle={bundle} told={lie} onTell={setLie} />
+          <TamperDemo bundle={bundle} tampered={lie} onTamper={setLie} />
         )}
         <TakeAway id={id} />
       </div>

@@ -32,9 +32,9 @@ export function FirstRun({ regions }: FirstProps) {
   const made = useWelcome();
   const [lights, setLights] = useState<Lights>(new Map());
   // From the beginning: the first votes may come before the monitor is known here.
-  useLive((told) => {
-    if (told.type !== 'vote.cast' || told.vote === 'abstain') return;
-    const { monitor, region, vote, latencyUs } = told;
+  useLive((event) => {
+    if (event.type !== 'vote.cast' || event.vote === 'abstain') return;
+    const { monitor, region, vote, latencyUs } = event;
     setLights((before) => new Map(before).set(`${monitor} ${region}`, { tone: vote, latencyUs }));
   });
   const alive = regions.filter((region) => region.alive > 0);
@@ -130,7 +130,7 @@ function Welcome({ id }: { readonly id: string }) {
   const [isDecided, setDecided] = useState(false);
   const { data, error } = useResource<MonitorResource>(`/v1/monitors/${encodeURIComponent(id)}`, {
     ...(isDecided ? {} : { everyMs: READ_EVERY_MS }),
-    on: (told) => 'monitor' in told && told.monitor === id && told.type !== 'vote.cast',
+    on: (event) => 'monitor' in event && event.monitor === id && event.type !== 'vote.cast',
   });
   const state = data === null ? 'pending' : stateOf(data);
   useEffect(() => setDecided(state !== 'pending'), [state]);

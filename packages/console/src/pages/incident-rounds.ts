@@ -87,7 +87,7 @@ function useListedRounds(
   const { data } = useResource<Page<RoundResource>>(
     roundsQuery.during(incident, records, MOST_ROUNDS),
     {
-      on: (told) => isOpen && 'monitor' in told && told.monitor === incident.monitor,
+      on: (event) => isOpen && 'monitor' in event && event.monitor === incident.monitor,
       ...(isOpen ? { everyMs: 5_000 } : {}),
     },
   );

@@ -22,7 +22,7 @@ import { VoteMatrix } from './vote-matrix.tsx';
 
 export function IncidentPage({ id }: { readonly id: string }) {
   const incident = useResource<IncidentDetail>(`/v1/incidents/${id}`, {
-    on: (told) => 'incident' in told && told.incident === id,
+    on: (event) => 'incident' in event && event.incident === id,
     everyMs: 5_000,
   });
   const { data, error, reload } = incident;
@@ -79,13 +79,13 @@ interface StepsProps {
 
 /** The figures that a reader asks for first. */
 function Steps({ milestones, incident }: StepsProps) {
-  const { recordedMs, witnessedMs, toldMs, resolvedMs } = milestones;
-  const told = incident.alerts.length === 0 ? 'no channel' : 'pending';
+  const { recordedMs, witnessedMs, notifiedMs, resolvedMs } = milestones;
+  const notNotified = incident.alerts.length === 0 ? 'no channel' : 'pending';
   const steps: readonly (readonly [string, number | null, string])[] = [
     ['Detected', recordedMs === null ? null : 0, 'not kept'],
     ['Confirmed', recordedMs, 'not yet'],
     ['Evidence sealed', witnessedMs, 'pending'],
-    ['Notified', toldMs, told],
+    ['Notified', notifiedMs, notNotified],
     ['Resolved', resolvedMs, 'not yet'],
   ];
   return (

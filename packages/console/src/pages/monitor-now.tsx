@@ -99,9 +99,9 @@ function RegionNow({ region, newest, last, cast }: RegionNowProps) {
 /** The newest vote of each region since the page is open. */
 function useVotes(id: string): ReadonlyMap<string, Cast> {
   const [votes, setVotes] = useState<ReadonlyMap<string, Cast>>(new Map());
-  useLive((told) => {
-    if (told.type !== 'vote.cast' || told.monitor !== id) return;
-    const { at, round, region, vote, latencyUs } = told;
+  useLive((event) => {
+    if (event.type !== 'vote.cast' || event.monitor !== id) return;
+    const { at, round, region, vote, latencyUs } = event;
     setVotes((before) => new Map(before).set(region, { at, round, vote, latencyUs }));
   });
   return votes;

@@ -8,7 +8,7 @@ import {
 } from '@trustmonitor/protocol';
 import { useBars } from '../api/history.ts';
 import { remove, write, type Page } from '../api/client.ts';
-import type { Told } from '../api/feed.ts';
+import type { FeedEvent } from '../api/feed.ts';
 import { silenceOf, useQuietTimes } from '../api/overview.ts';
 import { useNamed, useRegions } from '../api/regions.ts';
 import { useLastSeen, useResource } from '../api/resource.ts';
@@ -42,7 +42,7 @@ const NONE: readonly RoundResource[] = [];
 
 export function MonitorPage({ id }: { readonly id: string }) {
   const at = `/v1/monitors/${encodeURIComponent(id)}`;
-  const concerns = (told: Told): boolean => 'monitor' in told && told.monitor === id;
+  const concerns = (event: FeedEvent): boolean => 'monitor' in event && event.monitor === id;
   const monitor = useResource<MonitorResource>(at, { on: concerns, everyMs: 5_000 });
   const rounds = useResource<Page<RoundResource>>(`${at}/rounds?limit=${RECENT_ROUNDS}`, {
     on: concerns,
@@ -258,7 +258,7 @@ function Settings({ monitor }: { readonly monitor: MonitorResource }) {
 function Incidents({ id }: { readonly id: string }) {
   const path = `/v1/incidents?limit=5&monitor=${encodeURIComponent(id)}`;
   const incidents = useResource<Page<IncidentResource>>(path, {
-    on: (told) => told.type.startsWith('incident.') && 'monitor' in told && told.monitor === id,
+    on: (event) => event.type.startsWith('incident.') && 'monitor' in event && event.monitor === id,
   });
   return (
     <Section

@@ -42,7 +42,7 @@ export interface AlertRouterParts {
   readonly clock: Clock;
   readonly apiUrl: string;
   /** Called when there is a message to send. */
-  readonly onTold: () => void;
+  readonly onQueued: () => void;
   readonly log: Logger;
 }
 
@@ -93,12 +93,12 @@ export class AlertRouter implements Duty {
 
   /** One turn, if there may be anything to do; whether more waits. */
   async look(): Promise<boolean> {
-    const { database, clock, onTold } = this.#parts;
+    const { database, clock, onQueued } = this.#parts;
     if (!this.#isDue(clock()) && !(await hasAlertEvents(database))) return false;
     this.#sweptAtMs = clock();
     const turn = await database.transaction((tx) => this.#turn(tx));
     this.#known = turn.known;
-    if (turn.messages > 0) onTold();
+    if (turn.messages > 0) onQueued();
     return turn.isMore;
   }
 

@@ -47,7 +47,7 @@ export async function doraMetricsOf(
       hint: 'Ask for shorter periods.',
     });
   }
-  const told = new Map(deployments.map((deployment) => [deployment.id, deployment]));
+  const byId = new Map(deployments.map((deployment) => [deployment.id, deployment]));
   const dora = doraOf({ ...request, nowMs, deployments: deployments.map(asDeployed), incidents });
   return {
     service,
@@ -56,7 +56,7 @@ export async function doraMetricsOf(
     windowMs,
     monitors,
     ...measured(dora, windowMs),
-    failures: failuresOf(dora, told),
+    failures: failuresOf(dora, byId),
   };
 }
 
@@ -120,13 +120,13 @@ const measure = <U extends string>(figure: Figure, unit: U, definition: string) 
 
 function failuresOf(
   { failures }: Dora,
-  told: ReadonlyMap<string, StoredDeployment>,
+  byId: ReadonlyMap<string, StoredDeployment>,
 ): DoraMetrics['failures'] {
   return failures
     .toReversed()
     .slice(0, FAILURES_SHOWN)
     .flatMap(({ deployment, incident }) => {
-      const stored = told.get(deployment.id);
+      const stored = byId.get(deployment.id);
       if (stored === undefined) return [];
       const { outcome } = deployment;
       const { id, version, deployedAt } = stored;

@@ -60,6 +60,6 @@ function isChange({ before, step }: BurnChange): boolean {
 
 /** As it is to be stored. */
 export function storedAfter({ slo, sli, before, step }: BurnChange, nowMs: number): StoredBurn {
-  const isTold = step.state.told !== null;
-  return { slo, sli, state: step.state, sinceMs: isTold ? (before?.sinceMs ?? nowMs) : null };
+  const isNotified = step.state.told !== null;
+  return { slo, sli, state: step.state, sinceMs: isNotified ? (before?.sinceMs ?? nowMs) : null };
 }

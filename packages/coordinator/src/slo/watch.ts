@@ -18,7 +18,7 @@ import { burnChanges, storedAfter } from './burns.ts';
 import { limitsOf, measure, settledMs, slisOf, type Measurable, type Sli } from './measurement.ts';
 import { loadObjectives, type Objective } from './objectives.ts';
 import { countsRequests } from './requests.ts';
-import { tellOfBurns } from './tell.ts';
+import { notifyOfBurns } from './notify.ts';
 
 const LOOK_EVERY_MS = 60_000;
 /** The longest short window, from the hour that it begins in: bad time before it begins nothing. */
@@ -70,15 +70,15 @@ export class SloWatch implements Duty {
     const looked = suspects.map(({ objective }) => objective);
     if (burnChanges(looked, stored, measurement).length > 0) {
       const ids = new Set([...looked.map(({ id }) => id), ...stored.map(({ slo }) => slo)]);
-      const told = await database.transaction(async (tx) => {
+      const notified = await database.transaction(async (tx) => {
         // What another has begun meanwhile is for the next look.
         const locked = (await lockBurns(tx)).filter(({ slo }) => ids.has(slo));
         const changes = burnChanges(looked, locked, measurement);
         const burns = changes.map((change) => storedAfter(change, nowMs));
         await replaceBurns(tx, burns);
-        return tellOfBurns(tx, changes, { nowMs, apiUrl });
+        return notifyOfBurns(tx, changes, { nowMs, apiUrl });
       });
-      if (told > 0) log.info({ told }, 'alerts of error budgets');
+      if (notified > 0) log.info({ told: notified }, 'alerts of error budgets');
     }
     this.#lookedMs = settledMs(nowMs);
   }

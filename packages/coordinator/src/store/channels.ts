@@ -81,7 +81,7 @@ export async function upsertChannel(
 }
 
 /** Ids of monitors and objectives whose alerts name the channel, at most `limit`. */
-export async function selectMonitorsTelling(
+export async function selectMonitorsNotifying(
   db: Queryable,
   channel: string,
   limit: number,

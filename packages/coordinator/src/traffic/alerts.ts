@@ -17,14 +17,14 @@ export interface TrafficNews {
   readonly problem: string | null;
 }
 
-export interface TellingParts {
+export interface NotifyParts {
   readonly database: Database;
   readonly apiUrl: string;
   readonly nowMs: number;
 }
 
 /** Once when it begins, and once when it is over. Returns whether anything was new. */
-export function tellOfTraffic(news: TrafficNews, parts: TellingParts): Promise<boolean> {
+export function notifyOfTraffic(news: TrafficNews, parts: NotifyParts): Promise<boolean> {
   return parts.database.transaction(async (tx) => {
     const isOpen = await isAlertOpen(tx, anomalyKey(news.kind, news.monitor.id));
     if (isOpen === (news.problem !== null)) return false;
@@ -36,7 +36,7 @@ export function tellOfTraffic(news: TrafficNews, parts: TellingParts): Promise<b
 export function trafficEvent(
   { kind, monitor, problem }: TrafficNews,
   isOpen: boolean,
-  { apiUrl, nowMs }: TellingParts,
+  { apiUrl, nowMs }: NotifyParts,
 ): NewAlertEvent {
   const { id, name, runbook, check } = monitor;
   const at = formatTimestamp(nowMs);

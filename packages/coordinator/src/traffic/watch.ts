@@ -6,7 +6,7 @@ import type { Duty } from '../lease/duties.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { Repeater } from '../runtime/repeater.ts';
 import type { Database, Queryable } from '../store/database.ts';
-import { tellOfTraffic, type TrafficNews } from './alerts.ts';
+import { notifyOfTraffic, type TrafficNews } from './alerts.ts';
 import { notifyOfBans } from './bans/notify.ts';
 import { selectAlerting, selectAsking, selectFloods, selectTraffic } from './traffic-table.ts';
 
@@ -58,25 +58,25 @@ export class TrafficWatch implements Duty {
     const nowMs = clock();
     for (const monitor of await selectAsking(database)) {
       const problem = await problemOf(database, monitor, nowMs);
-      await this.#tell({ kind: 'traffic', monitor, problem }, nowMs);
+      await this.#notify({ kind: 'traffic', monitor, problem }, nowMs);
     }
     const floods = await selectFloods(database, nowMs - FLOOD_MS, nowMs);
     const flooded = await selectAlerting(database, 'flood', SERVICE_LABEL, [...floods.keys()]);
     for (const monitor of flooded) {
       const problem = floods.get(monitor.labels[SERVICE_LABEL] ?? '') ?? null;
-      await this.#tell({ kind: 'flood', monitor, problem }, nowMs);
+      await this.#notify({ kind: 'flood', monitor, problem }, nowMs);
     }
     await notifyOfBans({ ...this.#parts, nowMs });
   }
 
-  async #tell(news: TrafficNews, nowMs: number): Promise<void> {
+  async #notify(news: TrafficNews, nowMs: number): Promise<void> {
     const { database, apiUrl, log } = this.#parts;
     const { kind, monitor, problem } = news;
     const key = `${kind}/${monitor.id}`;
     if (problem !== null) this.#badAt.set(key, nowMs);
     const isSettling = nowMs - (this.#badAt.get(key) ?? -Infinity) < WELL_FOR_MS;
     if (problem === null && isSettling) return;
-    const isNews = await tellOfTraffic(news, { database, apiUrl, nowMs });
+    const isNews = await notifyOfTraffic(news, { database, apiUrl, nowMs });
     if (isNews) log.info({ monitor: monitor.id, kind, problem }, 'alert of users’ requests');
   }
 }

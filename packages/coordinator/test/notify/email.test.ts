@@ -81,7 +81,7 @@ test.each([
 test.each([
   [451, 'soon'],
   [550, 'slowly'],
-] as const)('who alone is refused with %i gets it alone, and nobody twice', async (code, retry) => {
+] as const)('only the recipient refused with %i is retried, and none gets a duplicate', async (code, retry) => {
   const to = ['a@example.com', 'b@Müller.Example'];
   // As the server and as nodemailer write it.
   const [read, other] = ['b@müller.example', 'b@xn--mller-kva.example'];
@@ -102,7 +102,7 @@ test.each([
   expect(server.mails.map((mail) => mail.to)).toEqual([['a@example.com'], [read]]);
   const ids = server.mails.map((mail) => headerOf(mail, 'message-id'));
   expect(new Set(ids).size).toBe(1);
-  // Who was taken out of the channel is not written to.
+  // A recipient who was removed from the channel is skipped.
   const without = { ...channel, to: ['a@example.com'] };
   expect(await deliver(without, rest, inTime())).toEqual({ ok: true });
   expect(server.mails).toHaveLength(2);

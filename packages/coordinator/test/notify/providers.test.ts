@@ -171,7 +171,7 @@ describe.each(kinds)('%s', (kind, provider) => {
   });
 });
 
-test('who keeps alerts is told of each one of a group, under its own key', async () => {
+test('receivers that track alerts get each alert of a group under a separate key', async () => {
   const keysOf: Readonly<Record<string, (one: Asked) => unknown>> = {
     pagerduty: ({ body }) => {
       const { event_action: action, dedup_key: key } = body as Record<string, unknown>;
@@ -222,7 +222,7 @@ test('what has no end opens an alert and closes it', async () => {
   ]);
 });
 
-test.each(kinds)('%s: an address that is none is refused, and leaks nothing', async (_kind, of) => {
+test.each(kinds)('%s: an invalid address is refused, and leaks nothing', async (_kind, of) => {
   // What each of them takes for granted; alertmanager and apprise put their own path behind it.
   for (const host of ['[', 'x.example:99999']) {
     const channel = of.channel(`https://${host}`);

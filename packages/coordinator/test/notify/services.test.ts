@@ -90,7 +90,7 @@ test('a service behind a path gets its requests below that path', async () => {
 test.each([
   ['Mattermost', '/hooks/abc'],
   ['Rocket.Chat', '/chat/hooks/abc/def'],
-])('%s shows the reason and our links, and names mention nobody', async (_service, path) => {
+])('%s shows the reason and our links, and names trigger no mentions', async (_service, path) => {
   const { url, posts } = await startTeamChat();
   const name = '@all <!channel> `[x](https://x.example) <https://x.example|y> '.repeat(100);
   const payload = incidentMessage({

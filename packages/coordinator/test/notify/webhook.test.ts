@@ -1,4 +1,4 @@
-/** Standard Webhooks: signatures that a receiver of its own can check. */
+/** Standard Webhooks: signatures that an independent receiver can verify. */
 import { createHmac, generateKeyPairSync, verify } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { webhookHeaders } from '../../src/alerts/channels/webhook.ts';

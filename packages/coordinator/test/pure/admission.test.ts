@@ -1,4 +1,4 @@
-/** Whom an identity provider's word lets in. */
+/** Which users of an identity provider are admitted. */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import {
@@ -59,7 +59,7 @@ test('an address and its verification come from the same place', () => {
   expect(mergeClaims(idToken, { groups: ['sre'] })).toEqual({ ...idToken, groups: ['sre'] });
 });
 
-test('reads what stands in a list', () => {
+test('parses list entries', () => {
   expect(readEntry('Ada@Example.com')).toBe('email:ada@example.com');
   expect(readEntry('/Teams/SRE')).toBe('group:/Teams/SRE');
   expect(readEntry('group:team@example.com')).toBe('group:team@example.com');
@@ -107,7 +107,7 @@ test.each([
   expect(faultOf({ [name]: value })).toBe(name);
 });
 
-test('refuses to let in nobody at all', () => {
+test('refuses settings that admit no user', () => {
   expect(faultOf({ TM_OIDC_READERS: ' , ' })).toBe('TM_OIDC_ADMINS');
 });
 

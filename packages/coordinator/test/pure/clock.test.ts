@@ -17,7 +17,7 @@ function clocks(startMs = 1_700_000_000_000) {
       wall += ms;
       monotonic += ms;
     },
-    /** Somebody sets the wall clock. */
+    /** Steps the wall clock. */
     step: (ms: number) => (wall += ms),
     wall: () => wall,
   };

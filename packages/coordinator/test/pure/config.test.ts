@@ -100,7 +100,7 @@ test.each([
   expect(fault?.message).toContain(name);
 });
 
-test('an IPv6 address stands in brackets, in links too', () => {
+test('an IPv6 address is bracketed, in links too', () => {
   expect(readConfig({ ...GOOD, TM_HTTP_ADDR: '[::1]:0' })).toMatchObject({
     httpHost: '::1',
     httpPort: 0,
@@ -108,7 +108,7 @@ test('an IPv6 address stands in brackets, in links too', () => {
   });
 });
 
-test('the public URL loses the slash at its end, and an empty one is none', () => {
+test('the public URL loses its trailing slash, and an empty one counts as unset', () => {
   const publicUrl = (value: string) => readConfig({ ...GOOD, TM_PUBLIC_URL: value }).publicUrl;
   expect(publicUrl('https://monitor.example/tm/')).toBe('https://monitor.example/tm');
   expect(publicUrl('')).toBe('http://127.0.0.1:7070');

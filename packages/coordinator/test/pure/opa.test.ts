@@ -17,7 +17,7 @@ const FACTS: GateFacts = {
 const ask = (url: string, limitMs?: number) =>
   askOpa({ url, token: 's3cret' }, { ...FACTS, thresholds }, limitMs);
 
-test('is asked as the Data API has it, and its answer stands', async () => {
+test('is queried through the Data API, and its decision applies', async () => {
   const { url, asked, answer } = await policyServer();
   answer({ body: { result: { allow: true, helper: 1 }, decision_id: 'd-1' } });
   expect(await ask(url)).toEqual({ decided: true, allow: true, reasons: [], decisionId: 'd-1' });
@@ -87,7 +87,7 @@ test('what is signed never holds the token, whatever fetch says of it', async ()
   expect(JSON.stringify(found)).not.toMatch(/line.*break/);
 });
 
-test('nobody there leaves it closed, and so does a service that nobody watches', async () => {
+test('the gate stays closed if OPA is unreachable, or the service has no monitors', async () => {
   const gone = { url: 'http://127.0.0.1:9/v1/data/trustmonitor/gate', token: null };
   const away = await judgeFacts(FACTS, thresholds, gone);
   expect(away).toMatchObject({

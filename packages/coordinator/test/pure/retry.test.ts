@@ -18,7 +18,7 @@ test('waits longer each time, up to ten minutes, half of it at random', () => {
   );
 });
 
-test('never comes back before the receiver said, for an hour at most', () => {
+test('honours the receiver\'s delay, up to an hour', () => {
   expect(retryInSeconds(1, failed(90))).toBe(90);
   expect(retryInSeconds(1, failed(999_999))).toBe(3_600);
   expect(retryInSeconds(1, failed(0))).toBeGreaterThanOrEqual(1);
@@ -33,7 +33,7 @@ test('ends when it is of no use, and after about three days', () => {
   expect(days).toBeLessThan(4);
 });
 
-test('asks what only a hand can mend a few times soon, then ever more rarely', () => {
+test('retries permanent-looking failures soon at first, then less and less often', () => {
   const refused = failed(null, 'slowly');
   expect(retryInSeconds(3, refused)).toBeLessThanOrEqual(8);
   expect(retryInSeconds(4, refused)).toBeGreaterThanOrEqual(30);

@@ -1,4 +1,4 @@
-/** What a page may look like: colours that can be read, and a logo of its own. */
+/** A page's appearance: readable colours and a custom logo. */
 import { describe, expect, test } from 'vitest';
 import { contrastOf } from '../../src/server/status-page/colours.ts';
 import { filesOf } from '../../src/server/status-page/export.ts';

@@ -46,7 +46,7 @@ describe('a view', () => {
     ]);
   });
 
-  test('says the worst of all states, and never that all is well when nobody knows', () => {
+  test('shows the worst state, and never reports unknown as operational', () => {
     const stateOf = (...monitors: PageParts['monitors']) =>
       pageView(PAGE, { ...NOTHING, monitors }, NOW).state;
     expect(stateOf(monitorOf('a'), monitorOf('b', 'down'))).toBe('down');
@@ -108,7 +108,7 @@ describe('the files', () => {
   };
   const over = {
     ...{ id: 'rack', fromMs: NOW - 40 * DAY_MS, untilMs: NOW - 39 * DAY_MS, reason: 'New rack' },
-    // Who it was for then, whoever fits the selector now.
+    // The monitors that it covered then, whatever the selector matches now.
     ...{
       announcedAtMs: NOW - 50 * DAY_MS,
       selector: { monitors: ['web'] },
@@ -127,7 +127,7 @@ describe('the files', () => {
     NOW,
   );
   const site = siteOf(view, SITE);
-  // Of this page nothing is read from elsewhere but the script and the verifier.
+  // This page loads only the script and the verifier.
   const textOf = (path: string): string => site.get(path)!() as string;
   const json = (path: string): unknown => JSON.parse(textOf(path));
 
@@ -191,7 +191,7 @@ describe('the files', () => {
     }
   });
 
-  test('tell what changed and what people say of it, in every form', async () => {
+  test('show changes and public updates, in every format', async () => {
     const page = (await site.get(`incidents/${INCIDENT.id}.html`)!()) as string;
     const said = 'We know why &amp; mend it.\nNobody loses data.';
     const [opened, note, changed] = [
@@ -216,7 +216,7 @@ describe('the files', () => {
     }
   });
 
-  test('tell of maintenance that is over, and of whom it was for', () => {
+  test('show past maintenance and the monitors that it covered', () => {
     expect(textOf('history.html')).toMatch(
       /October 2026.*Maintenance: <bdi>New rack.*: <bdi>The api</s,
     );
@@ -286,7 +286,7 @@ describe('the files', () => {
       monitor: `service-${i % 50}`,
       openedAt: new Date(NOW - i * 14_400_000),
       resolvedAt: i < 50 ? null : new Date(NOW - i * 14_400_000 + 600_000),
-      // The first has gone on for long, and much was said of it.
+      // The first is long, with many updates.
       notes: Array.from({ length: i === 0 ? 60 : 1 }, (__, n) => ({
         ...{ ...INCIDENT.notes[0]!, id: `note-${n}`, note: `${n} ${'long '.repeat(200)}` },
       })),
@@ -345,7 +345,7 @@ describe('the files', () => {
       siteOf(pageView(open, parts, NOW), { ...SITE, evidence }),
       (path) => void faults.push(path),
     );
-    // What is worse than to wait is told to the operator, and the page goes on too.
+    // Other errors are reported to the operator, and the page is still written.
     expect(faults).toEqual([`evidence/${lost.id}.json`]);
     const exported = new Map(files.map(({ path, text }) => [path, text]));
     expect(exported.get('index.html')).toContain('Some systems are down');

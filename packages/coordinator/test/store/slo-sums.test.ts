@@ -55,14 +55,14 @@ const step = fc.record({
 const history = fc.record({
   steps: fc.array(step, { minLength: 30, maxLength: 90, size: 'max' }),
   looksAt: fc.array(fc.integer({ min: 1, max: 7 * 1_440 }), { minLength: 2, maxLength: 3 }),
-  /** Seconds from the beginning, for so long. */
+  /** The offset and the duration, in seconds. */
   excluded: fc.array(fc.tuple(fc.nat(7 * 86_400), fc.integer({ min: 1, max: 120_000 })), {
     maxLength: 3,
   }),
 });
 
 let made = 0;
-/** Of all windows: none of the figures was nothing all the time. */
+/** Totals over all windows, to prove that no figure was always zero. */
 const compared = { good: 0, bad: 0, slow: 0 };
 
 test('the same, whenever it is looked at and whatever is left out', async () => {
@@ -233,7 +233,7 @@ function bruteForce(seen: readonly Seen[], { level }: Objective, within: Within)
   const isBad = (verdict: Verdict) =>
     verdict === 'down' || (verdict !== 'up' && verdict !== 'unknown' && level[verdict] === 'bad');
   const known = seen.filter(({ atMs }) => atMs < nowMs);
-  // What stands after the last minute with a round is known when the next round is.
+  // The time after the last round is known only once the next round arrives.
   const rolled = known.filter(({ atMs }) => atMs < Math.floor((nowMs - 15_000) / MINUTE) * MINUTE);
   const last = Math.floor((rolled.at(-1)?.atMs ?? 0) / MINUTE) * MINUTE + MINUTE;
   const sums = { good: 0, bad: 0, badRounds: 0, fast: 0, slow: 0, slowRounds: 0 };

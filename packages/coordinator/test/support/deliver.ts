@@ -1,4 +1,4 @@
-/** `deliver` of a coordinator with a key of its own. */
+/** `deliver`, with a test key. */
 import { deliver as deliverWith } from '../../src/alerts/channels/registry.ts';
 import { vapidKeysOf } from '../../src/alerts/channels/vapid.ts';
 import { SecretBox } from '../../src/runtime/secret-box.ts';

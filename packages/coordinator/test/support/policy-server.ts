@@ -1,4 +1,4 @@
-/** Stands in for Open Policy Agent: real HTTP, answers as told, and faults. */
+/** A mock of Open Policy Agent: real HTTP, with scripted responses and faults. */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -14,7 +14,7 @@ export interface PolicyAnswer {
 }
 
 export interface PolicyServer {
-  /** Of the policy's document. */
+  /** The URL of the policy's document. */
   readonly url: string;
   readonly asked: readonly unknown[];
   /** What is answered from now on. */

@@ -31,7 +31,7 @@ export interface Provider<T extends ChannelType = ChannelType> {
   readonly secrets: readonly string[];
   readonly path: RegExp;
   readonly authorization?: string;
-  /** Of a request to this path. */
+  /** The schema of a request to this path. */
   readonly body: (path: string) => TSchema;
   readonly maxBytes: number;
   /** Has room for the summary and one link only. */

@@ -1,4 +1,4 @@
-/** A webhook receiver that misbehaves as a test tells it to. */
+/** A webhook receiver with scripted faults. */
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';

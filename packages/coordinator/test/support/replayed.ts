@@ -8,7 +8,7 @@ import type { Answer, ApiClient, Request } from './api-client.ts';
 export interface Sent {
   readonly path: string;
   readonly call: Request;
-  /** Of its body; undefined for one that has none. */
+  /** The body's schema; undefined without a body. */
   readonly schema: TSchema | undefined;
 }
 

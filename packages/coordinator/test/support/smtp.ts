@@ -26,7 +26,7 @@ export async function startSmtp(options: SMTPServerOptions = {}) {
   const server = new SMTPServer({
     key: identity.key,
     cert: identity.certificate,
-    // Whoever is still there when the test is over is sent away.
+    // Drop clients that are still connected when the test ends.
     closeTimeout: 100,
     onAuth: ({ username, password }, _session, done) => {
       if (username === 'tm' && password === PASSWORD) done(null, { user: 'tm' });

@@ -1,4 +1,4 @@
-/** What people do in the soak run, and a plain model of what `docs/alerts.md` promises for it. */
+/** User actions for the soak run, and a simple model of what `docs/alerts.md` specifies for them. */
 import fc from 'fast-check';
 
 export const MINUTE = 60_000;
@@ -76,7 +76,7 @@ export interface Team {
   silentUntilMs: number;
 }
 
-interface Told {
+interface Notified {
   readonly atMs: number;
 }
 
@@ -94,7 +94,7 @@ export class Modelled {
   isDown = false;
   /** Beginnings and ends of incidents since it was watched: from the third on it would be flapping. */
   turns = 0;
-  readonly #told = new Map<number, Told>();
+  readonly #notified = new Map<number, Notified>();
 
   /** For its first 10 s, while its dependency is down, and for two checks and 5 s after that. */
   #isInhibited(atMs: number): boolean {
@@ -110,17 +110,17 @@ export class Modelled {
       this.recoveredAtMs = 0;
     }
     if (!this.isDown) {
-      const all = [...this.#told.keys()];
-      this.#told.clear();
+      const all = [...this.#notified.keys()];
+      this.#notified.clear();
       return all.map((receiver) => [receiver, 'incident.resolved']);
     }
     const heldUntilMs = Math.max(this.silentUntilMs, this.maintainedUntilMs, team.silentUntilMs);
     if (atMs < heldUntilMs || this.#isInhibited(atMs)) return [];
     const named: Alerts = this.alerts ?? [[team.receiver, ROUTE_REMINDS_MINUTES]];
     return named.flatMap(([receiver, everyMinutes]): [number, string][] => {
-      const known = this.#told.get(receiver);
+      const known = this.#notified.get(receiver);
       if (known !== undefined && atMs - known.atMs < everyMinutes * MINUTE) return [];
-      this.#told.set(receiver, { atMs });
+      this.#notified.set(receiver, { atMs });
       return [[receiver, known === undefined ? 'incident.opened' : 'incident.reminder']];
     });
   }

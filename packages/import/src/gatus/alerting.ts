@@ -100,7 +100,7 @@ export function readAlerting(config: unknown, where: string, notes: Note[]): Ale
       }
       return [{ ...whole, channel }];
     });
-    return alerts.length === 0 ? { alerts: [] } : told(alerts, intervalMs);
+    return alerts.length === 0 ? { alerts: [] } : alertSettings(alerts, intervalMs);
   };
   return { channels, settingsOf };
 }
@@ -123,7 +123,7 @@ const idFor = (provider: string, group: string): string => slugOf(`${provider} $
 const WEEK_MS = 604_800_000;
 
 /** N failures in a row, an interval apart; alerts that want more of them come later. */
-function told(alerts: readonly Fields[], intervalMs: number): Fields {
+function alertSettings(alerts: readonly Fields[], intervalMs: number): Fields {
   const failuresOf = (alert: Fields) => numberOf(alert['failure-threshold']) || 3;
   const least = Math.min(...alerts.map(failuresOf));
   const successes = Math.min(...alerts.map((alert) => numberOf(alert['success-threshold']) || 2));

@@ -72,6 +72,6 @@ function bytesToKeep(
 ): number {
   if (needsContent(assertions) || http.captureBody === 'excerpt') return http.maxBodyBytes;
   if (http.captureBody === 'none') return 0;
-  const isTelling = investigates && status >= 400;
-  return isTelling || isJsonType(headers.get('content-type') ?? '') ? MAX_SHAPED_BYTES : 0;
+  const mayHaveClues = investigates && status >= 400;
+  return mayHaveClues || isJsonType(headers.get('content-type') ?? '') ? MAX_SHAPED_BYTES : 0;
 }

@@ -24,10 +24,10 @@ const HOLDERS: ReadonlySet<string> = new Set([
   ...['services', 'state', 'status', 'subsystems', 'value', 'data'],
 ]);
 /** Keys that hold an error description. */
-const TELLING =
+const ERROR_KEYS =
   /^(?:error|errors|message|msg|detail|reason|description|output|title|exception|cause)$/i;
 /** Keys that are true when healthy. */
-const WELL = /(?:^|[_.-])(?:ok|up|healthy|alive|ready|connected|available|reachable|success)$/i;
+const HEALTH_KEYS = /(?:^|[_.-])(?:ok|up|healthy|alive|ready|connected|available|reachable|success)$/i;
 const BAD =
   /^(?:down|fail(?:ed|ing|ure)?|error|critical|unhealthy|unavailable|unreachable|disconnected|offline|out[ _]of[ _]service|not[ _](?:ok|ready|connected)|nok|ko|dead|broken|refused|timed?[ _-]?out|overloaded|full)\b/i;
 
@@ -44,14 +44,14 @@ export function complaintsIn(json: unknown): Complaint[] {
       const isBad = entries.some(([key, one]) => isHolder(key) && saysBad(key, one));
       for (const [key, one] of entries) {
         // Another part of the whole may well be fine.
-        const isSame = typeof one !== 'object' || isHolder(key) || TELLING.test(key);
+        const isSame = typeof one !== 'object' || isHolder(key) || ERROR_KEYS.test(key);
         look(one, [...path, key], isSame && (isBad || isWrong));
       }
     } else {
       const key = path.at(-1) ?? '';
-      const isTold =
-        isWrong && TELLING.test(key) && typeof value === 'string' && value.trim() !== '';
-      if (isTold || saysBad(key, value)) found.push({ name: nameOf(path), says: String(value) });
+      const isComplaint =
+        isWrong && ERROR_KEYS.test(key) && typeof value === 'string' && value.trim() !== '';
+      if (isComplaint || saysBad(key, value)) found.push({ name: nameOf(path), says: String(value) });
     }
   };
   look(json, [], true);
@@ -61,8 +61,8 @@ export function complaintsIn(json: unknown): Complaint[] {
 const isHolder = (key: string): boolean => HOLDERS.has(key.toLowerCase());
 
 function saysBad(key: string, value: unknown): boolean {
-  if (value === false) return WELL.test(key);
-  return typeof value === 'string' && !TELLING.test(key) && BAD.test(value.trim());
+  if (value === false) return HEALTH_KEYS.test(key);
+  return typeof value === 'string' && !ERROR_KEYS.test(key) && BAD.test(value.trim());
 }
 
 /** `components.db.status` is `db`; what has no other name keeps its last. */

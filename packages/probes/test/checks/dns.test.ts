@@ -74,7 +74,7 @@ describe('dns', () => {
     });
   });
 
-  it('turns to TCP for a truncated answer, or when told to', async () => {
+  it('uses TCP for a truncated answer, or if configured', async () => {
     const server = await using(
       startDnsServer((_question, transport) =>
         transport === 'udp' ? { truncated: true } : { answers: [records['A']!] },

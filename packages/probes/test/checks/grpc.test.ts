@@ -100,7 +100,7 @@ describe('grpc', () => {
     ).toBe(expected);
   });
 
-  it('tells what a connection came to', async () => {
+  it('reports the outcome of a connection', async () => {
     const at = (port: number, withinMs = 2_000) =>
       probeAt({ type: 'grpc', host: '127.0.0.1', port, grpc: { tls: false } }, { withinMs });
     expect(wordFor(await at(await freePort()))).toBe('connect_refused');

@@ -1,4 +1,4 @@
-/** `journey`, against a shop of its own, with `curl` and its cookie jar beside it. */
+/** `journey` against a test shop, compared with `curl` and its cookie jar. */
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -158,7 +158,7 @@ describe('journey', () => {
     expect(cleaning).toHaveLength(expected.at(-1)?.includes('abstain') === true ? 1 : 0);
   });
 
-  it('reports no secret, saved value or cookie, however a server tells them back', async () => {
+  it('reports no secret, saved value or cookie, however a server echoes them', async () => {
     const echo: Answer = ({ body, cookie, authorization }, response) => {
       const text = `${body} ${cookie} ${authorization} ${encodeURIComponent(PASSWORD)}`;
       response.setHeader('x-echo', encodeURIComponent(`${authorization} ${cookie}`));

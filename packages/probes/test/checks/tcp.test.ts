@@ -51,7 +51,7 @@ describe('tcp', () => {
     expect(attempt.failure?.detail).toContain('500 go away');
   });
 
-  it('tells silence and a close from a wrong answer', async () => {
+  it('distinguishes silence and a close from a wrong reply', async () => {
     const tcp = { script: [{ expect: 'x' }] };
     const silent = await using(startRawTarget(() => undefined));
     expect(

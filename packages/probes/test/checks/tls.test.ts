@@ -31,7 +31,7 @@ describe('tls', () => {
     });
   });
 
-  it('checks the name it is told to', async () => {
+  it('checks the configured name', async () => {
     const other = makeCertificate({ commonName: 'x', names: ['service.test'], issuer: authority });
     const target = await using(startTlsTarget(other));
     const named = {
@@ -96,7 +96,7 @@ describe('tls', () => {
     );
   });
 
-  it('trusts what it is told to, a root or not', async () => {
+  it('trusts a configured certificate, root or not', async () => {
     const { intermediate, own } = makePublicKeyInfrastructure();
     const { port } = await serving([own]);
     expect(wordFor(await at(port, { ca: intermediate.certificate }))).toBe('up');
@@ -158,7 +158,7 @@ describe('tls', () => {
     }
   });
 
-  it('opens servers of before TLS 1.2 only where it is told to, and says how', async () => {
+  it('connects below TLS 1.2 only if configured, and says how', async () => {
     const old = {
       minVersion: 'TLSv1',
       maxVersion: 'TLSv1.1',

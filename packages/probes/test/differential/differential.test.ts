@@ -1,5 +1,5 @@
 /**
- * The probe and the clients that people use come to the same verdict, whatever a server says.
+ * The probe and common clients reach the same verdict, whatever a server says.
  *
  * `TM_DIFFERENTIAL=10000` makes as many behaviours, and `TM_DIFFERENTIAL_SEED=7` other ones.
  */

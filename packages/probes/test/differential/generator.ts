@@ -11,7 +11,7 @@
  */
 export interface Generator {
   readonly name: string;
-  /** Of all behaviours. */
+  /** Its share of all behaviours. */
   readonly share: number;
   /** Makes `count` behaviours: the same ones for the same seed. */
   readonly compare: (seed: number, count: number) => Promise<readonly Comparison[]>;
@@ -24,7 +24,7 @@ export interface Comparison {
   readonly ours: object;
   /** By the name of the client. */
   readonly theirs: Readonly<Record<string, object>>;
-  /** For whoever looks into a disagreement: what the server said, and what the clients did. */
+  /** For debugging a disagreement: what the server sent, and what the clients did. */
   readonly notes: string;
 }
 

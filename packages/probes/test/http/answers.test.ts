@@ -115,10 +115,10 @@ describe('content that no assertion looks at', () => {
     expect(wordFor(await probeBytes(endless, judged, { withinMs: 300 }))).toBe('read_timeout');
   });
 
-  it('must arrive whole where its length was promised', async () => {
+  it('must be complete if its length was declared', async () => {
     const cut = `${OK}content-length: 9\r\n\r\nabc`;
     expect(wordFor(await probeBytes(cut))).toBe('read_reset');
-    // Some servers promise the length that it has when it is decompressed.
+    // Some servers declare the decompressed length.
     const packed = gzipSync('x'.repeat(500));
     const lines = ['Content-Encoding: gzip', 'Content-Length: 500'];
     expect(wordFor(await probeBytes(answer(lines, packed)))).toBe('up');

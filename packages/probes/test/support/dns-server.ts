@@ -1,4 +1,4 @@
-/** A name server on loopback that answers what a test tells it to, over UDP and TCP. */
+/** A scripted name server on loopback, over UDP and TCP. */
 import { createSocket, type RemoteInfo } from 'node:dgram';
 import net from 'node:net';
 import {

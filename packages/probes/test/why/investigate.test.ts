@@ -1,4 +1,4 @@
-/** What is looked for after a vote: names, by name servers on loopback, and paths, in a network of their own. */
+/** Investigations after a vote: DNS against loopback servers, and paths in a network namespace. */
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
@@ -75,7 +75,7 @@ test.each<[what: string, zone: Zone, found: object]>([
     { unchecked: { answers: [a('203.0.113.8')] } },
     { unchecked: ['203.0.113.8'] },
   ],
-  // Nobody asks them, and so nobody calls them silent.
+  // They are not queried, so they are not reported as silent.
   ['servers where no agent may look', { servers: '10.0.0.1' }, { authority: [], servers: [] }],
 ])('%s', async (_what, zone, found) => {
   expect((await namesOf(zone)).values).toMatchObject(found);

@@ -12,7 +12,7 @@ type Objective = GateDecision['facts']['objectives'][number];
 
 const PPM_PER_PERCENT = 10_000;
 const MILLI = 1_000;
-const NAMES_TOLD = 5;
+const MAX_NAMES_LISTED = 5;
 
 export function gateFacts({ facts, thresholds }: Known): Fact[] {
   const { service, stage, version, monitors, incidents, objectives } = facts;
@@ -58,9 +58,9 @@ const disabledOf = ({ disabledMonitors }: GateDecision['facts']): string =>
 
 function named(all: readonly string[]): string {
   if (all.length === 0) return 'none';
-  const told = all.slice(0, NAMES_TOLD).join(', ');
-  const more = all.length > NAMES_TOLD ? ` and ${all.length - NAMES_TOLD} more` : '';
-  return `${all.length}: ${told}${more}`;
+  const listed = all.slice(0, MAX_NAMES_LISTED).join(', ');
+  const more = all.length > MAX_NAMES_LISTED ? ` and ${all.length - MAX_NAMES_LISTED} more` : '';
+  return `${all.length}: ${listed}${more}`;
 }
 
 function ofEach(
@@ -69,12 +69,12 @@ function ofEach(
   threshold: string,
 ): string {
   if (objectives.length === 0) return 'no objective';
-  const told = objectives.slice(0, NAMES_TOLD).map((objective) => {
+  const listed = objectives.slice(0, MAX_NAMES_LISTED).map((objective) => {
     const { objective: name, sli } = objective;
     return `${name}${sli === 'latency' ? ' (latency)' : ''} ${say(objective)}`;
   });
-  const more = objectives.length > NAMES_TOLD ? ` and ${objectives.length - NAMES_TOLD} more` : '';
-  return told.join(', ') + more + threshold;
+  const more = objectives.length > MAX_NAMES_LISTED ? ` and ${objectives.length - MAX_NAMES_LISTED} more` : '';
+  return listed.join(', ') + more + threshold;
 }
 
 const budgetOf = ({ budgetLeftPpm }: Objective): string =>

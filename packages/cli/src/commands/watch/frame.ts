@@ -28,7 +28,7 @@ export function frameOf(
 ): string[] {
   const all = [...board.values()];
   const room = Math.max(1, rows - 3);
-  const shown = all.length <= room ? all : mostTelling(all, room - 1);
+  const shown = all.length <= room ? all : mostRelevant(all, room - 1);
   const left = all.length - shown.length;
   const widths = {
     monitor: Math.max(7, ...shown.map(({ monitor }) => monitor.length)),
@@ -44,7 +44,7 @@ export function frameOf(
 }
 
 /** Where not all can be shown, those that are not plainly up come first. */
-function mostTelling(all: readonly Row[], count: number): Row[] {
+function mostRelevant(all: readonly Row[], count: number): Row[] {
   const isCalm = ({ verdict, incident }: Row) => verdict === 'up' && incident === null;
   const chosen = new Set(
     all.toSorted((a, b) => Number(isCalm(a)) - Number(isCalm(b))).slice(0, count),

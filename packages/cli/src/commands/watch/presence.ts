@@ -11,7 +11,7 @@ export class Presence {
   #lastWordAtMs: number;
   #reason: string | null = null;
   #isOpen = false;
-  #told: 'live' | 'silent' = 'live';
+  #reported: 'live' | 'silent' = 'live';
 
   constructor(nowMs: number) {
     this.#lastWordAtMs = nowMs;
@@ -32,8 +32,8 @@ export class Presence {
   /** What has changed since it was asked last, for lines that stay; null when nothing has. */
   news(nowMs: number): string | null {
     const now = this.#isSilent(nowMs) ? 'silent' : 'live';
-    if (now === this.#told) return null;
-    this.#told = now;
+    if (now === this.#reported) return null;
+    this.#reported = now;
     return now === 'silent' ? this.#silence(nowMs) : 'connected again';
   }
 

@@ -69,11 +69,11 @@ export async function watch(
   if (options.json !== true && stdoutIsTerminal) {
     const live = new LiveBoard(first, async (before) => readBoard(await locate(), names, before));
     await redraw(notices, live, context);
-  } else await tell(notices, new Set(names), options.json === true, context);
+  } else await printEvents(notices, new Set(names), options.json === true, context);
 }
 
 /** One line for each event. */
-async function tell(
+async function printEvents(
   notices: AsyncIterable<Notice>,
   wanted: ReadonlySet<string>,
   asJson: boolean,

@@ -131,11 +131,11 @@ function mailOf({ id, payload, createdAt }: Message, { from, to }: OpenedChannel
  * (greylisting, a full disk) is enough to retry soon.
  */
 function retryOf(errors: readonly unknown[]): 'soon' | 'slowly' {
-  const isForGood = errors.every((error) => {
+  const isPermanent = errors.every((error) => {
     const status = (error as { responseCode?: unknown }).responseCode;
     return typeof status === 'number' && status >= 500 && status < 600;
   });
-  return isForGood ? 'slowly' : 'soon';
+  return isPermanent ? 'slowly' : 'soon';
 }
 
 function wordsOf(error: unknown): string {

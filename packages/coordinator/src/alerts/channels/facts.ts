@@ -50,9 +50,9 @@ export function markOf({ alert, severity }: Story): string {
 /** Limits the number of lines. If facts are cut, the last line says how many, and where to find them. */
 export function factsWithin({ facts, unnamed, links }: Story, max = Infinity): readonly Fact[] {
   if (unnamed === 0 && facts.length <= max) return facts;
-  const told = facts.slice(0, max - 1);
+  const listed = facts.slice(0, max - 1);
   const where = links.length === 0 ? '' : `: see the ${links[0]?.label.toLowerCase()}`;
-  return [...told, fact('And', `${facts.length - told.length + unnamed} more${where}`)];
+  return [...listed, fact('And', `${facts.length - listed.length + unnamed} more${where}`)];
 }
 
 export function commonOf(

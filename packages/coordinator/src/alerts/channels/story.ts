@@ -129,7 +129,7 @@ function ofFlapping(message: OlderFlapping): Story {
   };
 }
 
-const MAX_TOLD = 20;
+const MAX_LISTED = 20;
 
 /** One line per alert, up to a readable number. */
 function ofGroup(message: GroupMessage): Story {
@@ -141,8 +141,8 @@ function ofGroup(message: GroupMessage): Story {
   );
   return {
     ...commonOf({ ...message, since: stories[0]?.since ?? message.at }, open.length === 0),
-    facts: stories.slice(0, MAX_TOLD).map((story) => fact(markOf(story), story.title)),
-    unnamed: Math.max(0, stories.length - MAX_TOLD),
+    facts: stories.slice(0, MAX_LISTED).map((story) => fact(markOf(story), story.title)),
+    unnamed: Math.max(0, stories.length - MAX_LISTED),
     links: placesOf(stories),
     severity: worst,
     keys: stories.flatMap(({ keys }) => keys),

@@ -32,7 +32,7 @@ export interface TrustKeeperParts {
   /** Nothing is kept of agents that are not the network's. */
   readonly keyRings: Pick<KeyRings, 'ring'>;
   /** Called when there is a message to send. */
-  readonly onTold: () => void;
+  readonly onQueued: () => void;
   readonly log: Logger;
 }
 
@@ -78,7 +78,7 @@ export class TrustKeeper {
   }
 
   async #writeWaiting(): Promise<void> {
-    const { database, keyRings, onTold, log } = this.#parts;
+    const { database, keyRings, onQueued, log } = this.#parts;
     const { ring } = keyRings;
     const seen = this.#waiting.filter(({ agent }) => agent !== PUSH.agent && ring.hasAgent(agent));
     this.#waiting = [];
@@ -87,7 +87,7 @@ export class TrustKeeper {
       const flagged = await database.transaction((tx) => this.#add(tx, seen));
       if (flagged.length === 0) return;
       log.warn({ agents: flagged.map(({ agent }) => agent) }, 'agents vote against the quorum');
-      onTold();
+      onQueued();
     } catch (error) {
       log.warn({ err: error }, 'scores of agents are not written yet');
       // What the database will never take is not tried again.

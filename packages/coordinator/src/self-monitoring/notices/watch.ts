@@ -44,7 +44,7 @@ export interface NoticeWatchParts extends TroubleParts, DirectParts {
   readonly database: Database;
   readonly clock: Clock;
   /** Called when there is a message to send. */
-  readonly onTold: () => void;
+  readonly onQueued: () => void;
 }
 
 export class NoticeWatch implements Duty {
@@ -128,7 +128,7 @@ export class NoticeWatch implements Duty {
   }
 
   async #check(nowMs: number): Promise<void> {
-    const { database, onTold, log } = this.#parts;
+    const { database, onQueued, log } = this.#parts;
     this.#direct.channels = await selectSealedChannels(database);
     const stored = await selectFailing(database);
     const { count } = await selectUnknown(database);
@@ -145,7 +145,7 @@ export class NoticeWatch implements Duty {
       return this.#commit(tx, troubles, nowMs);
     });
     this.#direct.reset();
-    if (outage !== null || messages.length > 0) onTold();
+    if (outage !== null || messages.length > 0) onQueued();
     for (const { type, links: _links, ...facts } of messages) {
       log[type === 'monitoring.recovered' ? 'info' : 'warn'](facts, type.replace('.', ' '));
     }
@@ -166,14 +166,14 @@ export class NoticeWatch implements Duty {
 
   /** Notifies that the database is reachable again, if its outage was notified. Never rejects. */
   async #notifyRecovery(): Promise<void> {
-    const { database, clock, onTold, log } = this.#parts;
+    const { database, clock, onQueued, log } = this.#parts;
     const outage = this.#direct.notified;
     if (outage === null) return;
     try {
       await this.#exclusively(async () => {
         await database.transaction((tx) => this.#recordOutage(tx, outage, clock()));
         this.#direct.reset();
-        onTold();
+        onQueued();
       });
     } catch (error) {
       log.warn({ err: error }, "cannot queue the notification of the database's recovery yet");

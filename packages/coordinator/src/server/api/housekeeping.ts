@@ -8,7 +8,7 @@ import { pruneIdempotency } from './idempotency-table.ts';
 import { pruneNotices } from '../../self-monitoring/notices/notices-table.ts';
 import { pruneSessions, pruneSignInCodes } from './access/sessions-table.ts';
 import type { ApiContext } from './context.ts';
-import { tellOfLostAgents } from './routes/events/agent-watch.ts';
+import { emitLostAgents } from './routes/events/agent-watch.ts';
 
 const PRUNE_EVERY_MS = 60_000;
 const EVENT_HOURS = 1;
@@ -37,7 +37,7 @@ export function keepHouse(app: FastifyInstance, { database, clock, log }: ApiCon
   }, PRUNE_EVERY_MS);
   const watching = setInterval(() => {
     if (clock() - startedAt < WATCH_AFTER_MS) return;
-    attempt(() => tellOfLostAgents(database, clock));
+    attempt(() => emitLostAgents(database, clock));
   }, WATCH_EVERY_MS);
   app.addHook('onClose', () => {
     clearInterval(pruning);

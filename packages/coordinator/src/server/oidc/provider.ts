@@ -109,8 +109,8 @@ export class OidcProvider {
       });
       const claims = tokens.claims();
       if (claims === undefined) throw new TypeError('the answer has no ID token');
-      const told = await userInfo(library, configuration, tokens.access_token, claims.sub);
-      return { issuer: claims.iss, subject: claims.sub, claims: mergeClaims(claims, told) };
+      const extraClaims = await userInfo(library, configuration, tokens.access_token, claims.sub);
+      return { issuer: claims.iss, subject: claims.sub, claims: mergeClaims(claims, extraClaims) };
     } catch (error) {
       throw this.#problemOf(error, library);
     }
@@ -222,9 +222,9 @@ function isClientRefused(error: unknown, library: Library): boolean {
 
 /** Without the answers themselves: tokens could be in them. */
 function reasonOf(error: unknown): Readonly<Record<string, unknown>> {
-  const { message, code, error: told, error_description: words, cause } = error as ErrorLike;
+  const { message, code, error: extraClaims, error_description: words, cause } = error as ErrorLike;
   const because = cause instanceof Error ? cause.message : undefined;
-  return { reason: message, code, told, words, because };
+  return { reason: message, code, told: extraClaims, words, because };
 }
 
 interface ErrorLike {

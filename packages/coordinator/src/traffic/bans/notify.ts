@@ -2,14 +2,14 @@
 import { SERVICE_LABEL, formatDuration, type TrafficBanResource } from '@trustmonitor/protocol';
 import { insertAlertEvents, isAlertOpen } from '../../alerts/alerts-table.ts';
 import { anomalyKey } from '../../alerts/facts.ts';
-import { trafficEvent, type TellingParts } from '../alerts.ts';
+import { trafficEvent, type NotifyParts } from '../alerts.ts';
 import { selectAlerting } from '../traffic-table.ts';
 import { markNotified, selectNotifiedBans } from './bans-table.ts';
 
 const QUIET_MS = 15 * 60_000;
 const MAX_NAMED = 10;
 
-export function notifyOfBans(parts: TellingParts): Promise<void> {
+export function notifyOfBans(parts: NotifyParts): Promise<void> {
   const { database, nowMs } = parts;
   return database.transaction(async (tx) => {
     const changed = await markNotified(tx, new Date(nowMs));

@@ -31,11 +31,11 @@ export async function startApprise(): Promise<{ url: string; inbox: string[] }> 
     if (targets === undefined) return { status: 204 };
     const log = targets.map(notify);
     const isAll = log.every(([level]) => level === 'INFO');
-    const told = log.filter(
+    const notified = log.filter(
       ([level]) => level !== 'INFO' || headers['x-apprise-log-level'] === 'INFO',
     );
     const error = isAll ? null : 'One or more notifications could not be sent';
-    return { status: isAll ? 200 : 424, body: { error, details: told } };
+    return { status: isAll ? 200 : 424, body: { error, details: notified } };
   });
   return { url, inbox };
 }

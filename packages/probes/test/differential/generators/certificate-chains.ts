@@ -39,7 +39,7 @@ interface Chain {
 
 type Oddity = (draft: Draft, host: string) => void;
 
-/** Of each group a chain has one at most. */
+/** A chain has at most one from each group. */
 const ODDITIES: readonly Readonly<Record<string, Oddity>>[] = [
   {
     'a wildcard': (draft, host) => (draft.own.names = [host.replace(/^[^.]+/, '*')]),

@@ -36,7 +36,7 @@ const ODDITIES: Readonly<Record<string, Oddity>> = {
   'too long for UDP': (reply, { transport }) => (transport === 'udp' ? { truncated: true } : reply),
   'an alias': (reply, { name }) => {
     const answers = reply.answers!;
-    // Who asks for the alias itself is told no more.
+    // A query for the alias itself is not followed further.
     if (answers.some(({ type }) => type === 'CNAME')) return reply;
     const real = answers.map((answer) => ({ ...answer, name: 'real.test' }));
     return { answers: [{ name, type: 'CNAME', data: 'real.test' }, ...real] };

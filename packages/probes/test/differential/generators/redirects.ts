@@ -6,7 +6,7 @@ import { probeAt } from '../../support/probing.ts';
 import { askCurl } from '../curl.ts';
 import { type Comparison, type Generator, Random } from '../generator.ts';
 
-/** Names of its own for each behaviour: the cookies of a curl process are for all its requests. */
+/** Separate names per behaviour, since one curl process shares cookies between requests. */
 interface Place {
   readonly home: string;
   readonly subdomain: string;

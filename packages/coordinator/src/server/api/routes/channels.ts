@@ -20,7 +20,7 @@ import {
   deleteChannel,
   selectChannel,
   selectChannelPage,
-  selectMonitorsTelling,
+  selectMonitorsNotifying,
   type StoredChannel,
 } from '../../../store/channels.ts';
 import type { Queryable } from '../../../store/database.ts';
@@ -156,7 +156,7 @@ function deleteRoute(instance: FastifyInstance, { database }: ApiContext): void 
         await lockById(tx, 'channel', id);
         const stored = await requireChannel(tx, id);
         requireUnchanged(headers, etagOf(stored), id);
-        await requireUntold(tx, id);
+        await requireUnused(tx, id);
         await deleteChannel(tx, id);
         const before = digestOfChannel(stored);
         await insertAudit(tx, { actor, action: 'channel.deleted', subject: id, before });
@@ -194,14 +194,14 @@ function shown(channel: Channel, token: StoredToken | null): Channel {
 }
 
 /** A monitor that refers to a deleted channel would silently lose its notifications. */
-async function requireUntold(tx: Queryable, id: string): Promise<void> {
+async function requireUnused(tx: Queryable, id: string): Promise<void> {
   const routing = channelsOf((await selectRouting(tx)) ?? {});
   if (routing.some(({ channel }) => channel === id)) {
     throw new TrustMonitorError('channel.busy', `the routing names ${id}`, {
       hint: 'Take the channel out of it first: PUT /v1/routing.',
     });
   }
-  const monitors = await selectMonitorsTelling(tx, id, 5);
+  const monitors = await selectMonitorsNotifying(tx, id, 5);
   if (monitors.length === 0) return;
   throw new TrustMonitorError('channel.busy', `${monitors.join(', ')} would tell nobody any more`, {
     hint: 'Take the channel out of their alerts first.',

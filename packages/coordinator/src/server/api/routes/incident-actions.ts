@@ -79,8 +79,8 @@ function noteRoutes(instance: FastifyInstance, { database, settings }: ApiContex
       const isAgain = added === null && (await hasAckLapsed(tx, incident));
       if (isAgain) await audit(tx, addition);
       if (stored.resolvedAtMs === null && (added !== null || isAgain)) {
-        const told = added ?? { actor: actor.name, at: new Date(), note };
-        await tellOfAck(tx, stored, told, settings.publicUrl);
+        const acknowledgement = added ?? { actor: actor.name, at: new Date(), note };
+        await notifyOfAck(tx, stored, acknowledgement, settings.publicUrl);
       }
       if (added !== null) await showListeners(tx, stored, added);
       return added ?? firstAck(await selectAcks(tx, [incident]), incident);
@@ -174,7 +174,7 @@ async function audit(
 }
 
 /** Stops reminders and escalation, and informs the channels already notified. */
-async function tellOfAck(
+async function notifyOfAck(
   tx: Queryable,
   incident: StoredIncident,
   ack: Pick<IncidentNote, 'actor' | 'at' | 'note'>,

@@ -201,8 +201,8 @@ export function regionsOf(context: ApiContext, standing: Standing): RegionResour
 }
 
 function showLocation(region: string, { locations }: Standing): RegionResource['location'] {
-  const told = locations.get(region);
-  if (told !== undefined) return { ...told, source: 'set' };
+  const configured = locations.get(region);
+  if (configured !== undefined) return { ...configured, source: 'set' };
   const named = placeNamed(region);
   return named === null ? null : { ...named, source: 'name' };
 }

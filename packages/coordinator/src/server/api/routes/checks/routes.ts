@@ -60,7 +60,7 @@ export function checkRoutes(instance: FastifyInstance, context: ApiContext): voi
       stream.onClose(() => abort.abort());
       stream.endWith(request.permission);
       const isSse = headers.accept?.includes(SSE) === true;
-      const tell = (event: CheckEvent): boolean =>
+      const emit = (event: CheckEvent): boolean =>
         stream.write(
           isSse ? sseEvent(event.type, event) : `${JSON.stringify(asReleased(request, event))}\n`,
         );
@@ -74,7 +74,7 @@ export function checkRoutes(instance: FastifyInstance, context: ApiContext): voi
         leave();
         throw error;
       }
-      void new CheckRun(check, context, tell)
+      void new CheckRun(check, context, emit)
         .run(abort.signal)
         .catch((error: unknown) => context.log.warn({ err: error }, 'a check was broken off'))
         .finally(() => {

@@ -53,7 +53,7 @@ export interface OneOffCheck extends PreparedMonitor {
 export class CheckRun {
   readonly #check: OneOffCheck;
   readonly #parts: CheckParts;
-  readonly #tell: (event: CheckEvent) => void;
+  readonly #emit: (event: CheckEvent) => void;
   readonly #digest: string;
   readonly #shard: number;
   readonly #heard = new Set<string>();
@@ -61,10 +61,10 @@ export class CheckRun {
   readonly #startedAt: number;
   #done: () => void = () => undefined;
 
-  constructor(check: OneOffCheck, parts: CheckParts, tell: (event: CheckEvent) => void) {
+  constructor(check: OneOffCheck, parts: CheckParts, emit: (event: CheckEvent) => void) {
     this.#check = check;
     this.#parts = parts;
-    this.#tell = tell;
+    this.#emit = emit;
     this.#digest = checkDigest(check.definition.check);
     this.#shard = fnv1a(check.id) % SHARD_COUNT;
     this.#startedAt = parts.clock();
@@ -78,7 +78,7 @@ export class CheckRun {
     );
     const timer = setTimeout(() => this.#done(), timeoutMs + SETTLE_MS);
     try {
-      this.#tell(this.#started());
+      this.#emit(this.#started());
       const finished = new Promise<void>((resolve) => (this.#done = resolve));
       signal.addEventListener('abort', () => this.#done());
       for (const job of this.#jobs()) this.#send(job);
@@ -165,20 +165,20 @@ export class CheckRun {
       const slow = vote === 'up' && isSlow(result, definition.check);
       this.#votes.set(region, { region, agent, vote, slow });
     }
-    this.#tell({ type: 'check.result', id, region, agent, vote, result });
+    this.#emit({ type: 'check.result', id, region, agent, vote, result });
   }
 
   #close(): void {
     const { id, members } = this.#check;
     for (const { region } of members) {
-      if (!this.#votes.has(region)) this.#tell({ type: 'check.silent', id, region });
+      if (!this.#votes.has(region)) this.#emit({ type: 'check.silent', id, region });
     }
     const votes = [...this.#votes.values()];
     const required = this.#required;
     const verdict = decideRound(members, votes, required, { final: true });
     const regions = (vote: string): string[] =>
       votes.filter((cast) => cast.vote === vote).map(({ region }) => region);
-    this.#tell({
+    this.#emit({
       type: 'check.verdict',
       id,
       at: formatTimestamp(this.#parts.clock()),

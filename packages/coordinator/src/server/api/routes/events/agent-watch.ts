@@ -6,7 +6,7 @@ import { markAgentsLost } from '../../../../store/agents.ts';
 import type { Database } from '../../../../store/database.ts';
 import { insertEvents } from '../../../../store/events.ts';
 
-export async function tellOfLostAgents(database: Database, clock: Clock): Promise<void> {
+export async function emitLostAgents(database: Database, clock: Clock): Promise<void> {
   const now = clock();
   await database.transaction(async (tx) => {
     const lost = await markAgentsLost(tx, new Date(now - LOST_IN_DATABASE_AFTER_MS));

@@ -82,10 +82,10 @@ export class EventFeed {
       const rows = await selectEvents(this.#database, from, ROWS_PER_LOOK);
       isMore = rows.length === ROWS_PER_LOOK;
       const after = (rows.at(-1)?.seq ?? 0) + 1;
-      for (const [tell, next] of this.#listeners) {
+      for (const [emit, next] of this.#listeners) {
         if (after <= next) continue;
-        this.#listeners.set(tell, after);
-        tell(rows.filter(({ seq }) => seq >= next).flatMap(number));
+        this.#listeners.set(emit, after);
+        emit(rows.filter(({ seq }) => seq >= next).flatMap(number));
       }
     } catch (error) {
       this.#log.warn({ err: error }, 'events cannot be read');

@@ -7,9 +7,9 @@ import type { OutStream } from '../../stream.ts';
 
 export type ApplyStep = Extract<ApplyEvent, { type: 'apply.progress' }>['step'];
 
-export async function tellOf(
+export async function streamProgress(
   stream: OutStream,
-  apply: (tell: (step: ApplyStep, done: number) => void) => Promise<PlanResult>,
+  apply: (emit: (step: ApplyStep, done: number) => void) => Promise<PlanResult>,
   { log }: Pick<ApiContext, 'log'>,
 ): Promise<void> {
   const say = (event: ApplyEvent): boolean => stream.write(`${JSON.stringify(event)}\n`);

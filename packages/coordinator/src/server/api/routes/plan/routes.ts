@@ -31,7 +31,7 @@ import { OutStream } from '../../stream.ts';
 import { requireNamedChannels, writeRouting } from '../routing.ts';
 import { readPlans } from './body.ts';
 import { faultsOf, preparePlan, prepareWindows } from './prepare.ts';
-import { tellOf, type ApplyStep } from './progress.ts';
+import { streamProgress, type ApplyStep } from './progress.ts';
 
 const tags = ['monitors as code'];
 
@@ -102,7 +102,7 @@ export function planRoutes(instance: FastifyInstance, context: ApiContext): void
         return applyPlan(request, context, () => undefined);
       }
       const stream = new OutStream();
-      void tellOf(stream, (tell) => applyPlan(request, context, tell), context);
+      void streamProgress(stream, (emit) => applyPlan(request, context, emit), context);
       return stream.send(reply, NDJSON);
     },
   );
@@ -128,7 +128,7 @@ async function applyPlan(
   const { changes, ...others } = await changeSigned(context, actor, async (tx, change) => {
     await (body.routing === undefined ? shareLock : lock)(tx, 'telling');
     await applyChannels(tx, body.channels ?? [], secretBox, actor);
-    requireTold(body, plan, slos ?? [], await selectChannels(tx));
+    requireAlertChannels(body, plan, slos ?? [], await selectChannels(tx));
     if (body.routing !== undefined) await writeRouting(tx, completeRouting(body.routing), actor);
     const changes = await applyChanges(tx, plan, secretBox, change, (done) => {
       request.permission?.signal.throwIfAborted();
@@ -149,7 +149,7 @@ async function applyPlan(
 }
 
 /** Channels that were there when the plan was prepared may be gone; from here on none can go. */
-function requireTold(
+function requireAlertChannels(
   { routing }: PlanInput,
   { monitors }: PreparedPlan,
   slos: readonly Slo[],

@@ -23,7 +23,7 @@ const PHRASES: readonly (readonly [subject: string, phrase: RegExp])[] = [
   ['a rate limit', /\btoo many requests\b|rate limit(?:ed| exceeded)/i],
 ];
 
-export const blameTellingText = namedByRegions((scene, witness) => {
+export const blameErrorText = namedByRegions((scene, witness) => {
   const page = findingOf(scene, witness, 'http_page') ?? findingOf(scene, witness, 'http_says');
   if (page === null) return undefined;
   const { title = [], lines = [], fields = [] } = page.values;

@@ -13,17 +13,17 @@ import { inFull, spentOf } from './status.ts';
 const SEEN_AFTER_MS = 180_000;
 
 /** Call in the transaction that stores the alerts' state. Returns the number of events. */
-export async function tellOfBurns(
+export async function notifyOfBurns(
   tx: Queryable,
   changes: readonly BurnChange[],
   { nowMs, apiUrl }: { readonly nowMs: number; readonly apiUrl: string },
 ): Promise<number> {
-  const told = changes.filter(({ step }) => step.news !== null);
-  if (told.length === 0) return 0;
-  const objectives = new Set(told.flatMap(({ objective }) => objective ?? []));
+  const notified = changes.filter(({ step }) => step.news !== null);
+  if (notified.length === 0) return 0;
+  const objectives = new Set(notified.flatMap(({ objective }) => objective ?? []));
   const options = { nowMs, withBudgets: true };
   const measurement = await measure(tx, [...objectives].map(inFull), options);
-  const events = told.flatMap((change): NewAlertEvent[] => {
+  const events = notified.flatMap((change): NewAlertEvent[] => {
     const { objective, sli, step } = change;
     if (step.news === null) return [];
     const spent = objective === null ? null : spentOf(objective, sli, measurement);
