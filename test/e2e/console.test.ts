@@ -121,7 +121,7 @@ describe('the console', async () => {
       await visit.goto(`${api.url}/regions`);
       await visit.getByRole('link', { name: 'Sign in with Acme' }).click();
       await visit.getByRole('heading', { name: heading }).waitFor();
-      if (heading === 'Sign in') await visit.getByText('nobody has let you in here').waitFor();
+      if (heading === 'Sign in') await visit.getByText('but have no access here').waitFor();
       await own.close();
     }
   });

@@ -40,7 +40,7 @@ export function requireRuns(
   throw refused(`${pointer}/cron`, `"${cron}" never comes`, CRON_HINT);
 }
 
-const ZONE_HINT = 'Write a name of the IANA data base, as in Europe/Berlin, or UTC.';
+const ZONE_HINT = 'Use an IANA time zone, such as Europe/Berlin, or UTC.';
 export const CRON_HINT = 'Five fields, as in "0 3 * * 0": Sundays at three.';
 
 export function refused(

@@ -69,7 +69,7 @@ export const BAD_FILES: readonly [name: string, text: string, said: readonly str
   [
     'an alias without its anchor',
     `${SHOP}    regions: *r\n`,
-    ['m.yaml:5:14 monitors[0].regions: no anchor &r stands before the alias *r'],
+    ['m.yaml:5:14 monitors[0].regions: no anchor &r is defined before the alias *r'],
   ],
   [
     'a merge key',

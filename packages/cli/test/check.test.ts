@@ -187,6 +187,6 @@ describe('check', () => {
   test('is not up when the stream ends before the verdict', async () => {
     const { code, stderr } = await check(['https://shop.example/'], UP.slice(0, 3));
     expect(code).toBe(EXIT.unreachable);
-    expect(stderr).toContain('broken off before its verdict');
+    expect(stderr).toContain('interrupted before its verdict');
   });
 });

@@ -122,7 +122,7 @@ describe('the network', () => {
     [
       'a lost agent with a stand-in',
       { agents: [agent('eu-1', { state: 'lost' }), agent('eu-2')] },
-      /^warn agent eu-1: nothing heard since .*stand in/,
+      /^warn agent eu-1: nothing heard since .*cover for it/,
     ],
     [
       'a region that is lost',
@@ -250,7 +250,7 @@ describe('the command', () => {
     const ran = await ask(answers(SYSTEM));
     expect(ran).toMatchObject({ code: EXIT.ok, stderr: '' });
     expect(ran.stdout).toMatch(/^ok {4}api +http:\S+ answers for the network local in \d+ms\n/);
-    expect(ran.stdout).toMatch(/\nall is well\n$/);
+    expect(ran.stdout).toMatch(/\nno problems found\n$/);
     const json = JSON.parse((await ask(answers(SYSTEM), '--json')).stdout) as { level: string };
     expect(json.level).toBe('ok');
   });

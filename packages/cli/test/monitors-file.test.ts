@@ -68,7 +68,7 @@ describe('a bad file is refused with every fault at its place:', () => {
     const ten = (name: string) => `[${Array.from({ length: 10 }, () => `*${name}`).join(', ')}]`;
     const bomb = `a: &a [1]\nb: &b ${ten('a')}\nc: &c ${ten('b')}\nd: &d ${ten('c')}\ne: ${ten('d')}\n`;
     expect(await faultsOf(HEAD + bomb)).toEqual([
-      'm.yaml:1:1 aliases stand for more than 100 values; write them out',
+      'm.yaml:1:1 aliases expand to more than 100 values; write them out',
     ]);
   });
 

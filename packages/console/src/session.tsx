@@ -37,9 +37,9 @@ const FAILURES: Readonly<Record<string, string>> = {
     'The identity provider does not answer, or is not set up as this server expects. Sign in with a token, or try again later.',
   'oidc.expired':
     'The sign-in took too long, or began in another browser. Begin again: it has to end within ten minutes.',
-  'oidc.refused': 'The identity provider did not vouch for you. Try again.',
+  'oidc.refused': 'The identity provider refused the sign-in. Try again.',
   'oidc.unlisted':
-    'The identity provider knows you, but nobody has let you in here. The operator of this server can: by your verified e-mail address or by a group.',
+    'You signed in with the identity provider, but have no access here. Ask this server’s operator to add your verified email address or one of your groups.',
 };
 
 /** Why a sign-in with the identity provider came to nothing, once. */

@@ -79,7 +79,9 @@ test('events are notified with their messages, in order, and shown on their inci
   const router = routerOn(database);
   await insertAlertEvents(database, [eventOf(id), eventOf(id, 'resolved')]);
   await route(router);
-  expect(await notified()).toMatchObject([{ channel: 'ops', type: 'alerts.grouped', incident: id }]);
+  expect(await notified()).toMatchObject([
+    { channel: 'ops', type: 'alerts.grouped', incident: id },
+  ]);
   expect((await notified())[0]?.payload).toMatchObject({
     alerts: [eventOf(id).message, eventOf(id, 'resolved').message],
   });
@@ -258,7 +260,9 @@ test('an incident that opens in maintenance is notified only if it outlasts the 
   expect(await notified()).toEqual([]);
   nowMs = begin + 60_001;
   await route(router);
-  expect(await notified()).toMatchObject([{ channel: 'ops', type: 'incident.opened', incident: id }]);
+  expect(await notified()).toMatchObject([
+    { channel: 'ops', type: 'incident.opened', incident: id },
+  ]);
   await sql.rows('delete from maintenance_occurrence');
   nowMs = begin;
 });

@@ -10,7 +10,7 @@ await network.start();
 const { api, sql } = network;
 beforeEach(() => network.showLogsOnFailure());
 
-test('an incident shows each record\'s position in the log once it is cosigned', async () => {
+test("an incident shows each record's position in the log once it is cosigned", async () => {
   network.voteAll('broken', 'down');
   await api.create('broken');
   const { id } = await api.incidentOf('broken', 'open');

@@ -75,7 +75,9 @@ describe('an incident', () => {
     expect((await api.call('POST', `/v1/incidents/${id}/notes`, { body })).status).toBe(201);
     const { timeline } = await until('the message to arrive', async () => {
       const detail = await api.get<IncidentDetail>(`/v1/incidents/${id}`);
-      const notified = detail.timeline.filter((e) => e.type === 'notified' && e.state === 'delivered');
+      const notified = detail.timeline.filter(
+        (e) => e.type === 'notified' && e.state === 'delivered',
+      );
       return notified.length === 2 ? detail : null;
     });
     expect(timeline.map(({ type }) => type).toSorted()).toEqual([
@@ -206,7 +208,7 @@ describe('a channel', () => {
     expect((await api.call('DELETE', '/v1/channels/hook', { headers })).status).toBe(412);
   });
 
-  test('can be tested, and reports the receiver\'s response', async () => {
+  test("can be tested, and reports the receiver's response", async () => {
     await api.call('PUT', '/v1/channels/dead', { body: dead });
     const tested = (channel: string) =>
       api.call<DeliveryResource>('POST', `/v1/channels/${channel}/test`);

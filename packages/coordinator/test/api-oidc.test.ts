@@ -153,7 +153,7 @@ describe('sign-in is refused', () => {
     expect([browser.cookie(SESSION), browser.cookie(SIGN_IN)]).toEqual([null, null]);
   });
 
-  test('for another user\'s sign-in, planted by a page of another subdomain', async () => {
+  test("for another user's sign-in, planted by a page of another subdomain", async () => {
     const somebody = await onItsWay();
     const victim = browse();
     victim.setCookie('tm_sign_in', somebody.browser.cookie(SIGN_IN));

@@ -43,7 +43,7 @@ const makeToken = async (scopes: readonly string[]): Promise<CreatedToken> =>
   (await api.call<CreatedToken>('POST', '/v1/tokens', { body: { name: 'browser', scopes } })).body;
 
 describe('a session', () => {
-  test('has its token\'s scopes, and its name in the audit log', async () => {
+  test("has its token's scopes, and its name in the audit log", async () => {
     const made = await makeToken(['monitors:write']);
     const cookie = await signIn({ token: made.token });
     const who = await nobody.call<SessionResource>('GET', '/v1/session', { headers: { cookie } });

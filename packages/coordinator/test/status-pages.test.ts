@@ -118,7 +118,7 @@ describe('a page', () => {
     expect(verifier.headers.get('content-security-policy')).toBeNull();
   });
 
-  test('shows an incident\'s public updates, and no internal notes', async () => {
+  test("shows an incident's public updates, and no internal notes", async () => {
     const note = (body: object) => api.call('POST', `/v1/incidents/${incident}/notes`, { body });
     await note({ note: 'It was Eve who pulled the plug' });
     const { body } = await note({ note: 'We know why, and mend it', public: true });

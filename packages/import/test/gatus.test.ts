@@ -72,7 +72,7 @@ test('files of a folder belong together, and are read as Gatus reads them', () =
     /^endpoints\.yaml:3:5 1\.10: interval \$\{EVERY\} is no duration: it became 1m$/,
     /1\.10: "\[STATUS\] == \$\{CODE\}" was left out: it compares with a variable/,
     /Quiet: provider-override of its alert to slack was left out/,
-    /Quiet: tells nobody by signal: there is no such channel/,
+    /Quiet: does not notify by signal: there is no such channel/,
     /Quiet: may be up in Gatus while nothing answers/,
     /Shell: "\[STATUS\] == 0" was left out: no command is run over SSH/,
   ]) {

@@ -89,8 +89,8 @@ test('groups pause, maintain and show what they hold', () => {
   const said = notes.map(({ where, what }) => `${where}: ${what}`);
   expect(said).toEqual([
     'maintenance "Window 5": (recurring-interval) was left out: write it as `cron` and `duration`',
-    'maintenance "Window 6": was left out: it lasts until somebody ends it; silence its monitors instead',
-    'status page "Our services": keeps its groups; its look, domain and past incidents do not come',
+    'maintenance "Window 6": was left out: it lasts until it is ended manually; silence its monitors instead',
+    'status page "Our services": keeps its groups; its look, domain and past incidents are not imported',
     'status page "Empty": was left out: it shows no monitor that was imported',
   ]);
 });

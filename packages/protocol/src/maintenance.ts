@@ -18,7 +18,7 @@ const Reason = Type.String({
 /** What a window does to the figure of an uptime report. */
 export const MaintenanceEffect = Type.Enum(['excluded', 'counted'], {
   description:
-    'Whether its time is left out of the uptime figure; people are not notified either way.',
+    'Whether its time is left out of the uptime figure; notifications are held either way.',
 });
 export type MaintenanceEffect = Static<typeof MaintenanceEffect>;
 

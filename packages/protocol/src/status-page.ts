@@ -48,8 +48,8 @@ export const StatusPage = Strict({
   listed: Type.Optional(
     Type.Boolean({
       description:
-        'Whether `/status` names it where there are several pages; true unless said otherwise. ' +
-        'Anybody can open it all the same.',
+        'Whether `/status` names it where there are several pages; true by default. ' +
+        'An unlisted page can still be opened.',
     }),
   ),
   domain: Type.Optional(
@@ -94,7 +94,7 @@ export const StatusPage = Strict({
   evidence: Type.Optional(
     Type.Boolean({
       description:
-        'Whether anybody may download the evidence bundles of incidents. A bundle holds the check as ' +
+        'Whether visitors may download the evidence bundles of incidents. A bundle holds the check as ' +
         'it was signed: its address, headers and assertions, but no secret. Without this nothing of a ' +
         "monitor's configuration is in any file of the page.",
     }),
@@ -107,7 +107,7 @@ export const StatusPageFiles = Strict({
   base: Type.String({
     maxLength: 2_048,
     pattern: '^https?://[^\\s"<>?#]+/$',
-    description: 'Where it will be: an address with a slash at its end.',
+    description: 'The URL it will be served at, with a trailing slash.',
     examples: ['https://status.example/'],
   }),
   files: Type.Array(

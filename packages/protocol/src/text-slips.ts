@@ -6,7 +6,7 @@ export const ODD_SPACES = '\\u00a0\\u1680\\u2000-\\u200a\\u202f\\u205f\\u3000';
 const MISTAKEN_SPACE = new RegExp(`^[ \\t]*(?:- *)*(?:[\\w.-]+:)?[${ODD_SPACES}]`);
 
 export const NO_BREAK_CAUSE =
-  'a no-break space stands here, as web pages and chats have them; replace it with a plain space';
+  'a no-break space, probably copied from a web page or chat; replace it with a plain space';
 const TAB = 'not valid YAML: Tabs are not allowed as indentation';
 const FENCE = 'a code fence (```) is no part of the file; delete this line';
 

@@ -183,5 +183,7 @@ const milliseconds = (us: number): string => `${Math.round(us / MILLI)} ms`;
 
 function names(all: readonly string[]): string {
   const summary = all.slice(0, MAX_NAMES_LISTED).join(', ');
-  return all.length > MAX_NAMES_LISTED ? `${summary} and ${all.length - MAX_NAMES_LISTED} more` : summary;
+  return all.length > MAX_NAMES_LISTED
+    ? `${summary} and ${all.length - MAX_NAMES_LISTED} more`
+    : summary;
 }

@@ -109,7 +109,7 @@ export function tooManyNotices(
   const notified = recentNotices(memory, atMs).filter((notice) => notice.channel === channel);
   const first = notified.at(-limit);
   if (first === undefined || notified.at(-1)?.atMs === atMs) return null;
-  const why = 'enough was said within an hour of a monitor that flaps';
+  const why = 'the hourly limit of notifications for a flapping monitor is reached';
   return { kind: 'flapping', why, by: null, untilMs: first.atMs + HOUR_MS };
 }
 

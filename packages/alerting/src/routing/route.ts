@@ -232,8 +232,9 @@ class Turn {
     const known = this.#alerts.get(facts.key);
     // If its end was not notified yet, nothing changes for channels that know of the flapping.
     const tracks =
-      known?.tracks.map((one) => (one.knows === 'open' ? { ...one, told: news } : resetTrack(one))) ??
-      tracksOf(facts, config);
+      known?.tracks.map((one) =>
+        one.knows === 'open' ? { ...one, told: news } : resetTrack(one),
+      ) ?? tracksOf(facts, config);
     const settings = settingsOf(facts, config);
     this.#put({
       ...{ facts, settings, tracks, newest: news },

@@ -36,7 +36,12 @@ function speakFirst(
     holdOf(alert, track, hold, limit, around);
   if (held !== null) return silent(track, held);
   const { atMs } = around;
-  const notified = { knows: 'open' as const, told: alert.newest, firstToldAtMs: atMs, toldAtMs: atMs };
+  const notified = {
+    knows: 'open' as const,
+    told: alert.newest,
+    firstToldAtMs: atMs,
+    toldAtMs: atMs,
+  };
   return {
     track: { ...track, ...notified, held: null },
     steps: [track.afterMs > 0 ? 'escalated' : 'opened'],
@@ -101,7 +106,7 @@ function limitOfNews({ verdict }: AlertFacts): number {
 
 function inHand({ acknowledged }: AlertState): Hold | null {
   if (acknowledged === null) return null;
-  return { kind: 'acknowledged', why: 'somebody has acknowledged it', by: null, untilMs: null };
+  return { kind: 'acknowledged', why: 'it is acknowledged', by: null, untilMs: null };
 }
 
 /**
@@ -112,11 +117,12 @@ function tooEarly({ tracks, openedAtMs }: AlertState, track: Track, atMs: number
   if (track.afterMs === 0) return null;
   const first = tracks.filter(({ afterMs }) => afterMs === 0);
   const notified = first.flatMap(({ firstToldAtMs }) => firstToldAtMs ?? []);
-  const sinceMs = first.length === 0 ? openedAtMs : notified.length === 0 ? null : Math.min(...notified);
+  const sinceMs =
+    first.length === 0 ? openedAtMs : notified.length === 0 ? null : Math.min(...notified);
   const untilMs =
     sinceMs === null ? null : Math.max(sinceMs, track.namedAtMs ?? sinceMs) + track.afterMs;
   if (untilMs !== null && atMs >= untilMs) return null;
-  const why = 'told if nobody acknowledges it until then';
+  const why = 'notified unless it is acknowledged by then';
   return { kind: 'escalation', why, by: null, untilMs };
 }
 

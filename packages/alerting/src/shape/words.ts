@@ -10,7 +10,7 @@ const WORDS: Readonly<Record<Facet, Words>> = {
     is === NONE ? `it leads nowhere, led to ${was}` : `it leads to ${is}, led ${whither(was)}`,
   type: (is, was) => `the content type is ${named(is)}, was ${named(was)}`,
   json: (is, was) => {
-    if (is === NONE) return 'the content is no JSON any more';
+    if (is === NONE) return 'the content is no longer JSON';
     return was === NONE ? 'the content is JSON' : 'the JSON has other keys or types';
   },
   size: (is, was) =>

@@ -119,7 +119,10 @@ export function stepBurnAlert(before: BurnAlertState, rates: readonly BurnRates[
 
 /** What there is nothing to say about any more: it was deleted, or is not watched. */
 export function endBurnAlert({ told: notified }: BurnAlertState): BurnStep {
-  return { state: NOT_BURNING, news: notified === null ? null : { type: 'recovered', pair: notified } };
+  return {
+    state: NOT_BURNING,
+    news: notified === null ? null : { type: 'recovered', pair: notified },
+  };
 }
 
 function whileSilent(

@@ -64,7 +64,7 @@ test('a phase is slower from three times and a tenth of a second on', () => {
   ]);
 });
 
-test('each is reported once with its regions, compared with that region\'s last result or another\'s', () => {
+test("each is reported once with its regions, compared with that region's last result or another's", () => {
   const before = [seen('eu', { status: 204 }), seen('us')];
   const now = [
     seen('us', { status: 503 }),

@@ -41,7 +41,7 @@ describe('a monitor that flaps', () => {
     expect(bench.state.monitors.size).toBe(0);
   });
 
-  test('in an open incident\'s verdict is notified alike, but a gradual outage is not', () => {
+  test("in an open incident's verdict is notified alike, but a gradual outage is not", () => {
     const partial = { verdict: 'partial', severity: 'error' } as const;
     const bench = alone();
     const turns = [{}, partial, {}] as const;

@@ -47,7 +47,7 @@ test.each(['rotate', 'all'] as const)('%s: another form everywhere is reported, 
   const broken = play({ mode, form: () => ERROR_PAGE }, from + 20, from, learnt);
   expect(broken.changes).toEqual([`began ${from + 2}`]);
   expect(shapeWords(oddFormsOf(broken.state), broken.state.facets)).toBe(
-    'the content type is text/html, was application/json; the content is no JSON any more; ' +
+    'the content type is text/html, was application/json; the content is no longer JSON; ' +
       'the content has about 511 bytes, had 4095 (ap, eu, us)',
   );
   const over = play({ mode, form: () => USUAL }, from + 60, from + 20, broken.state);

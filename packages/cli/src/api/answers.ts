@@ -87,7 +87,7 @@ export function parseChanges({ bytes }: ApiAnswer): PlanResult {
   } catch (cause) {
     throw new TrustMonitorError('message.malformed', 'the API answered with no list of changes', {
       where: '/changes',
-      hint: 'the API may be of another version than this command',
+      hint: 'the server and this command may be different versions',
       cause,
     });
   }

@@ -69,7 +69,7 @@ async function* linesOf(body: AsyncIterable<Uint8Array>): AsyncGenerator<string>
     rest = lines.pop() ?? '';
     yield* lines;
     if (rest.length > LINE_LIMIT_CHARACTERS) {
-      throw new TrustMonitorError('message.malformed', 'the API streams a line that has no end');
+      throw new TrustMonitorError('message.malformed', 'the API streamed a line that is too long');
     }
   }
   if (rest !== '') yield rest;

@@ -125,7 +125,7 @@ export function errorOfAnswer(status: number, body: string, where: string): Trus
     return new TrustMonitorError(
       codeOfStatus(status),
       `${where} answered ${status}, and not as the TrustMonitor API does`,
-      { where, hint: 'check that the URL is that of a TrustMonitor API, not of a proxy before it' },
+      { where, hint: "check that the URL points to a TrustMonitor API, not to a proxy's own page" },
     );
   }
   const code = isKnown(problem.code) ? problem.code : codeOfStatus(status);
@@ -171,7 +171,7 @@ function codeOfStatus(status: number): ErrorCode {
 
 function hintFor(code: ErrorCode): string | undefined {
   if (code === 'auth.missing' || code === 'auth.refused') {
-    return 'check --token-file or TM_TOKEN: the token may be of another network, or revoked';
+    return 'check --token-file or TM_TOKEN: the token may be revoked, or belong to another network';
   }
   return code === 'auth.forbidden' ? 'use a token whose scopes cover this' : undefined;
 }

@@ -36,7 +36,7 @@ function inviteCommand(context: Context): Command {
     .description('create a one-time token for an agent to join a region')
     .requiredOption('--region <name>', 'region that it joins')
     .option('--agent <name>', 'the agent’s name; replaces an existing agent of that name')
-    .option('--ttl-minutes <n>', 'how long the token is good (60)', positiveInteger)
+    .option('--ttl-minutes <n>', 'how long the token is valid (60)', positiveInteger)
     .action(
       action(context, async (_own: unknown, command: Command) => {
         const options = command.optsWithGlobals<InviteOptions>();

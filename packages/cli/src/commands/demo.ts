@@ -26,12 +26,12 @@ const TROUBLES: readonly Trouble[] = [
   },
   {
     name: 'slow',
-    what: 'make it answer later than its monitor waits',
+    what: 'make it respond too slowly for its monitor',
     modeFor: () => 'slow',
   },
   {
     name: 'wrong',
-    what: 'make it lose orders, and answer 200 all the same',
+    what: 'make it lose orders while still returning 200',
     modeFor: () => 'wrong',
   },
   { name: 'mend', what: 'make it answer as it should', modeFor: () => 'ok' },

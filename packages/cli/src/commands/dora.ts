@@ -20,7 +20,7 @@ export function command(context: Context): Command {
   return withApiData(new Command('dora'))
     .requiredOption('-s, --service <name>', 'the service')
     .option('--from <time>', 'a day, or a time in UTC (30 days before the end)')
-    .option('--to <time>', 'the period ends before it (now)')
+    .option('--to <time>', 'end of the period, exclusive (now)')
     .option('--window <duration>', 'how long an incident follows a deployment (1h)')
     .action(
       action(context, async (options: Options) => {

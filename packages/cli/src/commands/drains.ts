@@ -15,7 +15,7 @@ interface DrainOptions extends ApiOptions {
 
 const WHAT: Readonly<Record<DrainKind, string>> = {
   region: 'take a region out of the rounds for planned work; it is not reported as lost',
-  agent: 'let an agent take no jobs for planned work; waits until it says so',
+  agent: 'stop sending jobs to an agent for planned work; waits for its confirmation',
 };
 
 /** Keepalives come every 2 s. An agent learns of the drain from one and confirms it in the next. */
@@ -27,7 +27,7 @@ export function drainCommand(context: Context, kind: DrainKind): Command {
     .description(WHAT[kind])
     .argument(`<${kind}>`, 'its name')
     .option('--reason <text>', 'reason, shown to your team')
-    .option('--force', 'also where too few would be left to judge')
+    .option('--force', 'even if too few would be left for a quorum')
     .action(
       action(context, async (name: string, _own: unknown, command: Command) => {
         const options = command.optsWithGlobals<DrainOptions>();
@@ -41,7 +41,7 @@ export function drainCommand(context: Context, kind: DrainKind): Command {
         if (kind === 'agent' && !(await isConfirmed(api, name))) {
           context.terminal.say(
             `${name} has not said that it takes no jobs: it is not connected, and will take none ` +
-              `when it is; or its release knows nothing of drains: then stop it. ${back}`,
+              `when it is; or its version does not support drains: then stop it. ${back}`,
           );
           return EXIT.failed;
         }

@@ -37,9 +37,9 @@ export function command(context: Context): Command {
   return withApiData(new Command('export'))
     .argument('[id...]', 'monitors (all of them)')
     .option('--owner <name>', 'only what this owner has applied', ownerName)
-    .option('--notifications', 'the channels too, with their URLs, and the routing')
-    .option('--maintenance', 'the windows of maintenance too, but for those that are over')
-    .option('--keep-secrets', 'let the stored secrets stay, in place of variables')
+    .option('--notifications', 'include channels, with their URLs, and the routing')
+    .option('--maintenance', 'include current and future maintenance windows')
+    .option('--keep-secrets', 'refer to the stored secrets instead of variables')
     .option('-o, --output <file>', 'write to a file')
     .addHelpText('after', HELP)
     .action(

@@ -36,7 +36,7 @@ Examples:
   trustmonitor import postman shop.postman_collection.json prod.postman_environment.json
   trustmonitor import blackbox blackbox.yml prometheus.yml --owner acme/shop > trustmonitor.yaml
 
-What could not be translated is listed on stderr: where it stands, why, and what to do instead. Look
+What could not be translated is listed on stderr: where it is, why, and what to do instead. Look
 at the file, then: trustmonitor validate trustmonitor.yaml && trustmonitor plan trustmonitor.yaml
 `;
 

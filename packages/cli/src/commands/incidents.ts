@@ -72,7 +72,7 @@ function ackCommand(context: Context): Command {
         const { note } = options;
         const ack = await api.acknowledge(incident, note === undefined ? {} : { note });
         if (options.json === true) context.terminal.json(ack);
-        else context.terminal.say(`Incident ${incident} is in the hands of ${ack.actor}.`);
+        else context.terminal.say(`Incident ${incident} is acknowledged by ${ack.actor}.`);
         return undefined;
       }),
     );
@@ -101,7 +101,7 @@ function shareCommand(context: Context): Command {
   return withApiData(new Command('share'))
     .description('share the proof of an incident as a link')
     .argument('<id>', 'id of the incident, or "latest"')
-    .option('--stop', 'stop sharing it: the link leads nowhere any more')
+    .option('--stop', 'stop sharing it and disable the link')
     .addHelpText(
       'after',
       `
@@ -133,7 +133,7 @@ function resolveCommand(context: Context): Command {
     .addHelpText(
       'after',
       `
-Incidents are resolved by the regions' votes. By hand is for those that no vote
+Incidents are resolved by the regions' votes. Resolve manually only those that no vote
 will end: the monitor was disabled or deleted. A monitor that is still watched
 and still fails opens another incident as soon as that is confirmed.
 

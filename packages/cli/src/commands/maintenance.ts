@@ -30,7 +30,7 @@ Examples:
 
 It is announced in the log, signed, before it begins. Its time is left out of uptime figures, but for
 time before it was announced; with --counted it counts. Probing goes on, incidents are recorded and
-signed; only people are not notified until it ends.
+signed; only notifications are held until it ends.
 `;
 
 export function command(context: Context): Command {
@@ -77,7 +77,7 @@ function addCommand(context: Context): Command {
     .addOption(
       new Option('--cron <expression>', 'when it comes again').conflicts(['from', 'until']),
     )
-    .option('--timezone <name>', 'of the cron expression (UTC)')
+    .option('--timezone <name>', 'time zone of the cron expression (UTC)')
     .requiredOption('--reason <text>', 'why; it is announced in public')
     .option('--counted', 'its time counts in uptime figures')
     .addHelpText('after', HELP)

@@ -30,7 +30,7 @@ export function command(context: Context): Command {
 
 function showCommand(context: Context): Command {
   return withApiData(new Command('show'))
-    .description('show one monitor, its last check and what was odd about it')
+    .description('show a monitor with its last check and warnings')
     .argument('<monitor>', 'id of the monitor')
     .action(
       // The options of the parent command are understood after `show` too.

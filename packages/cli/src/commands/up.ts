@@ -23,7 +23,12 @@ export function command(context: Context): Command {
     .option('--monitors <path>', 'monitors file or folder to run (instead of the demo)')
     .option(...dataOption)
     .option('--http-addr <host:port>', 'where to serve the API (TM_HTTP_ADDR)')
-    .option('--coordinators <count>', 'how many share the monitors, 1 to 4', fewCoordinators, 1)
+    .option(
+      '--coordinators <count>',
+      'number of coordinators that share the monitors, 1 to 4',
+      fewCoordinators,
+      1,
+    )
     .action(
       action(context, async (options: UpOptions) => {
         return up(options, context);

@@ -41,7 +41,7 @@ export function withPlanOptions(command: Command): Command {
   return withApiData(command)
     .argument('<path>', 'file, or folder of *.yaml files')
     .option('--owner <name>', 'whose monitors they are (`owner` in the file)', ownerName)
-    .option('--prune', 'delete what this owner has applied before and is not there any more')
+    .option('--prune', "delete this owner's monitors that are no longer in the file")
     .option('--take-over', 'also write monitors that another owner has applied');
 }
 
@@ -57,7 +57,7 @@ export function ownerName(text: string): string {
 
 export const rootOption = [
   '--root <dir>',
-  'a folder that stands for /: the server there is a background process, not a service',
+  'use this folder as /: the server runs as a background process, not a service',
 ] as const;
 
 export interface RootOption {

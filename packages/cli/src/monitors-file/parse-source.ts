@@ -67,7 +67,7 @@ export function parseSource(
     const value: unknown = document.toJS({ maxAliasCount: MAX_ALIASES });
     return new SourceDocument(file, document, lines, value, unsetSecrets);
   } catch {
-    return whole(`aliases stand for more than ${MAX_ALIASES} values; write them out`);
+    return whole(`aliases expand to more than ${MAX_ALIASES} values; write them out`);
   }
 }
 
@@ -122,7 +122,7 @@ function danglingAliases(file: string, lines: LineCounter, document: Document): 
       faults.push({
         ...placeAt(file, lines, offsetOfNode(alias) ?? 0),
         field: fieldName(pathOf([...ancestors, alias])),
-        what: `no anchor &${alias.source} stands before the alias *${alias.source}`,
+        what: `no anchor &${alias.source} is defined before the alias *${alias.source}`,
       });
     },
   });

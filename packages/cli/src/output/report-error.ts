@@ -16,7 +16,7 @@ export function reportError(error: unknown, terminal: Terminal, commandName: str
     return exitCodeOf(error.code);
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  terminal.say(`${terminal.paintChatter('red', 'error:')} a fault of our own; please report it`);
+  terminal.say(`${terminal.paintChatter('red', 'error:')} internal error; please report it`);
   terminal.say(stack);
   return EXIT.failed;
 }

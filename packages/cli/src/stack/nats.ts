@@ -39,7 +39,7 @@ export async function startNats(
   if (natsUrl !== null) {
     const { natsTrustFile } = runtime.paths;
     await writeWhole(natsTrustFile, `${renderTrust(trust).join('\n')}\n`, 0o644);
-    note(`the server must include ${natsTrustFile}: whom to believe`);
+    note(`the server must include ${natsTrustFile}: the accounts to trust`);
     await requireAccess(natsUrl, keys, runtime);
     return { value: natsUrl, said: `${withoutPassword(natsUrl)} (TM_NATS_URL)` };
   }
@@ -71,7 +71,7 @@ function stopWith(server: RunningNats, runtime: Runtime): void {
     if (runtime.signal.aborted) return;
     const how = signal ?? `exit code ${code ?? '?'}`;
     runtime.fail(
-      new TrustMonitorError('nats.unavailable', `nats-server has ended by itself (${how})`, {
+      new TrustMonitorError('nats.unavailable', `nats-server exited unexpectedly (${how})`, {
         where: server.logFile,
         hint: `read its log, then start again: nothing is lost. ${server.logFile}`,
       }),

@@ -27,7 +27,7 @@ export async function startPostgres(
     if (runtime.signal.aborted) return;
     const how = signal ?? `exit code ${code ?? '?'}`;
     runtime.fail(
-      new TrustMonitorError('postgres.unavailable', `PostgreSQL has ended by itself (${how})`, {
+      new TrustMonitorError('postgres.unavailable', `PostgreSQL exited unexpectedly (${how})`, {
         where: server.logFile,
         hint: `read its log, then start again: what was committed is kept. ${server.logFile}`,
       }),

@@ -105,7 +105,7 @@ function givenUp(
   const tail = lastWords.map((line) => `\n    ${line}`).join('');
   return new TrustMonitorError(
     'internal',
-    `${name} ${describeExit(exit)} again and again; the stack stops. Its last words:${tail}`,
+    `${name} ${describeExit(exit)} repeatedly; the stack stops. Its last output:${tail}`,
     { where: logFile, hint: `read the whole log: ${logFile}` },
   );
 }

@@ -48,7 +48,7 @@ const DEMO: readonly Suggestion[] = [
 ];
 
 const OWN_MONITORS: readonly Suggestion[] = [
-  ['monitors', 'what is watched, and how it is'],
+  ['monitors', 'list monitors and their status'],
   ['incidents --open', 'what is down now'],
   ['plan monitors.yaml', 'what a change to the file would do'],
   ['apply monitors.yaml', 'do it'],

@@ -31,7 +31,7 @@ export const LIES: readonly Lie[] = [
   {
     id: 'verdict',
     title: 'Change what was decided',
-    why: 'The record shall say something milder.',
+    why: 'The record is changed to a milder verdict.',
     apply: (bundle) => rewriteRecord(bundle, 'predicate.verdict', milderVerdict),
   },
   {
@@ -49,13 +49,13 @@ export const LIES: readonly Lie[] = [
   {
     id: 'signature',
     title: 'Flip one bit of the signature',
-    why: 'Somebody without the key signs for the network.',
+    why: 'A forger signs without the network’s key.',
     apply: flipSignature,
   },
   {
     id: 'drop',
     title: 'Remove a vote',
-    why: 'What is not there cannot be read.',
+    why: 'An inconvenient vote is left out.',
     apply: dropVote,
   },
 ];

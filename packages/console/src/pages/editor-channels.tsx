@@ -37,7 +37,7 @@ export function ChannelBoxes({ written, onWrite }: BoxesProps) {
       ))}
       {isMuted && (
         <p className="warn">
-          This monitor notifies nobody.{' '}
+          This monitor sends no notifications.{' '}
           <button type="button" onClick={() => onWrite({ alerts: undefined })}>
             Use routing rules
           </button>

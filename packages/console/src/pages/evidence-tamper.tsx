@@ -13,7 +13,7 @@ interface TamperProps {
 export function TamperDemo({ bundle, tampered: shown, onTamper }: TamperProps) {
   return (
     <Section title="Tamper test">
-      <p>Change one thing in this browser’s copy, and see which check finds it out.</p>
+      <p>Change one thing in this browser’s copy, and see which check detects it.</p>
       <ul className="lies">
         {LIES.map((lie) => {
           const tampered = attempt(() => lie.apply(bundle));

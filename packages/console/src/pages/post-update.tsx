@@ -61,7 +61,7 @@ export function PostUpdate({ incident, onDone }: PostProps) {
             'Shown on status pages without your name. Can’t be edited or deleted.'
           ) : (
             <>
-              There is no status page yet, so nobody sees it.{' '}
+              There is no status page yet to show it.{' '}
               <Link to={paths.newStatusPage}>Create one</Link>
             </>
           )

@@ -57,7 +57,7 @@ export function ChangeSlo({ slo, reload }: Props) {
   }
   if (owner !== null) {
     return (
-      <p className="muted">It was applied by “{owner}”: change it in the file that it stands in.</p>
+      <p className="muted">It was applied by “{owner}”: change it in the file that defines it.</p>
     );
   }
   return (

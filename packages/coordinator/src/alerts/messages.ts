@@ -84,5 +84,5 @@ function noteWordless(
 ): void {
   const wordless = items.filter(({ news }) => !stored.has(news)).map(({ alert }) => alert);
   if (wordless.length === 0) return;
-  log.error({ alerts: [...new Set(wordless)] }, 'alerts whose words are forgotten are left out');
+  log.error({ alerts: [...new Set(wordless)] }, 'skipped alerts whose messages were pruned');
 }

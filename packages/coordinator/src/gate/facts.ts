@@ -56,7 +56,7 @@ export async function collectFacts(
     throw new TrustMonitorError(
       'input.too_large',
       `${service} has more than ${MAX_GATE_MONITORS} monitors`,
-      { where: '/service', hint: 'Divide it into services of their own.' },
+      { where: '/service', hint: 'Split it into several services.' },
     );
   }
   const watched = monitors.filter(({ enabled }) => enabled);

@@ -53,7 +53,7 @@ export async function objectivesOf(
   throw new TrustMonitorError(
     'input.too_large',
     `the service has ${most} objectives, more than ${MAX_GATE_OBJECTIVES}`,
-    { where: '/service', hint: 'Divide it into services of their own.' },
+    { where: '/service', hint: 'Split it into several services.' },
   );
 }
 

@@ -120,7 +120,7 @@ export async function endWindow(
   const ended = await endComing(tx, id, which, nowMs, announcer);
   if (ended === 0) {
     throw new TrustMonitorError('maintenance.idle', `no occurrence of ${id} runs now`, {
-      hint: `Remove the window to have no more of it: DELETE /v1/maintenance/${id}.`,
+      hint: `To stop future occurrences, delete the window: DELETE /v1/maintenance/${id}.`,
     });
   }
   await insertAudit(tx, { actor, action: 'maintenance.ended', subject: id, detail: { ended } });

@@ -52,19 +52,19 @@ export function agentFamilies(parts: {
     {
       name: 'trustmonitor_agents_alive',
       type: 'gauge',
-      help: 'Enrolled agents whose heartbeats come, by region.',
+      help: 'Enrolled agents that are online, by region.',
       samples: countByRegion(agents, ({ isAlive }) => Number(isAlive)),
     },
     {
       name: 'trustmonitor_agent_clock_skew_seconds',
       type: 'gauge',
-      help: 'How far the clock of an agent that is alive is ahead of the coordinator.',
+      help: 'How far an online agent’s clock is ahead of the coordinator’s.',
       samples: ofAlive(agents, ({ skewMs }) => (skewMs === null ? null : skewMs / 1_000)),
     },
     {
       name: 'trustmonitor_agent_spooled_batches',
       type: 'gauge',
-      help: 'Batches that an agent that is alive keeps until they have a receipt.',
+      help: 'Batches that an online agent has queued until they are receipted.',
       samples: ofAlive(agents, ({ spooledBatches }) => spooledBatches),
     },
   ];

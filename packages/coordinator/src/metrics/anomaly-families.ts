@@ -19,7 +19,7 @@ export function anomalyFamilies(shown: readonly Watched[], followed: Followed): 
     {
       name: 'trustmonitor_monitor_anomalous',
       type: 'gauge',
-      help: 'Whether answers are right and not as they usually are.',
+      help: 'Whether responses are successful but anomalous.',
       samples: [
         ...known.map(({ id, latency }) => anomalousSample(id, 'latency', latency)),
         ...shown.flatMap(({ definition: { id } }) => {

@@ -7,7 +7,7 @@ export const gateFamilies = ({ decisions, faults }: GateStats): Family[] => [
   byLabel('trustmonitor_gate_decisions_total', 'Decisions of the gate.', 'outcome', decisions),
   byLabel(
     'trustmonitor_gate_policy_faults_total',
-    'Times that Open Policy Agent gave the gate no answer to rely on.',
+    'Gate requests without a usable response from Open Policy Agent.',
     'fault',
     faults,
   ),

@@ -19,14 +19,14 @@ export function loopFamilies(stats: CycleStats): Family[] {
       },
     ),
     counter('trustmonitor_results_total', 'Results stored.', stats.results),
-    byLabel('trustmonitor_batches_total', 'Batches received, by what became of them.', 'outcome', {
+    byLabel('trustmonitor_batches_total', 'Batches received, by outcome.', 'outcome', {
       stored: stats.batches,
       refused: stats.refusedBatches,
       turned_away: stats.turnedAwayBatches,
     }),
     counter(
       'trustmonitor_rounds_missed_total',
-      'Rounds that were due and left out: it was too late for them.',
+      'Rounds skipped because they were too late.',
       stats.missedRounds,
     ),
     counter(
@@ -42,12 +42,12 @@ export function loopFamilies(stats: CycleStats): Family[] {
     counter('trustmonitor_turns_total', 'Turns of the deciding loop.', stats.turns),
     counter(
       'trustmonitor_commit_retries_total',
-      'Commits tried again because the database was away.',
+      'Commits retried because the database was unreachable.',
       stats.commitRetries,
     ),
     counter(
       'trustmonitor_set_aside_total',
-      'Decisions and results that the database takes in no form. Each is a fault to report.',
+      'Decisions and results that the database rejects permanently. Each is a bug to report.',
       stats.setAside,
     ),
     latenessFamily(stats.lateness),

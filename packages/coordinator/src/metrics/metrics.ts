@@ -98,10 +98,10 @@ export class Metrics {
     yield* this.#parts.remoteWrite.families();
     yield counter(
       'trustmonitor_messages_given_up_total',
-      'Messages that a channel did not take, and that are not tried any more.',
+      'Messages given up after failed deliveries.',
       this.#parts.courier.givenUp,
     );
-    yield gauge('trustmonitor_shards_held', 'Shards that are decided about here.', leases.held);
+    yield gauge('trustmonitor_shards_held', 'Shards held by this coordinator.', leases.held);
     yield gauge(
       'trustmonitor_leases_fresh',
       'Whether the leases of these shards are known to hold; nothing is decided while not.',
@@ -168,7 +168,7 @@ export class Metrics {
   async #stored(): Promise<StoredGauges | null> {
     const { database, log } = this.#parts;
     const answer = selectGauges(database).catch((error: unknown) => {
-      log.warn({ err: error }, 'metrics lack what the database knows');
+      log.warn({ err: error }, 'cannot read metrics from the database');
       return null;
     });
     return within(DATABASE_LIMIT_MS, answer, () => null);

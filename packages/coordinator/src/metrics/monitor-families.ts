@@ -20,7 +20,7 @@ export function monitorFamilies(all: readonly Watched[], shown: readonly Watched
     },
     gauge(
       'trustmonitor_metrics_monitors_omitted',
-      'Monitors without series of their own, because TM_METRICS_MONITORS have them.',
+      'Monitors without per-monitor series, because of the TM_METRICS_MONITORS limit.',
       all.length - shown.length,
     ),
     {

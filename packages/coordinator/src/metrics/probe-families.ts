@@ -136,7 +136,7 @@ const FAMILIES: readonly ProbeFamily[] = [
   },
   {
     name: 'trustmonitor_plugin_measurement',
-    help: 'What a plugin measured: in seconds, bytes, percent or a unit of its own, as `unit` says.',
+    help: 'What a plugin measured: in seconds, bytes, percent or a custom unit, as `unit` says.',
     read: ({ measurements }) =>
       measurements.map(({ name, value, unit }) => ({
         labels: { name, unit },

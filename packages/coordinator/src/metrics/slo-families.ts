@@ -15,21 +15,21 @@ export function sloFamilies(slos: readonly SloResource[]): Family[] {
   });
   if (all.length === 0) return [];
   return [
-    gauge('objective_ratio', 'What was promised, from 0 to 1.', ({ target }) => target / 100),
+    gauge('objective_ratio', 'The SLO target, from 0 to 1.', ({ target }) => target / 100),
     gauge(
       'indicator_ratio',
-      'Good by valid in the window of the objective; absent where nothing was measured.',
+      'Ratio of good to valid events in the SLO window; absent without data.',
       ({ ratio }) => ratio,
     ),
     gauge(
       'error_budget_remaining_ratio',
-      'Of the error budget: 1 untouched, 0 spent, below 0 overspent.',
+      'Remaining error budget: 1 untouched, 0 spent, below 0 overspent.',
       ({ budget }) => budget.leftRatio,
     ),
     {
       name: 'trustmonitor_slo_burn_rate',
       type: 'gauge',
-      help: 'How fast the error budget goes; 1 spends it in exactly the window of the objective.',
+      help: 'Burn rate of the error budget; 1 spends it in exactly the SLO window.',
       samples: all.flatMap(({ status, labels }) => burnsOf(status, labels)),
     },
   ];

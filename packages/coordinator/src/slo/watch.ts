@@ -39,7 +39,7 @@ export class SloWatch implements Duty {
     try {
       await this.look();
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'cannot tell now how fast error budgets burn');
+      this.#parts.log.warn({ err: error }, 'cannot evaluate burn rates');
     }
     return LOOK_EVERY_MS;
   });

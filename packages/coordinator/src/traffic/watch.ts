@@ -34,7 +34,7 @@ export class TrafficWatch implements Duty {
     try {
       await this.look();
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'cannot tell now how users’ requests are');
+      this.#parts.log.warn({ err: error }, 'cannot evaluate traffic alerts');
     }
     return LOOK_EVERY_MS;
   });

@@ -81,32 +81,35 @@ test.each([
 test.each([
   [451, 'soon'],
   [550, 'slowly'],
-] as const)('only the recipient refused with %i is retried, and none gets a duplicate', async (code, retry) => {
-  const to = ['a@example.com', 'b@Müller.Example'];
-  // As the server and as nodemailer write it.
-  const [read, other] = ['b@müller.example', 'b@xn--mller-kva.example'];
-  let onRcptTo = refuse(code, read);
-  const server = await startServer({ onRcptTo: (...args) => onRcptTo(...args) });
-  const channel = { ...server.channel, to };
-  const sent = messageOf(incidentMessage());
-  const failed = { ok: false, retry, refusedFor: [other] };
-  expect(await deliver(channel, sent, inTime())).toMatchObject(failed);
-  const rest = { ...sent, recipients: [other] };
-  const again = await deliver(channel, rest, inTime());
-  expect(again).toMatchObject(failed);
-  expect((again as { error: string }).error).toMatch(
-    new RegExp(`^refused for ${other}: .*${code} no: \\[secret\\]`),
-  );
-  onRcptTo = accept;
-  expect(await deliver(channel, rest, inTime())).toEqual({ ok: true });
-  expect(server.mails.map((mail) => mail.to)).toEqual([['a@example.com'], [read]]);
-  const ids = server.mails.map((mail) => headerOf(mail, 'message-id'));
-  expect(new Set(ids).size).toBe(1);
-  // A recipient who was removed from the channel is skipped.
-  const without = { ...channel, to: ['a@example.com'] };
-  expect(await deliver(without, rest, inTime())).toEqual({ ok: true });
-  expect(server.mails).toHaveLength(2);
-});
+] as const)(
+  'only the recipient refused with %i is retried, and none gets a duplicate',
+  async (code, retry) => {
+    const to = ['a@example.com', 'b@Müller.Example'];
+    // As the server and as nodemailer write it.
+    const [read, other] = ['b@müller.example', 'b@xn--mller-kva.example'];
+    let onRcptTo = refuse(code, read);
+    const server = await startServer({ onRcptTo: (...args) => onRcptTo(...args) });
+    const channel = { ...server.channel, to };
+    const sent = messageOf(incidentMessage());
+    const failed = { ok: false, retry, refusedFor: [other] };
+    expect(await deliver(channel, sent, inTime())).toMatchObject(failed);
+    const rest = { ...sent, recipients: [other] };
+    const again = await deliver(channel, rest, inTime());
+    expect(again).toMatchObject(failed);
+    expect((again as { error: string }).error).toMatch(
+      new RegExp(`^refused for ${other}: .*${code} no: \\[secret\\]`),
+    );
+    onRcptTo = accept;
+    expect(await deliver(channel, rest, inTime())).toEqual({ ok: true });
+    expect(server.mails.map((mail) => mail.to)).toEqual([['a@example.com'], [read]]);
+    const ids = server.mails.map((mail) => headerOf(mail, 'message-id'));
+    expect(new Set(ids).size).toBe(1);
+    // A recipient who was removed from the channel is skipped.
+    const without = { ...channel, to: ['a@example.com'] };
+    expect(await deliver(without, rest, inTime())).toEqual({ ok: true });
+    expect(server.mails).toHaveLength(2);
+  },
+);
 
 test('one refusal of several that is over soon brings the mail back soon', async () => {
   const codes = new Map([

@@ -18,7 +18,7 @@ test('waits longer each time, up to ten minutes, half of it at random', () => {
   );
 });
 
-test('honours the receiver\'s delay, up to an hour', () => {
+test("honours the receiver's delay, up to an hour", () => {
   expect(retryInSeconds(1, failed(90))).toBe(90);
   expect(retryInSeconds(1, failed(999_999))).toBe(3_600);
   expect(retryInSeconds(1, failed(0))).toBeGreaterThanOrEqual(1);

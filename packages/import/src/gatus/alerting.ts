@@ -92,11 +92,11 @@ export function readAlerting(config: unknown, where: string, notes: Note[]): Ale
       if (isFalse(whole['enabled'])) return [];
       const channel = [idFor(type, group), type].find((id) => known.has(id));
       if (channel === undefined) {
-        say(`tells nobody by ${type}: there is no such channel in this file`);
+        say(`does not notify by ${type}: there is no such channel in this file`);
         return [];
       }
       if (own['provider-override'] !== undefined) {
-        say(`provider-override of its alert to ${type} was left out: write a channel of its own`);
+        say(`provider-override of its alert to ${type} was left out: write a separate channel`);
       }
       return [{ ...whole, channel }];
     });

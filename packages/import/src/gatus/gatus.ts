@@ -12,7 +12,7 @@ import { asIfSet, withOurReferences } from './references.ts';
 /** Sections that are not imported, and what to use instead. */
 const SECTIONS: Readonly<Record<string, string>> = {
   suites: 'is not translated: monitors do not build on each other; write them one by one',
-  remote: 'is not translated: import the configuration of each instance by itself',
+  remote: 'is not translated: import the configuration of each instance separately',
   tunneling: 'is not translated: run an agent inside the network instead',
   announcements: 'are not translated: post updates to incidents instead',
 };

@@ -56,7 +56,8 @@ export function queryOf(monitor: Fields, say: Say): DraftAssertion[] {
     say(`"${source}" was left out: write an assertion json($.path) about it`);
     return [];
   }
-  if (/[<>]/.test(operator)) say('compares numbers only: a text such as "12" is none here');
+  if (/[<>]/.test(operator))
+    say('compares numbers only: a text such as "12" does not count as one');
   if (isTrue(monitor['retry_only_on_status_code_failure'])) {
     say('a wrong JSON value counts after its retries too, not at once');
   }

@@ -125,7 +125,7 @@ function draftMonitor(
   if (type === 'group') {
     // A group is a field of what it holds.
     if (listOf(monitor['notifications']).length > 0) {
-      note('is a group and tells nobody by itself: its monitors do');
+      note('is a group and sends no notifications: its monitors do');
     }
     return [];
   }

@@ -17,7 +17,7 @@ export function whenOf(row: Fields, clock: Clock, say: Say): Fields | null {
   if (untilMs !== null && untilMs <= clock.nowMs) return null;
   const strategy = textOf(row['strategy']) ?? 'single';
   if (strategy === 'manual') {
-    say('was left out: it lasts until somebody ends it; silence its monitors instead');
+    say('was left out: it lasts until it is ended manually; silence its monitors instead');
     return null;
   }
   if (strategy === 'single') {

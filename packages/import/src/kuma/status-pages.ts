@@ -43,7 +43,7 @@ export function pagesOf(
     }
     notes.push({
       where,
-      what: 'keeps its groups; its look, domain and past incidents do not come',
+      what: 'keeps its groups; its look, domain and past incidents are not imported',
     });
     const description = textOf(page['description'])?.slice(0, 500) ?? null;
     const listed = isTrue(page['published'] ?? true) ? null : false;

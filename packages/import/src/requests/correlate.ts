@@ -118,7 +118,8 @@ const MAX_LEAVES = 2_000;
 function leaves(value: unknown, path: string, name: string, step: number): Source[] {
   if (typeof value === 'string' || typeof value === 'number') {
     const text = String(value);
-    const isDistinctive = text.length >= MIN_CHARS || (/id$/i.test(name) && text.length >= MIN_ID_CHARS);
+    const isDistinctive =
+      text.length >= MIN_CHARS || (/id$/i.test(name) && text.length >= MIN_ID_CHARS);
     return isDistinctive ? [{ step, name, from: `json(${path})`, value: text }] : [];
   }
   if (Array.isArray(value)) {

@@ -27,7 +27,8 @@ const HOLDERS: ReadonlySet<string> = new Set([
 const ERROR_KEYS =
   /^(?:error|errors|message|msg|detail|reason|description|output|title|exception|cause)$/i;
 /** Keys that are true when healthy. */
-const HEALTH_KEYS = /(?:^|[_.-])(?:ok|up|healthy|alive|ready|connected|available|reachable|success)$/i;
+const HEALTH_KEYS =
+  /(?:^|[_.-])(?:ok|up|healthy|alive|ready|connected|available|reachable|success)$/i;
 const BAD =
   /^(?:down|fail(?:ed|ing|ure)?|error|critical|unhealthy|unavailable|unreachable|disconnected|offline|out[ _]of[ _]service|not[ _](?:ok|ready|connected)|nok|ko|dead|broken|refused|timed?[ _-]?out|overloaded|full)\b/i;
 
@@ -51,7 +52,8 @@ export function complaintsIn(json: unknown): Complaint[] {
       const key = path.at(-1) ?? '';
       const isComplaint =
         isWrong && ERROR_KEYS.test(key) && typeof value === 'string' && value.trim() !== '';
-      if (isComplaint || saysBad(key, value)) found.push({ name: nameOf(path), says: String(value) });
+      if (isComplaint || saysBad(key, value))
+        found.push({ name: nameOf(path), says: String(value) });
     }
   };
   look(json, [], true);

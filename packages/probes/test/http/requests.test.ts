@@ -39,7 +39,7 @@ const namesOf = ({ rawHeaders }: IncomingMessage): string[] =>
   rawHeaders.filter((_, i) => i % 2 === 0);
 
 describe('a request', () => {
-  it('has the monitor\'s headers instead of the defaults, once each', async () => {
+  it("has the monitor's headers instead of the defaults, once each", async () => {
     const headers = { Host: 'shop.example', 'User-Agent': 'mine', Accept: 'text/plain' };
     const [plain] = await requestsOf({ headers });
     expect(plain?.headers).toMatchObject({

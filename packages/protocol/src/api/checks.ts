@@ -62,8 +62,7 @@ export const CheckInput = Strict({
     Type.String({
       ...Slug,
       description:
-        'A monitor whose stored secrets the references in the check stand for. ' +
-        'Asks for `monitors:write` too.',
+        'A monitor whose stored secrets the check refers to. ' + 'Asks for `monitors:write` too.',
     }),
   ),
 });

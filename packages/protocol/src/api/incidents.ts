@@ -141,8 +141,8 @@ export const IncidentNoteInput = Strict({
   public: Type.Optional(
     Type.Boolean({
       description:
-        'Whether anybody may read it: the public status pages that show the monitor then show the note, ' +
-        'without the name of who wrote it. A note cannot be changed or taken back.',
+        'Whether it is public: the public status pages that show the monitor then show the note, ' +
+        'without its author. A note cannot be edited or deleted.',
       default: false,
     }),
   ),

@@ -12,7 +12,9 @@ export const PageOf = <T extends TSchema>(item: T) =>
 
 /** For lists that can count. */
 export const TotalQuery = {
-  total: Type.Optional(Type.Boolean({ description: 'Whether to count those of all pages.' })),
+  total: Type.Optional(
+    Type.Boolean({ description: 'Whether to return the total count over all pages.' }),
+  ),
 };
 
 export const PageQuery = Strict({

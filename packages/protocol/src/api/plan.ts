@@ -12,7 +12,7 @@ import { Problem } from './problem.ts';
 export const OwnerName = Type.String({
   pattern: '^[a-z0-9](?:[a-z0-9._/-]{0,98}[a-z0-9])?$',
   patternErrorMessage: 'must be 1 to 100 lower-case letters, digits and . _ - /, such as acme/shop',
-  description: 'Name under which monitors are applied: of the repository that they stand in.',
+  description: 'The owner under which monitors are applied, usually their repository.',
   examples: ['acme/shop'],
 });
 export type OwnerName = Static<typeof OwnerName>;
@@ -24,7 +24,7 @@ export const PlanInput = Strict({
   owner: Type.Optional(OwnerName),
   prune: Type.Optional(
     Type.Boolean({
-      description: 'Delete what this owner has applied before and is not here. Needs `owner`.',
+      description: 'Delete what this owner applied earlier and is missing here. Needs `owner`.',
     }),
   ),
   takeOver: Type.Optional(

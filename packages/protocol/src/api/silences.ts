@@ -9,7 +9,7 @@ export const SilenceInput = Strict({
   all: Type.Optional(
     Type.Boolean({ description: 'Required with an empty `match`, which silences every monitor.' }),
   ),
-  from: Type.Optional(Type.Union([Timestamp], { description: 'At once, where it is left out.' })),
+  from: Type.Optional(Type.Union([Timestamp], { description: 'Default: now.' })),
   until: Timestamp,
   reason: writtenText(Type.String({ minLength: 1, maxLength: 1_000 })),
 });

@@ -43,7 +43,7 @@ Examples:
   trustmonitor check --file monitors.yaml checkout            one monitor of a file, as it is written
 
 Targets: http, https, ws, wss, tcp, tls, dns, icmp, grpc and smtp; a bare name is https.
---from takes regions, patterns ('eu-*'), or the beginning of a name (eu stands for eu-*).
+--from takes regions, patterns ('eu-*'), or the beginning of a name (eu means eu-*).
 With --json each step is one line of JSON as it happens.
 
 Exit codes: 0 up   1 down   6 the regions differ, or too few answered (see also \`help\`)

@@ -70,12 +70,12 @@ export function requireRegions(
   if (unmet === undefined) return;
   throw new TrustMonitorError('monitor.unknown_region', `no region is called ${unmet.text}`, {
     where: '--from',
-    hint: '`trustmonitor regions` lists those there are',
+    hint: '`trustmonitor regions` lists the available regions',
   });
 }
 
 export function brokenOff(): TrustMonitorError {
-  return new TrustMonitorError('api.unreachable', 'the check was broken off before its verdict', {
-    hint: 'the coordinator may have stopped: `trustmonitor status` says how it is',
+  return new TrustMonitorError('api.unreachable', 'the check was interrupted before its verdict', {
+    hint: 'the coordinator may have stopped: check `trustmonitor status`',
   });
 }

@@ -48,5 +48,7 @@ function summaryOf(findings: readonly Finding[]): string {
   const count = (level: Level) => findings.filter((finding) => finding.level === level).length;
   if (count('fail') > 0)
     return `${plural(count('fail'), 'thing')} wrong, ${plural(count('warn'), 'warning')}`;
-  return count('warn') > 0 ? `nothing wrong, ${plural(count('warn'), 'warning')}` : 'all is well';
+  return count('warn') > 0
+    ? `nothing wrong, ${plural(count('warn'), 'warning')}`
+    : 'no problems found';
 }

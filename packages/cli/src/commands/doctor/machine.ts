@@ -38,7 +38,8 @@ async function diskFinding(folder: string): Promise<Finding> {
   const { bavail, bsize } = await statfs(folder);
   const free = bavail * bsize;
   const seen = `${megabytes(free)} free for ${folder}`;
-  const advice = 'make room: without any, PostgreSQL stops and agents cannot keep their results';
+  const advice =
+    'free disk space: without it, PostgreSQL stops and agents cannot keep their results';
   if (free < DISK_FAIL_BYTES) return fail('disk', seen, advice);
   return free < DISK_WARN_BYTES ? warn('disk', seen, advice) : ok('disk', seen);
 }

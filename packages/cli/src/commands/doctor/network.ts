@@ -57,7 +57,7 @@ function versionFinding({ version, system: { coordinator } }: NetworkSeen): Find
   const seen = `coordinator ${coordinator.version} on Node ${coordinator.node}, this command ${version}`;
   return coordinator.version === version
     ? ok('versions', seen)
-    : warn('versions', seen, 'update the older of the two, so that each knows what the other says');
+    : warn('versions', seen, 'upgrade the older of the two');
 }
 
 function clockFinding({ system, nowMs }: NetworkSeen): Finding {
@@ -65,7 +65,7 @@ function clockFinding({ system, nowMs }: NetworkSeen): Finding {
   const seen = `the coordinator's is ${apart(aheadMs)} this machine's`;
   return Math.abs(aheadMs) <= CLOCK_WARN_MS
     ? ok('clock', seen)
-    : warn('clock', seen, 'set both by NTP: what is shown here as "ago" is off by as much');
+    : warn('clock', seen, 'sync both with NTP: relative times shown here are off by as much');
 }
 
 function databaseFinding({ health, stored }: SystemResource): Finding {
@@ -91,7 +91,7 @@ function brokerFinding({ broker: { connected, rttMs } }: SystemResource): Findin
   const seen = `connected, ${rttMs}ms there and back`;
   return rttMs <= SLOW_BROKER_MS
     ? ok('broker', seen)
-    : warn('broker', seen, 'look at the load of the NATS server and at the network between');
+    : warn('broker', seen, 'check the load of the NATS server, and the network to it');
 }
 
 function coordinatorFinding({ health, coordinator, stored }: SystemResource): Finding {
@@ -103,7 +103,7 @@ function coordinatorFinding({ health, coordinator, stored }: SystemResource): Fi
   const count = stored === null ? '' : `, ${plural(stored.coordinators, 'coordinator')} alive`;
   const seen = `${lease?.detail ?? 'alive'}${count}`;
   const late = `${seen}; rounds are ${formatDuration(coordinator.lagMs)} late`;
-  const advice = 'look at the load of the coordinator and of PostgreSQL, or add a coordinator';
+  const advice = 'check the load of the coordinator and of PostgreSQL, or add a coordinator';
   if (coordinator.lagMs > STUCK_ROUNDS_MS) return fail(name, late, advice);
   return coordinator.lagMs > LATE_ROUNDS_MS ? warn(name, late, advice) : ok(name, seen);
 }
@@ -111,7 +111,7 @@ function coordinatorFinding({ health, coordinator, stored }: SystemResource): Fi
 /** One for all agents that are well, and one for each that is not. */
 function agentFindings({ agents, system }: NetworkSeen): Finding[] {
   if (agents.length === 0) {
-    return [fail('agents', 'none is enrolled', 'let one join: `trustmonitor agents invite`')];
+    return [fail('agents', 'none is enrolled', 'add one: `trustmonitor agents invite`')];
   }
   const ailing = agents.flatMap((agent) => [
     ...drainFindings(agent),
@@ -163,9 +163,7 @@ function ailmentsOf(
   }
   if (agent.quarantined) {
     const seen = `its region ${agent.region} is in quarantine and has no vote`;
-    findings.push(
-      warn(name, seen, '`trustmonitor regions` says why, and how far it has proved itself'),
-    );
+    findings.push(warn(name, seen, '`trustmonitor regions` shows the reason and its progress'));
   }
   if (agent.flagged) {
     const on = agent.doubtfulMonitors.join(', ');
@@ -174,7 +172,9 @@ function ailmentsOf(
   }
   if ((agent.spooledBatches ?? 0) > SPOOL_WARN_BATCHES) {
     const seen = `${agent.spooledBatches} batches wait for a receipt`;
-    findings.push(warn(name, seen, 'look whether coordinators keep up, and the broker lets it in'));
+    findings.push(
+      warn(name, seen, 'check that coordinators keep up, and that the broker admits it'),
+    );
   }
   return findings;
 }
@@ -183,13 +183,13 @@ function ailmentsOf(
 function silentFinding(agent: AgentResource, all: readonly AgentResource[]): Finding {
   const { region, state, lastSeenAt } = agent;
   const seen = state === 'lost' ? `nothing heard since ${lastSeenAt ?? '?'}` : 'never connected';
-  const advice = 'look at its log, whether it runs, and whether it reaches the broker';
+  const advice = 'check its log, that it is running, and that it reaches the broker';
   const isLast = all.every(
     (other) => other.region !== region || other.state !== 'alive' || other.drain !== null,
   );
   return isLast
     ? fail(`agent ${agent.agent}`, `${seen}: the region ${region} has no vote`, advice)
-    : warn(`agent ${agent.agent}`, `${seen}; others stand in for it in ${region}`, advice);
+    : warn(`agent ${agent.agent}`, `${seen}; other agents cover for it in ${region}`, advice);
 }
 
 function keyRingFinding({ system: { keyring, at } }: NetworkSeen): Finding {
@@ -255,12 +255,11 @@ function certificateFindings({ endings = [], at }: SystemResource): Finding[] {
 
 function logFinding({ stored }: SystemResource): Finding {
   if (stored === null) {
-    return warn('log', 'not known while the database is away', 'fix the database first');
+    return warn('log', 'unknown while the database is unreachable', 'fix the database first');
   }
   const { log } = stored;
   if (log === null) {
-    const advice =
-      'give the key ring a log: without one nobody can tell that records were kept back';
+    const advice = 'add a log to the key ring: without one, withheld records cannot be detected';
     return warn('log', 'the network keeps none', advice);
   }
   const { size, witnesses, checkpoint } = log;
@@ -292,7 +291,7 @@ function ruleFindings({ keyring, stored }: SystemResource): Finding[] {
 function outboxFinding({ stored }: SystemResource): Finding {
   const name = 'notifications';
   if (stored === null) {
-    return warn(name, 'not known while the database is away', 'fix the database first');
+    return warn(name, 'unknown while the database is unreachable', 'fix the database first');
   }
   const { waiting, oldestSeconds, givenUp } = stored.outbox;
   const since = formatDuration(Math.round(oldestSeconds) * 1_000);

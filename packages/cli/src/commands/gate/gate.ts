@@ -36,7 +36,7 @@ export function command(context: Context): Command {
       'after',
       `
 The answer is signed, and written to the log and to the audit log. Let a job go on with exit code 0 only.
-Exit codes: 0 allowed, 1 refused, 6 nobody could judge (a fact is missing, or the policy is away);
+Exit codes: 0 allowed, 1 refused, 6 undecided (a fact is missing, or the policy is unreachable);
 7 not enough requests of this stage to judge by: wait, or ask with a longer --window;
 2 no such stage, 4 the token may not ask, 5 no answer.
 

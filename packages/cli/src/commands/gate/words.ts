@@ -73,7 +73,8 @@ function ofEach(
     const { objective: name, sli } = objective;
     return `${name}${sli === 'latency' ? ' (latency)' : ''} ${say(objective)}`;
   });
-  const more = objectives.length > MAX_NAMES_LISTED ? ` and ${objectives.length - MAX_NAMES_LISTED} more` : '';
+  const more =
+    objectives.length > MAX_NAMES_LISTED ? ` and ${objectives.length - MAX_NAMES_LISTED} more` : '';
   return listed.join(', ') + more + threshold;
 }
 

@@ -151,6 +151,6 @@ function requireAll(names: readonly string[], board: Board): void {
   const missing = names.find((name) => !board.has(name));
   if (missing === undefined) return;
   throw new TrustMonitorError('not_found', `there is no monitor ${missing}`, {
-    hint: '`trustmonitor monitors` lists those there are',
+    hint: '`trustmonitor monitors` lists the available monitors',
   });
 }

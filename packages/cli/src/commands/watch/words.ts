@@ -36,7 +36,7 @@ function wordsOf(event: LiveEvent, paint: Paint): [string, string] {
     case 'agent.cleared':
       return [event.agent, 'agent     agrees with the quorum again'];
     case 'monitor.flapping':
-      return [event.monitor, paint('yellow', 'flapping  goes down and up again and again')];
+      return [event.monitor, paint('yellow', 'flapping  changes state too often')];
     case 'monitor.settled':
       return [event.monitor, 'flapping  not any more'];
     case 'region.quarantined':

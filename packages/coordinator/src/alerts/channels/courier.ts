@@ -131,7 +131,7 @@ export class Courier {
       this.#wakeup.wake();
     } catch (error) {
       // Retried at the next poll, to avoid a busy loop while the database is down.
-      this.#log.error({ err: error, channel }, 'messages of a channel cannot be worked on');
+      this.#log.error({ err: error, channel }, 'cannot process the messages of a channel');
     } finally {
       this.#workers.delete(channel);
     }

@@ -87,7 +87,7 @@ export class DirectNotifier {
     // A partial delivery counts, so that the accepted recipients get no duplicate.
     if (delivery.ok || delivery.refusedFor !== undefined) outage.notified.add(id);
     if (delivery.ok) return;
-    log.warn({ channel: id, error: delivery.error }, 'not notified: the database is away');
+    log.warn({ channel: id, error: delivery.error }, 'cannot notify of the database outage');
   }
 
   async #deliver(channel: StoredChannel, message: Message): Promise<Delivery> {

@@ -33,14 +33,14 @@ export interface NoticeMessage {
 }
 
 const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
-  'rounds.overdue': 'Every monitor is judged in time again',
-  'outbox.growing': 'No message waits for more than 5 minutes any more',
+  'rounds.overdue': 'All monitors are checked on schedule again',
+  'outbox.growing': 'Notifications are no longer delayed',
   'outbox.given_up': 'No message was given up for a day',
   'region.lost': 'Agents reconnected',
   'broker.away': 'The broker is connected again',
   'database.away': 'The database can be reached again, and decisions are written',
-  'region.quarantined': 'Regions have proved themselves and vote again',
-  'quarantine.withheld': 'Enough regions can judge again',
+  'region.quarantined': 'Regions left quarantine and vote again',
+  'quarantine.withheld': 'Enough regions are available again',
   'fleet.held': 'The fleet-wide change is over, and incidents open as usual',
   'credential.ending': 'Certificates and keys were renewed',
   'log.refused': 'Witnesses cosign the transparency log again',

@@ -99,7 +99,7 @@ async function brokerTroubles(
 ): Promise<Trouble[]> {
   const states = await selectBrokerStates(parts.database);
   if (!parts.bus.connected && !states.some(({ broker }) => broker === 'there')) {
-    const detail = 'No coordinator reaches the broker: no agent is asked or heard';
+    const detail = 'No coordinator reaches the broker: no checks are running';
     return [
       { topic: 'broker.away', subject: '', detail, blinds: true },
       ...known.filter(({ topic }) => topic === 'region.lost'),

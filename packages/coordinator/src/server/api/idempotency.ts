@@ -77,7 +77,7 @@ async function answerTo(
     throw new TrustMonitorError(
       'idempotency.reused',
       'this Idempotency-Key was sent with another request',
-      { hint: 'Take a new key for each request.' },
+      { hint: 'Use a new key for each request.' },
     );
   }
   if (kept?.answer) return kept.answer;
@@ -87,7 +87,11 @@ async function answerTo(
     isLost
       ? 'the first request under this Idempotency-Key never ended: it may have been carried out'
       : 'the first request under this Idempotency-Key is still being carried out',
-    { hint: isLost ? 'Look what is there, then take a new key.' : 'Send it again in a moment.' },
+    {
+      hint: isLost
+        ? 'Check the current state, then retry with a new key.'
+        : 'Send it again in a moment.',
+    },
   );
 }
 

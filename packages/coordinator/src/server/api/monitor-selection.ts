@@ -14,7 +14,7 @@ export const MonitorSelection = {
   label: Type.Optional(
     Type.Array(writtenText(Type.String({ maxLength: 264, pattern: '^[^=]{1,63}=' })), {
       maxItems: 8,
-      description: '`key=value`, several times for several labels that must all be there.',
+      description: '`key=value`. Repeat to require several labels.',
     }),
   ),
   q: Type.Optional(
@@ -29,7 +29,7 @@ export const MonitorSelection = {
   state: Type.Optional(
     Type.Array(Type.Enum(['up', 'degraded', 'partial', 'down', 'unknown', 'pending', 'paused']), {
       maxItems: 7,
-      description: 'One of these, several times for several.',
+      description: 'Repeat to match any of several.',
     }),
   ),
   verdict: Type.Optional(Verdict),
@@ -42,7 +42,7 @@ type Selected = Static<Type.TObject<typeof MonitorSelection>>;
 export const MonitorOrder = Type.Optional(
   Type.Enum(
     SORT_KEYS.flatMap((key) => [key, `-${key}`] as const),
-    { description: 'What to sort by; `-` turns it round. `id`, if not given.' },
+    { description: 'The sort key; prefix `-` to reverse. Default: `id`.' },
   ),
 );
 

@@ -6,7 +6,7 @@ import Type, { type Static } from 'typebox';
 export const PreconditionHeaders = Type.Object({
   'if-match': Type.Optional(Type.String({ maxLength: 200, description: 'An ETag, or `*`.' })),
   'if-none-match': Type.Optional(
-    Type.String({ pattern: '^\\*$', description: '`*`: only if there is none yet.' }),
+    Type.String({ pattern: '^\\*$', description: '`*`: only if it does not exist yet.' }),
   ),
 });
 export type PreconditionHeaders = Static<typeof PreconditionHeaders>;

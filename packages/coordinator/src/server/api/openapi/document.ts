@@ -50,7 +50,7 @@ const IDEMPOTENT = {
   properties: {
     'idempotency-key': {
       type: 'string',
-      description: 'The same key with the same request: carried out once, answered the same.',
+      description: 'A request repeated with the same key runs once and gets the same response.',
     },
   },
 };

@@ -5,12 +5,12 @@ const text = (description: string) => ({ description, schema: { type: 'string' }
 const count = (description: string) => ({ description, schema: { type: 'integer', minimum: 0 } });
 
 export const HEADERS = {
-  ETag: text('Names what was read: send it back as If-Match.'),
+  ETag: text('The version that was read: send it back as If-Match.'),
   Location: text('Path of what was made.'),
   'Last-Event-ID': text('Where the stream starts: resume with it if no event has come yet.'),
   'Idempotency-Replayed': text('`true`: the answer to an earlier request with the same key.'),
   'RateLimit-Limit': count('Requests that are allowed in the current window.'),
-  'RateLimit-Remaining': count('Requests that are left of them.'),
+  'RateLimit-Remaining': count('Requests remaining in the current window.'),
   'RateLimit-Reset': count('Seconds until the next window.'),
   'Retry-After': count('Seconds to wait before the next request; with 429.'),
 } as const;

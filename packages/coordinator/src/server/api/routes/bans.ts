@@ -30,7 +30,7 @@ export function banRoutes(
     {
       config: { scope: 'bans:read' },
       schema: {
-        summary: 'Bans of addresses and tokens, newest first; also those that are over',
+        summary: 'List bans of addresses and tokens, newest first, including expired ones',
         tags,
         querystring: PageQuery,
         response: { 200: PageOf(BanResource) },

@@ -15,7 +15,7 @@ export function baselineRoutes(
     {
       config: { scope: 'monitors:read' },
       schema: {
-        summary: 'What is usual for a monitor, as each region sees it, and what is not',
+        summary: 'Show the baselines and anomalies of a monitor, by region',
         tags: ['history'],
         params: Strict({ id: Slug }),
         response: { 200: BaselineResource },

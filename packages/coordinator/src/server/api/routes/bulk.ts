@@ -25,7 +25,7 @@ export function bulkRoutes(instance: FastifyInstance, context: ApiContext): void
         operationId: 'changeMonitors',
         summary: 'Pause, resume, label, silence or delete all monitors that a selector names',
         description:
-          'All or none. Asks for `monitors:write`, or for `incidents:write` to silence; a dry run for neither.',
+          'Atomic. Needs `monitors:write`, or `incidents:write` to silence; a dry run needs neither.',
         tags: ['monitors'],
         body: BulkInput,
         response: { 200: BulkResult },

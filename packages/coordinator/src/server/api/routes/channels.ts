@@ -203,7 +203,7 @@ async function requireUnused(tx: Queryable, id: string): Promise<void> {
   }
   const monitors = await selectMonitorsNotifying(tx, id, 5);
   if (monitors.length === 0) return;
-  throw new TrustMonitorError('channel.busy', `${monitors.join(', ')} would tell nobody any more`, {
+  throw new TrustMonitorError('channel.busy', `${monitors.join(', ')} would lose notifications`, {
     hint: 'Take the channel out of their alerts first.',
   });
 }

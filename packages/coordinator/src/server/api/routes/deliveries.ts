@@ -37,7 +37,7 @@ export function deliveryRoutes(instance: FastifyInstance, context: ApiContext): 
     {
       config: { scope: 'channels:write' },
       schema: {
-        summary: 'Send a test message now; the answer says whether the receiver took it',
+        summary: 'Send a test notification and return the outcome',
         tags,
         params: Path,
         response: { 200: DeliveryResource },
@@ -52,7 +52,7 @@ export function deliveryRoutes(instance: FastifyInstance, context: ApiContext): 
     {
       config: { scope: 'channels:read' },
       schema: {
-        summary: 'What the channel was sent, newest first',
+        summary: 'List the deliveries of a channel, newest first',
         tags,
         params: Path,
         querystring: PageQuery,

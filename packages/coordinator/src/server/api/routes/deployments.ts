@@ -48,12 +48,12 @@ const ListQuery = Strict({
 
 const DoraQuery = Strict({
   service: ServiceName,
-  from: Type.Optional(Instant('The period begins with it; 30 days before its end, if not given.')),
-  to: Type.Optional(Instant('The period ends before it; now, if not given.')),
+  from: Type.Optional(Instant('Start of the period. Default: 30 days before its end.')),
+  to: Type.Optional(Instant('End of the period, exclusive. Default: now.')),
   window: Type.Optional(
     Type.String({
       maxLength: 20,
-      description: 'How long after a deployment an incident counts as its own: `1h`, if not given.',
+      description: 'How long after a deployment an incident is attributed to it. Default: `1h`.',
     }),
   ),
 });
@@ -70,7 +70,7 @@ function writeRoute(instance: FastifyInstance, { database, clock }: ApiContext):
     {
       config: WRITE,
       schema: {
-        summary: 'Tell of a deployment; it is never changed afterwards',
+        summary: 'Record a deployment; it cannot be changed afterwards',
         tags,
         body: DeploymentInput,
         response: { 201: DeploymentResource },
@@ -172,7 +172,7 @@ function doraRoute(instance: FastifyInstance, { database, clock }: ApiContext): 
     {
       config: READ,
       schema: {
-        summary: 'DORA metrics of a service, each with its definition and what it rests on',
+        summary: 'Show the DORA metrics of a service, with their definitions and inputs',
         tags,
         querystring: DoraQuery,
         response: { 200: DoraMetrics },

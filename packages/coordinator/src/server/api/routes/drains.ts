@@ -36,7 +36,7 @@ function regionRoutes(instance: FastifyInstance, context: ApiContext): void {
     {
       config: WRITE,
       schema: {
-        summary: 'Take a region out of the rounds for planned work',
+        summary: 'Drain a region for planned work',
         description:
           'It stays a member of every round and abstains, so that k stays. Refused where a monitor ' +
           'could not be judged without it, unless it is forced.',
@@ -50,7 +50,7 @@ function regionRoutes(instance: FastifyInstance, context: ApiContext): void {
     {
       config: WRITE,
       schema: {
-        summary: 'Put a region into the rounds again, at once',
+        summary: 'Undrain a region',
         ...{ tags, params: RegionPath, response: UNDRAINED },
       },
     },
@@ -70,9 +70,9 @@ function agentRoutes(instance: FastifyInstance, context: ApiContext): void {
     {
       config: WRITE,
       schema: {
-        summary: 'Tell an agent to take no jobs, for planned work',
+        summary: 'Drain an agent for planned work',
         description:
-          'It learns that with its next heartbeat, and says so with the one after: `confirmed`. ' +
+          'The agent learns of it with its next keepalive, and sets `confirmed` with the one after. ' +
           'Refused where no other agent of its region is alive, unless it is forced.',
         ...{ tags, params: AgentPath, body: DrainInput, response: DRAINED },
       },
@@ -84,7 +84,7 @@ function agentRoutes(instance: FastifyInstance, context: ApiContext): void {
     {
       config: WRITE,
       schema: {
-        summary: 'Tell an agent to take jobs again',
+        summary: 'Undrain an agent',
         ...{ tags, params: AgentPath, response: UNDRAINED },
       },
     },

@@ -59,7 +59,8 @@ function joinRoutes(app: App, context: ApiContext): void {
       schema: {
         operationId: 'createJoinToken',
         summary: 'Let one agent join a region',
-        description: 'The token is good once, for an hour at most, and is shown this once.',
+        description:
+          'The token can be used once, within an hour at most, and is shown only in this response.',
         tags,
         body: JoinTokenInput,
         response: { 201: JoinTokenResource },
@@ -111,7 +112,7 @@ function ringRoutes(app: App, { enrolment }: ApiContext): void {
     {
       config: AGENTS,
       schema: {
-        summary: 'Revoke an agent: from now on nothing that it signs counts',
+        summary: 'Revoke an agent; its results are rejected from now on',
         tags,
         params: Path,
         response: { 200: KeyRingResource },

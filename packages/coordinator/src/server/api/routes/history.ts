@@ -71,7 +71,7 @@ export function historyRoutes(
     {
       config: READ,
       schema: {
-        summary: 'Whether a monitor is asked when it should be: lateness and missed rounds',
+        summary: 'Show the punctuality of a monitor: lateness and missed rounds',
         tags,
         params,
         response: { 200: MonitorSchedule },

@@ -48,7 +48,7 @@ function resolveRoute(instance: FastifyInstance, context: ApiContext): void {
       config,
       schema: {
         summary:
-          'Resolve an incident by hand; the reason becomes part of the signed record. A monitor ' +
+          'Resolve an incident manually; the reason becomes part of the signed record. A monitor ' +
           'that still fails opens another',
         tags,
         params: Path,
@@ -92,7 +92,7 @@ function noteRoutes(instance: FastifyInstance, { database, settings }: ApiContex
       config,
       schema: {
         summary:
-          'Acknowledge an incident; who was first stays. Once it is worse than it was then, it can be ' +
+          'Acknowledge an incident; the first acknowledgement wins. If it gets worse, it can be ' +
           'acknowledged again',
         tags,
         params: Path,
@@ -109,7 +109,7 @@ function noteRoutes(instance: FastifyInstance, { database, settings }: ApiContex
     {
       config,
       schema: {
-        summary: 'Add a note to an incident, for those who are signed in or for the public',
+        summary: 'Add an internal note or a public update to an incident',
         tags,
         params: Path,
         body: IncidentNoteInput,

@@ -13,7 +13,7 @@ export function keyRoutes(app: FastifyInstance, { keyRings }: ApiContext): void 
       config: PUBLIC,
       schema: {
         summary: 'The public root file that verifiers pin',
-        description: 'Get it from the operator by a second way before you trust it.',
+        description: 'Confirm it with the operator through a separate channel before you trust it.',
         tags: ['keys'],
         response: { 200: RootFile },
       },

@@ -92,7 +92,7 @@ function readRoutes(instance: FastifyInstance, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'A window of maintenance, with what of it was announced',
+        summary: 'Show a maintenance window and its announced occurrences',
         tags,
         params: Path,
         response: { 200: MaintenanceResource },
@@ -111,7 +111,7 @@ function writeRoutes(instance: FastifyInstance, context: ApiContext): void {
     {
       config: WRITE,
       schema: {
-        summary: 'Plan a window of maintenance; what of it comes within a day is announced at once',
+        summary: 'Schedule a maintenance window; occurrences within a day are announced at once',
         tags,
         body: MaintenanceInput,
         response: { 201: MaintenanceResource },
@@ -142,7 +142,7 @@ function writeRoutes(instance: FastifyInstance, context: ApiContext): void {
         request.body = await writtenBody(request.body, FORMS, stored);
       },
       schema: {
-        summary: 'Change a window: what has begun stays as it was announced',
+        summary: 'Change a maintenance window; an occurrence that has started stays as announced',
         tags,
         params: Path,
         body: MaintenanceInput,
@@ -175,7 +175,7 @@ function endRoutes(instance: FastifyInstance, context: ApiContext): void {
     {
       config: WRITE,
       schema: {
-        summary: 'End what runs of a window now, or cancel one that comes only once',
+        summary: 'End the running occurrence of a window, or cancel a one-off window',
         tags,
         params: Path,
         response: { 200: MaintenanceResource },
@@ -195,7 +195,7 @@ function endRoutes(instance: FastifyInstance, context: ApiContext): void {
     {
       config: WRITE,
       schema: {
-        summary: 'Remove a window: what runs ends now, what was announced is cancelled',
+        summary: 'Delete a window: ends its running occurrence and cancels announced ones',
         tags,
         params: Path,
         response: { 204: NO_CONTENT },

@@ -21,7 +21,7 @@ export function noticeRoutes(instance: FastifyInstance, { database }: ApiContext
     {
       config: { scope: 'agents:read' },
       schema: {
-        summary: 'Parts of the monitoring itself that fail, or did; newest first',
+        summary: 'List current and past problems of the monitoring itself, newest first',
         tags: ['health'],
         querystring: Query,
         response: { 200: PageOf(NoticeResource) },

@@ -13,8 +13,7 @@ export function pingHistoryRoutes(instance: FastifyInstance, { database }: ApiCo
     {
       config: { scope: 'monitors:read' },
       schema: {
-        summary:
-          'What the job of a heartbeat monitor reported: its last 100 pings, the newest first',
+        summary: 'List the last 100 pings of a heartbeat monitor, newest first',
         tags: ['pings'],
         params: Strict({ id: Slug }),
         response: { 200: Strict({ data: Type.Array(PingResource) }) },

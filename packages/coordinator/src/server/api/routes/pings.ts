@@ -14,13 +14,13 @@ const ExitPath = Strict({
   exitCode: Type.Integer({
     minimum: 0,
     maximum: 255,
-    description: '`$?` of the job: 0 is well, anything else is a failure.',
+    description: "The job's exit code: 0 is success, anything else is a failure.",
   }),
 });
 const Recorded = Strict({ recorded: Type.Enum(['ok', 'fail', 'start']) });
 
 const SUMMARIES = {
-  ok: 'A job reports that it is well',
+  ok: 'A job reports success',
   fail: 'A job reports that it failed; the body says why',
   start: 'A job reports that it starts',
 } as const;

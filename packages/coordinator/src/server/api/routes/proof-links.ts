@@ -74,7 +74,7 @@ function sharingRoutes(instance: FastifyInstance, { database, settings }: ApiCon
     {
       config: WRITE,
       schema: {
-        summary: 'Stop sharing the proof of an incident: its link leads nowhere from now on',
+        summary: 'Stop sharing the proof of an incident, and disable its link',
         tags,
         params: Path,
         response: { 204: NO_CONTENT },

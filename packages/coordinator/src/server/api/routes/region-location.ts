@@ -41,7 +41,7 @@ export function regionLocationRoutes(
     {
       config: WRITE,
       schema: {
-        summary: 'Say where a region is; only maps go by it',
+        summary: 'Set the location of a region on maps',
         tags,
         params: Path,
         body: RegionLocationInput,
@@ -61,7 +61,7 @@ export function regionLocationRoutes(
     {
       config: WRITE,
       schema: {
-        summary: 'Forget it: the region is where its name says, if it says so',
+        summary: 'Reset the location of a region to the one that its name implies',
         tags,
         params: Path,
         response: { 204: NO_CONTENT },

@@ -23,8 +23,8 @@ import { PDF_MEDIA_TYPE, sendPdf } from './send-pdf.ts';
 
 const Path = Strict({ id: Slug });
 const Query = Strict({
-  from: Instant('The period begins with this time.'),
-  to: Instant('The period ends before this time, which is past.'),
+  from: Instant('Start of the period.'),
+  to: Instant('End of the period, exclusive. It must be in the past.'),
   format: Type.Optional(Type.Enum(['json', 'pdf'])),
 });
 

@@ -51,7 +51,7 @@ function readRoutes(instance: FastifyInstance, { database, clock }: ApiContext):
     {
       config: READ,
       schema: {
-        summary: 'Silences, newest first; also those that are over',
+        summary: 'List silences, newest first, including ended ones',
         tags,
         querystring: ListQuery,
         response: { 200: PageOf(SilenceResource) },
@@ -91,7 +91,7 @@ function writeRoutes(instance: FastifyInstance, { database, clock }: ApiContext)
     {
       config: WRITE,
       schema: {
-        summary: 'Silence matching monitors; refused where none matches, with those that are close',
+        summary: 'Silence matching monitors; if none matches, the error suggests similar ones',
         tags,
         body: SilenceInput,
         response: { 201: SilenceResource },

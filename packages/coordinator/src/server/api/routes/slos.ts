@@ -42,7 +42,7 @@ const CURSOR = /^[a-z0-9:-]{1,80}$/;
 const Query = Strict({
   ...PageQuery.properties,
   monitor: Type.Optional(
-    Type.String({ ...Slug, description: 'Its own objective, and those that it is one of.' }),
+    Type.String({ ...Slug, description: 'Only SLOs that cover this monitor.' }),
   ),
 });
 
@@ -226,7 +226,7 @@ function requireMadeHere(stored: StoredSlo | null): void {
   if (stored === null || stored.owner === null) return;
   const { definition, owner } = stored;
   throw new TrustMonitorError('conflict', `${definition.id} was applied by "${owner}"`, {
-    hint: 'Change or remove it in the file that it stands in, and apply that.',
+    hint: 'Change or remove it in the file that defines it, and apply that file.',
   });
 }
 

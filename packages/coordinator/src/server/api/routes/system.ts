@@ -20,7 +20,7 @@ export function systemRoutes(app: FastifyInstance, context: ApiContext): void {
     {
       config: { scope: 'read' },
       schema: {
-        summary: 'How the machinery is: broker, database, key ring, log, outbox',
+        summary: 'Show system status: broker, database, key ring, log, outbox',
         tags: ['health'],
         response: { 200: SystemResource },
       },

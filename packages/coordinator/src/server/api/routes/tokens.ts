@@ -43,7 +43,7 @@ export function tokenRoutes(instance: FastifyInstance, context: ApiContext): voi
     {
       config: READ,
       schema: {
-        summary: 'Tokens, newest first; also those that were revoked',
+        summary: 'List tokens, newest first, including revoked ones',
         tags,
         querystring: PageQuery,
         response: { 200: PageOf(TokenResource) },
@@ -76,7 +76,7 @@ export function tokenRoutes(instance: FastifyInstance, context: ApiContext): voi
     {
       config: WRITE,
       schema: {
-        summary: 'Make a token; the answer is the only place where it is shown',
+        summary: 'Create a token; it is shown only in this response',
         tags,
         body: TokenInput,
         response: { 201: CreatedToken },
@@ -182,7 +182,7 @@ async function requireAnotherAdmin(tx: Queryable, token: ListedToken): Promise<v
   if (!isLasting || token.revokedAt !== null) return;
   if ((await countLastingAdmins(tx)) > 1) return;
   throw new TrustMonitorError('token.last_admin', `${token.name} is the last admin token`, {
-    hint: 'Make another with the scope "admin" and no end first.',
+    hint: 'First create another with the scope "admin" and no expiry.',
   });
 }
 

@@ -20,8 +20,8 @@ const ROLLING_MS = 2 * MINUTE_MS;
 
 const Query = Strict({
   ...MonitorSelection,
-  from: Type.Optional(Instant('The period begins with it; a day before its end, if not given.')),
-  to: Type.Optional(Instant('The period ends before it; now, if not given.')),
+  from: Type.Optional(Instant('Start of the period. Default: a day before its end.')),
+  to: Type.Optional(Instant('End of the period, exclusive. Default: now.')),
 });
 
 export function uptimeRoutes(

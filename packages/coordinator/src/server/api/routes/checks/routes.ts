@@ -124,7 +124,10 @@ async function prepare(
 
 function requireBroker({ bus }: ApiContext): void {
   if (bus.connected) return;
-  throw new TrustMonitorError('nats.unavailable', 'the broker is away: no agent can be asked');
+  throw new TrustMonitorError(
+    'nats.unavailable',
+    'the broker is unreachable: no agent can run the check',
+  );
 }
 
 class Running {

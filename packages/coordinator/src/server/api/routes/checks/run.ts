@@ -132,7 +132,10 @@ export class CheckRun {
 
   #send(job: Job): void {
     if (sendJob(this.#parts.bus, job, this.#parts.roster.recipientOf(job))) return;
-    throw new TrustMonitorError('nats.unavailable', 'the broker is away: no agent can be asked');
+    throw new TrustMonitorError(
+      'nats.unavailable',
+      'the broker is unreachable: no agent can run the check',
+    );
   }
 
   #receive(agent: string, message: Uint8Array): void {

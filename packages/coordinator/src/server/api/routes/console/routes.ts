@@ -69,7 +69,7 @@ export function consoleRoutes(app: FastifyInstance): void {
     const asset = await site.asset(request.params.name);
     if (asset === null) {
       throw new TrustMonitorError('not_found', 'there is no such part of the console', {
-        hint: 'It may have been built again: load the page again.',
+        hint: 'The console may have been upgraded: reload the page.',
       });
     }
     return send(

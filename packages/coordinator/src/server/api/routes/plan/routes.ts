@@ -82,13 +82,13 @@ export function planRoutes(instance: FastifyInstance, context: ApiContext): void
       schema: {
         summary: 'Write these monitors and channels, all or none',
         description:
-          `${AS_LINES} With \`Accept: application/x-ndjson\` the answer tells how far it is: ` +
+          `${AS_LINES} With \`Accept: application/x-ndjson\` the response streams progress: ` +
           '`apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.',
         tags,
         body: PlanInput,
         response: {
           200: {
-            description: 'What was changed; or, in lines, how far it is',
+            description: 'The changes; or, as NDJSON, the progress',
             content: {
               'application/json': { schema: PlanResult },
               [NDJSON]: { schema: ApplyEvent },

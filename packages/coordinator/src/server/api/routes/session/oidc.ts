@@ -41,7 +41,7 @@ export function oidcRoutes(app: FastifyInstance, context: ApiContext): void {
     {
       config: { scope: 'public' },
       schema: {
-        summary: 'How people can sign in to the console, beside a token',
+        summary: "List the console's sign-in methods other than a token",
         tags: ['session'],
         response: { 200: SignInWays },
       },
@@ -105,7 +105,7 @@ async function finish(
   reply.header('set-cookie', pendingCookie('', 0, isSecure));
   const pending = sealed === null ? null : openPending(secretBox, sealed, clock());
   if (pending === null) {
-    throw new TrustMonitorError('oidc.expired', 'no sign-in of this browser is on its way', {
+    throw new TrustMonitorError('oidc.expired', 'this browser has no sign-in in progress', {
       hint: 'Begin again. It must end within ten minutes, in the browser that it began in.',
     });
   }

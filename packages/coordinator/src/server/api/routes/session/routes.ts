@@ -32,7 +32,7 @@ export function sessionRoutes(instance: FastifyInstance, context: ApiContext): v
     {
       config: { scope: 'token' },
       schema: {
-        summary: 'Who asks, and what they may do',
+        summary: 'Show the caller and their permissions',
         tags,
         response: { 200: SessionResource },
       },
@@ -46,7 +46,7 @@ export function sessionRoutes(instance: FastifyInstance, context: ApiContext): v
       config: { scope: 'public', isSignIn: true },
       schema: {
         operationId: 'signIn',
-        summary: 'Sign in: sets the cookie that stands for the token',
+        summary: 'Sign in: exchange a token for a session cookie',
         tags,
         body: SessionInput,
         response: { 201: SessionResource },
@@ -78,7 +78,7 @@ export function sessionRoutes(instance: FastifyInstance, context: ApiContext): v
     {
       config: { scope: 'token' },
       schema: {
-        summary: 'Make a code that a browser can sign in with once, as the token that asks',
+        summary: 'Create a one-time sign-in code with the permissions of the calling token',
         tags,
         response: { 201: SignInCode },
       },
