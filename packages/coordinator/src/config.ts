@@ -1,9 +1,7 @@
-/** The coordinator's settings: the only file of this process that reads the environment. */
+/** The coordinator's settings, with their variables and defaults. */
 import type { TrustSettings } from './server/tls-settings.ts';
-import { readFileSync } from 'node:fs';
-import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
-import { SHARD_CHOICES, SHARD_COUNT, decodeText, readAll } from '@trustmonitor/protocol';
+import { SHARD_CHOICES, SHARD_COUNT, readAll } from '@trustmonitor/protocol';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
 import type { DeadManSettings } from './self-monitoring/dead-man.ts';
 import { readAuthorityUrls } from './evidence/timestamps/setting.ts';
@@ -13,6 +11,22 @@ import { readLimits, type ApiLimits } from './server/api/limits.ts';
 import { readOidcSettings, type OidcSettings } from './server/oidc/settings.ts';
 import type { Retention } from './history/retention.ts';
 import type { RemoteWriteSettings } from './metrics/remote-write/receiver.ts';
+import {
+  address,
+  addressBlocks,
+  endpoint,
+  given,
+  httpUrl,
+  intervalMsOf,
+  namedUrls,
+  oneOf,
+  optionalFile,
+  origins,
+  required,
+  urlTemplate,
+  wholeNumber,
+  type Environment,
+} from './runtime/environment.ts';
 import { invalid } from './runtime/setting-problem.ts';
 import { MONITOR_PLACE } from './alerts/links.ts';
 import { TRACE_ID_PLACE } from './alerts/trace-url.ts';
@@ -89,8 +103,6 @@ export interface MetricsSettings {
 
 const LOG_LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 /** Reads and checks all settings; throws one `config.invalid` that names every bad variable. */
 export function readConfig(env: Environment): CoordinatorConfig {
   const http = (): [string, number] => address(env, 'TM_HTTP_ADDR', '127.0.0.1:7070');
@@ -150,37 +162,10 @@ export function readConfig(env: Environment): CoordinatorConfig {
   });
 }
 
-function required(env: Environment, name: string): string {
-  const value = given(env, name);
-  if (value === undefined) throw invalid(name, 'is not set');
-  return value;
-}
-
 /** With its password, so it may be given as a file. */
 function databaseUrl(env: Environment): string {
   const file = optionalFile(env, 'DATABASE_URL_FILE');
   return given(env, 'DATABASE_URL') ?? file ?? required(env, 'DATABASE_URL');
-}
-
-function optionalFile(env: Environment, name: string): string | null {
-  const path = given(env, name);
-  if (path === undefined) return null;
-  try {
-    return decodeText(readFileSync(path)).trim();
-  } catch (cause) {
-    throw invalid(name, `names ${path}, which cannot be read`, cause);
-  }
-}
-
-function oneOf(
-  env: Environment,
-  name: string,
-  values: readonly string[],
-  fallback: string,
-): string {
-  const value = given(env, name) ?? fallback;
-  if (!values.includes(value)) throw invalid(name, `must be one of ${values.join(', ')}`);
-  return value;
 }
 
 /** Rollups are made of what is younger, and have to catch up after a pause: not below 3. */
@@ -197,44 +182,6 @@ function days(env: Environment, name: string, fallback: number): number {
 /** Prometheus itself suffers from more than these times some twelve series and the regions. */
 const MOST_SHOWN_MONITORS = 100_000;
 
-/** From 0 to `most`. */
-function wholeNumber(env: Environment, name: string, fallback: number, most: number): number {
-  const value = given(env, name) ?? `${fallback}`;
-  if (/^\d{1,15}$/.test(value) && Number(value) <= most) return Number(value);
-  throw invalid(name, `is "${value}", not a whole number from 0 to ${most}`);
-}
-
-/** `host:port`, with an IPv6 host in brackets. Port 0 picks a free port. */
-function address(env: Environment, name: string, fallback: string): [string, number] {
-  const value = given(env, name) ?? fallback;
-  const match = /^(\[[0-9a-fA-F:]+\]|[^:]+):(\d{1,5})$/.exec(value);
-  const port = Number(match?.[2]);
-  if (match?.[1] === undefined || port > 65_535) {
-    throw invalid(name, `is "${value}", not host:port`);
-  }
-  return [match[1].replace(/^\[|\]$/g, ''), port];
-}
-
-/** Addresses and CIDR blocks, several by commas. */
-function addressBlocks(env: Environment, name: string): string[] {
-  const blocks = (given(env, name) ?? '').split(',').map((part) => part.trim());
-  return blocks.filter(Boolean).map((block) => {
-    const [, address = '', bits = '0'] = /^([0-9a-fA-F.:]+)(?:\/(\d{1,3}))?$/.exec(block) ?? [];
-    const mostBits = { 0: -1, 4: 32, 6: 128 }[isIP(address)] ?? -1;
-    if (Number(bits) <= mostBits) return block;
-    throw invalid(name, `has "${block}", not an address or a CIDR block such as 10.0.0.0/8`);
-  });
-}
-
-/** `https://app.example`, several by commas: exactly as a browser sends them. */
-function origins(env: Environment, name: string): string[] {
-  const parts = (given(env, name) ?? '').split(',').map((part) => part.trim());
-  return parts.filter(Boolean).map((part) => {
-    if (URL.canParse(part) && new URL(part).origin === part) return part;
-    throw invalid(name, `has "${part}", not an origin such as https://app.example`);
-  });
-}
-
 function inUrl(host: string): string {
   return host.includes(':') ? `[${host}]` : host;
 }
@@ -242,21 +189,6 @@ function inUrl(host: string): string {
 const LONGEST_BEAT_S = 86_400;
 /** Prometheus takes a series for gone after five minutes. */
 const LONGEST_WRITE_S = 240;
-
-function intervalMsOf(env: Environment, name: string, fallback: number, most: number): number {
-  const seconds = given(env, name) ?? `${fallback}`;
-  const interval = /^\d{1,5}$/.test(seconds) ? Number(seconds) : 0;
-  if (interval >= 1 && interval <= most) return interval * 1_000;
-  throw invalid(name, `is "${seconds}", not a number of seconds from 1 to ${most}`);
-}
-
-/** The URL without its credentials, and otherwise unchanged: its query may hold a secret. */
-function endpoint(env: Environment, name: string): ReturnType<typeof withoutUser> | null {
-  const url = given(env, name);
-  if (url === undefined) return null;
-  if (/^https?:\/\//.test(url) && URL.canParse(url)) return withoutUser(url, name);
-  throw invalid(name, 'is not an http or https URL');
-}
 
 function deadMan(env: Environment): DeadManSettings | null {
   const intervalMs = intervalMsOf(env, 'TM_DEADMAN_INTERVAL', 60, LONGEST_BEAT_S);
@@ -278,21 +210,6 @@ function replicaUrl(env: Environment): string | null {
   const url = given(env, 'TM_DATABASE_REPLICA_URL') ?? null;
   if (url === null || /^postgres(?:ql)?:\/\//.test(url)) return url;
   throw invalid('TM_DATABASE_REPLICA_URL', 'is not a URL such as postgres://user@host/database');
-}
-
-/** `fetch` refuses a URL with a user in it, in words that repeat it: both go as Basic (RFC 7617). */
-function withoutUser(text: string, name: string): Pick<DeadManSettings, 'url' | 'authorization'> {
-  const url = new URL(text);
-  if (url.username === '' && url.password === '') return { url: text, authorization: null };
-  let pair: string;
-  try {
-    pair = [url.username, url.password].map(decodeURIComponent).join(':');
-  } catch {
-    throw invalid(name, 'has a user that is not percent-encoded properly');
-  }
-  url.username = '';
-  url.password = '';
-  return { url: url.href, authorization: `Basic ${Buffer.from(pair).toString('base64')}` };
 }
 
 /** As it is given: it names a document of OPA's, and nothing is appended to it. */
@@ -326,22 +243,6 @@ function opaToken(env: Environment): string | null {
   throw invalid(name, 'is no bearer token: it has a line break, a space, or what is not ASCII');
 }
 
-/** What paths are appended to: an http or https URL, without a slash at its end. */
-function httpUrl(env: Environment, name: string, fallback: string): string {
-  const value = given(env, name) ?? fallback;
-  if (!/^https?:\/\//.test(value) || !URL.canParse(value)) {
-    throw invalid(name, `is "${value}", not an http or https URL`);
-  }
-  return value.replace(/\/+$/, '');
-}
-
-function urlTemplate(env: Environment, name: string, place: string): string | null {
-  const value = given(env, name);
-  if (value === undefined) return null;
-  if (/^https?:\/\/[^/]/.test(value) && value.includes(place)) return value;
-  throw invalid(name, `is "${value}", not an http or https URL with ${place} in it`);
-}
-
 function tracesUrl(env: Environment): string | null {
   try {
     return tracesUrlIn(env);
@@ -349,25 +250,4 @@ function tracesUrl(env: Environment): string | null {
     if (cause instanceof EndpointError) throw invalid(cause.variable, cause.message, cause);
     throw cause;
   }
-}
-
-/** `name=https://host/path`, several by commas. */
-function namedUrls(env: Environment, name: string): Map<string, string> {
-  const urls = new Map<string, string>();
-  for (const part of (given(env, name) ?? '').split(',')) {
-    if (part.trim() === '') continue;
-    const [, key, url] = /^([^=\s]+)=(https?:\/\/\S+)$/.exec(part.trim()) ?? [];
-    if (key === undefined || url === undefined || !URL.canParse(url)) {
-      throw invalid(name, `has "${part.trim()}", not name=https://host/path`);
-    }
-    if (urls.has(key)) throw invalid(name, `names ${key} twice`);
-    urls.set(key, url.replace(/\/+$/, ''));
-  }
-  return urls;
-}
-
-/** A variable that is set to nothing is not set. */
-function given(env: Environment, name: string): string | undefined {
-  const value = env[name];
-  return value === '' ? undefined : value;
 }

@@ -1,5 +1,5 @@
 /** The coordinator's process: settings in, signals handled, an exit code out. */
-import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { readAll, isTrustMonitorError } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { readConfig } from './config.ts';
 import { startCoordinator } from './coordinator.ts';
@@ -13,7 +13,11 @@ const STOP_GRACE_MS = 10_000;
 
 async function main(): Promise<void> {
   limitHeapGrowth();
-  const config = { ...readConfig(process.env), ...readTrustSettings(process.env) };
+  const { general, trust } = readAll({
+    general: () => readConfig(process.env),
+    trust: () => readTrustSettings(process.env),
+  });
+  const config = { ...general, ...trust };
   const log = pino({ level: config.logLevel, name: 'coordinator' });
   let stopping = false;
   const stop = (why: string): void => {

@@ -1,12 +1,16 @@
 /** Converts between written durations (`30s`, `1m30s`, `500ms`) and milliseconds. */
 import { TrustMonitorError } from './errors.ts';
 
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 3_600_000;
+export const DAY_MS = 86_400_000;
+
 const UNIT_MS: Readonly<Record<string, number>> = {
   ms: 1,
   s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
+  m: MINUTE_MS,
+  h: HOUR_MS,
+  d: DAY_MS,
 };
 
 /** Other spellings of the units. `mo` is not supported: a month has no fixed length. */

@@ -1,7 +1,7 @@
 /** Maintenance windows: their input form in YAML and the API, and their stored form. */
 import Type, { type Static } from 'typebox';
 import { DurationInput, misfit, missing } from './checks/input.ts';
-import { formatDuration, parseDuration } from './duration.ts';
+import { MINUTE_MS, formatDuration, parseDuration } from './duration.ts';
 import { Millis, Slug, Strict, Timestamp } from './schema.ts';
 import { Selector } from './selector.ts';
 import { Instant, formatTimestamp, parseInstant } from './time.ts';
@@ -70,7 +70,6 @@ export const MaintenanceWindow = Strict({
 });
 export type MaintenanceWindow = Static<typeof MaintenanceWindow>;
 
-const MINUTE_MS = 60_000;
 const LONGEST_MS = 30 * 86_400_000;
 
 export const maintenanceInputParser = inputParserOf(MaintenanceInput);

@@ -1,46 +1,28 @@
 /** The input form of monitors, in YAML and the API. */
 import Type, { type Static } from 'typebox';
-import { AnomaliesInput, completeAnomalies, refuseAnomalies } from './anomalies.ts';
+import { AnomaliesInput } from './anomalies.ts';
 import { Assertion } from './assertion.ts';
-import { subjectsOf } from './assertion-subjects.ts';
-import { parseAssertion } from './assertion-grammar.ts';
 import type { CheckDefinition } from './check.ts';
-import type { CheckCommon, Secrets } from './checks/common.ts';
-import { completeDns, DnsInput } from './checks/dns.ts';
-import { completeGrpc, GrpcInput } from './checks/grpc.ts';
-import { completeHeartbeat, HeartbeatInput } from './checks/heartbeat.ts';
-import { completeHttp, EvidenceInput, HttpInput } from './checks/http.ts';
-import { completeIcmp, IcmpInput } from './checks/icmp.ts';
-import { completeJourney } from './checks/complete-journey.ts';
-import {
-  durationAt,
-  DurationInput,
-  IpFamilyInput,
-  misfit,
-  SecretCollector,
-} from './checks/input.ts';
+import { DnsInput } from './checks/dns.ts';
+import { GrpcInput } from './checks/grpc.ts';
+import { HeartbeatInput } from './checks/heartbeat.ts';
+import { EvidenceInput, HttpInput } from './checks/http.ts';
+import { IcmpInput } from './checks/icmp.ts';
+import { DurationInput, IpFamilyInput } from './checks/input.ts';
 import { StepsInput } from './checks/journey.ts';
-import { ArgumentsInput, completePlugin, PluginInput } from './checks/plugin.ts';
-import { AddressesInput, completeReach, ExpectInput, withFamily } from './checks/reach.ts';
-import { completeSmtp, SmtpInput } from './checks/smtp.ts';
-import { completeTcp, TcpInput } from './checks/tcp.ts';
-import { completeTlsCheck, TlsCheckInput } from './checks/tls.ts';
-import { completeWebsocket, WebsocketInput } from './checks/websocket.ts';
-import { RETRIED_BY_DEFAULT } from './failure.ts';
-import type { Monitor } from './monitor.ts';
-import { PUSH } from './push.ts';
-import { requiredVotes } from './quorum-rule.ts';
-import { delayAt, reminderAt } from './routing.ts';
+import { ArgumentsInput, PluginInput } from './checks/plugin.ts';
+import { AddressesInput, ExpectInput } from './checks/reach.ts';
+import { SmtpInput } from './checks/smtp.ts';
+import { TcpInput } from './checks/tcp.ts';
+import { TlsCheckInput } from './checks/tls.ts';
+import { WebsocketInput } from './checks/websocket.ts';
 import { Nullable, Slug, Strict } from './schema.ts';
-import { isEverything } from './selection.ts';
 import { Dependency } from './selector.ts';
-import { ServiceLevelInput, completeMonitorLevel } from './service-level.ts';
-import { slugOf } from './slug.ts';
+import { ServiceLevelInput } from './service-level.ts';
 import { inputParserOf, writtenText } from './text.ts';
-import { completeTraffic, isTrafficAssertion } from './traffic-assertion.ts';
 
 /** Check types with a block named after them. */
-const KINDS = [
+export const BLOCK_TYPES = [
   'http',
   'tcp',
   'tls',
@@ -104,7 +86,7 @@ export const MonitorInput = Strict({
     Type.Record(Type.String({ maxLength: 63 }), writtenText(Type.String({ maxLength: 200 }))),
   ),
   enabled: Type.Optional(Type.Boolean()),
-  type: Type.Optional(Type.Enum([...KINDS, 'journey'])),
+  type: Type.Optional(Type.Enum([...BLOCK_TYPES, 'journey'])),
   /** For http and websocket; the other kinds take `host` and, mostly, `port`. */
   url: Type.Optional(Type.String({ maxLength: 2_048 })),
   host: Type.Optional(Type.String({ maxLength: 255 })),
@@ -135,273 +117,3 @@ export const MonitorInput = Strict({
 export type MonitorInput = Static<typeof MonitorInput>;
 
 export const monitorInputParser = inputParserOf(MonitorInput);
-
-const DAY_MS = 86_400_000;
-
-const DEFAULTS = {
-  intervalMs: 30_000,
-  timeoutMs: 10_000,
-  retries: 1,
-  backoffMs: 200,
-  confirmRounds: 2,
-  confirmAfterMs: 5_000,
-  recoverRounds: 2,
-} as const;
-
-/** A complete monitor, and the secrets that were taken out of its definition. */
-export interface CompletedMonitor {
-  readonly monitor: Monitor;
-  /** By the name that the definition refers to; store them encrypted, send them in `Job.secrets`. */
-  readonly secrets: Secrets;
-}
-
-/**
- * Fills in every default and checks what a schema cannot.
- *
- * Errors carry the JSON pointer of the field, relative to the monitor. The monitor's secrets are left
- * out: to store it, call `completeMonitorWithSecrets`.
- */
-export function completeMonitor(input: MonitorInput, defaults: MonitorDefaults = {}): Monitor {
-  return completeMonitorWithSecrets(input, defaults).monitor;
-}
-
-/**
- * Like `completeMonitor`, with the secret values beside the monitor.
- *
- * A `secretRef` in the input (a user edits what the API showed) has no value in `secrets`: the caller
- * keeps the one it has under that name, and refuses the input if there is none.
- */
-export function completeMonitorWithSecrets(
-  input: MonitorInput,
-  defaults: MonitorDefaults = {},
-): CompletedMonitor {
-  const secrets = new SecretCollector();
-  const monitor = complete(input, defaults, secrets);
-  return { monitor, secrets: secrets.values };
-}
-
-function complete(
-  input: MonitorInput,
-  defaults: MonitorDefaults,
-  secrets: SecretCollector,
-): Monitor {
-  const settings = { ...defaults, ...input };
-  const intervalMs = durationAt(settings.interval, DEFAULTS.intervalMs, '/interval');
-  if (intervalMs < 1_000) throw misfit('/interval', 'must be at least 1s');
-  if (intervalMs > DAY_MS) throw misfit('/interval', 'must be at most 1d');
-  refuseAnomalies(input.type, input.anomalies);
-  return {
-    id: input.id ?? slugOf(input.name),
-    name: input.name,
-    group: input.group ?? null,
-    labels: input.labels ?? {},
-    enabled: input.enabled ?? true,
-    intervalMs,
-    mode: settings.mode ?? 'rotate',
-    ...completeVoters(input, settings),
-    check: completeCheck(input, settings, completeCommon(input, settings, intervalMs), secrets),
-    alerts: settings.alerts?.map(completeAlert) ?? null,
-    ...completeDependencies(input),
-    runbook: input.runbook ?? null,
-    ...completeLevel(input, settings),
-    ...(input.type === 'heartbeat' ? {} : completeAnomalies(settings.anomalies)),
-    ...completeTraffic(settings.assertions, input),
-  };
-}
-
-function completeLevel(input: MonitorInput, { slo }: MonitorDefaults): Pick<Monitor, 'slo'> {
-  if (slo === undefined || slo === null) return {};
-  const level = completeMonitorLevel(slo, input);
-  if (input.type !== 'heartbeat' || level.latency === null) return { slo: level };
-  // A job that reports in is waited for, not asked: there is no answer to be slow.
-  if (input.slo?.latency !== undefined) throw misfit('/slo/latency', 'is not used by heartbeat');
-  return { slo: { ...level, latency: null } };
-}
-
-/** What is as usual is left out: so monitors are what they were before there was more to say. */
-function completeAlert(
-  { notify, after, remindEvery, onResolve }: NonNullable<MonitorDefaults['alerts']>[number],
-  i: number,
-): NonNullable<Monitor['alerts']>[number] {
-  const afterMs = delayAt(after ?? 0, `/alerts/${i}/after`);
-  const remindEveryMs =
-    remindEvery === undefined ? null : reminderAt(remindEvery, `/alerts/${i}/remindEvery`);
-  return {
-    notify,
-    onResolve: onResolve ?? true,
-    ...(afterMs === 0 ? {} : { afterMs }),
-    ...(remindEveryMs === null ? {} : { remindEveryMs }),
-  };
-}
-
-function completeDependencies({ dependsOn = [] }: MonitorInput): Pick<Monitor, 'dependsOn'> {
-  const empty = dependsOn.findIndex((one) => typeof one !== 'string' && isEverything(one));
-  if (empty >= 0) {
-    throw misfit(
-      `/dependsOn/${empty}`,
-      'selects every monitor: write an id, or {labels: {host: web-1}}',
-    );
-  }
-  return dependsOn.length === 0 ? {} : { dependsOn };
-}
-
-/** A heartbeat has one voter, the coordinator: defaults for the other kinds say nothing about it. */
-function completeVoters(
-  input: MonitorInput,
-  settings: MonitorDefaults,
-): Pick<Monitor, 'regions' | 'policy'> {
-  if (input.type !== 'heartbeat') {
-    return { regions: settings.regions ?? ['*'], policy: completePolicy(settings) };
-  }
-  for (const key of ['regions', 'quorum'] as const) {
-    if (input[key] !== undefined) throw misfit(`/${key}`, 'is not used by heartbeat');
-  }
-  return { regions: [PUSH.region], policy: completePolicy({ ...settings, quorum: 'all' }) };
-}
-
-function completePolicy(settings: MonitorDefaults): Monitor['policy'] {
-  const quorum = String(settings.quorum ?? 'majority');
-  // Refuses what is not a rule at all; whether it can be reached depends on the regions.
-  requiredVotes(quorum, Number.MAX_SAFE_INTEGER);
-  return {
-    quorum,
-    confirmRounds: settings.confirm?.rounds ?? DEFAULTS.confirmRounds,
-    confirmAfterMs: durationAt(settings.confirm?.after, DEFAULTS.confirmAfterMs, '/confirm/after'),
-    recoverRounds: settings.recover?.rounds ?? DEFAULTS.recoverRounds,
-    partialOpens: settings.partial === 'incident',
-  };
-}
-
-function completeCheck(
-  written: MonitorInput,
-  { evidence, ipFamily }: MonitorDefaults,
-  common: CheckCommon,
-  secrets: SecretCollector,
-): CheckDefinition {
-  const type = written.type ?? 'http';
-  refuseForeignBlocks(written, type);
-  const input = withFamily(written, type, ipFamily);
-  if (type !== 'http' && type !== 'journey' && written.evidence !== undefined) {
-    throw misfit('/evidence', `is not used by a monitor of type ${type}`);
-  }
-  switch (type) {
-    case 'http':
-      return completeHttp(input, input.http, common, secrets, evidence);
-    case 'tcp':
-      return completeTcp(input, input.tcp, common, secrets);
-    case 'tls':
-      return completeTlsCheck(input, input.tls, common, secrets);
-    case 'dns':
-      return completeDns(input, input.dns, common);
-    case 'icmp':
-      return completeIcmp(input, input.icmp, common);
-    case 'grpc':
-      return completeGrpc(input, input.grpc, common, secrets);
-    case 'websocket':
-      return completeWebsocket(input, input.websocket, common, secrets);
-    case 'smtp':
-      return completeSmtp(input, input.smtp, common, secrets);
-    case 'plugin':
-      return completePlugin(input, common, secrets);
-    case 'heartbeat':
-      return completeHeartbeat(input, input.heartbeat, common);
-    case 'journey':
-      return completeJourney(input, {
-        common,
-        secrets,
-        evidence,
-        ipFamily: written.ipFamily ?? ipFamily,
-      });
-  }
-}
-
-/** A block of another kind would be ignored without a word. */
-function refuseForeignBlocks(input: MonitorInput, type: CheckDefinition['type']): void {
-  const foreign = KINDS.find((kind) => kind !== type && input[kind] !== undefined);
-  if (foreign !== undefined) {
-    throw misfit(`/${foreign}`, `is not used by a monitor of type ${type}`);
-  }
-  if (type !== 'journey' && input.steps !== undefined) {
-    throw misfit('/steps', `is not used by a monitor of type ${type}: write type: journey`);
-  }
-  if (type !== 'plugin' && input.arguments !== undefined) {
-    throw misfit('/arguments', 'belongs to a monitor of type plugin');
-  }
-}
-
-function completeCommon(
-  input: MonitorInput,
-  settings: MonitorDefaults,
-  intervalMs: number,
-): CheckCommon {
-  // A probe that outlives its interval would never be steady: a short interval shortens it.
-  const timeoutMs = durationAt(
-    settings.timeout,
-    Math.min(DEFAULTS.timeoutMs, intervalMs),
-    '/timeout',
-  );
-  if (timeoutMs < 50) throw misfit('/timeout', 'must be at least 50ms');
-  if (timeoutMs > intervalMs) {
-    throw misfit('/timeout', 'must not be longer than the interval');
-  }
-  const reach = completeReach(input, settings);
-  return {
-    timeoutMs,
-    assertions:
-      reach.expect === 'down'
-        ? []
-        : placeAssertions(input, settings).map(({ assertion }) => assertion),
-    degradedAfterMs:
-      // Where nothing may answer, silence to the end is as good as it gets.
-      settings.degradedAfter === undefined || reach.expect === 'down'
-        ? null
-        : durationAt(settings.degradedAfter, 0, '/degradedAfter'),
-    retries: {
-      count: settings.retries ?? DEFAULTS.retries,
-      backoffMs: DEFAULTS.backoffMs,
-      classes: RETRIED_BY_DEFAULT,
-    },
-    ...reach,
-  };
-}
-
-/** Where each assertion of the complete monitor was written, as a pointer into the input. */
-export function assertionPlaces(input: MonitorInput, defaults: MonitorDefaults): string[] {
-  return placeAssertions(input, { ...defaults, ...input }).map(({ pointer }) => pointer);
-}
-
-interface PlacedAssertion {
-  readonly assertion: Assertion;
-  readonly pointer: string;
-}
-
-function placeAssertions(input: MonitorInput, settings: MonitorDefaults): PlacedAssertion[] {
-  const type = input.type ?? 'http';
-  const written = (settings.assertions ?? []).flatMap((text, i): PlacedAssertion[] => {
-    const pointer = `/assertions/${i}`;
-    if (typeof text !== 'string') return [{ assertion: text, pointer }];
-    return isTrafficAssertion(text) ? [] : [{ assertion: parseAssertion(text, pointer), pointer }];
-  });
-  const isAsked = ({ assertion }: PlacedAssertion) => subjectsOf(type).has(assertion.subject);
-  const assertions = written.filter(isAsked);
-  const foreign = written.find((placed) => !isAsked(placed));
-  // Defaults are for monitors of every type: what does not fit one of them is left out.
-  if (foreign !== undefined && input.assertions !== undefined) {
-    throw misfit(foreign.pointer, `cannot be asked of a monitor of type ${type}`);
-  }
-  if (input.expected_status !== undefined) {
-    if (type !== 'http') throw misfit('/expected_status', `is not used by ${type}`);
-    assertions.unshift({
-      assertion: { subject: 'status', op: '==', value: input.expected_status },
-      pointer: '/expected_status',
-    });
-  }
-  const asksForStatus = assertions.some(({ assertion }) => assertion.subject === 'status');
-  // Without a word about the status, any answer below 400 is a good one.
-  return asksForStatus || type !== 'http'
-    ? assertions
-    : [
-        { assertion: { subject: 'status', op: '<', value: 400 }, pointer: '/assertions' },
-        ...assertions,
-      ];
-}

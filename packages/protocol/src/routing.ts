@@ -4,7 +4,7 @@
  */
 import Type, { type Static } from 'typebox';
 import { durationAt, DurationInput, misfit } from './checks/input.ts';
-import { formatDuration } from './duration.ts';
+import { DAY_MS, formatDuration } from './duration.ts';
 import { Millis, Slug, Strict } from './schema.ts';
 import { Selector } from './selector.ts';
 import { inputParserOf } from './text.ts';
@@ -102,7 +102,6 @@ export type RoutingResource = Static<typeof RoutingResource>;
 
 export const routingInputParser = inputParserOf(RoutingInput);
 
-const DAY_MS = 86_400_000;
 const LONGEST_GROUP_MS = 3_600_000;
 const SHORTEST_REMINDER_MS = 60_000;
 

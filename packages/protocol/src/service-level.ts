@@ -1,7 +1,7 @@
 /** Service level objectives: their input form and their stored form. */
 import Type, { type Static } from 'typebox';
 import { DurationInput, misfit } from './checks/input.ts';
-import { parseDuration } from './duration.ts';
+import { DAY_MS, HOUR_MS, parseDuration } from './duration.ts';
 import { Nullable, Strict } from './schema.ts';
 import { requireService } from './traffic-assertion.ts';
 
@@ -35,8 +35,6 @@ export const ServiceLevelInput = Strict({
 });
 export type ServiceLevelInput = Static<typeof ServiceLevelInput>;
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 export const DEFAULT_WINDOW_MS = 30 * DAY_MS;
 
 /** The targets for availability and latency. */

@@ -1,10 +1,11 @@
 /** A complete monitor -> the shortest input that completes to it: what a person would have written. */
+import { completeMonitor } from './complete-monitor.ts';
+import { monitorInputParser, type MonitorInput } from './monitor-input.ts';
 import { anomalyPolicyOf } from './anomalies.ts';
 import type { CheckDefinition } from './check.ts';
 import type { HeartbeatCheck } from './checks/heartbeat.ts';
 import { writtenArguments } from './checks/plugin.ts';
 import { formatDuration } from './duration.ts';
-import { completeMonitor, monitorInputParser, type MonitorInput } from './monitor-input.ts';
 import type { Monitor } from './monitor.ts';
 import {
   difference,

@@ -1,14 +1,10 @@
 /** The input of every check type: its completed form, and its errors. */
 import { describe, expect, it } from 'vitest';
+import { completeMonitor, completeMonitorWithSecrets } from '../src/complete-monitor.ts';
+import { type MonitorInput, monitorInputParser } from '../src/monitor-input.ts';
 import { targetOf } from '../src/check.ts';
 import { isTrustMonitorError } from '../src/errors.ts';
 import { monitorParser } from '../src/monitor.ts';
-import {
-  completeMonitor,
-  completeMonitorWithSecrets,
-  type MonitorInput,
-  monitorInputParser,
-} from '../src/monitor-input.ts';
 
 type Written = Omit<MonitorInput, 'name'>;
 const written = (input: Written): MonitorInput => ({ name: 'Test', ...input });

@@ -1,6 +1,7 @@
 /** What a person would have written for a complete monitor. */
 import { expect, it } from 'vitest';
-import { completeMonitor, type MonitorInput } from '../src/monitor-input.ts';
+import { completeMonitor } from '../src/complete-monitor.ts';
+import type { MonitorInput } from '../src/monitor-input.ts';
 import { writtenMonitor } from '../src/written-monitor.ts';
 
 const CERTIFICATE = '-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n';

@@ -2,6 +2,7 @@
  * When the latency of a monitor is an anomaly. Of each round the engine closed, the answers of regions
  * that have a baseline are read; the others only learn. When regions agree: `agreement.ts`.
  */
+import { MINUTE_MS } from '@trustmonitor/protocol';
 import {
   NO_AGREEMENT,
   agree,
@@ -39,8 +40,6 @@ interface KnownRegion {
 }
 
 export const UNKNOWN_LATENCY: LatencyState = { ...NO_AGREEMENT, regions: new Map() };
-
-const MINUTE_MS = 60_000;
 
 /** Rounds come in order of time. Those without an answer change nothing. */
 export function observeRound(

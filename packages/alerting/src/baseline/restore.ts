@@ -3,12 +3,11 @@
  * anyway. The minutes are learnt as if they were heard now. Of an anomaly that goes on, its own
  * answers must not become what is usual, so what was usual when it began is stored with it.
  */
+import { MINUTE_MS } from '@trustmonitor/protocol';
 import { reopenedRun } from './agreement.ts';
 import type { Estimate } from './estimate.ts';
 import { UNKNOWN_LATENCY, observeRound, type AnomalyRules, type LatencyState } from './latency.ts';
 import { UNKNOWN_REGION } from './region.ts';
-
-const MINUTE_MS = 60_000;
 
 /** One value of a minute in which a region answered. */
 export interface StoredLatency {

@@ -1,9 +1,8 @@
 /** A readable summary of a monitor's latency baseline, one line per region. */
+import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { LatencyState } from './latency.ts';
 import { hourlyAt } from './region.ts';
 import { sinceMinute } from './window.ts';
-
-const MINUTE_MS = 60_000;
 
 export interface BaselineSummary {
   readonly region: string;

@@ -10,7 +10,7 @@
  * A deployment and later reports of its rollback count as one deployment: the first, with the outcome
  * of the last.
  */
-import type { DeploymentOutcome } from '@trustmonitor/protocol';
+import { DAY_MS, type DeploymentOutcome } from '@trustmonitor/protocol';
 
 export interface Deployed {
   readonly id: string;
@@ -69,8 +69,6 @@ export interface Dora {
   /** Oldest first. */
   readonly failures: readonly Failure[];
 }
-
-const DAY_MS = 86_400_000;
 
 export function doraOf(reported: DoraInput): Dora {
   const input = { ...reported, deployments: withoutRollbacks(reported.deployments) };

@@ -1,4 +1,5 @@
 /** What is usual for a service: its last half hour, and the peaks of each hour of the last week. */
+import { HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 
 export type FloodSource = 'address' | 'network' | 'all';
 
@@ -26,8 +27,6 @@ export interface FloodBaseline {
 
 export const NO_BASELINE: FloodBaseline = { atMs: 0, recent: [], peaks: [], floodedMinutes: 0 };
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 3_600_000;
 const KEPT_MINUTES = 30;
 const KEPT_HOURS = 7 * 24;
 const MIN_DAYS = 3;

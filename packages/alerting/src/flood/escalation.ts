@@ -1,4 +1,5 @@
 /** How long a ban lasts: for clients of a monitored service, and for callers of the API. */
+import { MINUTE_MS } from '@trustmonitor/protocol';
 
 export interface Escalation {
   /** For the first offence, the second, and so on; the last repeats. `Infinity` is permanent. */
@@ -12,8 +13,6 @@ export interface Ban {
   readonly until: number;
   readonly reason: string;
 }
-
-const MINUTE_MS = 60_000;
 
 export const FLOOD_ESCALATION: Escalation = {
   banLengthsMs: [10 * MINUTE_MS, 30 * MINUTE_MS, 120 * MINUTE_MS, Infinity],

@@ -16,9 +16,9 @@
  * end of flapping) waits for a quiet hour. So a channel that last saw "up" can always be notified of
  * "down". A delayed notification carries the current state, and is dropped if it no longer applies.
  */
+import { HOUR_MS } from '@trustmonitor/protocol';
 import type { AlertFacts, Hold, MonitorMemory } from './types.ts';
 
-const HOUR_MS = 3_600_000;
 const TURNS = 3;
 const CHANGES = 5;
 /** No more than two turns an hour are not flapping: neither is what takes longer than that. */

@@ -1,7 +1,6 @@
 /** Quiet hours in local time, including daylight saving changes. */
-import type { QuietHours } from '@trustmonitor/protocol';
+import { MINUTE_MS, type QuietHours } from '@trustmonitor/protocol';
 
-const MINUTE_MS = 60_000;
 /** Zones change their offset at full quarters of an hour. */
 const QUARTER_MS = 15 * MINUTE_MS;
 const DAY_MINUTES = 1_440;

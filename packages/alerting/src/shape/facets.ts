@@ -13,6 +13,7 @@
  * after 14 days. So what changes at every request, or every hour, is never judged; what changes with
  * a release every few days is reported once or twice, and then no more.
  */
+import { HOUR_MS } from '@trustmonitor/protocol';
 import { FACETS, type Facet, type FacetValue, type Form } from './form.ts';
 
 export interface KnownFacet {
@@ -40,7 +41,6 @@ interface StrangeValue {
 
 export type Facets = Readonly<Partial<Record<Facet, KnownFacet>>>;
 
-const HOUR_MS = 3_600_000;
 const STEADY_MS = 1 * HOUR_MS;
 const STEADY_BODY_MS = 24 * HOUR_MS;
 const MIN_ANSWERS = 20;

@@ -6,11 +6,8 @@
  * 5-8, with the ticket at 3x on a day that is in common use beside them. The long window says that it
  * matters, the short one that it still goes on.
  */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { badShareOf, type Measured } from './measured.ts';
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
 
 export type BurnPairName = '14.4x' | '6x' | '3x' | '1x';
 

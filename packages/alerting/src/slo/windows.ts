@@ -8,11 +8,8 @@
  * A window begins at a whole minute where minutes are read, at a whole hour where hours are, and
  * at a whole day of UTC where days are: it is less than an hour, or a day, longer than its name.
  */
+import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { addMeasured, type Measured } from './measured.ts';
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
 
 /** Windows of up to two hours are exact to the minute, those of up to three days to the hour. */
 const MINUTES_READ_MS = 2 * HOUR_MS;

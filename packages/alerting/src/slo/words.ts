@@ -1,9 +1,6 @@
 /** An error budget that burns, in a sentence with the arithmetic in it. */
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { lastsMs, type Budget } from './budget.ts';
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
 
 /**
  * `at 14.4x the 216 minutes of this month's budget last 50 hours; 64.8 minutes are left, enough for

@@ -1,5 +1,5 @@
 /** Whether users' requests are as a monitor asks for; few requests say little, and are judged as that. */
-import { formatTrafficAssertion, type TrafficAssertion } from '@trustmonitor/protocol';
+import { MINUTE_MS, formatTrafficAssertion, type TrafficAssertion } from '@trustmonitor/protocol';
 import { boundsOf, countOf, quantile } from '../histogram.ts';
 import { binomialTail } from '../gate/exact.ts';
 import type { SummedRequests } from '../gate/requests.ts';
@@ -13,7 +13,6 @@ export interface Observed extends SummedRequests {
 /** They are asked every ten seconds: a limit that holds is broken by chance once in many days. */
 const MAX_CHANCE = 1e-4;
 const PPM = 1_000_000;
-const MINUTE_MS = 60_000;
 const QUANTILES = { p50: 0.5, p95: 0.95, p99: 0.99 } as const;
 
 /** Null while it holds, or nothing is known; else what was seen: `traffic.errorRate < 1%, but it is 4.2%`. */

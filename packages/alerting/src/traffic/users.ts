@@ -1,4 +1,5 @@
 /** Whether users feel what probes see: their requests since a failure began, against those before. */
+import { MINUTE_MS } from '@trustmonitor/protocol';
 import { fisherExact } from '../gate/exact.ts';
 
 export interface UsersRequests {
@@ -19,7 +20,6 @@ const MAX_CHANCE = 0.005;
 const LEAST_TIMES = 1.5;
 /** Fewer than this part of the usual requests arrive at all. */
 const SILENCE = 0.1;
-const MINUTE_MS = 60_000;
 
 /** Null where too few requests are usual, or nothing is known of them. */
 export function usersFound(during: UsersRequests, before: UsersRequests): UsersFound | null {

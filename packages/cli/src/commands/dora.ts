@@ -1,5 +1,5 @@
 /** `trustmonitor dora --service S`: how often, how fast and how well a service is deployed. */
-import type { DoraMetrics } from '@trustmonitor/protocol';
+import { MINUTE_MS, type DoraMetrics } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../api/client.ts';
 import type { ApiOptions } from '../api/locate.ts';
@@ -93,8 +93,6 @@ function valueOf({ value, unit }: Measure | DoraMetrics['leadTime']): string {
       return hours(value);
   }
 }
-
-const MINUTE_MS = 60_000;
 
 /** Two units are precise enough. */
 function hours(ms: number): string {

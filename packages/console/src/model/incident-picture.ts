@@ -1,10 +1,13 @@
 /** An incident on one axis of time: what is drawn, in shares of the span that is shown. */
-import type { DeploymentResource, History, Verdict } from '@trustmonitor/protocol';
+import {
+  HOUR_MS,
+  MINUTE_MS,
+  type DeploymentResource,
+  type History,
+  type Verdict,
+} from '@trustmonitor/protocol';
 import { votesCell, votesOf, type RecentRound } from './bars.ts';
 import type { TimelineEvent } from './timeline.ts';
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 
 export interface Span {
   readonly fromMs: number;

@@ -1,4 +1,4 @@
-import type { CreatedToken } from '@trustmonitor/protocol';
+import { DAY_MS, type CreatedToken } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { write } from '../api/client.ts';
 import { useAct } from '../parts/act.tsx';
@@ -38,8 +38,6 @@ const LASTS = [
   ['90', '90 days'],
   ['365', 'a year'],
 ] as const;
-
-const DAY_MS = 86_400_000;
 
 export function NewToken({ onMade }: { readonly onMade: () => void }) {
   const [name, setName] = useState('');

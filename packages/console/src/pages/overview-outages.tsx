@@ -1,5 +1,5 @@
 /** What is wrong, on top: a card for each outage, with what can be done about it. */
-import type { IncidentResource, SilenceResource } from '@trustmonitor/protocol';
+import { HOUR_MS, type IncidentResource, type SilenceResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { acknowledge, silence } from '../api/deeds.ts';
 import { shortReason } from '../model/reason.ts';
@@ -55,8 +55,6 @@ interface OutageProps {
   readonly silence: SilenceResource | null;
   readonly onChange: () => void;
 }
-
-const HOUR_MS = 3_600_000;
 
 function Outage({ incident, silence: silenced, onChange }: OutageProps) {
   const mayWrite = useMay('incidents:write');

@@ -1,6 +1,6 @@
 /** For how long: an hour, four, until it is fixed, until a time. */
 import { Popover, PopoverHeading, usePopoverStore } from '@ariakit/react';
-import type { SilenceResource } from '@trustmonitor/protocol';
+import { HOUR_MS, type SilenceResource } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { write } from '../api/client.ts';
 import { endSilence, silence as silenceFor, type Subject } from '../api/deeds.ts';
@@ -18,7 +18,6 @@ interface PanelProps {
   readonly onClose: () => void;
 }
 
-const HOUR_MS = 3_600_000;
 const LENGTHS = [
   ['1 hour', HOUR_MS],
   ['4 hours', 4 * HOUR_MS],

@@ -1,5 +1,5 @@
 /** What regions found beside their votes, and since when a monitor fails. */
-import { resultParser, uuid7Time, type Result, type Uuid7 } from '@trustmonitor/protocol';
+import { DAY_MS, resultParser, uuid7Time, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import { selectPacked, selectPackedRounds } from '../store/blocks/blocks-table.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectRound, selectRoundPage } from '../store/rounds.ts';
@@ -7,7 +7,6 @@ import { selectRound, selectRoundPage } from '../store/rounds.ts';
 /** An incident is confirmed within a few rounds; more are there where regions disagreed for long. */
 const ROUNDS_BACK = 32;
 const MAX_RESULTS = 200;
-const DAY_MS = 86_400_000;
 
 /**
  * The first of the rounds up to `last` that failed one after the other: `last` itself, where the one before

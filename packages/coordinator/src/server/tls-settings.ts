@@ -1,5 +1,7 @@
 /** TLS of the API, without a proxy in front: `TM_TLS_ADDR` and the files of its certificate. */
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { readAll } from '@trustmonitor/protocol';
+import { address, given, type Environment } from '../runtime/environment.ts';
+import { invalid } from '../runtime/setting-problem.ts';
 
 export interface TlsSettings {
   readonly host: string;
@@ -16,40 +18,24 @@ export interface TrustSettings {
   readonly authoritiesFile?: string | null;
 }
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
-/** Throws `config.invalid` naming the variable. */
+/** Throws one `config.invalid` that names every bad variable. */
 export function readTrustSettings(env: Environment): TrustSettings {
-  return { tls: tlsOf(env), authoritiesFile: given(env, 'NODE_EXTRA_CA_CERTS') };
+  return { tls: tlsOf(env), authoritiesFile: given(env, 'NODE_EXTRA_CA_CERTS') ?? null };
 }
 
 function tlsOf(env: Environment): TlsSettings | null {
-  const address = given(env, 'TM_TLS_ADDR');
-  if (address === null) return null;
-  const [, host = '', port = ''] = /^(\[[0-9a-fA-F:]+\]|[^:]+):(\d{1,5})$/.exec(address) ?? [];
-  if (host === '' || Number(port) > 65_535) {
-    throw invalid('TM_TLS_ADDR', `is "${address}", not host:port such as 0.0.0.0:443`);
-  }
-  return {
-    host: host.replace(/^\[|\]$/g, ''),
-    port: Number(port),
-    certFile: required(env, 'TM_TLS_CERT_FILE'),
-    keyFile: required(env, 'TM_TLS_KEY_FILE'),
-  };
+  if (given(env, 'TM_TLS_ADDR') === undefined) return null;
+  const listener = () => address(env, 'TM_TLS_ADDR', '0.0.0.0:443');
+  return readAll({
+    host: () => listener()[0],
+    port: () => listener()[1],
+    certFile: () => requiredForTls(env, 'TM_TLS_CERT_FILE'),
+    keyFile: () => requiredForTls(env, 'TM_TLS_KEY_FILE'),
+  });
 }
 
-/** A variable that is set to nothing is not set. */
-function given(env: Environment, name: string): string | null {
-  const value = env[name];
-  return value === undefined || value === '' ? null : value;
-}
-
-function required(env: Environment, name: string): string {
+function requiredForTls(env: Environment, name: string): string {
   const value = given(env, name);
-  if (value === null) throw invalid(name, 'is not set, and TM_TLS_ADDR needs it');
+  if (value === undefined) throw invalid(name, 'is not set, and TM_TLS_ADDR needs it');
   return value;
-}
-
-function invalid(where: string, why: string): TrustMonitorError {
-  return new TrustMonitorError('config.invalid', `${where} ${why}`, { where });
 }

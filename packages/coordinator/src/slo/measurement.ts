@@ -11,7 +11,7 @@ import {
   bucketOf,
 } from '@trustmonitor/alerting';
 import { measuredOf } from '@trustmonitor/evidence';
-import type { ServiceLevel, SliStatus } from '@trustmonitor/protocol';
+import { MINUTE_MS, type ServiceLevel, type SliStatus } from '@trustmonitor/protocol';
 import { grouped } from '../history/rollup/summary.ts';
 import type { Queryable } from '../store/database.ts';
 import {
@@ -29,7 +29,6 @@ import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
 
-const MINUTE_MS = 60_000;
 /** The approximate delay before a minute is rolled up. */
 const ROLLING_MS = 60_000;
 

@@ -9,12 +9,9 @@
  */
 import type { Grid } from '@trustmonitor/alerting';
 import type { MeasuredTime } from '@trustmonitor/evidence';
-import type { Verdict } from '@trustmonitor/protocol';
+import { HOUR_MS, MINUTE_MS, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import { DAY_MS } from '../store/partitions.ts';
-
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 
 /** Time of a monitor that counts for nothing, in whole minutes: good and bad alike. */
 export interface ExcludedTime {

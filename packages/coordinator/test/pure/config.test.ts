@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { readTrustSettings } from '../../src/server/tls-settings.ts';
 import { readConfig } from '../../src/config.ts';
 
 const GOOD = {
@@ -29,7 +30,7 @@ const faultOf = (changes: Record<string, string | undefined>) => {
 test('every bad setting is named at once, and each of them once', () => {
   const bad = { TM_NETWORK: '', TM_HTTP_ADDR: 'nowhere', TM_RETENTION_RAW_DAYS: '1' };
   expect(() => readConfig({ ...GOOD, ...bad })).toThrow(
-    'TM_NETWORK is not set; TM_HTTP_ADDR is "nowhere", not host:port; ' +
+    'TM_NETWORK is not set; TM_HTTP_ADDR is "nowhere", not host:port such as 127.0.0.1:7070; ' +
       'TM_RETENTION_RAW_DAYS is "1", not a number of days from 3 to 36500',
   );
 });
@@ -172,4 +173,18 @@ test('reads the stages of the gate from a file, and says what is wrong with it',
       message: expect.stringContaining(path),
     });
   }
+});
+
+test('TLS settings are optional, and their errors are reported together', () => {
+  const files = { TM_TLS_CERT_FILE: 'cert.pem', TM_TLS_KEY_FILE: 'key.pem' };
+  expect(readTrustSettings(files)).toEqual({ tls: null, authoritiesFile: null });
+  expect(readTrustSettings({ ...files, TM_TLS_ADDR: '[::]:443' }).tls).toEqual({
+    host: '::',
+    port: 443,
+    certFile: 'cert.pem',
+    keyFile: 'key.pem',
+  });
+  expect(() => readTrustSettings({ TM_TLS_ADDR: '443' })).toThrow(
+    /TM_TLS_ADDR is "443".*TM_TLS_CERT_FILE.*TM_TLS_KEY_FILE/,
+  );
 });

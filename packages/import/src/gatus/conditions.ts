@@ -2,6 +2,7 @@
  * Conditions of Gatus -> assertions that hold for the same answers. The rules are those of
  * config/endpoint/condition.go and placeholder.go.
  */
+import { DAY_MS } from '@trustmonitor/protocol';
 import { quoted } from '../quoted.ts';
 import { jsonPathOf } from '../json-path.ts';
 import { parseCondition, type Condition, type Translated } from './condition.ts';
@@ -124,8 +125,6 @@ function latency({ op, right }: Condition): Translated {
   if (op === '<=') return texts(`latency < ${ms + 1}ms`);
   return op === '>' ? texts(`latency >= ${ms + 1}ms`) : NO_EQUAL;
 }
-
-const DAY_MS = 86_400_000;
 
 /** Ours counts full days: more than 48h left is two days or more. */
 function certificate({ op, right }: Condition): Translated {

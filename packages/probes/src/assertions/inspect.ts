@@ -1,5 +1,6 @@
 /** One assertion against the answer. */
 import {
+  DAY_MS,
   type Assertion,
   type Comparison,
   type JsonLiteral,
@@ -12,7 +13,6 @@ import type { Run } from '../run.ts';
 import type { Document } from './document.ts';
 import { compileSchema, type JSONValue, matches, select } from './engines.ts';
 
-const DAY_MS = 86_400_000;
 /** How much of a displayed text is redacted before it is truncated. */
 const LOOKED_AT = 100_000;
 

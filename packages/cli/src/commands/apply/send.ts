@@ -6,14 +6,39 @@ import {
   type PlanInput,
   type PlanResult,
 } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../api/client.ts';
-import type { Context } from '../../context.ts';
-import type { PlanOptions } from '../../input/options.ts';
+import { Command } from 'commander';
+import { EXIT } from '../../exit.ts';
+import { renderChanges, summarise } from './print.ts';
+import { connectApi, type ApiClient } from '../../api/client.ts';
+import { action, type Context } from '../../context.ts';
+import { withPlanOptions, type PlanOptions } from '../../input/options.ts';
 import { formatFault, type Fault } from '../../monitors-file/fault.ts';
 import { loadMonitors, type LoadedMonitors } from '../../monitors-file/load.ts';
 import { faultsOfRefusal } from '../../monitors-file/server-faults.ts';
 import { printable } from '../../output/printable.ts';
 import { plural } from '../../output/words.ts';
+
+/** `plan` and `apply` differ only in the request and the summary. */
+export function sendCommand(method: 'plan' | 'apply', context: Context): Command {
+  return withPlanOptions(new Command(method)).action(
+    action(context, async (path: string, options: PlanOptions) => {
+      const { terminal, settings } = context;
+      const loaded = await loadOrReport(path, context);
+      if (loaded === null) return EXIT.usage;
+      const plan = planOf(loaded, options);
+      const api = await connectApi(options, settings);
+      const result = await sendOrReport(api, method, plan, loaded, context);
+      if (result === null) return EXIT.usage;
+      if (options.json === true) terminal.json(result);
+      else {
+        terminal.print(renderChanges(result, terminal.paint));
+        if (method === 'apply') terminal.say(`\nApplied: ${summarise(result, true)}.`);
+        else terminal.say(`\nPlan: ${summarise(result, false)}. Nothing was changed.`);
+      }
+      return EXIT.ok;
+    }),
+  );
+}
 
 /** Prints any errors to stderr and returns null for them. */
 export async function loadOrReport(
@@ -26,8 +51,8 @@ export async function loadOrReport(
   return null;
 }
 
-/** What is sent. Throws `config.invalid` for pruning without a word about whose monitors. */
-export function planOf({ body }: LoadedMonitors, options: PlanOptions): PlanInput {
+/** The request body. Throws `config.invalid` for `--prune` without an owner. */
+function planOf({ body }: LoadedMonitors, options: PlanOptions): PlanInput {
   const owner = options.owner ?? body.owner;
   if (options.prune === true && owner === undefined) {
     throw new TrustMonitorError('config.invalid', '--prune must know whose monitors to look at', {

@@ -3,6 +3,7 @@
  * they catch up after a restart, a failover or an outage of the receiver.
  */
 import { quantile } from '@trustmonitor/alerting';
+import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import type { Family, Sample } from '../exposition.ts';
 import type { Receiver } from './receiver.ts';
@@ -17,7 +18,6 @@ import {
   type VerdictMinute,
 } from './rollups-table.ts';
 
-const MINUTE_MS = 60_000;
 /** A sample cannot be corrected, so slow checks get time to finish. */
 const SETTLES_MS = 3 * MINUTE_MS;
 const CATCH_UP_MS = 24 * 60 * MINUTE_MS;

@@ -1,6 +1,9 @@
 /** What the routes may use of the coordinator. */
 import type { Bus } from '@trustmonitor/bus';
 import type { Logger } from 'pino';
+import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
+import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AnomalyKeeper } from '../../anomalies/keeper.ts';
 import type { AgentRoster } from '../../fleet/agents.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -74,3 +77,12 @@ export interface ApiContext {
   readonly clock: Clock;
   readonly log: Logger;
 }
+
+/** Where routes are registered. Their handlers are typed by their TypeBox schemas. */
+export type Router = FastifyInstance<
+  Server,
+  IncomingMessage,
+  ServerResponse,
+  FastifyBaseLogger,
+  TypeBoxTypeProvider
+>;

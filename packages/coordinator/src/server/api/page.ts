@@ -47,6 +47,18 @@ export function pageOf<Row, T>(
   };
 }
 
+/** One page of a list whose cursor is the last id. `select` gets that id, or null for the first page. */
+export async function pageById<Row extends { readonly id: string }, T>(
+  query: { readonly limit?: number; readonly cursor?: string },
+  pattern: RegExp,
+  select: (lastId: string | null, limit: number) => Promise<readonly Row[]>,
+  show: (row: Row) => T,
+): Promise<Page<T>> {
+  const limit = limitOf(query);
+  const rows = await select(readCursor(query.cursor, pattern), limit + 1);
+  return pageOf(rows, limit, ({ id }) => id, show);
+}
+
 /** A time in a query: RFC 3339 in UTC, with or without fractions of a second. */
 export const Instant = (description: string) =>
   Type.String({

@@ -1,11 +1,9 @@
 /** How the days of monitors went, for the bars and the uptime of a page. */
-import type { Verdict } from '@trustmonitor/protocol';
+import { HOUR_MS, type Verdict } from '@trustmonitor/protocol';
 import { excludedTimes } from '../../evidence/uptime/excluded-times.ts';
 import { selectVerdictSums } from '../../slo/slo-sums-table.ts';
 import type { Queryable } from '../../store/database.ts';
 import { DAY_MS } from '../../store/partitions.ts';
-
-const HOUR_MS = 3_600_000;
 
 /** The time in each verdict on one day (UTC), in milliseconds. */
 export type VerdictDay = Readonly<Record<Verdict, number>> & {

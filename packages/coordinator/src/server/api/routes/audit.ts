@@ -1,10 +1,8 @@
 /** The audit log: read only; it is written with each change. */
 import { AuditResource, PageOf, PageQuery, Strict } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { selectAuditPage, type StoredAudit } from '../../../store/audit.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { Instant, UUID7_CURSOR, instantOf, limitOf, pageOf, readCursor } from '../page.ts';
 
 const Word = Type.Optional(Type.String({ minLength: 1, maxLength: 200 }));
@@ -14,8 +12,7 @@ const Query = Strict({
   to: Type.Optional(Instant('Written before this time.')),
 });
 
-export function auditRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function auditRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/audit',
     {

@@ -7,24 +7,16 @@ import {
   TrustMonitorError,
   Uuid7,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { insertAudit } from '../../../store/audit.ts';
 import { liftBan, selectBan, selectBanPage, type StoredBan } from './bans-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import type { Guard } from '../defence/guard.ts';
-import { NO_CONTENT, UUID7_CURSOR, limitOf, pageOf, readCursor } from '../page.ts';
+import { NO_CONTENT, UUID7_CURSOR, pageById } from '../page.ts';
 
 const tags = ['bans'];
 const Path = Strict({ id: Uuid7 });
 
-export function banRoutes(
-  instance: FastifyInstance,
-  { database, clock }: ApiContext,
-  guard: Guard,
-): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+export function banRoutes(app: Router, { database, clock }: ApiContext, guard: Guard): void {
   app.get(
     '/v1/bans',
     {
@@ -36,17 +28,13 @@ export function banRoutes(
         response: { 200: PageOf(BanResource) },
       },
     },
-    async ({ query }) => {
-      const limit = limitOf(query);
-      const before = readCursor(query.cursor, UUID7_CURSOR);
-      const rows = await selectBanPage(database, before, limit + 1);
-      return pageOf(
-        rows,
-        limit,
-        ({ id }) => id,
+    ({ query }) =>
+      pageById(
+        query,
+        UUID7_CURSOR,
+        (before, limit) => selectBanPage(database, before, limit),
         (ban) => showBan(ban, clock()),
-      );
-    },
+      ),
   );
 
   app.get(

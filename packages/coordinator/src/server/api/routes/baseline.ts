@@ -1,16 +1,11 @@
 /** What is usual for a monitor, by region. */
 import { facetSummariesOf, summariesOf } from '@trustmonitor/alerting';
 import { BaselineResource, Slug, Strict, formatTimestamp } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { anomaliesOf, requireMonitor } from './show-monitor.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 
-export function baselineRoutes(
-  instance: FastifyInstance,
-  { database, anomalies, clock }: ApiContext,
-): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().get(
+export function baselineRoutes(app: Router, { database, anomalies, clock }: ApiContext): void {
+  app.get(
     '/v1/monitors/:id/baseline',
     {
       config: { scope: 'monitors:read' },

@@ -1,7 +1,6 @@
 /** `POST /v1/bulk`: pause, resume, label, silence or delete all monitors that a selector names. */
 import { BulkInput, BulkResult, isEverything } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import {
   applyBulk,
   misfit,
@@ -10,14 +9,14 @@ import {
   selectedIds,
 } from '../../../monitors/bulk.ts';
 import { requireScope } from '../access/auth.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { changeSigned } from '../signed-change.ts';
 import { createSilence } from './silences.ts';
 
 type Caller = Pick<FastifyRequest, 'token' | 'permission' | 'actor'>;
 
-export function bulkRoutes(instance: FastifyInstance, context: ApiContext): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().post(
+export function bulkRoutes(app: Router, context: ApiContext): void {
+  app.post(
     '/v1/bulk',
     {
       config: { scope: 'monitors:read' },

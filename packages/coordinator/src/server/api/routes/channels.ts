@@ -10,8 +10,7 @@ import {
   channelsOf,
   covers,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyReply } from 'fastify';
 import { digestOfChannel, writeChannel } from '../../../alerts/channels/channels.ts';
 import { lock, lockById } from '../../../store/advisory-locks.ts';
 import { selectRouting } from '../../../alerts/alerts-table.ts';
@@ -25,8 +24,8 @@ import {
 } from '../../../store/channels.ts';
 import type { Queryable } from '../../../store/database.ts';
 import type { StoredToken } from '../access/tokens-table.ts';
-import type { ApiContext } from '../context.ts';
-import { NO_CONTENT, SLUG_CURSOR, limitOf, pageOf, readCursor } from '../page.ts';
+import type { ApiContext, Router } from '../context.ts';
+import { NO_CONTENT, SLUG_CURSOR, pageById } from '../page.ts';
 import { PreconditionHeaders, requireUnchanged } from '../preconditions.ts';
 
 const tags = ['channels'];
@@ -34,15 +33,13 @@ const READ = { scope: 'channels:read' as const };
 const WRITE = { scope: 'channels:write' as const };
 const Path = Strict({ id: Slug });
 
-export function channelRoutes(app: FastifyInstance, context: ApiContext): void {
+export function channelRoutes(app: Router, context: ApiContext): void {
   readRoutes(app, context);
   writeRoutes(app, context);
   deleteRoute(app, context);
 }
 
-function readRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function readRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/channels',
     {
@@ -54,17 +51,13 @@ function readRoutes(instance: FastifyInstance, { database }: ApiContext): void {
         response: { 200: PageOf(Channel) },
       },
     },
-    async ({ query, token }) => {
-      const limit = limitOf(query);
-      const after = readCursor(query.cursor, SLUG_CURSOR) ?? '';
-      const rows = await selectChannelPage(database, after, limit + 1);
-      return pageOf(
-        rows,
-        limit,
-        ({ id }) => id,
+    ({ query, token }) =>
+      pageById(
+        query,
+        SLUG_CURSOR,
+        (after, limit) => selectChannelPage(database, after ?? '', limit),
         (channel) => shown(channel, token),
-      );
-    },
+      ),
   );
 
   app.get(
@@ -80,9 +73,7 @@ function readRoutes(instance: FastifyInstance, { database }: ApiContext): void {
   );
 }
 
-function writeRoutes(instance: FastifyInstance, { database, secretBox }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function writeRoutes(app: Router, { database, secretBox }: ApiContext): void {
   app.post(
     '/v1/channels',
     {
@@ -134,9 +125,7 @@ function writeRoutes(instance: FastifyInstance, { database, secretBox }: ApiCont
   );
 }
 
-function deleteRoute(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function deleteRoute(app: Router, { database }: ApiContext): void {
   app.delete(
     '/v1/channels/:id',
     {

@@ -8,8 +8,6 @@ import {
   formatTimestamp,
   makeUuid7,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import type { TestMessage } from '../../../alerts/announce.ts';
 import { unsealChannel } from '../../../alerts/channels/channels.ts';
@@ -19,7 +17,7 @@ import { insertAudit, type Actor } from '../../../store/audit.ts';
 import type { StoredChannel } from '../../../store/channels.ts';
 import { insertDone, selectDeliveryPage, type StoredDelivery } from './deliveries-table.ts';
 import { requireChannel } from './channels.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { limitOf, pageOf, readCursor } from '../page.ts';
 
 const tags = ['channels'];
@@ -28,8 +26,7 @@ const NUMBER_CURSOR = /^[1-9]\d{0,15}$/;
 /** A user is waiting for the result. */
 const TEST_TIMEOUT_MS = 10_000;
 
-export function deliveryRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function deliveryRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
 
   app.post(

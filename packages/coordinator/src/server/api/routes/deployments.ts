@@ -1,5 +1,6 @@
 /** Records deployments, and serves a service's DORA metrics. */
 import {
+  DAY_MS,
   DeploymentInput,
   DeploymentResource,
   DoraMetrics,
@@ -12,8 +13,6 @@ import {
   parseDuration,
   parseInstant,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { doraMetricsOf, type DoraRequest } from '../../../deployments/metrics.ts';
 import { insertAudit } from '../../../store/audit.ts';
@@ -24,7 +23,7 @@ import {
   type NewDeployment,
   type StoredDeployment,
 } from '../../../deployments/deployments-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { Instant, UUID7_CURSOR, instantOf, limitOf, pageOf, readCursor } from '../page.ts';
 
 const tags = ['deployments'];
@@ -33,7 +32,6 @@ const WRITE = { scope: 'deployments:write' as const };
 
 /** How far the client's clock may be ahead. */
 const MOST_AHEAD_MS = 5 * 60_000;
-const DAY_MS = 86_400_000;
 const DEFAULT_PERIOD_MS = 30 * DAY_MS;
 const LONGEST_PERIOD_MS = 5 * 366 * DAY_MS;
 const DEFAULT_WINDOW = '1h';
@@ -58,14 +56,14 @@ const DoraQuery = Strict({
   ),
 });
 
-export function deploymentRoutes(app: FastifyInstance, context: ApiContext): void {
+export function deploymentRoutes(app: Router, context: ApiContext): void {
   writeRoute(app, context);
   readRoutes(app, context);
   doraRoute(app, context);
 }
 
-function writeRoute(instance: FastifyInstance, { database, clock }: ApiContext): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().post(
+function writeRoute(app: Router, { database, clock }: ApiContext): void {
+  app.post(
     '/v1/deployments',
     {
       config: WRITE,
@@ -120,9 +118,7 @@ function timeOf(text: string, where: string): Date {
   return new Date(ms);
 }
 
-function readRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function readRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/deployments',
     {
@@ -166,8 +162,8 @@ function readRoutes(instance: FastifyInstance, { database }: ApiContext): void {
   );
 }
 
-function doraRoute(instance: FastifyInstance, { database, clock }: ApiContext): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().get(
+function doraRoute(app: Router, { database, clock }: ApiContext): void {
+  app.get(
     '/v1/dora',
     {
       config: READ,

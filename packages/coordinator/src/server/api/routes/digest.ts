@@ -1,21 +1,17 @@
 /** Recipients of the weekly digest. */
 import { TrustMonitorError, WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { isDeepStrictEqual } from 'node:util';
 import { replaceRecipients, selectDigest } from '../../../digest/digest-table.ts';
 import { insertAudit } from '../../../store/audit.ts';
 import { selectChannel } from '../../../store/channels.ts';
 import { requireScope } from '../access/auth.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
 
 const tags = ['channels'];
 const WRITE = { scope: 'channels:write' as const };
 
-export function digestRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+export function digestRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/digest',
     {

@@ -8,12 +8,10 @@ import {
   formatTimestamp,
   isPush,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { drain, undrain, type Drainable } from '../../../fleet/drains/drain.ts';
 import type { Actor } from '../../../store/audit.ts';
 import type { Drain } from '../../../fleet/drains/drains-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
 
 const WRITE = { scope: 'agents:write' as const };
@@ -22,13 +20,12 @@ const AgentPath = Strict({ agent: Slug });
 const DRAINED = { 200: DrainResource };
 const UNDRAINED = { 204: NO_CONTENT };
 
-export function drainRoutes(instance: FastifyInstance, context: ApiContext): void {
-  regionRoutes(instance, context);
-  agentRoutes(instance, context);
+export function drainRoutes(app: Router, context: ApiContext): void {
+  regionRoutes(app, context);
+  agentRoutes(app, context);
 }
 
-function regionRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+function regionRoutes(app: Router, context: ApiContext): void {
   const tags = ['network'];
   const url = '/v1/regions/:region/drain';
   app.put(
@@ -61,8 +58,7 @@ function regionRoutes(instance: FastifyInstance, context: ApiContext): void {
   );
 }
 
-function agentRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+function agentRoutes(app: Router, context: ApiContext): void {
   const tags = ['agents'];
   const url = '/v1/agents/:agent/drain';
   app.put(

@@ -12,8 +12,6 @@ import {
   TrustMonitorError,
   Uuid7,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { askGate } from '../../../gate/gate.ts';
 import { FLEET_KEPT_MS, type Fleet } from '../../../gate/objectives.ts';
@@ -23,7 +21,7 @@ import {
   selectDecisionPage,
   type StoredDecision,
 } from '../../../gate/gate-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { Instant, UUID7_CURSOR, instantOf, limitOf, pageOf, readCursor } from '../page.ts';
 
 const tags = ['gate'];
@@ -38,18 +36,18 @@ const ListQuery = Strict({
   to: Type.Optional(Instant('Decided before this time.')),
 });
 
-export function gateRoutes(app: FastifyInstance, context: ApiContext): void {
+export function gateRoutes(app: Router, context: ApiContext): void {
   askRoute(app, context);
   readRoutes(app, context);
 }
 
-function askRoute(instance: FastifyInstance, context: ApiContext): void {
+function askRoute(app: Router, context: ApiContext): void {
   const { transparency, settings, gateStats: stats } = context;
   const { network, gate } = settings;
   const fleet: Fleet = new Kept(1, FLEET_KEPT_MS);
   const parts = { ...context, network, gate, stats, fleet, isLogged: transparency !== null };
 
-  instance.withTypeProvider<TypeBoxTypeProvider>().post(
+  app.post(
     '/v1/gate',
     {
       config: ASK,
@@ -68,9 +66,7 @@ function askRoute(instance: FastifyInstance, context: ApiContext): void {
   );
 }
 
-function readRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function readRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/gate/decisions',
     {

@@ -1,5 +1,6 @@
 /** What was: a monitor's past in buckets, and its uptime over windows. */
 import {
+  HOUR_MS,
   History,
   HistoryQuery,
   MonitorSchedule,
@@ -11,27 +12,19 @@ import {
   formatTimestamp,
   parseTimestamp,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { isOverdue, punctualityOf } from '../../../loop/punctuality.ts';
 import { historyOf, uptimeOf } from '../../../history/rollup/history.ts';
 import { nextTick } from '../../../loop/schedule.ts';
 import { selectMonitor, type StoredMonitor } from '../../../store/monitors.ts';
 import { selectOpenings } from '../../../store/rounds.ts';
 import type { Queryable } from '../../../store/database.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 
 const READ = { scope: 'monitors:read' as const };
 const tags = ['history'];
-const HOUR_MS = 3_600_000;
 const params = Strict({ id: Slug });
 
-export function historyRoutes(
-  instance: FastifyInstance,
-  { database, reader, clock }: ApiContext,
-): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+export function historyRoutes(app: Router, { database, reader, clock }: ApiContext): void {
   app.get(
     '/v1/monitors/:id/history',
     {

@@ -9,8 +9,6 @@ import {
   TrustMonitorError,
   Uuid7,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { storedFacts } from '../../../alerts/facts.ts';
 import { acknowledgedMessageOf } from '../../../alerts/announce.ts';
 import { digestOfState } from '../../../runtime/state-digest.ts';
@@ -25,7 +23,7 @@ import {
 } from '../../../alerts/incident-notes-table.ts';
 import { lockIncident, selectIncident, type StoredIncident } from '../../../store/incidents.ts';
 import { selectMonitor } from '../../../store/monitors.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { changeSigned } from '../signed-change.ts';
 import { showIncident } from './show-incident.ts';
 
@@ -33,13 +31,12 @@ const tags = ['incidents'];
 const config = { scope: 'incidents:write' as const };
 const Path = Strict({ id: Uuid7 });
 
-export function incidentActionRoutes(instance: FastifyInstance, context: ApiContext): void {
-  noteRoutes(instance, context);
-  resolveRoute(instance, context);
+export function incidentActionRoutes(app: Router, context: ApiContext): void {
+  noteRoutes(app, context);
+  resolveRoute(app, context);
 }
 
-function resolveRoute(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+function resolveRoute(app: Router, context: ApiContext): void {
   const { database, reportKey } = context;
 
   app.post(
@@ -69,8 +66,7 @@ function resolveRoute(instance: FastifyInstance, context: ApiContext): void {
   );
 }
 
-function noteRoutes(instance: FastifyInstance, { database, settings }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+function noteRoutes(app: Router, { database, settings }: ApiContext): void {
   const acknowledge = (incident: Uuid7, note: string | null, actor: Actor) =>
     database.transaction(async (tx) => {
       const stored = await lockStored(tx, incident);

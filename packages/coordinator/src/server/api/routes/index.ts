@@ -1,6 +1,5 @@
 /** Every resource of the API. A new one is a file here and a line below. */
-import type { FastifyInstance } from 'fastify';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import type { Guard } from '../defence/guard.ts';
 import { auditRoutes } from './audit.ts';
 import { banRoutes } from './bans.ts';
@@ -54,7 +53,7 @@ import { verifyPageRoutes } from './verify-page.ts';
 import { webPushRoutes } from './web-push.ts';
 
 /** Adds the routes of one resource. */
-type Routes = (app: FastifyInstance, context: ApiContext, guard: Guard) => void;
+type Routes = (app: Router, context: ApiContext, guard: Guard) => void;
 
 export const ROUTES: readonly Routes[] = [
   healthRoutes,

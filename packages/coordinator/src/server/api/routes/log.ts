@@ -9,8 +9,6 @@ import {
   Strict,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import type { Queryable } from '../../../store/database.ts';
 import {
   selectCheckpointPage,
@@ -21,7 +19,7 @@ import {
   selectTiles,
   tileKey,
 } from '../../../store/log.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { limitOf, pageOf, readCursor } from '../page.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
 
@@ -30,14 +28,12 @@ const tags = ['log'];
 const HASH_BYTES = 32;
 const SIZE_CURSOR = /^\d{1,15}$/;
 
-export function logRoutes(instance: FastifyInstance, context: ApiContext): void {
-  checkpointRoutes(instance, context);
-  contentRoutes(instance, context);
+export function logRoutes(app: Router, context: ApiContext): void {
+  checkpointRoutes(app, context);
+  contentRoutes(app, context);
 }
 
-function checkpointRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function checkpointRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/log/checkpoint',
     {
@@ -78,9 +74,7 @@ function checkpointRoutes(instance: FastifyInstance, { database }: ApiContext): 
   );
 }
 
-function contentRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function contentRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/log/tile/*',
     {

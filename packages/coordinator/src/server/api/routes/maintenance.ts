@@ -11,8 +11,6 @@ import {
   parserOf,
   writtenMaintenance,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { showWindow } from '../../../maintenance/show.ts';
 import {
   endWindow,
@@ -29,7 +27,7 @@ import {
   selectWindowPage,
   type StoredWindow,
 } from '../../../maintenance/maintenance-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT, SLUG_CURSOR, limitOf, readCursor } from '../page.ts';
 import { changeSigned } from '../signed-change.ts';
 import { writtenBody } from '../written.ts';
@@ -44,7 +42,7 @@ const FORMS = {
   written: writtenMaintenance,
 };
 
-export function maintenanceRoutes(app: FastifyInstance, context: ApiContext): void {
+export function maintenanceRoutes(app: Router, context: ApiContext): void {
   readRoutes(app, context);
   writeRoutes(app, context);
   endRoutes(app, context);
@@ -60,8 +58,7 @@ async function shown({ database, clock }: ApiContext, id: string): Promise<Maint
   return showWindow(database, await requireWindow(database, id), clock());
 }
 
-function readRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+function readRoutes(app: Router, context: ApiContext): void {
   const { database, clock } = context;
 
   app.get(
@@ -102,8 +99,7 @@ function readRoutes(instance: FastifyInstance, context: ApiContext): void {
   );
 }
 
-function writeRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+function writeRoutes(app: Router, context: ApiContext): void {
   const { clock, database } = context;
 
   app.post(
@@ -167,9 +163,7 @@ function writeRoutes(instance: FastifyInstance, context: ApiContext): void {
   );
 }
 
-function endRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function endRoutes(app: Router, context: ApiContext): void {
   app.post(
     '/v1/maintenance/:id/end',
     {

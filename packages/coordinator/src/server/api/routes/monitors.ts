@@ -40,7 +40,7 @@ import {
   type StoredMonitor,
 } from '../../../store/monitors.ts';
 import { mapInSlices } from '../../../runtime/map-in-slices.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import {
   MonitorOrder,
   MonitorSelection,
@@ -72,8 +72,7 @@ const ListQuery = Strict({
   sort: MonitorOrder,
 });
 
-export function monitorRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function monitorRoutes(app: Router, context: ApiContext): void {
   readRoutes(app, context);
   createRoute(app, context);
   replaceRoute(app, context);

@@ -10,8 +10,6 @@ import {
   isPush,
   type RingKey,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { AGREEING, probationMs, type RegionRecord } from '../../../fleet/quarantine/plan.ts';
 import { placeNamed } from '../../../fleet/regions/places.ts';
 import {
@@ -29,18 +27,17 @@ import {
   type TrustScore,
 } from '../../../fleet/trust/score.ts';
 import type { Queryable } from '../../../store/database.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { drainRoutes, showDrain } from './drains.ts';
 import { regionLocationRoutes } from './region-location.ts';
 
 const tags = ['network'];
 const READ = { scope: 'agents:read' as const };
 
-export function networkRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function networkRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
-  regionLocationRoutes(instance, context);
-  drainRoutes(instance, context);
+  regionLocationRoutes(app, context);
+  drainRoutes(app, context);
   app.get(
     '/v1/agents',
     {

@@ -1,22 +1,20 @@
 /** What fails in the monitoring itself, and what did. */
 import { NoticeResource, PageOf, PageQuery, Strict } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import {
   selectNoticePage,
   type StoredNotice,
 } from '../../../self-monitoring/notices/notices-table.ts';
-import type { ApiContext } from '../context.ts';
-import { UUID7_CURSOR, limitOf, pageOf, readCursor } from '../page.ts';
+import type { ApiContext, Router } from '../context.ts';
+import { UUID7_CURSOR, pageById } from '../page.ts';
 
 const Query = Strict({
   ...PageQuery.properties,
   state: Type.Optional(Type.Enum(['open', 'ended'])),
 });
 
-export function noticeRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().get(
+export function noticeRoutes(app: Router, { database }: ApiContext): void {
+  app.get(
     '/v1/notices',
     {
       config: { scope: 'agents:read' },
@@ -27,16 +25,14 @@ export function noticeRoutes(instance: FastifyInstance, { database }: ApiContext
         response: { 200: PageOf(NoticeResource) },
       },
     },
-    async ({ query }) => {
-      const limit = limitOf(query);
-      const before = readCursor(query.cursor, UUID7_CURSOR);
-      const rows = await selectNoticePage(
-        database,
-        { state: query.state ?? null, before },
-        limit + 1,
-      );
-      return pageOf(rows, limit, ({ id }) => id, show);
-    },
+    ({ query }) =>
+      pageById(
+        query,
+        UUID7_CURSOR,
+        (before, limit) =>
+          selectNoticePage(database, { state: query.state ?? null, before }, limit),
+        show,
+      ),
   );
 }
 

@@ -1,14 +1,12 @@
 /** The latest reports of a job, with what it printed. */
 import { PingResource, Slug, Strict, formatTimestamp } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { selectPings } from '../../../monitors/heartbeats/heartbeats-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { requireMonitor } from './show-monitor.ts';
 
-export function pingHistoryRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().get(
+export function pingHistoryRoutes(app: Router, { database }: ApiContext): void {
+  app.get(
     '/v1/monitors/:id/pings',
     {
       config: { scope: 'monitors:read' },

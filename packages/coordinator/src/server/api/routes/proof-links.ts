@@ -2,7 +2,6 @@
  * Proof links: created and revoked with write access to incidents, and readable by anyone with the
  * link.
  */
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import { readProofPage } from '@trustmonitor/evidence/node';
 import {
   ProofLinkResource,
@@ -11,7 +10,7 @@ import {
   Uuid7,
   type Uuid7 as Id,
 } from '@trustmonitor/protocol';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyReply } from 'fastify';
 import { bundleOf } from '../../../evidence/evidence.ts';
 import {
   deleteProofLink,
@@ -23,7 +22,7 @@ import { selectRegionLocations } from '../../../fleet/regions/region-locations-t
 import { insertAudit, type Actor } from '../../../store/audit.ts';
 import type { Queryable } from '../../../store/database.ts';
 import { selectIncident, selectRecords } from '../../../store/incidents.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
 import { noEvidence } from './incidents.ts';
 import { showProofLink } from './show-incident.ts';
@@ -34,13 +33,12 @@ const WRITE = { scope: 'incidents:write' as const };
 const FOR_PEOPLE = { config: { scope: 'public' as const }, schema: { hide: true } };
 const Path = Strict({ id: Uuid7 });
 
-export function proofLinkRoutes(app: FastifyInstance, context: ApiContext): void {
+export function proofLinkRoutes(app: Router, context: ApiContext): void {
   sharingRoutes(app, context);
   publicRoutes(app, context);
 }
 
-function sharingRoutes(instance: FastifyInstance, { database, settings }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+function sharingRoutes(app: Router, { database, settings }: ApiContext): void {
   const audit = (tx: Queryable, actor: Actor, action: string, subject: Id) =>
     insertAudit(tx, { actor, action, subject });
 
@@ -92,8 +90,7 @@ function sharingRoutes(instance: FastifyInstance, { database, settings }: ApiCon
 }
 
 /** The page's resources are below its path, so it works behind any prefix. */
-function publicRoutes(instance: FastifyInstance, { database, keyRings }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
   const options = { ...FOR_PEOPLE, schema: { ...FOR_PEOPLE.schema, params: Path } };
   const requireShared = async (id: Id): Promise<void> => {
     if ((await selectProofLink(database, id)) !== null) return;

@@ -1,25 +1,19 @@
 /** Sets a region's location on the map, if its name implies none or a wrong one. */
 import { RegionLocationInput, Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
 import {
   deleteRegionLocation,
   upsertRegionLocation,
   type Coordinates,
 } from '../../../fleet/regions/region-locations-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
 
 const tags = ['network'];
 const Path = Strict({ region: Slug });
 const WRITE = { scope: 'agents:write' as const };
 
-export function regionLocationRoutes(
-  instance: FastifyInstance,
-  { database, keyRings }: ApiContext,
-): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function regionLocationRoutes(app: Router, { database, keyRings }: ApiContext): void {
   const requireRegion = (region: string): void => {
     if (keyRings.members.some((member) => member.region === region)) return;
     throw new TrustMonitorError('not_found', `there is no region ${region}`);

@@ -7,12 +7,10 @@ import {
   Strict,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { selectRevisionPage } from '../../../store/revisions.ts';
 import { mapInSlices } from '../../../runtime/map-in-slices.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { limitOf, pageOf, readCursor } from '../page.ts';
 import { showRevision } from './show-monitor.ts';
 
@@ -20,9 +18,7 @@ const tags = ['monitors'];
 const config = { scope: 'monitors:read' as const };
 const REVISION_CURSOR = /^[1-9]\d{0,8}$/;
 
-export function revisionRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+export function revisionRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/monitors/:id/revisions',
     {

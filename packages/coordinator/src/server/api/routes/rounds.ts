@@ -13,15 +13,13 @@ import {
   uuid7Time,
   type Warning,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { firstKeptMs } from '../../../history/retention.ts';
 import { selectFirstMonitorAt, selectMonitor } from '../../../store/monitors.ts';
 import { selectResults, selectWarnings, type StoredWarnings } from '../../../store/results.ts';
 import { selectRound, selectRoundPage, type StoredRound } from '../../../store/rounds.ts';
 import { traceUrlOf } from '../../../alerts/trace-url.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { Instant, UUID7_CURSOR, instantOf, limitOf, pageOf, readCursor } from '../page.ts';
 
 const tags = ['rounds'];
@@ -33,12 +31,10 @@ const ListQuery = Strict({
   to: Type.Optional(Instant('Opened before this time.')),
 });
 
-export function roundRoutes(instance: FastifyInstance, context: ApiContext): void {
+export function roundRoutes(app: Router, context: ApiContext): void {
   const { database, settings } = context;
   const show = (round: StoredRound, warnings: readonly StoredWarnings[]): RoundResource =>
     showRound(round, warnings, settings.traceUrlTemplate);
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
   app.get(
     '/v1/monitors/:id/rounds',
     {

@@ -10,15 +10,14 @@ import {
   writtenRouting,
   type FieldError,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyReply } from 'fastify';
 import { digestOfState } from '../../../runtime/state-digest.ts';
 import { lock } from '../../../store/advisory-locks.ts';
 import { selectRouting, upsertRouting } from '../../../alerts/alerts-table.ts';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
 import { selectChannels } from '../../../store/channels.ts';
 import type { Queryable } from '../../../store/database.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { PreconditionHeaders, requireUnchanged } from '../preconditions.ts';
 import { writtenBody } from '../written.ts';
 
@@ -29,9 +28,7 @@ const FORMS = {
   written: writtenRouting,
 };
 
-export function routingRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+export function routingRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/routing',
     {

@@ -9,8 +9,6 @@ import {
   Uuid7,
   parseTimestamp,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { requireMatch } from '../../../alerts/require-match.ts';
 import { selectSelectable } from '../../../maintenance/selectable-table.ts';
@@ -24,7 +22,7 @@ import {
   selectSilencePage,
   type StoredSilence,
 } from '../../../alerts/silences-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT, UUID7_CURSOR, limitOf, pageOf, readCursor } from '../page.ts';
 
 const tags = ['silences'];
@@ -38,14 +36,12 @@ const ListQuery = Strict({
   ),
 });
 
-export function silenceRoutes(app: FastifyInstance, context: ApiContext): void {
+export function silenceRoutes(app: Router, context: ApiContext): void {
   readRoutes(app, context);
   writeRoutes(app, context);
 }
 
-function readRoutes(instance: FastifyInstance, { database, clock }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function readRoutes(app: Router, { database, clock }: ApiContext): void {
   app.get(
     '/v1/silences',
     {
@@ -83,9 +79,7 @@ function readRoutes(instance: FastifyInstance, { database, clock }: ApiContext):
   );
 }
 
-function writeRoutes(instance: FastifyInstance, { database, clock }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function writeRoutes(app: Router, { database, clock }: ApiContext): void {
   app.post(
     '/v1/silences',
     {

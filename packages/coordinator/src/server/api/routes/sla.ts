@@ -1,5 +1,4 @@
 /** A monitor's SLA: its table of credits, and who gets its monthly report. */
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import {
   formatTimestamp,
   parserOf,
@@ -9,7 +8,6 @@ import {
   Strict,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { FastifyInstance } from 'fastify';
 import { selectReportDeliveries } from '../../../evidence/monthly/deliveries-table.ts';
 import { firstReportFromMs } from '../../../evidence/monthly/months.ts';
 import {
@@ -25,7 +23,7 @@ import { selectChannel } from '../../../store/channels.ts';
 import type { Queryable } from '../../../store/database.ts';
 import { selectMonitor } from '../../../store/monitors.ts';
 import { requireScope } from '../access/auth.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
 import { writtenBody } from '../written.ts';
 
@@ -36,8 +34,7 @@ const DELIVERIES_SHOWN = 100;
 /** A read shows it as `spec` only. */
 const FORMS = { complete: parserOf(Sla), fields: [], written: (sla: Sla) => sla };
 
-export function slaRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function slaRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
 
   app.get(

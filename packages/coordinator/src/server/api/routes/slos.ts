@@ -14,8 +14,6 @@ import {
   parserOf,
   writtenSlo,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { loadObjectives } from '../../../slo/objectives.ts';
 import { budgetSpending } from '../../../slo/spending.ts';
@@ -25,7 +23,7 @@ import { shareLock } from '../../../store/advisory-locks.ts';
 import { selectChannels } from '../../../store/channels.ts';
 import type { Queryable } from '../../../store/database.ts';
 import { lockSlos, selectSlo, type StoredSlo } from '../../../slo/slos-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT, limitOf, pageOf, readCursor } from '../page.ts';
 import { writtenBody } from '../written.ts';
 
@@ -46,16 +44,14 @@ const Query = Strict({
   ),
 });
 
-export function sloRoutes(app: FastifyInstance, context: ApiContext): void {
+export function sloRoutes(app: Router, context: ApiContext): void {
   readRoutes(app, context);
   createRoute(app, context);
   replaceRoute(app, context);
   deleteRoute(app, context);
 }
 
-function readRoutes(instance: FastifyInstance, { database, clock, settings }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function readRoutes(app: Router, { database, clock, settings }: ApiContext): void {
   app.get(
     '/v1/slos',
     {
@@ -117,8 +113,8 @@ function readRoutes(instance: FastifyInstance, { database, clock, settings }: Ap
   );
 }
 
-function createRoute(instance: FastifyInstance, { database }: ApiContext): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().post(
+function createRoute(app: Router, { database }: ApiContext): void {
+  app.post(
     '/v1/slos',
     {
       config: WRITE,
@@ -149,8 +145,8 @@ function createRoute(instance: FastifyInstance, { database }: ApiContext): void 
   );
 }
 
-function replaceRoute(instance: FastifyInstance, { database }: ApiContext): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().put(
+function replaceRoute(app: Router, { database }: ApiContext): void {
+  app.put(
     '/v1/slos/:id',
     {
       config: WRITE,
@@ -191,8 +187,8 @@ function replaceRoute(instance: FastifyInstance, { database }: ApiContext): void
   );
 }
 
-function deleteRoute(instance: FastifyInstance, { database }: ApiContext): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().delete(
+function deleteRoute(app: Router, { database }: ApiContext): void {
+  app.delete(
     '/v1/slos/:id',
     {
       config: WRITE,

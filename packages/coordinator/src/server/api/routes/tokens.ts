@@ -12,8 +12,6 @@ import {
   parseTimestamp,
   type Scope,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
 import type { Database, Queryable } from '../../../store/database.ts';
 import {
@@ -24,9 +22,9 @@ import {
   selectTokenPage,
   type ListedToken,
 } from '../access/tokens-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { digestOfState } from '../../../runtime/state-digest.ts';
-import { NO_CONTENT, UUID7_CURSOR, limitOf, pageOf, readCursor } from '../page.ts';
+import { NO_CONTENT, UUID7_CURSOR, pageById } from '../page.ts';
 import { hashToken, newToken } from '../../../runtime/token.ts';
 
 const tags = ['tokens'];
@@ -34,8 +32,7 @@ const Path = Strict({ id: Uuid7 });
 const READ = { scope: 'tokens:read' as const };
 const WRITE = { scope: 'tokens:write' as const };
 
-export function tokenRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function tokenRoutes(app: Router, context: ApiContext): void {
   const { database, clock } = context;
 
   app.get(
@@ -49,17 +46,13 @@ export function tokenRoutes(instance: FastifyInstance, context: ApiContext): voi
         response: { 200: PageOf(TokenResource) },
       },
     },
-    async ({ query }) => {
-      const limit = limitOf(query);
-      const before = readCursor(query.cursor, UUID7_CURSOR);
-      const rows = await selectTokenPage(database, before, limit + 1);
-      return pageOf(
-        rows,
-        limit,
-        ({ id }) => id,
+    ({ query }) =>
+      pageById(
+        query,
+        UUID7_CURSOR,
+        (before, limit) => selectTokenPage(database, before, limit),
         (row) => showToken(row, clock()),
-      );
-    },
+      ),
   );
 
   app.get(

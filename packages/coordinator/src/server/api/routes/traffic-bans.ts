@@ -8,8 +8,6 @@ import {
   TrustMonitorError,
   Uuid7,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { insertAudit } from '../../../store/audit.ts';
 import type { Queryable } from '../../../store/database.ts';
@@ -18,8 +16,8 @@ import {
   selectTrafficBan,
   selectTrafficBanPage,
 } from '../../../traffic/bans/bans-table.ts';
-import type { ApiContext } from '../context.ts';
-import { NO_CONTENT, UUID7_CURSOR, limitOf, pageOf, readCursor } from '../page.ts';
+import type { ApiContext, Router } from '../context.ts';
+import { NO_CONTENT, UUID7_CURSOR, pageById } from '../page.ts';
 
 const tags = ['traffic'];
 const Path = Strict({ id: Uuid7 });
@@ -31,9 +29,7 @@ const ListQuery = Strict({
   ),
 });
 
-export function trafficBanRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+export function trafficBanRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/traffic-bans',
     {
@@ -47,13 +43,10 @@ export function trafficBanRoutes(instance: FastifyInstance, { database }: ApiCon
     },
     async ({ query }) => {
       const { service = null, state = null } = query;
-      const limit = limitOf(query);
-      const before = readCursor(query.cursor, UUID7_CURSOR);
-      const bans = await selectTrafficBanPage(database, { service, state, before }, limit + 1);
-      return pageOf(
-        bans,
-        limit,
-        ({ id }) => id,
+      return pageById(
+        query,
+        UUID7_CURSOR,
+        (before, limit) => selectTrafficBanPage(database, { service, state, before }, limit),
         (ban) => ban,
       );
     },

@@ -1,18 +1,14 @@
 /** What the users' own requests say: golden signals by service and stage. */
 import { ServiceName, Strict, Traffic, TrafficQuery, TrafficSource } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { trafficOf, trafficSources } from '../../../traffic/figures.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { instantOf } from '../page.ts';
 
 const READ = { scope: 'monitors:read' as const };
 const tags = ['traffic'];
 
-export function trafficRoutes(instance: FastifyInstance, { reader, clock }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+export function trafficRoutes(app: Router, { reader, clock }: ApiContext): void {
   app.get(
     '/v1/traffic',
     {

@@ -1,20 +1,23 @@
 /** `GET /v1/uptime`: uptime, state and last latency of all monitors in one answer. */
 import type { Grid } from '@trustmonitor/alerting';
 import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
-import { Strict, TrustMonitorError, UptimeOverview, formatTimestamp } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
+import {
+  DAY_MS,
+  HOUR_MS,
+  MINUTE_MS,
+  Strict,
+  TrustMonitorError,
+  UptimeOverview,
+  formatTimestamp,
+} from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { selectVerdictSums, timeOf, type VerdictSums } from '../../../slo/slo-sums-table.ts';
 import { excludedTimes } from '../../../evidence/uptime/excluded-times.ts';
 import { selectMonitorRows, type MonitorRow } from '../../../store/monitor-lists.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { MonitorSelection, filterOf } from '../monitor-selection.ts';
 import { Instant, instantOf } from '../page.ts';
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const DAY_MS = 24 * HOUR_MS;
 /** The approximate lag of rollups. */
 const ROLLING_MS = 2 * MINUTE_MS;
 
@@ -24,11 +27,8 @@ const Query = Strict({
   to: Type.Optional(Instant('End of the period, exclusive. Default: now.')),
 });
 
-export function uptimeRoutes(
-  instance: FastifyInstance,
-  { database, reader, clock, settings }: ApiContext,
-): void {
-  instance.withTypeProvider<TypeBoxTypeProvider>().get(
+export function uptimeRoutes(app: Router, { database, reader, clock, settings }: ApiContext): void {
+  app.get(
     '/v1/uptime',
     {
       config: { scope: 'monitors:read' },

@@ -1,13 +1,9 @@
 /** What a browser needs to subscribe to notifications; the subscription is a channel. */
 import { WebPushKey } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { vapidKeysOf } from '../../../alerts/channels/vapid.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 
-export function webPushRoutes(instance: FastifyInstance, { secretBox }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+export function webPushRoutes(app: Router, { secretBox }: ApiContext): void {
   app.get(
     '/v1/web-push/key',
     {

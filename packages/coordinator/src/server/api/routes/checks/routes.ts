@@ -7,15 +7,14 @@ import {
   makeUuid7,
   targetOf,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import { openSecrets } from '../../../../monitors/monitor-secrets.ts';
 import { prepareCheck } from '../../../../monitors/monitors.ts';
 import { insertAudit } from '../../../../store/audit.ts';
 import { membersOf } from '../../../../loop/watch-list.ts';
 import { requireScope } from '../../access/auth.ts';
-import type { ApiContext } from '../../context.ts';
+import type { ApiContext, Router } from '../../context.ts';
 import { asReleased } from '../../released.ts';
 import { beyond, type ApiLimits } from '../../limits.ts';
 import { requireMonitor } from '../show-monitor.ts';
@@ -25,8 +24,7 @@ import { CheckRun, type OneOffCheck } from './run.ts';
 const SSE = 'text/event-stream';
 const NDJSON = 'application/x-ndjson';
 
-export function checkRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function checkRoutes(app: Router, context: ApiContext): void {
   const running = new Running(context.settings.apiLimits);
 
   app.post(

@@ -1,9 +1,7 @@
 /** `GET /v1/events`: streams events as they are committed. */
 import { LIVE_EVENT_TYPES, LiveEvent, Slug, Strict } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import Type, { type Static } from 'typebox';
-import type { ApiContext } from '../../context.ts';
+import type { ApiContext, Router } from '../../context.ts';
 import { beyond } from '../../limits.ts';
 import { OutStream, sseEvent } from '../../stream.ts';
 import { EventFeed, type NumberedEvent } from './feed.ts';
@@ -26,12 +24,8 @@ const Headers = Type.Object({
   ),
 });
 
-export function eventRoutes(
-  instance: FastifyInstance,
-  { database, log, settings }: ApiContext,
-): void {
+export function eventRoutes(app: Router, { database, log, settings }: ApiContext): void {
   const limits = settings.apiLimits;
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
   const feed = new EventFeed(database, log);
   const streams = new Set<OutStream>();
   app.addHook('preClose', (done) => {

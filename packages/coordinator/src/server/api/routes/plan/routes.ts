@@ -10,8 +10,7 @@ import {
   type ChannelInput,
   type Slo,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { writeChannel } from '../../../../alerts/channels/channels.ts';
 import { applyWindows, touchesWindows } from '../../../../maintenance/windows.ts';
 import { applyChanges, planChanges, type PreparedPlan } from '../../../../monitors/apply.ts';
@@ -25,7 +24,7 @@ import type { Actor } from '../../../../store/audit.ts';
 import { selectChannel, selectChannels } from '../../../../store/channels.ts';
 import type { Queryable } from '../../../../store/database.ts';
 import { requireScope } from '../../access/auth.ts';
-import type { ApiContext } from '../../context.ts';
+import type { ApiContext, Router } from '../../context.ts';
 import { changeSigned } from '../../signed-change.ts';
 import { OutStream } from '../../stream.ts';
 import { requireNamedChannels, writeRouting } from '../routing.ts';
@@ -40,11 +39,10 @@ const AS_LINES =
   'Many monitors are sent as lines (application/x-ndjson): first the plan without `monitors`, then a ' +
   'monitor a line.';
 
-export function planRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function planRoutes(app: Router, context: ApiContext): void {
   const { database, secretBox, settings } = context;
   const bodyLimit = settings.apiLimits['apply-bytes'];
-  readPlans(instance, settings.apiLimits);
+  readPlans(app, settings.apiLimits);
 
   app.post(
     '/v1/plan',

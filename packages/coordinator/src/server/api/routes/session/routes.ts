@@ -5,13 +5,12 @@ import {
   SignInCode,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { insertAudit, type Actor } from '../../../../store/audit.ts';
 import type { Queryable } from '../../../../store/database.ts';
 import { deleteSession, insertSignInCode, takeSignInCode } from '../../access/sessions-table.ts';
 import { useToken, type StoredToken } from '../../access/tokens-table.ts';
-import type { ApiContext } from '../../context.ts';
+import type { ApiContext, Router } from '../../context.ts';
 import { NO_CONTENT } from '../../page.ts';
 import { hashToken, isWellFormed, newSecret } from '../../../../runtime/token.ts';
 import { beginSession, setSession, type BegunSession } from './begin.ts';
@@ -22,8 +21,7 @@ import { requireSameOrigin } from './same-origin.ts';
 const tags = ['session'];
 const CODE_MINUTES = 30;
 
-export function sessionRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function sessionRoutes(app: Router, context: ApiContext): void {
   const { settings } = context;
   oidcRoutes(app, context);
 

@@ -8,8 +8,8 @@ import {
   Strict,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
+import type { Router } from '../../context.ts';
 import { digestOfState } from '../../../../runtime/state-digest.ts';
 import { filesToExport } from '../../../status-page/export.ts';
 import { requirePresentable } from '../../../status-page/presentable.ts';
@@ -23,7 +23,7 @@ import {
   selectStatusPages,
 } from '../../../status-page/status-pages-table.ts';
 import { requireScope } from '../../access/auth.ts';
-import { NO_CONTENT, SLUG_CURSOR, limitOf, pageOf, readCursor } from '../../page.ts';
+import { pageById, NO_CONTENT, SLUG_CURSOR } from '../../page.ts';
 import { PreconditionHeaders, requireUnchanged } from '../../preconditions.ts';
 import type { PageContext } from './context.ts';
 import { hostnameOf } from './domains.ts';
@@ -33,13 +33,12 @@ const READ = { scope: 'pages:read' as const };
 const WRITE = { scope: 'pages:write' as const };
 const Path = Strict({ id: Slug });
 
-export function definitionRoutes(app: FastifyInstance, context: PageContext): void {
+export function definitionRoutes(app: Router, context: PageContext): void {
   readRoutes(app, context);
   writeRoutes(app, context);
 }
 
-function readRoutes(instance: FastifyInstance, context: PageContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+function readRoutes(app: Router, context: PageContext): void {
   const { database } = context;
 
   app.get(
@@ -53,17 +52,13 @@ function readRoutes(instance: FastifyInstance, context: PageContext): void {
         response: { 200: PageOf(StatusPage) },
       },
     },
-    async ({ query }) => {
-      const limit = limitOf(query);
-      const after = readCursor(query.cursor, SLUG_CURSOR) ?? '';
-      const rows = await selectStatusPages(database, after, limit + 1);
-      return pageOf(
-        rows,
-        limit,
-        ({ id }) => id,
+    ({ query }) =>
+      pageById(
+        query,
+        SLUG_CURSOR,
+        (after, limit) => selectStatusPages(database, after ?? '', limit),
         (page) => page,
-      );
-    },
+      ),
   );
 
   app.get(
@@ -101,12 +96,7 @@ function readRoutes(instance: FastifyInstance, context: PageContext): void {
   );
 }
 
-function writeRoutes(
-  instance: FastifyInstance,
-  { database, directory, secretBox, settings }: PageContext,
-): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+function writeRoutes(app: Router, { database, directory, secretBox, settings }: PageContext): void {
   app.put(
     '/v1/status-pages/:id',
     {

@@ -8,24 +8,20 @@ import {
   TrustMonitorError,
   Uuid7,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyInstance } from 'fastify';
 import { insertAudit } from '../../../../store/audit.ts';
 import { requireStatusPage } from '../../../status-page/directory.ts';
 import {
   deleteSubscriber,
   selectSubscriberList,
 } from '../../../status-page/subscribers/subscribers-table.ts';
-import type { ApiContext } from '../../context.ts';
-import { NO_CONTENT, UUID7_CURSOR, limitOf, pageOf, readCursor } from '../../page.ts';
+import type { ApiContext, Router } from '../../context.ts';
+import { NO_CONTENT, UUID7_CURSOR, pageById } from '../../page.ts';
 
 const tags = ['status pages'];
 /** Also to list them: `pages:read` is what every visitor of a private page has. */
 const config = { scope: 'pages:write' as const };
 
-export function subscriberRoutes(instance: FastifyInstance, { database }: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
-
+export function subscriberRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/status-pages/:id/subscribers',
     {
@@ -40,13 +36,10 @@ export function subscriberRoutes(instance: FastifyInstance, { database }: ApiCon
     },
     async ({ params, query }) => {
       await requireStatusPage(database, params.id);
-      const limit = limitOf(query);
-      const after = readCursor(query.cursor, UUID7_CURSOR);
-      const rows = await selectSubscriberList(database, params.id, after, limit + 1);
-      return pageOf(
-        rows,
-        limit,
-        ({ id }) => id,
+      return pageById(
+        query,
+        UUID7_CURSOR,
+        (after, limit) => selectSubscriberList(database, params.id, after, limit),
         (row) => row,
       );
     },

@@ -1,0 +1,154 @@
+/** Typed readers of environment variables. Each throws `config.invalid` with the variable's name. */
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { decodeText } from '@trustmonitor/protocol';
+import { invalid } from './setting-problem.ts';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+interface Endpoint {
+  readonly url: string;
+  readonly authorization: string | null;
+}
+
+/** An empty variable counts as unset. */
+export function given(env: Environment, name: string): string | undefined {
+  const value = env[name];
+  return value === '' ? undefined : value;
+}
+
+export function required(env: Environment, name: string): string {
+  const value = given(env, name);
+  if (value === undefined) throw invalid(name, 'is not set');
+  return value;
+}
+
+export function optionalFile(env: Environment, name: string): string | null {
+  const path = given(env, name);
+  if (path === undefined) return null;
+  try {
+    return decodeText(readFileSync(path)).trim();
+  } catch (cause) {
+    throw invalid(name, `names ${path}, which cannot be read`, cause);
+  }
+}
+
+export function oneOf(
+  env: Environment,
+  name: string,
+  values: readonly string[],
+  fallback: string,
+): string {
+  const value = given(env, name) ?? fallback;
+  if (!values.includes(value)) throw invalid(name, `must be one of ${values.join(', ')}`);
+  return value;
+}
+
+/** From 0 to `most`. */
+export function wholeNumber(
+  env: Environment,
+  name: string,
+  fallback: number,
+  most: number,
+): number {
+  const value = given(env, name) ?? `${fallback}`;
+  if (/^\d{1,15}$/.test(value) && Number(value) <= most) return Number(value);
+  throw invalid(name, `is "${value}", not a whole number from 0 to ${most}`);
+}
+
+export function intervalMsOf(
+  env: Environment,
+  name: string,
+  fallback: number,
+  most: number,
+): number {
+  const seconds = given(env, name) ?? `${fallback}`;
+  const interval = /^\d{1,5}$/.test(seconds) ? Number(seconds) : 0;
+  if (interval >= 1 && interval <= most) return interval * 1_000;
+  throw invalid(name, `is "${seconds}", not a number of seconds from 1 to ${most}`);
+}
+
+/** `host:port`, with an IPv6 host in brackets. Port 0 picks a free port. */
+export function address(env: Environment, name: string, fallback: string): [string, number] {
+  const value = given(env, name) ?? fallback;
+  const match = /^(\[[0-9a-fA-F:]+\]|[^:]+):(\d{1,5})$/.exec(value);
+  const port = Number(match?.[2]);
+  if (match?.[1] === undefined || port > 65_535) {
+    throw invalid(name, `is "${value}", not host:port such as ${fallback}`);
+  }
+  return [match[1].replace(/^\[|\]$/g, ''), port];
+}
+
+/** Addresses and CIDR blocks, separated by commas. */
+export function addressBlocks(env: Environment, name: string): string[] {
+  const blocks = (given(env, name) ?? '').split(',').map((part) => part.trim());
+  return blocks.filter(Boolean).map((block) => {
+    const [, address = '', bits = '0'] = /^([0-9a-fA-F.:]+)(?:\/(\d{1,3}))?$/.exec(block) ?? [];
+    const mostBits = { 0: -1, 4: 32, 6: 128 }[isIP(address)] ?? -1;
+    if (Number(bits) <= mostBits) return block;
+    throw invalid(name, `has "${block}", not an address or a CIDR block such as 10.0.0.0/8`);
+  });
+}
+
+/** `https://app.example`, separated by commas: exactly as a browser sends them. */
+export function origins(env: Environment, name: string): string[] {
+  const parts = (given(env, name) ?? '').split(',').map((part) => part.trim());
+  return parts.filter(Boolean).map((part) => {
+    if (URL.canParse(part) && new URL(part).origin === part) return part;
+    throw invalid(name, `has "${part}", not an origin such as https://app.example`);
+  });
+}
+
+/** What paths are appended to: an http or https URL, without a slash at its end. */
+export function httpUrl(env: Environment, name: string, fallback: string): string {
+  const value = given(env, name) ?? fallback;
+  if (!/^https?:\/\//.test(value) || !URL.canParse(value)) {
+    throw invalid(name, `is "${value}", not an http or https URL`);
+  }
+  return value.replace(/\/+$/, '');
+}
+
+export function urlTemplate(env: Environment, name: string, place: string): string | null {
+  const value = given(env, name);
+  if (value === undefined) return null;
+  if (/^https?:\/\/[^/]/.test(value) && value.includes(place)) return value;
+  throw invalid(name, `is "${value}", not an http or https URL with ${place} in it`);
+}
+
+/** `name=https://host/path`, separated by commas. */
+export function namedUrls(env: Environment, name: string): Map<string, string> {
+  const urls = new Map<string, string>();
+  for (const part of (given(env, name) ?? '').split(',')) {
+    if (part.trim() === '') continue;
+    const [, key, url] = /^([^=\s]+)=(https?:\/\/\S+)$/.exec(part.trim()) ?? [];
+    if (key === undefined || url === undefined || !URL.canParse(url)) {
+      throw invalid(name, `has "${part.trim()}", not name=https://host/path`);
+    }
+    if (urls.has(key)) throw invalid(name, `names ${key} twice`);
+    urls.set(key, url.replace(/\/+$/, ''));
+  }
+  return urls;
+}
+
+/** The URL without its credentials, and otherwise unchanged: its query may hold a secret. */
+export function endpoint(env: Environment, name: string): Endpoint | null {
+  const url = given(env, name);
+  if (url === undefined) return null;
+  if (/^https?:\/\//.test(url) && URL.canParse(url)) return withoutUser(url, name);
+  throw invalid(name, 'is not an http or https URL');
+}
+
+/** `fetch` refuses a URL with a user in it, in words that repeat it: both go as Basic (RFC 7617). */
+function withoutUser(text: string, name: string): Endpoint {
+  const url = new URL(text);
+  if (url.username === '' && url.password === '') return { url: text, authorization: null };
+  let pair: string;
+  try {
+    pair = [url.username, url.password].map(decodeURIComponent).join(':');
+  } catch {
+    throw invalid(name, 'has a user that is not percent-encoded properly');
+  }
+  url.username = '';
+  url.password = '';
+  return { url: url.href, authorization: `Basic ${Buffer.from(pair).toString('base64')}` };
+}
