@@ -9,7 +9,7 @@ interface Pushed {
   readonly url: string;
 }
 
-/** What of a service worker's world is used: the compiler knows only that of pages. */
+/** The service worker types that we use; the compiler has only the DOM's. */
 interface Extendable extends Event {
   waitUntil(work: Promise<unknown>): void;
 }

@@ -96,7 +96,7 @@ export function titleOf(route: Route): string {
 const shortId = (id: string): string => (UUID.test(id) ? `${id.slice(0, 13)}…` : id);
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
-/** What is no text is no name of anything. */
+/** A malformed path segment matches nothing. */
 function decoded(part: string): string {
   try {
     return decodeURIComponent(part);

@@ -1,6 +1,6 @@
 /** A path such as `data[0].name` in the form of RFC 9535. */
 
-/** Null for what is more than a path: functions, filters, wildcards. */
+/** Null for anything beyond a plain path: functions, filters, wildcards. */
 export function jsonPathOf(path: string): string | null {
   const rest = path.trim().replace(/^\$/, '').replace(/^\./, '');
   if (rest === '') return '$';

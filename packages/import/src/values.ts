@@ -1,4 +1,4 @@
-/** Values of files that others wrote: what they are, or nothing. */
+/** Reads values from other tools' files, tolerating wrong types. */
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -30,7 +30,7 @@ export function noteNonNumbers(
 export const isTrue = (value: unknown): boolean =>
   /^(?:true|yes|on|y|1)$/i.test(textOf(value) ?? '');
 
-/** What is not there is not false. */
+/** A missing value is not false. */
 export const isFalse = (value: unknown): boolean =>
   /^(?:false|no|off|n|0)$/i.test(textOf(value) ?? '');
 

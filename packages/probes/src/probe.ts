@@ -67,7 +67,10 @@ export interface Attempt {
   readonly steps?: readonly Step[];
   readonly findings?: readonly Finding[];
   readonly measurements?: readonly Measurement[];
-  /** What a failed answer says of the reason. It quotes the content: what may be published is for others to say. */
+  /**
+   * Clues about the cause from a failed response. They quote the body; the caller decides what may be
+   * published.
+   */
   readonly clues?: readonly Finding[];
 }
 

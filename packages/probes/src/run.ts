@@ -207,7 +207,7 @@ export class Run {
 
   report(judged: Failure | null): Attempt {
     const failure = this.remarked(this.excused(judged));
-    // What a timeout rests on is the time that really went by.
+    // A timeout reports the real elapsed time.
     const isTimeout = failure !== null && TIMEOUTS.has(failure.class);
     this.phases.totalUs = isTimeout ? this.wholeUs() : this.elapsedUs();
     if (failure !== null && this.quotable !== null) {
@@ -239,7 +239,7 @@ export class Run {
     return { ...failure, detail: excerpt(`${failure.detail}; ${this.remark}`, MAX_DETAIL) };
   }
 
-  /** A target is silent only when it had its whole time: what came of less is our own lateness. */
+  /** A timeout counts against the target only if it had the full time; otherwise the agent was late. */
   private excused(failure: Failure | null): Failure | null {
     if (failure === null || !TIMEOUTS.has(failure.class)) return failure;
     const late = this.lateness();

@@ -1,4 +1,4 @@
-/** Secrets in their place: put into what is sent, kept out of what is reported. */
+/** Inserts secrets into requests, and redacts them from reports. */
 import type { Secrets, SentHeaders, SentText } from '@trustmonitor/protocol';
 import { ProbeFailure } from './failure.ts';
 import type { Attempt } from './probe.ts';

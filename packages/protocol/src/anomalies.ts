@@ -1,4 +1,4 @@
-/** What a monitor says about anomalies: answers that are right, and not as they usually are. */
+/** A monitor's anomaly settings, for responses that are successful but unusual. */
 import Type, { type Static } from 'typebox';
 import type { AnomalyKind } from './api/anomalies.ts';
 import { misfit } from './checks/input.ts';

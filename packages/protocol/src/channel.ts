@@ -55,14 +55,14 @@ export const channelParser: Pick<Parser<ChannelInput>, 'parse'> = {
   },
 };
 
-/** What a schema cannot say: of an address, and of one field beside another. */
+/** Checks that a schema cannot express: URLs, and combinations of fields. */
 function requireConsistent(input: ChannelInput): void {
   requireAddresses(input);
   const check = kindOf(input.type).check as (input: ChannelInput) => void;
   check(input);
 }
 
-/** What no address can be made of would fail at each message, with its secrets in the error. */
+/** An invalid URL would fail on every message, and leak its secrets into the error. */
 function requireAddresses(input: Readonly<Record<string, unknown>>): void {
   for (const field of ['url', 'apiUrl']) {
     const value = input[field];

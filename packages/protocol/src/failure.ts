@@ -164,7 +164,7 @@ export type FailureV1 = Static<typeof FailureV1>;
 export const Failure = Strict({ class: Code, attribution: Attribution, detail: Detail });
 export type Failure = Static<typeof Failure>;
 
-/** What may be over at the next attempt, by the names that released agents know. */
+/** Transient failures, by the names that released agents know. */
 export const RETRIED_BY_DEFAULT = (Object.keys(FAILURE_CLASSES) as FailureClass[])
   .filter((name) => FAILURE_CLASSES[name].transient && name === failureClassV1(name))
   .map(failureClassV1);

@@ -74,13 +74,13 @@ const LONGEST_MS = 30 * 86_400_000;
 
 export const maintenanceInputParser = inputParserOf(MaintenanceInput);
 
-/** Throws `input.invalid` with the field. What a cron expression means is left to who plans it. */
+/** Throws `input.invalid` with the field. The cron expression is evaluated by the planner. */
 export function completeMaintenance(input: MaintenanceInput): MaintenanceWindow {
   const { id, selector, reason, uptime = 'excluded' } = input;
   return { id, selector, schedule: scheduleOf(input), reason, uptime };
 }
 
-/** What a person would have written of a window that is kept. */
+/** The input form of a stored window. */
 export function writtenMaintenance(window: MaintenanceWindow): MaintenanceInput {
   const { id, selector, schedule, reason, uptime } = window;
   const when =

@@ -68,8 +68,8 @@ export function messageParserOf<P extends TProperties>(
 }
 
 /**
- * As `messageParserOf`, for what is signed: it means what its signer wrote, or nothing. Takes one
- * schema for each version, from 1 on.
+ * As `messageParserOf`, for signed messages, where no field may be dropped. Takes one schema for each
+ * version, from 1 on.
  */
 export function signedMessageParserOf<S extends TSchema>(
   first: S,

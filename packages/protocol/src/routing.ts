@@ -15,7 +15,7 @@ export type AlertSeverity = Static<typeof AlertSeverity>;
 const Weekday = Type.Enum(['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun']);
 const TimeOfDay = Type.String({ pattern: '^(?:[01]\\d|2[0-3]):[0-5]\\d$', examples: ['22:00'] });
 const Channels = Type.Array(Slug, { minItems: 1, maxItems: 32 });
-/** What messages are put together by: a field of the monitor, or one of its labels. */
+/** The grouping keys: fields of the monitor, or its labels. */
 const GroupBy = Type.Array(
   Type.String({
     pattern: '^(?:monitor|group|severity|labels\\..{1,63})$',
@@ -48,7 +48,7 @@ export const HOLD_KINDS = [
   'escalation',
 ] as const;
 
-/** What both forms say in the same words. */
+/** The fields that both forms share. */
 const COMMON = {
   match: Type.Optional(Selector),
   severity: Type.Optional(Type.Array(AlertSeverity, { minItems: 1, maxItems: 4 })),
@@ -190,7 +190,7 @@ export function channelsOf(
   ];
 }
 
-/** What completes to the same tree. */
+/** The input form of a routing tree. */
 export function writtenRouting(routing: Routing): RoutingInput {
   const { groupWaitMs, groupIntervalMs, remindEveryMs, escalate, routes, ...common } = routing;
   const written = (name: string, ms: number | undefined) =>

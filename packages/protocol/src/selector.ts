@@ -19,6 +19,6 @@ export const Selector = Strict({
 });
 export type Selector = Static<typeof Selector>;
 
-/** What a monitor cannot work without: one by its id, or each that a selector fits. */
+/** A dependency: one monitor by id, or all that a selector matches. */
 export const Dependency = Type.Union([Slug, Selector]);
 export type Dependency = Static<typeof Dependency>;

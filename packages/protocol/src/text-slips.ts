@@ -1,4 +1,4 @@
-/** What looks right in an editor and is not: named as the cause, where a parser would name an effect. */
+/** Finds invisible mistakes and reports them as the cause, where a parser would report a symptom. */
 import { TrustMonitorError } from './errors.ts';
 
 /** For a character class. */

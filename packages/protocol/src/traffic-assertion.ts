@@ -4,7 +4,7 @@
  *     traffic.errorRate < 1%      traffic.p99 < 800ms       traffic.requests > 10    (a minute)
  *     traffic.saturation < 80%    traffic.p50, traffic.p95
  *
- * Agents that probe know nothing of them: the coordinator asks them of what is reported.
+ * Agents that probe know nothing of them: the coordinator evaluates them against traffic reports.
  */
 import Type, { type Static } from 'typebox';
 import { misfit } from './checks/input.ts';

@@ -48,7 +48,7 @@ function closest(branches: readonly RawError[][], union: RawError): RawError[] {
   };
   const isWrongType = ({ keyword, instancePath: at }: RawError) =>
     (keyword === 'type' || keyword === 'types') && at === instancePath;
-  // No branch takes a value of this type at all: what each of them takes.
+  // No branch accepts this type at all: list the types that they do accept.
   if (branches.flat().every(isWrongType)) {
     const types = branches.flat().flatMap(typesIn);
     return [{ ...union, keyword: 'types', params: { types } }];

@@ -5,7 +5,7 @@ import type { HttpAuth } from './checks/http.ts';
 
 export type Fields = Record<string, unknown>;
 
-/** What of `fields` is not the same in `usual`, at any depth. */
+/** The parts of `fields` that differ from `usual`, at any depth. */
 export function difference(fields: Fields, usual: Fields): Fields {
   return Object.fromEntries(
     Object.entries(fields).flatMap(([name, value]) => {

@@ -1,5 +1,5 @@
 /**
- * What is usual, from a handful of latencies some of which may be outliers.
+ * Estimates a baseline from a handful of latencies some of which may be outliers.
  *
  * Logarithms are judged: latencies are skewed to the right, and a spread in milliseconds would be one
  * of the tail. The centre is the median. The spread is the larger of two that agree on a normal
@@ -20,7 +20,7 @@ export interface Estimate {
 /** Standard deviations of a normal distribution in its median absolute deviation. */
 const MAD_TO_SIGMA = 1.4826;
 const DECILE_9_SIGMAS = 1.2816;
-/** Ten percent: what answers more evenly than that is not held to it. */
+/** A floor of ten per cent, so that very steady services are not judged too strictly. */
 const LEAST_SPREAD = 0.1;
 
 /** Null of nothing. */

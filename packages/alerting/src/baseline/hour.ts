@@ -1,7 +1,7 @@
 /**
- * What is usual at this hour of the day, from the same hour of earlier days. Each day says what its
- * median and its upper tail were; the median over the days is not moved by one of them that was bad.
- * A job that makes answers slow for some minutes of its hour every night is in the tail of that hour.
+ * The baseline for this hour of the day, from the same hour of earlier days. Each day contributes its
+ * median and upper tail; the median over the days is not moved by one of them that was bad. A job
+ * that makes answers slow for some minutes of its hour every night is in the tail of that hour.
  */
 import { medianOf, type Estimate } from './estimate.ts';
 

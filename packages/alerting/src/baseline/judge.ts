@@ -13,7 +13,7 @@ export interface AnomalyLimits {
 export interface Reading {
   readonly latencyUs: number;
   readonly level: Level;
-  /** Which limit was passed; both may be. Null of what is no outlier. */
+  /** The limit that was exceeded (possibly both); null if it is not an outlier. */
   readonly rule: 'z' | 'times' | null;
   readonly z: number;
   readonly times: number;

@@ -89,7 +89,7 @@ function learnt(baseline: RegionBaseline, minute: number, latencyUs: number): Re
   return { ...baseline, window: withLatency(baseline.window, minute, latencyUs) };
 }
 
-/** While values are held off, what was usual before stays the measure. */
+/** While outliers are held, the earlier baseline stays in force. */
 function reestimated(baseline: RegionBaseline, minute: number): RegionBaseline {
   if (baseline.estimatedAt === minute || baseline.outliers > 0) return baseline;
   const logs = logsAt(baseline.window, minute);

@@ -45,7 +45,7 @@ function reopened(
   const regions = new Map(state.regions);
   for (const [region, estimate] of usual) {
     const known = regions.get(region) ?? { baseline: UNKNOWN_REGION, reading: null };
-    // As if the second outlier had just come: what is usual is not made again until one answer is.
+    // Resume as if after the second outlier: the baseline is frozen until a normal response arrives.
     const held = { estimate, estimatedAt: since, outliers: 2, outlierSince: since };
     regions.set(region, {
       ...{ lastRound: state.rounds, reading: null },

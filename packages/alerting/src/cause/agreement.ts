@@ -1,7 +1,7 @@
-/** How many regions bear something out: those that saw something else weaken it. */
+/** How many regions support a finding. Regions that saw something else weaken it. */
 import type { Scene, Witness } from './scene.ts';
 
-/** What one region bears out. Regions that name the same `key` agree, whatever their words. */
+/** One region's finding. Regions with the same `key` agree, even if their texts differ. */
 export interface Saying {
   readonly key: string;
   readonly text: string;

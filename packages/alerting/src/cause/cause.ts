@@ -34,8 +34,8 @@ const RULES: readonly Rule[] = [
 ];
 
 /**
- * Null where nothing that was found says so. What regions disagree about is "possibly" the cause, and none
- * where most of them saw something else.
+ * Null if no finding names a cause. A disputed cause is "possibly", and is dropped if most regions
+ * saw something else.
  */
 export function causeOf(scene: Scene): string | null {
   for (const rule of RULES) {

@@ -1,4 +1,4 @@
-/** What a service is made of, by the names that health endpoints and error pages have for it. */
+/** The components of a service, as health endpoints and error pages name them. */
 
 const PARTS: readonly (readonly [part: string, names: RegExp])[] = [
   [
@@ -16,7 +16,7 @@ const PARTS: readonly (readonly [part: string, names: RegExp])[] = [
 const NAMELESS =
   /^(?:error|errors|message|msg|detail|reason|description|output|title|exception|cause|status|state|health|ok|up|healthy|success|ready|alive|available|code|type)$/i;
 
-/** `primaryDb` and `db.pool` are the database; what has no known name is called by its own. */
+/** `primaryDb` and `db.pool` are the database; unknown names are kept. */
 export function partNamed(field: string): string | null {
   const words = field
     .replaceAll(/([a-z0-9])([A-Z])/g, '$1 $2')

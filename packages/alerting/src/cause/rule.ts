@@ -28,7 +28,7 @@ export function namedByRegions(says: Says, mayBeDeployed = false): Rule {
   };
 }
 
-/** What no region has to bear out, as the coordinator knows it. */
+/** A fact that the coordinator knows, which needs no region's support. */
 export const known = (text: string): Said => ({ key: text, text, regions: [], isAgreed: true });
 
 const CONNECT = ['connect_refused', 'connect_timeout', 'connect_unreachable', 'connect_reset'];

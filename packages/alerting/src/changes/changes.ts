@@ -1,4 +1,4 @@
-/** What is not as it was when all was well: by what regions saw then, and see now. */
+/** What changed since the monitor was last up. */
 import type { Result } from '@trustmonitor/protocol';
 
 /** The part of a result that is compared. */
@@ -19,9 +19,9 @@ const PHASES = {
 } as const;
 
 /**
- * In words, each change once with the regions that see it: most regions first. What a region sees now
- * is compared with what the same region saw last, else with what any other did. `before` and `now`
- * have each region once; none of what was never measured is a change.
+ * Describes each change once with its regions, most regions first. A region is compared with its own
+ * last result, or else with another region's. `before` and `now` have one entry per region. Values
+ * that were not measured are skipped.
  */
 export function changesSince(before: readonly Seen[], now: readonly Seen[]): string[] {
   const regionsOf = new Map<string, string[]>();
@@ -42,7 +42,7 @@ function changesOf(before: Seen, now: Seen): string[] {
   const words: string[] = [];
   const [was, is] = [before.response, now.response];
   if (was !== null && is !== null) {
-    // One of several that the name had already is no change.
+    // Another of the name's known addresses is not a change.
     if (is.address !== null && was.address !== null && !knows(was, is.address)) {
       words.push(`the address is ${is.address}, was ${was.address}`);
     }

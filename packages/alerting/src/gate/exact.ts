@@ -9,7 +9,7 @@ export interface Counted {
   readonly all: number;
 }
 
-/** What follows adds nothing to the sum that is looked at. */
+/** Smaller terms do not affect the sum. */
 const NEGLIGIBLE = 1e-12;
 
 /**

@@ -16,7 +16,7 @@ type Judged = Pick<GateRuleResult, 'result' | 'detail'>;
 const QUANTILE = 0.99;
 const PPM = 1_000_000;
 
-/** What is less likely is not chance: one comparison in 200 of two equal versions is refused. */
+/** The significance level: one in 200 comparisons of equal versions is refused. */
 const MAX_CHANCE_PPM = 5_000;
 /** With many requests, even a negligible difference is statistically significant. */
 const LEAST_TIMES = 1.5;

@@ -65,7 +65,7 @@ export interface Conclusion {
   readonly reasons: string[];
 }
 
-/** What is known to be wrong is a refusal; else what is not known leaves it open. */
+/** Any failed rule refuses; otherwise any unknown rule makes the outcome indeterminate. */
 export function conclude(rules: readonly GateRuleResult[]): Conclusion {
   const failed = rules.filter(({ result }) => result === 'failed');
   const unknown = rules.filter(({ result }) => result === 'unknown');
@@ -84,7 +84,7 @@ function isMonitored({ service, monitors, disabledMonitors }: GateFacts): Judged
   );
 }
 
-/** What is down without an incident is not confirmed yet, or held back: no clear sky either. */
+/** Down without an incident means unconfirmed or held, which does not pass either. */
 function isCurrent({ monitors, incidents, incidentsHeld }: GateFacts): Judged {
   if (incidentsHeld) return unknown('much of the fleet changed at once: incidents are held back');
   const known = new Set(incidents.map(({ monitor }) => monitor));

@@ -1,4 +1,4 @@
-/** What is asked at each stage, where the settings do not say otherwise. */
+/** The default thresholds of each stage. */
 import type { GateThresholds } from '@trustmonitor/protocol';
 
 export const DEFAULT_STAGE = 'production';

@@ -19,7 +19,7 @@ export type ChangeName =
 interface Change {
   readonly from: Life;
   readonly to: Life;
-  /** What goes by other settings from then on. */
+  /** Which settings the change affects. */
   readonly edits: 'checks' | 'notifications' | null;
   /** Where the outage's time counts otherwise than the new state says. */
   readonly time?: Meaning['time'];

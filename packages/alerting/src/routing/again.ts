@@ -31,7 +31,7 @@ export function rerouted(
     acknowledged: null,
     tracks: tracks.map((track) => ({
       ...{ ...track, knowsAck: false },
-      // Those who are notified at once have their time to see it before it escalates.
+      // Immediate channels get the full delay before it escalates.
       ...(track.knows === 'nothing' ? { namedAtMs: atMs } : {}),
     })),
   };

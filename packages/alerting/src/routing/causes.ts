@@ -17,7 +17,7 @@ export class Causes {
     string,
     { readonly monitor: Selectable; readonly ms: number }
   >();
-  /** What selectors fit, until something goes down or recovers. */
+  /** Selector matches, cached until a monitor goes down or recovers. */
   #found = new Map<string, string[]>();
 
   down(dependent: Dependent): void {

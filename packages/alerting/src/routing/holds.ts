@@ -7,7 +7,7 @@ import { lastsAt, tooManyNotices } from './flapping.ts';
 import { quietUntil } from './quiet-hours.ts';
 import type { AlertFacts, AlertState, Hold, MonitorMemory, RoutingConfig, Track } from './types.ts';
 
-/** What an alert with dependencies waits at first: theirs may be about to be confirmed. */
+/** The initial delay of an alert with dependencies, whose outage may be about to be confirmed. */
 const DEPENDENCY_WAIT_MS = 10_000;
 
 /** The state that holds are evaluated against. */
@@ -22,12 +22,12 @@ export interface Surroundings {
 export function holdOfAlert(alert: AlertState, around: Surroundings): Hold | null {
   const holds = dependentsOf(alert.facts, around.config).map((one) => holdOf(one, alert, around));
   const held = holds.filter((hold) => hold !== null);
-  // What is about several monitors is news for as long as it is news of one of them.
+  // An alert about several monitors is held only if all of them are.
   if (held.length > 0 && held.length === holds.length) return soonest(held);
   return heldIn('drained', alert, regionOut(alert.facts, around));
 }
 
-/** What keeps a monitor in that state holds its notifications, where the state says so. */
+/** The hold imposed by a lifecycle state, if that state holds notifications. */
 function heldIn(life: Life, { facts }: AlertState, hold: Hold | null): Hold | null {
   const { notifications, sloAlerts } = LIVES[life];
   return (facts.kind === 'slo' ? sloAlerts : notifications) === 'held' ? hold : null;

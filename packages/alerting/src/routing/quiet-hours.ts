@@ -58,7 +58,7 @@ function isQuiet({ from, to, days }: QuietHours, wallMs: number): boolean {
   const length = (minutesOf(to) - begin + DAY_MINUTES) % DAY_MINUTES || DAY_MINUTES;
   const since = (minute - begin + DAY_MINUTES) % DAY_MINUTES;
   if (since >= length) return false;
-  // What goes over midnight belongs to the day that it began on.
+  // A period that spans midnight belongs to the day on which it starts.
   const began = DAYS[(date.getUTCDay() + (since > minute ? 6 : 0)) % 7];
   return days === undefined || (began !== undefined && days.includes(began));
 }

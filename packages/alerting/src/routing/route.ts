@@ -91,7 +91,7 @@ class Turn {
     for (const [monitor, memory] of this.#monitors) this.#recall(monitor, memory);
   }
 
-  /** What is paused or deleted is not remembered: it neither flaps nor has it recovered. */
+  /** Paused and deleted monitors are forgotten: they neither flap nor recover. */
   #recall(monitor: string, memory: MonitorMemory): void {
     const subject = this.#around.config.subjects.get(monitor);
     if (subject !== undefined && LIVES[subject.life].notifications === 'ended') {
@@ -114,7 +114,7 @@ class Turn {
     this.#say(alert.facts.key);
   }
 
-  /** What time, or something outside, has changed. */
+  /** Applies the effects of elapsed time and external changes. */
   passTime(): void {
     const { atMs } = this.#around;
     for (const [monitor, memory] of this.#monitors) {
@@ -203,7 +203,7 @@ class Turn {
     return subject === undefined || LIVES[subject.life].inhibits;
   }
 
-  /** It is not down any more, be it over or partial: what depends on it takes its time to follow. */
+  /** It is no longer down (resolved or partial); its dependents get time to recover. */
   #noteRecovery(before: AlertState, after: AlertState): void {
     const { kind, monitor } = after.facts;
     if (kind !== 'incident' || monitor === null) return;
@@ -330,6 +330,6 @@ function isToHear({ over }: AlertState, { knows }: Track): boolean {
 
 function nextReminder({ over, acknowledged }: AlertState, track: Track): number | null {
   const isReminded = over === null && acknowledged === null && track.knows === 'open';
-  // What holds it says when it can go on.
+  // For a held track, the hold sets the next wake-up.
   return isReminded && track.held === null && track.isLeft !== true ? reminderAt(track) : null;
 }

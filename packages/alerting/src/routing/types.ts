@@ -1,4 +1,4 @@
-/** What the routing of alerts is about. All times are ms since the epoch, by one clock. */
+/** The types of alert routing. All times are Unix time in ms, from one clock. */
 import type {
   Dependency,
   HOLD_KINDS,
@@ -35,15 +35,15 @@ export interface Subject {
 }
 
 /**
- * What is known of an alert when something about it happens. The settings among it are those of that
- * time, and give way to those of `RoutingConfig.subjects`.
+ * An alert's facts at the time of an event. Its settings are a snapshot, overridden by
+ * `RoutingConfig.subjects`.
  */
 export interface AlertFacts {
   /** The same from its beginning to its end: the id of an incident, `flapping/MONITOR`, ... */
   readonly key: string;
   /** `incident`: opened and resolved by decisions. Only these depend on others, and flap. */
   readonly kind: string;
-  /** Null for what is about no monitor. */
+  /** Null if the alert is not about a monitor. */
   readonly monitor: Selectable | null;
   readonly severity: Severity;
   /** For an incident: the latest verdict. */
@@ -160,7 +160,7 @@ export interface Item {
   readonly news: number;
 }
 
-/** What one channel is notified together. */
+/** Notifications that one channel gets together. */
 export interface GroupState {
   readonly channel: string;
   /** See `Track`. */
@@ -225,12 +225,12 @@ export interface ChannelFacts {
   readonly receiver?: string | null;
 }
 
-/** What the world is like at a moment. */
+/** The router's configuration at one moment. */
 export interface RoutingConfig {
   /** Another one whenever `tree` or `channels` have changed. */
   readonly version: string;
   readonly tree: Routing;
-  /** All that there are. */
+  /** All channels. */
   readonly channels: ReadonlyMap<string, ChannelFacts>;
   /** By monitor, and by SLO: of all that alerts are open of. */
   readonly subjects: ReadonlyMap<string, Subject>;

@@ -1,7 +1,7 @@
 /**
- * The form of an HTTP answer: what of it is usually the same, whatever it says. A page of errors that
- * is sent as 200, a login page instead of data, an empty list of a database that lost its rows: all of
- * them are up, and have another form.
+ * The shape of an HTTP response: the properties that stay the same as its content varies. An error
+ * page sent as 200, a login page instead of data, or an unexpectedly empty list all count as up, but
+ * have a different shape.
  */
 import { MAX_SHAPED_BYTES, type Observation } from '@trustmonitor/protocol';
 
@@ -12,10 +12,7 @@ export type Facet = (typeof FACETS)[number];
 /** Digests are 48-bit numbers, enough to avoid chance collisions; readable values are strings. */
 export type FacetValue = string | number;
 
-/**
- * What an answer does not say (it comes from an older agent, no hash is kept, its JSON is too large to be
- * looked at) is left out.
- */
+/** Omits unavailable facets: from an older agent, without a hash, or with JSON too large to inspect. */
 export type Form = Readonly<Partial<Record<Facet, FacetValue>>>;
 
 /** The value for a body that is not JSON, and for a response without a redirect. */

@@ -65,7 +65,7 @@ export interface OpenShapeAnomaly {
   readonly regions: ReadonlySet<string>;
 }
 
-/** From what is stored. What the regions of an anomaly that goes on see is not known until they are heard. */
+/** Restores the stored state. For an ongoing anomaly, each region's view is unknown until it reports. */
 export function restoredShape(
   facets: Facets,
   open: OpenShapeAnomaly | null,
@@ -112,7 +112,7 @@ export function observeForms(
   return { state: state.isAnomalous ? state : settled(state, atMs), change };
 }
 
-/** No run goes on: what is odd is no anomaly. */
+/** No run is in progress, so odd values are not an anomaly. */
 function settled(state: ShapeState, atMs: number): ShapeState {
   if (state.run !== null || state.suspect === USUAL) return state;
   return { ...state, facets: noteStrange(state.facets, state.suspect, atMs), suspect: USUAL };

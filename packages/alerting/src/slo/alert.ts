@@ -117,7 +117,7 @@ export function stepBurnAlert(before: BurnAlertState, rates: readonly BurnRates[
   };
 }
 
-/** What there is nothing to say about any more: it was deleted, or is not watched. */
+/** Ends the alert of an SLO that was deleted or is no longer monitored. */
 export function endBurnAlert({ told: notified }: BurnAlertState): BurnStep {
   return {
     state: NOT_BURNING,

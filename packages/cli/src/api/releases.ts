@@ -1,4 +1,4 @@
-/** What is put into service, and what the gate says of it. */
+/** API calls for deployments and the gate. */
 import type {
   DeploymentInput,
   DeploymentResource,
@@ -33,7 +33,7 @@ export class ReleasesApi {
     return this.#requests.get('/v1/dora', answers.doraParser, query);
   }
 
-  /** What is decided is written down, whatever it is. */
+  /** Every decision is recorded, whatever its outcome. */
   askGate(body: GateInput): Promise<GateDecision> {
     return this.#requests.post('/v1/gate', body, answers.decisionParser);
   }

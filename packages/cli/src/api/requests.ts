@@ -1,4 +1,4 @@
-/** Requests to the API, and their answers, each parsed as what it is to be. */
+/** Sends API requests and validates their responses. */
 import { TrustMonitorError, isTrustMonitorError, type Parser } from '@trustmonitor/protocol';
 import type { Transport } from './transport.ts';
 

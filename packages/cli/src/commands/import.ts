@@ -51,7 +51,7 @@ interface Tool {
   readonly reads: string;
   /** Whether there is always a single file. */
   readonly isOneFile?: boolean;
-  /** Whether a `${NAME}` in it is no reference to the environment. */
+  /** Whether `${NAME}` is literal text rather than a variable. */
   readonly isLiteral: boolean;
   readonly read: (files: readonly SourceFile[], context: Context) => Promise<Imported> | Imported;
 }

@@ -31,7 +31,7 @@ export class Orders {
   readonly #orders = new Map<string, number>();
   #last = 1_000;
 
-  /** Null for what is no part of an order. `isWrong`: orders are taken, and hold nothing. */
+  /** Null for other routes. With `isWrong`, orders are accepted but stored empty. */
   async answer(request: IncomingMessage, isWrong: boolean): Promise<Reply | null> {
     const { method, url = '/' } = request;
     const [, collection = '', id] = /^\/(login|cart|orders)(?:\/(\d+))?$/.exec(url) ?? [];

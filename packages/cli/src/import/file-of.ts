@@ -9,7 +9,7 @@ export interface ImportedFile {
   readonly secrets: readonly NamedSecret[];
 }
 
-/** `isLiteral`: a `${NAME}` in the values is no reference to the environment. */
+/** With `isLiteral`, `${NAME}` in values is text rather than a variable. */
 export function fileOf(
   { defaults, monitors, channels, maintenance }: Imported,
   owner: OwnerName | null,

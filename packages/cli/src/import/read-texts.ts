@@ -1,4 +1,4 @@
-/** Texts of another tool: what makes one unreadable is named, also where editors do not show it. */
+/** Reads another tool's files, and names the cause if one is unreadable, even an invisible one. */
 import type { SourceText } from '@trustmonitor/import';
 import { firstSlipIn, isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
 

@@ -69,7 +69,7 @@ function duplicates<T>(
   return faults;
 }
 
-/** Null for what is no name: that is a fault of another kind. */
+/** Null for an invalid name, which is reported elsewhere. */
 function idFromName(name: unknown): Identity | null {
   return typeof name === 'string' ? { id: slugOf(name), key: 'name' } : null;
 }

@@ -17,7 +17,7 @@ export function validateWindow(input: MaintenanceInput): void {
   requireSchedule(completeMaintenance(input).schedule, Date.now());
 }
 
-/** Without what is no part of the monitor. What is no monitor at all is left to who parses it. */
+/** Strips the file-only fields. Invalid input is left to the parser. */
 export function monitorOf(written: FiledMonitor): MonitorInput {
   if (typeof written !== 'object' || (written as unknown) === null) return written;
   const monitor = { ...written };

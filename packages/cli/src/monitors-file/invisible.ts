@@ -1,4 +1,4 @@
-/** What looks right in an editor, and is not: named as the cause, where YAML would name an effect. */
+/** Finds invisible mistakes and reports them as the cause, where YAML would report a symptom. */
 import { NO_BREAK_CAUSE, ODD_SPACES } from '@trustmonitor/protocol';
 import { Scalar, isMap, visit, type Document } from 'yaml';
 

@@ -11,7 +11,7 @@ import type { Fault } from './fault.ts';
 import { validateWindow } from './filed-monitor.ts';
 import { checkValue, readList } from './sections.ts';
 
-/** The windows of a file. What is at fault is in the list too. */
+/** The windows of a file, including invalid ones. */
 export function readMaintenance(source: SourceDocument, faults: Fault[]): MaintenanceInput[] {
   const items = readList(source, 'maintenance', faults);
   for (const i of items.keys()) {

@@ -15,7 +15,7 @@ export interface SourceText {
 /**
  * The file at `path`, or all `*.yaml` and `*.yml` in the folder at `path` by name.
  *
- * Throws `not_found`, `input.too_large`, or `input.malformed` for what is no text.
+ * Throws `not_found`, `input.too_large`, or `input.malformed` for a binary file.
  */
 export async function readSources(path: string): Promise<SourceText[]> {
   const found = await stat(path).catch((cause: unknown) => {

@@ -99,7 +99,7 @@ export function readRouting(source: SourceDocument, faults: Fault[]): RoutingInp
   return isSound ? value : null;
 }
 
-/** The channels of a file. What is at fault is in the list too. */
+/** The channels of a file, including invalid ones. */
 export function readChannels(source: SourceDocument, faults: Fault[]): ChannelInput[] {
   const items = readList(source, 'notifications', faults);
   for (const [i, item] of items.entries()) {
@@ -117,7 +117,7 @@ function kindOf(channel: unknown): SchemaNode {
   return kinds.find(({ properties }) => properties?.['type']?.const === type) ?? ChannelInput;
 }
 
-/** The objectives of a file. What is at fault is in the list too. */
+/** The SLOs of a file, including invalid ones. */
 export function readSlos(source: SourceDocument, faults: Fault[]): SloInput[] {
   const items = readList(source, 'slos', faults);
   for (const i of items.keys()) {
@@ -133,7 +133,7 @@ function requireSchedule(check: CheckDefinition): void {
   requireRuns(check.heartbeat, Date.now(), { pointer: '/heartbeat' });
 }
 
-/** The monitors of a file, each checked with the defaults. What is at fault is in the list too. */
+/** The monitors of a file, validated with the defaults, including invalid ones. */
 export function readMonitors(
   source: SourceDocument,
   defaults: MonitorDefaults,
@@ -192,7 +192,7 @@ export function checkValue(
   return unknownKeys.length + misfits.length === 0;
 }
 
-/** What is missing where a key is misspelt is most likely that key. */
+/** A missing key next to a misspelt one is probably the same mistake. */
 function followsFrom(misfit: Misfit, unknownKeys: readonly UnknownKey[]): boolean {
   const isInside = (parent: Path) =>
     unknownKeys.some(({ path }) => path.slice(0, -1).join('/') === parent.join('/'));

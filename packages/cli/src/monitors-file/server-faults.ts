@@ -1,4 +1,4 @@
-/** What the API refuses in a body, at the lines that the body was made of. */
+/** Maps the API's validation errors back to source lines. */
 import type { TrustMonitorError } from '@trustmonitor/protocol';
 import { inOrder, type Fault } from './fault.ts';
 import type { BodyOrigin, LoadedMonitors } from './load.ts';

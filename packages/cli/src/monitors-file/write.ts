@@ -69,7 +69,7 @@ function windowOf({ id, selector, schedule, reason, uptime }: MaintenanceResourc
   return escaped(writtenMaintenance({ id, selector, schedule, reason, uptime }));
 }
 
-/** What the API adds to a monitor is no part of it. */
+/** Strips the API's read-only fields. */
 function monitorOf(resource: MonitorResource): Monitor {
   const own = Object.keys(Monitor.properties);
   return Object.fromEntries(

@@ -1,7 +1,7 @@
 /** The one way out: data on stdout, chatter on stderr. */
 import { paintFor, type ColourWishes, type Paint } from './paint.ts';
 
-/** What of a stream is needed; `process.stdout` is one. */
+/** The part of a stream that we use, as in `process.stdout`. */
 export interface Sink {
   readonly isTTY?: boolean | undefined;
   /** The terminal's width in characters. */
@@ -64,7 +64,7 @@ export function terminalOn(stdout: Sink, stderr: Sink, wishes: ColourWishes): Te
       hasProgress = true;
     },
     stdoutIsTerminal: stdout.isTTY === true,
-    // What a terminal is that does not say (VT100).
+    // Fall back to the size of a VT100.
     size: () => ({ columns: stdout.columns ?? 80, rows: stdout.rows ?? 24 }),
     stderrIsTerminal,
     paint: paintFor(stdout.isTTY === true, wishes),

@@ -28,8 +28,8 @@ export function colourOfVerdict(verdict: Verdict): Colour {
 }
 
 /**
- * What the votes of one round come to. A steady round asks one region only, and a round is
- * closed as soon as no other vote can change it: so fewer than all is nothing out of order.
+ * Summarises a round's votes. Fewer votes than regions is normal: a steady round asks one region, and
+ * a round closes once its result is certain.
  */
 export function agreement(votes: readonly Vote[], members: number): string {
   const up = votes.filter((vote) => vote === 'up').length;
@@ -83,7 +83,7 @@ export function instant(timestamp: string | null): string {
   return timestamp === null ? '-' : `${timestamp.slice(0, 19).replace('T', ' ')}Z`;
 }
 
-/** `99.950 %`, cut and not rounded: what was missed by a little was missed. */
+/** `99.950 %`, truncated so that a near miss never rounds up to the target. */
 export function percent(ratio: number | null, digits = 3): string {
   return ratio === null ? '-' : `${percentOf(ratio, digits).toFixed(digits)} %`;
 }

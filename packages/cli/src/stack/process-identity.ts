@@ -18,7 +18,7 @@ export async function isAlive({ pid, birth }: ProcessIdentity): Promise<boolean>
   return (await identityOf(pid))?.birth === birth;
 }
 
-/** Null for what is no identity: a file cut short, or of another kind. */
+/** Null for a truncated or unrelated file. */
 export function parseIdentity(text: string): ProcessIdentity | null {
   try {
     const { pid, birth } = JSON.parse(text) as Partial<ProcessIdentity>;

@@ -88,7 +88,7 @@ export async function supervise(spec: ChildSpec, options: SupervisionOptions): P
   };
 }
 
-/** Asked again after an await: what the compiler knows of the signal is out of date by then. */
+/** A function, because the compiler's narrowing of the signal is stale after an await. */
 function isStopping(signal: AbortSignal): boolean {
   return signal.aborted;
 }

@@ -1,4 +1,4 @@
-/** Waiting for what nothing reports as an event. */
+/** Polling, for conditions without an event. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 const POLL_MS = 100;

@@ -1,7 +1,7 @@
 /** The console's API client, authenticated only by the session cookie. */
 import type { Problem } from '@trustmonitor/protocol';
 
-/** An answer that is no success: the server's own words about it. */
+/** An error response, with the server's message. */
 export class ApiProblem extends Error {
   readonly status: number;
   readonly code: string;

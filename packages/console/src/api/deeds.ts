@@ -88,7 +88,7 @@ export async function setPaused(
   const changed = await changeAll(monitors, { action });
   onChange();
   say(`${action === 'pause' ? 'Paused' : 'Resumed'} ${words}.`, async () => {
-    // Those that were so before stay so.
+    // Undo only the monitors that changed.
     await changeAll(changed, { action: OPPOSITE[action] });
     onChange();
   });

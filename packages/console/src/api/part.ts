@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'react';
 import { asError } from '../model/errors.ts';
 
-/** Their names change with each build: after an upgrade a page that was open asks for what is gone. */
+/** Chunk names change with each build, so after an upgrade an open page may request a missing one. */
 export async function loadPart<T>(load: () => Promise<T>): Promise<T> {
   try {
     return await load();

@@ -1,4 +1,4 @@
-/** What a component shows of the API: read when it appears, and again when something has happened. */
+/** API data for a component: loaded on mount, and reloaded on events. */
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { get } from './client.ts';
 import { asError } from '../model/errors.ts';
@@ -88,7 +88,7 @@ export function useRead<T>(key: string | null, read: Read<T>, refresh: Refresh =
   return { data: data ?? earlier, error: state.key === key ? state.error : null, reload };
 }
 
-/** What was read before stays until the next of its kind has been read. */
+/** Keeps the previous value until the next has loaded. */
 export function useLastSeen<T>({ data }: Pick<Resource<T>, 'data'>): T | null {
   const [last, setLast] = useState<T | null>(null);
   if (data !== null && data !== last) setLast(data);

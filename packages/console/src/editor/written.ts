@@ -13,8 +13,8 @@ export const writtenOf = (definition: MonitorRevisionResource['definition']): Fi
   writtenMonitor(definition);
 
 /**
- * What is asked once of a monitor as it is written: what makes it come back is left out. `id`: that
- * of the monitor that is edited, whose stored secrets count; null for one that is not stored yet.
+ * The one-off check for a monitor's input, without its scheduling fields. `id` names the edited
+ * monitor, whose stored secrets apply; null for a new one.
  */
 export function checkOf(written: Fields, id: string | null): Fields {
   const asked = Object.entries(written).filter(([name]) =>
@@ -29,7 +29,7 @@ export const writtenSloOf = ({ id, name, selector, level, alerts }: SloResource)
 
 export const yamlOf = (written: Fields): string => stringify(written, { lineWidth: 0 });
 
-/** Throws an error that says where, for what is no YAML or no mapping. */
+/** Throws an error with the position if the text is not a YAML mapping. */
 export function fromYaml(text: string): Fields {
   const value: unknown = parse(text);
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields;

@@ -23,9 +23,8 @@ export type Consistency =
 export type TileReader = (path: string) => Promise<Uint8Array | null>;
 
 /**
- * Compares two signed notes by the log's own tiles. What wrong tiles make does not hold, so that none
- * is taken on trust; whose signatures the notes have is not looked at. Throws for what is no
- * checkpoint, and what `tileAt` throws.
+ * Compares two signed notes using the log's tiles. Wrong tiles fail the check, so none is trusted.
+ * Signatures are not verified. Throws for an invalid checkpoint, or if `tileAt` does.
  */
 export async function checkConsistency(
   earlier: string,

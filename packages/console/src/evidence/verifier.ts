@@ -30,7 +30,7 @@ export interface Verified {
 
 const rootParser = parserOf(RootFile);
 
-/** Throws the coded error of the parser for what is no root file. */
+/** Throws the parser's coded error for an invalid root file. */
 export function readRoot(text: string): RootFile {
   return rootParser.parseJson(text, 'the root file');
 }

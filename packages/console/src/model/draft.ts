@@ -85,7 +85,7 @@ const PORTS: ReadonlyMap<string, string | null> = new Map([
 /** `undefined`: the kind takes no port. */
 export const usualPort = (type: string): string | null | undefined => PORTS.get(type);
 
-/** What was typed, where it is no address yet, gives way to how the other kind's begins. */
+/** An incomplete target is replaced by the new type's prefix. */
 export function ofKind({ target }: Draft, type: string): Pick<Draft, 'type' | 'target'> {
   if (hasUrl(type) || isJourney(type)) {
     return { type, target: target.trim() === '' ? EMPTY.target : target };
@@ -98,7 +98,7 @@ const text = (value: unknown): string =>
 
 const lines = (value: unknown): string[] => (Array.isArray(value) ? value.map(text) : []);
 
-/** From what is written; what is not there is as usual. */
+/** Missing fields get their defaults. */
 export function draftOf(written: Fields): Draft {
   const type = text(written['type']) || 'http';
   const slo = written['slo'] as { target?: unknown } | null | undefined;
@@ -140,7 +140,7 @@ export function applyDraft(written: Fields, draft: Draft): Fields {
   });
 }
 
-/** A journey that is begun goes to what was typed already. */
+/** A new journey starts with the URL already typed. */
 function stepsFor({ steps }: Fields, { target }: Draft): unknown {
   if (steps !== undefined) return steps;
   return [{ name: 'Step 1', request: { url: target.includes('://') ? target : EMPTY.target } }];
@@ -161,7 +161,7 @@ function placeOf(draft: Draft, written: Fields): Fields {
   return { ...nowhere, host: target, port: given === '' ? undefined : Number(given) };
 }
 
-/** What the server refuses of a heartbeat is left out. */
+/** Omits the fields that the server rejects for heartbeats. */
 function reportsOf({ heartbeat }: Fields, { period, grace }: Draft): Fields {
   const known = typeof heartbeat === 'object' && heartbeat !== null ? heartbeat : {};
   return {
@@ -232,7 +232,7 @@ function without(fields: Record<string, unknown>): Fields {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
-/** A check that is run once, of what the form for it asks. */
+/** The one-off check for the form's values. */
 export function checkOfDraft(draft: Draft): Fields {
   const { type, url, host, port, regions, quorum, assertions, ...rest } = applyDraft({}, draft);
   const { plugin, arguments: given } = rest;

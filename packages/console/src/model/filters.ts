@@ -97,7 +97,7 @@ export function groupsOf<T extends Listed>(monitors: readonly T[]): Group<T>[] {
     );
 }
 
-/** What is looked at, whatever kind of check looks. */
+/** The target of any check type. */
 export function targetOf(check: MonitorResource['check']): string {
   if (check.type === 'plugin') {
     const { name, arguments: given } = check.plugin;

@@ -6,7 +6,7 @@ type Groups = StatusPage['groups'];
 /** `undefined` takes a field out. */
 export type PageChanges = { readonly [Name in keyof StatusPage]?: StatusPage[Name] | undefined };
 
-/** What was emptied is not there. */
+/** Emptied fields are removed. */
 export function withChanges(page: StatusPage, changes: PageChanges): StatusPage {
   const fields = Object.entries({ ...page, ...changes }).filter(
     ([name, value]) => value !== undefined && (value !== '' || name === 'title' || name === 'id'),

@@ -10,7 +10,7 @@ export interface Seen {
 /** By region, then by monitor. */
 export type Votes = ReadonlyMap<string, ReadonlyMap<string, Seen>>;
 
-/** The same votes where nothing is news: what is older than what is known changes nothing. */
+/** Returns the same object if nothing changes; older votes are ignored. */
 export function noted(votes: Votes, region: string, monitor: string, seen: Seen): Votes {
   const own = votes.get(region);
   const known = own?.get(monitor);

@@ -1,4 +1,4 @@
-/** What a signed record says, read for display. Whether it is true, the verifier says. */
+/** Reads a signed record for display, without verifying it. */
 import type {
   IncidentDetail,
   IncidentPredicate,

@@ -36,7 +36,7 @@ export function bodyOf({ json, body }: Fields): string {
   return typeof body === 'string' ? body : '';
 }
 
-/** What is JSON is sent as JSON, whose parts can be secrets and saved values. */
+/** Valid JSON is sent as `json`, whose fields can be secrets and saved values. */
 export function writtenBody(text: string): Fields {
   if (text.trim() === '') return { json: undefined, body: undefined };
   try {

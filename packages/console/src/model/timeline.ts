@@ -43,7 +43,7 @@ export function timelineOf(parts: TimelineParts): TimelineEvent[] {
     .toSorted((a, b) => a.at.localeCompare(b.at) || rank(a.kind) - rank(b.kind));
 }
 
-/** What follows from what, where the times are the same. */
+/** The order of events with equal times. */
 const ORDER: readonly EventKind[] = [
   'failed',
   'round',

@@ -27,7 +27,7 @@ interface FormProps {
   readonly onChange: (changes: Partial<Draft>) => void;
   /** Called with changed fields of the monitor; `undefined` removes one. */
   readonly onWrite: (changes: Fields) => void;
-  /** What the server has against a field, by its JSON pointer; null for nothing. */
+  /** The server's error for a field, by its JSON pointer, or null. */
   readonly faultAt: (pointer: string) => string | null;
 }
 
@@ -125,7 +125,7 @@ const PERIODS = [
 
 type Choices = readonly (readonly [value: string, words: string])[];
 
-/** Those of a menu, and what is written already. */
+/** A menu's choices, plus the current value. */
 const withOwn = (choices: Choices, value: string): Choices =>
   value === '' || choices.some(([one]) => one === value) ? choices : [...choices, [value, value]];
 
@@ -174,7 +174,7 @@ function Reports({ draft, onChange, faultAt = noFault }: PartProps) {
   );
 }
 
-/** What regions ask, and how they decide. */
+/** The fields for regions and their quorum. */
 function Votes({ draft, written, onChange, faultAt }: FormProps) {
   const set = setterOf(onChange);
   return (
@@ -262,7 +262,7 @@ interface TargetProps extends PartProps {
   readonly kinds: readonly (readonly [kind: string, words: string, hint: string])[];
 }
 
-/** What is looked at, with its type as a menu. */
+/** The target, with a menu for its type. */
 export function Target({ draft, onChange, kinds }: TargetProps) {
   return (
     <>

@@ -1,4 +1,4 @@
-/** The evidence of an incident, verified on this device: what was checked, by whose word, and what a lie does to it. */
+/** An incident's evidence, verified in the browser: the checks, the trusted key, and the tamper test. */
 import type { Bundle } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
 import { ApiProblem, send } from '../api/client.ts';

@@ -134,7 +134,7 @@ interface ProofProps extends ShownProps {
   readonly listed: Parameters<typeof matrixOf>[1];
 }
 
-/** What it rests on: for those who want to know, or have to show it. */
+/** The evidence behind the incident. */
 function Proof({ incident, records, listed }: ProofProps) {
   const matrix = useMemo(() => matrixOf(records, listed, MOST_ROUNDS), [records, listed]);
   return (

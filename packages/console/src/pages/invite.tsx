@@ -11,7 +11,7 @@ import { Moment } from '../parts/time.tsx';
 
 interface Invited {
   readonly token: JoinTokenResource;
-  /** Agents that were there before. Who joins has another name than all of them. */
+  /** The existing agents; a new one has a different name. */
   readonly known: ReadonlySet<string>;
 }
 

@@ -1,4 +1,4 @@
-/** What the monitor was at other times. */
+/** The monitor's earlier versions. */
 import type { MonitorRevisionResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { get, type Page } from '../api/client.ts';

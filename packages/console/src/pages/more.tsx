@@ -44,7 +44,7 @@ export function useList<T>(
 
 interface MoreProps {
   readonly list: Pick<List<unknown>, 'rows' | 'hasMore' | 'isReadingMore' | 'more'>;
-  /** What there is more of. */
+  /** The name of the list's items. */
   readonly what: string;
 }
 

@@ -89,7 +89,7 @@ function Recurring({ field }: FieldsProps) {
 }
 
 interface WhichProps {
-  /** What no monitors mean. */
+  /** The meaning of an empty selection. */
   readonly whenEmpty: string;
   readonly text: SelectorText;
   readonly field: (name: keyof SelectorText) => ReturnType<FieldsProps['field']>;

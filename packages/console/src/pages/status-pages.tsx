@@ -12,7 +12,7 @@ import { YamlForm } from '../parts/form.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 
-/** What is written: a page as it was read, or one that is not there yet. */
+/** The page being edited: an existing one or a new one. */
 interface Draft {
   readonly id: string | null;
   readonly etag: string;

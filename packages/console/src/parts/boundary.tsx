@@ -7,7 +7,7 @@ interface BoundaryState {
   readonly error: Error | null;
 }
 
-/** Give it a key: what is shown under another one is tried again. */
+/** Give it a key: changing the key resets the error. */
 export class Boundary extends Component<{ readonly children: ReactNode }, BoundaryState> {
   override state: BoundaryState = { error: null };
 

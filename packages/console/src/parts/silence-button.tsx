@@ -12,7 +12,7 @@ const SilencePanel = lazy(async () => ({
 
 interface SilenceProps {
   readonly subject: Subject;
-  /** What silences it already. */
+  /** The active silence, if any. */
   readonly silence?: SilenceResource | null;
   /** Its ongoing incident, which can be silenced until it is fixed. */
   readonly incident?: string | null;

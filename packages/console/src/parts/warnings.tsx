@@ -1,4 +1,4 @@
-/** What was odd about an answer and decided nothing. */
+/** Warnings about a response, which did not affect the verdict. */
 import type { Result } from '@trustmonitor/protocol';
 
 export function Warnings({ result }: { readonly result: Result }) {

@@ -1,4 +1,4 @@
-/** Alerts on their way from what happened to the outbox, and what the router knows of them. */
+/** Alert events waiting to be routed, and the router's stored state. */
 import type {
   AlertFacts,
   AlertState,
@@ -38,7 +38,7 @@ export async function insertAlertEvents(
   );
 }
 
-/** Whether the last that was written of an alert is not that it is over. */
+/** Whether the alert's latest event leaves it open. */
 export async function isAlertOpen(tx: Queryable, key: string): Promise<boolean> {
   const { rows } = await tx.query<{ step: News['step'] }>(
     'select step from alert_event where key = $1 order by id desc limit 1',
@@ -79,7 +79,7 @@ export async function selectAlertMessages(
   return new Map(rows.map(({ id, message }) => [Number(id), message]));
 }
 
-/** Locked until the transaction ends: two who route wait for each other. */
+/** Serialises routers until the transaction ends. */
 export async function lockAlertTurn(tx: Queryable): Promise<number> {
   const { rows } = await tx.query<{ version: string }>('select version from alert_turn for update');
   return Number(rows[0]?.version);
@@ -89,7 +89,7 @@ export async function raiseAlertTurn(tx: Queryable): Promise<void> {
   await tx.query('update alert_turn set version = version + 1');
 }
 
-/** All that is not over. */
+/** The state of all open alerts. */
 export async function selectRoutingState(tx: Queryable): Promise<RoutingState> {
   const alerts = await tx.query<{ key: string; state: AlertState }>(
     'select key, state from alert where ended_at is null',
@@ -109,7 +109,7 @@ export async function selectRoutingState(tx: Queryable): Promise<RoutingState> {
   };
 }
 
-/** Not in what earlier releases have stored. */
+/** Defaults for fields that earlier releases did not store. */
 const WRITTEN_LATER = { lastTurn: null, changes: [] } satisfies Partial<MonitorMemory>;
 
 function byKey<T>(rows: readonly { key: string; state: T }[]): Map<string, T> {
@@ -193,7 +193,7 @@ export async function upsertRouting(tx: Queryable, definition: Routing): Promise
   );
 }
 
-/** An alert as the router knows it, or knew it in the end; null for one that it does not know. */
+/** An alert's current or final state; null if it is unknown. */
 export async function selectAlert(db: Queryable, key: string): Promise<AlertState | null> {
   const { rows } = await db.query<{ state: AlertState }>('select state from alert where key = $1', [
     key,

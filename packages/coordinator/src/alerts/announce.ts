@@ -106,7 +106,7 @@ export function announcementOf(
     monitor: { id: definition.id, name: definition.name, target: summary.target },
     verdict: effect.verdict,
     summary: sentenceOf(definition.name, effect, summary),
-    // A recovery has no failures: what is over is why the incident was opened.
+    // A recovery has no failures, so it repeats the reason for the opening.
     reason: isOver ? opened.reason : summary.reason,
     cause: opened.explanation?.cause ?? null,
     users: isOver ? null : usersIn(opened),
@@ -215,7 +215,7 @@ function storedMessageOf(
   };
 }
 
-/** Where to look further. */
+/** The message's links and its verify command. */
 function waysIn(
   incident: Uuid7,
   verdict: Verdict,

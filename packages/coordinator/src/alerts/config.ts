@@ -1,4 +1,4 @@
-/** What the router goes by, as it is stored now. */
+/** Loads the router's current configuration. */
 import { maintenanceOf, type RoutingConfig } from '@trustmonitor/alerting';
 import type { ChannelType, QuarantineReason } from '@trustmonitor/protocol';
 import { runningWindows } from '../maintenance/running.ts';

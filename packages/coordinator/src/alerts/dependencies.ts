@@ -1,4 +1,4 @@
-/** What monitors depend on: others that are there, and never, over however many, themselves. */
+/** Validates dependencies between monitors: they must exist and form no cycle. */
 import { TrustMonitorError, isSelected, type Selector } from '@trustmonitor/protocol';
 import { lock } from '../store/advisory-locks.ts';
 import type { Queryable } from '../store/database.ts';
@@ -11,7 +11,7 @@ export interface FaultyDependency {
   readonly detail: string;
 }
 
-/** What is to become of monitors, beside those that stay as they are. */
+/** The monitors being written and removed. */
 export interface DependencyChange {
   readonly written: readonly Dependent[];
   /** Ids. */
@@ -66,7 +66,7 @@ function afterwards(
   return all;
 }
 
-/** Those that it names. What a selector fits changes with every monitor, and may be nothing one day. */
+/** Explicit ids only. A selector's matches change over time, and may become empty. */
 const idsOf = ({ dependsOn = [] }: Pick<Dependent, 'dependsOn'>): string[] =>
   dependsOn.filter((one) => typeof one === 'string');
 

@@ -1,4 +1,4 @@
-/** An incident, an anomaly or a budget that burns -> what the router is to know of it. */
+/** Builds the router's facts for an incident, an anomaly or a burning budget. */
 import { severityOf, type AlertFacts, type OwnRoute, type Severity } from '@trustmonitor/alerting';
 import type { AnomalyKind, Monitor, Selectable, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { StoredIncident } from '../store/incidents.ts';
@@ -59,8 +59,8 @@ export function burnFacts({ slo, sli, alerts, ...facts }: Burning): AlertFacts {
 }
 
 /**
- * Several monitors as the tree, silences and maintenance see them: what all of them have in common.
- * So what fits each of them by group or labels fits them together.
+ * The group and labels that several monitors share, for matching routes, silences and maintenance. A
+ * selector that matches each by those also matches this.
  */
 export function commonOf(id: string, all: readonly Selectable[]): Selectable {
   const [first] = all;
@@ -99,7 +99,7 @@ export function settleMsOf({
 
 type StoredRoute = Pick<OwnRoute, 'notify' | 'onResolve'> & Partial<OwnRoute>;
 
-/** What was written before there were delays and reminders has none. */
+/** Older definitions have no delays or reminders. */
 export function ownRoutes(alerts: readonly StoredRoute[] | null): OwnRoute[] | null {
   if (alerts === null) return null;
   return alerts.map(({ notify, onResolve, afterMs = 0, remindEveryMs = null }) => {

@@ -31,7 +31,7 @@ export interface IncidentMessage {
   readonly failureClass: string | null;
   /** Regions that do not say down, and what they saw. */
   readonly dissent: readonly Dissent[];
-  /** What is not as it was when these regions last saw it up, in words. */
+  /** What changed since these regions last saw it up. */
   readonly changes: readonly string[];
   readonly links: {
     /** Pages of the console: the incident, and its proof. */

@@ -24,7 +24,7 @@ export function linksOf({
   return { apiUrl, traceUrlTemplate, dashboardUrlTemplate };
 }
 
-/** Pages of the console that messages lead to: past its sign-in, for who is not signed in. */
+/** The console pages that messages link to. They open after sign-in. */
 export const pagesOf = (publicUrl: string) => ({
   overview: `${publicUrl}/`,
   regions: `${publicUrl}/regions`,

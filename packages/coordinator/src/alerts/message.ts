@@ -85,7 +85,7 @@ function flappingMessage(
   { atMs, sinceMs, isDown, life, apiUrl }: Circumstances,
 ): FlappingMessage {
   const isOver = step === 'resolved';
-  // An incident that opened since the words were written is not as they say.
+  // An incident may have opened since the message was written.
   const verdict = !isDown ? 'up' : last === 'up' ? 'down' : last;
   return {
     type: isOver ? 'monitor.settled' : 'monitor.flapping',

@@ -1,4 +1,4 @@
-/** What the router says -> rows of the outbox. */
+/** Turns the router's output into outbox rows. */
 import type { Item, Routed, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
 import { selectCauses } from '../causes/around-table.ts';
@@ -13,7 +13,7 @@ export interface WritingParts {
   readonly log: Logger;
 }
 
-/** What the router went by. */
+/** The router's inputs. */
 export interface Moment {
   readonly before: RoutingState;
   readonly config: RoutingConfig;
@@ -39,7 +39,7 @@ export async function writeMessages(
     tx,
     incidents.map(({ monitor }) => monitor.id),
   );
-  // Found since the words were written.
+  // Causes found since the messages were written.
   const causes = await selectCauses(
     tx,
     incidents.map(({ incident }) => incident),

@@ -1,4 +1,4 @@
-/** A silence that matches no monitor is a misspelt one: it is refused, with what was probably meant. */
+/** Rejects a silence that matches no monitor as a likely typo, and suggests what was meant. */
 import {
   TrustMonitorError,
   isEverything,

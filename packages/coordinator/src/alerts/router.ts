@@ -33,7 +33,7 @@ import { writeChanges } from './write-changes.ts';
 
 /** Polled this often, even without a wake-up. */
 const LOOK_EVERY_MS = 1_000;
-/** While alerts are open, what holds them (a region, a window) is looked at again. */
+/** Holds on open alerts (a region, a window) are re-evaluated this often. */
 const SWEEP_EVERY_MS = 5_000;
 const MAX_EVENTS_PER_TURN = 500;
 
@@ -91,7 +91,7 @@ export class AlertRouter implements Duty {
     }
   }
 
-  /** One turn, if there may be anything to do; whether more waits. */
+  /** Runs one turn if there may be work, and returns whether more is waiting. */
   async look(): Promise<boolean> {
     const { database, clock, onQueued } = this.#parts;
     if (!this.#isDue(clock()) && !(await hasAlertEvents(database))) return false;
@@ -136,7 +136,7 @@ export class AlertRouter implements Duty {
   }
 }
 
-/** Keys of the settings that any of it goes by. */
+/** The keys of the settings that these alerts depend on. */
 function subjectsOf({ alerts, monitors }: RoutingState, news: readonly News[]): string[] {
   const all = [
     ...[...alerts.values()].map(({ facts }) => facts),

@@ -1,4 +1,4 @@
-/** The settings in force that open alerts go by: of monitors and of SLOs. */
+/** The current monitor and SLO settings of open alerts. */
 import { lifeOf, type OwnRoute, type Subject } from '@trustmonitor/alerting';
 import type { Dependency, Monitor, Selectable } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';

@@ -1,4 +1,4 @@
-/** The router's state, as far as it has changed. */
+/** Writes the changed parts of the router's state. */
 import type { Routed, RoutingState } from '@trustmonitor/alerting';
 import {
   deleteAlertGroups,
@@ -32,7 +32,7 @@ export async function writeChanges(
   return ended.length > 0 || all.some(({ written, gone }) => written.length + gone.length > 0);
 }
 
-/** States never change: one that is another object is another state. */
+/** States are immutable, so identity shows a change. */
 function changed<T>(
   before: ReadonlyMap<string, T>,
   after: ReadonlyMap<string, T>,

@@ -1,4 +1,4 @@
-/** Other incidents at the time of one, as far as they may have to do with it. */
+/** Concurrent incidents that may be related. */
 import type { Selectable, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 

@@ -1,4 +1,4 @@
-/** What else goes on while monitors fail: other incidents, and planned work. */
+/** The context of a failure: other incidents, and maintenance. */
 import type { Neighbour, PlannedWindow, PlannedWork } from '@trustmonitor/alerting';
 import { isIP } from 'node:net';
 import { isSelected, type Monitor } from '@trustmonitor/protocol';
@@ -12,7 +12,7 @@ export interface Around {
   readonly windows: readonly PlannedWindow[];
 }
 
-/** What fails with a monitor is confirmed within some minutes of it. */
+/** Related failures are confirmed within a few minutes of each other. */
 const BEFORE_MS = 5 * 60_000;
 
 /** Read once for all that fail at that time. */

@@ -1,4 +1,4 @@
-/** An incident -> what may explain it, and the sentence that follows from that. */
+/** Collects the findings for an incident, and derives its likely cause. */
 import { causeOf, type RegionFinding, type Scene, type Witness } from '@trustmonitor/alerting';
 import {
   SERVICE_LABEL,
@@ -55,7 +55,7 @@ export async function explain(db: Queryable, opened: Opened, around: Around): Pr
   return { cause: causeOf(scene), findings, addresses, failedAtMs };
 }
 
-/** Where regions looked for it that say it is down. */
+/** The addresses probed by the regions that voted down. */
 function addressesOf(votes: readonly Result[]): string[] {
   const down = votes.filter(({ outcome }) => outcome === 'down');
   return [...new Set(down.flatMap(({ response }) => response?.address ?? []))];
@@ -83,7 +83,7 @@ function isSameServer({ check }: Monitor, before: Result, now: Result): boolean 
   return origin !== null && origin === lastOriginOf(check, before);
 }
 
-/** Each once a region: what was found beside a vote comes again with the next one. */
+/** Deduplicated per region: a finding is repeated with the next vote. */
 function findingsIn(results: readonly Result[]): RegionFinding[] {
   const found = new Map<string, RegionFinding>();
   for (const result of results) {
@@ -113,7 +113,7 @@ async function deploymentsBefore(
     });
 }
 
-/** What the coordinator knows, in the form of what regions found. */
+/** The coordinator's own knowledge, as findings. */
 function knownIn({ deployments, neighbours, maintenance }: Scene): IncidentFinding[] {
   return [
     ...deployments.map(({ service, version, deployedAtMs }) =>

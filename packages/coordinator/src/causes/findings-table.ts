@@ -8,10 +8,7 @@ import { selectRound, selectRoundPage } from '../store/rounds.ts';
 const ROUNDS_BACK = 32;
 const MAX_RESULTS = 200;
 
-/**
- * The first of the rounds up to `last` that failed one after the other: `last` itself, where the one before
- * it was well.
- */
+/** The first round of the run of failures that ends with `last`. */
 export async function selectFirstFailed(
   db: Queryable,
   monitor: string,

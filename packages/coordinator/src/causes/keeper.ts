@@ -1,8 +1,10 @@
 /**
- * Explains incidents again, as some findings come after they have opened: paths take seconds, and neighbours
- * fail in the same minute. The incident's page and the next message have the newest sentence.
+ * Explains incidents again, as some findings come after they have opened: paths take seconds, and
+ * neighbours fail in the same minute. The incident's page and the next message have the newest
+ * sentence.
  *
- * Beside the decision loop: nothing waits for it, and what is lost when this process ends is a better sentence.
+ * Runs outside the decision loop. Nothing waits for it, and a restart loses at most a better
+ * explanation.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Uuid7 } from '@trustmonitor/protocol';
@@ -18,12 +20,12 @@ import { selectResults } from '../store/results.ts';
 import { lookAround } from './around.ts';
 import { explain } from './explain.ts';
 
-/** What several regions find comes together. */
+/** Batches the findings of several regions. */
 const GATHER_MS = 500;
 /** Monitors that fail with another are confirmed by then. */
 const NEIGHBOURS_MS = [15_000, 75_000];
 const LONGEST_WAIT_MS = 60_000;
-/** In an outage of everything the first sentence has to do for the others. */
+/** In a total outage, incidents beyond this keep their first explanation. */
 const MOST = 500;
 
 export interface CauseKeeperParts {

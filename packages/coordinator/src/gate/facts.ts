@@ -1,4 +1,4 @@
-/** What the gate judges by: everything that is known of a service at one moment. */
+/** The gate's facts: a snapshot of everything known about a service. */
 import { interpolatedQuantile, boundsOf } from '@trustmonitor/alerting';
 import {
   MAX_GATE_MONITORS,
@@ -26,7 +26,7 @@ const ENOUGH_SAMPLES = 10;
 const ANSWERING: readonly unknown[] = ['up', 'degraded', 'partial'];
 const WINDOWS_MS: readonly number[] = [30_000, 120_000, 600_000, 3_600_000];
 
-/** A coordinator says that it holds incidents with each of its turns; a dead one does not. */
+/** A live coordinator refreshes its hold regularly; a dead one does not. */
 const HELD_NOTED_MS = 60_000;
 
 export interface FactsParts {
@@ -89,10 +89,9 @@ function factOf({ monitor, verdict, decidedMsAgo, intervalMs }: GateViewMonitor)
 }
 
 /**
- * Over the shortest window that has enough samples, and one at least of each monitor that answers: the
- * slowest may be the one that is asked most seldom. The last one is long enough for each monitor to have
- * been asked twice; what it has is all there is. Null where no monitor is probed: a job that
- * reports in has no latency.
+ * Uses the shortest window with enough samples and at least one from each responding monitor, since
+ * the slowest may be the least frequent. The last window covers two checks of every monitor. Null if
+ * the service has only heartbeats.
  */
 async function latencyOf(
   db: Queryable,

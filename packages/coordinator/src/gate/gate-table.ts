@@ -101,7 +101,7 @@ export interface CountedBucket {
 export interface LatencyDelta {
   /** Buckets ascend. */
   readonly counts: readonly CountedBucket[];
-  /** Those of which there is any. */
+  /** The monitors with samples. */
   readonly monitors: ReadonlySet<string>;
 }
 

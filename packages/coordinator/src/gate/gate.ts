@@ -72,7 +72,7 @@ export async function askGate(
   return decision;
 }
 
-/** A stage with a typing error must not be judged as another one. */
+/** A misspelt stage must not be judged as another one. */
 function thresholdsOf(stage: string, stages: GateSettings['stages']): GateThresholds {
   const thresholds = Object.hasOwn(stages, stage) ? stages[stage] : undefined;
   if (thresholds !== undefined) return thresholds;

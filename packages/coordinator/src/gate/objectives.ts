@@ -14,7 +14,7 @@ import { selectLevelledMonitors, type LevelledMonitor } from '../slo/slos-table.
 const PPM = 1_000_000;
 const MILLI = 1_000;
 
-/** The monitors that there are: shared by all who ask, for a minute at most. */
+/** All monitors, cached for at most a minute. */
 export type Fleet = Kept<readonly LevelledMonitor[]>;
 
 /** How long the list of monitors is cached. */
@@ -22,13 +22,13 @@ export const FLEET_KEPT_MS = 60_000;
 
 export interface GateObjectives {
   readonly objectives: GateObjective[];
-  /** Those that nothing is measured of, as every monitor of the service that they are about is paused. */
+  /** SLOs without data, because all their monitors in the service are paused. */
   readonly pausedObjectives: string[];
 }
 
 /**
- * One for each indicator of each objective; empty where none is about any of these monitors. Throws
- * `input.too_large` for more than a decision can name: none of them may go unasked.
+ * One fact per indicator of each SLO that covers these monitors. Throws `input.too_large` rather than
+ * omit any.
  */
 export async function objectivesOf(
   db: Queryable,
@@ -57,10 +57,7 @@ export async function objectivesOf(
   );
 }
 
-/**
- * A budget burns as fast as both windows of a pair say: the long one, so that it matters, and the
- * short one, so that it still does. The fastest pair counts.
- */
+/** A pair burns at the lower rate of its long and short window. The fastest pair counts. */
 export function objectiveFactOf(
   objective: string,
   { sli, ratio, budget, burn }: SliStatus,

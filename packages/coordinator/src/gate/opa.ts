@@ -34,13 +34,13 @@ export type OpaAnswer =
 export const OPA_FAULTS = ['unreachable', 'timeout', 'status', 'undefined', 'malformed'] as const;
 export type OpaFault = (typeof OPA_FAULTS)[number];
 
-/** A policy of some rules answers in a millisecond; who deploys waits for this. */
+/** A policy normally responds in a millisecond, and a deployment is waiting. */
 const LIMIT_MS = 5_000;
 const MAX_ANSWER_BYTES = 262_144;
 const MOST_REASONS = 64;
 const LONGEST_REASON = 1_000;
 
-/** What else a policy says of itself is its own affair. */
+/** Other fields of the response are ignored. */
 const Answer = Type.Object({
   decision_id: Type.Optional(Type.String({ maxLength: 200 })),
   result: Type.Optional(
@@ -107,7 +107,7 @@ function read(text: string): OpaAnswer {
   return { decided: true, allow: result.allow, reasons, decisionId };
 }
 
-/** Throws `message.malformed` for more than a policy has to say. */
+/** Throws `message.malformed` for an oversized response. */
 async function boundedText({ body }: Response): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;

@@ -13,7 +13,7 @@ export type StageQuestion = Required<Pick<GateInput, 'service' | 'stage'>> & {
 const DEFAULT_WINDOW_MS = 30_000;
 /** Agents report a step a second after its end. */
 const REPORTED_AFTER_MS = 3_000;
-/** A stage that was read in this time and is not any more is one of which nothing is known. */
+/** A stage that had reports within this time and has none now counts as unknown. */
 const REMEMBERED_MS = 86_400_000;
 
 /** Null if no agent reads this stage's requests and they are not required. */

@@ -56,8 +56,8 @@ export interface Announcer {
 export const ANNOUNCE_AHEAD_MS = 86_400_000;
 
 /**
- * Announces what of a window is to be announced now, from `plannedUntilMs` on: a recurring one up
- * to a day ahead, any other at once. Throws `RingSuperseded` when `ring` is not the newest.
+ * Announces a window's due occurrences, from `plannedUntilMs` on: a recurring one up to a day ahead,
+ * any other at once. Throws `RingSuperseded` when `ring` is not the newest.
  */
 export async function announceDue(
   tx: Queryable,
@@ -80,7 +80,7 @@ export async function announceDue(
   if (!isOnce) await updatePlannedUntil(tx, window.id, untilMs);
 }
 
-/** Ends what of a window runs, or cancels what is announced, or both. Returns how many it was. */
+/** Ends a window's running occurrence, cancels its announced ones, or both. Returns how many. */
 export async function endComing(
   tx: Queryable,
   window: string,

@@ -46,7 +46,7 @@ export async function selectWindowPage(
   return rows.map(toStored);
 }
 
-/** What `owner` has applied, but for the windows in `ids`, by id. */
+/** The windows of `owner` other than `ids`, by id. */
 export async function selectWindowsBeside(
   db: Queryable,
   owner: OwnerName,

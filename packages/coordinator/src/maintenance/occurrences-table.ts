@@ -79,7 +79,7 @@ export async function selectComing(
   return rows.map(toStored);
 }
 
-/** When what has begun of a window ends, or has ended, at the latest; null where nothing has. */
+/** The latest end of a window's started occurrences; null if none has started. */
 export async function selectBegunUntil(
   db: Queryable,
   window: string,
@@ -161,8 +161,8 @@ export interface MaintenanceTime extends Span {
 }
 
 /**
- * When each of these monitors was in maintenance that is left out of its figures, from when that was
- * announced: as far as it touches the span, and one of those that overlap.
+ * Each monitor's excluded maintenance that touches the span, counted from its announcement, with
+ * overlaps merged.
  */
 export async function selectExcludedTimes(
   db: Queryable,

@@ -1,6 +1,6 @@
 /**
- * Announces the occurrences of recurring windows a day ahead: one of the duties that exist once.
- * Should there be two for a moment, they wait for each other at the window.
+ * Announces occurrences of recurring windows a day ahead. It runs on one coordinator at a time; if
+ * two overlap, the window's lock serialises them.
  */
 import type { Signer } from '@trustmonitor/evidence';
 import type { Logger } from 'pino';
@@ -15,7 +15,7 @@ import { Repeater } from '../runtime/repeater.ts';
 import { ANNOUNCE_AHEAD_MS, announceDue, type Announcer } from './announce.ts';
 
 const LOOK_EVERY_MS = 60_000;
-/** Looking again is worth it when this much more of the time ahead has come into reach. */
+/** Plan again once the horizon has advanced this far. */
 const STEP_MS = 600_000;
 
 export interface AnnouncingParts {

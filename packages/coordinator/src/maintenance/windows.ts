@@ -40,9 +40,9 @@ export function prepareWindow(input: MaintenanceInput, nowMs: number): Maintenan
 }
 
 /**
- * Writes a locked window, unless nothing changes: what was announced of it and has not begun is
- * cancelled, and announced again. What was ended stays ended. Throws `maintenance.begun` for one
- * that runs once and has begun. Who it belongs to may change at any time.
+ * Writes a locked window if it has changed. Announced occurrences that have not started are cancelled
+ * and announced again; ended ones stay ended. Throws `maintenance.begun` for a one-off window that
+ * has started. The owner may change at any time.
  */
 export async function writeWindow(
   tx: Queryable,
@@ -110,7 +110,7 @@ export function isPast({ schedule }: MaintenanceWindow, nowMs: number): boolean 
   return schedule.type === 'once' && parseTimestamp(schedule.until) <= nowMs;
 }
 
-/** Ends what runs. What is still to come is cancelled only where it comes once. */
+/** Ends the running occurrence. An upcoming one is cancelled only for a one-off window. */
 export async function endWindow(
   tx: Queryable,
   { definition: { id, schedule } }: StoredWindow,
@@ -126,7 +126,7 @@ export async function endWindow(
   await insertAudit(tx, { actor, action: 'maintenance.ended', subject: id, detail: { ended } });
 }
 
-/** Ends what runs, cancels what is to come, and forgets the window. What was announced stays. */
+/** Ends the running occurrence, cancels upcoming ones, and deletes the window. Announcements are kept. */
 export async function removeWindow(
   tx: Queryable,
   { definition }: StoredWindow,
@@ -156,8 +156,8 @@ export async function touchesWindows(
 }
 
 /**
- * Pruning removes what the owner has applied and the file leaves out. What is over permanently is not
- * written where it never was: files keep old windows.
+ * Pruning removes the owner's windows that the file omits. Past windows are not created, since files
+ * often keep old ones.
  */
 export async function applyWindows(
   tx: Queryable,

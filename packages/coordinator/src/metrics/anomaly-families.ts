@@ -1,11 +1,11 @@
-/** Which monitors do not answer as they usually do, as far as this coordinator decides about them. */
+/** Anomaly metrics for this coordinator's monitors. */
 import { summariesOf, type LatencyState, type ShapeState } from '@trustmonitor/alerting';
 import type { AnomalyKind } from '@trustmonitor/protocol';
 import type { Watched } from '../loop/watch-list.ts';
 import type { Family, Sample } from './exposition.ts';
 
 export interface Followed {
-  /** Null of what is not followed. */
+  /** Null for a monitor that is not tracked. */
   latencyOf(id: string): LatencyState | null;
   shapeOf(id: string): ShapeState | null;
 }

@@ -1,6 +1,6 @@
 /**
- * Figures from the database, kept for a minute: scrapes come more often than they change. While they cannot
- * be read, the last are shown for five minutes, and it is tried ever more seldom.
+ * Gauges from the database, cached for a minute. If reading fails, it retries with backoff and serves
+ * the last values for five minutes.
  */
 import type { Logger } from 'pino';
 import type { Clock } from '../runtime/clock.ts';

@@ -1,4 +1,4 @@
-/** What the gate decided here. Not by service: who asks chooses the names. */
+/** This coordinator's gate decisions. Not labelled by service, since callers choose the names. */
 import type { GateStats } from '../gate/stats.ts';
 import type { Family } from './exposition.ts';
 import { byLabel } from './loop-families.ts';

@@ -1,4 +1,4 @@
-/** What metrics say of the stored whole, whichever coordinator is asked. */
+/** Gauges of the stored state, identical on every coordinator. */
 import type { Queryable } from '../store/database.ts';
 
 export interface StoredGauges {

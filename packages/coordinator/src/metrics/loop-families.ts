@@ -63,7 +63,7 @@ function latenessFamily(lateness: Lateness): Family {
   };
 }
 
-/** Buckets of the exposition format hold all that is below, too. */
+/** Buckets in the exposition format are cumulative. */
 function* latenessSamples({ counts, count, sumMs }: Lateness): Iterable<Sample> {
   let below = 0;
   for (const [i, bucket] of counts.entries()) {

@@ -34,7 +34,7 @@ export interface MetricsParts {
   readonly anomalies: Followed;
   /** The regions that are not asked. */
   readonly quarantine: { readonly regions: ReadonlySet<string> };
-  /** What operators have taken out. */
+  /** Drained regions and agents. */
   readonly drains: { readonly regions: ReadonlySet<string>; readonly agents: ReadonlySet<string> };
   /** Whether incidents are held back. */
   readonly brake: { readonly sinceMs: number | null };
@@ -55,7 +55,7 @@ export interface MetricsParts {
   readonly log: Logger;
 }
 
-/** Prometheus gives a scrape ten seconds; what the process knows itself must be in it. */
+/** A scrape has ten seconds, and must return the process's own metrics even if the database hangs. */
 const DATABASE_LIMIT_MS = 2_000;
 /** A region's latest result is dropped after it misses this many turns. */
 const STALE_TURNS = 3;
@@ -85,7 +85,7 @@ export class Metrics {
 
   async #expose(): Promise<string> {
     const stored = await this.#stored();
-    // What takes longer is there for the next scrape.
+    // A slower refresh serves the next scrape.
     const refreshed = Promise.all([this.#parts.slos.refresh(), this.#dora.refresh()]);
     await within(DATABASE_LIMIT_MS, refreshed, () => undefined);
     return (await expose(this.#families(stored))) + (await this.#process.metrics());

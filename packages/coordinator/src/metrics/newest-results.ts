@@ -73,7 +73,7 @@ function seenIn(result: Result): Seen {
   const { round, outcome, failure, phases, response } = result;
   const expiries = (response?.certificates ?? []).map(({ notAfter }) => parseTimestamp(notAfter));
   const seenAt = uuid7Time(round);
-  // What has expired was sent along, and is in no chain that was verified.
+  // Expired certificates may be sent, but are not part of a verified chain.
   const verified = response?.tlsVerified === true ? expiries.filter((at) => at > seenAt) : [];
   return {
     round,

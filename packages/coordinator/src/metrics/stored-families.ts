@@ -1,4 +1,4 @@
-/** What the database says: the same whichever coordinator is asked. */
+/** Metrics from the database, identical on every coordinator. */
 import { NOTICE_TOPICS } from '@trustmonitor/protocol';
 import type { StoredGauges } from './gauges-table.ts';
 import type { Family } from './exposition.ts';

@@ -1,4 +1,4 @@
-/** What has been opened and must be closed: last opened, first closed. */
+/** Closes resources in reverse order of opening. */
 export class Closing {
   readonly #steps: (() => Promise<void> | void)[] = [];
 

@@ -1,4 +1,4 @@
-/** The newest of what was made, by key. What could not be made is not kept. */
+/** A cache of the most recent values by key. Failures are not cached. */
 export class Kept<T> {
   readonly #made = new Map<string, { readonly atMs: number; readonly what: Promise<T> }>();
   readonly #most: number;

@@ -1,4 +1,4 @@
-/** How a process says that one of its settings is not right. */
+/** The error for an invalid setting. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
 export function invalid(name: string, what: string, cause?: unknown): TrustMonitorError {

@@ -1,4 +1,7 @@
-/** What coordinators of one network have in common beside its keys; made before any of them runs. */
+/**
+ * The secrets that a network's coordinators share besides its keys, created before any of them
+ * starts.
+ */
 import { newToken } from './token.ts';
 import { readOrCreate } from './private-file.ts';
 import { newSecretKey } from './secret-box.ts';

@@ -5,12 +5,12 @@
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
 
-/** What is asked about must be answered by then; so must the heartbeat. */
+/** The timeout for the health check, and for the ping. */
 const LIMIT_MS = 10_000;
 
 export interface DeadManSettings {
   readonly url: string;
-  /** What the header of this name says; null: it is not sent. */
+  /** The `Authorization` header, if any. */
   readonly authorization: string | null;
   readonly intervalMs: number;
 }

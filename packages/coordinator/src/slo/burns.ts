@@ -1,4 +1,4 @@
-/** What changes about budgets that burn, by what is known of them and what was measured. Pure. */
+/** Computes changes of burn rate alerts from their stored state and new measurements. Pure. */
 import {
   NOT_BURNING,
   endBurnAlert,
@@ -22,10 +22,7 @@ export interface BurnChange {
   readonly step: BurnStep;
 }
 
-/**
- * `objectives`: those of which something was measured; what was not stays as it is. Only what changes
- * is in the answer.
- */
+/** Returns only the changes. `objectives` are the SLOs that were measured; others keep their state. */
 export function burnChanges(
   objectives: readonly Objective[],
   stored: readonly StoredBurn[],
@@ -43,7 +40,7 @@ export function burnChanges(
       return { slo, sli, objective, rates, before, step };
     }),
   );
-  // What is left was deleted, or paused, or asks no more for this.
+  // The rest were deleted or paused, or no longer have this indicator.
   const ended = [...known.values()].map((before): BurnChange => {
     const { slo, sli, state } = before;
     const objective = objectives.find(({ id }) => id === slo) ?? null;

@@ -1,4 +1,4 @@
-/** What was measured of the monitors that objectives are about, in every window that they ask for. */
+/** Measures the monitors of SLOs over all the windows that they need. */
 import {
   BURN_WINDOWS_MS,
   addMeasured,
@@ -148,10 +148,10 @@ export interface Measurable {
   readonly slis: readonly Sli[];
 }
 
-/** What a statement is asked for at once: it reads some hundred rows of each monitor. */
+/** The batch size of a query, which reads a few hundred rows per monitor. */
 const MONITORS_AT_ONCE = 500;
 
-/** Maintenance that is left out of figures counts for nothing, good and bad alike. */
+/** Excluded maintenance counts as neither good nor bad. */
 export async function measure(
   db: Queryable,
   all: readonly Measurable[],
@@ -192,7 +192,7 @@ export function limitsOf({ level, members }: Objective): LatencyLimit[] {
   return bucket === null ? [] : members.map(({ id: monitor }) => ({ monitor, bucket }));
 }
 
-/** Latencies are kept in buckets 4 % wide: all of the threshold's own counts as in time. */
+/** Latency buckets are 4 % wide; the whole bucket that holds the threshold counts as good. */
 function limitOf({ latency }: ServiceLevel): number | null {
   return latency === null ? null : bucketOf(latency.thresholdMs * 1_000);
 }

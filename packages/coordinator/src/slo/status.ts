@@ -44,7 +44,7 @@ export async function statusesOf(
   });
 }
 
-/** Everything that it promises. */
+/** Measures all its indicators. */
 export function inFull(objective: Objective): Measurable {
   return { objective, slis: slisOf(objective.level) };
 }

@@ -21,7 +21,7 @@ import { countsRequests } from './requests.ts';
 import { notifyOfBurns } from './notify.ts';
 
 const LOOK_EVERY_MS = 60_000;
-/** The longest short window, from the hour that it begins in: bad time before it begins nothing. */
+/** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
 const SUSPECT_MS = 7 * 3_600_000;
 /** Results come within seconds, but may be late. A look that failed is made up for by the next. */
 const LATE_MS = 10 * 60_000;
@@ -59,7 +59,7 @@ export class SloWatch implements Duty {
     return this.#repeater.stop();
   }
 
-  /** One look. */
+  /** Runs one evaluation. */
   async look(): Promise<void> {
     const { database, clock, apiUrl, log } = this.#parts;
     const nowMs = clock();
@@ -71,7 +71,7 @@ export class SloWatch implements Duty {
     if (burnChanges(looked, stored, measurement).length > 0) {
       const ids = new Set([...looked.map(({ id }) => id), ...stored.map(({ slo }) => slo)]);
       const notified = await database.transaction(async (tx) => {
-        // What another has begun meanwhile is for the next look.
+        // Alerts that another coordinator started meanwhile wait for the next evaluation.
         const locked = (await lockBurns(tx)).filter(({ slo }) => ids.has(slo));
         const changes = burnChanges(looked, locked, measurement);
         const burns = changes.map((change) => storedAfter(change, nowMs));

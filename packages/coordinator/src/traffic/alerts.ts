@@ -1,4 +1,4 @@
-/** What users' requests are to be like, and are not -> alerts of the monitors that ask for it. */
+/** Raises monitors' alerts for traffic problems. */
 import { targetOf, formatTimestamp, type Monitor } from '@trustmonitor/protocol';
 import type { AnomalyMessage } from '../anomalies/message.ts';
 import { insertAlertEvents, isAlertOpen, type NewAlertEvent } from '../alerts/alerts-table.ts';

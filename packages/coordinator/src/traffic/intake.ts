@@ -81,7 +81,7 @@ function open(agent: string, message: Uint8Array, ring: KeyRings['ring']): Traff
   return report;
 }
 
-/** What no schema sees. */
+/** Checks that a schema cannot express. */
 function requireWhole({ at, buckets, counts }: TrafficSum): void {
   const atMs = parseTimestamp(at);
   if (buckets.length === counts.length && atMs % TRAFFIC_STEP_MS === 0) return;

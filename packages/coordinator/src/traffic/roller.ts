@@ -1,4 +1,4 @@
-/** Writes hours of users' requests when they are over. One of the duties that exist once. */
+/** Rolls up finished hours of traffic. It runs on one coordinator at a time. */
 import type { Logger } from 'pino';
 import type { Duty } from '../lease/duties.ts';
 import type { Clock } from '../runtime/clock.ts';

@@ -5,7 +5,7 @@ import type { Queryable } from '../store/database.ts';
 import type { Explanation } from '../store/incidents.ts';
 import { selectFloods, selectTraffic, type TrafficRow } from './traffic-table.ts';
 
-/** What is usual. */
+/** The baseline period. */
 const BEFORE_MS = 30 * 60_000;
 /** A flood comes before what it brings down. */
 const FLOOD_BEFORE_MS = 5 * 60_000;

@@ -1,4 +1,4 @@
-/** Asks every ten seconds whether users' requests are as monitors want them. One of the duties that exist once. */
+/** Evaluates monitors' traffic assertions every ten seconds. It runs on one coordinator at a time. */
 import { brokenWords, mergeHistograms, type Observed } from '@trustmonitor/alerting';
 import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -52,7 +52,7 @@ export class TrafficWatch implements Duty {
     return this.#repeater.stop();
   }
 
-  /** One look. */
+  /** Runs one evaluation. */
   async look(): Promise<void> {
     const { database, clock } = this.#parts;
     const nowMs = clock();

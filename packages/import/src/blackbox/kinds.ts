@@ -49,7 +49,7 @@ export function tcp(address: string, settings: Fields, say: Say): Probed {
   return only({ type: 'tcp', ...hostAndPort(address), ...given({ tcp: orNull(block) }) });
 }
 
-/** Groups of what was expected may be a part of what is sent. */
+/** The text to send may refer to groups of the expected pattern. */
 const answersWithMatch = ({ expect, send }: Fields): boolean =>
   textOf(expect) !== null && /\$(?:\w|\{)/.test(textOf(send) ?? '');
 

@@ -16,7 +16,7 @@ export type Translated =
 /** In the order in which Gatus looks for them. */
 const OPERATORS = [' == ', ' != ', ' <= ', ' >= ', ' > ', ' < '];
 
-/** Null for what is no comparison. */
+/** Null if it is not a comparison. */
 export function parseCondition(source: string): Condition | null {
   const operator = OPERATORS.find((one) => source.includes(one));
   if (operator === undefined) return null;

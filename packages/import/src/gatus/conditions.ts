@@ -165,7 +165,7 @@ const absent = (test: string): string => `json($[?${test}]) not exists`;
 
 const NEGATED: Readonly<Record<string, string>> = { '<': '>=', '<=': '>', '>': '<=', '>=': '<' };
 
-/** What is not there has the length 0 where lengths are ordered, and none where they are equal. */
+/** A missing value has length 0 in `<` and `>`, and no length in equality tests. */
 function length(path: string, op: string, right: string): Translated {
   const count = numberIn(right);
   if (op === '==' || op === '!=') {

@@ -172,7 +172,7 @@ function socketOf(scheme: string, url: string, fields: Fields): Probe {
   const { host, port } = addressOf(url);
   const tls = tlsOf(fields);
   const body = textOf(fields['body']);
-  // What is sent must be answered, by anything.
+  // Any reply to the sent text is accepted.
   const script = body === null ? null : [{ send: body }, { expect: '(?s).' }];
   switch (scheme) {
     case 'tcp':

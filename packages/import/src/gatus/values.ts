@@ -29,7 +29,7 @@ function integerOf(text: string): number | null {
   return /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : null;
 }
 
-/** Durations are milliseconds, fractions are cut, and what is no number is 0. */
+/** Durations are in milliseconds, fractions are truncated, and non-numbers are 0. */
 export function numberIn(text: string): number {
   const duration = milliseconds(text);
   if (duration !== null && duration !== 0) return duration;

@@ -53,7 +53,7 @@ export function importKuma(source: KumaSource, nowMs: number): Imported {
   return { ...settled, ...aboutMonitors(source, tree, settled, nowMs) };
 }
 
-/** What names monitors can be written only once they have their ids. */
+/** Objects that refer to monitors need their ids first. */
 function aboutMonitors(
   source: KumaSource,
   tree: MonitorTree,
@@ -123,7 +123,7 @@ function draftMonitor(
   const where = placeOf(monitor);
   const note = (what: string) => notes.push({ where, what });
   if (type === 'group') {
-    // A group is a field of what it holds.
+    // A group becomes a field of its monitors.
     if (listOf(monitor['notifications']).length > 0) {
       note('is a group and sends no notifications: its monitors do');
     }

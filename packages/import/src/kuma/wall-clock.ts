@@ -1,6 +1,6 @@
 /** Times as a clock on the wall shows them -> instants. */
 
-/** `2027-12-01 01:00:00` in a time zone; null for what is no time, or no zone. */
+/** Parses `2027-12-01 01:00:00` in a time zone; null for an invalid time or zone. */
 export function epochMs(text: string | null, timezone: string): number | null {
   const [, day, time] = /^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d))?/.exec(text ?? '') ?? [];
   const shown = Date.parse(`${day ?? ''}T${time ?? '00:00'}:00Z`);

@@ -1,6 +1,6 @@
 /**
- * What a recording sent and had got before, such as a token or the id of an order, is another one each time:
- * it is saved where it came, and used where it went.
+ * Finds values that a recording received and later sent, such as a token or an order id. They differ
+ * on each run, so they become saved values.
  */
 import { escaped } from '../quoted.ts';
 import { fieldsOf } from '../values.ts';

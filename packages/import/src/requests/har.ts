@@ -57,7 +57,7 @@ function isAsked(entry: Fields): boolean {
   return method !== 'GET' || mime === '' || DATA.test(mime);
 }
 
-/** `api.shop.example` is of the site of `www.shop.example`; what counts visitors is not. */
+/** `api.shop.example` belongs to the site of `www.shop.example`; third-party analytics do not. */
 function ofOneSite(entries: readonly Fields[]): Fields[] {
   const siteOf = (entry: Fields): string => hostOf(entry).split('.').slice(-2).join('.');
   const [first] = entries;

@@ -57,7 +57,7 @@ function collectorFor(run: Run, check: HttpCheck, head: ResponseHead): ContentCo
   });
 }
 
-/** Events, camera pictures, radio: what a browser goes on reading for as long as it is open. */
+/** Endless responses: events, camera feeds, radio. */
 function isStream({ headers }: ResponseHead): boolean {
   const type = headers.get('content-type') ?? '';
   if (/^\s*(?:text\/event-stream|multipart\/x-mixed-replace)\b/i.test(type)) return true;

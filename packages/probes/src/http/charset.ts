@@ -21,7 +21,7 @@ export function decodeText(content: Buffer, contentType: string): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(content);
   } catch {
-    // What pages mostly are that say nothing and are no UTF-8. JSON is always UTF-8 (RFC 8259).
+    // The usual charset of undeclared pages that are not UTF-8. JSON is always UTF-8 (RFC 8259).
     return new TextDecoder(/json/i.test(contentType) ? 'utf-8' : 'windows-1252').decode(content);
   }
 }

@@ -6,7 +6,7 @@ import type { ResponseHead, Warn } from './response-head.ts';
 
 /** As in curl: more are an attack. */
 const MAX_CODINGS = 5;
-/** What is smaller is decompressed at once: handing it to another thread costs more. */
+/** Smaller bodies are decompressed synchronously: a thread would cost more. */
 const SYNC_BYTES = 16_384;
 
 type Decompress = (data: Buffer, options: ZlibOptions) => Promise<Buffer>;

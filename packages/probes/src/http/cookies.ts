@@ -14,7 +14,7 @@ export class Cookies {
   take({ cookies }: ResponseHead, url: URL): void {
     if (cookies.length === 0) return;
     this.jar ??= new CookieJar(undefined, { looseMode: true });
-    // What browsers do not take is left out.
+    // Ignore cookies that browsers reject.
     for (const cookie of cookies) {
       const value = this.jar.setCookieSync(cookie, url.href, { ignoreError: true })?.value ?? '';
       if (value.length >= MIN_SECRET_CHARS) this.secrets.push(value);

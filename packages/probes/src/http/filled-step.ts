@@ -173,7 +173,7 @@ function filledAssertion(assertion: Assertion, saved: SavedValues): Assertion {
   } as Assertion;
 }
 
-/** What is to be saved must be there: asked like any other assertion, after those that are written. */
+/** Values to save must exist. They are checked as assertions, after the written ones. */
 function needsOf({ save = {} }: JourneyStep): Assertion[] {
   return Object.values(save).flatMap((value): Assertion[] => {
     const { matches } = value;

@@ -1,4 +1,4 @@
-/** What of an HTTP answer is written down. */
+/** Records the parts of an HTTP response that go into the result. */
 import { MAX_SHAPED_BYTES, type Assertion, type HttpCheck } from '@trustmonitor/protocol';
 import { excerpt } from '../failure.ts';
 import type { Run } from '../run.ts';

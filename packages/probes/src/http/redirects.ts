@@ -11,7 +11,7 @@ import { basicAuthorization, firstHop, headersFor, type Hop } from './request.ts
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** As in Chromium, Firefox and Fetch. */
 const BROWSERS_MAX_REDIRECTS = 20;
-/** What definitions hold whose authors say nothing: another one would change all that are stored. */
+/** The default in stored definitions; changing it would change them all. */
 const DEFAULT_MAX_REDIRECTS = 5;
 /** These say what a body is, and go with it (Fetch, "request-body-header name"). */
 const OF_BODY = ['content-encoding', 'content-language', 'content-location', 'content-type'];

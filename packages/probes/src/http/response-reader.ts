@@ -93,7 +93,7 @@ export class ResponseReader {
     // Line breaks before the status line are noise, and not the end of the head.
     const added = before === 0 ? piece.trimStart() : piece;
     this.text += added;
-    // What cannot become a head is refused before its end, which may never come.
+    // Reject an invalid head early: its end may never come.
     if (before < START_CHARS && this.text.length >= START_CHARS && !START.test(this.text)) {
       throw malformed(`starts with ${quoted(this.text)}`);
     }

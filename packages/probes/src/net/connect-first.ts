@@ -46,7 +46,7 @@ export async function connectFirst<S extends Socket>(
 function whole({ failed, silent }: Race<string, Socket>, last: ProbeFailure): ProbeFailure {
   const count = failed.length + silent.size;
   if (count < 2 || last.attribution === 'self') return last;
-  // What the target did counts before what this machine could not do.
+  // A failure of the target outranks a local one.
   const isTargets = ({ attribution }: ProbeFailure): boolean => attribution === 'target';
   const worst = isTargets(last)
     ? last

@@ -57,7 +57,7 @@ export async function whyNoPing(): Promise<string | null> {
     await ping('127.0.0.1', options);
     return null;
   } catch (error) {
-    // No answer, as where loopback has no IPv4, is no lack of a right to ask.
+    // No reply, as on a loopback without IPv4, does not mean that ping is forbidden.
     const isUnsupported = error instanceof ProbeFailure && error.failureClass === 'unsupported';
     return isUnsupported ? error.message : null;
   }

@@ -137,7 +137,7 @@ class Running {
       let drain: NodeJS.Timeout | undefined;
       child.once('error', (error) => reject(notStarted(this.#plugin, error)));
       child.once('exit', (status, killedBy) => {
-        // What it has left behind ends with it, and lets go of the pipes.
+        // Kill leftover processes, which releases the pipes.
         void this.#endAll();
         drain = setTimeout(() => {
           child.stdout?.destroy();

@@ -30,7 +30,7 @@ export interface NamesContext {
   readonly isRefused: boolean;
 }
 
-/** Null for what is no name of the Internet, and where its parent zone cannot be asked. */
+/** Null for a name that is not public, or whose parent zone cannot be queried. */
 export async function compareNames(name: string, context: NamesContext): Promise<Finding | null> {
   const { domain: zone, publicSuffix } = parse(name);
   if (isIP(name) !== 0 || !isPublicName(name) || zone === null || publicSuffix === null)

@@ -4,7 +4,7 @@ import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 export const AnomalyKind = Type.Enum(['latency', 'shape']);
 export type AnomalyKind = Static<typeof AnomalyKind>;
 
-/** Answers that are up, and not as they usually are. No incident, and no part of what is signed. */
+/** Successful but unusual responses. Not an incident, and not signed. */
 export const AnomalyResource = Strict({
   kind: AnomalyKind,
   since: Timestamp,

@@ -29,7 +29,7 @@ const {
   quorum,
 } = MonitorInput.properties;
 
-/** What to check once: a monitor without what makes it come back. */
+/** A one-off check: a monitor without its scheduling fields. */
 export const CheckInput = Strict({
   type: Type.Optional(
     Type.Enum([

@@ -8,7 +8,7 @@ const Reason = Type.String({ maxLength: 300, examples: ['kernel updates'] });
 export const DrainInput = Strict({
   /** Shown while the drain lasts. */
   reason: Type.Optional(writtenText(Reason)),
-  /** Also where those who are left could not judge everything: what they cannot judge is `unknown`. */
+  /** Drain even if the rest cannot reach a quorum; affected monitors become `unknown`. */
   force: Type.Optional(Type.Boolean()),
   /** As it was read; they stay what they are. */
   since: Type.Optional(Timestamp),

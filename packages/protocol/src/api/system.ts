@@ -4,7 +4,7 @@ import { HealthResource } from './network.ts';
 
 const Seconds = Type.Number({ minimum: 0 });
 
-/** How the machinery is, as one coordinator sees it: what a doctor wants to know. */
+/** System status as one coordinator sees it, for `doctor`. */
 export const SystemResource = Strict({
   network: Slug,
   /** By the coordinator's clock, when it answered. */

@@ -48,7 +48,7 @@ const MonitorScope = Type.Unsafe<MonitorScope>(
 
 export type Scope = (typeof SCOPES)[number] | MonitorScope;
 
-/** Not among what `read` lets see: who may do what, and who did what. */
+/** The sensitive scopes that `read` does not include. */
 const APART: readonly Scope[] = ['tokens:read', 'audit:read', 'bans:read'];
 
 /** Whether a token with the scopes `held` may do what asks for `needed`. */

@@ -7,7 +7,7 @@ import { channelKind, optionalSecret } from './kind.ts';
 export const ALERTMANAGER = channelKind('alertmanager', {
   label: 'Alertmanager',
   fields: {
-    /** What `/api/v2/alerts` comes after. */
+    /** The base URL, before `/api/v2/alerts`. */
     url: PublicUrl,
     /** Added to those of every alert, for routing. */
     labels: Type.Optional(

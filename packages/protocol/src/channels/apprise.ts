@@ -8,7 +8,7 @@ import { channelKind, optionalSecret, optionalSecrets } from './kind.ts';
 export const APPRISE = channelKind('apprise', {
   label: 'Apprise',
   fields: {
-    /** What `/notify` comes after. */
+    /** The base URL, before `/notify`. */
     url: PublicUrl,
     /** Selects among the addresses stored under `key`. */
     tag: Type.Optional(Line(200)),

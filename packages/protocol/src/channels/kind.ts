@@ -1,4 +1,4 @@
-/** What makes a kind of channel: one description, of which its schemas are made. */
+/** The description of a channel type, from which its schemas are derived. */
 import Type, {
   type Static,
   type TArray,

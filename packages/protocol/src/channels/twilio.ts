@@ -23,7 +23,7 @@ export const TWILIO = channelKind('twilio', {
       description: 'A Twilio number; for SMS also a messaging service (MG…) or a sender name.',
     }),
     to: Type.Array(PhoneNumber, { minItems: 1, maxItems: 20 }),
-    /** `sms` by default. Calls are made for what begins, and not for acknowledgements and recoveries. */
+    /** `sms` by default. Calls are made for alerts, but not for acknowledgements and recoveries. */
     by: Type.Optional(Type.Enum(['sms', 'call'])),
     /** With an API key (SK…) `authToken` is the secret of that key. */
     apiKeySid: Type.Optional(

@@ -4,7 +4,7 @@ import { saidBy } from '../agreement.ts';
 import { isUnconnected, upOf, type Rule, type Says } from '../rule.ts';
 import { findingOf, type Scene, type Witness } from '../scene.ts';
 
-/** How `names` findings write what is no address. */
+/** How `names` findings spell results other than addresses. */
 const NO_ANSWER = 'no answer';
 
 export const blameNames: Rule = (scene) => {

@@ -29,7 +29,7 @@ export async function checkFrom(
       hint: `name one of them: ${named.map((one) => one.id).join(', ')}`,
     });
   }
-  // What makes a monitor come back is no part of a check.
+  // Scheduling fields do not apply to a one-off check.
   const whole = { ...defaults, ...first.monitor };
   const asked = Object.entries(whole).filter(([name]) =>
     Object.hasOwn(CheckInput.properties, name),

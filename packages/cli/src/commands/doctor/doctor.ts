@@ -44,7 +44,7 @@ export interface Examination {
 export async function examine(options: ApiOptions, settings: Settings): Promise<Examination> {
   const isElsewhere = options.url !== undefined || settings.apiUrl !== null;
   const replicas = await askReplicas(options, settings);
-  // What is on this machine says nothing about an API elsewhere, but for the command itself.
+  // Local findings do not apply to a remote API, except those about the CLI itself.
   const paths = pathsOf(options.data ?? settings.dataDirectory);
   const machine = await examineMachine(paths, replicas);
   const local = isElsewhere ? machine.filter(({ name }) => name === 'node') : machine;

@@ -1,7 +1,7 @@
 import type { Colour, Paint } from '../../output/paint.ts';
 import { printable } from '../../output/printable.ts';
 import { plural } from '../../output/words.ts';
-/** What a doctor says about one thing: how it is, what was seen, what to do. */
+/** A finding of `doctor` has a level, an observation and advice. */
 
 export type Level = 'ok' | 'warn' | 'fail';
 

@@ -19,7 +19,7 @@ interface Options extends ApiOptions, JsonOption {
 
 const EXIT_OF = { allowed: EXIT.ok, refused: EXIT.failed, indeterminate: EXIT.indeterminate };
 
-/** What is missing is requests alone: to wait for more of them helps. */
+/** A separate exit code if only requests are missing, since waiting helps then. */
 function exitCodeOf({ outcome, rules }: Pick<GateDecision, 'outcome' | 'rules'>): ExitCode {
   const unknown = rules.filter(({ result }) => result === 'unknown');
   const isTraffic = unknown.length > 0 && unknown.every(({ rule }) => rule.startsWith('traffic.'));

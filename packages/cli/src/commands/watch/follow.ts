@@ -21,7 +21,7 @@ export type Notice =
   /** A sign of life: nothing happened. */
   | { readonly type: 'word' }
   | { readonly type: 'event'; readonly id: string; readonly event: LiveEvent }
-  /** What was missed is no longer kept: everything shown is to be read again. */
+  /** The missed events have expired: reload everything. */
   | { readonly type: 'reset' }
   | { readonly type: 'lost'; readonly reason: string };
 

@@ -41,7 +41,7 @@ function payloadOf(payload: Payload, channel: OpenedChannel<'alertmanager'>): ob
 }
 
 interface Alert {
-  /** An alert is the same as long as these are: nothing that changes is one. */
+  /** Labels identify the alert, so they must not change during its life. */
   readonly labels: Readonly<Record<string, string>>;
 }
 

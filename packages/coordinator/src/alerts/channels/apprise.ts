@@ -1,5 +1,5 @@
 /**
- * Apprise API: one text, which it carries on to whatever it knows. What its answers mean is in its
+ * Apprise API: forwards one text to its configured services. Its responses are described in its
  * README ("API Response Codes") and in `apprise_api/api/views.py`.
  */
 import type { OpenedChannel } from '@trustmonitor/protocol';
@@ -18,7 +18,7 @@ export const deliverApprise: Deliver<'apprise'> = (channel, message, signal) => 
   const send = (path: string, target: object): Promise<Delivery> =>
     post({ url: under(channel.url, path), body: { ...body, ...target }, headers, judge }, signal);
   if (channel.urls === undefined) return send(`/notify/${channel.key ?? ''}`, {});
-  // Each on its own: one answer for all of them does not say who has got it.
+  // One request per URL: a combined response does not say which succeeded.
   const targets = channel.urls.map((urls, i) => ({ name: `urls.${i}`, urls }));
   return sendToEach(targets, message.recipients, ({ urls }) => send('/notify', { urls }));
 };
@@ -34,7 +34,7 @@ function judge({ status, words }: Answer): Judgement {
     const error = 'Apprise has no configuration under this key, so nobody was notified (HTTP 204)';
     return { retry: 'slowly', error };
   }
-  // Some have it and some have not, and Apprise cannot be asked for the others alone.
+  // A partial delivery, and Apprise cannot retry only the failed targets.
   if (status === 424 && SENT.test(words)) return { retry: 'never' };
   return null;
 }

@@ -1,4 +1,4 @@
-/** What a kind of channel is: one function, one file, one line in `registry.ts`. */
+/** The interface of a channel type: one function in one file, and one line in `registry.ts`. */
 import type { ChannelType, OpenedChannel } from '@trustmonitor/protocol';
 import type { Message as Payload } from '../announce.ts';
 import type { VapidKeys } from './vapid.ts';
@@ -27,7 +27,7 @@ export type Delivery =
   | {
       readonly ok: false;
       readonly retry: 'soon' | 'slowly' | 'never';
-      /** Seconds that the receiver asked to be left alone for; null if it did not say. */
+      /** The retry delay that the receiver asked for, if any. */
       readonly retryAfterSeconds: number | null;
       readonly error: string;
       readonly refusedFor?: readonly string[];
@@ -38,6 +38,6 @@ export type Deliver<T extends ChannelType> = (
   channel: OpenedChannel<T>,
   message: Message,
   signal: AbortSignal,
-  /** By which push services know this network. */
+  /** Identifies this network to push services. */
   vapid: VapidKeys,
 ) => Promise<Delivery>;

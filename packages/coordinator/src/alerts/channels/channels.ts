@@ -18,7 +18,7 @@ import { insertAudit, type Actor } from '../../store/audit.ts';
 import { upsertChannel, type StoredChannel } from '../../store/channels.ts';
 import type { Queryable } from '../../store/database.ts';
 
-/** Where the kinds that send a secret to an address of the writer's choice send it. */
+/** The fields that determine where a channel's secret is sent. */
 const DESTINATION = ['type', 'url', 'apiUrl', 'host', 'port', 'security', 'ca'] as const;
 
 /**
@@ -41,7 +41,7 @@ export async function writeChannel(
   return channel;
 }
 
-/** What would be written. Throws `input.invalid` for a reference that nothing is stored for. */
+/** The channel as it would be stored. Throws `input.invalid` for a reference to a missing secret. */
 export function sealChannel(
   input: ChannelInput,
   stored: StoredChannel | null,
@@ -65,7 +65,7 @@ export function sealChannel(
   return { definition: channel, sealedSecrets: Object.fromEntries(sealedSecrets) };
 }
 
-/** Else anyone who may write channels, and no more, could have a stored secret sent to themselves. */
+/** Otherwise anyone who may edit channels could redirect a stored secret to themselves. */
 function refuseOtherPlace(
   secret: KeptSecret,
   input: ChannelInput,
@@ -75,7 +75,7 @@ function refuseOtherPlace(
   if (input.type === 'webhook' && stored?.definition.type === 'webhook') return;
   const now: Readonly<Record<string, unknown>> = input;
   const before: Readonly<Record<string, unknown>> = stored?.definition ?? {};
-  // A secret place is either kept, or written again by who knows it.
+  // A secret destination is either kept, or entered again.
   const moved = DESTINATION.find(
     (field) => typeof now[field] !== 'object' && now[field] !== before[field],
   );
@@ -89,7 +89,7 @@ function refused({ pointer }: KeptSecret, message: string, hint: string): TrustM
   return new TrustMonitorError('input.invalid', message, { where: pointer, hint, fields });
 }
 
-/** Whether this is sealed already; what cannot be read is to be sealed again. */
+/** Whether this value is already sealed. An unreadable one must be sealed again. */
 function holds(
   box: SecretBox,
   channel: Channel,
@@ -128,7 +128,7 @@ export function digestOfChannel({ definition, sealedSecrets }: StoredChannel): s
   return digestOfState({ definition, sealedSecrets });
 }
 
-/** Monitors have no slash in their ids: no secret of a channel passes for one of theirs. */
+/** Monitor ids have no slash, so a channel's secret cannot pass for a monitor's. */
 function ownerOf({ id }: { readonly id: string }): string {
   return `channel/${id}`;
 }

@@ -37,7 +37,7 @@ const FIRST_RETRY_SECONDS = 2;
 const LONGEST_RETRY_SECONDS = 600;
 /** About three days of trying. */
 const MAX_ATTEMPTS = 440;
-/** A refusal that a gateway or a deployment is to blame for is over soon; the others are not. */
+/** Failures caused by a gateway or a deployment clear quickly; others do not. */
 const QUICK_ATTEMPTS = 3;
 const FIRST_SLOW_SECONDS = 60;
 const LONGEST_SLOW_SECONDS = 3_600;
@@ -200,7 +200,7 @@ function traceIdsOf(payload: Payload): string[] {
   return [...new Set(all.flatMap((one) => ('trace' in one ? (one.trace?.id ?? []) : [])))];
 }
 
-/** In seconds; null for no more. */
+/** The delay in seconds; null to give up. */
 function nextTryOf(
   { recipients, attempts }: OutboxRow,
   delivery: Delivery & { ok: false },

@@ -1,7 +1,7 @@
 /** Delivery for channels that send separately to each recipient. */
 import type { Delivery } from './channel.ts';
 
-/** What is hoped for most, first. */
+/** In order of precedence. */
 const RETRIES = ['soon', 'slowly', 'never'];
 
 interface Recipient {
@@ -10,8 +10,8 @@ interface Recipient {
 }
 
 /**
- * Sends to all, or to the `rest` who have not got it, at once. Who was refused where others were not is
- * named, so that they alone are tried again.
+ * Sends in parallel to all recipients, or to the `rest` after a partial delivery. Returns those that
+ * failed, so that only they are retried.
  */
 export async function sendToEach<R extends Recipient>(
   recipients: readonly R[],

@@ -7,13 +7,13 @@ import { storyOf } from './story.ts';
 import { cut, linesOf, oneLine } from './text.ts';
 
 const MAX_SUBJECT = 200;
-/** A server that is silent is left before the courier's own deadline, which says less. */
+/** Shorter than the courier's deadline, whose error is less specific. */
 const SILENCE_MS = 8_000;
 const PORTS = { starttls: 587, tls: 465, none: 25 } as const;
 
 export const deliverEmail: Deliver<'email'> = async (channel, message, signal) => {
   const to = recipientsOf(channel, message);
-  // Those who had not got it were taken out of the channel.
+  // The remaining recipients were removed from the channel.
   if (to.length === 0) return { ok: true };
   const transport = transportOf(channel);
   const onAbort = new Promise<never>((_resolve, reject) => {

@@ -1,4 +1,4 @@
-/** The way into the outbox: every message gets there with what it is about, as its story says it. */
+/** Queues messages in the outbox, with the ordering keys from their story. */
 import { cleanText, type Uuid7 } from '@trustmonitor/protocol';
 import { isIncident } from '../message.ts';
 import type { Message } from '../announce.ts';
@@ -20,7 +20,7 @@ export async function enqueue(
   await insertOutbox(tx, { channels, incidents: incidentsOf(message), keys, payload });
 }
 
-/** Also of texts that were stored before there was a rule, and of what targets and jobs say. */
+/** Also sanitises text stored by earlier releases, and text from targets and jobs. */
 function withPlainTexts(message: Message): Message {
   return JSON.parse(JSON.stringify(message), (_, value: unknown) =>
     typeof value === 'string' ? cleanText(value, 'lines') : value,

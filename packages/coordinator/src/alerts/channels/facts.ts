@@ -23,11 +23,11 @@ export interface Story {
   /** The command that verifies the evidence offline; null without evidence. */
   readonly command: string | null;
   readonly severity: Severity;
-  /** What it does to an alert of a receiver that keeps alerts; `pulse`: opened and closed at once. */
+  /** The action for receivers that track alerts; `pulse` opens and closes at once. */
   readonly alert: 'open' | 'acknowledge' | 'close' | 'pulse';
-  /** Those alerts: the same from the beginning to the end of what the message is about. */
+  /** The keys of those alerts, stable from start to end. */
   readonly keys: readonly string[];
-  /** Names the alert with the same words from its beginning to its end. */
+  /** A title that stays the same for the alert's whole life. */
   readonly thread: string;
   /** What it is about, for lists that are sorted by it. */
   readonly subject: string;
@@ -42,7 +42,7 @@ const MARKS: Readonly<Record<Severity, string>> = {
   info: '🔵',
 };
 
-/** A sign of how bad it is, which is seen before anything is read. */
+/** A symbol for the severity. */
 export function markOf({ alert, severity }: Story): string {
   return alert === 'close' ? '🟢' : MARKS[severity];
 }
@@ -75,7 +75,7 @@ export function inWords(at: Timestamp): string {
 export const duration = (since: Timestamp, until: Timestamp): string =>
   formatSpan(Date.parse(until) - Date.parse(since));
 
-/** What an older coordinator wrote has no runbook. */
+/** Messages from older coordinators have no runbook. */
 export function withRunbook(link: Link, { runbook }: { readonly runbook?: string }): Link[] {
   return [link, { label: 'Runbook', url: runbook ?? '' }].filter(({ url }) => isHttp(url));
 }

@@ -14,7 +14,7 @@ const MAX = { title: 300, value: 300, facts: 12, links: 5 };
 export const deliverGoogleChat: Deliver<'googlechat'> = (channel, { id, payload }, signal) => {
   const url = new URL(channel.url);
   url.searchParams.set('messageReplyOption', 'REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD');
-  // A request that was seen before gives the message that it made.
+  // Repeating a request id returns the original message.
   url.searchParams.set('requestId', id);
   return post({ url: url.href, body: messageOf(payload) }, signal);
 };

@@ -1,4 +1,4 @@
-/** A POST to a URL that a stranger gave: it must not become a way into the coordinator's network. */
+/** A POST to an untrusted URL, guarded against access to the coordinator's network (SSRF). */
 import { lookup } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
 import type { Guard } from '@trustmonitor/probes';
@@ -12,7 +12,7 @@ export async function guardedPost(
   signal: AbortSignal,
 ): Promise<void> {
   const host = url.hostname.replace(/^\[|\]$/g, '');
-  // Sockets do not look up what is an address already.
+  // Sockets skip the lookup for IP addresses.
   const refusal = isIP(host) === 0 ? null : guard.refusal(host, host);
   if (refusal !== null) throw new Error(refusal);
   const client = new Client(url.origin, {

@@ -4,7 +4,7 @@
  */
 import { Liquid } from 'liquidjs';
 
-/** What a message needs is a hundredth of it. */
+/** About a hundred times what a message needs. */
 const LIMITS = {
   parseLimit: 20_000,
   /** In ms: other channels wait meanwhile. */
@@ -12,7 +12,7 @@ const LIMITS = {
   /** New objects, in units of about a byte. */
   memoryLimit: 1_000_000,
 };
-/** Runs of a tag or an output, so that no loop goes on for long between two looks at the clock. */
+/** Limits tag and output evaluations, so that a loop cannot run long between two time checks. */
 const MAX_STEPS = 20_000;
 const MAX_CHARS = 256_000;
 

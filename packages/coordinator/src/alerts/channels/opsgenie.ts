@@ -24,7 +24,7 @@ export interface AlertService {
   readonly tags?: readonly string[];
 }
 
-/** To what takes the calls of its Alert API. */
+/** Sends to any service that implements Opsgenie's Alert API. */
 export function sendAlerts(
   service: AlertService,
   payload: Payload,

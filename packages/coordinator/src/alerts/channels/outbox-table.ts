@@ -34,7 +34,7 @@ export interface OutboxRow {
   readonly payload: unknown;
   readonly attempts: number;
   readonly createdAt: Date;
-  /** Those who have not got it, once others of the channel have; null before. */
+  /** After a partial delivery: the recipients still missing it. Otherwise null. */
   readonly recipients: readonly string[] | null;
 }
 
@@ -97,7 +97,7 @@ export interface Failure {
   readonly error: string;
   /** Null: given up. */
   readonly retryInSeconds: number | null;
-  /** Those who were refused where others have got it; null where that is as it was. */
+  /** The recipients that failed in a partial delivery; null if unchanged. */
   readonly refusedFor: readonly string[] | null;
 }
 

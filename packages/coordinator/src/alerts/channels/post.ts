@@ -40,12 +40,12 @@ export function under(base: string, path: string): string {
   return base.replace(/\/+$/, '') + path;
 }
 
-/** Nothing that a receiver says is read further, so that none can fill the memory. */
+/** Responses are read only this far, to bound memory. */
 const MAX_ANSWER_BYTES = 16_384;
 
 /** "The receiver wants no more of this" (Standard Webhooks). */
 const GONE = 410;
-/** Refusals that are over by themselves. */
+/** Temporary failures. */
 const PASSING: readonly number[] = [408, 421, 423, 425, 429];
 
 /** Posts JSON; a string body is sent unchanged. */
@@ -77,7 +77,7 @@ export async function post(request: Post, signal: AbortSignal): Promise<Delivery
   }
 }
 
-/** One after the other; each is understood to be safe to repeat, as all are after a failure. */
+/** Sends in sequence. Each must be idempotent, since all are repeated after a failure. */
 export async function postAll(posts: readonly Post[], signal: AbortSignal): Promise<Delivery> {
   for (const one of posts) {
     const delivery = await post(one, signal);
@@ -91,7 +91,7 @@ function retryAfterStatus(status: number): Refusal['retry'] {
   return status >= 400 && status < 500 && !PASSING.includes(status) ? 'slowly' : 'soon';
 }
 
-/** The beginning of an answer. What cannot be read is not worth a word. */
+/** The start of a response body. Read errors are ignored. */
 async function startOf(body: AsyncIterable<Uint8Array> | null): Promise<string> {
   if (body === null) return '';
   const chunks: Uint8Array[] = [];

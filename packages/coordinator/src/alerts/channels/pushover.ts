@@ -23,7 +23,7 @@ export const deliverPushover: Deliver<'pushover'> = (channel, { payload }, signa
   return postAll([...silencersOf(story, channel, api), message], signal);
 };
 
-/** What is over, or acknowledged here, does not sound any longer. */
+/** Cancels emergency repeats once the alert is resolved or acknowledged. */
 function silencersOf(story: Story, channel: OpenedChannel<'pushover'>, api: string): Post[] {
   const isQuiet = story.alert === 'close' || story.alert === 'acknowledge';
   if (channel.critical !== 'emergency' || !isQuiet) return [];

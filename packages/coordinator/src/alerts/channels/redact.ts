@@ -1,7 +1,7 @@
 /** Removes a channel's secrets from errors before they reach logs and the delivery history. */
 import { secretFieldsOf, type OpenedChannel } from '@trustmonitor/protocol';
 
-/** Shorter ones would take words out of every sentence, and are no secrets. */
+/** Redacting shorter values would mangle ordinary words. */
 const SHORTEST = 4;
 
 /** Receivers repeat what they were sent, and errors of the network name addresses. */

@@ -59,10 +59,10 @@ export async function deliver(
   try {
     const delivery = await send(channel, message, signal, vapid);
     if (delivery.ok) return delivery;
-    // Cut afterwards: the beginning of a secret is not recognised as one.
+    // Truncate after redacting: a partial secret would not be recognised.
     return { ...delivery, error: cut(withoutSecrets(delivery.error, channel), MAX_ERROR) };
   } catch (error) {
-    // Errors of the runtime hold what they are about, secrets too: only their words may be logged.
+    // Runtime errors may carry secrets in their properties, so only their text is logged.
     const words = error instanceof Error ? (error.stack ?? error.message) : String(error);
     throw new TrustMonitorError('internal', withoutSecrets(words, channel));
   }

@@ -76,7 +76,7 @@ function ofIncident(message: IncidentMessage): Story {
       fact('Verdict', verdict),
       ...(isOver ? [] : agreement(message)),
       fact(isOver ? 'It was' : 'Reason', reason),
-      // What an older coordinator wrote has none.
+      // Missing in messages from older coordinators.
       ...((message.cause ?? null) === null ? [] : [fact('Cause', message.cause ?? '')]),
       ...((message.users ?? null) === null ? [] : [fact('Users', message.users ?? '')]),
       ...changed(message),
@@ -106,7 +106,7 @@ function ofIncident(message: IncidentMessage): Story {
 type OlderFlapping = Omit<FlappingMessage, 'verdict' | 'runbook'> &
   Partial<Pick<FlappingMessage, 'verdict' | 'runbook'>>;
 
-/** What an older coordinator wrote says less. */
+/** Messages from older coordinators have fewer fields. */
 function ofFlapping(message: OlderFlapping): Story {
   const { monitor, verdict = 'up', since, runbook = null, links, type } = message;
   return {
@@ -162,7 +162,7 @@ function placesOf(stories: readonly Story[]): Link[] {
 /** Which regions agree, and which do not. */
 function agreement({ regions, regionsDown, ...message }: IncidentMessage): Fact[] {
   const others = regions.filter((region) => !regionsDown.includes(region));
-  // What an older coordinator wrote does not say what they saw.
+  // Messages from older coordinators lack what these regions saw.
   const dissent = (message as Partial<IncidentMessage>).dissent ?? [];
   const sawOf = (region: string): string => {
     const saw = dissent.find((one) => one.region === region)?.saw;

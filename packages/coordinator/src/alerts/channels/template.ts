@@ -21,14 +21,14 @@ export const deliverTemplate: Deliver<'template'> = async (channel, message, sig
   try {
     request = requestOf(channel, valuesOf(message));
   } catch (error) {
-    // Nothing was sent, and the same template makes the same of it until it is changed.
+    // Nothing was sent, and rendering fails the same way until the template is changed.
     const words = error instanceof Error ? error.message : String(error);
     return { ok: false, retry: 'slowly', retryAfterSeconds: null, error: `template: ${words}` };
   }
   return post({ url: channel.url, method: channel.method ?? 'POST', ...request }, signal);
 };
 
-/** What a template knows by which name; docs/channels.md lists them. */
+/** The template's variables; docs/channels.md lists them. */
 function valuesOf({ id, payload }: Message): Readonly<Record<string, unknown>> {
   const story = storyOf(payload);
   const { severity, subject, at, since, facts, links, command, keys } = story;

@@ -1,7 +1,4 @@
-/**
- * Pages of other origins (`TM_CORS_ORIGINS`) may ask with a token. Never with a session: the console's cookie
- * authorises pages of this origin alone.
- */
+/** Allows cross-origin requests (`TM_CORS_ORIGINS`) with a token, but never with a session cookie. */
 import cors from '@fastify/cors';
 import type { FastifyInstance } from 'fastify';
 import { HEADERS } from './openapi/headers.ts';
@@ -9,7 +6,7 @@ import { HEADERS } from './openapi/headers.ts';
 const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const KEPT_SECONDS = 600;
 
-/** Before tokens are asked for: a browser sends none with the question whether it may. */
+/** Must run before authentication: a preflight request carries no token. */
 export async function allowOrigins(
   app: FastifyInstance,
   origins: readonly string[],

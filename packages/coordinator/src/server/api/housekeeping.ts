@@ -1,4 +1,4 @@
-/** What the API keeps is kept for a time. Every replica sees to it; doing it twice does no harm. */
+/** Deletes the API's expired data. Idempotent, so every replica runs it. */
 import type { FastifyInstance } from 'fastify';
 import { pruneAlerts } from '../../alerts/alerts-table.ts';
 import { pruneTrafficBans } from '../../traffic/bans/bans-table.ts';
@@ -17,7 +17,7 @@ const BAN_DAYS = 90;
 const NOTICE_DAYS = 90;
 const ALERT_DAYS = 90;
 const WATCH_EVERY_MS = 2_000;
-/** After a start, agents that this coordinator was away from have time to be heard again. */
+/** Gives agents time to reconnect after this coordinator starts. */
 const WATCH_AFTER_MS = 30_000;
 
 export function keepHouse(app: FastifyInstance, { database, clock, log }: ApiContext): void {

@@ -1,4 +1,4 @@
-/** Which methods a path takes, for who asks with another (RFC 9110 section 15.5.6). */
+/** The methods of each path, for 405 responses (RFC 9110 section 15.5.6). */
 import type { FastifyInstance } from 'fastify';
 
 export class KnownPaths {

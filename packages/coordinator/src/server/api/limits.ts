@@ -1,5 +1,5 @@
 /**
- * How much the API takes. Each limit has a name, which a refusal says, and can be changed by it:
+ * The API's limits. Errors name the limit, and a setting changes it:
  * `TM_API_LIMITS=apply-monitors=200000,event-streams=1000`. docs/api.md has the same table.
  */
 import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
@@ -7,7 +7,7 @@ import { invalid } from '../../runtime/setting-problem.ts';
 
 interface LimitFacts {
   readonly value: number;
-  /** What there may be so much of. */
+  /** What is counted. */
   readonly of: string;
 }
 
@@ -46,7 +46,7 @@ export function readLimits(text: string): ApiLimits {
   return { ...DEFAULT_LIMITS, ...(Object.fromEntries(given) as Partial<ApiLimits>) };
 }
 
-/** The refusal of what is beyond a limit. */
+/** The error for exceeding a limit. */
 export function beyond(
   name: LimitName,
   limits: ApiLimits,

@@ -1,4 +1,4 @@
-/** How lists choose among monitors, and in which order they give them: the same words everywhere. */
+/** The filters and sort orders that all lists of monitors share. */
 import { OwnerName, TrustMonitorError, Verdict, writtenText } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import {

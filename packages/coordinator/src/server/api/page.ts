@@ -4,10 +4,10 @@ import Type from 'typebox';
 
 const DEFAULT_LIMIT = 50;
 
-/** The answer of routes that have nothing to say. */
+/** The response of routes without a body. */
 export const NO_CONTENT = Type.Null({ description: 'Done' });
 
-/** Lists in order of birth have the last id as their cursor. */
+/** The cursor of lists in order of creation. */
 export const UUID7_CURSOR = new RegExp(UUID7_PATTERN);
 /** Lists in order of id. */
 export const SLUG_CURSOR = /^[a-z0-9-]{1,63}$/;

@@ -12,9 +12,10 @@ export const PreconditionHeaders = Type.Object({
 export type PreconditionHeaders = Static<typeof PreconditionHeaders>;
 
 /**
- * Holds `etag`, that of what is there (null: nothing is), against the request's conditions.
+ * Checks the current `etag` (null if the resource does not exist) against the request's
+ * preconditions.
  *
- * Throws `conflict` (412) where they do not hold.
+ * Throws `conflict` (412) if they fail.
  */
 export function requireUnchanged(
   headers: PreconditionHeaders,
@@ -32,7 +33,7 @@ export function requireUnchanged(
   });
 }
 
-/** For a change of a part: who makes it must have seen the whole, or say `*`. */
+/** A partial update needs `If-Match`, with an ETag or `*`. */
 export function requireCondition(headers: PreconditionHeaders): void {
   if (headers['if-match'] !== undefined) return;
   throw new TrustMonitorError('precondition.required', 'If-Match is missing', {

@@ -65,7 +65,7 @@ function loggedUrl({ params, routeOptions, url }: FastifyRequest): string {
   return isSecret ? (routeOptions.url ?? '') : url;
 }
 
-/** For what fails before there is a route: a URL that cannot be read, for one. */
+/** For errors before routing, such as a malformed URL. */
 export function answerFrameworkError(
   error: Error,
   request: FastifyRequest,
@@ -74,7 +74,7 @@ export function answerFrameworkError(
   return sendProblem(asKnown(error), request, reply);
 }
 
-/** Answers what is no HTTP at all, in the same form, and hangs up. */
+/** Responds to invalid HTTP in the same format, and closes the connection. */
 export function answerClientError(error: NodeJS.ErrnoException, socket: Socket): void {
   if (!socket.writable || error.code === 'ECONNRESET') {
     socket.destroy();
@@ -118,7 +118,7 @@ function problemOf(error: TrustMonitorError, requestId: string): Problem {
     type: `${DOCS}#${error.code}`,
     title,
     status: http,
-    // What went wrong inside is for the log; a stranger gets the request's id.
+    // Internal details go to the log; the client gets only the request id.
     detail: error.code === 'internal' ? 'see the server log for this requestId' : error.message,
     code: error.code,
     ...(error.hint === undefined ? {} : { hint: error.hint }),

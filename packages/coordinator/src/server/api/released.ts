@@ -35,7 +35,7 @@ export function answerReleased(app: FastifyInstance): void {
   });
 }
 
-/** What is answered to this request, without what its release does not know. */
+/** The response without the fields that the client's release does not know. */
 export function asReleased<T>(request: FastifyRequest, payload: T): T {
   if (!isReleased(request)) return payload;
   answers ??= JSON.parse(readFileSync(FILE, 'utf8')) as Answers;

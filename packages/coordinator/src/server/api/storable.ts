@@ -1,4 +1,4 @@
-/** Text that JSON can spell and PostgreSQL or canonical JSON cannot hold is refused at the border. */
+/** Rejects text that is valid JSON but cannot be stored in PostgreSQL or canonical JSON. */
 import { TrustMonitorError, escapePointer } from '@trustmonitor/protocol';
 
 /** Throws `input.invalid` with the pointer of the first NUL or lone surrogate, in keys or values. */

@@ -1,9 +1,9 @@
-/** Answers that go on: bounded in memory, and given up when the reader is too slow. */
+/** Streaming responses, with bounded memory: a slow reader is dropped. */
 import type { FastifyReply } from 'fastify';
 import { Readable } from 'node:stream';
 import type { Permission } from './access/permissions.ts';
 
-/** What may wait for a slow reader, beside what the kernel holds. */
+/** The buffer for a slow reader, in addition to the kernel's. */
 const MAX_WAITING_BYTES = 1024 * 1024;
 
 export class OutStream {

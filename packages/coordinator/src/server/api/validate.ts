@@ -1,4 +1,4 @@
-/** A route's schema -> what holds requests against it. */
+/** Builds a request validator from a route's schema. */
 import { TrustMonitorError, inputParserOf } from '@trustmonitor/protocol';
 import type { TSchema } from 'typebox';
 import { Value } from 'typebox/value';

@@ -1,7 +1,7 @@
 /**
- * What is read can be written back. A read shows a thing twice: complete, and in `spec` as a person would have
- * written it, which is what PUT takes and PATCH changes. PUT also takes the whole read: of the two forms the one
- * that was changed counts.
+ * Lets clients write back what they read. A GET returns a resource both complete and as `spec`, its
+ * input form, which PUT takes and PATCH changes. PUT also accepts the whole response, and uses
+ * whichever form was changed.
  */
 import { TrustMonitorError, type FieldError } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
@@ -24,7 +24,7 @@ export async function writtenBody<Spec extends object, Complete extends object>(
   { complete, fields, written }: Forms<Spec, Complete>,
   stored: () => Promise<Complete | null>,
 ): Promise<Spec> {
-  // What it is, the route's schema says next.
+  // The route's schema validates it next.
   if (!isFields(body) || !isFields(body['spec'])) return body as Spec;
   const spec = body['spec'] as Spec;
   const beside = Object.fromEntries(Object.entries(body).filter(([name]) => fields.includes(name)));

@@ -11,7 +11,7 @@ export type Role = 'admin' | 'operator' | 'reader';
 /** Entries by the role that they give. */
 export type Admission = Readonly<Record<Role, readonly string[]>>;
 
-/** The most first: who is in several lists has the most of them. */
+/** Most privileged first: a user on several lists gets the highest role. */
 const ROLES: readonly (readonly [Role, readonly Scope[]])[] = [
   ['admin', ['admin']],
   [

@@ -13,7 +13,7 @@ type Library = typeof openid;
 
 /** A person waits for it, in front of a page. */
 const TIMEOUT_SECONDS = 5;
-/** What a provider says of itself is read again so often, and after a failure so much sooner. */
+/** How long the discovery document is cached, and how soon a failure is retried. */
 const KNOWN_FOR_MS = 3_600_000;
 const FAILED_FOR_MS = 5_000;
 const CLOCKS_DIFFER_SECONDS = 30;
@@ -59,7 +59,7 @@ export class OidcProvider {
     this.#parts = parts;
   }
 
-  /** Whether it says what it is, and that this is what it is expected to be. */
+  /** Whether discovery succeeds and matches the settings. */
   async isReachable(): Promise<boolean> {
     return this.#discover().then(
       () => true,
@@ -125,7 +125,7 @@ export class OidcProvider {
     return clientAuth === null && clientSecret !== null;
   }
 
-  /** One request for all who ask at a time. */
+  /** Concurrent callers share one request. */
   #discover(): Promise<Known> {
     const { clock } = this.#parts;
     if (this.#known !== null && clock() < this.#staleAt) return this.#known;

@@ -21,7 +21,7 @@ export interface OidcSettings {
   readonly sessionHours: number;
 }
 
-/** `client_secret_basic` is what a registration means that says nothing (OpenID Registration 1.0, section 2). */
+/** `client_secret_basic` is the default (OpenID Registration 1.0, section 2). */
 export const CLIENT_AUTHS = ['client_secret_basic', 'client_secret_post'] as const;
 export type ClientAuth = (typeof CLIENT_AUTHS)[number];
 

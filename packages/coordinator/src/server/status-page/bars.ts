@@ -55,7 +55,7 @@ function rectangleOf({ from, to, worst, downMs }: Run): Markup {
   return markup`<rect class="${worst ?? 'none'}" ${shape}><title>${words}${how}</title></rect>`;
 }
 
-/** For those who see no picture. */
+/** The text alternative for screen readers. */
 function summaryOf(days: readonly DayView[]): string {
   const bad = days.filter(({ worst }) => worst === 'down');
   const none = days.filter(({ worst }) => worst === null).length;

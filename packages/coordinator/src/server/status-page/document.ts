@@ -1,4 +1,4 @@
-/** What is around each page: a whole document that needs no script, no font and no other host. */
+/** The layout of every page. It needs no script, font or other host. */
 import { timeOf } from './items.ts';
 import { ownLogoOf } from './logo.ts';
 import { markup, said, type Markup } from '../../runtime/markup.ts';

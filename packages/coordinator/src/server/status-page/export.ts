@@ -1,4 +1,4 @@
-/** All files of a page at once, for a host that goes on when this one does not. */
+/** Exports all files of a page, for a host that is independent of this one. */
 import {
   TrustMonitorError,
   isTrustMonitorError,

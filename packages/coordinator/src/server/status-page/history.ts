@@ -7,7 +7,7 @@ import { incidentItem, maintenanceItem } from './items.ts';
 import { bytesOf, markup, type Markup } from '../../runtime/markup.ts';
 import type { PageView } from './view.ts';
 
-/** What is around the entries of a page takes less than the rest. */
+/** Leaves room for the rest of the page. */
 const MOST_ENTRY_BYTES = MOST_BYTES - 10_000;
 /** Reserved for a heading, which may precede any entry. */
 const HEADING_BYTES = 80;

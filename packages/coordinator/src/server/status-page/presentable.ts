@@ -1,4 +1,4 @@
-/** What a page may look like, as far as a schema cannot say it. */
+/** Checks of a page's appearance that a schema cannot express. */
 import { TrustMonitorError, type FieldError, type StatusPage } from '@trustmonitor/protocol';
 import { READABLE, contrastOf } from './colours.ts';
 import { faultOfLogo } from './logo.ts';
@@ -18,7 +18,7 @@ function faultsOfColours({ colours = {} }: StatusPage): FieldError[] {
   return Object.entries(colours).flatMap(([scheme, { background, text }]) => {
     const contrast = contrastOf(background, text);
     if (contrast >= READABLE) return [];
-    // Never rounded up to what would do.
+    // Rounded down, so that it never appears to pass.
     const shown = (Math.floor(contrast * 100) / 100).toString();
     const detail = `is not readable: ${text} on ${background} has a contrast of ${shown} to 1, and text needs ${READABLE} to 1`;
     return faultsOf(`/colours/${scheme}`, detail);

@@ -119,7 +119,7 @@ export interface PublicIncident {
 export interface PublicStep {
   readonly at: string;
   readonly step: 'open' | 'update' | 'resolve' | 'amend';
-  /** What is so from then on; null where the step itself says that it is over. */
+  /** The verdict from this step on; null if the step resolves the incident. */
   readonly verdict: Verdict | null;
   /** SHA-256 of the signed record, in hex. */
   readonly digest: string;

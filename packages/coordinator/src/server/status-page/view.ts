@@ -269,7 +269,7 @@ function pastMaintenance(
   });
 }
 
-/** None of what the page does not show. */
+/** Omits maintenance of monitors that the page does not show. */
 function maintenanceView(
   { id, fromMs, untilMs, reason, announcedAtMs }: PublicWindow,
   stage: MaintenanceView['stage'],

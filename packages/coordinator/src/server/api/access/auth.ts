@@ -1,4 +1,4 @@
-/** Bearer tokens, and sessions in their place: who asks, and what they may do. */
+/** Authentication and authorisation, by bearer token or session. */
 import { TrustMonitorError, covers, type Scope } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { readOrCreate } from '../../../runtime/private-file.ts';
@@ -27,9 +27,9 @@ declare module 'fastify' {
   }
   interface FastifyContextConfig {
     scope?: RouteScope;
-    /** Whether a secret can be guessed at in its body. */
+    /** Whether its body carries a secret that could be guessed. */
     isSignIn?: boolean;
-    /** Whether a token is good for it while the database cannot be asked. */
+    /** Whether it accepts cached tokens during a database outage. */
     outlivesDatabase?: boolean;
   }
 }
@@ -106,7 +106,7 @@ async function identifySession(
 }
 
 /**
- * For what a route asks only of some requests, which then go on only while the caller has it.
+ * Requires a further scope for this request, for as long as it runs.
  *
  * Throws `auth.forbidden`.
  */

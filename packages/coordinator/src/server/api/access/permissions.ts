@@ -1,7 +1,7 @@
 /**
- * A request ends with the permission that let it in. Each is held from the time that its caller is known
- * until its answer has left; the database is asked once a second about those that take longer, so what a
- * token or a session loses through any coordinator ends at all of them.
+ * Ends a request when its permission ends. Requests are tracked from authentication until the
+ * response is sent, and long ones are checked against the database every second, so a revocation at
+ * any coordinator applies at all.
  */
 import { TrustMonitorError, covers, type Scope } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
@@ -20,7 +20,7 @@ export interface Grant {
   readonly scopes: readonly Scope[];
 }
 
-/** What a request may, for as long as it may. */
+/** A request's permission, which can end while it runs. */
 export class Permission {
   readonly #db: Queryable;
   readonly #abort = new AbortController();
@@ -62,7 +62,7 @@ export class Permissions {
   readonly #log: Logger;
   readonly #held = new Set<Permission>();
   readonly #timer: NodeJS.Timeout;
-  /** Those that were there at the last look: younger ones were only just let in. */
+  /** Those present at the last check; newer ones were only just authenticated. */
   #older = new Set<Permission>();
   #isLooking = false;
 

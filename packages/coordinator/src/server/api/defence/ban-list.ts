@@ -34,7 +34,7 @@ export class BanList {
     this.#parts = parts;
   }
 
-  /** Milliseconds since 1970; 0 for who is not banned. */
+  /** The ban's end as Unix time in ms; 0 if not banned. */
   until(subject: string): number {
     return Math.max(this.#read.get(subject) ?? 0, this.#own.get(subject)?.until ?? 0);
   }
@@ -57,8 +57,8 @@ export class BanList {
   }
 
   /**
-   * Bans at once, for as long as this process knows how to; resolves to the ban as it is written,
-   * which is longer after offences that other replicas, or this one before it restarted, have seen.
+   * Bans immediately, by local knowledge. Resolves to the stored ban, which is longer if the database
+   * knows of earlier offences.
    */
   async start(subject: string, ban: Ban): Promise<Ban> {
     const own: OwnBan = { until: ban.until, isWritten: false };

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { clientName } from '@trustmonitor/alerting';
 import type { FastifyRequest } from 'fastify';
 
-/** Whether a load balancer is behind it or an operator: who owns the machine is never shut out. */
+/** Loopback is never banned: it is an operator or a local load balancer. */
 const LOOPBACK = /^(?:127\.\d+\.\d+\.\d+|::1|::ffff:127\.\d+\.\d+\.\d+)$/;
 
 /**

@@ -14,7 +14,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { Database } from '../../../store/database.ts';
 import { BanList } from './ban-list.ts';
 
-/** Callers at fault that are remembered; beyond that the one that was quiet for longest is forgotten. */
+/** How many offenders are tracked; the least recently seen is evicted. */
 const MAX_CALLERS = 20_000;
 const REFRESH_MS = 2_000;
 

@@ -1,4 +1,4 @@
-/** The guard at the door: by address before anything else, by token once it is known. */
+/** Rate limits and bans: first by address, then by token once it is known. */
 import { doubling, type CallerPolicy } from '@trustmonitor/alerting';
 import rateLimit from '@fastify/rate-limit';
 import { TrustMonitorError } from '@trustmonitor/protocol';
@@ -34,7 +34,7 @@ export async function countRequests(
   });
 }
 
-/** As the plug-in wants it: a class that it makes its store of. */
+/** The plug-in expects a store class. */
 function storeOf(counts: SharedCounts) {
   return class {
     incr(key: string, done: (error: Error | null, counted?: Counted) => void): void {
@@ -69,7 +69,7 @@ export function guardAddresses(app: FastifyInstance, guard: Guard, limits: ApiLi
   app.addHook('onClose', () => guard.stop());
 }
 
-/** After them. What this allows is what the headers say. */
+/** Runs after authentication. The rate limit headers report this limit. */
 export function guardTokens(app: FastifyInstance, guard: Guard, limits: ApiLimits): void {
   const limit = app.createRateLimit({ keyGenerator: ({ token }) => `token:${token?.id}` });
   app.addHook('onRequest', async (request, reply) => {

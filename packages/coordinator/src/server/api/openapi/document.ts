@@ -31,7 +31,7 @@ export const SWAGGER: FastifyDynamicSwaggerOptions = {
   },
 };
 
-/** Call it before routes are added: what each asks of a token becomes a part of the document. */
+/** Call before routes are added, so that their scopes are documented. */
 export function describeRoutes(app: FastifyInstance): void {
   app.addHook('onRoute', (route) => {
     const { schema, config, method } = route;

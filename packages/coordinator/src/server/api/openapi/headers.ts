@@ -35,7 +35,7 @@ export function headersOf(answered: Answered | null): Record<string, { $ref: str
 }
 
 function namesOf({ path, method, status, paths }: Answered): Header[] {
-  // What is made in a list can be read below it.
+  // An item created in a collection can be read below its path.
   const items = Object.keys(paths).find(
     (other) => other.startsWith(`${path}/{`) && other.indexOf('/', path.length + 1) < 0,
   );

@@ -23,7 +23,7 @@ export function operationIdOf({ method, path, isList }: Described): string {
   const last = parts.at(-1) ?? '';
   if (method === 'get') return `${isList ? 'list' : 'get'}${names.join('')}`;
   if (method !== 'post') return `${VERBS[method] ?? method}${names.join('')}`;
-  // What is posted to a list is made; any other word is what is done.
+  // A POST to a collection creates; any other last segment is the action.
   if (isList || singular(last) !== last) return `create${names.join('')}`;
   const done = names.pop() ?? '';
   return done.charAt(0).toLowerCase() + done.slice(1) + names.join('');

@@ -67,7 +67,7 @@ export function deliveryRoutes(app: Router, context: ApiContext): void {
   );
 }
 
-/** Tried once, beside the outbox: it neither waits behind what is late nor is sent again. */
+/** Sent once, bypassing the outbox: it neither queues nor is retried. */
 async function sendTest(
   { database, secretBox, clock }: ApiContext,
   stored: StoredChannel,

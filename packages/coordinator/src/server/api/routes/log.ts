@@ -118,7 +118,7 @@ function contentRoutes(app: Router, { database }: ApiContext): void {
   );
 }
 
-/** What is logged and not stored any more is a batch whose time was over. */
+/** A document that is logged but no longer stored is an expired batch. */
 async function missing(db: Queryable, digest: string): Promise<TrustMonitorError> {
   const isLogged = (await selectLogIndexes(db, [digest])).size > 0;
   if (!isLogged) return new TrustMonitorError('not_found', 'no such document is logged');

@@ -217,7 +217,7 @@ function patchRoute(app: App, context: ApiContext): void {
     '/v1/monitors/:id',
     {
       config: WRITE,
-      // What is left when the patch is applied is held against the schema, so that faults are named there.
+      // The patched result is validated instead, so that errors point into it.
       validatorCompiler: ({ schema, httpPart }) =>
         httpPart === 'body' ? anyPatch : validatorOf(schema as TSchema, httpPart),
       schema: {

@@ -1,4 +1,4 @@
-/** What fails in the monitoring itself, and what did. */
+/** Current and past problems of the monitoring itself. */
 import { NoticeResource, PageOf, PageQuery, Strict } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import {

@@ -1,4 +1,4 @@
-/** Where jobs report in. Public: the address itself says that the caller may. */
+/** Heartbeat pings. No token is needed: the URL is the credential. */
 import { Strict, TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
@@ -35,7 +35,7 @@ interface Output {
 }
 
 export function pingRoutes(app: FastifyInstance, context: ApiContext): void {
-  // Before the body is read: who does not know the address sends nothing.
+  // Check the URL's secret before reading the body.
   app.addHook<{ Params: Static<typeof Path> }>('onRequest', ({ params }, _reply, done) => {
     done(context.pings.isRight(params.monitor, params.secret) ? undefined : unknownAddress());
   });

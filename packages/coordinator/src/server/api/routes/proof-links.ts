@@ -131,7 +131,7 @@ async function sendPage(reply: FastifyReply): Promise<FastifyReply> {
   return (
     reply
       .type('text/html; charset=utf-8')
-      // What may run in it, the page says itself.
+      // The page declares its own script policy.
       .header('content-security-policy', "frame-ancestors 'none'")
       .header('x-content-type-options', 'nosniff')
       .header('referrer-policy', 'no-referrer')

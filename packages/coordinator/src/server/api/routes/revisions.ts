@@ -1,4 +1,4 @@
-/** What a monitor was: every edit is a revision that stays. */
+/** A monitor's revisions: every edit is kept. */
 import {
   MonitorRevisionResource,
   PageOf,

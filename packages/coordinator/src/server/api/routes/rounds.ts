@@ -101,7 +101,7 @@ export function roundRoutes(app: Router, context: ApiContext): void {
   );
 }
 
-/** Rounds of a time that the network watched something in and that is dropped: gone, if there were any. */
+/** Distinguishes a round that may have expired from one that never existed. */
 async function absence(
   id: Uuid7,
   { database, settings, clock }: ApiContext,

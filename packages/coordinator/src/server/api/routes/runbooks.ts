@@ -1,4 +1,4 @@
-/** The runbooks of the system's own alerts, as they are written: there also when nothing else is. */
+/** Serves the built-in runbooks from files, so that they are available during an outage. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyInstance } from 'fastify';
 import { readFile } from 'node:fs/promises';

@@ -91,7 +91,7 @@ export function showProofLink(
   return { url: `${publicUrl.replace(/\/$/, '')}/proof/${incident}`, by, at: at.toISOString() };
 }
 
-/** A target that is odd is so in every round. */
+/** Deduplicated: a warning usually repeats in every round. */
 function eachOnce(stored: readonly StoredWarnings[]): (Warning & { region: string })[] {
   const found = new Map<string, Warning & { region: string }>();
   for (const { region, warnings } of stored) {

@@ -112,7 +112,7 @@ export function anomaliesOf({ definition, openAnomalies }: StoredMonitor): Anoma
   }));
 }
 
-/** An anomaly says nothing about what is worse than it anyway. */
+/** A worse state takes precedence over an anomaly. */
 function shownState(stored: StoredMonitor): MonitorResource['shown'] {
   const { verdict } = stored;
   return verdict === 'up' && anomaliesOf(stored).length > 0

@@ -10,7 +10,7 @@ export function verifyPageRoutes(app: FastifyInstance): void {
     async (_request, reply) =>
       reply
         .type('text/html; charset=utf-8')
-        // What may run in it, the page says itself: the policy goes with it into a saved file.
+        // The page declares its own script policy, which then also applies to a saved copy.
         .header('content-security-policy', "frame-ancestors 'none'")
         .header('x-content-type-options', 'nosniff')
         .header('referrer-policy', 'no-referrer')

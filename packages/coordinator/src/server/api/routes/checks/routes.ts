@@ -137,7 +137,7 @@ class Running {
     this.#limits = limits;
   }
 
-  /** Returns how to leave. Throws `rate.limited`. */
+  /** Returns a function that frees the slot. Throws `rate.limited`. */
   enter(token: string): () => void {
     const mine = this.#byToken.get(token) ?? 0;
     const limits = this.#limits;

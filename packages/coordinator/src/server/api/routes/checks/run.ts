@@ -160,7 +160,7 @@ export class CheckRun {
     if (!asked.some((member) => member.region === region)) return;
     if (this.#votes.has(region) || this.#heard.has(`${agent}/${attempt}`)) return;
     this.#heard.add(`${agent}/${attempt}`);
-    // As in rounds: who has the time wrong cannot say when something was so.
+    // As in rounds, a result with a skewed clock does not count.
     const clocks = [result.startedAt, batch.sealedAt].map(parseTimestamp);
     const fresh = clocks.every((at) => isFresh(at, this.#startedAt, arrivedAtMs));
     const vote = !result.final ? null : fresh ? result.outcome : 'abstain';

@@ -1,4 +1,4 @@
-/** The built console: pages that are always asked for again, and assets whose names change with them. */
+/** The built console: uncached pages, and assets with content-hashed names. */
 import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';

@@ -1,6 +1,6 @@
 /**
- * What happened, from the table of events to those who listen at this replica. One reader for all
- * of them, and only while there are any: every replica sees what any coordinator committed.
+ * Streams the event table to this replica's listeners. One shared reader runs while there are any,
+ * and sees the commits of all coordinators.
  */
 import type { LiveEvent } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';

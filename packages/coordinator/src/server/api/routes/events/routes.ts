@@ -62,7 +62,7 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
       }
       const stream = new OutStream();
       streams.add(stream);
-      // Before anything else: what fails below, or falls behind while it catches up, gives up its place.
+      // Register this first, so that the slot is freed even if the code below fails.
       stream.onClose(() => streams.delete(stream));
       stream.endWith(permission, ({ message }) => sseEvent('stream.ended', { reason: message }));
       const lastId = headers['last-event-id'] ?? '';
@@ -131,7 +131,7 @@ async function follow(
     // A slow reader must not skip what has expired meanwhile: it gets `stream.reset` when it is back.
     if (next < to && !(await feed.keeps(next - 1))) stream.end();
   }
-  // Closed while it caught up: nothing would ever end what begins here.
+  // Closed while catching up: a listener added now would leak.
   if (!stream.isOpen) return;
   const stopListening = feed.listen(next, (events) => events.every(write));
   const beat = setInterval(() => stream.write(': still here\n\n'), HEARTBEAT_MS);

@@ -1,4 +1,4 @@
-/** A plan as it was sent -> what can be applied, or the faults of all of it together. */
+/** Validates a plan, and reports all its errors together. */
 import {
   TrustMonitorError,
   completeRouting,
@@ -82,7 +82,7 @@ export async function preparePlan(
     monitors.push(...prepared);
     checked += part.length;
     onChecked(checked);
-    // Rounds of this process come in between.
+    // Yield, so that rounds keep running.
     await nextTurn();
   }
   const sloIds = new Set<string>();

@@ -1,4 +1,4 @@
-/** How far an apply is, line by line, while it goes on. */
+/** Streams the progress of an apply as NDJSON. */
 import type { ApplyEvent, PlanResult } from '@trustmonitor/protocol';
 import { partsOf } from '../../../../monitors/apply.ts';
 import type { ApiContext } from '../../context.ts';

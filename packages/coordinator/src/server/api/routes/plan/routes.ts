@@ -167,7 +167,7 @@ async function writeSlos(
   return applySlos(tx, plan, actor);
 }
 
-/** In order of their ids, so that two who apply wait for each other and not both. */
+/** In id order, so that concurrent applies cannot deadlock. */
 async function applyChannels(
   tx: Queryable,
   channels: readonly ChannelInput[],

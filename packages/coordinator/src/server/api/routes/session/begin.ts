@@ -1,4 +1,4 @@
-/** The beginning of a session, whatever it is begun with. */
+/** Starts a session, for any sign-in method. */
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { insertAudit } from '../../../../store/audit.ts';
 import type { Queryable } from '../../../../store/database.ts';

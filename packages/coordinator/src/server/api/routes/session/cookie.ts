@@ -1,4 +1,4 @@
-/** The cookies of a browser, unreadable to scripts: what it is known by, and a sign-in on its way. */
+/** HttpOnly cookies for the session, and for a sign-in in progress. */
 import type { FastifyRequest } from 'fastify';
 
 /**
@@ -33,7 +33,7 @@ export function pendingOf(request: Headers, isSecure: boolean): string | null {
   return cookieOf(request, nameOf(SIGN_IN, isSecure), SEALED);
 }
 
-/** `Lax`: the provider sends the browser back here, which is another site's doing. */
+/** `Lax`, because the provider's redirect back is a cross-site navigation. */
 export function pendingCookie(sealed: string, seconds: number, isSecure: boolean): string {
   const secure = isSecure ? '; Secure' : '';
   return `${nameOf(SIGN_IN, isSecure)}=${sealed}; Path=/; Max-Age=${seconds}; HttpOnly; SameSite=Lax${secure}`;

@@ -21,7 +21,7 @@ import { VISITED, formOf, homeOf, sendForm, type PagePath } from './visit.ts';
 const nextOf = (path: string): string =>
   /^(?:incidents\/)?[\w-]+(?:\.html)?$/.test(path) ? path : '';
 
-/** False if the visitor was sent the way in instead. `path` is what was asked for, within the page. */
+/** False if the visitor was sent to sign in instead. `path` is relative to the page. */
 export async function admit(
   reply: FastifyReply,
   stored: StoredPage,

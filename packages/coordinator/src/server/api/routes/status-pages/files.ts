@@ -64,7 +64,7 @@ function send(
   return reply.type(type).send(content);
 }
 
-/** What every answer says. */
+/** The security headers of every response. */
 function secured(reply: FastifyReply, policy: string | null): FastifyReply {
   reply.header('x-content-type-options', 'nosniff').header('referrer-policy', 'no-referrer');
   return policy === null ? reply : reply.header('content-security-policy', policy);
