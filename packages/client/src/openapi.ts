@@ -43,7 +43,7 @@ export interface paths {
         };
         /**
          * The public root file that verifiers pin
-         * @description Get it from the operator by a second way before you trust it.
+         * @description Confirm it with the operator through a separate channel before you trust it.
          */
         get: operations["getKeysRoot"];
         put?: never;
@@ -242,7 +242,7 @@ export interface paths {
         put?: never;
         /**
          * Pause, resume, label, silence or delete all monitors that a selector names
-         * @description All or none. Asks for `monitors:write`, or for `incidents:write` to silence; a dry run for neither.
+         * @description Atomic. Needs `monitors:write`, or `incidents:write` to silence; a dry run needs neither.
          */
         post: operations["changeMonitors"];
         delete?: never;
@@ -282,7 +282,7 @@ export interface paths {
         put?: never;
         /**
          * Write these monitors and channels, all or none
-         * @description Many monitors are sent as lines (application/x-ndjson): first the plan without `monitors`, then a monitor a line. With `Accept: application/x-ndjson` the answer tells how far it is: `apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.
+         * @description Many monitors are sent as lines (application/x-ndjson): first the plan without `monitors`, then a monitor a line. With `Accept: application/x-ndjson` the response streams progress: `apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.
          */
         post: operations["apply"];
         delete?: never;
@@ -366,7 +366,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Whether a monitor is asked when it should be: lateness and missed rounds */
+        /** Show the punctuality of a monitor: lateness and missed rounds */
         get: operations["getMonitorSchedule"];
         put?: never;
         post?: never;
@@ -469,7 +469,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What is usual for a monitor, as each region sees it, and what is not */
+        /** Show the baselines and anomalies of a monitor, by region */
         get: operations["getMonitorBaseline"];
         put?: never;
         post?: never;
@@ -575,7 +575,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Acknowledge an incident; who was first stays. Once it is worse than it was then, it can be acknowledged again */
+        /** Acknowledge an incident; the first acknowledgement wins. If it gets worse, it can be acknowledged again */
         post: operations["ackIncident"];
         delete?: never;
         options?: never;
@@ -592,7 +592,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Add a note to an incident, for those who are signed in or for the public */
+        /** Add an internal note or a public update to an incident */
         post: operations["createIncidentNote"];
         delete?: never;
         options?: never;
@@ -609,7 +609,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Resolve an incident by hand; the reason becomes part of the signed record. A monitor that still fails opens another */
+        /** Resolve an incident manually; the reason becomes part of the signed record. A monitor that still fails opens another */
         post: operations["resolveIncident"];
         delete?: never;
         options?: never;
@@ -628,7 +628,7 @@ export interface paths {
         /** Share the proof of an incident: anyone who has the link sees its evidence, verified */
         put: operations["replaceIncidentProofLink"];
         post?: never;
-        /** Stop sharing the proof of an incident: its link leads nowhere from now on */
+        /** Stop sharing the proof of an incident, and disable its link */
         delete: operations["deleteIncidentProofLink"];
         options?: never;
         head?: never;
@@ -645,7 +645,7 @@ export interface paths {
         /** Windows of maintenance, by id */
         get: operations["listMaintenance"];
         put?: never;
-        /** Plan a window of maintenance; what of it comes within a day is announced at once */
+        /** Schedule a maintenance window; occurrences within a day are announced at once */
         post: operations["createMaintenance"];
         delete?: never;
         options?: never;
@@ -660,12 +660,12 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A window of maintenance, with what of it was announced */
+        /** Show a maintenance window and its announced occurrences */
         get: operations["getMaintenance"];
-        /** Change a window: what has begun stays as it was announced */
+        /** Change a maintenance window; an occurrence that has started stays as announced */
         put: operations["replaceMaintenance"];
         post?: never;
-        /** Remove a window: what runs ends now, what was announced is cancelled */
+        /** Delete a window: ends its running occurrence and cancels announced ones */
         delete: operations["deleteMaintenance"];
         options?: never;
         head?: never;
@@ -681,7 +681,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** End what runs of a window now, or cancel one that comes only once */
+        /** End the running occurrence of a window, or cancel a one-off window */
         post: operations["endMaintenance"];
         delete?: never;
         options?: never;
@@ -752,7 +752,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Send a test message now; the answer says whether the receiver took it */
+        /** Send a test notification and return the outcome */
         post: operations["testChannel"];
         delete?: never;
         options?: never;
@@ -767,7 +767,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What the channel was sent, newest first */
+        /** List the deliveries of a channel, newest first */
         get: operations["listChannelDeliveries"];
         put?: never;
         post?: never;
@@ -809,7 +809,7 @@ export interface paths {
         /** List deployments, most recently recorded first */
         get: operations["listDeployments"];
         put?: never;
-        /** Tell of a deployment; it is never changed afterwards */
+        /** Record a deployment; it cannot be changed afterwards */
         post: operations["createDeployment"];
         delete?: never;
         options?: never;
@@ -841,7 +841,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** DORA metrics of a service, each with its definition and what it rests on */
+        /** Show the DORA metrics of a service, with their definitions and inputs */
         get: operations["getDora"];
         put?: never;
         post?: never;
@@ -927,10 +927,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Silences, newest first; also those that are over */
+        /** List silences, newest first, including ended ones */
         get: operations["listSilences"];
         put?: never;
-        /** Silence matching monitors; refused where none matches, with those that are close */
+        /** Silence matching monitors; if none matches, the error suggests similar ones */
         post: operations["createSilence"];
         delete?: never;
         options?: never;
@@ -964,10 +964,10 @@ export interface paths {
             cookie?: never;
         };
         get?: never;
-        /** Say where a region is; only maps go by it */
+        /** Set the location of a region on maps */
         put: operations["replaceRegionLocation"];
         post?: never;
-        /** Forget it: the region is where its name says, if it says so */
+        /** Reset the location of a region to the one that its name implies */
         delete: operations["deleteRegionLocation"];
         options?: never;
         head?: never;
@@ -983,12 +983,12 @@ export interface paths {
         };
         get?: never;
         /**
-         * Take a region out of the rounds for planned work
+         * Drain a region for planned work
          * @description It stays a member of every round and abstains, so that k stays. Refused where a monitor could not be judged without it, unless it is forced.
          */
         put: operations["replaceRegionDrain"];
         post?: never;
-        /** Put a region into the rounds again, at once */
+        /** Undrain a region */
         delete: operations["deleteRegionDrain"];
         options?: never;
         head?: never;
@@ -1004,12 +1004,12 @@ export interface paths {
         };
         get?: never;
         /**
-         * Tell an agent to take no jobs, for planned work
-         * @description It learns that with its next heartbeat, and says so with the one after: `confirmed`. Refused where no other agent of its region is alive, unless it is forced.
+         * Drain an agent for planned work
+         * @description The agent learns of it with its next keepalive, and sets `confirmed` with the one after. Refused where no other agent of its region is alive, unless it is forced.
          */
         put: operations["replaceAgentDrain"];
         post?: never;
-        /** Tell an agent to take jobs again */
+        /** Undrain an agent */
         delete: operations["deleteAgentDrain"];
         options?: never;
         head?: never;
@@ -1091,7 +1091,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Parts of the monitoring itself that fail, or did; newest first */
+        /** List current and past problems of the monitoring itself, newest first */
         get: operations["listNotices"];
         put?: never;
         post?: never;
@@ -1112,7 +1112,7 @@ export interface paths {
         put?: never;
         /**
          * Let one agent join a region
-         * @description The token is good once, for an hour at most, and is shown this once.
+         * @description The token can be used once, within an hour at most, and is shown only in this response.
          */
         post: operations["createJoinToken"];
         delete?: never;
@@ -1167,7 +1167,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Revoke an agent: from now on nothing that it signs counts */
+        /** Revoke an agent; its results are rejected from now on */
         post: operations["revokeAgent"];
         delete?: never;
         options?: never;
@@ -1216,7 +1216,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What the job of a heartbeat monitor reported: its last 100 pings, the newest first */
+        /** List the last 100 pings of a heartbeat monitor, newest first */
         get: operations["getMonitorPings"];
         put?: never;
         post?: never;
@@ -1233,10 +1233,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A job reports that it is well */
+        /** A job reports success */
         get: operations["getPing"];
         put?: never;
-        /** A job reports that it is well */
+        /** A job reports success */
         post: operations["ping"];
         delete?: never;
         options?: never;
@@ -1305,10 +1305,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Tokens, newest first; also those that were revoked */
+        /** List tokens, newest first, including revoked ones */
         get: operations["listTokens"];
         put?: never;
-        /** Make a token; the answer is the only place where it is shown */
+        /** Create a token; it is shown only in this response */
         post: operations["createToken"];
         delete?: never;
         options?: never;
@@ -1341,7 +1341,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** How people can sign in to the console, beside a token */
+        /** List the console's sign-in methods other than a token */
         get: operations["getSessionWays"];
         put?: never;
         post?: never;
@@ -1358,10 +1358,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Who asks, and what they may do */
+        /** Show the caller and their permissions */
         get: operations["getSession"];
         put?: never;
-        /** Sign in: sets the cookie that stands for the token */
+        /** Sign in: exchange a token for a session cookie */
         post: operations["signIn"];
         /** Sign out */
         delete: operations["signOut"];
@@ -1379,7 +1379,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Make a code that a browser can sign in with once, as the token that asks */
+        /** Create a one-time sign-in code with the permissions of the calling token */
         post: operations["createSessionCode"];
         delete?: never;
         options?: never;
@@ -1411,7 +1411,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Bans of addresses and tokens, newest first; also those that are over */
+        /** List bans of addresses and tokens, newest first, including expired ones */
         get: operations["listBans"];
         put?: never;
         post?: never;
@@ -1627,7 +1627,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** How the machinery is: broker, database, key ring, log, outbox */
+        /** Show system status: broker, database, key ring, log, outbox */
         get: operations["getSystem"];
         put?: never;
         post?: never;
@@ -2342,7 +2342,7 @@ export interface components {
             assertions?: (string | components["schemas"]["Assertion"])[];
             regions?: string[];
             quorum?: string | number;
-            /** @description A monitor whose stored secrets the references in the check stand for. Asks for `monitors:write` too. */
+            /** @description A monitor whose stored secrets the check refers to. Asks for `monitors:write` too. */
             secretsOf?: string;
         };
         CheckpointResource: {
@@ -2950,7 +2950,7 @@ export interface components {
         IncidentNoteInput: {
             note: string;
             /**
-             * @description Whether anybody may read it: the public status pages that show the monitor then show the note, without the name of who wrote it. A note cannot be changed or taken back.
+             * @description Whether it is public: the public status pages that show the monitor then show the note, without its author. A note cannot be edited or deleted.
              * @default false
              */
             public: boolean;
@@ -3226,7 +3226,7 @@ export interface components {
             tlogProof: string | null;
         };
         /**
-         * @description Whether its time is left out of the uptime figure; people are not notified either way.
+         * @description Whether its time is left out of the uptime figure; notifications are held either way.
          * @enum {unknown}
          */
         MaintenanceEffect: "excluded" | "counted";
@@ -3798,7 +3798,7 @@ export interface components {
             failedAssertions: components["schemas"]["FailedAssertion"][];
         };
         /**
-         * @description Name under which monitors are applied: of the repository that they stand in.
+         * @description The owner under which monitors are applied, usually their repository.
          * @example acme/shop
          */
         OwnerName: string;
@@ -3828,7 +3828,7 @@ export interface components {
         };
         PlanInput: {
             owner?: components["schemas"]["OwnerName"];
-            /** @description Delete what this owner has applied before and is not here. Needs `owner`. */
+            /** @description Delete what this owner applied earlier and is missing here. Needs `owner`. */
             prune?: boolean;
             /** @description Also write monitors that another owner has applied. */
             takeOver?: boolean;
@@ -4272,7 +4272,7 @@ export interface components {
             match: components["schemas"]["Selector"];
             /** @description Required with an empty `match`, which silences every monitor. */
             all?: boolean;
-            /** @description At once, where it is left out. */
+            /** @description Default: now. */
             from?: components["schemas"]["Timestamp"];
             until: components["schemas"]["Timestamp"];
             reason: string;
@@ -4511,7 +4511,7 @@ export interface components {
             names?: {
                 [key: string]: string;
             };
-            /** @description Whether `/status` names it where there are several pages; true unless said otherwise. Anybody can open it all the same. */
+            /** @description Whether `/status` names it where there are several pages; true by default. An unlisted page can still be opened. */
             listed?: boolean;
             /**
              * @description Requests for this host get the page and nothing else. Setting it needs `admin`.
@@ -4533,12 +4533,12 @@ export interface components {
                 /** @description Visitors can subscribe a webhook or Slack. */
                 webhooks?: boolean;
             };
-            /** @description Whether anybody may download the evidence bundles of incidents. A bundle holds the check as it was signed: its address, headers and assertions, but no secret. Without this nothing of a monitor's configuration is in any file of the page. */
+            /** @description Whether visitors may download the evidence bundles of incidents. A bundle holds the check as it was signed: its address, headers and assertions, but no secret. Without this nothing of a monitor's configuration is in any file of the page. */
             evidence?: boolean;
         };
         StatusPageFiles: {
             /**
-             * @description Where it will be: an address with a slash at its end.
+             * @description The URL it will be served at, with a trailing slash.
              * @example https://status.example/
              */
             base: string;
@@ -5066,7 +5066,7 @@ export interface components {
     parameters: never;
     requestBodies: never;
     headers: {
-        /** @description Names what was read: send it back as If-Match. */
+        /** @description The version that was read: send it back as If-Match. */
         ETag: string;
         /** @description Path of what was made. */
         Location: string;
@@ -5076,7 +5076,7 @@ export interface components {
         "Idempotency-Replayed": string;
         /** @description Requests that are allowed in the current window. */
         "RateLimit-Limit": number;
-        /** @description Requests that are left of them. */
+        /** @description Requests remaining in the current window. */
         "RateLimit-Remaining": number;
         /** @description Seconds until the next window. */
         "RateLimit-Reset": number;
@@ -5435,23 +5435,23 @@ export interface operations {
             query?: {
                 limit?: number;
                 cursor?: string;
-                /** @description Whether to count those of all pages. */
+                /** @description Whether to return the total count over all pages. */
                 total?: boolean;
                 group?: string;
-                /** @description `key=value`, several times for several labels that must all be there. */
+                /** @description `key=value`. Repeat to require several labels. */
                 label?: string[];
                 /** @description Part of the id, the name, the group or the target, in any case. */
                 q?: string;
-                /** @description One of these, several times for several. */
+                /** @description Repeat to match any of several. */
                 state?: ("up" | "degraded" | "partial" | "down" | "unknown" | "pending" | "paused")[];
                 verdict?: "up" | "degraded" | "partial" | "down" | "unknown";
                 enabled?: boolean;
                 /**
-                 * @description Name under which monitors are applied: of the repository that they stand in.
+                 * @description The owner under which monitors are applied, usually their repository.
                  * @example acme/shop
                  */
                 owner?: string;
-                /** @description What to sort by; `-` turns it round. `id`, if not given. */
+                /** @description The sort key; prefix `-` to reverse. Default: `id`. */
                 sort?: "id" | "-id" | "name" | "-name" | "state" | "-state" | "createdAt" | "-createdAt" | "updatedAt" | "-updatedAt";
             };
             header?: never;
@@ -5600,7 +5600,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -5894,7 +5894,7 @@ export interface operations {
             header?: {
                 /** @description An ETag, or `*`. */
                 "if-match"?: string;
-                /** @description `*`: only if there is none yet. */
+                /** @description `*`: only if it does not exist yet. */
                 "if-none-match"?: string;
             };
             path: {
@@ -6049,7 +6049,7 @@ export interface operations {
             header?: {
                 /** @description An ETag, or `*`. */
                 "if-match"?: string;
-                /** @description `*`: only if there is none yet. */
+                /** @description `*`: only if it does not exist yet. */
                 "if-none-match"?: string;
             };
             path: {
@@ -6078,7 +6078,7 @@ export interface operations {
             header?: {
                 /** @description An ETag, or `*`. */
                 "if-match"?: string;
-                /** @description `*`: only if there is none yet. */
+                /** @description `*`: only if it does not exist yet. */
                 "if-none-match"?: string;
             };
             path: {
@@ -6462,7 +6462,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -6515,7 +6515,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -6570,7 +6570,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -6593,7 +6593,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description What was changed; or, in lines, how far it is */
+            /** @description The changes; or, as NDJSON, the progress */
             200: {
                 headers: {
                     "Idempotency-Replayed": components["headers"]["Idempotency-Replayed"];
@@ -7025,22 +7025,22 @@ export interface operations {
         parameters: {
             query?: {
                 group?: string;
-                /** @description `key=value`, several times for several labels that must all be there. */
+                /** @description `key=value`. Repeat to require several labels. */
                 label?: string[];
                 /** @description Part of the id, the name, the group or the target, in any case. */
                 q?: string;
-                /** @description One of these, several times for several. */
+                /** @description Repeat to match any of several. */
                 state?: ("up" | "degraded" | "partial" | "down" | "unknown" | "pending" | "paused")[];
                 verdict?: "up" | "degraded" | "partial" | "down" | "unknown";
                 enabled?: boolean;
                 /**
-                 * @description Name under which monitors are applied: of the repository that they stand in.
+                 * @description The owner under which monitors are applied, usually their repository.
                  * @example acme/shop
                  */
                 owner?: string;
-                /** @description The period begins with it; a day before its end, if not given. */
+                /** @description Start of the period. Default: a day before its end. */
                 from?: string;
-                /** @description The period ends before it; now, if not given. */
+                /** @description End of the period, exclusive. Default: now. */
                 to?: string;
             };
             header?: never;
@@ -7382,9 +7382,9 @@ export interface operations {
     getMonitorReport: {
         parameters: {
             query: {
-                /** @description The period begins with this time. */
+                /** @description Start of the period. */
                 from: string;
-                /** @description The period ends before this time, which is past. */
+                /** @description End of the period, exclusive. It must be in the past. */
                 to: string;
                 format?: "json" | "pdf";
             };
@@ -7574,13 +7574,13 @@ export interface operations {
                 /** @description Opened before this time. */
                 to?: string;
                 group?: string;
-                /** @description `key=value`, several times for several labels that must all be there. */
+                /** @description `key=value`. Repeat to require several labels. */
                 label?: string[];
                 /** @description Part of the monitor's id or name, the target or the reason, in any case. */
                 q?: string;
                 /** @description Newest first, if not given. */
                 sort?: "-openedAt" | "openedAt";
-                /** @description Whether to count those of all pages. */
+                /** @description Whether to return the total count over all pages. */
                 total?: boolean;
             };
             header?: never;
@@ -7780,7 +7780,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path: {
@@ -7829,7 +7829,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path: {
@@ -7878,7 +7878,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path: {
@@ -8073,7 +8073,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -8312,7 +8312,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path: {
@@ -8421,7 +8421,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -8505,7 +8505,7 @@ export interface operations {
             header?: {
                 /** @description An ETag, or `*`. */
                 "if-match"?: string;
-                /** @description `*`: only if there is none yet. */
+                /** @description `*`: only if it does not exist yet. */
                 "if-none-match"?: string;
             };
             path: {
@@ -8555,7 +8555,7 @@ export interface operations {
             header?: {
                 /** @description An ETag, or `*`. */
                 "if-match"?: string;
-                /** @description `*`: only if there is none yet. */
+                /** @description `*`: only if it does not exist yet. */
                 "if-none-match"?: string;
             };
             path: {
@@ -8611,7 +8611,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path: {
@@ -8877,7 +8877,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -8967,11 +8967,11 @@ export interface operations {
             query: {
                 /** @example checkout */
                 service: string;
-                /** @description The period begins with it; 30 days before its end, if not given. */
+                /** @description Start of the period. Default: 30 days before its end. */
                 from?: string;
-                /** @description The period ends before it; now, if not given. */
+                /** @description End of the period, exclusive. Default: now. */
                 to?: string;
-                /** @description How long after a deployment an incident counts as its own: `1h`, if not given. */
+                /** @description How long after a deployment an incident is attributed to it. Default: `1h`. */
                 window?: string;
             };
             header?: never;
@@ -9054,7 +9054,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -9438,7 +9438,7 @@ export interface operations {
             header?: {
                 /** @description An ETag, or `*`. */
                 "if-match"?: string;
-                /** @description `*`: only if there is none yet. */
+                /** @description `*`: only if it does not exist yet. */
                 "if-none-match"?: string;
             };
             path?: never;
@@ -9528,7 +9528,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -10120,7 +10120,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -10280,7 +10280,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path: {
@@ -10315,7 +10315,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -10659,7 +10659,7 @@ export interface operations {
             path: {
                 monitor: string;
                 secret: string;
-                /** @description `$?` of the job: 0 is well, anything else is a failure. */
+                /** @description The job's exit code: 0 is success, anything else is a failure. */
                 exitCode: number;
             };
             cookie?: never;
@@ -10696,7 +10696,7 @@ export interface operations {
             path: {
                 monitor: string;
                 secret: string;
-                /** @description `$?` of the job: 0 is well, anything else is a failure. */
+                /** @description The job's exit code: 0 is success, anything else is a failure. */
                 exitCode: number;
             };
             cookie?: never;
@@ -10782,7 +10782,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -11237,7 +11237,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -11352,7 +11352,7 @@ export interface operations {
             query?: {
                 limit?: number;
                 cursor?: string;
-                /** @description Its own objective, and those that it is one of. */
+                /** @description Only SLOs that cover this monitor. */
                 monitor?: components["schemas"]["Slug"];
             };
             header?: never;
@@ -11457,7 +11457,7 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
-                /** @description The same key with the same request: carried out once, answered the same. */
+                /** @description A request repeated with the same key runs once and gets the same response. */
                 "idempotency-key"?: string;
             };
             path?: never;
@@ -11871,7 +11871,7 @@ export interface operations {
             header?: {
                 /** @description An ETag, or `*`. */
                 "if-match"?: string;
-                /** @description `*`: only if there is none yet. */
+                /** @description `*`: only if it does not exist yet. */
                 "if-none-match"?: string;
             };
             path: {
@@ -11931,7 +11931,7 @@ export interface operations {
             header?: {
                 /** @description An ETag, or `*`. */
                 "if-match"?: string;
-                /** @description `*`: only if there is none yet. */
+                /** @description `*`: only if it does not exist yet. */
                 "if-none-match"?: string;
             };
             path: {
@@ -11958,7 +11958,7 @@ export interface operations {
         parameters: {
             query: {
                 /**
-                 * @description Where it will be: an address with a slash at its end.
+                 * @description The URL it will be served at, with a trailing slash.
                  * @example https://status.example/
                  */
                 base: string;

@@ -78,7 +78,7 @@ export class SloWatch implements Duty {
         await replaceBurns(tx, burns);
         return notifyOfBurns(tx, changes, { nowMs, apiUrl });
       });
-      if (notified > 0) log.info({ told: notified }, 'alerts of error budgets');
+      if (notified > 0) log.info({ notified }, 'alerts of error budgets');
     }
     this.#lookedMs = settledMs(nowMs);
   }

@@ -222,9 +222,9 @@ function isClientRefused(error: unknown, library: Library): boolean {
 
 /** Without the answers themselves: tokens could be in them. */
 function reasonOf(error: unknown): Readonly<Record<string, unknown>> {
-  const { message, code, error: extraClaims, error_description: words, cause } = error as ErrorLike;
+  const { message, code, error: oauthError, error_description: words, cause } = error as ErrorLike;
   const because = cause instanceof Error ? cause.message : undefined;
-  return { reason: message, code, told: extraClaims, words, because };
+  return { reason: message, code, oauthError, words, because };
 }
 
 interface ErrorLike {
