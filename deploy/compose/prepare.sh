@@ -24,7 +24,7 @@ mkdir "$state/coordinator" "$state/nats"
 offline=$state/offline
 cp "$offline/root.json" "$offline/keyring.json" "$offline/broker/ca.pem" "$state/coordinator/"
 for name in keys/coordinator-report.key keys/log.key keys/push.key keys/enrolment.key \
-  keys/coordinator.nk keys/nats-account.nk admin.token secret.key; do
+  keys/coordinator.nk keys/nats-account.nk keys/nats-operator.nk keys/nats-system.nk admin.token secret.key; do
   cp "$offline/$name" "$state/coordinator/"
 done
 cp "$offline/broker/ca.pem" "$offline/broker/server.pem" "$state/nats/"
@@ -35,7 +35,7 @@ cp "$offline/broker/ca.pem" "$state/"
 touch "$state/prometheus.token"
 chmod 644 "$state/ca.pem" "$state/prometheus.token"
 
-# The servers run as 10001; coordinators as whoever owns their keys.
+# The servers run as 10001; coordinators as the owner of their keys.
 user=$(id -u):$(id -g)
 if [ "$(id -u)" = 0 ]; then
   user=10001:10001

@@ -104,7 +104,7 @@ if [ "$role" = agent ]; then
   [ -n "$root" ] || sysctl -q -p "$ping" || echo 'install.sh: icmp checks need a restart of this machine' >&2
 fi
 
-# The coordinator's keys; never the root's, nor the broker's operator: those stay offline.
+# The coordinator's keys; never the root's, which stays offline.
 secrets=$root/etc/trustmonitor/secrets
 if [ "$role" = coordinator ]; then
   install -d -m 700 "$secrets"
@@ -115,6 +115,10 @@ if [ "$role" = coordinator ]; then
     for name in keys/coordinator-report.key keys/log.key keys/push.key keys/enrolment.key \
       keys/coordinator.nk keys/nats-account.nk admin.token secret.key; do
       [ -e "$secrets/${name#keys/}" ] || install -m 600 "$keys/$name" "$secrets/${name#keys/}"
+    done
+    # Optional: with them the coordinator disconnects revoked agents from the broker.
+    for name in nats-operator.nk nats-system.nk; do
+      [ -e "$secrets/$name" ] || [ ! -e "$keys/keys/$name" ] || install -m 600 "$keys/keys/$name" "$secrets/$name"
     done
   fi
 fi

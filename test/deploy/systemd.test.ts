@@ -80,7 +80,7 @@ test('an agent may send echo requests, with no capability', () => {
   expect(lines('agent', 'AmbientCapabilities')).toEqual([]);
 });
 
-test('settings and keys that are there stay; the root and the operator are not among them', () => {
+test('settings and keys that are there stay; the root is not among them', () => {
   const settings = at('etc/trustmonitor/agent.env');
   writeFileSync(settings, 'TM_REGION=eu\n');
   install('agent', 'third');
@@ -108,6 +108,7 @@ test('both start with the settings that they are given', () => {
     Object.entries(coordinator).map(([name, value]) => [name, there(value)]),
   );
   const config = readConfig(environment);
+  expect(config.natsRevocationSeeds?.operator).toMatch(/^SO/);
   for (const file of [config.reportKeyFile, config.rootFile, config.secretKeyFile]) {
     expect(existsSync(file)).toBe(true);
   }

@@ -30,7 +30,8 @@ coordinator:
   # Where agents that join are told to find the broker; natsUrl when it is empty.
   natsAdvertise: ''
   # With the files of the key ceremony under their names: root.json, keyring.json, coordinator-report.key,
-  # log.key, push.key, enrolment.key, coordinator.nk, nats-account.nk, admin.token, secret.key.
+  # log.key, push.key, enrolment.key, coordinator.nk, nats-account.nk, admin.token, secret.key;
+  # to disconnect revoked agents also nats-operator.nk and nats-system.nk.
   keysSecret: trustmonitor-keys
   # With the database's whole URL. The names are those that CloudNativePG makes for a cluster of this name.
   database:

@@ -5,6 +5,7 @@ import {
   jwtAuthenticator,
   nkeyAuthenticator,
   type Authenticator,
+  type ConnectionOptions,
   type Msg,
   type NatsConnection,
   type Subscription,
@@ -52,7 +53,7 @@ export interface Bus {
   /** This client's address, as the broker sees it. */
   readonly address: string | null;
   /** Sends at most once. Returns false, and sends nothing, while the broker is away. */
-  publish(subject: string, data: Uint8Array): boolean;
+  publish(subject: string, data: Uint8Array, replyTo?: string): boolean;
   /** Rejects with `nats.unavailable` when no answer came in time. */
   request(subject: string, data: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
   /** Calls `handle` for each message. The subscription outlives reconnections. */
@@ -145,8 +146,8 @@ class Refusals {
   }
 }
 
-function open(options: BusOptions): Promise<NatsConnection> {
-  return connect({
+async function open(options: BusOptions): Promise<NatsConnection> {
+  const connection = await connect({
     servers: options.url.split(','),
     timeout: CONNECT_LIMIT_MS,
     name: options.client,
@@ -154,14 +155,18 @@ function open(options: BusOptions): Promise<NatsConnection> {
     maxReconnectAttempts: -1,
     reconnectTimeWait: RECONNECT_WAIT_MS,
     reconnectJitter: 500,
-    // An authorisation that fails now may hold after the broker has reloaded its users.
-    ignoreAuthErrorAbort: true,
+    // Else a refused client goes round the servers that a cluster advertises, without a pause or an end.
+    ignoreAuthErrorAbort: false,
     pingInterval: PING_INTERVAL_MS,
     maxPingOut: 2,
     // The client reads no scheme: without this it would follow whoever says that there is no TLS.
     ...(/(^|,)\s*tls:/.test(options.url) ? { tls: tlsOptionsFor(options.url) } : {}),
     ...(options.seed === null ? {} : { authenticator: authenticatorOf(options, options.seed) }),
   });
+  // From now on it retries: an authorisation that fails may hold after a reload or a new credential.
+  (connection as NatsConnection & { options: ConnectionOptions }).options.ignoreAuthErrorAbort =
+    true;
+  return connection;
 }
 
 function authenticatorOf({ credential }: BusOptions, seed: string): Authenticator {
@@ -191,10 +196,10 @@ function wrap(
     get address() {
       return connection.info?.client_ip ?? null;
     },
-    publish(subject, data) {
+    publish(subject, data, replyTo) {
       // The client would buffer, and deliver jobs and receipts long after they made sense.
       if (!connected || connection.isClosed()) return false;
-      connection.publish(subject, data);
+      connection.publish(subject, data, replyTo === undefined ? undefined : { reply: replyTo });
       return true;
     },
     async request(subject, data, timeoutMs) {

@@ -6,6 +6,12 @@ export {
   type BusStatus,
   type Delivery,
 } from './connection.ts';
+export {
+  CONNECTION_LIST_SUBJECT,
+  connectionLister,
+  type BrokerConnection,
+} from './connection-list.ts';
+export { LEAF_REVOCATIONS, Revoker } from './revoker.ts';
 export { createNkeySeed, publicNkey, signWithNkey, verifyWithNkey } from './nkeys.ts';
 export {
   accountOf,

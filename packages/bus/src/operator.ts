@@ -17,13 +17,13 @@ import {
 import { fromSeed, type KeyPair } from '@nats-io/nkeys';
 import { TrustMonitorError, type Permissions } from '@trustmonitor/protocol';
 
-/** NKey seeds, private: whoever has the account's may let anybody in. */
+/** NKey seeds, private: the account's can admit any client. */
 export interface BrokerSeeds {
   /** `SO...` */
   readonly operator: string;
   /** `SA...`: the network's account, in which all our clients are. */
   readonly account: string;
-  /** `SA...`: the account that a server reports on itself in; nobody is in it. */
+  /** `SA...`: the account that a server reports on itself in, and takes revocations in. */
   readonly system: string;
 }
 
@@ -71,6 +71,23 @@ export async function brokerTrustOf(seeds: BrokerSeeds, network: string): Promis
   };
 }
 
+/**
+ * The network's account with a revocation list: a server that has it disconnects and refuses each NKey whose
+ * credential was issued up to the given time. Throws `key.invalid`.
+ */
+export function accountRevoking(
+  seeds: BrokerSeeds,
+  network: string,
+  revokedUntilMs: ReadonlyMap<string, number>,
+): Promise<string> {
+  const revocations = Object.fromEntries(
+    [...revokedUntilMs].map(([nkey, untilMs]) => [nkey, Math.ceil(untilMs / 1_000)]),
+  );
+  const signer = pairOf(seeds.operator, 'O');
+  const account = pairOf(seeds.account, 'A');
+  return encodeAccount(network, account, { limits: UNLIMITED, revocations }, { signer });
+}
+
 /** What is bounded is bounded for each client, by its own allow-lists. */
 const UNLIMITED = {
   conn: -1,
@@ -83,7 +100,7 @@ const UNLIMITED = {
   wildcards: true,
 };
 
-/** A client's credential: good for whoever has the NKey's seed. Throws `key.invalid`. */
+/** A client's credential: valid together with the NKey's seed. Throws `key.invalid`. */
 export async function issueCredential(accountSeed: string, user: BrokerUser): Promise<string> {
   const { nkey, name, publish, subscribe, expiresAtMs } = user;
   const permissions = {
@@ -95,8 +112,8 @@ export async function issueCredential(accountSeed: string, user: BrokerUser): Pr
 }
 
 /**
- * A client's credential and seed as one file (`.creds`), as nats-servers read it. Private: whoever has it
- * is let in. Throws `key.invalid`.
+ * A client's credential and seed as one file (`.creds`), as nats-servers read it. Private: it is all
+ * that a client needs. Throws `key.invalid`.
  */
 export function credentialFile(credential: string, seed: string): Uint8Array {
   return fmtCreds(credential, pairOf(seed, 'U'));

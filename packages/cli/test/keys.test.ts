@@ -198,6 +198,8 @@ test('keys leaf makes a credential of its own for a leaf server, and names the a
   expect(nats.pub.allow).toContain('tm.v1.result.15.eu-2');
   expect(nats.pub.allow.filter((subject) => /[*>]/.test(subject))).toEqual([]);
 
+  expect((await stat(path('data', 'leaf-eu.system.creds'))).mode & 0o777).toBe(0o600);
+
   const wrong = await keys('leaf', '--region', 'eu', '--agent', 'eu.>');
   expect([wrong.code, wrong.stderr]).toEqual([2, expect.stringContaining('which is no name')]);
   await rm(path('data', 'keys', 'nats-account.nk'));

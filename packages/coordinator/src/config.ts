@@ -1,7 +1,8 @@
 /** The coordinator's settings, with their variables and defaults. */
 import type { TrustSettings } from './server/tls-settings.ts';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { SHARD_CHOICES, SHARD_COUNT, readAll } from '@trustmonitor/protocol';
+import { SHARD_CHOICES, SHARD_COUNT, decodeText, readAll } from '@trustmonitor/protocol';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
 import type { DeadManSettings } from './self-monitoring/dead-man.ts';
 import { readAuthorityUrls } from './evidence/timestamps/setting.ts';
@@ -40,6 +41,8 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly natsSeed: string | null;
   /** NKey seed of the network's account at the broker; null where the broker has a list of users. */
   readonly natsAccountSeed: string | null;
+  /** Seeds of the broker's operator and system account; without them revoked agents are not disconnected. */
+  readonly natsRevocationSeeds?: { readonly operator: string; readonly system: string } | null;
   /** The broker address given to joining agents. */
   readonly natsAdvertise: string;
   readonly network: string;
@@ -113,6 +116,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     natsUrl: () => required(env, 'TM_NATS_URL'),
     natsSeed: () => optionalFile(env, 'TM_NATS_SEED_FILE'),
     natsAccountSeed: () => optionalFile(env, 'TM_NATS_ACCOUNT_SEED_FILE'),
+    natsRevocationSeeds: () => revocationSeeds(env),
     natsAdvertise: () => given(env, 'TM_NATS_ADVERTISE') ?? required(env, 'TM_NATS_URL'),
     network: () => required(env, 'TM_NETWORK'),
     reportKeyFile: () => required(env, 'TM_REPORT_KEY_FILE'),
@@ -166,6 +170,21 @@ export function readConfig(env: Environment): CoordinatorConfig {
 function databaseUrl(env: Environment): string {
   const file = optionalFile(env, 'DATABASE_URL_FILE');
   return given(env, 'DATABASE_URL') ?? file ?? required(env, 'DATABASE_URL');
+}
+
+/** They lie beside the account's seed, as the key ceremony leaves them. */
+function revocationSeeds(env: Environment): { operator: string; system: string } | null {
+  const account = given(env, 'TM_NATS_ACCOUNT_SEED_FILE');
+  if (account === undefined) return null;
+  const [operator, system] = ['nats-operator.nk', 'nats-system.nk'].map((file) => {
+    try {
+      return decodeText(readFileSync(join(dirname(account), file))).trim();
+    } catch {
+      // Kept offline, or from this user: that is logged when an agent is revoked.
+      return '';
+    }
+  });
+  return operator && system ? { operator, system } : null;
 }
 
 /** Rollups are made of what is younger, and have to catch up after a pause: not below 3. */

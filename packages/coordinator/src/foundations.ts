@@ -1,7 +1,14 @@
 /** What must be there before anything runs: the schema, the keys, the broker, a name. */
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { connectBus, issueCredential, publicNkey, type Bus } from '@trustmonitor/bus';
+import {
+  CONNECTION_LIST_SUBJECT,
+  Revoker,
+  connectBus,
+  issueCredential,
+  publicNkey,
+  type Bus,
+} from '@trustmonitor/bus';
 import type { Signer } from '@trustmonitor/evidence';
 import { loadSigner } from '@trustmonitor/evidence/node';
 import { coordinatorPermissions } from '@trustmonitor/protocol';
@@ -10,6 +17,7 @@ import { ensureAdminToken } from './server/api/access/auth.ts';
 import type { Clock } from './runtime/clock.ts';
 import type { Closing } from './runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
+import { BrokerAccess } from './fleet/broker/access.ts';
 import { Credentials } from './fleet/enrolment/credentials.ts';
 import { Enrolment } from './fleet/enrolment/enrolment.ts';
 import { requireFreePort } from './server/listen.ts';
@@ -30,7 +38,7 @@ import { migrate } from './store/migrate.ts';
 
 /**
  * The coordinator's name at the broker, which owns its inbox. Sharing it and the key is safe:
- * coordinators send no requests, so there are no replies to mix up.
+ * each takes its replies at a random subject.
  */
 const CLIENT = 'coordinator';
 /** Shorter than a lease: a statement that hangs is given up and tried again. */
@@ -108,7 +116,8 @@ export async function layFoundations(
     accountSeed === null ? null : new Credentials({ accountSeed, keyRings, clock, log });
   const { bus, brokerLink } = await openBus(config, log);
   closing.add(() => bus.close());
-  const endings = watchEndings(config, { keyRings, reportKey, log }, closing);
+  const leaves = guardBroker(config, { bus, keyRings, database, clock, log }, closing);
+  const endings = watchEndings(config, { keyRings, reportKey, database, leaves, log }, closing);
 
   const leaseDatabase = await openLeaseDatabase(config);
   closing.add(() => leaseDatabase.close());
@@ -135,9 +144,23 @@ export async function layFoundations(
   };
 }
 
+/** Returns the leaf servers that the broker reports. One with a list of users is left alone. */
+function guardBroker(
+  { natsUrl, natsAccountSeed: account, natsRevocationSeeds: seeds, network }: CoordinatorConfig,
+  parts: Pick<Foundations, 'bus' | 'keyRings' | 'database'> & { clock: Clock; log: Logger },
+  closing: Closing,
+): EndingsParts['leaves'] {
+  if (account === null) return new Map();
+  const revoker = seeds ? new Revoker(natsUrl, { ...seeds, account }, network) : null;
+  const access = new BrokerAccess({ ...parts, client: CLIENT, revoker });
+  access.start();
+  closing.add(() => access.stop());
+  return access.connections.leaves;
+}
+
 function watchEndings(
   config: CoordinatorConfig,
-  parts: Pick<EndingsParts, 'keyRings' | 'reportKey' | 'log'>,
+  parts: Omit<EndingsParts, 'settings' | 'authoritiesFile'>,
   closing: Closing,
 ): Endings {
   const authoritiesFile = config.authoritiesFile ?? undefined;
@@ -191,10 +214,12 @@ async function ownCredential({
   natsAccountSeed,
 }: CoordinatorConfig): Promise<string | null> {
   if (natsAccountSeed === null || natsSeed === null) return null;
+  const { publish, subscribe } = coordinatorPermissions(CLIENT);
   return issueCredential(natsAccountSeed, {
     nkey: publicNkey(natsSeed),
     name: CLIENT,
-    ...coordinatorPermissions(CLIENT),
+    publish: [...publish, CONNECTION_LIST_SUBJECT],
+    subscribe,
     expiresAtMs: null,
   });
 }

@@ -36,6 +36,8 @@ test('the certificate of the API is read from the server, and keys from the key 
     keyRings: { ring: { ring: { expires } } } as never,
     reportKey: { state: () => ({ kid: 'k', endsAt: null, missing: [] }) },
     authoritiesFile: undefined,
+    leaves: new Map(),
+    database: { query: () => Promise.reject(new Error('away')) },
     log: pino({ level: 'silent' }),
   });
   await endings.look();

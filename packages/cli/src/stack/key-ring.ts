@@ -65,6 +65,15 @@ export async function ensureKeyRing(
   return { version: next.version, isNew: true };
 }
 
+export async function enrolledAmong(
+  paths: StackPaths,
+  keys: StackKeys,
+  members: readonly Member[],
+): Promise<Member[]> {
+  const ring = verifyKeyRings(await readEnvelopes(paths), keys.rootFile, nodeVerifier);
+  return members.filter(({ agent }) => ring.hasAgent(agent));
+}
+
 /** Carries over pending revocations and the enrolment delegation once the root vouches for the agents. */
 function vouchedAfter(before: KeyRing, next: KeyRing): KeyRing {
   const kids = new Set(next.keys.map(({ kid }) => kid));

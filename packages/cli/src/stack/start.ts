@@ -15,7 +15,7 @@ import { hasRunDemo, startDemoTarget, waitForDemoTarget } from './demo.ts';
 import { ensurePrivateFolder } from './files.ts';
 import { firstVerdict } from './first-verdict.ts';
 import { urlOf, type HttpAddress } from './http-address.ts';
-import { ensureKeyRing } from './key-ring.ts';
+import { enrolledAmong, ensureKeyRing } from './key-ring.ts';
 import { ensureKeys, type StackKeys } from './keys.ts';
 import { lockFolder } from './lock.ts';
 import { ensureMembers, type Member } from './members.ts';
@@ -56,8 +56,8 @@ export async function startStack(
 ): Promise<StartedStack> {
   const { signal } = runtime;
   await steps.run('data folder', (note) => openDataFolder(runtime, note));
-  const { keys, members } = await steps.run('keys', () => openKeys(runtime));
-  await steps.run('key ring', () => openKeyRing(keys, members, runtime));
+  const { keys, members: all } = await steps.run('keys', () => openKeys(runtime));
+  const members = await steps.run('key ring', () => openKeyRing(keys, all, runtime));
   const [natsUrl, databaseUrl] = await bothOf(
     steps.run('NATS', (note) => startNats(keys, options.http, runtime, note)),
     steps.run('PostgreSQL', (note) => startPostgres(runtime, note)),
@@ -106,14 +106,16 @@ async function openKeys({
   return { value: { keys, members }, said };
 }
 
+/** Returns the members that are not revoked: the broker would refuse the others. */
 async function openKeyRing(
   keys: StackKeys,
   members: readonly Member[],
   { paths }: Runtime,
-): Promise<Outcome<void>> {
+): Promise<Outcome<Member[]>> {
   const { version, isNew } = await ensureKeyRing(paths, keys, members, Date.now());
   const what = isNew ? 'signed by the root' : 'as before';
-  return done(`version ${version}, ${what}: one report key, ${members.length} agents`);
+  const value = await enrolledAmong(paths, keys, members);
+  return { value, said: `version ${version}, ${what}: one report key, ${value.length} agents` };
 }
 
 interface Processes {

@@ -1,7 +1,8 @@
 /**
- * Machines that were revoked or replaced. The broker accepts their credentials until these expire, so the
- * coordinator has to keep jobs and new credentials from them.
+ * Machines that were revoked or replaced. They get no jobs and no new credentials, also where the broker
+ * takes no revocations (broker/access.ts).
  */
+import type { BrokerConnection } from '@trustmonitor/bus';
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -12,7 +13,7 @@ import { selectEnrolledNkeys } from './enrolment/enrolment-table.ts';
 import type { KeyRings } from './keyrings.ts';
 
 /** Twice a credential's life: clocks differ, and a key ring can be signed before it is published. */
-const EXPOSED_MS = 2 * CREDENTIAL_MS;
+export const EXPOSED_MS = 2 * CREDENTIAL_MS;
 
 interface Parts {
   readonly keyRings: Pick<KeyRings, 'ring'>;
@@ -39,7 +40,7 @@ export class Revocations {
     this.#parts = parts;
   }
 
-  /** `unknown`: never enrolled, or the key ring has just changed; a later keepalive is told. */
+  /** `unknown`: never enrolled, or the key ring has just changed; a later keepalive gets the answer. */
   standingOf({ agent, credential }: Beat): 'enrolled' | 'revoked' | 'unknown' {
     const { ring } = this.#parts.keyRings;
     if (!ring.hasAgent(agent)) return this.#removedNow().agents.has(agent) ? 'revoked' : 'unknown';
@@ -48,8 +49,28 @@ export class Revocations {
       void this.#load(ring.version);
       return 'unknown';
     }
-    const nkey = this.#joined.nkeys.get(agent) ?? credential.nkey;
-    return nkey !== credential.nkey && hasJoined(ring, agent) ? 'revoked' : 'enrolled';
+    return isReplaced(ring, this.#joined.nkeys, agent, credential.nkey) ? 'revoked' : 'enrolled';
+  }
+
+  /** The NKeys of those that were revoked or replaced. */
+  async revokedAmong(connections: readonly BrokerConnection[]): Promise<string[]> {
+    const { ring } = this.#parts.keyRings;
+    const removed = this.#removedNow().agents;
+    const joined = await selectEnrolledNkeys(this.#parts.database);
+    // A machine can join again, also under another name, with the NKey that it had.
+    const current = new Set(
+      [...joined].filter(([agent]) => ring.hasAgent(agent)).map(([, nkey]) => nkey),
+    );
+    return connections
+      .filter(({ name, nkey }) =>
+        ring.hasAgent(name) ? isReplaced(ring, joined, name, nkey) : removed.has(name),
+      )
+      .map(({ nkey }) => nkey)
+      .filter((nkey) => !current.has(nkey));
+  }
+
+  isAnyExposed(): boolean {
+    return [...this.#removedNow().regionsAtMs.keys()].some((region) => this.isExposed(region));
   }
 
   /** Whether a revoked agent may still be able to read the region's shared jobs. */
@@ -88,6 +109,15 @@ function removedFrom(newest: TrustedKeyRing): Removed {
     }
   }
   return { version: newest.version, agents, regionsAtMs };
+}
+
+function isReplaced(
+  ring: TrustedKeyRing,
+  joined: ReadonlyMap<string, string>,
+  agent: string,
+  nkey: string,
+): boolean {
+  return (joined.get(agent) ?? nkey) !== nkey && hasJoined(ring, agent);
 }
 
 /** Whether its newest keys came by a join. The root can add keys too, and names no broker key. */

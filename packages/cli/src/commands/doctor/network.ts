@@ -1,6 +1,7 @@
 /** What the API says of the machinery -> findings. Pure: the same answers, the same findings. */
 import { formatDuration, type AgentResource, type SystemResource } from '@trustmonitor/protocol';
 import { megabytes, plural } from '../../output/words.ts';
+import { credentialFindings } from './credentials.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
 
 export interface NetworkSeen {
@@ -43,6 +44,7 @@ export function examineNetwork(seen: NetworkSeen): Finding[] {
     ...delegationFindings(seen),
     ...reportKeyFindings(seen),
     ...certificateFindings(seen.system),
+    ...credentialFindings(seen.system),
     logFinding(seen.system),
     ...ruleFindings(seen.system),
     outboxFinding(seen.system),

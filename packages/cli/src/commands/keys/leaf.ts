@@ -1,10 +1,12 @@
 /** `trustmonitor keys leaf`: what lets a leaf server of the broker in. */
 import {
+  LEAF_REVOCATIONS,
   accountOf,
   createNkeySeed,
   credentialFile,
   issueCredential,
   publicNkey,
+  type BrokerUser,
 } from '@trustmonitor/bus';
 import {
   formatTimestamp,
@@ -59,6 +61,11 @@ export function leafCommand(context: Context): Command {
         terminal.say(
           `Wrote ${made.file}, good until ${made.expiresAt}: for the leaf server alone.`,
         );
+        terminal.say(
+          made.systemFile === null
+            ? 'Without keys/nats-system.nk the leaf server cannot disconnect revoked agents.'
+            : `Wrote ${made.systemFile}: as system.creds, it lets the server receive revocations.`,
+        );
         terminal.print(`NATS_ACCOUNT=${made.account}`);
         return undefined;
       }),
@@ -83,6 +90,8 @@ export interface LeafOptions {
 
 export interface LeafCredential {
   readonly file: string;
+  /** For its link to the system account; null without that account's seed. */
+  readonly systemFile: string | null;
   /** The network's account at the broker, which the leaf server has to name. */
   readonly account: string;
   readonly expiresAt: string;
@@ -101,17 +110,29 @@ async function makeLeafCredential(options: LeafOptions): Promise<LeafCredential>
       hint: 'name the folder of the key ceremony with --data',
     });
   }
-  const seed = createNkeySeed();
   const expiresAtMs = Date.now() + days * DAY_MS;
-  const credential = await issueCredential(accountSeed, {
-    nkey: publicNkey(seed),
-    name: `leaf-${region}`,
-    ...leafPermissions(region, agents, options.shards),
-    expiresAtMs,
-  });
+  const user = { name: `leaf-${region}`, expiresAtMs };
   const file = options.output ?? join(paths.root, `leaf-${region}.creds`);
+  await writeCredentials(file, accountSeed, {
+    ...user,
+    ...leafPermissions(region, agents, options.shards),
+  });
+  const made = { file, account: accountOf(accountSeed), expiresAt: formatTimestamp(expiresAtMs) };
+  const systemSeed = await readIfThere(paths.natsSystemSeedFile);
+  if (systemSeed === null) return { ...made, systemFile: null };
+  const systemFile = `${file.replace(/\.creds$/, '')}.system.creds`;
+  await writeCredentials(systemFile, systemSeed, { ...user, ...LEAF_REVOCATIONS });
+  return { ...made, systemFile };
+}
+
+async function writeCredentials(
+  file: string,
+  accountSeed: string,
+  user: Omit<BrokerUser, 'nkey'>,
+): Promise<void> {
+  const seed = createNkeySeed();
+  const credential = await issueCredential(accountSeed, { ...user, nkey: publicNkey(seed) });
   await writeWhole(file, new TextDecoder().decode(credentialFile(credential, seed)), 0o600);
-  return { file, account: accountOf(accountSeed), expiresAt: formatTimestamp(expiresAtMs) };
 }
 
 const slugParser = parserOf(Slug);

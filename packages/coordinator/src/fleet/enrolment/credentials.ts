@@ -13,7 +13,7 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../runtime/clock.ts';
 import type { KeyRings } from '../keyrings.ts';
 
-/** How long one lasts, and so how long a revoked agent can stay connected. */
+/** How long one lasts, and so how long a revoked agent can stay on a broker that takes no revocations. */
 export const CREDENTIAL_MS = 3_600_000;
 /** Renewed with this much left: an agent has half an hour to hear of it. */
 const RENEW_BEFORE_MS = CREDENTIAL_MS / 2;

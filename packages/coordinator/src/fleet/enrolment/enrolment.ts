@@ -25,7 +25,14 @@ import { type KeyRings } from '../keyrings.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
 import type { Database, Queryable } from '../../store/database.ts';
 import { deleteDrain } from '../drains/drains-table.ts';
-import { upsertEnrolledAgent, useJoinToken, type JoinGrant } from './enrolment-table.ts';
+import { deleteRevokedKey, upsertRevokedKeys } from '../broker/revoked-keys-table.ts';
+import { EXPOSED_MS } from '../revocations.ts';
+import {
+  selectEnrolledNkey,
+  upsertEnrolledAgent,
+  useJoinToken,
+  type JoinGrant,
+} from './enrolment-table.ts';
 import { lockKeyRings, storeNextRing } from './next-ring.ts';
 import type { ReportKey } from '../../evidence/report-key.ts';
 import { joinTokenHash } from './token.ts';
@@ -101,7 +108,8 @@ export class Enrolment {
       const signer = this.#requireSigner(ring);
       const next = revokeAgent(ring, agent, { logSize, nowMs: clock() });
       const stored = await storeNextRing(tx, signKeyRing(next, [signer]), ring, keyRings);
-      // Whoever joins under its name is another agent.
+      await this.#revokeBrokerKey(tx, agent);
+      // A machine that joins under its name is another agent.
       await deleteDrain(tx, 'agent', agent);
       await insertAudit(tx, { actor, action: 'agent.revoked', subject: agent });
       return stored.version;
@@ -154,12 +162,19 @@ export class Enrolment {
     const { region } = grant;
     const next = enrolAgent(ring, { ...statement, region }, { logSize, nowMs: clock() });
     const stored = await storeNextRing(tx, signKeyRing(next, [signer]), ring, keyRings);
+    if (ring.hasAgent(agent)) await this.#revokeBrokerKey(tx, agent);
+    await deleteRevokedKey(tx, nkey);
     await upsertEnrolledAgent(tx, agent, nkey);
     const detail = { region, keyring: stored.version };
     await insertAudit(tx, { actor, action: 'agent.enrolled', subject: agent, detail });
     const group = stored.key(statement.voteKey.kid)?.group ?? '';
     const [log] = stored.policy?.logs ?? [];
     return { agent, region, group, nkey, logVkey: log === undefined ? null : formatVkey(log) };
+  }
+
+  async #revokeBrokerKey(tx: Queryable, agent: string): Promise<void> {
+    const nkey = await selectEnrolledNkey(tx, agent);
+    if (nkey !== null) await upsertRevokedKeys(tx, [nkey], this.#parts.clock() + EXPOSED_MS);
   }
 
   #requireSigner({ ring: { delegation } }: TrustedKeyRing): Signer {

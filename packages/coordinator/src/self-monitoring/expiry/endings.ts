@@ -1,4 +1,4 @@
-/** What ends some day and stops the monitoring then: certificates, and keys that the key ring limits. */
+/** What expires: certificates, keys that the key ring limits, credentials of leaf servers, and API tokens. */
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { parseTimestamp } from '@trustmonitor/protocol';
@@ -7,9 +7,12 @@ import type { CoordinatorConfig } from '../../config.ts';
 import type { ReportKey } from '../../evidence/report-key.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import { Repeater } from '../../runtime/repeater.ts';
+import type { Queryable } from '../../store/database.ts';
+import { selectExpiringTokens } from './tokens-table.ts';
 import { certificateEnd, type Greeting, type Peer } from './peer-certificate.ts';
 
 const LOOK_EVERY_MS = 3_600_000;
+const TOKENS_EVERY_MS = 10_000;
 const DAY_MS = 86_400_000;
 
 /** Notify when this many days are left. */
@@ -19,11 +22,15 @@ export interface Ending {
   /** As in `certificate of nats.example:4222`. */
   readonly name: string;
   readonly endsAtMs: number;
+  /** Where people choose the lifetime: a step on the first day would be no news to them. */
+  readonly issuedAtMs?: number;
 }
 
 /** The steps of `DAYS_AHEAD` that an ending has passed. */
-export function stepsPassed({ endsAtMs }: Ending, nowMs: number): number[] {
-  return DAYS_AHEAD.filter((days) => endsAtMs - nowMs <= days * DAY_MS);
+export function stepsPassed({ endsAtMs, issuedAtMs = -Infinity }: Ending, nowMs: number): number[] {
+  return DAYS_AHEAD.filter(
+    (days) => endsAtMs - nowMs <= days * DAY_MS && endsAtMs - issuedAtMs > (days + 1) * DAY_MS,
+  );
 }
 
 export interface EndingsParts {
@@ -35,6 +42,9 @@ export interface EndingsParts {
   readonly reportKey: Pick<ReportKey, 'state'>;
   /** A PEM file with private CAs, if any. */
   readonly authoritiesFile: string | undefined;
+  /** By the name in their credential. */
+  readonly leaves: ReadonlyMap<string, { readonly expiresAtMs: number }>;
+  readonly database: Queryable;
   readonly log: Logger;
 }
 
@@ -46,6 +56,11 @@ export class Endings {
     await this.look();
     return LOOK_EVERY_MS;
   });
+  #tokens: readonly Ending[] = [];
+  readonly #tokenRepeater = new Repeater(async () => {
+    await this.#readTokens();
+    return TOKENS_EVERY_MS;
+  });
 
   constructor(parts: EndingsParts) {
     this.#parts = parts;
@@ -53,16 +68,23 @@ export class Endings {
 
   start(): void {
     this.#repeater.start();
+    this.#tokenRepeater.start();
   }
 
-  stop(): Promise<void> {
-    return this.#repeater.stop();
+  async stop(): Promise<void> {
+    await Promise.all([this.#repeater.stop(), this.#tokenRepeater.stop()]);
   }
 
   /** The one that ends first is first. */
   get known(): readonly Ending[] {
     const certificates = [...this.#certificates].map(([name, endsAtMs]) => ({ name, endsAtMs }));
-    return [...certificates, ...this.#keys()].toSorted((a, b) => a.endsAtMs - b.endsAtMs);
+    const leaves = [...this.#parts.leaves].map(([name, { expiresAtMs }]) => ({
+      name: `credential of ${name}`,
+      endsAtMs: expiresAtMs,
+    }));
+    return [...certificates, ...this.#keys(), ...leaves, ...this.#tokens].toSorted(
+      (a, b) => a.endsAtMs - b.endsAtMs,
+    );
   }
 
   /** Looks at all certificates. Never rejects. */
@@ -84,6 +106,18 @@ export class Endings {
     if (authoritiesFile === undefined) return;
     const end = await firstEndIn(authoritiesFile).catch(() => null);
     if (end !== null) this.#certificates.set(`authority in ${authoritiesFile}`, end);
+  }
+
+  async #readTokens(): Promise<void> {
+    try {
+      this.#tokens = (await selectExpiringTokens(this.#parts.database)).map((token) => ({
+        name: `API token ${token.name} (${token.id})`,
+        endsAtMs: token.expiresAt.getTime(),
+        issuedAtMs: token.createdAt.getTime(),
+      }));
+    } catch (error) {
+      this.#parts.log.debug({ err: error }, 'the expiry of API tokens cannot be read');
+    }
   }
 
   #keys(): Ending[] {

@@ -1,0 +1,59 @@
+/** Who is connected to the network's account, by the servers' own report (CONNZ). */
+import { randomUUID } from 'node:crypto';
+import { inboxPrefix } from '@trustmonitor/protocol';
+import type { Bus } from './connection.ts';
+
+/** Every account may ask about itself, and every server of a cluster answers. */
+export const CONNECTION_LIST_SUBJECT = '$SYS.REQ.ACCOUNT.PING.CONNZ';
+const QUERY = new TextEncoder().encode(JSON.stringify({ auth: true, limit: 65_536 }));
+
+export interface BrokerConnection {
+  readonly nkey: string;
+  /** From its credential: the client cannot choose it. */
+  readonly name: string;
+  readonly isLeaf: boolean;
+  readonly expiresAtMs: number;
+}
+
+/**
+ * Returns a function that asks the servers. `onListed` gets each server's connections whose credentials expire,
+ * however late it answers.
+ */
+export function connectionLister(
+  bus: Bus,
+  client: string,
+  onListed: (connections: readonly BrokerConnection[]) => void,
+): () => void {
+  const inbox = `${inboxPrefix(client)}.${randomUUID()}`;
+  bus.subscribe(inbox, ({ data }) => onListed(connectionsIn(data)));
+  return () => void bus.publish(CONNECTION_LIST_SUBJECT, QUERY, inbox);
+}
+
+interface Report {
+  readonly data?: { readonly connections?: readonly { kind?: string; jwt?: string }[] };
+}
+
+interface Claims {
+  readonly sub?: unknown;
+  readonly name?: unknown;
+  readonly exp?: unknown;
+}
+
+function connectionsIn(bytes: Uint8Array): BrokerConnection[] {
+  const report: Report | null = objectIn(bytes);
+  return (report?.data?.connections ?? []).flatMap(({ kind, jwt = '' }) => {
+    // The server has checked the signature before it put the client into the account.
+    const claims: Claims | null = objectIn(Buffer.from(jwt.split('.')[1] ?? '', 'base64url'));
+    const { sub, name, exp } = claims ?? {};
+    if (typeof sub !== 'string' || typeof name !== 'string' || typeof exp !== 'number') return [];
+    return [{ nkey: sub, name, isLeaf: kind === 'Leafnode', expiresAtMs: exp * 1_000 }];
+  });
+}
+
+function objectIn(bytes: Uint8Array): object | null {
+  try {
+    return JSON.parse(new TextDecoder().decode(bytes)) as object | null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,34 @@
+/** Credentials of leaf servers and API tokens that expire within 30 days. */
+import type { SystemResource } from '@trustmonitor/protocol';
+import { fail, warn, type Finding } from './finding.ts';
+
+const WARN_MS = 30 * 86_400_000;
+
+const KINDS = [
+  {
+    prefix: 'credential of ',
+    subject: 'leaf servers',
+    advice: 'create a new one with `trustmonitor keys leaf`, and restart the leaf server',
+    expired: fail,
+  },
+  {
+    prefix: 'API token ',
+    subject: 'API tokens',
+    advice: 'create a new token if it is still needed, and revoke this one',
+    // Monitoring goes on without it.
+    expired: warn,
+  },
+];
+
+export function credentialFindings({
+  endings = [],
+  at,
+}: Pick<SystemResource, 'endings' | 'at'>): Finding[] {
+  return endings.flatMap(({ name, endsAt }) => {
+    const kind = KINDS.find(({ prefix }) => name.startsWith(prefix));
+    const leftMs = Date.parse(endsAt) - Date.parse(at);
+    if (kind === undefined || leftMs > WARN_MS) return [];
+    const seen = `${name}: ${leftMs > 0 ? 'expires' : 'expired'} on ${endsAt.slice(0, 10)}`;
+    return [(leftMs > 0 ? warn : kind.expired)(kind.subject, seen, kind.advice)];
+  });
+}
