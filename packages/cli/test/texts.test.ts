@@ -1,33 +1,27 @@
 /** Awkward text goes into every user-editable field, and must stay text in every output. */
 import { cleanText, type StatusPageFiles } from '@trustmonitor/protocol';
-import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { spawnSync } from 'node:child_process';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
+import { seriesCsv } from '../../console/src/model/csv.ts';
+import { DigestSender } from '../../coordinator/src/digest/sender.ts';
+import { openSecretBox } from '../../coordinator/src/runtime/secret-box.ts';
+import { PageUpdates } from '../../coordinator/src/server/status-page/subscribers/page-updates.ts';
+import { openDatabase } from '../../coordinator/src/store/database.ts';
+import { readMail } from '../../coordinator/test/support/read-mail.ts';
+import { Browser } from '../../coordinator/test/support/services/push-service.ts';
+import { startService } from '../../coordinator/test/support/services/service.ts';
 import { testNetwork } from '../../coordinator/test/support/network.ts';
 import { PROVIDERS } from '../../coordinator/test/support/providers.ts';
 import { startReceiver } from '../../coordinator/test/support/receiver.ts';
 import { startSmtp } from '../../coordinator/test/support/smtp.ts';
 import { until } from '../../coordinator/test/support/until.ts';
+import { ALL, FIELDS, KEPT, STEERING, TEXTS, later, page } from './awkward-texts.ts';
 import { tm } from './harness.ts';
 
-/** As they are sent, and as they are kept. */
-const TEXTS: readonly (readonly [sent: string, kept?: string])[] = [
-  ['x\u202Efdp.exe', 'xfdp.exe'],
-  ['\u001B[31mred\u001B[0m\u0007', 'red'],
-  [' two\r\nlines\t', 'two lines'],
-  ['Cafe\u0301', 'Caf\u00E9'],
-  ['<script>alert(1)</script>&"'],
-  ['=1+1 {{ 7 }} ${A} %s'],
-  ['- a: [1, #'],
-  ['*b* [x](http://x.example) @everyone'],
-  ['עגלה سلة'],
-  ['می\u200Cخواهم 👩\u200D👩\u200D👧'],
-  [`'; drop table t; --`],
-];
-const ALL = TEXTS.map(([sent]) => sent).join('|');
-const KEPT = cleanText(ALL);
-/** Control characters, and what turns the words after it round. */
-const STEERING = /[^\P{Cc}\r\n\t]|[\u202A-\u202E\uFEFF]/u;
-
+// They outlive the coordinator, which would otherwise write to ports that others may have by then.
+const [receiver, smtp] = await Promise.all([startReceiver(), startSmtp()]);
+afterAll(() => Promise.all([receiver.close(), smtp.close()]));
 const network = await testNetwork();
 await network.start();
 const { api } = network;
@@ -48,89 +42,19 @@ const decoded = (mail: string): string =>
       Buffer.from(part, 'base64').toString(),
     );
 
-const monitor = { url: 'https://a.example/', enabled: false };
-const inHours = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString();
-const later = { from: inHours(1), until: inHours(2) };
-const page = { id: 'page', title: 'Page', groups: [{ name: 'All', select: {} }] };
-type Written = Record<string, unknown>;
+const escaped = (text: string) =>
+  text.replace(
+    /[&<>"]/g,
+    (sign) => `&${{ '&': 'amp', '<': 'lt', '>': 'gt', '"': 'quot' }[sign]!};`,
+  );
+const withoutIsolates = (text: string): string => text.replaceAll(/[\u2068\u2069]/g, '');
 
-/** Each field: where it is written, what with, and where the answer has it. */
-const FIELDS: Readonly<
-  Record<string, readonly [string, (text: string) => object, (body: never) => unknown]>
-> = {
-  'name of a monitor': [
-    'PUT /v1/monitors/one',
-    (name) => ({ ...monitor, name }),
-    (body: Written) => body['name'],
-  ],
-  'group of a monitor': [
-    'PUT /v1/monitors/one',
-    (group) => ({ ...monitor, name: 'One', group }),
-    (body: Written) => body['group'],
-  ],
-  'label of a monitor': [
-    'PUT /v1/monitors/one',
-    (text) => ({ ...monitor, name: 'One', labels: { [text]: text } }),
-    ({ labels }: { labels: Record<string, string> }) =>
-      Object.keys(labels)[0] === Object.values(labels)[0] && Object.keys(labels)[0],
-  ],
-  'name of a step': [
-    'PUT /v1/monitors/steps',
-    (name) => ({
-      name: 'Steps',
-      type: 'journey',
-      enabled: false,
-      steps: [{ name, request: { url: monitor.url } }],
-    }),
-    ({ spec }: { spec: { steps: Written[] } }) => spec.steps[0]?.['name'],
-  ],
-  'version of a deployment': [
-    'POST /v1/deployments',
-    (version) => ({ service: 'shop', version }),
-    (body: Written) => body['version'],
-  ],
-  'name of an SLO': [
-    'PUT /v1/slos/one',
-    (name) => ({ name, selector: {}, target: 99 }),
-    (body: Written) => body['name'],
-  ],
-  'reason of a silence': [
-    'POST /v1/silences',
-    (reason) => ({ match: { monitors: ['one'] }, until: '2999-01-01T00:00:00.000Z', reason }),
-    (body: Written) => body['reason'],
-  ],
-  'reason of maintenance': [
-    'PUT /v1/maintenance/one',
-    (reason) => ({ selector: {}, reason, ...later }),
-    (body: Written) => body['reason'],
-  ],
-  'reason of a drain': [
-    'PUT /v1/regions/eu/drain',
-    (reason) => ({ reason, force: true }),
-    (body: Written) => body['reason'],
-  ],
-  'name of a token': [
-    'POST /v1/tokens',
-    (name) => ({ name, scopes: ['read'] }),
-    (body: Written) => body['name'],
-  ],
-  'title of a status page': [
-    'PUT /v1/status-pages/page',
-    (title) => ({ ...page, title }),
-    (body: Written) => body['title'],
-  ],
-  'texts of a status page': [
-    'PUT /v1/status-pages/page',
-    (text) => ({
-      ...page,
-      description: text,
-      groups: [{ name: text, select: {} }],
-      names: { one: text },
-    }),
-    ({ description, groups, names }: typeof page & { description: string; names: Written }) =>
-      description === groups[0]?.name && description === names['one'] && description,
-  ],
-};
+async function put(path: string, body: object): Promise<void> {
+  const { status, text } = await api.call('PUT', path, { body });
+  expect(status, text).toBeLessThan(300);
+}
+
+const READER = 'reader@example.com';
 
 describe('every field keeps the same of it', () => {
   beforeAll(async () => {
@@ -157,8 +81,6 @@ describe('every way out has it as text', () => {
 
   beforeAll(async () => {
     await api.call('DELETE', '/v1/regions/eu/drain');
-    const receiver = await startReceiver();
-    const smtp = await startSmtp();
     const channels = [
       smtp.channel,
       ...Object.values(PROVIDERS).map((of) => of.channel(receiver.url)),
@@ -192,7 +114,6 @@ describe('every way out has it as text', () => {
       received.push(...mails, ...others.map(({ text }) => text));
       return Promise.resolve(true);
     });
-    await Promise.all([receiver.close(), smtp.close()]);
   }, 120_000);
 
   test('channels and mails', () => {
@@ -214,11 +135,6 @@ describe('every way out has it as text', () => {
     const { files } = await api.get<StatusPageFiles>(
       '/v1/status-pages/page/files?base=https://status.example/',
     );
-    const escaped = (text: string) =>
-      text.replace(
-        /[&<>"]/g,
-        (sign) => `&${{ '&': 'amp', '<': 'lt', '>': 'gt', '"': 'quot' }[sign]!};`,
-      );
     const textAt = (path: string) => files.find((file) => file.path === path)?.text ?? '';
     for (const { path, text, encoding } of files) {
       if (encoding === undefined) expect([path, STEERING.exec(text)]).toEqual([path, null]);
@@ -264,6 +180,124 @@ describe('every way out has it as text', () => {
     // `$$` escapes a dollar sign where `${A}` would be a variable.
     const name = KEPT.replace('${', () => '$${');
     expect(parse(stdout)).toMatchObject({ monitors: [{ name }] });
+  });
+
+  test('the weekly digest and mails to subscribers', async () => {
+    const database = await openDatabase({ url: network.config.databaseUrl });
+    onTestFinished(() => database.close());
+    const secretBox = await openSecretBox(network.config.secretKeyFile);
+    const parts = { database, secretBox, log: network.log(), publicUrl: api.url };
+    const mailWith = (words: string, send?: () => Promise<unknown>) =>
+      until(`a mail with "${words}"`, async () => {
+        await send?.();
+        return smtp.mails
+          .filter(({ to }) => to.includes(READER))
+          .map(({ text }) => readMail(text))
+          .find(({ plain }) => plain.includes(words));
+      });
+    await put('/v1/channels/mail', smtp.channel);
+
+    await put('/v1/digest', { channel: 'mail', to: [READER] });
+    // The incident is still open in a week to come.
+    const sender = new DigestSender({ ...parts, clock: () => Date.now() + 15 * 86_400_000 });
+    const digest = await mailWith('xfdp', () => sender.sendDue());
+    expect(withoutIsolates(digest.plain)).toContain(`\n${KEPT}: `);
+    expect(digest.plain).toContain('\u2068עגלה سلة');
+    expect(digest.html).toContain(`<bdi>${escaped(KEPT)}</bdi>`);
+
+    await put('/v1/status-pages/mailed', {
+      ...page,
+      id: 'mailed',
+      title: 'עגלה\r\nBcc: <b>',
+      updates: { channel: 'mail' },
+    });
+    const form = { method: 'POST', body: new URLSearchParams({ email: READER }) };
+    await fetch(`${api.url}/status/mailed/subscribe`, form);
+    const confirmation = await mailWith('/confirm/');
+    const title = '\u2068עגלה Bcc: <b>\u2069';
+    expect(confirmation.subject).toBe(`${title}: confirm your subscription`);
+    await fetch(api.url + /\/status\/mailed\/confirm\/\S+/.exec(confirmation.plain)![0], form);
+    const note = `Update|${ALL}`;
+    await api.call('POST', `/v1/incidents/${incident}/notes`, { body: { note, public: true } });
+    const updates = new PageUpdates({
+      ...parts,
+      clock: Date.now,
+      subscriberNetworks: [],
+      settleMs: 0,
+    });
+    const update = await mailWith('Update|', () => updates.sendDue());
+    expect(update.subject).toBe(`${title}: \u2068${KEPT}\u2069 is down`);
+    expect(update.plain).toContain(cleanText(note, 'lines'));
+    expect([digest, confirmation, update].flatMap(Object.values).join()).not.toMatch(STEERING);
+  });
+
+  test('Web Push', async () => {
+    const browser = new Browser();
+    const shown: { title: string; body: string }[] = [];
+    const url = await startService(({ bytes }) => {
+      shown.push(JSON.parse(browser.decrypt(bytes)) as (typeof shown)[number]);
+      return { status: 201 };
+    });
+    const { p256dh, auth } = browser;
+    await put('/v1/channels/push', {
+      id: 'push',
+      type: 'webpush',
+      site: api.url,
+      url,
+      p256dh,
+      auth,
+    });
+    network.voteAll('pushed', 'down');
+    await api.create('pushed', { name: ALL });
+    const { title, body } = await until('a notification', () =>
+      shown.find((one) => one.title.includes('xfdp')),
+    );
+    await api.call('DELETE', '/v1/channels/push');
+    expect(withoutIsolates(title)).toContain(KEPT);
+    expect(title).toContain('\u2068עגלה سلة');
+    expect(title + body).not.toMatch(STEERING);
+  });
+
+  test('PDF, as Poppler reads it', async ({ skip }) => {
+    skip(spawnSync('pdftotext', ['-v']).error !== undefined, 'needs poppler-utils');
+    await api.call('PATCH', '/v1/monitors/shop', { body: { enabled: false } });
+    const resolved = await api.call('POST', `/v1/incidents/${incident}/resolve`, {
+      body: { reason: ALL },
+    });
+    expect(resolved.status, resolved.text).toBe(200);
+    const headers = { authorization: `Bearer ${await network.token()}` };
+    const pdf = await fetch(`${api.url}/v1/incidents/${incident}/evidence?format=pdf`, { headers });
+    const input = Buffer.from(await pdf.arrayBuffer());
+    const secondColumn = ['-x', '220', '-y', '0', '-W', '400', '-H', '900'];
+    const { stdout } = spawnSync('pdftotext', ['-layout', ...secondColumn, '-', '-'], {
+      input,
+      encoding: 'utf8',
+    });
+    // Lines break anywhere, Poppler marks directions, and what the font lacks is spelled as code points.
+    const read = stdout
+      .replaceAll(/[\s\u202A-\u202C]/g, '')
+      .replaceAll(/\[U\+(\w+)\]/g, (_all, code: string) =>
+        String.fromCodePoint(parseInt(code, 16)),
+      );
+    for (const [sent, kept = sent] of TEXTS)
+      expect(read).toContain(kept.replaceAll(/[ \u200C]/g, ''));
+    expect(read).not.toMatch(STEERING);
+  });
+
+  // Its only free text is the unit of a plugin's measurement. After the region, that begins no formula.
+  test('CSV, as Python reads it', ({ skip }) => {
+    const input = seriesCsv(
+      { words: String, times: [0], lines: [{ region: 'eu', values: [1] }] },
+      ALL,
+    );
+    const script =
+      "import csv, json; print(json.dumps(list(csv.reader(open(0, encoding='utf8', newline='')))))";
+    const { error, stdout } = spawnSync('python3', ['-c', script], { input, encoding: 'utf8' });
+    skip(error !== undefined, 'needs python3');
+    expect(JSON.parse(stdout)).toEqual([
+      ['time', `eu (${KEPT})`],
+      ['1970-01-01T00:00:00.000Z', '1'],
+    ]);
   });
 
   test('metrics and logs', async () => {

@@ -1,4 +1,5 @@
 /** The data of charts as CSV (RFC 4180): times in UTC, and an empty field where nothing was measured. */
+import { cleanText } from '@trustmonitor/protocol';
 import type { Bars } from './bars.ts';
 import type { Lane } from './incident-picture.ts';
 import type { Series } from './latency.ts';
@@ -9,7 +10,7 @@ const csvOf = (rows: readonly (readonly Value[])[]): string =>
   rows.map((row) => `${row.map(fieldOf).join(',')}\r\n`).join('');
 
 function fieldOf(value: Value): string {
-  const text = String(value ?? '');
+  const text = cleanText(String(value ?? ''));
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 

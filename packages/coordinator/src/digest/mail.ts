@@ -1,6 +1,7 @@
 /** A week as an email. Its charts are table cells: mail clients drop SVG and block images. */
 import { uptimeOf } from '@trustmonitor/evidence';
 import { formatSpan, percentOf } from '@trustmonitor/protocol';
+import { oneLine } from '../alerts/channels/text.ts';
 import { markup, said, type Markup } from '../runtime/markup.ts';
 import { NO_TIME, totalOf, type MonitorWeek, type Time, type Week } from './week.ts';
 
@@ -37,7 +38,7 @@ export function digestMail({ daysMs, monitors }: Week, publicUrl: string) {
       heading,
       ...shown.map(
         ({ name, days: own }) =>
-          `${name}: ${uptimeWords(totalOf(own))}, downtime ${downWords(totalOf(own))}`,
+          `${oneLine(name)}: ${uptimeWords(totalOf(own))}, downtime ${downWords(totalOf(own))}`,
       ),
       '',
       `Change recipients: ${settings}`,

@@ -3,6 +3,7 @@ import type { Font } from 'fontkit';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { writeText } from './bidirectional.ts';
 import type { EvidenceDocument, Row } from './content.ts';
 
 /** In points, on A4. */
@@ -40,7 +41,13 @@ export async function renderPdf({
     font: fontFile,
     info: { Title: shown(title), Creator: 'TrustMonitor', CreationDate: asOf },
   });
-  pdf.fontSize(16).fillColor(INK).text(shown(title));
+  writeText(
+    pdf.fontSize(16).fillColor(INK),
+    shown(title),
+    MARGIN,
+    MARGIN,
+    pdf.page.width - 2 * MARGIN,
+  );
   for (const { heading, rows } of sections) {
     writeHeading(pdf, heading);
     for (const [label, text] of rows) writeRow(pdf, [shown(label), shown(text)]);
@@ -60,7 +67,10 @@ export async function renderPdf({
 
 /** PDF/A forbids the glyph for missing characters. These, and invisible ones, are written as code points. */
 function spelledFor(font: Font, text: string): string {
-  return text.replace(/[^\n -~]/gu, (character) => {
+  return text.replace(/[^\n -~]/gu, (character, index: number) => {
+    // Persian spelling needs the non-joiner.
+    if (/^(?=\p{L})\p{sc=Arabic}\u200C$/u.test(text.charAt(index - 1) + character))
+      return character;
     const code = character.codePointAt(0) ?? 0;
     if (font.hasGlyphForCodePoint(code) && !/\p{C}/u.test(character)) return character;
     return `[U+${code.toString(16).toUpperCase().padStart(4, '0')}]`;
@@ -89,7 +99,7 @@ function writeRow(pdf: Pdf, [label, text]: Row): void {
   makeRoom(pdf, Math.max(labelHeight, pdf.heightOfString(text, { width })));
   const { y, page } = pdf;
   pdf.fillColor(MUTED).text(label, MARGIN, y, { width: LABEL_WIDTH });
-  pdf.fillColor(INK).text(text, left, y, { width });
+  writeText(pdf.fillColor(INK), text, left, y, width);
   pdf.y = Math.max(pdf.y, pdf.page === page ? y + labelHeight : 0) + 4;
 }
 

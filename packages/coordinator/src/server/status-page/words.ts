@@ -90,7 +90,7 @@ export function happened({ kind, resolvedAtMs }: IncidentView): string {
 }
 
 /** Isolates right-to-left text, so that it does not reorder its surroundings (UAX #9). */
-function isolated(text: string): string {
+export function isolated(text: string): string {
   return /[\u0590-\u08FF\uFB1D-\uFDFF\uFE70-\uFEFC]/.test(text) ? `\u2068${text}\u2069` : text;
 }
 

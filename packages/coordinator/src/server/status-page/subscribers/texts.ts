@@ -2,7 +2,14 @@
 import type { StatusPage } from '@trustmonitor/protocol';
 import { addressOf } from '../address.ts';
 import type { IncidentView } from '../view.ts';
-import { incidentTitle, phaseAfter, storyOf, timeWords, type StoryEntry } from '../words.ts';
+import {
+  incidentTitle,
+  isolated,
+  phaseAfter,
+  storyOf,
+  timeWords,
+  type StoryEntry,
+} from '../words.ts';
 
 /** An incident with what is new about it, oldest first. */
 export interface IncidentNews {
@@ -44,7 +51,7 @@ export function updateLetter(
   const details = `${url}incidents/${incident.id}.html`;
   const unsubscribeUrl = `${url}unsubscribe/${secret}`;
   return {
-    subject: `${page.title}: ${incidentTitle(incident)}`,
+    subject: `${isolated(page.title)}: ${incidentTitle(incident)}`,
     text: [...lines, `Details: ${details}`, `Unsubscribe: ${unsubscribeUrl}`, ''].join('\n'),
     unsubscribeUrl,
     event: {
@@ -68,9 +75,9 @@ export function confirmationLetter(page: StatusPage, publicUrl: string, secret: 
   const url = addressOf(page, publicUrl);
   const confirmUrl = `${url}confirm/${secret}`;
   return {
-    subject: `${title}: confirm your subscription`,
+    subject: `${isolated(title)}: confirm your subscription`,
     text: [
-      `Somebody, probably you, asked for updates of "${title}" at this address.`,
+      `Somebody, probably you, asked for updates of "${isolated(title)}" at this address.`,
       '',
       `Confirm it here: ${confirmUrl}`,
       '',
