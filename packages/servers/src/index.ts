@@ -1,4 +1,5 @@
 export type { Log, RunningServer, ServerExit } from './running-server.ts';
+export { LogFile } from './log-file.ts';
 export { findNatsServer, type NatsBinary } from './nats/find.ts';
 export type { SearchContext } from './nats/source.ts';
 export { renderTrust, type NatsConfig, type NatsTrust, type NatsUser } from './nats/config.ts';

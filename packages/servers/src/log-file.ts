@@ -1,25 +1,52 @@
-import { open, readFile, rename, stat } from 'node:fs/promises';
-import type { FileHandle } from 'node:fs/promises';
+/** The log file that a child process appends to. An overlong one becomes `<path>.1`: two files are kept. */
+import { copyFile, open, readFile, stat, truncate, type FileHandle } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 
-/** Above this size a log is set aside at the next start, so that two such files is the most kept. */
-const LOG_LIMIT_BYTES = 10 * 1024 * 1024;
+const LIMIT_BYTES = 10 * 1024 * 1024;
+const CHECK_EVERY_MS = 5_000;
 
-/** Opens a server's log for appending, setting an overlong one aside as `<path>.1`. */
-export async function openLog(path: string): Promise<{ handle: FileHandle; startsAt: number }> {
-  const bytes = await sizeOf(path);
-  if (bytes > LOG_LIMIT_BYTES) await rename(path, `${path}.1`);
-  const handle = await open(path, 'a', 0o600);
-  return { handle, startsAt: (await handle.stat()).size };
-}
+export class LogFile {
+  readonly #path: string;
+  #startsAt = 0;
 
-/** What was written to the log after byte `from`. */
-export async function logSince(path: string, from: number): Promise<string> {
-  return (await readFile(path)).subarray(from).toString('utf8');
-}
+  constructor(path: string) {
+    this.#path = path;
+  }
 
-async function sizeOf(path: string): Promise<number> {
-  return stat(path).then(
-    (found) => found.size,
-    () => 0,
-  );
+  /** The byte at which this run's output begins. */
+  get startsAt(): number {
+    return this.#startsAt;
+  }
+
+  async open(): Promise<FileHandle> {
+    await this.#rotate();
+    const handle = await open(this.#path, 'a', 0o600);
+    this.#startsAt = (await handle.stat()).size;
+    return handle;
+  }
+
+  /** What this run has written since the last rotation. */
+  async read(): Promise<string> {
+    return (await readFile(this.#path)).subarray(this.#startsAt).toString('utf8');
+  }
+
+  /** Never rejects. */
+  async rotateUntil(exited: Promise<unknown>): Promise<void> {
+    const gone = new AbortController();
+    void exited.then(() => gone.abort());
+    const options = { signal: gone.signal, ref: false };
+    while (await pause(CHECK_EVERY_MS, true, options).catch(() => false)) await this.#rotate();
+  }
+
+  /** As logrotate's `copytruncate`, since the process keeps the file open: lines written during the copy can be lost. */
+  async #rotate(): Promise<void> {
+    try {
+      if ((await stat(this.#path)).size <= LIMIT_BYTES) return;
+      await copyFile(this.#path, `${this.#path}.1`);
+      await truncate(this.#path);
+      this.#startsAt = 0;
+    } catch {
+      // No log yet, or no room for the copy: neither is a reason to stop the process.
+    }
+  }
 }

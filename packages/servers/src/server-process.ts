@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { finishesWithin } from '@trustmonitor/timeouts';
-import { logSince, openLog } from './log-file.ts';
+import { LogFile } from './log-file.ts';
 import { forgetPid, recordPid } from './pid-record.ts';
 import type { RecordedServer } from './pid-record.ts';
 import { lastLines } from './run-command.ts';
@@ -31,9 +31,10 @@ export interface ServerProcess {
   readonly outputTail: () => Promise<string>;
 }
 
-/** Spawns a server in a session of its own with its output in a file. Does not wait for it. */
+/** Spawns a server in a new session with its output in a file. Does not wait for it. */
 export async function spawnServer(server: ServerCommand): Promise<ServerProcess> {
-  const { handle, startsAt } = await openLog(server.logFile);
+  const log = new LogFile(server.logFile);
+  const handle = await log.open();
   try {
     const child = spawn(server.command, server.args, {
       cwd: '/',
@@ -45,7 +46,7 @@ export async function spawnServer(server: ServerCommand): Promise<ServerProcess>
       ...(server.gid === undefined ? {} : { gid: server.gid }),
     });
     await once(child, 'spawn');
-    return await supervise(child, server, startsAt);
+    return await supervise(child, server, log);
   } finally {
     await handle.close();
   }
@@ -54,7 +55,7 @@ export async function spawnServer(server: ServerCommand): Promise<ServerProcess>
 async function supervise(
   child: ChildProcess,
   server: ServerCommand,
-  logStart: number,
+  log: LogFile,
 ): Promise<ServerProcess> {
   const pid = child.pid as number; // Set, once 'spawn' was emitted.
   const gone = new AbortController();
@@ -77,7 +78,8 @@ async function supervise(
   await recordPid(server.recordFile, pid);
   if (gone.signal.aborted) forgetPid(server.recordFile);
 
-  const output = () => logSince(server.logFile, logStart);
+  void log.rotateUntil(exited);
+  const output = () => log.read();
   let stopping: Promise<void> | undefined;
   return {
     pid,

@@ -92,7 +92,7 @@ describe('startPostgres', () => {
     await expect(query(wrong, 'SELECT 1')).rejects.toThrow('password authentication failed');
   });
 
-  test('keeps what was committed unless told otherwise', async () => {
+  test('keeps what was committed by default', async () => {
     const folder = await databaseFolder();
     const careful = await start(folder, { durability: 'full' });
     expect(await setting(careful, 'fsync')).toBe('on');

@@ -1,4 +1,4 @@
-// Started by postgres.test.ts as a process of its own: starts PostgreSQL, says where and waits.
+// Started by postgres.test.ts as a separate process: starts PostgreSQL, says where and waits.
 import { startPostgres } from '../dist/index.js';
 
 const [dataDirectory] = process.argv.slice(2);

@@ -1,15 +1,13 @@
 /** A process of ours: started with its output in a log file, stopped in good order. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, open, rename, rm, stat, type FileHandle } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { finishesWithin } from '@trustmonitor/timeouts';
+import { LogFile } from '@trustmonitor/servers';
 import { writeWhole } from './files.ts';
 import { readTail } from './log-tail.ts';
 import { identityOf } from './process-identity.ts';
-
-/** Above this a log is set aside as `<name>.1` at the next start: two such files at the most. */
-const LOG_LIMIT_BYTES = 10 * 1024 * 1024;
 
 export interface ChildSpec {
   /** The display name: `coordinator`, `agent eu-west-1`. */
@@ -40,23 +38,25 @@ export interface Child {
 
 /** Starts the process; it is up to the caller to know when it is ready. */
 export async function startChild(spec: ChildSpec): Promise<Child> {
-  const { log, startsAt } = await openLog(spec.logFile);
+  await mkdir(dirname(spec.logFile), { recursive: true, mode: 0o700 });
+  const log = new LogFile(spec.logFile);
+  const handle = await log.open();
   try {
     const child = spawn(process.execPath, [spec.script, ...spec.args], {
       env: spec.env,
       // A separate session, so that Ctrl-C reaches only us and we stop the children in order.
       detached: true,
       // A file, not a pipe: it can log on when we have been killed.
-      stdio: ['ignore', log.fd, log.fd],
+      stdio: ['ignore', handle.fd, handle.fd],
     });
     await once(child, 'spawn');
-    return await watch(child, spec, startsAt);
+    return await watch(child, spec, log);
   } finally {
-    await log.close();
+    await handle.close();
   }
 }
 
-async function watch(child: ChildProcess, spec: ChildSpec, logStart: number): Promise<Child> {
+async function watch(child: ChildProcess, spec: ChildSpec, log: LogFile): Promise<Child> {
   const pid = child.pid ?? 0; // Set, once 'spawn' was emitted.
   let isStopRequested = false;
   // We exit without waiting. A child that was already asked to stop is not asked again.
@@ -71,6 +71,7 @@ async function watch(child: ChildProcess, spec: ChildSpec, logStart: number): Pr
       settle(child.exitCode, child.signalCode);
     } else child.once('exit', settle);
   });
+  void log.rotateUntil(exited);
   const identity = await identityOf(pid);
   await mkdir(dirname(spec.recordFile), { recursive: true, mode: 0o700 });
   if (identity !== null) await writeWhole(spec.recordFile, JSON.stringify(identity), 0o600);
@@ -89,17 +90,6 @@ async function watch(child: ChildProcess, spec: ChildSpec, logStart: number): Pr
       await gone;
     },
     kill: () => void child.kill('SIGKILL'),
-    lastWords: () => readTail(spec.logFile, logStart),
+    lastWords: () => readTail(spec.logFile, log.startsAt),
   };
-}
-
-async function openLog(path: string): Promise<{ log: FileHandle; startsAt: number }> {
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-  const size = await stat(path).then(
-    (found) => found.size,
-    () => 0,
-  );
-  if (size > LOG_LIMIT_BYTES) await rename(path, `${path}.1`);
-  const log = await open(path, 'a', 0o600);
-  return { log, startsAt: (await log.stat()).size };
 }

@@ -11,7 +11,7 @@ export async function readTail(path: string, from: number): Promise<string[]> {
   if (file === null) return [];
   try {
     const { size } = await file.stat();
-    const start = Math.max(from, size - TAIL_BYTES);
+    const start = Math.max(from > size ? 0 : from, size - TAIL_BYTES);
     const { buffer, bytesRead } = await file.read(Buffer.alloc(size - start), 0, null, start);
     const lines = buffer.toString('utf8', 0, bytesRead).split('\n');
     return lines

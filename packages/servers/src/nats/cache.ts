@@ -9,8 +9,8 @@ export type Fetch = (folder: string) => Promise<string | { readonly reason: stri
 
 /**
  * The binary cached under `key`, fetched first when it is not there. Safe with any number of
- * processes at once: each fetches into a folder of its own, and a rename, which is atomic,
- * decides; whoever comes second replaces a file with an equal one.
+ * processes at once: each fetches into its own folder, and a rename, which is atomic,
+ * decides; the second one replaces a file with an equal one.
  */
 export async function cached(cacheDir: string, key: string, fetch: Fetch): Promise<SourceResult> {
   const path = join(cacheDir, `nats-server-${key}`);

@@ -135,7 +135,9 @@ async function reload(child: ServerProcess): Promise<void> {
   child.signal('SIGHUP');
   const outcome = await until(
     async () => {
-      const news = (await child.output()).slice(before);
+      const output = await child.output();
+      // Shorter if the log was rotated meanwhile.
+      const news = output.length < before ? output : output.slice(before);
       return /Reloaded server configuration|Failed to reload.*/.exec(news)?.[0];
     },
     { withinMs: RELOAD_LIMIT_MS, giveUp: child.gone },
