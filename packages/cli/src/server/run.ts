@@ -38,7 +38,9 @@ export async function runServer(context: Context): Promise<ExitCode> {
     const wanted = parseHttpAddress(settings.httpAddress ?? DEFAULT_HTTP_ADDRESS);
     const replicas = await placeReplicas(wanted, 1, steps.note);
     const natsUrl = broker.url;
-    await startCoordinators(replicas, { natsUrl, databaseUrl }, runtime);
+    const standby = settings.environment['TM_DATABASE_REPLICA_URL'];
+    const replicaUrl = standby === undefined ? undefined : asLibpqReads(standby);
+    await startCoordinators(replicas, { natsUrl, databaseUrl, replicaUrl }, runtime);
     const apiUrl = urlOf(replicas[0].http);
     await waitUntilAnswering(apiUrl, stop.signal);
     const { version, network } = settings;

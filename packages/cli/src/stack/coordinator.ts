@@ -20,6 +20,8 @@ const READY_LIMIT_MS = 60_000;
 export interface CoordinatorServers {
   readonly natsUrl: string;
   readonly databaseUrl: string;
+  /** In place of the one in the environment. */
+  readonly replicaUrl?: string | undefined;
 }
 
 /** One coordinator of a stack. */
@@ -85,7 +87,7 @@ interface Addresses extends CoordinatorServers {
 
 function startCoordinator(
   { name, http }: Replica,
-  { natsUrl, databaseUrl, publicUrl, natsAdvertise }: Addresses,
+  { natsUrl, databaseUrl, replicaUrl, publicUrl, natsAdvertise }: Addresses,
   runtime: Runtime,
 ): Promise<Supervised> {
   const { paths, settings } = runtime;
@@ -98,6 +100,7 @@ function startCoordinator(
         TM_NATS_ADVERTISE: natsAdvertise,
         ...settings.environment,
         DATABASE_URL: databaseUrl,
+        ...(replicaUrl !== undefined && { TM_DATABASE_REPLICA_URL: replicaUrl }),
         TM_NATS_URL: natsUrl,
         TM_NETWORK: settings.network,
         TM_NATS_SEED_FILE: paths.coordinatorSeedFile,

@@ -4,8 +4,9 @@ import { once } from 'node:events';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort } from '@trustmonitor/testkit/targets';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { asLibpqReads } from '../../../cli/src/server/database-url.ts';
 import { driverUrl } from '../../src/store/connection.ts';
 import { openDatabase } from '../../src/store/database.ts';
 import { ensurePartitions } from '../../src/store/partitions.ts';
@@ -17,7 +18,7 @@ const sql = new Sql(store.url);
 afterAll(() => sql.close());
 
 /** Resolves with its URL, or null where PgBouncer is not installed. */
-async function startPgBouncer(): Promise<string | null> {
+async function startPgBouncer(tls: 'disable' | 'require' = 'disable'): Promise<string | null> {
   const target = new URL(store.url);
   const folder = await mkdtemp(join(tmpdir(), 'tm-pgbouncer-'));
   // It does not run as root, and has to read its settings.
@@ -25,12 +26,16 @@ async function startPgBouncer(): Promise<string | null> {
   const port = await freePort();
   const [host, own] = [target.hostname, target.port];
   const auth = `user=${target.username} password=${decodeURIComponent(target.password)}`;
+  const pem = join(folder, 'server.pem');
+  const { certificate, key } = makeCertificate({ commonName: 'db', issuer: makeAuthority() });
+  await writeFile(pem, certificate + key, { mode: 0o644 });
   const settings = [
     '[databases]',
     `* = host=${host} port=${own} ${auth}`,
     '[pgbouncer]',
     `listen_addr = 127.0.0.1\nlisten_port = ${port}\nunix_socket_dir =`,
     'auth_type = any\npool_mode = transaction\ndefault_pool_size = 2',
+    `client_tls_sslmode = ${tls}\nclient_tls_cert_file = ${pem}\nclient_tls_key_file = ${pem}`,
   ];
   await writeFile(join(folder, 'pgbouncer.ini'), settings.join('\n'), { mode: 0o644 });
   const isRoot = process.getuid?.() === 0;
@@ -52,6 +57,21 @@ async function startPgBouncer(): Promise<string | null> {
   });
   return isThere ? `postgresql://any@127.0.0.1:${port}${target.pathname}` : null;
 }
+
+test('sslmode=require takes a provider’s certificate, also on an installed server', async (context) => {
+  const base = await startPgBouncer('require');
+  if (base === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const open = async (url: string) => (await openDatabase({ url })).close().then(() => true);
+  const untrusted = { hint: expect.stringContaining('sslrootcert=') as string };
+  vi.stubEnv('NODE_EXTRA_CA_CERTS', '');
+  await until('PgBouncer', () => open(`${base}?sslmode=require`));
+  // An installed server always has it, for its broker.
+  vi.stubEnv('NODE_EXTRA_CA_CERTS', 'broker-ca.pem');
+  await expect(open(`${base}?sslmode=require`)).rejects.toMatchObject(untrusted);
+  expect(await open(asLibpqReads(`${base}?sslmode=require`))).toBe(true);
+  await expect(open(asLibpqReads(`${base}?sslmode=verify-full`))).rejects.toMatchObject(untrusted);
+});
 
 test('PgBouncer in transaction mode: each transaction brings its limits along', async (context) => {
   const url = await startPgBouncer();
