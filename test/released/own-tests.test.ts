@@ -16,7 +16,7 @@ const LIMIT_MS = 900_000;
 const run = promisify(execFile);
 const released = process.env['TM_TEST_RELEASE'] === 'full' ? await releasedProgram() : null;
 
-/** The files that run the command line, each with the expectations that were changed on purpose since. */
+/** The files that run the command line, each with the expectations that release 274cb34 contradicts. */
 const FILES: Readonly<Record<string, readonly (readonly [then: string, now: string])[]>> = {
   outage: [
     // Reasons name the status.
@@ -24,12 +24,7 @@ const FILES: Readonly<Record<string, readonly (readonly [then: string, now: stri
     // Links open the console, which redirects a request with a token to this address.
     ['opened.links.evidence', 'opened.links.api.evidence'],
   ],
-  log: [
-    // A report with downtime counts measured time only, a rule that the release cannot verify.
-    ["test('holds an uptime report", "test.skip('holds an uptime report"],
-    // The status page was reworded.
-    ['The proof follows', 'not cosigned by the witnesses yet'],
-  ],
+  log: [],
   secrets: [
     // A wrong method is 405, and what follows a ping's address is an exit code.
     ["'PUT')).toBe(404)", "'PUT')).toBe(405)"],
@@ -37,6 +32,13 @@ const FILES: Readonly<Record<string, readonly (readonly [then: string, now: stri
   ],
   join: [],
   'game-day': [],
+};
+
+/** Tests of the release that are not run, by a part of their name, and why. */
+const LEFT_OUT = {
+  'holds an uptime report':
+    'reports count measured time only, and the release’s verifier recomputes uptime by its older rule',
+  'the console': 'it is served by today’s coordinator, and has today’s tests',
 };
 
 describe.skipIf(released === null)('the end-to-end tests of the release', () => {
@@ -53,6 +55,11 @@ describe.skipIf(released === null)('the end-to-end tests of the release', () => 
   });
   afterAll(() => rm(folder, { recursive: true }));
 
+  test.for(Object.entries(LEFT_OUT))('%s', ([name, reason], { skip }) => {
+    process.stderr.write(`skipped "${name}": ${reason}\n`);
+    skip(reason);
+  });
+
   test.each(Object.keys(FILES))('%s', { timeout: LIMIT_MS }, async (name) => {
     const file = join(folder, `test/e2e/${name}.test.ts`);
     let source = await readFile(file, 'utf8');
@@ -61,8 +68,8 @@ describe.skipIf(released === null)('the end-to-end tests of the release', () => 
       source = source.replace(then, now);
     }
     await writeFile(file, source);
-    // The console is part of the coordinator, and has today's tests.
-    const only = ['--project=e2e', '--testNamePattern=^(?!.*the console)', file];
+    const pattern = `^(?!.*(?:${Object.keys(LEFT_OUT).join('|')}))`;
+    const only = ['--project=e2e', `--testNamePattern=${pattern}`, file];
     const { stdout } = await run(
       process.execPath,
       ['node_modules/vitest/vitest.mjs', 'run', ...only],

@@ -91,3 +91,15 @@ test.each([
   expect(await locationWith(`Bearer ${await network.token()}`)).toBe(resource);
   expect(await locationWith('Basic YTpi')).toBeNull();
 });
+
+test('the link to a baseline leads programs to it, and people to the monitor', async () => {
+  await api.create('usual');
+  const link = `${api.url}/monitors/usual/baseline`;
+  const headers = { authorization: `Bearer ${await network.token()}` };
+  expect(await (await fetch(link, { headers })).json()).toEqual(
+    expect.objectContaining({ monitor: 'usual', anomalies: expect.anything() as unknown }),
+  );
+  expect((await fetch(link, { redirect: 'manual' })).headers.get('location')).toBe(
+    '/monitors/usual',
+  );
+});

@@ -68,7 +68,7 @@ export function anomalyMessageOf(news: AnomalyNews, apiUrl: string): AnomalyMess
     monitor: { id, name, target: targetOf(definition.check) },
     summary: summaryOf(news),
     links: {
-      baseline: pagesOf(apiUrl).monitor(id),
+      baseline: `${pagesOf(apiUrl).monitor(id)}/baseline`,
       runbook: runbookUrl(apiUrl, 'monitor.anomalous'),
     },
   };

@@ -43,7 +43,7 @@ function howToVerify(id: string, proof: Proof): Markup {
     case 'here':
       return markup`<p>Download <a href="../evidence/${id}.json" download>the evidence</a>, and drop it onto <a href="../verify.html">the verifier</a>, a page that asks no server. Or on a command line, with the operator's root key:</p><pre tabindex="0">trustmonitor verify ${id}.json --root root.json</pre>`;
     case 'to follow':
-      return markup`<p>Each record above is signed and logged. The newest one is not cosigned by the witnesses yet. After that the evidence of incident <code>${id}</code> can be downloaded here.</p>`;
+      return markup`<p>Each record above is signed and logged. The newest one is not cosigned by the witnesses yet. The proof follows once it is: you can then download the evidence of incident <code>${id}</code> here.</p>`;
     case 'on request':
       return markup`<p>Each record above is signed and logged. To verify it, ask the operator of this page for the evidence of incident <code>${id}</code>.</p>`;
   }

@@ -47,6 +47,9 @@ export function consoleRoutes(app: FastifyInstance): void {
       if (resource !== undefined && /^bearer +tm_/i.test(headers.authorization ?? '')) {
         return reply.redirect(resource, 307);
       }
+      // People see what is unusual on the monitor's page.
+      const monitor = /^(\/monitors\/[\w-]+)\/baseline(?:$|\?)/.exec(url)?.[1];
+      if (monitor !== undefined) return reply.redirect(monitor, 307);
       const index = await site.page('index.html');
       if (index === null) {
         throw new TrustMonitorError('not_found', 'the console has not been built', {
