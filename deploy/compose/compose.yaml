@@ -1,4 +1,4 @@
-# A network on one machine, as it would be on several: each service could be a machine of its own.
+# A network on one machine, as it would be on several: each service could be a separate machine.
 # deploy/compose/prepare.sh first, then docker compose up, then deploy/compose/join.sh.
 name: trustmonitor
 
@@ -64,7 +64,7 @@ x-coordinator: &coordinator
   build: &build
     context: ../..
     dockerfile: deploy/Dockerfile
-  # The command would start this as a process of its own, and wait for it.
+  # The command would start this as a separate process, and wait for it.
   entrypoint: [node, /opt/trustmonitor/packages/coordinator/dist/main.js]
   # Who has made the files in state/coordinator, which are for nobody else to read.
   user: ${TM_USER:?run prepare.sh}
@@ -128,7 +128,7 @@ services:
       timeout: 2s
       retries: 12
 
-  # Alike but for their names, by which they are told apart.
+  # Alike but for their names, by which they are identified.
   coordinator-1:
     <<: *coordinator
     hostname: coordinator-1

@@ -6,7 +6,7 @@ const USAGE = `Broker loss: nats-server answers nobody.
 
   node deploy/game-day/broker-loss.mjs
 
-Should be seen: broker.away is on record within a minute, and told, unless people were notified just before
+Should be seen: broker.away is on record within a minute, and sent, unless people were notified just before
 that nothing can be judged; /readyz names the broker; no incident opens and no monitor is down. When it is
 back, rounds go on, and agents have no batch left that has no receipt.`;
 
@@ -16,7 +16,7 @@ await runExercise(USAGE, async (exercise) => {
   await see('broker.away is on record', 60, async () => {
     return (await noticesOpen()).some(({ topic }) => topic === 'broker.away');
   });
-  await holds('nothing else is told beside it', async () => {
+  await holds('nothing else is sent beside it', async () => {
     const others = (await noticesOpen()).filter(
       ({ topic, told }) => told && topic !== 'broker.away',
     );

@@ -35,7 +35,7 @@ await runExercise(USAGE, async (exercise) => {
   );
   const bad = `game-day-${began}`.replaceAll(/[:.]/g, '-');
   await deploy(bad);
-  exercise.say(`told: ${bad} of ${service} is in service`);
+  exercise.say(`recorded: ${bad} of ${service} is in service`);
   const rollBack = await breaks(fault);
   const incident = await see('an incident opens', 90, async () => (await incidents('open'))[0]);
   const refusal = await see('the gate refuses', 15, async () => {

@@ -43,9 +43,9 @@ await runExercise(USAGE, async (exercise) => {
   await quick();
   if (!exercise.isLocal) return;
 
-  const mend = await breaks(exercise.demo({ mode: 'slow', regions: [] }));
+  const restore = await breaks(exercise.demo({ mode: 'slow', regions: [] }));
   const incident = await see('an incident opens', 90, async () => (await incidents('open'))[0]);
   exercise.say(`                      ${incident.reason}`);
-  await mend();
+  await restore();
   await see('the incident ends', 90, async () => (await incidents('resolved')).length === 1);
 });

@@ -7,7 +7,7 @@ const USAGE = `Region loss: the agents of one region fall silent.
   node deploy/game-day/region-loss.mjs [--region R] [--brief]
 
 Should be seen: its agents are lost after 10 s, and no incident opens. In the local stack the demo target is
-broken then: the others agree, and open an incident without the region. Then region.lost is told (within a
+broken then: the others agree, and open an incident without the region. Then region.lost is sent (within a
 minute), and the region is in quarantine. When it is back it is on probation for a minute, and votes again.
 
   --region R         the region (the first one)
@@ -31,9 +31,9 @@ await runExercise(USAGE, async (exercise) => {
     async () => (await get(`/v1/monitors/${monitor}`)).verdict === 'up',
   );
 
-  const mend = exercise.isLocal ? await breakTarget(exercise, region) : () => undefined;
+  const restore = exercise.isLocal ? await breakTarget(exercise, region) : () => undefined;
   if (!options.brief) {
-    await see('region.lost is told, once', 90, async () => {
+    await see('region.lost is sent, once', 90, async () => {
       const lost = (await noticesOpen()).filter(({ topic }) => topic === 'region.lost');
       return lost.length === 1 && lost[0].told && lost[0].subject === region;
     });
@@ -44,7 +44,7 @@ await runExercise(USAGE, async (exercise) => {
 
   await back();
   await see(`${region} is connected again`, 30, async () => (await stateOf('lost')).length === 0);
-  await mend();
+  await restore();
   await see('nothing is open', 60, async () => (await incidents('open')).length === 0);
   await see(`${region} votes again`, 240, async () => {
     return (await get(`/v1/regions/${region}`)).quarantine === null;
@@ -53,12 +53,12 @@ await runExercise(USAGE, async (exercise) => {
 
 /** What is really down is said to be, by those who are left. Returns how to fix it. */
 async function breakTarget({ breaks, demo, see, incidents }, region) {
-  const mend = await breaks(demo({ mode: 'broken', regions: [] }));
+  const restore = await breaks(demo({ mode: 'broken', regions: [] }));
   const found = await see('the other regions agree, and an incident opens', 60, async () => {
     return (await incidents('open'))[0];
   });
   if (found.regionsDown.includes(region)) {
     throw new Error(`${region} is silent, and is said to have voted in ${found.id}`);
   }
-  return mend;
+  return restore;
 }

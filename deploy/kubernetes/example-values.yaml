@@ -1,4 +1,4 @@
-# One cluster with the coordinators and agents of two regions of its own, and everything said that can be.
+# One cluster with the coordinators and agents of two local regions, and everything said that can be.
 # Another cluster, with agents alone, has coordinator.enabled: false and agents.apiUrl.
 image:
   repository: registry.example/trustmonitor

@@ -1,5 +1,5 @@
 # TrustMonitor tells of incidents itself. What comes this way is about TrustMonitor: send it to
-# whoever operates it, by another way than TrustMonitor's own channels.
+# its operators, by another way than TrustMonitor's own channels.
 route:
   receiver: operators
   group_by: [alertname]

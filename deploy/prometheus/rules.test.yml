@@ -3,7 +3,7 @@ rule_files: [rules.yml]
 evaluation_interval: 15s
 
 tests:
-  - name: nothing is told of a healthy network
+  - name: a healthy network raises no alert
     interval: 15s
     input_series:
       - { series: 'up{job="trustmonitor", instance="coordinator-1:7070"}', values: '1x80' }

@@ -1,4 +1,4 @@
-# Alerts about TrustMonitor itself. It tells of its own faults too (docs/reliability.md); these see
+# Alerts about TrustMonitor itself. It reports its own faults too (docs/reliability.md); these see
 # what it cannot tell: that it is gone, or has no way to tell.
 groups:
   - name: trustmonitor

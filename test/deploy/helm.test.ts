@@ -138,7 +138,7 @@ test('sets what coordinators and agents read, and lets everything else be set', 
     }
   ).properties;
   const settable = (part: typeof inSchema) => part!.properties.settings.propertyNames.enum;
-  // Secrets come as files; what an agent was told when it joined is in its folder.
+  // Secrets come as files; what an agent was given when it joined is in its folder.
   const never = ['DATABASE_URL', 'TM_OPA_TOKEN', 'TM_OIDC_CLIENT_SECRET'];
   const toldAtJoin = ['TM_NETWORK', 'TM_REGION', 'TM_AGENT', 'TM_API_URL', 'TM_LOG_VKEY'];
   expect(

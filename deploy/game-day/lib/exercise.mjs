@@ -121,16 +121,16 @@ function exerciseOf(network, options, { undo, unlessStopping }) {
     async breaks(fault) {
       await unlessStopping();
       let isBroken = true;
-      const mend = async () => {
+      const restore = async () => {
         if (!isBroken) return;
         isBroken = false;
         await fault.mend();
         say(`mended: ${fault.what}`);
       };
-      undo.push(mend);
+      undo.push(restore);
       say(`broken: ${fault.what}`);
       await fault.break();
-      return mend;
+      return restore;
     },
     /** Something else to be done at the end, whatever happens. */
     atTheEnd: async (step) => {

@@ -1,4 +1,4 @@
-// What every exercise is told on its command line.
+// The options that all exercises share.
 import { parseArgs } from 'node:util';
 
 const OPTIONS = {

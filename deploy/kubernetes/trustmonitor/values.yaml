@@ -27,7 +27,7 @@ coordinator:
   enabled: true
   replicas: 2
   natsUrl: tls://nats:4222
-  # Where agents that join are told to find the broker; natsUrl when it is empty.
+  # The broker address given to joining agents; natsUrl when it is empty.
   natsAdvertise: ''
   # With the files of the key ceremony under their names: root.json, keyring.json, coordinator-report.key,
   # log.key, push.key, enrolment.key, coordinator.nk, nats-account.nk, admin.token, secret.key;
@@ -91,7 +91,7 @@ agents:
   # The API that they join at, and ask for a credential after an absence. The Service of this release when
   # it has coordinators and this is empty.
   apiUrl: ''
-  # In the place of what an agent was told when it joined: for agents beside the broker, for one.
+  # In the place of what an agent was given when it joined: for agents beside the broker, for one.
   natsUrl: ''
   # A key for each pod that has not joined yet, named as the pod, with its one-time token.
   joinSecret: trustmonitor-join
@@ -128,7 +128,7 @@ networkPolicy:
   # Who may use the API beside the agents of this release: the ingress controller, above all. Empty: anybody.
   apiFrom: []
   # Who may read metrics. Empty: those of agents anybody; those of coordinators, which have one port with
-  # the API, whoever apiFrom lets in. With apiFrom filled, name your Prometheus here.
+  # the API, the sources in apiFrom. With apiFrom filled, name your Prometheus here.
   metricsFrom: []
   # Where the broker and the database are. Empty: anywhere, on their ports.
   nats: { to: [], port: 4222 }

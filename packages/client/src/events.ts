@@ -51,7 +51,7 @@ export async function* streamEvents(
       }
     } catch (error) {
       if (isOver()) return;
-      // What never worked is told at once; later it may pass.
+      // What never worked is reported at once; later it may pass.
       if (!wasOpen || error instanceof StreamRefused) throw error;
     }
     await pause(retryMs, signal);

@@ -33,7 +33,7 @@ export function readCompose(variables: Readonly<Record<string, string>>): Compos
   return parse(text, whole, { merge: true }) as Compose;
 }
 
-/** What a service is told, with each place (`from`) where it is on this machine (`to`). */
+/** A service's settings, with each place (`from`) where it is on this machine (`to`). */
 export function environmentOf(
   { services }: Compose,
   service: string,

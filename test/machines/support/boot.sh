@@ -1,10 +1,10 @@
 #!/bin/sh
-# PID 1 of new pid, mount, net, uts, ipc and cgroup namespaces: makes a root of its own, and becomes systemd.
+# PID 1 of new pid, mount, net, uts, ipc and cgroup namespaces: makes its own root, and becomes systemd.
 # usage: boot.sh IMAGE FOLDER NAME CAPABILITIES HOST_NAMESPACE...
 set -eu
 image=$1 folder=$2 name=$3 capabilities=$4
 shift 4
-[ $$ = 1 ] && [ $# = 6 ] || { echo 'boot.sh: not in namespaces of its own' >&2; exit 1; }
+[ $$ = 1 ] && [ $# = 6 ] || { echo 'boot.sh: not in separate namespaces' >&2; exit 1; }
 for host in "$@"; do
   own=$(readlink "/proc/self/ns/${host%%:*}")
   [ "$own" != "$host" ] || { echo "boot.sh: $host is the host's" >&2; exit 1; }

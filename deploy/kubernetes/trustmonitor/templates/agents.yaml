@@ -27,7 +27,7 @@ spec:
 {{- end }}
 {{- $own := dict "app.kubernetes.io/component" "agent" "trustmonitor/region" $region.name }}
 ---
-# Not a Deployment: an agent is enrolled once, under one name and with keys of its own, and keeps on disk
+# Not a Deployment: an agent is enrolled once, under one name and with its own keys, and keeps on disk
 # what has no receipt yet and which head of the log it has cosigned. Two pods on one such folder, or one
 # without it, would be a witness that forgets; a StatefulSet gives each name its folder, and one pod.
 apiVersion: apps/v1

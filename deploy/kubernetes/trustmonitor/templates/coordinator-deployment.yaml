@@ -58,7 +58,7 @@ spec:
         - name: coordinator
           image: {{ include "trustmonitor.image" $ | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
-          # The image's own command would start this as a process of its own, and wait for it.
+          # The image's own command would start this as a separate process, and wait for it.
           command: [node, /opt/trustmonitor/packages/coordinator/dist/main.js]
           env:
             - { name: DATABASE_URL_FILE, value: /run/trustmonitor/database/url }

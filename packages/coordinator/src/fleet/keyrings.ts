@@ -1,6 +1,6 @@
 /**
  * The key rings in force. Versions come from the file beside the process, from enrolment and from
- * whoever holds the root; each is verified from the pinned root before it counts, and from then on
+ * the root's holder; each is verified from the pinned root before it counts, and from then on
  * counts for whatever is decided next, without a restart.
  */
 import { readFile } from 'node:fs/promises';
@@ -30,7 +30,7 @@ import { insertKeyRings, selectKeyRings, type StoredKeyRing } from '../store/key
 const rootParser = parserOf(RootFile, 'keyring.invalid');
 const ringsParser = parserOf(Type.Array(Envelope), 'keyring.invalid');
 
-/** All versions at one moment. Whoever decides by it holds on to it until the decision is written. */
+/** All versions at one moment. A decision keeps its snapshot until it is written. */
 export interface KeyRingSnapshot {
   /** The newest version; earlier ones are reached from it. */
   readonly ring: TrustedKeyRing;
@@ -91,7 +91,7 @@ export class KeyRings implements KeyRingSnapshot {
     return this.ring.voters();
   }
 
-  /** For a coordinator without the push key: it has no region of its own. */
+  /** For a coordinator without the push key: it has no `push` region. */
   withoutPush(): void {
     this.#hasPushKey = false;
     this.#set(this.#current.ring, this.#current.envelopes);

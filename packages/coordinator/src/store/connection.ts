@@ -39,7 +39,7 @@ export function beginWith(limits: SessionLimits): string {
   ].join('; ');
 }
 
-/** PgBouncer and RDS Proxy refuse a session that comes with parameters of its own. */
+/** PgBouncer and RDS Proxy refuse a session that sends startup parameters. */
 export function refusesParameters(error: unknown): boolean {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   return (

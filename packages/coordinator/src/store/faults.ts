@@ -56,7 +56,7 @@ export function isReadOnly(fault: unknown): fault is TrustMonitorError {
   );
 }
 
-/** Whether nothing came back: the connection is broken, or whoever is at its other end is gone. */
+/** Whether nothing came back: the connection is broken, or the server is gone. */
 export function isUnanswered(fault: unknown): fault is TrustMonitorError {
   return (
     isTrustMonitorError(fault, 'postgres.unavailable') && !(fault.cause instanceof pg.DatabaseError)

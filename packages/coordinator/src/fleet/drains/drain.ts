@@ -8,7 +8,7 @@
  * is lost or cannot judge. It gets no jobs of probation either, so that one that is in quarantine too
  * stays there until it was asked again.
  *
- * A drained agent is told with its next heartbeat that it is to take no jobs. It stays connected,
+ * A drained agent learns with its next keepalive that it is to take no jobs. It stays connected,
  * delivers what it has, and cosigns; the other agents of its region take its jobs.
  */
 import {

@@ -1,6 +1,6 @@
 /**
  * Knows which regions and agents are drained. The table is where that comes together: what an operator
- * has told one coordinator, all of them do within seconds.
+ * has asked of one coordinator, all of them do within seconds.
  */
 import type { Logger } from 'pino';
 import { Repeater } from '../../runtime/repeater.ts';

@@ -84,7 +84,7 @@ export class QuarantineKeeper {
     return this.#regions;
   }
 
-  /** The regions that no round asks, whoever is left. */
+  /** The regions that no round asks, however few are left. */
   get drained(): ReadonlySet<string> {
     return this.#parts.drains.regions;
   }
@@ -192,7 +192,7 @@ export class QuarantineKeeper {
     nowMs: number,
   ): Promise<Map<string, RegionRecord>> {
     const records = await lockQuarantine(tx);
-    // As it stands now: whoever drains a region holds the lock, too.
+    // As it stands now: draining a region takes the lock, too.
     const { region: drained } = await selectDrains(tx);
     const members = this.#members();
     const changed = changedRecords(candidates, answers, records, members, nowMs, drained);

@@ -1,6 +1,6 @@
 /**
  * Asks regions in quarantine about monitors of which the others are sure. Such a job is like any
- * other, under a round of its own that no monitor has open: its result is stored and never counted.
+ * other, under a separate round that no monitor has open: its result is stored and never counted.
  */
 import { isPush, type CheckDefinition, type Member, type Uuid7 } from '@trustmonitor/protocol';
 import type { About, Ask } from '../../loop/decide.ts';

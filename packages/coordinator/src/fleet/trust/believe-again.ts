@@ -5,7 +5,7 @@ import type { Queryable } from '../../store/database.ts';
 import { lockTrust, upsertTrust } from './trust-table.ts';
 import { unknownScore } from './score.ts';
 
-/** Returns the events to be told of it. */
+/** Returns the events to publish. */
 export async function believeAgain(
   tx: Queryable,
   agents: readonly string[],

@@ -107,20 +107,20 @@ export class TrustKeeper {
       const wasFlagged = (before?.score.flaggedAtMs ?? null) !== null;
       return { trust: { agent, score, toldAtMs: before?.toldAtMs ?? null }, wasFlagged };
     });
-    const told = changes.filter((change) => mustTell(change, nowMs)).map(({ trust }) => trust);
+    const notified = changes.filter((change) => mustTell(change, nowMs)).map(({ trust }) => trust);
     const rows = changes.map(({ trust }) =>
-      told.includes(trust) ? { ...trust, toldAtMs: nowMs } : trust,
+      notified.includes(trust) ? { ...trust, toldAtMs: nowMs } : trust,
     );
     await upsertTrust(tx, rows);
     await this.#record(tx, changes, nowMs);
-    await this.#tell(tx, told, nowMs);
-    return told;
+    await this.#notify(tx, notified, nowMs);
+    return notified;
   }
 
-  async #tell(tx: Queryable, told: readonly StoredTrust[], nowMs: number): Promise<void> {
-    if (told.length === 0) return;
+  async #notify(tx: Queryable, notified: readonly StoredTrust[], nowMs: number): Promise<void> {
+    if (notified.length === 0) return;
     const channels = (await selectChannels(tx)).map(({ id }) => id);
-    await enqueue(tx, channels, flagMessageOf(told, nowMs, this.#parts.apiUrl));
+    await enqueue(tx, channels, flagMessageOf(notified, nowMs, this.#parts.apiUrl));
   }
 
   async #record(tx: Queryable, changes: readonly Change[], nowMs: number): Promise<void> {

@@ -6,7 +6,7 @@ import type { Queryable } from '../../store/database.ts';
 export interface StoredTrust {
   readonly agent: string;
   readonly score: TrustScore;
-  /** When people were last told that it is flagged; null: never. */
+  /** When people were last notified that it is flagged; null: never. */
   readonly toldAtMs: number | null;
 }
 
