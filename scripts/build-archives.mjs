@@ -137,6 +137,8 @@ async function packDebian(name, { version, platform, scratch, epoch }) {
   for (const script of ['postinst', 'prerm'])
     await place(`debian/${script}`, `DEBIAN/${script}`, undefined, 0o755);
   await place('debian/sysusers.conf', 'usr/lib/sysusers.d/trustmonitor.conf');
+  const banHelper = 'trustmonitor-ban-helper.service';
+  await place(`systemd/${banHelper}`, `usr/lib/systemd/system/${banHelper}`);
   for (const role of ['coordinator', 'agent']) {
     const unit = `trustmonitor-${role}.service`;
     await place(`systemd/${unit}`, `usr/lib/systemd/system/${unit}`, (text) =>

@@ -97,6 +97,12 @@ settings=$root/etc/trustmonitor/$role.env
 
 if [ "$role" = agent ]; then
   install -m 755 "$here/join.sh" "$root/usr/local/bin/trustmonitor-agent-join"
+  # Disabled until bans are wanted (docs/traffic.md). One that is there may have the operator's ports.
+  helper=$root/etc/systemd/system/trustmonitor-ban-helper.service
+  [ -e "$helper" ] || install -m 644 "$here/${helper##*/}" "$helper"
+  mkdir -p "$root/etc/sysusers.d"
+  echo 'g trustmonitor-bans -' > "$root/etc/sysusers.d/trustmonitor-bans.conf"
+  [ -n "$root" ] || systemd-sysusers trustmonitor-bans.conf
   # For icmp checks: `ping` then needs no capability, and the service has none.
   mkdir -p "$root/etc/sysctl.d"
   ping=$root/etc/sysctl.d/60-trustmonitor-ping.conf

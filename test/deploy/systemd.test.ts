@@ -121,7 +121,7 @@ test('both start with the settings that they are given', () => {
 
 test('systemd has no objection to the units, and little to fear of them', (context) => {
   const files = ['coordinator', 'agent'].map(unitFile);
-  const verified = run('systemd-analyze', 'verify', ...files);
+  const verified = run('systemd-analyze', 'verify', ...files, unitFile('ban-helper'));
   if (verified.isMissing) context.skip('systemd-analyze is not installed (Debian package systemd)');
   expect(verified).toMatchObject({ status: 0, stdout: '', stderr: '' });
   for (const file of files) {

@@ -24,7 +24,7 @@ import { dirname, join, resolve } from 'node:path';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { lastingPort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { until } from '../support/until.ts';
@@ -105,6 +105,25 @@ test('one line for each region, and all of them vote', async () => {
 test('a line works once', async () => {
   expect(await runLine('eu-west', 'other')).toEqual(ended(1, /token/));
   expect(existsSync(at('other/opt/trustmonitor-agent/current'))).toBe(false);
+});
+
+test('a token alone is enough to join, and revocation ends the connection to the broker', async () => {
+  const { said } = await trustmonitor('agents', 'invite', '--region', 'eu-west');
+  const data = ['--data', at('by-token')];
+  const join = [CLI, 'agent', 'join', '--name', 'by-token', ...data];
+  expect(await run(process.execPath, join, {}, `${/tmj_\S+/.exec(said)?.[0]}\n`)).toEqual(
+    ended(0, /in region eu-west/),
+  );
+  const joined = new TestProcess('by-token', CLI, { NODE_EXTRA_CA_CERTS: '' }, ['agent', ...data]);
+  onTestFinished(async () => {
+    await joined.end('SIGTERM');
+  });
+  await until('a connection', () => joined.log.includes('connected to the broker') || null);
+  expect(await trustmonitor('agents', 'revoke', 'by-token')).toMatchObject({ code: 0 });
+  await until(
+    'its end',
+    () => /Authentication Revoked|Authorization Violation/i.test(joined.log) || null,
+  );
 });
 
 test('an agent is removed with or without its keys', async () => {

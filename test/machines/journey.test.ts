@@ -175,6 +175,20 @@ test('agents can ping under their unit', async () => {
   await eventually(server, 'trustmonitor check icmp://hub.example --quorum all', /up: 3 up/);
 });
 
+test('the ban helper runs under its unit, from the line and from the package', async () => {
+  const machine = on('eu-west');
+  const ban = `curl -sS -w '%{http_code}' -X PUT --unix-socket /run/trustmonitor-bans/helper.sock -d '[]' http://localhost/blocks`;
+  await expect(machine.sh('trustmonitor-agent ban-helper on 99999')).rejects.toThrow(
+    'did not start',
+  );
+  expect(await machine.sh('trustmonitor-agent ban-helper on 80,8443')).toMatch(/votes$/);
+  const asAgent = `systemd-run --quiet --pipe -p DynamicUser=yes -p PrivateUsers=yes -p "$(systemctl show -p SupplementaryGroups trustmonitor-agent)"`;
+  await eventually(machine, `${asAgent} ${ban}`, /^204$/);
+  expect(await machine.sh('nft list table inet trustmonitor')).toContain('{ 80, 8443 }');
+  await server.sh('systemctl enable --now trustmonitor-ban-helper');
+  await eventually(server, ban, /^204$/);
+});
+
 test('a region is cut off, and comes back', async () => {
   await hub.sh('ip link set ap-south down');
   await eventually(server, 'trustmonitor agents', /ap-south.* lost/);
@@ -299,6 +313,7 @@ test('server and agent are removed, and only the server’s data stays', async (
     'find /opt /etc/systemd /etc/sysctl.d /usr/local /var/lib -maxdepth 3 -name "*trustmonitor*"; pgrep -af "trustmonitor|postgres" || true';
   await on('eu-west').sh('trustmonitor-agent uninstall --purge');
   expect(await on('eu-west').sh(left)).toBe('');
+  expect(await on('eu-west').sh('nft list tables')).toBe('');
   await server.sh('apt-get purge --yes trustmonitor');
   expect(await server.sh(left)).toBe(DATA);
 });
@@ -317,6 +332,21 @@ test('a user without root installs a server, with the bundled PostgreSQL', async
       'systemctl --user is-active trustmonitor-server; .local/bin/trustmonitor monitors; .local/bin/trustmonitor uninstall --purge',
     ),
   );
+});
+
+test('a server uses a PostgreSQL with a private certificate under sslmode=require', async () => {
+  const machine = on('eu-west');
+  await machine.put('/root/trustmonitor.deb', built.deb);
+  await machine.sh(`
+    pg_createcluster 15 provider --port 6432 --start -o ssl=on
+    sudo -iu postgres psql -p 6432 -c "create user tm password 'secret'" -c 'create database tm owner tm'
+    apt-get install --yes ./trustmonitor.deb`);
+  const url = 'postgresql://tm:secret@127.0.0.1:6432/tm?sslmode=require';
+  expect(
+    await machine.sh(
+      `DATABASE_URL='${url}' trustmonitor server install --url https://localhost --region home=isp`,
+    ),
+  ).toContain('# home');
 });
 
 test('a second build gives the same bytes', async () => {

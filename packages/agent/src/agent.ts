@@ -20,6 +20,7 @@ import { Drained } from './jobs/drained.ts';
 import { takeJobs } from './jobs/jobs.ts';
 import { createQueue } from './jobs/queue.ts';
 import { connectLink, type Link } from './link.ts';
+import { readAuthorities } from './membership/authority.ts';
 import { Credential } from './membership/credential.ts';
 import { AgentMetrics } from './metrics/metrics.ts';
 import { serveMetrics } from './metrics/serve.ts';
@@ -81,9 +82,11 @@ export async function startAgent(
   const unlock = await lockDataDirectory(dataDirectory);
   try {
     const spool = await Spool.open(join(dataDirectory, 'spool'), config.spoolMaxBytes, log);
-    const credential = await Credential.open({ ...config, keys, log });
+    const ca = await readAuthorities(dataDirectory);
+    const credential = await Credential.open({ ...config, ca, keys, log });
     const link = await connectLink({
       url: config.natsUrl,
+      ca,
       client: agent,
       seed: keys.nkeySeed,
       credential: () => credential.text,

@@ -12,6 +12,7 @@ export interface Link {
 
 export interface LinkOptions {
   readonly url: string;
+  readonly ca?: string | undefined;
   readonly client: string;
   readonly seed: string;
   /** What goes with the seed; null where the broker has a list of its own. */
@@ -24,7 +25,7 @@ const PATIENCE_MS = 3_000;
 
 /** Connects, however long it takes. Throws `nats.unavailable` when the broker refuses the key. */
 export async function connectLink(options: LinkOptions): Promise<Link> {
-  const { url, client, seed, credential, log } = options;
+  const { url, ca, client, seed, credential, log } = options;
   const listeners: (() => void)[] = [];
   let wasAway = false;
   /** We have hung up ourselves, and are back at once. */
@@ -54,7 +55,10 @@ export async function connectLink(options: LinkOptions): Promise<Link> {
   try {
     const onRefused = (reason: string): void =>
       log.warn({ broker: url, reason }, `the broker cannot be used: ${reason}`);
-    const bus = await connectBus({ url, client, seed, credential, onStatus, onRefused }, Infinity);
+    const bus = await connectBus(
+      { url, ca, client, seed, credential, onStatus, onRefused },
+      Infinity,
+    );
     return {
       bus,
       onBack: (listener) => void listeners.push(listener),

@@ -7,6 +7,7 @@
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { pino, type Logger } from 'pino';
 import { startAgent } from './agent.ts';
+import { runBanHelper } from './ban-helper/command.ts';
 import { readSettings, type AgentConfig } from './config.ts';
 import { joinFromInput } from './join-command.ts';
 
@@ -16,7 +17,8 @@ const EXIT_USAGE = 2;
 /** A stop that takes longer than probes, receipts and the broker may take together is stuck. */
 const STOP_LIMIT_MS = 10_000;
 
-if (process.argv[2] === 'join') await joinOrExit(process.argv.slice(3));
+if (process.argv[2] === 'join') await runAndExit(joinFromInput);
+if (process.argv[2] === 'ban-helper') await runAndExit(runBanHelper);
 
 const config = await readConfigOrExit();
 const log = pino({ level: config.logLevel, base: { agent: config.agent } });
@@ -52,9 +54,9 @@ async function runUntilStopped(settings: AgentConfig, logger: Logger): Promise<v
   await agent.stop();
 }
 
-async function joinOrExit(args: readonly string[]): Promise<never> {
+async function runAndExit(command: (args: readonly string[]) => Promise<void>): Promise<never> {
   try {
-    await joinFromInput(args);
+    await command(process.argv.slice(3));
     process.exit(0);
   } catch (error) {
     const { hint } = adviceOf(error);

@@ -19,6 +19,8 @@ export interface BusOptions {
    * that is not encrypted, whatever the server offers.
    */
   readonly url: string;
+  /** The authorities trusted for `tls://`, as PEM, if not the defaults. */
+  readonly ca?: string | undefined;
   /** Name of this client: shown by the broker, and the owner of its inbox. */
   readonly client: string;
   /** NKey seed (`SU...`); null for a broker without authentication. */
@@ -160,7 +162,14 @@ async function open(options: BusOptions): Promise<NatsConnection> {
     pingInterval: PING_INTERVAL_MS,
     maxPingOut: 2,
     // The client reads no scheme: without this it would follow whoever says that there is no TLS.
-    ...(/(^|,)\s*tls:/.test(options.url) ? { tls: tlsOptionsFor(options.url) } : {}),
+    ...(/(^|,)\s*tls:/.test(options.url)
+      ? {
+          tls: {
+            ...tlsOptionsFor(options.url),
+            ...(options.ca !== undefined && { ca: options.ca }),
+          },
+        }
+      : {}),
     ...(options.seed === null ? {} : { authenticator: authenticatorOf(options, options.seed) }),
   });
   // From now on it retries: an authorisation that fails may hold after a reload or a new credential.

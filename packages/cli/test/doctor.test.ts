@@ -2,6 +2,8 @@ import type { AgentResource, SystemResource } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { credentialFindings } from '../src/commands/doctor/credentials.ts';
+import { fail, warn } from '../src/commands/doctor/finding.ts';
 import { nodeFinding } from '../src/commands/doctor/machine.ts';
 import { examineNetwork } from '../src/commands/doctor/network.ts';
 import { EXIT } from '../src/exit.ts';
@@ -280,4 +282,19 @@ describe('the command', () => {
   test('ends with 4 when the token may not look', async () => {
     expect((await ask(() => problem(403, 'auth.forbidden'))).code).toBe(EXIT.notAllowed);
   });
+});
+
+test('leaf credentials and API tokens are named from 30 days before they expire', () => {
+  const endings = [
+    { name: 'credential of leaf-eu', endsAt: NOW },
+    { name: 'API token ci', endsAt: NOW },
+    { name: 'credential of leaf-us', endsAt: '2026-02-20T00:00:00.000Z' },
+    { name: 'API token later', endsAt: IN_A_YEAR },
+  ];
+  const advice = expect.any(String) as string;
+  expect(credentialFindings({ endings, at: NOW })).toEqual([
+    fail('leaf servers', 'credential of leaf-eu: expired on 2026-01-31', advice),
+    warn('API tokens', 'API token ci: expired on 2026-01-31', advice),
+    warn('leaf servers', 'credential of leaf-us: expires on 2026-02-20', advice),
+  ]);
 });

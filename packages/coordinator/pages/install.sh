@@ -12,6 +12,7 @@ RELEASE=@RELEASE@
 AGENT_SHA256=@AGENT_SHA256@
 MAIN=packages/agent/dist/main.js
 PING_FILE=/etc/sysctl.d/60-trustmonitor-ping.conf
+BANS_DROP_IN=trustmonitor-agent.service.d/ban-helper.conf
 
 fail() { echo "trustmonitor: $1" >&2; exit 1; }
 
@@ -57,6 +58,7 @@ systemd_start() {
   cp "$base/current/service" "$units/trustmonitor-agent.service"
   control daemon-reload
   control reset-failed trustmonitor-agent 2>/dev/null || true
+  [ ! -e "$units/$BANS_DROP_IN" ] || control try-restart trustmonitor-ban-helper
   control enable --now trustmonitor-agent
 }
 systemd_stop() { [ ! -e "$units/trustmonitor-agent.service" ] || control stop trustmonitor-agent; }
@@ -65,6 +67,7 @@ systemd_failed() {
 }
 systemd_remove() {
   auto_upgrade off
+  remove_ban_helper
   control disable trustmonitor-agent
   rm -f "$units/trustmonitor-agent.service"
   [ "$scope" = user ] || rm -f "$PING_FILE"
@@ -248,6 +251,45 @@ auto_upgrade() {
   esac
 }
 
+ban_helper() {
+  [ "$manager-$scope" = systemd-system ] || fail 'the ban helper needs root and systemd'
+  case $1 in
+    on) add_ban_helper "$2" ;;
+    off) remove_ban_helper ;;
+    *) usage ;;
+  esac
+  restart "$(current)"
+}
+
+add_ban_helper() {
+  case ,$1, in *[!0-9,]* | *,,*) fail "\"$1\" is not a list of ports, such as 80,443" ;; esac
+  command -v nft > /dev/null || fail 'install nftables, then try again'
+  unit=$(render ban-helper-unit)
+  getent group trustmonitor-bans > /dev/null || groupadd --system trustmonitor-bans
+  mkdir -p "$units/${BANS_DROP_IN%/*}"
+  printf '%s\n' "$unit" | sed "s/@PORTS@/$1/" > "$units/trustmonitor-ban-helper.service"
+  printf '[Service]\nSupplementaryGroups=trustmonitor-bans\n' > "$units/$BANS_DROP_IN"
+  control enable trustmonitor-ban-helper
+  control restart trustmonitor-ban-helper
+  until [ -S /run/trustmonitor-bans/helper.sock ]; do
+    if ! control is-active trustmonitor-ban-helper; then
+      remove_ban_helper
+      fail 'the ban helper did not start: see journalctl -u trustmonitor-ban-helper'
+    fi
+    sleep 1
+  done
+}
+
+# Without the drop-in, a helper on this machine is the operator's own.
+remove_ban_helper() {
+  [ -e "$units/$BANS_DROP_IN" ] || return 0
+  control disable --now trustmonitor-ban-helper
+  rm -f "$units/trustmonitor-ban-helper.service" "$units/$BANS_DROP_IN"
+  rmdir "$units/${BANS_DROP_IN%/*}" 2>/dev/null || true
+  # Permanent bans would outlast it.
+  nft delete table inet trustmonitor 2>/dev/null || true
+}
+
 uninstall() {
   case $1 in '' | --purge) ;; *) usage ;; esac
   name=$(joined agent)
@@ -270,7 +312,7 @@ run() {
 }
 
 usage() {
-  echo 'usage: trustmonitor-agent restart | stop | run | upgrade | auto-upgrade on|off | uninstall [--purge]' >&2
+  echo 'usage: trustmonitor-agent restart | stop | run | upgrade | auto-upgrade on|off | ban-helper on [PORTS]|off | uninstall [--purge]' >&2
   exit 2
 }
 
@@ -283,6 +325,7 @@ manage() {
     upgrade) script=$(fetch '') || exit; printf '%s\n' "$script" | sh -s switch ;;
     switch) switch ;;
     auto-upgrade) auto_upgrade "${2:-}" ;;
+    ban-helper) ban_helper "${2:-}" "${3:-80,443}" ;;
     uninstall) uninstall "${2:-}" ;;
     *) usage ;;
   esac

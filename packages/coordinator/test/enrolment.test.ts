@@ -72,7 +72,12 @@ const revoke = (agent: string) => network.api.call('POST', `/v1/agents/${agent}/
 
 describe('an agent with a join token', () => {
   test('is enrolled once; its votes count at once, and its evidence verifies', async () => {
-    const token = await invite('eu');
+    // As an earlier release has made and stored it.
+    const token = `tmj_${'A'.repeat(43)}_00000000`;
+    await network.sql.rows(
+      `update join_token set hash = decode($1, 'hex') where hash = decode($2, 'hex')`,
+      [joinTokenHash(token), joinTokenHash(await invite('eu'))],
+    );
     const joined = await join(token, 'eu-2');
     expect(joined.status, joined.text).toBe(201);
     expect(joined.body).toMatchObject({

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
 const PACKAGES =
-  'systemd,dbus,libpam-systemd,sudo,curl,iproute2,iputils-ping,procps,nats-server,pebble,postgresql-15';
+  'systemd,dbus,libpam-systemd,sudo,curl,iproute2,iputils-ping,procps,nftables,nats-server,pebble,postgresql-15';
 /** All that a machine starts before its services. */
 const AT_BOOT = [
   'systemd-journald.service',

@@ -1,4 +1,6 @@
-/** The two requests that an agent makes to the coordinator's API, when the broker is no way yet. */
+/** An agent's requests to the coordinator's API, while it cannot use the broker. */
+import { request as http, type IncomingMessage } from 'node:http';
+import { request as https, type RequestOptions } from 'node:https';
 import {
   ERROR_CATALOGUE,
   TrustMonitorError,
@@ -11,24 +13,38 @@ import {
 const TIMEOUT_MS = 15_000;
 const MAX_ANSWER_BYTES = 262_144;
 
-/** Throws what the API says, or `api.unreachable`. */
-export async function post<T>(url: URL, body: unknown, parser: Parser<T>): Promise<T> {
-  const { status, text } = await send(url, body);
-  if (status < 200 || status > 299) throw refusalOf(url, status, text);
-  return parser.parseJson(text, url.href);
+/** `ca`: the trusted authorities as PEM, if not the defaults. Throws what the API says, or `api.unreachable`. */
+export async function post<T>(url: URL, body: unknown, parser: Parser<T>, ca?: string): Promise<T> {
+  const options = { method: 'POST', headers: { 'content-type': 'application/json' }, ca };
+  return parser.parseJson(await ask(url, options, JSON.stringify(body)), url.href);
 }
 
-async function send(url: URL, body: unknown): Promise<{ status: number; text: string }> {
+/** Accepts any certificate: only for a public file whose digest the caller checks. */
+export function getUnverified(url: URL): Promise<string> {
+  return ask(url, { rejectUnauthorized: false }, '');
+}
+
+/** Follows no redirect: a token must not be carried elsewhere. */
+async function ask(url: URL, options: RequestOptions, body: string): Promise<string> {
+  const { status, text } = await send(url, options, body);
+  if (status < 200 || status > 299) throw refusalOf(url, status, text);
+  return text;
+}
+
+async function send(
+  url: URL,
+  options: RequestOptions,
+  body: string,
+): Promise<{ status: number; text: string }> {
   try {
-    const response = await fetch(url, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(body),
-      // A token must not be carried to wherever somebody else points.
-      redirect: 'error',
-      signal: AbortSignal.timeout(TIMEOUT_MS),
+    const request = url.protocol === 'https:' ? https : http;
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(url, { ...options, signal }, resolve)
+        .on('error', reject)
+        .end(body);
     });
-    return { status: response.status, text: await boundedText(response) };
+    return { status: response.statusCode ?? 0, text: await boundedText(response) };
   } catch (cause) {
     const problem = certificateProblem(cause);
     const what = problem === null ? 'does not answer' : `cannot be trusted: ${problem}`;
@@ -40,10 +56,10 @@ async function send(url: URL, body: unknown): Promise<{ status: number; text: st
   }
 }
 
-async function boundedText(response: Response): Promise<string> {
+async function boundedText(response: IncomingMessage): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
+  for await (const chunk of response as AsyncIterable<Uint8Array>) {
     bytes += chunk.length;
     if (bytes > MAX_ANSWER_BYTES) throw new Error(`the answer is longer than ${MAX_ANSWER_BYTES}`);
     chunks.push(chunk);

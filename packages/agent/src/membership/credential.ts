@@ -2,7 +2,7 @@
  * What lets this agent into the broker, for a while at a time. It is renewed with the answers to
  * heartbeats; an agent that was away for longer than it lasts asks the coordinator's API.
  *
- *     none -- the broker has a list of its own: nothing is ever renewed
+ *     none -- the broker has a list of users: nothing is ever renewed
  *     good -- half its time has passed: a heartbeat brings the next --> good
  *       |
  *       +-- nearly over, and no heartbeat brought one: asked for over HTTP --> good
@@ -48,8 +48,10 @@ export interface CredentialOptions {
   readonly dataDirectory: string;
   readonly network: string;
   readonly agent: string;
-  /** Where the coordinator's API is; null where the agent was not told. */
+  /** Where the coordinator's API is; null where it is not configured. */
   readonly apiUrl: string | null;
+  /** The authorities trusted for it, as PEM, if not the defaults. */
+  readonly ca?: string | undefined;
   readonly keys: Pick<AgentKeys, 'identity' | 'nkeySeed'>;
   readonly log: Logger;
 }
@@ -77,7 +79,7 @@ export class Credential {
     return credential;
   }
 
-  /** For the broker; null where it has a list of its own. */
+  /** For the broker; null where it has a list of users. */
   get text(): string | null {
     return this.#kept?.text ?? null;
   }
@@ -125,7 +127,7 @@ export class Credential {
   }
 
   async #renewWhenLate(): Promise<void> {
-    const { apiUrl, network, agent, keys, log } = this.#options;
+    const { apiUrl, ca, network, agent, keys, log } = this.#options;
     if (this.#kept === null || apiUrl === null) return;
     if (this.#expiryOf(this.#expiresAtMs) - Date.now() > LAST_CALL_MS) return;
     const at = formatTimestamp(Date.now());
@@ -136,7 +138,7 @@ export class Credential {
     const request = { nkey: keys.identity.nkeyPublic, at, signature: encodeBase64(signed) };
     try {
       const url = new URL(`/v1/agents/${agent}/credential`, apiUrl);
-      await this.take((await post(url, request, answerParser)).credential);
+      await this.take((await post(url, request, answerParser, ca)).credential);
     } catch (error) {
       log.warn({ err: error }, 'the broker’s credential cannot be renewed yet');
     }

@@ -1,4 +1,4 @@
-/** What a network told this agent when it joined: `agent.json` in its data folder. */
+/** What a network gave this agent when it joined: `agent.json` in its data folder. */
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { encodeUtf8 } from '@trustmonitor/evidence';
@@ -15,7 +15,7 @@ const parser = parserOf(Joined, 'config.invalid');
 
 const fileIn = (dataDirectory: string): string => join(dataDirectory, 'agent.json');
 
-/** Null for an agent that is told everything by its environment. Throws `config.invalid`. */
+/** Null for an agent that is configured entirely by its environment. Throws `config.invalid`. */
 export async function readJoined(dataDirectory: string): Promise<Joined | null> {
   const file = fileIn(dataDirectory);
   let text: string;

@@ -44,7 +44,7 @@ function joinCommand(context: Context): Command {
   return new Command('join')
     .description('join a network: create an agent’s keys on this machine and enrol them')
     .option('--token-file <file>', 'file with the join token (asked for, or from standard input)')
-    .option('--url <url>', 'the coordinator’s API (TM_URL)')
+    .option('--url <url>', 'the coordinator’s API (TM_URL, or the address in the token)')
     .option('--name <name>', 'name of the agent (that of this machine)')
     .option(...agentData)
     .action(
@@ -88,12 +88,16 @@ function folderOf(given: string | undefined, { settings }: Context): string {
   return resolve(given ?? settings.environment['TM_DATA_DIR'] ?? usual);
 }
 
-function urlOf(text: string | null): string {
-  if (text !== null && URL.canParse(text) && /^https?:/i.test(text)) return text;
-  throw new TrustMonitorError('config.invalid', 'the coordinator’s API must be named', {
-    where: '--url (TM_URL)',
-    hint: 'write it in full, such as https://monitor.example',
-  });
+function urlOf(text: string | null): string | null {
+  if (text === null || (URL.canParse(text) && /^https?:/i.test(text))) return text;
+  throw new TrustMonitorError(
+    'config.invalid',
+    'the address of the coordinator’s API is not a URL',
+    {
+      where: '--url (TM_URL)',
+      hint: 'write it in full, such as https://monitor.example',
+    },
+  );
 }
 
 /** Names are lower-case letters, digits and dashes. */

@@ -4,7 +4,18 @@ import { Nkey } from '../evidence/join.ts';
 import { RootFile } from '../evidence/keyring.ts';
 import { Base64, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
-const JOIN_TOKEN_PATTERN = '^tmj_[A-Za-z0-9_-]{43}_[0-9a-f]{8}$';
+/** `tmj_<secret>_<claims>_<checksum>`; older coordinators make them without claims. */
+export const JOIN_TOKEN_PATTERN = '^tmj_[A-Za-z0-9_-]{43}(?:_([A-Za-z0-9_-]+))?_[0-9a-f]{8}$';
+
+/** In a join token, as JSON in base64url. Later releases may add fields. */
+export const JoinTokenClaims = Type.Object({
+  /** Of the coordinator's API. */
+  url: Type.String({ pattern: '^https?://[!-~]+$' }),
+  region: Slug,
+  /** SHA-256 of `/install/ca.pem` in base64url; absent where the server has no private authority. */
+  ca: Type.Optional(Type.String()),
+});
+export type JoinTokenClaims = Static<typeof JoinTokenClaims>;
 
 /** Longest life of a join token. */
 export const MAX_JOIN_TOKEN_SECONDS = 3_600;

@@ -1,6 +1,7 @@
 /** The one line that installs an agent, and what it pins. */
 import { X509Certificate, createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import type { JoinTokenClaims } from '@trustmonitor/protocol';
 import type { CoordinatorConfig } from '../../config.ts';
 
 export type InstallerSettings = Pick<CoordinatorConfig, 'publicUrl' | 'tls' | 'authoritiesFile'>;
@@ -22,8 +23,22 @@ export async function pinOf({ tls, authoritiesFile }: InstallerSettings): Promis
   return `sha256//${createHash('sha256').update(key).digest('base64')}`;
 }
 
+/** What `/install/ca.pem` serves. */
+export async function authoritiesOf({ authoritiesFile }: InstallerSettings): Promise<string> {
+  return (await certificatesIn(authoritiesFile)).map(String).join('');
+}
+
+export async function claimsFor(
+  settings: InstallerSettings,
+  region: string,
+): Promise<JoinTokenClaims> {
+  const authorities = await authoritiesOf(settings);
+  const ca = createHash('sha256').update(authorities).digest('base64url');
+  return { url: new URL(settings.publicUrl).origin, region, ...(authorities !== '' && { ca }) };
+}
+
 /** Nothing else of a PEM file, which may hold a private key, too. */
-export async function certificatesIn(file: string | null | undefined): Promise<X509Certificate[]> {
+async function certificatesIn(file: string | null | undefined): Promise<X509Certificate[]> {
   // Node goes on without a file of authorities that is missing.
   const text = file ? await readFile(file, 'utf8').catch(() => '') : '';
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];

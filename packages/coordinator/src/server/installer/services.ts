@@ -64,6 +64,45 @@ export const systemUnit = (): string =>
 export const userUnit = (): string =>
   `${SERVICE}Environment="TM_DATA_DIR=@DATA@"\nUMask=0077\n\n[Install]\nWantedBy=default.target\n`;
 
+/** As deploy/systemd/trustmonitor-ban-helper.service. */
+export const banHelperUnit = (): string => `[Unit]
+Description=TrustMonitor ban helper
+Before=trustmonitor-agent.service
+
+[Service]
+Type=exec
+ExecStart="@BASE@/current/node" "@BASE@/current/packages/agent/dist/main.js" ban-helper @PORTS@
+Restart=always
+RestartSec=2
+RestartPreventExitStatus=2
+
+DynamicUser=yes
+Group=trustmonitor-bans
+RuntimeDirectory=trustmonitor-bans
+RuntimeDirectoryMode=0750
+
+AmbientCapabilities=CAP_NET_ADMIN
+CapabilityBoundingSet=CAP_NET_ADMIN
+NoNewPrivileges=yes
+RestrictAddressFamilies=AF_UNIX AF_NETLINK
+ProtectSystem=strict
+ProtectHome=yes
+PrivateDevices=yes
+ProtectControlGroups=yes
+ProtectKernelLogs=yes
+ProtectKernelModules=yes
+ProtectKernelTunables=yes
+RestrictNamespaces=yes
+LockPersonality=yes
+SystemCallArchitectures=native
+SystemCallFilter=@system-service
+SystemCallErrorNumber=EPERM
+UMask=0077
+
+[Install]
+WantedBy=multi-user.target
+`;
+
 export const upgradeUnit = (): string => `[Unit]
 Description=Upgrade the TrustMonitor agent to the version of its server
 

@@ -24,7 +24,7 @@ import { isBadRequest, type Enrolled } from '../../../fleet/enrolment/enrolment.
 import { joinTokenHash, newJoinToken } from '../../../fleet/enrolment/token.ts';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
 import { insertJoinToken, selectEnrolledNkey } from '../../../fleet/enrolment/enrolment-table.ts';
-import { installLine } from '../../installer/line.ts';
+import { claimsFor, installLine } from '../../installer/line.ts';
 import type { ApiContext } from '../context.ts';
 
 const PUBLIC = { scope: 'public' as const };
@@ -144,7 +144,7 @@ async function invite(
   { enrolment, database, settings }: ApiContext,
 ): Promise<JoinTokenResource> {
   enrolment.requireRegion(region);
-  const token = newJoinToken();
+  const token = newJoinToken(await claimsFor(settings, region));
   const grant = { region, agent: agent ?? null };
   const hash = joinTokenHash(token);
   const expiresAt = await database.transaction(async (tx) => {

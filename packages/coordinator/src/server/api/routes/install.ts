@@ -5,9 +5,10 @@ import { readFile } from 'node:fs/promises';
 import { machine, type } from 'node:os';
 import { Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyInstance } from 'fastify';
-import { certificatesIn, pinOf, type InstallerSettings } from '../../installer/line.ts';
+import { authoritiesOf, pinOf, type InstallerSettings } from '../../installer/line.ts';
 import {
   agentEnv,
+  banHelperUnit,
   launchdJob,
   systemUnit,
   upgradeTimer,
@@ -38,14 +39,13 @@ export function installRoutes(app: FastifyInstance, context: ApiContext): void {
   text('/install', () => scriptFor(settings));
   text('/install/agent.js', () => readFile(agentFile(), 'utf8'));
   text('/install/package.json', () => readManifest());
-  text('/install/ca.pem', async () =>
-    (await certificatesIn(settings.authoritiesFile)).map(String).join(''),
-  );
+  text('/install/ca.pem', () => authoritiesOf(settings));
   text('/install/agent.env', () => agentEnv());
   text('/install/system-unit', () => systemUnit());
   text('/install/user-unit', () => userUnit());
   text('/install/upgrade-unit', () => upgradeUnit());
   text('/install/upgrade-timer', () => upgradeTimer());
+  text('/install/ban-helper-unit', () => banHelperUnit());
   text('/install/launchd', () => launchdJob());
 
   app.get('/install/node', options, (_request, reply) =>

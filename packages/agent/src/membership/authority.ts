@@ -1,0 +1,62 @@
+/**
+ * The server's private certificate authority, which the join token names by its digest. It is trusted for the API
+ * and the broker, never for monitored targets. A file in `NODE_EXTRA_CA_CERTS` takes its place.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import tls from 'node:tls';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { unwritable } from '../data-directory.ts';
+import { writeWhole } from '../spool/disk.ts';
+import { getUnverified } from './api.ts';
+
+const fileIn = (dataDirectory: string): string => join(dataDirectory, 'server-ca.pem');
+
+/** Node.js reads this variable itself, and ignores it for a connection that names its authorities. */
+const isOverridden = (): boolean => existsSync(process.env['NODE_EXTRA_CA_CERTS'] ?? '');
+
+/** PEM; null where none is needed. Throws `join.refused` or `api.unreachable`. */
+export async function fetchAuthority(
+  apiUrl: string,
+  digest: string | undefined,
+): Promise<string | null> {
+  if (digest === undefined || isOverridden()) return null;
+  const url = new URL('/install/ca.pem', apiUrl);
+  const pem = await getUnverified(url);
+  if (createHash('sha256').update(pem).digest('base64url') === digest) return pem;
+  throw new TrustMonitorError(
+    'join.refused',
+    `${url.origin} has another certificate authority than the token names`,
+    {
+      where: url.href,
+      hint: 'The token was not sent. If the server’s authority has changed, create a new token.',
+    },
+  );
+}
+
+/** Throws `data.unwritable`. */
+export async function writeAuthority(dataDirectory: string, pem: string | null): Promise<void> {
+  const file = fileIn(dataDirectory);
+  try {
+    await (pem === null ? rm(file, { force: true }) : writeWhole(file, Buffer.from(pem)));
+  } catch (cause) {
+    throw unwritable(file, `${file} cannot be written`, cause);
+  }
+}
+
+/** All that is trusted for the server; undefined for the defaults. */
+export async function readAuthorities(dataDirectory: string): Promise<string | undefined> {
+  const file = fileIn(dataDirectory);
+  return existsSync(file) && !isOverridden()
+    ? withDefaults(await readFile(file, 'utf8'))
+    : undefined;
+}
+
+/** The API often has a public certificate where the broker has a private one. */
+export function withDefaults(pem: string): string {
+  // From Node.js 22.15 on; it includes the system's store where that is in use.
+  const { getCACertificates } = tls as { getCACertificates?: () => string[] };
+  return [pem, ...(getCACertificates?.() ?? tls.rootCertificates)].join('\n');
+}
