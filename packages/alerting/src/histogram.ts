@@ -84,7 +84,8 @@ export function countOf({ counts }: Histogram): number {
 export function quantile(histogram: Histogram, q: number): number | null {
   const rank = Math.ceil(q * countOf(histogram));
   let seen = 0;
-  for (const [i, bucket] of histogram.buckets.entries()) {
+  for (let i = 0; i < histogram.buckets.length; i++) {
+    const bucket = histogram.buckets[i] ?? 0;
     seen += histogram.counts[i] ?? 0;
     // The one value that is within the error of both ends of the bucket.
     if (seen >= rank) return Math.round((2 * GAMMA ** bucket) / (GAMMA + 1));

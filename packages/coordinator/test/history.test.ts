@@ -23,6 +23,7 @@ import { insertResults } from '../src/store/results.ts';
 import { insertRounds } from '../src/store/rounds.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
+import { until } from './support/until.ts';
 import { resultOf, roundRow } from './store/rows.ts';
 
 const network = await testNetwork();
@@ -173,10 +174,10 @@ describe('history', () => {
     ]);
     const only = await historyOf(BASE, BASE + 5 * HOUR, '&step=1h&region=us');
     expect(only.regions).toEqual(['us']);
-    const days = await historyOf(BASE - 89 * DAY, NOW);
+    const day = await uptimeOf('24h');
+    const days = await historyOf(BASE - 89 * DAY, Date.parse(day.to));
     expect(days.step).toBe('1d');
     const sums = days.buckets.flatMap(({ quorum }) => quorum ?? []);
-    const day = await uptimeOf('24h');
     expect(sums.reduce((sum, { measuredMs }) => sum + measuredMs, 0)).toBe(day.quorum?.measuredMs);
     expect(days.buckets[3]).toEqual({
       at: iso(Math.floor(BASE / DAY) * DAY - 86 * DAY),
@@ -200,15 +201,17 @@ describe('history', () => {
 });
 
 test('uptime says how much it is based on, in every window the same', async () => {
-  const day = await uptimeOf('24h');
+  const [day, ...longer] = await until('windows that end in the same minute', async () => {
+    const all = await Promise.all([uptimeOf('24h'), ...['7d', '30d', '90d'].map(uptimeOf)]);
+    return all.every(({ to }) => to === all[0].to) ? all : undefined;
+  });
   const { quorum } = day;
   expect(quorum?.uptime).toBeCloseTo(1 - (15 * MINUTE) / quorum!.measuredMs, 9);
   const span = Date.parse(day.to) - Date.parse(day.from);
   expect(quorum?.unknownShare).toBeCloseTo(1 - quorum!.measuredMs / span, 9);
   // Everything since the beginning, but for the pause.
   expect(Date.parse(day.to) - BASE - quorum!.measuredMs).toBe(HOUR - 30_000);
-  for (const window of ['7d', '30d', '90d']) {
-    const { quorum: wider, regions } = await uptimeOf(window);
+  for (const { quorum: wider, regions } of longer) {
     expect({ ...wider, unknownShare: 0 }).toEqual({ ...quorum, unknownShare: 0 });
     expect(wider!.unknownShare).toBeGreaterThan(quorum!.unknownShare);
     expect(regions).toEqual(day.regions);

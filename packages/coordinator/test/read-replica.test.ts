@@ -97,7 +97,7 @@ test.runIf(isLong)(
       .toContain('reading history from the replica');
     const reads = {
       '/v1/monitors/shop/history': 'rollup_hour',
-      '/v1/monitors/shop/uptime?window=24h': 'verdict_minute',
+      '/v1/monitors/shop/uptime?window=24h': 'verdict_hour',
       '/v1/uptime': 'verdict_minute',
       '/v1/traffic/shop': 'traffic_step',
     };

@@ -15,7 +15,7 @@ export interface StoredFigure {
 
 /** A row of one level; from an hour or a day that is due, one of its parts. */
 export interface RegionRow {
-  readonly at: Date;
+  readonly atMs: number;
   readonly region: string;
   readonly up: number;
   readonly down: number;
@@ -30,7 +30,7 @@ export interface RegionRow {
   readonly measurements?: Readonly<Record<string, StoredFigure>> | null;
 }
 
-export type VerdictRow = { readonly at: Date } & Readonly<Record<Verdict, number>> &
+export type VerdictRow = { readonly atMs: number } & Readonly<Record<Verdict, number>> &
   Readonly<Record<`${Verdict}_ms`, number>>;
 
 /** Stretches of one level that rows are taken from, without the buckets in `except`. */
@@ -39,6 +39,25 @@ export interface Stretches {
   readonly monitor: string;
   readonly stretches: readonly { readonly fromMs: number; readonly toMs: number }[];
   readonly except: readonly Date[];
+}
+
+/** All that reading a monitor's past needs to know of it. */
+export interface HistorySubject {
+  readonly definition: { readonly id: string; readonly intervalMs: number };
+  readonly createdAt: Date;
+}
+
+export async function selectHistorySubject(
+  db: Queryable,
+  id: string,
+): Promise<HistorySubject | null> {
+  const { rows } = await db.query<HistorySubject>(
+    `select created_at as "createdAt",
+            (select definition from monitor_revision where monitor = m.id and revision = m.revision)
+       from monitor m where id = $1 and deleted_at is null`,
+    [id],
+  );
+  return rows[0] ?? null;
 }
 
 /** Hours and days of the monitor that begin in the time, and are not what their parts say. */
@@ -56,30 +75,39 @@ export async function selectDue(
   return rows;
 }
 
+const AT_MS = `date_part('epoch', p.at) * 1000 as "atMs"`;
+
 /**
- * One statement for each level; its plan is held by a test. Arrays come as JSON, which the driver
- * reads many times faster.
+ * One statement for each level; its plan is held by a test. Times come as numbers and arrays as lists: the
+ * driver's parsers, and `to_json` in the server, cost more than finding the rows.
  */
 export const regionRowsSql = (level: Level): string =>
-  `select p.at, region, up, down, abstain, slow, failures, total_us,
-          to_json(buckets) as buckets, to_json(counts) as counts, measurements
+  `select ${AT_MS}, region, up, down, abstain, slow, failures, total_us::float8 as "totalUs",
+          array_to_string(buckets, ',') as buckets, array_to_string(counts, ',') as counts, measurements
      from unnest($2::timestamptz[], $3::timestamptz[]) as s (lo, hi)
      join rollup_${level} p on p.monitor = $1 and p.at >= s.lo and p.at < s.hi
     where p.at >= $4 and p.at < $5 and p.at <> all ($6::timestamptz[])`;
 
 export const verdictRowsSql = (level: Level): string =>
-  `select p.* from unnest($2::timestamptz[], $3::timestamptz[]) as s (lo, hi)
+  `select ${AT_MS}, up, degraded, partial, down, unknown,
+          up_ms, degraded_ms, partial_ms, down_ms, unknown_ms
+     from unnest($2::timestamptz[], $3::timestamptz[]) as s (lo, hi)
      join verdict_${level} p on p.monitor = $1 and p.at >= s.lo and p.at < s.hi
     where p.at >= $4 and p.at < $5 and p.at <> all ($6::timestamptz[])`;
 
 export async function selectRegionRows(db: Queryable, from: Stretches): Promise<RegionRow[]> {
   if (from.stretches.length === 0) return [];
-  const { rows } = await db.query<Omit<RegionRow, 'totalUs'> & { total_us: string }>(
-    regionRowsSql(from.level),
-    stretchValues(from),
-  );
-  return rows.map(({ total_us, ...row }) => ({ ...row, totalUs: Number(total_us) }));
+  const { rows } = await db.query<
+    Omit<RegionRow, 'buckets' | 'counts'> & { buckets: string; counts: string }
+  >(regionRowsSql(from.level), stretchValues(from));
+  return rows.map((row) => ({
+    ...row,
+    buckets: numbersOf(row.buckets),
+    counts: numbersOf(row.counts),
+  }));
 }
+
+const numbersOf = (list: string): number[] => JSON.parse(`[${list}]`) as number[];
 
 export async function selectVerdictRows(db: Queryable, from: Stretches): Promise<VerdictRow[]> {
   if (from.stretches.length === 0) return [];

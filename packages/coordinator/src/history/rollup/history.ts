@@ -4,16 +4,18 @@ import {
   formatTimestamp,
   type History,
   type HistoryQuery,
-  type QuorumHistory,
   type Uptime,
   type UptimeWindow,
 } from '@trustmonitor/protocol';
 import type { Database } from '../../store/database.ts';
 import { excludedTimes } from '../../evidence/uptime/excluded-times.ts';
-import { selectVerdictSums } from '../../slo/slo-sums-table.ts';
-import type { Level, RegionRow } from './history-table.ts';
-import type { StoredMonitor } from '../../store/monitors.ts';
-import { WIDTH_MS, readRegionRows, readRows, type HistoryRows } from './read.ts';
+import {
+  selectVerdictSums,
+  type ExcludedTime,
+  type VerdictSums,
+} from '../../slo/slo-sums-table.ts';
+import type { HistorySubject, Level, RegionRow } from './history-table.ts';
+import { WIDTH_MS, readRows, type HistoryRows, type Stretch } from './read.ts';
 import { grouped, quorumHistory, regionHistory } from './summary.ts';
 
 const LEVELS = { '1m': 'minute', '1h': 'hour', '1d': 'day' } as const satisfies Record<
@@ -40,7 +42,7 @@ const floorTo = (at: number, width: number): number => Math.floor(at / width) * 
  * Until when the past is settled: how long a verdict stood is known when the next round closes.
  * Of monitors with long intervals the end is unknown rather than left out.
  */
-function settledUntil({ definition }: Pick<StoredMonitor, 'definition'>, nowMs: number) {
+function settledUntil({ definition }: HistorySubject, nowMs: number) {
   const grace = Math.min(2 * definition.intervalMs, LONGEST_GRACE_MS) + ROLLING_MS;
   return floorTo(nowMs - grace, WIDTH_MS.minute);
 }
@@ -48,7 +50,7 @@ function settledUntil({ definition }: Pick<StoredMonitor, 'definition'>, nowMs: 
 /** Throws `input.invalid` for a time that is none, is empty, or has too many buckets. */
 export async function historyOf(
   database: Database,
-  monitor: StoredMonitor,
+  monitor: HistorySubject,
   query: HistoryQuery & { readonly fromMs: number | null; readonly toMs: number | null },
   nowMs: number,
 ): Promise<History> {
@@ -90,7 +92,7 @@ function bucketsOf(
   width: number,
   { fromMs, toMs, bornMs }: Span,
 ): History['buckets'] {
-  const bucketOf = ({ at }: { readonly at: Date }) => floorTo(at.getTime(), width);
+  const bucketOf = ({ atMs }: { readonly atMs: number }) => floorTo(atMs, width);
   const verdicts = grouped(rows.verdicts, bucketOf);
   const results = grouped(rows.regions, bucketOf);
   const buckets: History['buckets'] = [];
@@ -122,7 +124,7 @@ const WINDOWS: Readonly<Record<UptimeWindow, { spanMs: number; level: Level }>> 
  */
 export async function uptimeOf(
   database: Database,
-  monitor: StoredMonitor,
+  monitor: HistorySubject,
   window: UptimeWindow,
   nowMs: number,
 ): Promise<Uptime> {
@@ -130,14 +132,21 @@ export async function uptimeOf(
   const { id } = monitor.definition;
   const toMs = settledUntil(monitor, nowMs);
   const fromMs = floorTo(toMs - spanMs, WIDTH_MS[level]);
-  const regions = await readRegionRows(database, { monitor: id, level, fromMs, toMs });
+  const stretch = { monitor: id, level, fromMs, toMs };
+  const [{ regions, verdicts: all }, excluded] = await Promise.all([
+    readRows(database, stretch),
+    excludedTimes(database, [id], stretch),
+  ]);
+  const verdicts = excluded.length === 0 ? all : await verdictsWithout(database, stretch, excluded);
+  const excludedMs = excluded.reduce((sum, span) => sum + span.toMs - span.fromMs, 0);
+  const livedMs = toMs - Math.max(fromMs, monitor.createdAt.getTime());
   const byRegion = grouped(regions, ({ region }) => region);
   return {
     monitor: id,
     window,
     from: formatTimestamp(fromMs),
     to: formatTimestamp(toMs),
-    quorum: await quorumOf(database, monitor, { level, fromMs, toMs, regions }),
+    quorum: quorumHistory({ verdicts, regions }, livedMs - excludedMs),
     regions: Object.fromEntries(
       regionsOf(regions).flatMap((region) => {
         const history = regionHistory(byRegion.get(region) ?? []);
@@ -147,29 +156,19 @@ export async function uptimeOf(
   };
 }
 
-interface Window {
-  readonly level: Level;
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly regions: readonly RegionRow[];
-}
-
-async function quorumOf(
+/** Only where needed: this statement is planned over every partition of the window. */
+function verdictsWithout(
   database: Database,
-  { definition: { id }, createdAt }: StoredMonitor,
-  { level, fromMs, toMs, regions }: Window,
-): Promise<QuorumHistory | null> {
-  const excluded = await excludedTimes(database, [id], { fromMs, toMs });
+  { monitor, level, fromMs, toMs }: Stretch,
+  excluded: readonly ExcludedTime[],
+): Promise<VerdictSums[]> {
   const grid = {
     toMs,
     minutesFromMs: level === 'minute' ? fromMs : floorTo(toMs, HOUR_MS),
     hoursFromMs: floorTo(level === 'day' ? toMs : fromMs, DAY_MS),
     startsMs: [fromMs],
   };
-  const verdicts = await selectVerdictSums(database, [id], { grid, excluded });
-  const excludedMs = excluded.reduce((sum, span) => sum + span.toMs - span.fromMs, 0);
-  const livedMs = toMs - Math.max(fromMs, createdAt.getTime());
-  return quorumHistory({ verdicts, regions }, livedMs - excludedMs);
+  return selectVerdictSums(database, [monitor], { grid, excluded });
 }
 
 function stepFor(spanMs: number): History['step'] {

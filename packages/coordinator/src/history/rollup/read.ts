@@ -39,11 +39,6 @@ export async function readRows(database: Database, stretch: Stretch): Promise<Hi
   return { regions: regions.flat(), verdicts: verdicts.flat() };
 }
 
-export async function readRegionRows(database: Database, stretch: Stretch): Promise<RegionRow[]> {
-  const sources = await sourcesOf(database, stretch);
-  return (await Promise.all(sources.map((source) => selectRegionRows(database, source)))).flat();
-}
-
 async function sourcesOf(
   database: Database,
   { monitor, level, fromMs, toMs }: Stretch,

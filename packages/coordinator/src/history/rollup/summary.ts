@@ -5,9 +5,10 @@ import type { LatencySummary, QuorumHistory, RegionHistory, Verdict } from '@tru
 import type { RegionRow, StoredFigure, VerdictRow } from './history-table.ts';
 
 export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null {
-  const [up, down, abstain, slow] = (['up', 'down', 'abstain', 'slow'] as const).map((field) =>
-    sum(rows, (row) => row[field]),
-  ) as [number, number, number, number];
+  const up = sum(rows, (row) => row.up);
+  const down = sum(rows, (row) => row.down);
+  const abstain = sum(rows, (row) => row.abstain);
+  const slow = sum(rows, (row) => row.slow);
   const all = up + down + abstain;
   if (all === 0) return null;
   return {
@@ -29,7 +30,7 @@ export function quorumHistory(
     verdicts,
     regions,
   }: {
-    readonly verdicts: readonly Omit<VerdictRow, 'at'>[];
+    readonly verdicts: readonly Omit<VerdictRow, 'atMs'>[];
     readonly regions: readonly RegionRow[];
   },
   spanMs: number,
@@ -51,7 +52,8 @@ export function quorumHistory(
 function failuresOf(rows: readonly RegionRow[]): RegionHistory['failures'] {
   const failures: Record<string, number> = {};
   for (const row of rows) {
-    for (const [name, count] of Object.entries(row.failures ?? {})) {
+    if (row.failures === null) continue;
+    for (const [name, count] of Object.entries(row.failures)) {
       failures[name] = (failures[name] ?? 0) + count;
     }
   }
@@ -60,6 +62,7 @@ function failuresOf(rows: readonly RegionRow[]): RegionHistory['failures'] {
 
 /** Absent where no plugin reported any. */
 function measurementsOf(rows: readonly RegionRow[]): Pick<RegionHistory, 'measurements'> {
+  if (!rows.some(({ measurements }) => measurements)) return {};
   const sums = new Map<string, StoredFigure>();
   for (const row of rows) {
     for (const [name, one] of Object.entries(row.measurements ?? {})) {
@@ -85,7 +88,7 @@ function added(a: StoredFigure, b: StoredFigure): StoredFigure {
 }
 
 function latencyOf(rows: readonly RegionRow[]): LatencySummary | null {
-  const merged = mergeHistograms(rows);
+  const merged = (rows.length === 1 ? rows[0] : undefined) ?? mergeHistograms(rows);
   const count = countOf(merged);
   const at = (q: number) => quantile(merged, q) ?? 0;
   if (count === 0) return null;

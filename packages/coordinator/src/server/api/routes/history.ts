@@ -13,6 +13,7 @@ import {
   parseTimestamp,
 } from '@trustmonitor/protocol';
 import { isOverdue, punctualityOf } from '../../../loop/punctuality.ts';
+import { selectHistorySubject } from '../../../history/rollup/history-table.ts';
 import { historyOf, uptimeOf } from '../../../history/rollup/history.ts';
 import { nextTick } from '../../../loop/schedule.ts';
 import { selectMonitor, type StoredMonitor } from '../../../store/monitors.ts';
@@ -25,6 +26,9 @@ const tags = ['history'];
 const params = Strict({ id: Slug });
 
 export function historyRoutes(app: Router, { database, reader, clock }: ApiContext): void {
+  const subjectOf = async (id: string) => found(id, await selectHistorySubject(database, id));
+  const monitorOf = async (id: string) => found(id, await selectMonitor(database, id));
+
   app.get(
     '/v1/monitors/:id/history',
     {
@@ -39,7 +43,7 @@ export function historyRoutes(app: Router, { database, reader, clock }: ApiConte
     },
     async ({ params, query }) => {
       const times = { fromMs: timeOf(query.from, '/from'), toMs: timeOf(query.to, '/to') };
-      return historyOf(reader, await monitorOf(params.id), { ...query, ...times }, clock());
+      return historyOf(reader, await subjectOf(params.id), { ...query, ...times }, clock());
     },
   );
 
@@ -56,7 +60,7 @@ export function historyRoutes(app: Router, { database, reader, clock }: ApiConte
       },
     },
     async ({ params, query }) =>
-      uptimeOf(reader, await monitorOf(params.id), query.window, clock()),
+      uptimeOf(reader, await subjectOf(params.id), query.window, clock()),
   );
 
   app.get(
@@ -72,12 +76,11 @@ export function historyRoutes(app: Router, { database, reader, clock }: ApiConte
     },
     async ({ params }) => scheduleOf(database, await monitorOf(params.id), clock()),
   );
+}
 
-  async function monitorOf(id: string): Promise<StoredMonitor> {
-    const monitor = await selectMonitor(database, id);
-    if (monitor === null) throw new TrustMonitorError('not_found', `there is no monitor ${id}`);
-    return monitor;
-  }
+function found<T>(id: string, monitor: T | null): T {
+  if (monitor === null) throw new TrustMonitorError('not_found', `there is no monitor ${id}`);
+  return monitor;
 }
 
 function timeOf(text: string | undefined, where: string): number | null {
