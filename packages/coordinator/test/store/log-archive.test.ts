@@ -4,7 +4,7 @@ import type { Envelope } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { appendToLog } from '../../src/evidence/log/append.ts';
 import { proofsOfBatches } from '../../src/evidence/log/batch-proofs.ts';
-import { isCheckpointDue } from '../../src/evidence/log/pace.ts';
+import { QUIET_HEAD_EVERY_MS, isCheckpointDue } from '../../src/evidence/log/pace.ts';
 import { consistencyPath } from '../../src/evidence/log/proofs.ts';
 import { applyRetention, archiveLog } from '../../src/history/retention.ts';
 import { packDue } from '../../src/history/rollup/roll-up.ts';
@@ -106,9 +106,9 @@ test('batches of a large log share a checkpoint, and a record gets one at once',
     { index: 50_001, kind: 'record', digest: 'b'.repeat(64), body },
   ]);
   expect(await isDue(50_000, 50_001)).toBe(false);
-  expect(await isDue(50_000, 50_001, 10_000)).toBe(true);
+  expect(await isDue(50_000, 50_001, QUIET_HEAD_EVERY_MS)).toBe(true);
   expect(await isDue(50_000, 50_002)).toBe(true);
-  expect(await isDue(50_002, 50_002, 10_000)).toBe(false);
+  expect(await isDue(50_002, 50_002, QUIET_HEAD_EVERY_MS)).toBe(false);
   expect(await isDue(50_002, 50_300)).toBe(true);
   expect(await isDue(20, 21)).toBe(true);
 });

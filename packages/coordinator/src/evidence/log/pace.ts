@@ -4,7 +4,7 @@
  */
 import type { Queryable } from '../../store/database.ts';
 
-const QUIET_HEAD_EVERY_MS = 10_000;
+export const QUIET_HEAD_EVERY_MS = 10_000;
 /** A checkpoint for each leaf of such a log takes 20 MB at most. */
 const SMALL_LOG_LEAVES = 20_000;
 /** Well below the proofs that one request to a witness can carry. */
