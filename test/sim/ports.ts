@@ -71,7 +71,7 @@ export function coordinatorPorts(world: World): CoordinatorPorts {
       });
     },
     dispatch(from, asks, isHeld) {
-      const recheckCanaries = isHeld && rules.asksCanariesAnew;
+      const recheckCanaries = isHeld && rules.asksCanariesAgain;
       const sender = {
         network: NETWORK,
         coordinator: from.name,

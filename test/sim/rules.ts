@@ -19,7 +19,7 @@ export interface Rules {
   /** While much of the fleet fails at once, an incident waits for one more round. */
   readonly brakesFleet: boolean;
   /** Meanwhile agents ask their canaries again, and do not go by what these said before. */
-  readonly asksCanariesAnew: boolean;
+  readonly asksCanariesAgain: boolean;
   /** No round asks a region in quarantine. */
   readonly leavesOutQuarantined: boolean;
   /** An agent that could not give a target its whole timeout abstains. */
@@ -36,7 +36,7 @@ export const ALL_RULES: Rules = {
   receiptsAfterCommit: true,
   asksCanaries: true,
   brakesFleet: true,
-  asksCanariesAnew: true,
+  asksCanariesAgain: true,
   leavesOutQuarantined: true,
   givesWholeTimeout: true,
 };

@@ -11,30 +11,30 @@ import { SCENARIOS, type ScenarioName } from './scenario/scenarios.ts';
 
 test('holds every invariant while everything goes wrong', () => {
   const outcomes = seeds(1, 8).map((seed) => runPlan(SCENARIOS.chaos(seed), seed));
-  expect(outcomes.map(told)).toEqual(outcomes.map(() => null));
+  expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
   expect(sum(outcomes.map(({ incidents }) => incidents))).toBeGreaterThan(8);
 });
 
 test('finds every outage of a healthy network in time', () => {
   const outcomes = seeds(1, 4).map((seed) => runPlan(SCENARIOS.healthy(seed), seed));
-  expect(outcomes.map(told)).toEqual(outcomes.map(() => null));
+  expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
   expect(outcomes.flatMap(({ detectionMs }) => detectionMs)).toHaveLength(4 * 3);
 });
 
 test('opens nothing over lossy ways to sound targets', () => {
   const outcomes = seeds(1, 4).map((seed) => runPlan(SCENARIOS.noise(seed), seed));
-  expect(outcomes.map(told)).toEqual(outcomes.map(() => null));
+  expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
 });
 
 test('opens nothing while every region is blind, and then all that is down', () => {
   const outcome = runPlan(SCENARIOS.fleet(1), 1);
-  expect(told(outcome)).toBeNull();
+  expect(breachOf(outcome)).toBeNull();
   expect(outcome.incidents).toBe(36);
 });
 
 test('puts a region that is wrong about everything into quarantine, and takes it back', () => {
   const outcomes = seeds(1, 2).map((seed) => runPlan(SCENARIOS.wrong(seed), seed));
-  expect(outcomes.map(told)).toEqual([null, null]);
+  expect(outcomes.map(breachOf)).toEqual([null, null]);
   const moves = ['r0 out: flagged', 'r0 back'];
   expect(outcomes.map((outcome) => outcome.moves)).toEqual([moves, moves]);
   expect(outcomes.map(({ incidents }) => incidents)).toEqual([1, 1]);
@@ -42,13 +42,13 @@ test('puts a region that is wrong about everything into quarantine, and takes it
 
 test('opens nothing while processes stand still under targets that answer in time', () => {
   const outcomes = seeds(1, 6).map((seed) => runPlan(SCENARIOS.pauses(seed), seed));
-  expect(outcomes.map(told)).toEqual(outcomes.map(() => null));
+  expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
   expect(outcomes.map(({ incidents }) => incidents)).toEqual(outcomes.map(() => 0));
 });
 
 test('shares the work among more than 16 coordinators once shards were split', () => {
   const outcome = runPlan(SCENARIOS.growth(2), 2);
-  expect(told(outcome)).toBeNull();
+  expect(breachOf(outcome)).toBeNull();
   expect(outcome.shares).toEqual(times(20, () => 2));
 });
 
@@ -93,7 +93,7 @@ const BROKEN: readonly {
     spells: [{ kind: 'down', from: 40_000, to: 120_000, regions: null }],
   },
   { rules: ['brakesFleet'], invariants: ['I4'], scenario: 'fleet' },
-  { rules: ['asksCanariesAnew'], invariants: ['I4'], scenario: 'fleet' },
+  { rules: ['asksCanariesAgain'], invariants: ['I4'], scenario: 'fleet' },
   // Whatever is really down.
   { rules: ['brakesFleet'], invariants: ['I8'], scenario: 'fleet', faults: [] },
   { rules: ['leavesOutQuarantined'], invariants: ['I9'], scenario: 'wrong' },
@@ -117,7 +117,7 @@ function planOf({ scenario, faults, spells = [] }: (typeof BROKEN)[number]): Pla
 test.each(BROKEN)('without $rules a breach is found', (row) => {
   const { rules, invariants } = row;
   const plan = planOf(row);
-  expect(told(runPlan(plan, 1))).toBeNull();
+  expect(breachOf(runPlan(plan, 1))).toBeNull();
   const broken = Object.fromEntries(rules.map((rule) => [rule, false]));
   const breach = firstBreach(plan, { ...ALL_RULES, ...broken });
   expect(invariants).toContain(breach?.error.invariant);
@@ -145,7 +145,7 @@ function shortRun(seed: number): Outcome {
   return runPlan({ ...SCENARIOS.chaos(seed), durationMs: 60_000, endsSteady: false }, seed);
 }
 
-function told({ seed, breach }: Outcome): string | null {
+function breachOf({ seed, breach }: Outcome): string | null {
   return breach && `seed ${seed}: ${breach.error.message}`;
 }
 

@@ -78,7 +78,7 @@ export function agentPermissions(agent: string, region: string): Permissions {
 
 /**
  * What a leaf server (deploy/nats/leaf.conf) may carry for the agents of its region that are named. Its
- * agents show their own credentials to it, too; this holds for whoever has the leaf's.
+ * agents show their own credentials to it, too; this limits anyone who has the leaf's.
  *
  * A server tells a leaf of an interest with wildcards only by the literal subjects that the leaf may
  * publish, so results are listed shard by shard. And nats-server 2.9 looks for a queue's subscription

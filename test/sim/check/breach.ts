@@ -4,7 +4,7 @@ export const INVARIANTS = {
   I2: 'at most one incident of a monitor is open',
   I3: 'every incident step follows from stored, counted, fresh votes of k voting groups',
   I4: 'nothing opens or closes against the truth',
-  I5: 'every step of an incident is told to every channel once, in order',
+  I5: 'every step of an incident is sent to every channel once, in order',
   I6: 'nothing is written under an epoch that is over',
   I7: 'after healing, everything is steady and nothing piles up',
   I8: 'while much of the fleet fails at once, what opens rests on canaries that were asked again',

@@ -2,7 +2,7 @@
  * I8: while much of what a coordinator watches fails at once, an incident opens only where those who
  * say down have asked their canaries again.
  *
- * The count is of its own, and stricter than the product's: what is a flip here has been one there for
+ * The count is independent, and stricter than the product's: what is a flip here has been one there for
  * longer, and is one there still. It begins when a monitor waits to open, and holds from the time by
  * which every coordinator must have noticed.
  */
@@ -72,7 +72,7 @@ export class FleetCheck {
       .filter(({ result, counted }) => counted && result.outcome === 'down');
     return downs.flatMap(({ result, leaf }) => {
       const provenance = this.#notary.provenanceOf(leaf);
-      const isFresh = provenance?.cause === 'lie' || provenance?.canariesAnew === true;
+      const isFresh = provenance?.cause === 'lie' || provenance?.canariesAgain === true;
       return isFresh ? [] : [result.agent];
     });
   }

@@ -1,4 +1,4 @@
-/** Watches a run from outside, with books of its own, and throws at the first breach. */
+/** Watches a run from outside, with separate records, and throws at the first breach. */
 import { isFresh } from '@trustmonitor/evidence';
 import { parseTimestamp, type Receipt } from '@trustmonitor/protocol';
 import { replay, type CountedVote } from '@trustmonitor/quorum';
@@ -28,7 +28,7 @@ export class Invariants {
   readonly #rows = new Map<string, number>();
   readonly #kindOf = new Map<string, 'down' | 'partial'>();
   readonly #changedMonitors = new Set<string>();
-  readonly #told = new Map<string, number>();
+  readonly #delivered = new Map<string, number>();
   readonly #breaches: Breach[] = [];
 
   constructor(sim: Simulation, store: Store, notary: Notary, holders: ReadonlyMap<number, Holder>) {
@@ -87,15 +87,15 @@ export class Invariants {
   /** A message reached its channel: for the first time, or again under the same id. */
   delivered(row: OutboxRow): void {
     const lane = `${row.channel}/${row.incident}`;
-    const latest = this.#told.get(lane) ?? 0;
+    const latest = this.#delivered.get(lane) ?? 0;
     const next = this.#store.outbox.rows.find(
       ({ id, channel, incident }) =>
         id > latest && channel === row.channel && incident === row.incident,
     );
     if (row.id > latest && next !== row) {
-      this.#report(new Breach('I5', `${row.step} of ${row.incident} is told out of turn`));
+      this.#report(new Breach('I5', `${row.step} of ${row.incident} is delivered out of order`));
     }
-    this.#told.set(lane, Math.max(latest, row.id));
+    this.#delivered.set(lane, Math.max(latest, row.id));
   }
 
   #checkEpochs(owner: string, epochs: ReadonlyMap<number, number>): void {
@@ -137,9 +137,9 @@ export class Invariants {
     this.#truth.stepDecided(step, (round) => this.#store.resultsOf(round));
     this.#kindOf.set(id, kind);
     const rows = this.#store.outbox.rows.filter(
-      ({ incident, step: told }) => incident === id && told === effect.step,
+      ({ incident, step: sent }) => incident === id && sent === effect.step,
     );
-    if (rows.length === 0) throw new Breach('I5', `nobody is told of ${effect.step} of ${id}`);
+    if (rows.length === 0) throw new Breach('I5', `nobody is notified of ${effect.step} of ${id}`);
   }
 
   /** What the offline verifier asks: do stored, fresh votes bear the step out? */

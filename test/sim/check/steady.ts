@@ -35,7 +35,7 @@ function requireDelivered({ store, sim }: World): void {
     (row) => !row.isDelivered && row.writtenAt < sim.now - SETTLED_MS,
   );
   if (late === undefined) return;
-  throw new Breach('I5', `${late.channel} was never told of ${late.step} of ${late.incident}`);
+  throw new Breach('I5', `${late.channel} was never notified of ${late.step} of ${late.incident}`);
 }
 
 function requireTruth(world: World, monitor: string): void {

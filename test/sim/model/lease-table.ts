@@ -19,7 +19,7 @@ export class LeaseTable {
   >();
   readonly #holders: Map<number, Holder>;
 
-  /** `holders` is told who took each shard last, for the checker. */
+  /** `holders` records who took each shard last, for the checker. */
   constructor(nowMs: number, holders: Map<number, Holder>) {
     this.#holders = holders;
     this.#leases = Array.from({ length: SHARD_COUNT }, (_, shard) => ({

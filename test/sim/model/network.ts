@@ -41,7 +41,7 @@ export class Network {
     this.#cuts.set(way, (this.#cuts.get(way) ?? 0) + 1);
   }
 
-  mend(a: string, b: string): void {
+  reconnect(a: string, b: string): void {
     const way = wayOf(a, b);
     this.#cuts.set(way, (this.#cuts.get(way) ?? 0) - 1);
   }
@@ -68,7 +68,7 @@ export class Network {
     }
   }
 
-  /** Through the broker to whoever `listeners` names when it gets there. */
+  /** Through the broker to those that `listeners` names when it gets there. */
   publish<P extends Party>(
     from: Party,
     what: string,

@@ -1,6 +1,6 @@
 /**
  * Signatures as the model has them: a sealed batch is an object that only its agent can have
- * made. Whoever does not hold the seal can send, repeat and misdeliver it, and nothing else.
+ * made. Anyone else can send, repeat and misdeliver it, and nothing else.
  */
 import type { Envelope, Result } from '@trustmonitor/protocol';
 import { BATCH_TYPE, formatTimestamp } from '@trustmonitor/protocol';
@@ -13,7 +13,7 @@ export interface Provenance {
   /** True time at which the request was made. */
   readonly probedAt: number;
   /** Whether the canaries were asked for this very result, and not before it. */
-  readonly canariesAnew: boolean;
+  readonly canariesAgain: boolean;
 }
 
 export interface SealedResult {

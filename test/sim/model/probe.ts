@@ -114,8 +114,8 @@ function request(agent: Agent, job: AdmittedJob, parts: ProbeParts): Attempt {
   const durationMs = waits
     ? Math.max(0, job.deadlineAt - at)
     : (answerMs ?? rng.between(ANSWER_MS.min, ANSWER_MS.max));
-  const canariesAnew = job.recheckCanaries === true;
-  return { failed, isLate, provenance: { cause, probedAt: at, canariesAnew }, durationMs };
+  const canariesAgain = job.recheckCanaries === true;
+  return { failed, isLate, provenance: { cause, probedAt: at, canariesAgain }, durationMs };
 }
 
 /** The results as an honest agent reports them, and what a liar makes of them. */

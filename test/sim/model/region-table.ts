@@ -37,7 +37,7 @@ export class RegionTable {
   readonly #heard = new Map<string, Heard>();
   readonly #trust = new Map<string, StoredTrust>();
 
-  /** `onMoved` is told of each region that enters or leaves. */
+  /** `onMoved` is called for each region that enters or leaves. */
   constructor(members: readonly Member[], onMoved: (record: RegionRecord) => void) {
     this.#members = members;
     this.#onMoved = onMoved;

@@ -44,7 +44,7 @@ export interface Inserted {
   readonly replaces: boolean;
 }
 
-/** What the checker is told of each transaction, after it. */
+/** What the checker learns of each transaction, after it. */
 export interface Committed {
   readonly writes: Writes;
   /** Rows that are new; what was there already stays as it was. */

@@ -117,7 +117,7 @@ function begin(world: World, fault: Fault): () => void {
 }
 
 function crash(world: World, party: Party): () => void {
-  // Whoever is down already stays so, and comes back with the first crash.
+  // A process that is down already stays so, and comes back with the first crash.
   if (!party.isUp) return () => undefined;
   party.isUp = false;
   party.life += 1;
@@ -157,7 +157,7 @@ function turn(world: World): () => void {
 function cut({ network }: World, parties: readonly Party[], from: string): () => void {
   for (const { name } of parties) network.cut(name, from);
   return () => {
-    for (const { name } of parties) network.mend(name, from);
+    for (const { name } of parties) network.reconnect(name, from);
   };
 }
 

@@ -16,7 +16,7 @@ export interface PlannedMonitor {
 }
 
 export interface Plan {
-  /** Each is a voting group of its own. */
+  /** Each is a separate voting group. */
   readonly regions: number;
   readonly agentsPerRegion: number;
   readonly coordinators: number;

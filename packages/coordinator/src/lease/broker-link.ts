@@ -9,7 +9,7 @@
  *
  * What each means for shards is described in `plan.ts`. The state between keeps them still: a link
  * that flaps is never lost for long nor there for long; one that was lost with everybody else's, as
- * when the broker itself is gone, is no reason to hand anything over to whoever is back first.
+ * when the broker itself is gone, is no reason to hand anything over to the first to reconnect.
  */
 export type BrokerState = 'there' | 'doubtful' | 'away';
 

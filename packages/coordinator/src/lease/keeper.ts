@@ -78,7 +78,7 @@ export class LeaseKeeper {
   readonly #parts: KeeperParts;
   readonly #times: LeaseTimes;
   readonly #wakeup = new Wakeup();
-  /** What the tenant was told to hold, under which epoch. */
+  /** What the tenant was asked to hold, under which epoch. */
   readonly #mine = new Map<number, number>();
   readonly #releasing = new Set<number>();
   #freshUntil = -Infinity;

@@ -1,4 +1,4 @@
-/** Hears what is told by `notify`, on a connection of its own. */
+/** Receives what `notify` sends, on a dedicated connection. */
 import pg from 'pg';
 import { driverUrl } from '../store/connection.ts';
 import { asFault } from '../store/faults.ts';

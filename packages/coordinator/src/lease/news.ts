@@ -1,10 +1,10 @@
 /**
  * What other processes did that concerns this one: a monitor written through another replica's
- * API, a coordinator that left. Told by PostgreSQL on a connection of its own.
+ * API, a coordinator that left. PostgreSQL notifies it on a dedicated connection.
  *
  *     listening -- connection lost --> away -- connected again --> listening
  *
- * What is told while it is away is lost, so monitors are also looked at every few seconds. A
+ * Notifications sent while it is away are lost, so monitors are also looked at every few seconds. A
  * transaction is seen by its start, so each look reaches back further than the one before.
  */
 import type { Logger } from 'pino';

@@ -12,7 +12,7 @@
  * an owner that was paused finds itself one behind in the transaction that would have decided.
  *
  * Shares are fair when they differ by one at most. Of `n` live coordinators, those that hold the
- * most keep the larger shares: nothing moves when shares are fair already, whoever holds what.
+ * most keep the larger shares: nothing moves when shares are fair already, no matter who holds what.
  * A free shard goes to the coordinator that holds the fewest; each works out the same, so two
  * meet over a shard only when they looked at different moments, and the database then says who
  * has it. One surplus shard is given away at a time, and only while none is free: the taker's
@@ -28,7 +28,7 @@
  *     doubtful -- keeps what it holds, and takes nothing
  *     away     -- takes nothing and releases all, as one that shuts down does
  *
- * While nobody's broker is there, nobody could do better: whoever holds a shard keeps it, and what
+ * While nobody's broker is there, nobody could do better: each shard stays with its owner, and what
  * is free is taken as above. So an outage of the broker itself moves nothing, however it begins and
  * ends, and one whose connection is back takes its share again by the usual surplus.
  */

@@ -6,9 +6,9 @@
  *     held    -- to be released, or taken by another -> away   (between two turns)
  *     held    -- a commit finds it taken by another --> away   (in the middle of a turn: shed)
  *
- * Monitors are read only after the shard is taken: whoever had it before can write no more, so
+ * Monitors are read only after the shard is taken: its previous owner can write no more, so
  * what is read is the last that was decided. What is not held is not watched, and results for it
- * are turned away without a receipt, so that their agents send them to whoever holds it.
+ * are turned away without a receipt, so that their agents send them to its owner.
  *
  * Whatever changes what is watched waits here until the loop is between two turns: a turn under
  * way would overwrite it with what it began with.
@@ -142,7 +142,7 @@ export class Tenancy {
   async #settleHandover(): Promise<void> {
     const next = this.#handovers[0];
     if (next === undefined) return;
-    // The loop does not wait for duties to end: whoever wants the shard does.
+    // The loop does not wait for duties to end: the shard's next owner does.
     if (next.epoch === null) void this.#forget(next.shard).then(next.done);
     else await this.#load(next.shard, next.epoch).then(next.done);
     this.#handovers = this.#handovers.filter((handover) => handover !== next);

@@ -69,7 +69,7 @@ async function makePartition(tx: Queryable, partitioned: Partitioned, day: numbe
   const { table, key, days } = partitioned;
   const name = partitionName(partitioned, day);
   const [from, to] = [bound(partitioned, day), bound(partitioned, day + days)];
-  // A backup that reads the tables keeps them for hours, and whoever writes would wait behind us.
+  // A backup that reads the tables keeps them for hours, and writers would wait behind us.
   await limitLockWait(tx);
   // One at a time, by the lock that attaching needs; and what another made is seen after it.
   await tx.query(`lock table only ${table} in share update exclusive mode`);

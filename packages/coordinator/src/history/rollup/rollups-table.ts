@@ -10,7 +10,7 @@ export interface MonitorBucket {
 
 /**
  * Takes the minutes that were written to and have ended by `before`, each once. Those that begin
- * before `since`, or after `until` (an agent names rounds of its own making), are forgotten.
+ * before `since`, or after `until` (an agent can invent round ids), are forgotten.
  */
 export async function takeDirtyMinutes(
   tx: Queryable,

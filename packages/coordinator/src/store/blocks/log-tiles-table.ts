@@ -29,7 +29,7 @@ export async function selectPackedLeaves(
   return found;
 }
 
-/** Whoever reads a log's documents reads them in order: the next is mostly in the same tile. */
+/** A log's documents are read in order: the next is mostly in the same tile. */
 const TILES_KEPT = 8;
 
 /** By what they were read through, as tiles of hashes are: 0.4 MB for each. */
