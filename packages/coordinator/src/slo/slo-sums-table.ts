@@ -167,9 +167,13 @@ function partsOf(table: 'verdict' | 'rollup', columns: readonly string[]): strin
           on v.monitor = d.monitor and v.at >= d.at and v.at < d.at + interval '24 hours'
        where d.level = 'day' and d.at < $4 and v.at >= $2 and v.at < $4 and ${notDue('hour')}
       union all
-      ${selected(MINUTE_MS)} from due d join ${table}_minute v
-          on v.monitor = d.monitor and v.at >= d.at and v.at < d.at + interval '1 hour'
-       where d.level = 'hour' and v.at >= $2 and v.at < $3 and ${NOT_EXCLUDED})`;
+      ${selected(MINUTE_MS)} from due d cross join lateral (
+          select * from ${table}_minute
+           where monitor = d.monitor and at >= d.at and at < d.at + interval '1 hour'
+             and at >= $2 and at < $3
+          -- Hour by hour: as a plain join it may read every minute that is kept.
+          offset 0) v
+       where d.level = 'hour' and ${NOT_EXCLUDED})`;
 }
 
 const NOT_EXCLUDED =

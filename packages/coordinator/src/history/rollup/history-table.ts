@@ -78,12 +78,12 @@ export async function selectDue(
 const AT_MS = `date_part('epoch', p.at) * 1000 as "atMs"`;
 
 /**
- * One statement for each level; its plan is held by a test. Times come as numbers and arrays as lists: the
+ * One statement for each level; its plan is held by a test. Times come as numbers and arrays as text: the
  * driver's parsers, and `to_json` in the server, cost more than finding the rows.
  */
 export const regionRowsSql = (level: Level): string =>
   `select ${AT_MS}, region, up, down, abstain, slow, failures, total_us::float8 as "totalUs",
-          array_to_string(buckets, ',') as buckets, array_to_string(counts, ',') as counts, measurements
+          buckets::text, counts::text, measurements
      from unnest($2::timestamptz[], $3::timestamptz[]) as s (lo, hi)
      join rollup_${level} p on p.monitor = $1 and p.at >= s.lo and p.at < s.hi
     where p.at >= $4 and p.at < $5 and p.at <> all ($6::timestamptz[])`;
@@ -107,7 +107,7 @@ export async function selectRegionRows(db: Queryable, from: Stretches): Promise<
   }));
 }
 
-const numbersOf = (list: string): number[] => JSON.parse(`[${list}]`) as number[];
+const numbersOf = (list: string): number[] => JSON.parse(`[${list.slice(1, -1)}]`) as number[];
 
 export async function selectVerdictRows(db: Queryable, from: Stretches): Promise<VerdictRow[]> {
   if (from.stretches.length === 0) return [];
