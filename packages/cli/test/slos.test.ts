@@ -79,9 +79,9 @@ test('objectives are listed and shown with what is left of their budgets', async
   expect(list).toMatchObject({ code: EXIT.ok, stderr: '' });
   expect(list.stdout).toBe(
     [
-      'OBJECTIVE         SLI           TARGET  WINDOW  MEASURED   BUDGET             LEFT  ALERT',
-      'monitor:checkout  availability  99.5 %     30d  99.760 %  216 min  64.8 min (30 %)  burns at 14.4x',
-      'monitor:checkout  latency         99 %     30d  98.765 %    1 min  -1 min (-100 %)  quiet',
+      'OBJECTIVE         SLI           TARGET  WINDOW  MEASURED     OVER   BUDGET             LEFT  ALERT',
+      'monitor:checkout  availability  99.5 %     30d  99.760 %  700.0 h  216 min  64.8 min (30 %)  burns at 14.4x',
+      'monitor:checkout  latency         99 %     30d  98.765 %  700.0 h    1 min  -1 min (-100 %)  quiet',
       '',
     ].join('\n'),
   );

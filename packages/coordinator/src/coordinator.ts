@@ -227,11 +227,11 @@ function watchCommits(
 function watchesOf(
   { me: { name }, bus, secretBox, endings }: Foundations,
   common: Omit<NoticeWatchParts, 'name' | 'bus' | 'secretBox'>,
-  { subscriberNetworks }: CoordinatorConfig,
+  { subscriberNetworks, timestampUrls }: CoordinatorConfig,
   closing: Closing,
 ): Duty[] {
   const parts = { ...common, name, bus, secretBox, endings };
-  const notices = new NoticeWatch(parts);
+  const notices = new NoticeWatch({ ...parts, timestampUrls });
   closing.add(() => notices.close());
   const sending = { ...parts, subscriberNetworks, publicUrl: parts.apiUrl };
   const senders = [new PageUpdates(sending), new DigestSender(sending)];

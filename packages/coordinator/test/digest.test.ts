@@ -57,7 +57,10 @@ test('each recipient gets each week once, with its figures; a refused one is ret
   const first = await sentAt('2026-03-09T06:00Z');
   expect(first).toMatchObject([{ to: ['ada@example.com'] }]);
   const text = first[0]!.text.replaceAll('=\r\n', '').replaceAll('=3D', '=');
-  expect(text).toContain('Subject: Weekly digest, 2 Mar to 8 Mar: 87.5 % uptime, 0 incidents');
+  expect(text).toContain('Shop <EU>: 87.5 % (28.5 % measured)');
+  expect(text.replaceAll('\r\n ', ' ')).toContain(
+    'Subject: Weekly digest, 2 Mar to 8 Mar: 87.5 % uptime (28.5 % measured), 0 incidents',
+  );
   expect(text).toContain('Shop &lt;EU&gt;');
   expect(text).toMatch(/height="80"[^A-Z]*Sun/);
   expect(text).toMatch(/no data[^A-Z]*Tue/);

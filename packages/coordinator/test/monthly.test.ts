@@ -13,6 +13,7 @@ import { selectSla, upsertSla } from '../src/evidence/monthly/sla-table.ts';
 import { KeyRings } from '../src/fleet/keyrings.ts';
 import { applyRetention } from '../src/history/retention.ts';
 import { SecretBox } from '../src/runtime/secret-box.ts';
+import { findEvidenceTroubles } from '../src/self-monitoring/notices/evidence-troubles.ts';
 import { SYSTEM } from '../src/store/audit.ts';
 import { insertRounds } from '../src/store/rounds.ts';
 import { insertMonitor, newId, roundRow } from './store/rows.ts';
@@ -88,6 +89,10 @@ test('the report covers days whose rounds have expired, and each recipient gets 
     next: { toMs: MARCH },
     error: 'no key',
   });
+  const failing = [
+    { topic: 'report.failing', detail: expect.stringContaining('sla show checkout') },
+  ];
+  expect(await findEvidenceTroubles(database)).toMatchObject(failing);
   await workAt(MARCH + 2 * HOUR_MS);
   expect(await selectSla(database, 'checkout')).toMatchObject({
     next: { fromMs: MARCH },
@@ -98,8 +103,13 @@ test('the report covers days whose rounds have expired, and each recipient gets 
     { sentAt: '2026-03-01T03:00:00.000Z', error: null },
     { sentAt: null, error: expect.stringContaining('451 no: ***') },
   ]);
-  onRecipient = accept;
   await workAt(MARCH + 4 * HOUR_MS);
+  expect(await findEvidenceTroubles(database)).toEqual([]);
+  await workAt(MARCH + 5 * HOUR_MS);
+  expect(await findEvidenceTroubles(database)).toMatchObject(failing);
+  onRecipient = accept;
+  await workAt(MARCH + 6 * HOUR_MS);
+  expect(await findEvidenceTroubles(database)).toEqual([]);
   await workAt(MARCH + 48 * HOUR_MS);
   expect(smtp.mails.map(({ to }) => to)).toEqual([['a@example.com'], ['b@example.com']]);
 

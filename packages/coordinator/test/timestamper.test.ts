@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Authority, hasOpenssl, NEEDS_OPENSSL } from '../../evidence/test/fixture/authority.ts';
 import { Timestamper } from '../src/evidence/timestamps/timestamper.ts';
 import { selectTimestampsOver } from '../src/evidence/timestamps/timestamps-table.ts';
+import { findEvidenceTroubles } from '../src/self-monitoring/notices/evidence-troubles.ts';
 import { insertCheckpoint, insertLogEntries, type LogKind } from '../src/store/log.ts';
 import { testStore } from './support/database.ts';
 
@@ -52,6 +53,19 @@ test('each hour and for each record, by each authority; a bad answer is never st
     await expect(first.stampIfDue()).rejects.toThrow(why);
   }
   expect(await selectTimestampsOver(database, 2)).toEqual([]);
+  const troubles = (urls = [url]) => findEvidenceTroubles(database, urls);
+  for (let failures = 3; failures < 15; failures++) {
+    expect(await troubles()).toEqual([]);
+    await expect(first.stampIfDue()).rejects.toThrow('over 32768 bytes');
+  }
+  expect(await troubles()).toMatchObject([
+    {
+      topic: 'timestamp.failing',
+      subject: new URL(url).host,
+      detail: expect.stringContaining('over 32768 bytes'),
+    },
+  ]);
+  expect(await troubles([`${url}/2`])).toEqual([]);
   authority.alter = (answer) => answer;
   expect([await first.stampIfDue(), await first.stampIfDue(), await second.stampIfDue()]).toEqual([
     true,
@@ -59,4 +73,5 @@ test('each hour and for each record, by each authority; a bad answer is never st
     true,
   ]);
   expect(await selectTimestampsOver(database, 1)).toMatchObject([{ size: 2 }, { size: 3 }]);
+  expect(await troubles()).toEqual([]);
 });

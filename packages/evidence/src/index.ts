@@ -153,7 +153,10 @@ export {
   cosignatureTime,
   signedUnder,
   statedCosignatures,
+  cosignerKeyOf,
+  type Cosigner,
 } from './log/cosignature.ts';
+export { fitsMlDsa } from './log/ml-dsa.ts';
 export { formatTlogProof, parseTlogProof, type TlogProof } from './log/proof.ts';
 export {
   meetsQuorum,

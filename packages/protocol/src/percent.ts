@@ -13,3 +13,9 @@ export function percentOf(share: number, digits: number): number {
   const scaled = Math.floor(share * whole + ROUNDING);
   return (share < 1 ? Math.min(scaled, whole - 1) : scaled) / scale;
 }
+
+/** The share of a period that an uptime rests on: `93.4 %`. Rounded down. */
+export function formatCoverage(measuredMs: number, periodMs: number): string {
+  const percent = percentOf(periodMs > 0 ? Math.min(1, measuredMs / periodMs) : 0, 1);
+  return percent === 0 && measuredMs > 0 ? '<0.1 %' : `${percent} %`;
+}

@@ -3,13 +3,14 @@
  * memory for each log, and answers as an agent does over HTTP.
  */
 import {
+  cosignerKeyOf,
+  fitsMlDsa,
   formatVkey,
-  noteKeyOf,
   parseCheckpoint,
   parseNote,
   type NoteKey,
 } from '@trustmonitor/evidence';
-import { loadOrCreateSigner } from '@trustmonitor/evidence/node';
+import { loadOrCreateCosigner, type WitnessAlgorithm } from '@trustmonitor/evidence/node';
 import { isTrustMonitorError, TrustMonitorError, type WitnessReply } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { mkdir } from 'node:fs/promises';
@@ -24,6 +25,8 @@ export interface StandaloneOptions {
   readonly dataDirectory: string;
   /** The name of its key, such as `witness.example/1`. */
   readonly name: string;
+  /** Of its key; by default that of the key it has, or Ed25519. */
+  readonly algorithm?: WitnessAlgorithm | undefined;
   /** The logs that it watches. */
   readonly logs: readonly NoteKey[];
   readonly address: HttpAddress;
@@ -44,7 +47,9 @@ export async function startStandaloneWitness(
   const { dataDirectory, name, logs, address, log } = options;
   requireDistinct(logs);
   await mkdir(dataDirectory, { recursive: true, mode: 0o700 });
-  const signer = loadOrCreateSigner(join(dataDirectory, 'witness.key'));
+  const signer = loadOrCreateCosigner(join(dataDirectory, 'witness.key'), options.algorithm);
+  const key = cosignerKeyOf(name, signer);
+  if (key.type === 'ml-dsa-44') requireShortNames([key, ...logs]);
   const byOrigin = new Map<string, Witness>();
   for (const logKey of logs) {
     // By the key's id as well: a log that starts again under its name has another memory.
@@ -64,8 +69,7 @@ export async function startStandaloneWitness(
     address,
     log,
   );
-  const vkey = formatVkey(noteKeyOf(name, 'cosignature', signer.publicKey));
-  return { url: server.url, vkey, close: () => server.close() };
+  return { url: server.url, vkey: formatVkey(key), close: () => server.close() };
 }
 
 /** What is cosigned for one log must not count for another of its name. */
@@ -76,6 +80,14 @@ function requireDistinct(logs: readonly NoteKey[]): void {
   throw new TrustMonitorError('config.invalid', `two logs are named ${twice}`, {
     where: '--log',
     hint: 'Run a second witness for one of them, with another name and folder.',
+  });
+}
+
+function requireShortNames(keys: readonly NoteKey[]): void {
+  const long = keys.find(({ name }) => !fitsMlDsa(name));
+  if (long === undefined) return;
+  throw new TrustMonitorError('config.invalid', `the name ${long.name} is too long for ML-DSA`, {
+    hint: 'Use a name of at most 255 bytes, or an Ed25519 witness.',
   });
 }
 

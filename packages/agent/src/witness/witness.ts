@@ -18,9 +18,9 @@ import {
   parseNote,
   verifyInclusion,
   type Checkpoint,
+  type Cosigner,
   type Judgement,
   type NoteKey,
-  type Signer,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { WitnessReply, WitnessRequest } from '@trustmonitor/protocol';
@@ -44,7 +44,7 @@ export interface WitnessOptions {
   readonly agent: string;
   /** Its name as a witness. */
   readonly name: string;
-  readonly signer: Signer;
+  readonly signer: Cosigner;
   /** The log's key and origin. */
   readonly logKey: NoteKey;
   readonly memory: WitnessMemory;

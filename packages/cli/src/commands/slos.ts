@@ -73,6 +73,7 @@ function printSlos(slos: readonly SloResource[], { terminal }: Context): void {
     { title: 'TARGET', cell: ({ status }) => `${status.target} %`, align: 'right' },
     { title: 'WINDOW', cell: ({ slo }) => formatDuration(slo.level.windowMs), align: 'right' },
     { title: 'MEASURED', cell: ({ status }) => percent(status.ratio), align: 'right' },
+    { title: 'OVER', cell: ({ status }) => hours(status.measuredMs), align: 'right' },
     { title: 'BUDGET', cell: ({ status }) => minutes(status.budget.totalMs), align: 'right' },
     { title: 'LEFT', cell: ({ status }) => leftCell(status, minutes), align: 'right' },
     { title: 'ALERT', cell: ({ status }) => alertCell(status) },

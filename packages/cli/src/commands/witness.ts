@@ -1,8 +1,9 @@
 /** `trustmonitor witness serve`: watches the logs of other networks, so that they need not be believed. */
 import { startStandaloneWitness } from '@trustmonitor/agent';
 import { parseVkey } from '@trustmonitor/evidence';
+import { WITNESS_ALGORITHMS, type WitnessAlgorithm } from '@trustmonitor/evidence/node';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import pino from 'pino';
@@ -10,6 +11,7 @@ import { action, type Context } from '../context.ts';
 
 interface Options {
   readonly name?: string;
+  readonly algorithm?: WitnessAlgorithm;
   readonly log?: string[];
   readonly listen: { readonly host: string; readonly port: number };
   readonly data: string;
@@ -29,16 +31,22 @@ function serveCommand(context: Context): Command {
       '--log <vkey...>',
       'key of a log that it watches, as `keys witness list` prints it there',
     )
+    .addOption(
+      new Option('--algorithm <name>', 'algorithm of a new key; ed25519 by default').choices(
+        WITNESS_ALGORITHMS,
+      ),
+    )
     .option('--listen <host:port>', 'where it answers', addressOf, addressOf('127.0.0.1:7079'))
     .option('--data <dir>', 'folder for its key and its memory: back it up', 'trustmonitor-witness')
     .action(
-      action(context, async ({ name, log = [], listen, data }: Options) => {
+      action(context, async ({ name, algorithm, log = [], listen, data }: Options) => {
         if (name === undefined || log.length === 0) throw incomplete(name);
         const { terminal, settings } = context;
         const level = settings.environment['TM_LOG_LEVEL'] ?? 'info';
         const witness = await startStandaloneWitness({
           dataDirectory: resolve(data),
           name,
+          algorithm,
           logs: log.map(parseVkey),
           address: listen,
           log: pino({ level }, pino.destination(2)),

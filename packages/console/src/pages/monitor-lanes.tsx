@@ -1,9 +1,10 @@
 /** One lane a region and one for the quorum, on one time axis. */
+import { formatCoverage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useUptime, type ShownBars } from '../api/history.ts';
 import { readingOf, type Bars, type Cell, type Reading } from '../model/bars.ts';
 import { barsCsv } from '../model/csv.ts';
-import { duration, latency, percent } from '../model/words.ts';
+import { latency, percent } from '../model/words.ts';
 import { Downloadable } from '../parts/downloadable.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { BarLegend, TimeAxis, TimeBars } from '../parts/time-bars.tsx';
@@ -122,7 +123,6 @@ function UptimeFigure({
   readonly window: (typeof WINDOWS)[number];
 }) {
   const quorum = useUptime(id, window)?.quorum ?? null;
-  const isShort = quorum !== null && quorum.measuredMs < WINDOW_MS[window] * 0.9;
   return (
     <div>
       <dt>Uptime {window}</dt>
@@ -130,9 +130,7 @@ function UptimeFigure({
       <dd className="basis">
         {quorum === null
           ? 'nothing measured yet'
-          : isShort
-            ? `measured over ${duration(quorum.measuredMs)}`
-            : `p50 ${latency(quorum.latency?.p50Us ?? null)}`}
+          : `${formatCoverage(quorum.measuredMs, WINDOW_MS[window])} measured · p50 ${latency(quorum.latency?.p50Us ?? null)}`}
       </dd>
     </div>
   );

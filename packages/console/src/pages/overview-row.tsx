@@ -1,5 +1,5 @@
 /** One row of the overview's list. */
-import type { IncidentResource, MonitorUptime } from '@trustmonitor/protocol';
+import { formatCoverage, type IncidentResource, type MonitorUptime } from '@trustmonitor/protocol';
 import { maintenanceUntil, silenceOf, type QuietTimes } from '../api/overview.ts';
 import { useRowHistory } from '../api/row-history.ts';
 import type { Grid } from '../model/bars.ts';
@@ -60,7 +60,7 @@ interface RowProps {
 
 export function MonitorRow(props: RowProps) {
   const { monitor, at, grid, incident, quiet, isPicked, onPick, onChange } = props;
-  const { monitor: id, name, state, uptime, latencyUs } = monitor;
+  const { monitor: id, name, state, uptime, measuredMs, latencyUs } = monitor;
   const { cells, latencies } = useRowHistory(monitor, grid);
   return (
     <div
@@ -88,6 +88,9 @@ export function MonitorRow(props: RowProps) {
       </div>
       <div role="cell" className="uptime">
         {percent(uptime)}
+        {uptime !== null && (
+          <small>{formatCoverage(measuredMs, grid.toMs - grid.fromMs)} measured</small>
+        )}
       </div>
       <div role="cell" className="history">
         <HistoryStrip label={`${name}, history`} cells={cells} />

@@ -1,4 +1,5 @@
 /** A screen for the office: the worst first, and never green when its data is old. */
+import { formatCoverage } from '@trustmonitor/protocol';
 import { useEffect } from 'react';
 import { useLiveState } from '../api/live.ts';
 import { useMonitorList, useOpenIncidents } from '../api/overview.ts';
@@ -11,6 +12,7 @@ import { Mark } from '../parts/mark.tsx';
 import { Since, useNow } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 
+const DAY_MS = 86_400_000;
 const MOST_TILES = 48;
 const STALE = { tone: 'unknown', words: 'Disconnected: this may be out of date' } as const;
 
@@ -43,24 +45,26 @@ export function WallPage() {
         <time>{clockOf(new Date(nowMs), nowMs)}</time>
       </header>
       <ul>
-        {monitors.slice(0, MOST_TILES).map(({ monitor, name, state, uptime, latencyUs }) => {
-          const incident = incidents.get(monitor);
-          const figures = `${percent(uptime)} · ${latency(latencyUs)}`;
-          return (
-            <li key={monitor} className={`tone-${isStale ? 'unknown' : state}`}>
-              <b>
-                <Mark tone={isStale ? 'unknown' : state} size={18} /> <bdi>{name}</bdi>
-              </b>
-              {incident === undefined ? (
-                <span>{state === 'up' && uptime !== null ? figures : capitalised(state)}</span>
-              ) : (
-                <span>
-                  {shortReason(incident.reason)} for <Since at={incident.openedAt} />
-                </span>
-              )}
-            </li>
-          );
-        })}
+        {monitors
+          .slice(0, MOST_TILES)
+          .map(({ monitor, name, state, uptime, measuredMs, latencyUs }) => {
+            const incident = incidents.get(monitor);
+            const figures = `${percent(uptime)} (${formatCoverage(measuredMs, DAY_MS)} measured) · ${latency(latencyUs)}`;
+            return (
+              <li key={monitor} className={`tone-${isStale ? 'unknown' : state}`}>
+                <b>
+                  <Mark tone={isStale ? 'unknown' : state} size={18} /> <bdi>{name}</bdi>
+                </b>
+                {incident === undefined ? (
+                  <span>{state === 'up' && uptime !== null ? figures : capitalised(state)}</span>
+                ) : (
+                  <span>
+                    {shortReason(incident.reason)} for <Since at={incident.openedAt} />
+                  </span>
+                )}
+              </li>
+            );
+          })}
       </ul>
       <footer className="actions">
         <span className="grow muted">{[...rest, 'Uptime over 24 hours'].join(' · ')}</span>

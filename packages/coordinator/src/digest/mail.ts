@@ -1,9 +1,9 @@
 /** A week as an email. Its charts are table cells: mail clients drop SVG and block images. */
 import { uptimeOf } from '@trustmonitor/evidence';
-import { formatSpan, percentOf } from '@trustmonitor/protocol';
+import { formatCoverage, formatSpan, percentOf } from '@trustmonitor/protocol';
 import { oneLine } from '../alerts/channels/text.ts';
 import { markup, said, type Markup } from '../runtime/markup.ts';
-import { NO_TIME, totalOf, type MonitorWeek, type Time, type Week } from './week.ts';
+import { NO_TIME, totalOf, WEEK_MS, type MonitorWeek, type Time, type Week } from './week.ts';
 
 /** Gmail clips a message at about 100 kB. */
 const MOST_ROWS = 20;
@@ -24,7 +24,7 @@ export function digestMail({ daysMs, monitors }: Week, publicUrl: string) {
   const summary =
     total.measuredMs === 0
       ? 'No measurements'
-      : `${uptimeWords(total)} uptime, ${incidents} incident${incidents === 1 ? '' : 's'}`;
+      : `${uptimeWords(total)} uptime (${coverageWords(total, monitors.length)}), ${incidents} incident${incidents === 1 ? '' : 's'}`;
   const heading =
     shown.length < monitors.length
       ? `Monitors: ${shown.length} of ${monitors.length}, most downtime first`
@@ -38,7 +38,7 @@ export function digestMail({ daysMs, monitors }: Week, publicUrl: string) {
       heading,
       ...shown.map(
         ({ name, days: own }) =>
-          `${oneLine(name)}: ${uptimeWords(totalOf(own))}, downtime ${downWords(totalOf(own))}`,
+          `${oneLine(name)}: ${uptimeWords(totalOf(own))} (${coverageWords(totalOf(own))}), downtime ${downWords(totalOf(own))}`,
       ),
       '',
       `Change recipients: ${settings}`,
@@ -72,7 +72,7 @@ function rowOf({ id, name, days }: MonitorWeek, publicUrl: string): Markup {
   const cells = days.map(
     (day) => markup`<td width="9" height="18" bgcolor="${colourOf(day)}"></td>`,
   );
-  return markup`<tr style="border-top:1px solid #e1e5ea"><td style="word-break:break-word"><a href="${publicUrl}/monitors/${id}" style="color:#1d4f94">${said(name)}</a></td><td><table role="presentation" width="80" cellspacing="2" cellpadding="0"><tr>${cells}</tr></table></td><td align="right" nowrap>${uptimeWords(total)}</td><td align="right">${downWords(total)}</td></tr>`;
+  return markup`<tr style="border-top:1px solid #e1e5ea"><td style="word-break:break-word"><a href="${publicUrl}/monitors/${id}" style="color:#1d4f94">${said(name)}</a></td><td><table role="presentation" width="80" cellspacing="2" cellpadding="0"><tr>${cells}</tr></table></td><td align="right" nowrap>${uptimeWords(total)}<div style="${SOFT}">${coverageWords(total)}</div></td><td align="right">${downWords(total)}</td></tr>`;
 }
 
 function colourOf({ measuredMs, badMs }: Time): string {
@@ -84,6 +84,9 @@ function uptimeWords(time: Time): string {
   const uptime = uptimeOf(time);
   return uptime === null ? 'no data' : `${percentOf(uptime, 3)} %`;
 }
+
+const coverageWords = ({ measuredMs }: Time, monitors = 1): string =>
+  `${formatCoverage(measuredMs, monitors * WEEK_MS)} measured`;
 
 function downWords({ measuredMs, badMs }: Time): string {
   if (measuredMs === 0) return 'no data';

@@ -6,7 +6,7 @@ import type { Queryable } from '../store/database.ts';
 import { DAY_MS } from '../store/partitions.ts';
 import { selectDigestMonitors, type DigestMonitor } from './digest-table.ts';
 
-const WEEK_MS = 7 * DAY_MS;
+export const WEEK_MS = 7 * DAY_MS;
 /** 5 January 1970. */
 const FIRST_MONDAY_MS = 4 * DAY_MS;
 const SEND_AFTER_MS = 6 * 3_600_000;

@@ -8,18 +8,27 @@ import { encodeUtf8 } from '../encoding/text.ts';
 import { SIGNATURE_BYTES } from '../ed25519/noble.ts';
 import { invalidSignature } from '../errors.ts';
 import { parseCheckpoint, signaturesBy } from './checkpoint.ts';
-import { ML_DSA_SIGNATURE_BYTES, verifyMlDsa } from './ml-dsa.ts';
+import { ML_DSA_SIGNATURE_BYTES, subtreeMessage, verifyMlDsa, type MlDsaSigner } from './ml-dsa.ts';
 import { formatNote, formatSignatureLine, parseNote, type SignedNote } from './note.ts';
 import type { WitnessPolicy } from './policy.ts';
 import { noteKeyOf, type NoteKey } from './vkey.ts';
 
 const TIME_BYTES = 8;
 
+export type Cosigner = Signer | MlDsaSigner;
+
+export const cosignerKeyOf = (name: string, signer: Cosigner): NoteKey =>
+  noteKeyOf(name, 'type' in signer ? signer.type : 'cosignature', signer.publicKey);
+
 /** A signature line for the checkpoint `note`, without its line break. */
-export function cosign(note: string, name: string, signer: Signer, timeS: number): string {
+export function cosign(note: string, name: string, signer: Cosigner, timeS: number): string {
   const { text } = parseNote(note);
-  const { keyId } = noteKeyOf(name, 'cosignature', signer.publicKey);
-  const body = concat(encodeTime(timeS), signer.sign(cosignedMessage(text, timeS)));
+  const { keyId, type } = cosignerKeyOf(name, signer);
+  const message =
+    type === 'ml-dsa-44'
+      ? subtreeMessage(name, parseCheckpoint(text), timeS)
+      : cosignedMessage(text, timeS);
+  const body = concat(encodeTime(timeS), signer.sign(message));
   return formatSignatureLine({ name, keyId, body });
 }
 

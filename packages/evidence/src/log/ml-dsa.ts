@@ -1,4 +1,4 @@
-/** ML-DSA-44 cosignatures (https://c2sp.org/tlog-cosignature), which witnesses of others may make. */
+/** ML-DSA-44 cosignatures (https://c2sp.org/tlog-cosignature). */
 import { ml_dsa44 } from '@noble/post-quantum/ml-dsa.js';
 import { concat } from '../encoding/bytes.ts';
 import { encodeUtf8 } from '../encoding/text.ts';
@@ -8,26 +8,51 @@ import type { NoteKey } from './vkey.ts';
 export const ML_DSA_SIGNATURE_BYTES = 2_420;
 const MAX_NAME_BYTES = 255;
 
-/** A checkpoint is signed as the subtree from 0 to its size. */
+export interface MlDsaSigner {
+  readonly type: 'ml-dsa-44';
+  readonly publicKey: Uint8Array;
+  sign(message: Uint8Array): Uint8Array;
+}
+
+/** From the 32-byte seed of FIPS 204. `random` gives 32 fresh bytes for each signature. */
+export function mlDsaSignerOf(seed: Uint8Array, random: () => Uint8Array): MlDsaSigner {
+  const { publicKey, secretKey } = ml_dsa44.keygen(seed);
+  return {
+    type: 'ml-dsa-44',
+    publicKey,
+    sign: (message) => ml_dsa44.sign(message, secretKey, { extraEntropy: random() }),
+  };
+}
+
+/** Whether a witness's name or a log's origin fits into the signed message. */
+export const fitsMlDsa = (name: string): boolean => encodeUtf8(name).length <= MAX_NAME_BYTES;
+
 export function verifyMlDsa(
-  witness: NoteKey,
-  { origin, size, root }: Checkpoint,
+  { name, publicKey }: NoteKey,
+  checkpoint: Checkpoint,
   timeS: number,
   signature: Uint8Array,
 ): boolean {
-  const [name, log] = [encodeUtf8(witness.name), encodeUtf8(origin)];
-  if (Math.max(name.length, log.length) > MAX_NAME_BYTES) return false;
+  if (!fitsMlDsa(name) || !fitsMlDsa(checkpoint.origin)) return false;
   if (signature.length !== ML_DSA_SIGNATURE_BYTES) return false;
-  const message = concat(
+  return ml_dsa44.verify(signature, subtreeMessage(name, checkpoint, timeS), publicKey);
+}
+
+/** A checkpoint is signed as the subtree from 0 to its size. Both names must fit. */
+export function subtreeMessage(
+  name: string,
+  { origin, size, root }: Checkpoint,
+  timeS: number,
+): Uint8Array {
+  return concat(
     encodeUtf8('subtree/v1\n\0'),
-    withLength(name),
+    withLength(encodeUtf8(name)),
     uint64(timeS),
-    withLength(log),
+    withLength(encodeUtf8(origin)),
     uint64(0),
     uint64(size),
     root,
   );
-  return ml_dsa44.verify(signature, message, witness.publicKey);
 }
 
 const withLength = (bytes: Uint8Array): Uint8Array => concat(Uint8Array.of(bytes.length), bytes);

@@ -4,3 +4,4 @@ export { isEncrypted, loadOrCreateSigner, loadSigner, saveSigner } from './key-f
 export { readProofPage, readVerifyPage } from './page.ts';
 export { pinnedAuthorities, readCertificates } from './authorities.ts';
 export { openTimestamp, timestampRequest, tokenOfResponse } from './timestamp.ts';
+export { loadOrCreateCosigner, WITNESS_ALGORITHMS, type WitnessAlgorithm } from './witness-key.ts';

@@ -67,13 +67,18 @@ function pemOf({ privateKey }: NodeSigner, passphrase?: string): string {
 
 /** Loads the key file, making it with a new key first when there is none. */
 export function loadOrCreateSigner(file: string): NodeSigner {
+  ensureKeyFile(file);
+  return loadSigner(file);
+}
+
+/** Writes a new key unless there is a file. Throws `key.invalid` for one that others may read. */
+export function ensureKeyFile(file: string, newPem = () => pemOf(generateSigner())): void {
   try {
-    return loadSigner(file);
+    requirePrivate(file);
   } catch (error) {
     if (!(error instanceof TrustMonitorError) || error.code !== 'key.missing') throw error;
+    writeThenPlace(file, newPem(), placeUnlessThere);
   }
-  writeThenPlace(file, pemOf(generateSigner()), placeUnlessThere);
-  return loadSigner(file);
 }
 
 type Place = (from: string, to: string) => void;

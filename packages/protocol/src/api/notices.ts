@@ -14,6 +14,8 @@ export const NOTICE_TOPICS = [
   'fleet.held',
   'credential.ending',
   'log.refused',
+  'timestamp.failing',
+  'report.failing',
 ] as const;
 
 export const NoticeTopic = Type.Enum(NOTICE_TOPICS);

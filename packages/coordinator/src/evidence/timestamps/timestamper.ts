@@ -12,7 +12,7 @@ import { Repeater } from '../../runtime/repeater.ts';
 import type { Queryable } from '../../store/database.ts';
 import { selectNewestCheckpoint } from '../../store/log.ts';
 import { boundedBody } from '../bounded-body.ts';
-import { insertTimestamp, isTimestampDue } from './timestamps-table.ts';
+import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
 
 const LOOK_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */
@@ -66,7 +66,10 @@ export class Timestamper implements Duty {
     const { size, note } = newest;
     if (!(await isTimestampDue(database, this.#url, size, clock() - HOUR_MS))) return false;
     const checkpoint = parseNote(note).text;
-    const token = await this.#ask(encodeUtf8(checkpoint));
+    const token = await this.#ask(encodeUtf8(checkpoint)).catch(async (error: unknown) => {
+      await countFailure(database, this.#url, reasonOf(error));
+      throw error;
+    });
     await insertTimestamp(database, this.#url, { size, checkpoint, token }, clock());
     return true;
   }
@@ -85,4 +88,10 @@ export class Timestamper implements Duty {
     openTimestamp(token, data);
     return token;
   }
+}
+
+/** `fetch` says only "fetch failed"; its cause says why. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return (error.cause instanceof Error && error.cause.message) || error.message;
 }

@@ -15,7 +15,8 @@ export async function insertTimestamp(
   askedAtMs: number,
 ): Promise<void> {
   await db.query(
-    `insert into log_timestamp (authority, size, checkpoint, token, asked_at)
+    `with recovered as (delete from timestamp_failure where authority = $1)
+     insert into log_timestamp (authority, size, checkpoint, token, asked_at)
      values ($1, $2, $3, $4, $5) on conflict do nothing`,
     [authority, size, checkpoint, Buffer.from(token), new Date(askedAtMs)],
   );
@@ -58,4 +59,32 @@ export async function selectTimestampsOver(
     [index, MAX_AUTHORITIES],
   );
   return rows.map((row) => ({ ...row, size: Number(row.size) }));
+}
+
+export async function countFailure(db: Queryable, authority: string, error: string): Promise<void> {
+  await db.query(
+    `insert into timestamp_failure as f (authority, error) values ($1, $2)
+     on conflict (authority) do update set attempts = f.attempts + 1, error = excluded.error`,
+    [authority, error],
+  );
+}
+
+interface FailingAuthority {
+  readonly authority: string;
+  readonly error: string;
+}
+
+/** Those of `authorities` that have failed at least `attempts` times in a row. */
+export async function selectFailingAuthorities(
+  db: Queryable,
+  authorities: readonly string[],
+  attempts: number,
+): Promise<FailingAuthority[]> {
+  if (authorities.length === 0) return [];
+  const { rows } = await db.query<FailingAuthority>(
+    `select authority, error from timestamp_failure
+      where authority = any($1) and attempts >= $2 order by authority`,
+    [authorities, attempts],
+  );
+  return rows;
 }

@@ -44,6 +44,8 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'fleet.held': 'The fleet-wide change is over, and incidents open as usual',
   'credential.ending': 'Certificates and keys were renewed',
   'log.refused': 'Witnesses cosign the transparency log again',
+  'timestamp.failing': 'Time-stamps work again',
+  'report.failing': 'Monthly reports are signed and sent again',
 };
 
 /** One message for each topic that started to fail, and one for each that recovered. */

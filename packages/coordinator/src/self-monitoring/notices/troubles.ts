@@ -13,6 +13,7 @@ import { selectHeldFleets, type HeldFleet } from '../../fleet/brake/brake-table.
 import { findLostRegions } from '../../fleet/quarantine/lost-regions.ts';
 import type { RegionRecord } from '../../fleet/quarantine/plan.ts';
 import { stepsPassed, type Ending } from '../expiry/endings.ts';
+import { findEvidenceTroubles } from './evidence-troubles.ts';
 import type { Failing, Trouble } from './notices.ts';
 
 /** A message that waits this long was tried several times. */
@@ -33,6 +34,7 @@ export interface TroubleParts {
   readonly keyRings: Pick<KeyRings, 'members' | 'voters'>;
   /** Expiring certificates and keys, if they are tracked. */
   readonly endings?: { readonly known: readonly Ending[] };
+  readonly timestampUrls?: readonly string[];
 }
 
 /** The first explains those after it. `known`: what is known to fail. */
@@ -57,6 +59,7 @@ export async function findTroubles(
     ...heldFleet(held),
     ...endingSoon(parts.endings?.known ?? [], nowMs),
     ...refusedLog(await selectRefused(database, new Date(nowMs - REFUSED_FOR_MS))),
+    ...(await findEvidenceTroubles(database, parts.timestampUrls)),
     ...(overdue === 0 ? [] : [overdueRounds(overdue)]),
     ...givenUp.map(lostMessages),
     ...stuck.map(({ channel, waiting }): Trouble => {

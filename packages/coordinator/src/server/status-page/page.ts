@@ -1,4 +1,5 @@
 /** The main page: current status, 90 days of each component, and the last two weeks. */
+import { formatCoverage } from '@trustmonitor/protocol';
 import { GAPS, barsOf } from './bars.ts';
 import { MOST_BYTES, document } from './document.ts';
 import { incidentItem, maintenanceItem, sign } from './items.ts';
@@ -54,6 +55,8 @@ function indexWith(view: PageView, shown: Lists, all: Lists): string {
   };
   const section = (title: string, kind: keyof Lists): Markup[] =>
     all[kind].length === 0 ? [] : [markup`<section><h2>${title}</h2>${listOf(kind)}</section>`];
+  // Today's bar ends now.
+  const spanMs = (DAYS - 1) * DAY_MS + (view.atMs % DAY_MS);
   return document(view, page.title, '', [
     markup`<p class="now s-${state}" role="status">${sign(state)} ${HEADLINES[state]}</p>`,
     ...(page.description === undefined ? [] : [markup`<p dir="auto">${page.description}</p>`]),
@@ -64,20 +67,18 @@ function indexWith(view: PageView, shown: Lists, all: Lists): string {
       .filter(({ components }) => components.length > 0)
       .map(
         ({ name, components }) =>
-          markup`<section><h2>${said(name)}</h2><ul class="components">${components.map(componentItem)}</ul></section>`,
+          markup`<section><h2>${said(name)}</h2><ul class="components">${components.map((one) => componentItem(one, spanMs))}</ul></section>`,
       ),
     markup`<section><h2>Past incidents</h2>${all.recent.length === 0 ? markup`<p>No incidents in the last 14 days.</p>` : listOf('recent')}<p><a href="history.html">Full history</a></p></section>`,
   ]);
 }
 
 /** The style sheet isolates names here, as `said` does, in fewer bytes. */
-function componentItem(component: ComponentView): Markup {
-  const { name, state, uptime } = component;
-  const basis = basisOf(component);
-  return markup`<li><div><b>${name}</b> <span class="s-${state}">${sign(state)} ${STATE_WORDS[state]}</span></div>${barsOf(component)}<div class="axis${basis === '' ? '' : ' new'}">${uptime === null ? 'No data yet' : `${percent(uptime)} uptime${basis}`}</div></li>`;
-}
-
-/** Never more than was measured: a monitor of yesterday has no 90 days. */
-function basisOf({ measuredMs }: ComponentView): string {
-  return measuredMs >= 0.9 * DAYS * DAY_MS ? '' : ` (new: ${durationWords(measuredMs)} of data)`;
+function componentItem(component: ComponentView, spanMs: number): Markup {
+  const { name, state, uptime, measuredMs } = component;
+  const isShort = measuredMs < 0.9 * DAYS * DAY_MS;
+  const basis = isShort
+    ? `${durationWords(measuredMs)} of data`
+    : `${formatCoverage(measuredMs, spanMs)} measured`;
+  return markup`<li><div><b>${name}</b> <span class="s-${state}">${sign(state)} ${STATE_WORDS[state]}</span></div>${barsOf(component)}<div class="axis${isShort ? ' new' : ''}">${uptime === null ? 'No data yet' : `${percent(uptime)} uptime (${basis})`}</div></li>`;
 }

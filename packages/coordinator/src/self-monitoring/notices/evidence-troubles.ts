@@ -1,0 +1,37 @@
+/** Time-stamps and monthly reports that keep failing. Nobody would miss them before a dispute. */
+import { selectUnreportedMonitors } from '../../evidence/monthly/deliveries-table.ts';
+import { selectFailingAuthorities } from '../../evidence/timestamps/timestamps-table.ts';
+import type { Queryable } from '../../store/database.ts';
+import type { Trouble } from './notices.ts';
+
+/** Both are about 15 minutes of retries. */
+const TIMESTAMP_ATTEMPTS = 15;
+const EMAIL_ATTEMPTS = 3;
+const MOST_NAMED = 5;
+
+export async function findEvidenceTroubles(
+  database: Queryable,
+  timestampUrls: readonly string[] = [],
+): Promise<Trouble[]> {
+  const failing = await selectFailingAuthorities(database, timestampUrls, TIMESTAMP_ATTEMPTS);
+  // By host: the rest of a URL may hold an access key.
+  const errors = new Map(failing.map(({ authority, error }) => [new URL(authority).host, error]));
+  return [
+    ...[...errors].map(([subject, error]): Trouble => {
+      const detail = `The time-stamping authority ${subject} keeps failing: ${error}`;
+      return { topic: 'timestamp.failing', subject, detail, blinds: false };
+    }),
+    ...failingReports(await selectUnreportedMonitors(database, EMAIL_ATTEMPTS)),
+  ];
+}
+
+/** One notice for all: a mail server fails for every monitor at once. */
+function failingReports(monitors: readonly string[]): Trouble[] {
+  const [first] = monitors;
+  if (first === undefined) return [];
+  const more = monitors.length > MOST_NAMED ? ` and ${monitors.length - MOST_NAMED} more` : '';
+  const detail =
+    `The monthly report of ${monitors.slice(0, MOST_NAMED).join(', ')}${more} cannot be signed or emailed. ` +
+    `For the reason, run: trustmonitor sla show ${first}`;
+  return [{ topic: 'report.failing', subject: '', detail, blinds: false }];
+}
