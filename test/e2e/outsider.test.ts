@@ -1,6 +1,11 @@
 /** What somebody who distrusts the operator gets from a real network: rules, time-stamps, a PDF, an audit. */
-import type { Bundle, CreatedToken, MonitorLogResource } from '@trustmonitor/protocol';
-import { execFile } from 'node:child_process';
+import type {
+  Bundle,
+  CreatedToken,
+  IncidentStatement,
+  MonitorLogResource,
+} from '@trustmonitor/protocol';
+import { execFile, spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -136,6 +141,33 @@ test('evidence shows its rule and the time-stamp of a pinned authority', async (
     Buffer.from(token, 'base64'),
   );
   expect(judged.toString()).toContain('Verification: OK');
+});
+
+test('cosign verifies a record, and refuses a changed one', async ({ skip }) => {
+  const { incident } = await served<Bundle>(`/v1/incidents/${id}/evidence`, () => true);
+  const exported = () => served<object>(`/v1/incidents/${id}/evidence?format=cosign`, () => true);
+  const [first, second] = await Promise.all([exported(), exported()]);
+  expect(first).toMatchObject({ dsseEnvelope: { payload: incident.payload } });
+  expect(second).toEqual(first);
+  expect(await asAdmin('keys root --sigstore -o trusted_root.json')).toMatch(/^0/);
+
+  const version = String(spawnSync('cosign', ['version']).stdout);
+  skip(!/GitVersion: +v?[3-9]/.test(version), 'needs cosign 3 or later on PATH');
+  const statement = JSON.parse(atob(incident.payload)) as IncidentStatement;
+  const identity = `urn:trustmonitor:${statement.predicate.network}`;
+  const cosign = async (bundle: string) => {
+    await writeFile(join(cwd, 'sigstore.json'), bundle);
+    const command =
+      'verify-blob-attestation --bundle sigstore.json --trusted-root trusted_root.json ' +
+      `--certificate-identity ${identity} --certificate-oidc-issuer ${identity} ` +
+      `--type ${statement.predicateType} --digestAlg sha256 --digest ${statement.subject[0]!.digest.sha256}`;
+    return (await promisify(execFile)('cosign', command.split(' '), { cwd })).stderr;
+  };
+  expect(await cosign(JSON.stringify(first))).toContain('Verified OK');
+  const changed = btoa(atob(incident.payload).replace('"down"', '"up"'));
+  await expect(cosign(JSON.stringify(first).replace(incident.payload, changed))).rejects.toThrow(
+    'failed to verify',
+  );
 });
 
 test('the installed program makes a PDF', async () => {

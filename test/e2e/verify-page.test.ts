@@ -8,9 +8,22 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { PPM } from '@trustmonitor/protocol';
 import { rootFingerprint } from '@trustmonitor/evidence';
-import { readProofPage, readVerifyPage } from '@trustmonitor/evidence/node';
+import {
+  readProofPage,
+  readVerifyPage,
+  timestampRequest,
+  tokenOfResponse,
+} from '@trustmonitor/evidence/node';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { OPENED, RESOLVED } from '../../packages/evidence/test/fixture/attempts.ts';
+import {
+  Authority,
+  hasOpenssl,
+  NEEDS_OPENSSL,
+} from '../../packages/evidence/test/fixture/authority.ts';
+import { AGENTS } from '../../packages/evidence/test/fixture/network.ts';
+import { World } from '../../packages/evidence/test/fixture/world.ts';
 import { incidentFixture } from '../../packages/evidence/test/fixture/incident.ts';
 import { reportFile } from '../../packages/evidence/test/fixture/uptime.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
@@ -28,8 +41,8 @@ const TAMPERED = asFile(
   Buffer.from(bundle.toString('utf8').replace(/durationMs\\":84/, 'durationMs\\":85')),
 );
 const REPORT = asFile('report.json', Buffer.from(reportFile(net, [bytes])));
-const MENDED = asFile(
-  'mended.json',
+const IMPROVED = asFile(
+  'improved.json',
   Buffer.from(
     reportFile(net, [bytes], (predicate) => ({
       ...predicate,
@@ -101,7 +114,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     const text = (await page.locator('#result').textContent()) ?? '';
     expect(text).toMatch(/Uptime\d+\.\d{4} % of the \d+\.\d{4} % of the time that was measured/);
     expect(text).toContain('What this takes on trust');
-    await page.setInputFiles('#bundle-file', MENDED);
+    await page.setInputFiles('#bundle-file', IMPROVED);
     await expect.poll(() => titleOf(page), PATIENT).toBe('Not verified');
     expect(await failedIn(page)).toEqual(['report.figure']);
     expect(await page.locator('#result').textContent()).not.toContain('that was measured');
@@ -201,6 +214,52 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     expect(await page.locator('.banner.pass').count()).toBe(0);
     server.closeAllConnections();
     server.close();
+  });
+
+  test('checks time-stamps, and exposes a backdated incident once the authority is pinned', async ({
+    skip,
+  }) => {
+    skip(!hasOpenssl, NEEDS_OPENSSL);
+    const authority = new Authority();
+    onTestFinished(() => authority.close());
+    const world = new World();
+    const stamp = (data: Uint8Array) => tokenOfResponse(authority.reply(timestampRequest(data)));
+    const stampedBy = (by: typeof stamp) => {
+      world.authorities = [by];
+      return Buffer.from(world.incident(AGENTS, OPENED, RESOLVED));
+    };
+    const answers: Record<string, string | Buffer> = {
+      proof: Buffer.from(await readProofPage()),
+      evidence: stampedBy((data) => stamp(data.subarray(1))),
+      root: JSON.stringify(world.root),
+    };
+    const page = await browser.newPage();
+    await page.route('**/*', (route) =>
+      route.fulfill({
+        contentType: 'text/html',
+        body: answers[route.request().url().split('/').at(-1)!] ?? '{}',
+      }),
+    );
+    await page.goto('http://localhost/proof');
+    expect(await page.locator('.stamp.fail').textContent(PATIENT)).toContain('another checkpoint');
+
+    answers['evidence'] = stampedBy(stamp);
+    await page.reload();
+    expect(await page.locator('.stamp.warn').textContent(PATIENT)).toContain(
+      'by “tsa”. The signature is valid',
+    );
+    await page.setInputFiles('#authority-file', RUBBISH);
+    await page.locator('#authority-state.fail').waitFor(PATIENT);
+    await page.setInputFiles('#authority-file', authority.path('root.pem'));
+    await expect
+      .poll(() => page.locator('#state').textContent(), PATIENT)
+      .toMatch(/^Not verified: .* by tsa, not within 2h/);
+
+    const saved = await open();
+    await saved.setInputFiles('#authority-file', authority.path('root.pem'));
+    await saved.setInputFiles('#root-file', ROOT);
+    await saved.setInputFiles('#bundle-file', GOOD);
+    await expect.poll(() => failedIn(saved), PATIENT).toEqual(['time.authority']);
   });
 
   test('shows a proof as a link: what happened, who saw it, and who vouches for the key', async () => {

@@ -83,6 +83,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'GET /healthz': () => ({ path: '/healthz', status: 200 }),
   'GET /readyz': () => ({ path: '/readyz', status: 200 }),
   'GET /v1/keys/root': () => ({ path: '/v1/keys/root', status: 200 }),
+  'GET /v1/keys/sigstore': at('/v1/keys/sigstore', 404),
   'GET /.well-known/trustmonitor/keyring.json': at('/.well-known/trustmonitor/keyring.json'),
   'POST /v1/monitors': () => ({ path: '/v1/monitors', status: 201, body: quick('sample') }),
   'PUT /v1/monitors/{id}': at('/v1/monitors/sample', 200, quick('sample')),

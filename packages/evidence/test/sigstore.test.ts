@@ -1,9 +1,17 @@
 /** Stock Sigstore code checks our records: its verifier takes the bundle, and no changed one. */
 import { bundleFromJSON } from '@sigstore/bundle';
 import { crypto } from '@sigstore/core';
-import { Verifier, toSignedEntity, type TrustMaterial } from '@sigstore/verify';
+import { TrustedRoot } from '@sigstore/protobuf-specs';
+import { Verifier, toSignedEntity, toTrustMaterial, type TrustMaterial } from '@sigstore/verify';
 import { describe, expect, it } from 'vitest';
-import { buildSigstoreBundle, sigstoreLogId, spkiOf } from '@trustmonitor/evidence';
+import {
+  buildSigstoreBundle,
+  canonicalBytes,
+  digestOf,
+  sigstoreLogId,
+  spkiOf,
+} from '@trustmonitor/evidence';
+import { SigstoreInstance } from '@trustmonitor/evidence/sigstore';
 import { signSteps, story } from './fixture/incident.ts';
 import { LOG, LOG_KEY, ORIGIN, logRecord, loggedNetwork } from './fixture/log.ts';
 import { REPORT, T0 } from './fixture/network.ts';
@@ -69,5 +77,34 @@ describe('@sigstore/verify', () => {
     expect(() => verify(bundle.replace(`${ORIGIN}\\n10\\n`, `${ORIGIN}\\n11\\n`))).toThrow(
       /signature/,
     );
+  });
+});
+
+describe('the bundle for cosign', () => {
+  const instance = new SigstoreInstance('acme', LOG);
+  const identity = 'urn:trustmonitor:acme';
+  const verifyUnder = ({ trustedRoot }: SigstoreInstance, made: object) =>
+    new Verifier(toTrustMaterial(TrustedRoot.fromJSON(trustedRoot))).verify(
+      toSignedEntity(bundleFromJSON(made)),
+    );
+
+  it('passes the default policy at each place in its log', () => {
+    const leaves: Uint8Array[] = [];
+    for (const atMs of [T0, T0 + 999, Date.UTC(2051, 0)]) {
+      const made = instance.append(record, leaves, atMs);
+      leaves.push(made.leafHash);
+      expect(verifyUnder(instance, made.bundle).identity).toMatchObject({
+        subjectAlternativeName: identity,
+        extensions: { issuer: identity },
+      });
+    }
+  });
+
+  it("is refused under another log's root, and its own never changes", () => {
+    const made = instance.append(record, [], T0).bundle;
+    expect(() => verifyUnder(new SigstoreInstance('acme', REPORT), made)).toThrow(
+      /certificate|promise/,
+    );
+    expect(digestOf(canonicalBytes(instance.trustedRoot))).toMatchInlineSnapshot();
   });
 });

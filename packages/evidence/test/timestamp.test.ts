@@ -6,27 +6,28 @@ import {
   verifyBundle,
   type VerifyOptions,
 } from '@trustmonitor/evidence';
-import {
-  nodeVerifier,
-  openTimestamp,
-  pinnedAuthorities,
-  readCertificates,
-  timestampRequest,
-  tokenOfResponse,
-} from '@trustmonitor/evidence/node';
+import { nodeVerifier, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
+import * as inBrowser from '@trustmonitor/evidence/x509';
 import type { Bundle } from '@trustmonitor/protocol';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import * as inNode from '../src/node/timestamps.ts';
 import { OPENED, RESOLVED } from './fixture/attempts.ts';
 import { Authority, hasOpenssl, NEEDS_OPENSSL } from './fixture/authority.ts';
 import { AGENTS, T0 } from './fixture/network.ts';
 import { World } from './fixture/world.ts';
 
 const DATA = encodeUtf8('a checkpoint\n');
-const pin = (by: Authority, name = 'root') =>
-  pinnedAuthorities(readCertificates(by.read(`${name}.pem`), name));
+const TITLE = `a time-stamp in $where (${NEEDS_OPENSSL})`;
+const BACK_ENDS = [
+  { where: 'Node', ...inNode },
+  { where: 'browsers', ...inBrowser },
+];
 const stamp = (by: Authority, data = DATA) => tokenOfResponse(by.reply(timestampRequest(data)));
 
-describe.skipIf(!hasOpenssl)(`a time-stamp (${NEEDS_OPENSSL})`, () => {
+describe.skipIf(!hasOpenssl).each(BACK_ENDS)(TITLE, (end) => {
+  const { openTimestamp, pinnedAuthorities, readCertificates } = end;
+  const pin = (by: Authority, name = 'root') =>
+    pinnedAuthorities(readCertificates(by.read(`${name}.pem`), name));
   let authority: Authority;
   /** The operator's own, under the same names. */
   let impostor: Authority;
@@ -57,7 +58,7 @@ describe.skipIf(!hasOpenssl)(`a time-stamp (${NEEDS_OPENSSL})`, () => {
   it.each([
     {},
     { key: 'rsa:2048', hash: 'sha512', certificateHash: 'sha1' },
-    { hash: 'sha384', certificateHash: 'sha384' },
+    { key: 'ec -pkeyopt ec_paramgen_curve:P-384', hash: 'sha384', certificateHash: 'sha384' },
   ])('has the time that OpenSSL reads, whichever certificate is pinned: %j', (options) => {
     const other = new Authority(options);
     onTestFinished(() => other.close());
@@ -69,6 +70,7 @@ describe.skipIf(!hasOpenssl)(`a time-stamp (${NEEDS_OPENSSL})`, () => {
     for (const name of ['root', 'intermediate', 'tsa']) {
       expect(pin(other, name)(token, DATA)).toEqual({ timeMs, authority: 'tsa' });
     }
+    expect(() => openTimestamp(token.with(-1, token.at(-1)! ^ 1), DATA)).toThrow('does not verify');
   });
 
   it('does not count from another CA, a certificate that is no CA, or outside its validity', () => {

@@ -38,7 +38,7 @@ export async function connectApi(options: ApiOptions, settings: Settings): Promi
 }
 
 /** The project's own bundle, or a form that the tools of others read. */
-export type EvidenceFormat = 'bundle' | 'pdf' | 'sigstore' | 'tlog-proof';
+export type EvidenceFormat = 'bundle' | 'pdf' | 'cosign' | 'sigstore' | 'tlog-proof';
 
 /** Each method throws the API's own coded error, or `api.unreachable`. */
 export class ApiClient {
@@ -151,7 +151,7 @@ export class ApiClient {
     monitor: string,
     from: string,
     to: string,
-    format: 'json' | 'pdf',
+    format: 'json' | 'pdf' | 'cosign',
   ): Promise<Uint8Array> {
     const path = `/v1/monitors/${segment(monitor)}/report`;
     return this.#requests.bytes(path, format === 'json' ? { from, to } : { from, to, format });

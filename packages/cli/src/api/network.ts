@@ -66,6 +66,11 @@ export class NetworkApi {
     return this.#requests.post('/v1/keyrings', { envelopes }, answers.keyRingParser);
   }
 
+  /** The trusted root for Sigstore's verifiers. */
+  async sigstoreRoot(): Promise<Uint8Array> {
+    return this.#requests.bytes('/v1/keys/sigstore');
+  }
+
   /** The public root file's bytes. */
   async rootFile(): Promise<Uint8Array> {
     return this.#requests.bytes('/v1/keys/root');

@@ -22,7 +22,7 @@ export function command(context: Context): Command {
         '--format <format>',
         'the bundle, a PDF with it attached, or the newest record for other tools',
       )
-        .choices(['bundle', 'pdf', 'sigstore', 'tlog-proof'])
+        .choices(['bundle', 'pdf', 'cosign', 'sigstore', 'tlog-proof'])
         .default('bundle'),
     )
     .option('-o, --output <file>', 'write to a file ("-" is stdout, a terminal too)')

@@ -12,7 +12,7 @@ interface Options extends ApiOptions {
   readonly monitor: string;
   readonly from: string;
   readonly to: string;
-  readonly format: 'json' | 'pdf';
+  readonly format: 'json' | 'pdf' | 'cosign';
   readonly out?: string;
 }
 
@@ -22,8 +22,11 @@ export function command(context: Context): Command {
     .requiredOption('--from <time>', 'a day (2026-01-31, UTC) or a time (2026-01-31T12:00:00Z)')
     .requiredOption('--to <time>', 'the same; the period ends before it')
     .addOption(
-      new Option('--format <format>', 'the signed file, or a PDF with it attached')
-        .choices(['json', 'pdf'])
+      new Option(
+        '--format <format>',
+        'the signed file, a PDF with it attached, or a Sigstore bundle',
+      )
+        .choices(['json', 'pdf', 'cosign'])
         .default('json'),
     )
     .option('-o, --out <file>', 'write to a file ("-" is stdout, a terminal too)')

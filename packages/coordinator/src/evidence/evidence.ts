@@ -190,6 +190,8 @@ function isRevoked(ring: TrustedKeyRing, kid: string): boolean {
 
 /** The evidence in the forms of others, for those who have their tools. */
 export interface ForeignEvidence {
+  /** The newest. */
+  readonly record: StoredRecord;
   /** c2sp.org/tlog-proof of the newest record. */
   readonly tlogProof: string;
   /** Sigstore bundle v0.3 of the newest record. */
@@ -221,7 +223,7 @@ export async function foreignEvidenceOf(
   const key = keyRings.ring.find(kid);
   if (key === undefined) throw new TrustMonitorError('internal', `no key ring names ${kid}`);
   const sigstore = buildSigstoreBundle(newest.envelope, key.publicKey, tlogProof, logKey);
-  return { tlogProof, sigstore };
+  return { record: newest, tlogProof, sigstore };
 }
 
 /**

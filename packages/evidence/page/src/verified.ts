@@ -11,6 +11,7 @@ import {
   uptimeInWords,
   verifyBundle,
   verifyReport,
+  type Authorities,
   type CheckCode,
   type VerificationReport,
 } from '@trustmonitor/evidence';
@@ -38,19 +39,21 @@ const codesOf = (always: object, { checks }: Verified['report']): CheckCode[] =>
 ];
 const UNPROVEN = ['What this does not prove', NOT_PROVEN] as const;
 
-export function verifyFile(bytes: Uint8Array, root: RootFile): Verified {
-  return isReportFile(bytes) ? verifyUptime(bytes, root) : verifyIncident(bytes, root);
+export function verifyFile(bytes: Uint8Array, root: RootFile, authorities?: Authorities): Verified {
+  return isReportFile(bytes)
+    ? verifyUptime(bytes, root, authorities)
+    : verifyIncident(bytes, root, authorities);
 }
 
-function verifyIncident(bytes: Uint8Array, root: RootFile): Verified {
-  const report = verifyBundle(bytes, root, { verifier: nobleVerifier });
+function verifyIncident(bytes: Uint8Array, root: RootFile, authorities?: Authorities): Verified {
+  const report = verifyBundle(bytes, root, { verifier: nobleVerifier, authorities });
   const facts =
     report.statement === null ? [] : [...incidentFacts(report.statement), ...asOfFacts(report)];
   return { report, codes: codesOf(CHECKS, report), facts, openEnds: [UNPROVEN] };
 }
 
-function verifyUptime(bytes: Uint8Array, root: RootFile): Verified {
-  const report = verifyReport(bytes, root, { verifier: nobleVerifier });
+function verifyUptime(bytes: Uint8Array, root: RootFile, authorities?: Authorities): Verified {
+  const report = verifyReport(bytes, root, { verifier: nobleVerifier, authorities });
   const facts =
     report.statement === null ? [] : [...uptimeFacts(report.statement), ...asOfFacts(report)];
   const openEnds = [['What this takes on trust', TAKEN_ON_TRUST] as const, UNPROVEN];

@@ -1,7 +1,7 @@
 /** `trustmonitor keys root` */
 import { rootFingerprint } from '@trustmonitor/evidence';
 import { decodeText, parserOf, RootFile } from '@trustmonitor/protocol';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { connectApi } from '../../api/client.ts';
 import type { ApiOptions } from '../../api/locate.ts';
 import { action, type Context } from '../../context.ts';
@@ -18,6 +18,7 @@ interface Options extends ApiOptions {
   readonly output?: string;
   readonly pin?: boolean;
   readonly fingerprint?: boolean;
+  readonly sigstore?: boolean;
   readonly dns?: string;
 }
 
@@ -28,10 +29,22 @@ export function rootCommand(context: Context): Command {
     .option('--pin', 'pin the newest key ring too, as after most witnesses were lost')
     .option('--fingerprint', 'print its fingerprint alone, for contracts and by phone')
     .option('--dns <url>', 'print the DNS record that names it, with your public address')
+    .addOption(
+      new Option('--sigstore', 'print the trusted root for cosign instead').conflicts([
+        'pin',
+        'fingerprint',
+        'dns',
+      ]),
+    )
     .action(
       action(context, async (options: Options) => {
         if (options.fingerprint === true || options.dns !== undefined) {
           await printShort(options, context);
+          return undefined;
+        }
+        if (options.sigstore === true) {
+          const { network } = await connectApi(options, context.settings);
+          await writeOutput(options.output, await network.sigstoreRoot(), context);
           return undefined;
         }
         const file =

@@ -7,6 +7,7 @@ import {
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
 import { loadSigner } from '@trustmonitor/evidence/node';
+import type { SigstoreInstance } from '@trustmonitor/evidence/sigstore';
 import { PAYLOAD_TYPES, TrustMonitorError, type Envelope } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import type { Database, Queryable } from '../../store/database.ts';
@@ -21,6 +22,7 @@ export class Transparency {
   #known: { readonly version: number; readonly identity: LogIdentity } | null = null;
   /** The newest version that the witnesses before it have seen. */
   #seenVersion = 0;
+  #sigstore: SigstoreInstance | null = null;
 
   constructor(signer: Signer, keyRings: Pick<KeyRings, 'ring' | 'root' | 'refresh'>) {
     this.signer = signer;
@@ -55,6 +57,13 @@ export class Transparency {
       this.identity,
       before.map((one) => logIdentityOf(one, this.signer.kid)),
     );
+  }
+
+  /** Loaded on first use: few networks need it. */
+  async sigstore(): Promise<SigstoreInstance> {
+    const loaded = await import('@trustmonitor/evidence/sigstore');
+    this.#sigstore ??= new loaded.SigstoreInstance(this.#keyRings.ring.network, this.signer);
+    return this.#sigstore;
   }
 
   /** Versions that no cosigned checkpoint covers yet. */

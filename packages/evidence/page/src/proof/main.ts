@@ -5,13 +5,16 @@ import {
   storyOf,
   timeOf,
   type AsOf,
+  type Authorities,
   type Story,
 } from '@trustmonitor/evidence';
 import { parserOf, RootFile, type Bundle } from '@trustmonitor/protocol';
+import { authorityInput } from '../authority.ts';
 import { element, find, markOf } from '../dom.ts';
 import { checksOf, endsOf, holdingOf } from '../result.ts';
 import { verifyFile, type Verified } from '../verified.ts';
 import { lanesOf, mapOf, type Places } from './picture.ts';
+import { timestampsOf } from './timestamps.ts';
 import { vouchingOf } from './vouching.ts';
 
 const PENDING_MS = 2_000;
@@ -46,19 +49,27 @@ async function fetchProof(): Promise<Given | null> {
   };
 }
 
-function show(given: Given): void {
-  const verified = verifyFile(given.bytes, given.root);
+/** `pinning` is the input for an authority; it outlasts each verification. */
+function show(given: Given, pinning: Node, authorities?: Authorities): void {
+  const verified = verifyFile(given.bytes, given.root, authorities);
   const { report } = verified;
   const proof = find('proof', HTMLElement);
   if (!report.passed) {
     const failed = report.checks.find(({ ok }) => !ok);
     say(`Not verified: ${failed?.detail ?? 'this is no proof'}. Do not rely on it.`);
-    proof.replaceChildren(detailsOf(verified));
+    proof.replaceChildren(...(authorities === undefined ? [] : [pinning]), detailsOf(verified));
   } else {
-    const story = storyOf(JSON.parse(new TextDecoder().decode(given.bytes)) as Bundle);
+    const bundle = JSON.parse(new TextDecoder().decode(given.bytes)) as Bundle;
+    const story = storyOf(bundle);
     document.title = `${story.headline} · Proof`;
     find('state', HTMLElement).hidden = true;
-    proof.replaceChildren(...partsOf(story, given, verified));
+    proof.replaceChildren(
+      ...partsOf(story, given, verified),
+      ...(bundle.timestamps === undefined
+        ? []
+        : [timestampsOf(bundle.timestamps, verified, pinning)]),
+      detailsOf(verified),
+    );
   }
   proof.hidden = false;
 }
@@ -90,8 +101,8 @@ function partsOf(story: Story, { root, places }: Given, verified: Verified): Nod
       ...story.steps.map(({ atMs, words }) => element('li', {}, momentOf(atMs), ` ${words}`)),
     ),
     ...(asOf === null ? [] : [asOfHint(asOf)]),
-    vouchingOf(root),
-    detailsOf(verified),
+    // Kept with the fingerprint that the reader has entered.
+    document.querySelector('.vouching') ?? vouchingOf(root),
   ];
 }
 
@@ -159,7 +170,8 @@ async function start(): Promise<void> {
   try {
     const given = await fetchProof();
     if (given !== null) {
-      show(given);
+      const pinning: Node = authorityInput((authorities) => show(given, pinning, authorities));
+      show(given, pinning);
       return;
     }
     say('The witnesses are still signing. This takes a moment.');

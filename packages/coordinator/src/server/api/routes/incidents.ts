@@ -37,6 +37,7 @@ import { selectCosignedPlaces } from '../../../store/log.ts';
 import { selectMonitor } from '../../../store/monitors.ts';
 import { selectWarnings } from '../../../store/results.ts';
 import { usersFindings } from '../../../traffic/users.ts';
+import { cosignBundleOf } from '../../../evidence/sigstore/export.ts';
 import type { ApiContext } from '../context.ts';
 import { MonitorSelection, labelsOf } from '../monitor-selection.ts';
 import { Instant, UUID7_CURSOR, instantOf, limitOf, pageOf, readCursor } from '../page.ts';
@@ -70,7 +71,7 @@ const ListQuery = Strict({
 });
 
 const EvidenceQuery = Strict({
-  format: Type.Optional(Type.Enum(['bundle', 'pdf', 'sigstore', 'tlog-proof'])),
+  format: Type.Optional(Type.Enum(['bundle', 'pdf', 'cosign', 'sigstore', 'tlog-proof'])),
 });
 
 /** Its bytes are signed for, so it is sent as it was built; its schema is the verifier's. */
@@ -81,6 +82,7 @@ const BUNDLE_RESPONSE = {
     [BUNDLE_MEDIA_TYPE_V2]: { schema: Type.Unknown() },
     [BUNDLE_MEDIA_TYPE_V3]: { schema: Type.Unknown() },
     [BUNDLE_MEDIA_TYPE_V4]: { schema: Type.Unknown() },
+    [SIGSTORE_MEDIA_TYPE]: { schema: Type.Unknown() },
     [PDF_MEDIA_TYPE]: { schema: Type.Unknown() },
   },
 };
@@ -208,11 +210,16 @@ function evidenceRoute(instance: FastifyInstance, context: ApiContext): void {
 async function sendForeign(
   reply: FastifyReply,
   incident: Uuid7,
-  format: 'sigstore' | 'tlog-proof',
+  format: 'cosign' | 'sigstore' | 'tlog-proof',
   context: ApiContext,
 ): Promise<FastifyReply> {
   const evidence = await foreignEvidenceOf(context.database, incident, context);
   if (evidence === null) throw await noEvidence(context.database, incident);
+  if (format === 'cosign') {
+    return reply
+      .type(SIGSTORE_MEDIA_TYPE)
+      .send(Buffer.from(await cosignBundleOf(evidence.record, context)));
+  }
   if (format === 'tlog-proof') {
     return reply.type('text/plain; charset=utf-8').send(Buffer.from(evidence.tlogProof));
   }

@@ -2,11 +2,13 @@
 import { Envelope, RootFile } from '@trustmonitor/protocol';
 import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
+import { sigstoreOf } from '../../../evidence/sigstore/export.ts';
 import type { ApiContext } from '../context.ts';
 
 const PUBLIC = { scope: 'public' as const };
 
-export function keyRoutes(app: FastifyInstance, { keyRings }: ApiContext): void {
+export function keyRoutes(app: FastifyInstance, context: ApiContext): void {
+  const { keyRings } = context;
   app.get(
     '/v1/keys/root',
     {
@@ -19,6 +21,19 @@ export function keyRoutes(app: FastifyInstance, { keyRings }: ApiContext): void 
       },
     },
     () => keyRings.root,
+  );
+  app.get(
+    '/v1/keys/sigstore',
+    {
+      config: PUBLIC,
+      schema: {
+        summary: "Get the trusted root for Sigstore's verifiers",
+        description: 'Get it from the operator through a separate channel before you trust it.',
+        tags: ['keys'],
+        response: { 200: Type.Record(Type.String(), Type.Unknown()) },
+      },
+    },
+    async () => (await sigstoreOf(context)).trustedRoot,
   );
   app.get(
     '/.well-known/trustmonitor/keyring.json',

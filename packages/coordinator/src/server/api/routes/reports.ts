@@ -1,5 +1,5 @@
 /** Signed reports of a monitor's uptime. */
-import { mediaTypeIn } from '@trustmonitor/evidence';
+import { mediaTypeIn, SIGSTORE_MEDIA_TYPE } from '@trustmonitor/evidence';
 import {
   REPORT_MEDIA_TYPE,
   REPORT_MEDIA_TYPE_V2,
@@ -17,6 +17,7 @@ import { selectReport, selectReportedMonitor } from '../../../evidence/uptime/re
 import { makeReport } from '../../../evidence/uptime/make-report.ts';
 import { requirePeriod } from '../../../evidence/uptime/period.ts';
 import { reportFileOf } from '../../../evidence/uptime/report-file.ts';
+import { cosignBundleOf } from '../../../evidence/sigstore/export.ts';
 import type { ApiContext } from '../context.ts';
 import { Instant, instantOf } from '../page.ts';
 import { PDF_MEDIA_TYPE, sendPdf } from './send-pdf.ts';
@@ -25,7 +26,7 @@ const Path = Strict({ id: Slug });
 const Query = Strict({
   from: Instant('Start of the period.'),
   to: Instant('End of the period, exclusive. It must be in the past.'),
-  format: Type.Optional(Type.Enum(['json', 'pdf'])),
+  format: Type.Optional(Type.Enum(['json', 'pdf', 'cosign'])),
 });
 
 /** Its bytes are signed for, so it is sent as it was built; its schema is the verifier's. */
@@ -36,6 +37,7 @@ const FILE = {
     [REPORT_MEDIA_TYPE_V2]: { schema: Type.Unknown() },
     [REPORT_MEDIA_TYPE_V3]: { schema: Type.Unknown() },
     [REPORT_MEDIA_TYPE_V4]: { schema: Type.Unknown() },
+    [SIGSTORE_MEDIA_TYPE]: { schema: Type.Unknown() },
     [PDF_MEDIA_TYPE]: { schema: Type.Unknown() },
   },
 };
@@ -71,6 +73,11 @@ export function reportRoutes(instance: FastifyInstance, context: ApiContext): vo
         requirePeriod(period, { nowMs: clock(), rawDays, createdAtMs: known.createdAtMs });
         const request = { monitor, revision: known.revision, period, actor };
         report = await makeReport(request, { ...parts, signer: context.reportKey.inForce() });
+      }
+      if (query.format === 'cosign') {
+        return reply
+          .type(SIGSTORE_MEDIA_TYPE)
+          .send(Buffer.from(await cosignBundleOf(report, context)));
       }
       const bytes = await reportFileOf(database, report, keyRings);
       if (query.format === 'pdf') return sendPdf(reply, reportDocument(bytes, keyRings.root));

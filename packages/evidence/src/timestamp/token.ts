@@ -1,10 +1,26 @@
 /** RFC 3161: asks for a time-stamp, and checks the signature of one. Whom to trust is in `authorities.ts`. */
-import { createHash, verify, X509Certificate } from 'node:crypto';
+import { sha1 } from '@noble/hashes/legacy.js';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { contentOf, itemsOf, oidOf, readDer, TAG, writeDer, type Der } from './der.ts';
+import { concat, equalBytes } from '../encoding/bytes.ts';
+import { decodeHex, encodeHex } from '../encoding/hex.ts';
+import {
+  HASHES,
+  type Certificate,
+  type CertificateReader,
+  type HashName,
+} from '../x509/certificate.ts';
+import {
+  contentOf,
+  itemsOf,
+  oidOf,
+  readDer,
+  TAG,
+  timeMsOf,
+  writeDer,
+  type Der,
+} from '../x509/der.ts';
 
 const OID = {
-  sha256: '608648016503040201',
   signedData: '2a864886f70d010702',
   tstInfo: '2a864886f70d0109100104',
   contentType: '2a864886f70d010903',
@@ -12,26 +28,20 @@ const OID = {
   signingCertificate: '2a864886f70d010910020c',
   signingCertificateV2: '2a864886f70d010910022f',
 };
-const HASHES = new Map([
-  [OID.sha256, 'sha256'],
-  ['608648016503040202', 'sha384'],
-  ['608648016503040203', 'sha512'],
-]);
-const TIME_STAMPING = '1.3.6.1.5.5.7.3.8';
 const MAX_CERTIFICATES = 8;
 
 export interface OpenedTimestamp {
   readonly timeMs: number;
-  readonly signer: X509Certificate;
+  readonly signer: Certificate;
   /** All that came with it; nobody vouches for them yet. */
-  readonly certificates: readonly X509Certificate[];
+  readonly certificates: readonly Certificate[];
 }
 
 /** A TimeStampReq that asks for the certificates. No nonce: a replayed answer proves an earlier time, truthfully. */
 export function timestampRequest(data: Uint8Array): Uint8Array {
   const algorithm = writeDer(
     TAG.sequence,
-    writeDer(TAG.oid, Buffer.from(OID.sha256, 'hex')),
+    writeDer(TAG.oid, decodeHex(HASHES.sha256.oid)),
     writeDer(TAG.null),
   );
   return writeDer(
@@ -45,13 +55,17 @@ export function timestampRequest(data: Uint8Array): Uint8Array {
 /** The token of a TimeStampResp. Throws `message.malformed`, or `signature.invalid` for a refusal. */
 export function tokenOfResponse(response: Uint8Array): Uint8Array {
   const [info, token] = itemsOf(readDer(response));
-  const status = contentOf(itemsOf(info)[0], TAG.integer).toString('hex');
+  const status = encodeHex(contentOf(itemsOf(info)[0], TAG.integer));
   if (token !== undefined && ['00', '01'].includes(status)) return token.whole;
   throw invalid(`was refused with status ${status}`);
 }
 
 /** Throws unless the token is over `data`, and signed by the certificate that it names (RFC 5652 section 5). */
-export function openTimestamp(token: Uint8Array, data: Uint8Array): OpenedTimestamp {
+export function openToken(
+  token: Uint8Array,
+  data: Uint8Array,
+  read: CertificateReader,
+): OpenedTimestamp {
   const [type, wrapped] = itemsOf(readDer(token));
   const [, , content, ...rest] = itemsOf(itemsOf(wrapped, TAG.context0)[0]);
   const [contentType, inner] = itemsOf(content);
@@ -62,21 +76,21 @@ export function openTimestamp(token: Uint8Array, data: Uint8Array): OpenedTimest
   const certificates = itemsOf(rest[0], TAG.context0)
     .filter(({ tag }) => tag === TAG.sequence)
     .slice(0, MAX_CERTIFICATES)
-    .map(({ whole }) => new X509Certificate(whole));
+    .map(({ whole }) => read(whole));
   const signer = signerOf(itemsOf(rest.at(-1), TAG.set)[0], info, certificates);
   const [, , imprint, , time] = itemsOf(readDer(info));
   const [algorithm, hashed] = itemsOf(imprint);
-  if (!contentOf(hashed, TAG.octets).equals(digest(hashOf(algorithm), data))) {
+  if (!equalBytes(contentOf(hashed, TAG.octets), digest(hashOf(algorithm), data))) {
     throw invalid('is of another checkpoint');
   }
-  return { timeMs: timeOf(time), signer, certificates };
+  return { timeMs: timeMsOf(time), signer, certificates };
 }
 
 function signerOf(
   signerInfo: Der | undefined,
-  info: Buffer,
-  certificates: readonly X509Certificate[],
-): X509Certificate {
+  info: Uint8Array,
+  certificates: readonly Certificate[],
+): Certificate {
   const [, , algorithm, signed, , signature] = itemsOf(signerInfo);
   if (signed === undefined) throw invalid('is not signed');
   const hash = hashOf(algorithm);
@@ -88,14 +102,14 @@ function signerOf(
   );
   const signer = namedCertificate(attributes, certificates);
   // The attributes are signed as a SET, and stored under another tag.
-  const message = Buffer.concat([Uint8Array.of(TAG.set), signed.whole.subarray(1)]);
+  const message = concat(Uint8Array.of(TAG.set), signed.whole.subarray(1));
   const holds =
     oidOf(attributes.get(OID.contentType)) === OID.tstInfo &&
-    contentOf(attributes.get(OID.messageDigest), TAG.octets).equals(digest(hash, info)) &&
-    verify(hash, message, signer.publicKey, contentOf(signature, TAG.octets));
+    equalBytes(contentOf(attributes.get(OID.messageDigest), TAG.octets), digest(hash, info)) &&
+    signer.hasSigned(hash, message, contentOf(signature, TAG.octets));
   if (!holds) throw invalid('has a signature that does not verify');
   // RFC 3161 section 2.3: else any certificate of a public CA could make time-stamps.
-  if (String(signer.keyUsage) !== TIME_STAMPING) {
+  if (!signer.isForTimeStamping) {
     throw invalid('is signed by a certificate that is not for time-stamping');
   }
   return signer;
@@ -104,36 +118,29 @@ function signerOf(
 /** By its hash in ESSCertID (RFC 2634) or ESSCertIDv2 (RFC 5035). */
 function namedCertificate(
   attributes: ReadonlyMap<string, Der | undefined>,
-  certificates: readonly X509Certificate[],
-): X509Certificate {
+  certificates: readonly Certificate[],
+): Certificate {
   const v2 = attributes.get(OID.signingCertificateV2);
   const [ids] = itemsOf(v2 ?? attributes.get(OID.signingCertificate));
   const [first, second] = itemsOf(itemsOf(ids)[0]);
-  const usual = v2 === undefined ? 'sha1' : 'sha256';
+  const usual: HashName | 'sha1' = v2 === undefined ? 'sha1' : 'sha256';
   const [hash, named] = first?.tag === TAG.sequence ? [hashOf(first), second] : [usual, first];
   const found = certificates.find(({ raw }) =>
-    digest(hash, raw).equals(contentOf(named, TAG.octets)),
+    equalBytes(digest(hash, raw), contentOf(named, TAG.octets)),
   );
   if (found === undefined) throw invalid("lacks its signer's certificate");
   return found;
 }
 
-function hashOf(algorithm: Der | undefined): string {
-  const name = HASHES.get(oidOf(itemsOf(algorithm)[0]));
+function hashOf(algorithm: Der | undefined): HashName {
+  const oid = oidOf(itemsOf(algorithm)[0]);
+  const name = (Object.keys(HASHES) as HashName[]).find((one) => HASHES[one].oid === oid);
   if (name === undefined) throw invalid('uses a hash other than SHA-256, SHA-384 or SHA-512');
   return name;
 }
 
-/** To the second. */
-function timeOf(time: Der | undefined): number {
-  const form = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(?:\.\d+)?Z$/;
-  const text = contentOf(time, TAG.time).toString('latin1');
-  const timeMs = Date.parse(text.replace(form, '$1-$2-$3T$4:$5:$6Z'));
-  if (!form.test(text) || Number.isNaN(timeMs)) throw invalid('names no time');
-  return timeMs;
-}
-
-const digest = (hash: string, data: Uint8Array): Buffer => createHash(hash).update(data).digest();
+const digest = (hash: HashName | 'sha1', data: Uint8Array): Uint8Array =>
+  hash === 'sha1' ? sha1(data) : HASHES[hash].digest(data);
 
 const invalid = (what: string): TrustMonitorError =>
   new TrustMonitorError('signature.invalid', `the time-stamp ${what}`);
