@@ -54,6 +54,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/keys/sigstore": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Get the trusted root for Sigstore's verifiers
+         * @description Get it from the operator through a separate channel before you trust it.
+         */
+        get: operations["getKeysSigstore"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/.well-known/trustmonitor/keyring.json": {
         parameters: {
             query?: never;
@@ -3755,7 +3775,7 @@ export interface components {
             endedAt: components["schemas"]["Timestamp"] | null;
         };
         /** @enum {unknown} */
-        NoticeTopic: "rounds.overdue" | "outbox.growing" | "outbox.given_up" | "region.lost" | "broker.away" | "database.away" | "region.quarantined" | "quarantine.withheld" | "fleet.held" | "credential.ending" | "log.refused";
+        NoticeTopic: "rounds.overdue" | "outbox.growing" | "outbox.given_up" | "region.lost" | "broker.away" | "database.away" | "region.quarantined" | "quarantine.withheld" | "fleet.held" | "credential.ending" | "log.refused" | "timestamp.failing" | "report.failing";
         Observation: {
             address: string | null;
             addresses: string[];
@@ -5214,6 +5234,33 @@ export interface operations {
                      *     }
                      */
                     "application/json": components["schemas"]["RootFile"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getKeysSigstore: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success */
+            200: {
+                headers: {
+                    "RateLimit-Limit": components["headers"]["RateLimit-Limit"];
+                    "RateLimit-Remaining": components["headers"]["RateLimit-Remaining"];
+                    "RateLimit-Reset": components["headers"]["RateLimit-Reset"];
+                    [name: string]: unknown;
+                };
+                content: {
+                    /** @example {} */
+                    "application/json": {
+                        [key: string]: unknown;
+                    };
                 };
             };
             default: components["responses"]["Problem"];
@@ -7386,7 +7433,7 @@ export interface operations {
                 from: string;
                 /** @description End of the period, exclusive. It must be in the past. */
                 to: string;
-                format?: "json" | "pdf";
+                format?: "json" | "pdf" | "cosign";
             };
             header?: never;
             path: {
@@ -7413,6 +7460,8 @@ export interface operations {
                     "application/vnd.trustmonitor.report.v3+json": unknown;
                     /** @example 1 */
                     "application/vnd.trustmonitor.report.v4+json": unknown;
+                    /** @example 1 */
+                    "application/vnd.dev.sigstore.bundle.v0.3+json": unknown;
                     /** @example 1 */
                     "application/pdf": unknown;
                 };
@@ -7742,7 +7791,7 @@ export interface operations {
     getIncidentEvidence: {
         parameters: {
             query?: {
-                format?: "bundle" | "pdf" | "sigstore" | "tlog-proof";
+                format?: "bundle" | "pdf" | "cosign" | "sigstore" | "tlog-proof";
             };
             header?: never;
             path: {
@@ -7769,6 +7818,8 @@ export interface operations {
                     "application/vnd.trustmonitor.evidence.v3+json": unknown;
                     /** @example 1 */
                     "application/vnd.trustmonitor.evidence.v4+json": unknown;
+                    /** @example 1 */
+                    "application/vnd.dev.sigstore.bundle.v0.3+json": unknown;
                     /** @example 1 */
                     "application/pdf": unknown;
                 };

@@ -83,7 +83,6 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'GET /healthz': () => ({ path: '/healthz', status: 200 }),
   'GET /readyz': () => ({ path: '/readyz', status: 200 }),
   'GET /v1/keys/root': () => ({ path: '/v1/keys/root', status: 200 }),
-  'GET /v1/keys/sigstore': at('/v1/keys/sigstore', 404),
   'GET /.well-known/trustmonitor/keyring.json': at('/.well-known/trustmonitor/keyring.json'),
   'POST /v1/monitors': () => ({ path: '/v1/monitors', status: 201, body: quick('sample') }),
   'PUT /v1/monitors/{id}': at('/v1/monitors/sample', 200, quick('sample')),
@@ -204,6 +203,8 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
 
 /** Routes that need separate keys are tested in enrolment.test.ts, streams in api-live.test.ts. */
 const ELSEWHERE = [
+  // Needs a log: test/e2e/outsider.test.ts.
+  '/v1/keys/sigstore',
   '/v1/agents/join',
   '/v1/agents/{agent}/credential',
   '/v1/agents/{agent}/revoke',

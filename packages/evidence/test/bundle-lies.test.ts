@@ -162,7 +162,7 @@ describe('a coordinator that signs what the votes do not say', () => {
     const rounds = [0, 10_000].map((after) =>
       agents.seal({ openedAtMs: T0 + after, votes: ['down', 'down', 'up'], verdict: 'down' }),
     );
-    // The ids carry the later time, so the whole round is told as if it were an hour earlier.
+    // The ids carry the later time, so the whole round is dated as if it were an hour earlier.
     const late = agents.seal({
       openedAtMs: T0 + 10_000,
       signedAtMs: T0 + 3_600_000,
@@ -236,7 +236,7 @@ describe('an incident that is resolved by hand', () => {
       'quorum.verdict',
       [open, amended({ members: open.predicate.members.slice(1) })],
     ],
-    ['by rounds of its own', 'quorum.verdict', [open, amended({ rounds: open.predicate.rounds })]],
+    ['by its own rounds', 'quorum.verdict', [open, amended({ rounds: open.predicate.rounds })]],
     [
       'and opened again',
       'record.chain',

@@ -81,7 +81,7 @@ describe('a bundle of a network with a log', () => {
     expect(detailOf(checks, 'time.bracket')).toMatch(/nothing was checked/);
   });
 
-  it('passes without witnesses only when told to ignore them', () => {
+  it('passes without witnesses only when asked to ignore them', () => {
     expect(failure({ times: [] })).toBe('witness.policy');
     const { passed, checks } = verify({ times: [] }, true);
     expect(passed).toBe(true);
@@ -152,12 +152,12 @@ describe('a bundle of a network with a log', () => {
     ],
     ['a note that too few cosigned', 'time.bracket', { seenTimes: [S0] }],
     [
-      'a record told to be later than it was logged',
+      'a record claimed to be later than it was logged',
       'time.bracket',
       { times: [S0 - 900, S0 - 900, S0 + 73] },
     ],
     [
-      'votes told to be earlier than what they had seen',
+      'votes claimed to be earlier than what they had seen',
       'time.bracket',
       { seenTimes: [S0 + 900, S0 + 900, S0] },
     ],

@@ -32,26 +32,26 @@ interface Story {
   readonly minNoticeMs?: number;
 }
 
-function reported(told: Story = {}, network = net, proof: LogProof = () => null) {
-  const plan = maintenancePlan(network, WINDOW, told.plan);
-  const signed = signMaintenance(plan, told.signer ?? REPORT);
+function reported(scenario: Story = {}, network = net, proof: LogProof = () => null) {
+  const plan = maintenancePlan(network, WINDOW, scenario.plan);
+  const signed = signMaintenance(plan, scenario.signer ?? REPORT);
   const end =
-    told.end === undefined
+    scenario.end === undefined
       ? null
-      : signMaintenance({ ...plan, step: 'end', previous: signed.digest, ...told.end }, REPORT);
+      : signMaintenance({ ...plan, step: 'end', previous: signed.digest, ...scenario.end }, REPORT);
   const claim: UptimeMaintenance = {
     window: plan.window,
     occurrence: plan.occurrence,
     startsAt: plan.startsAt,
-    endsAt: told.end?.endsAt ?? plan.endsAt,
+    endsAt: scenario.end?.endsAt ?? plan.endsAt,
     uptime: plan.uptime,
     excludedFrom: plan.uptime === 'excluded' ? plan.startsAt : null,
     statements: [signed.digest, ...(end === null ? [] : [end.digest])],
-    ...told.claim,
+    ...scenario.claim,
   };
   const { excludedFrom } = claim;
   const excluded =
-    told.excluded ??
+    scenario.excluded ??
     (excludedFrom === null
       ? []
       : [{ fromMs: Date.parse(excludedFrom), toMs: Date.parse(claim.endsAt) }]);
@@ -61,11 +61,11 @@ function reported(told: Story = {}, network = net, proof: LogProof = () => null)
   const file = reportFile(
     network,
     [network === net ? bundle : loggedBundle(network)],
-    () => ({ ...(told.predicate ?? ((p) => p))(own), keyring: ringOf(network) }),
+    () => ({ ...(scenario.predicate ?? ((p) => p))(own), keyring: ringOf(network) }),
     (report) => proof(report),
-    (told.proofs ?? ((same) => same))(proofs),
+    (scenario.proofs ?? ((same) => same))(proofs),
   );
-  const { minNoticeMs = 0 } = told;
+  const { minNoticeMs = 0 } = scenario;
   return verifyReport(file, network.root, { verifier: nodeVerifier, minNoticeMs });
 }
 
@@ -220,8 +220,8 @@ describe('a report that takes out what it may not', () => {
       'report.maintenance',
       'log proof',
     ],
-  ])('%s: refused', (_, told, code, detail) => {
-    const [failed, why] = faultOf(reported(told));
+  ])('%s: refused', (_, scenario, code, detail) => {
+    const [failed, why] = faultOf(reported(scenario));
     expect([failed, why]).toEqual([code, expect.stringContaining(detail)]);
   });
 });
@@ -242,9 +242,9 @@ describe('maintenance in the log', () => {
     };
 
   it('is proven to have been there before it began', () => {
-    const told = reported({ predicate: (p) => withBundle(p) }, logged, proofs(-3_590));
-    expect(faultOf(told)).toEqual([null, '']);
-    expect(told.checks.find(({ code }) => code === 'report.maintenance')?.detail).toMatch(
+    const result = reported({ predicate: (p) => withBundle(p) }, logged, proofs(-3_590));
+    expect(faultOf(result)).toEqual([null, '']);
+    expect(result.checks.find(({ code }) => code === 'report.maintenance')?.detail).toMatch(
       /^1 window announced, 1 of them taken out, with 58m\S* notice$/,
     );
     // It is witnesses who say since when it was known.
@@ -258,22 +258,24 @@ describe('maintenance in the log', () => {
   });
 
   it('is refused where witnesses saw it only afterwards, whatever it says of itself', () => {
-    const told = reported({ predicate: (p) => withBundle(p) }, logged, proofs(200));
-    expect(faultOf(told)).toEqual([
+    const result = reported({ predicate: (p) => withBundle(p) }, logged, proofs(200));
+    expect(faultOf(result)).toEqual([
       'report.maintenance',
       expect.stringContaining('witnesses saw it announced at'),
     ]);
   });
 
   it('is refused without its proof, and with one that is older than it', () => {
-    const told = { predicate: (p: UptimePredicate) => withBundle(p) };
+    const scenario = { predicate: (p: UptimePredicate) => withBundle(p) };
     const none = reported(
-      { ...told, proofs: ([one]) => [{ ...one!, plan: { ...one!.plan, tlogProof: null } }] },
+      { ...scenario, proofs: ([one]) => [{ ...one!, plan: { ...one!.plan, tlogProof: null } }] },
       logged,
       proofs(-3_590),
     );
     expect(faultOf(none)[1]).toContain('no proof');
-    expect(faultOf(reported(told, logged, proofs(-9_000)))[1]).toContain('but witnesses saw it');
+    expect(faultOf(reported(scenario, logged, proofs(-9_000)))[1]).toContain(
+      'but witnesses saw it',
+    );
   });
 
   /** The records of the bundle that this network has signed. */

@@ -105,6 +105,8 @@ describe('the bundle for cosign', () => {
     expect(() => verifyUnder(new SigstoreInstance('acme', REPORT), made)).toThrow(
       /certificate|promise/,
     );
-    expect(digestOf(canonicalBytes(instance.trustedRoot))).toMatchInlineSnapshot();
+    expect(digestOf(canonicalBytes(instance.trustedRoot))).toMatchInlineSnapshot(
+      `"7ceca60ada39603da5b5eed482bf306d841cb77d55903fac27207f44c783db26"`,
+    );
   });
 });

@@ -102,7 +102,7 @@ describe.skipIf(!hasOpenssl).each(BACK_ENDS)(TITLE, (end) => {
     expect(() => readCertificates(DATA, 'tsa.pem')).toThrow('tsa.pem holds no certificate');
   });
 
-  it('gives away an incident that is made up today, whoever holds the keys', () => {
+  it('gives away an incident that is made up today, even with all keys', () => {
     const world = new World();
     world.authorities = [impostor, authority].map((by) => (data) => stamp(by, data));
     const bundle = JSON.parse(

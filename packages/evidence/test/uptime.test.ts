@@ -140,7 +140,7 @@ describe('a sound report', () => {
     expect(decodeUtf8(file)).toContain('trustmonitor.report.v2+json');
   });
 
-  it('is told from a bundle by its media type', () => {
+  it('is distinguished from a bundle by its media type', () => {
     expect([isReportFile(file), isReportFile(bundle)]).toEqual([true, false]);
     expect(isReportFile(Uint8Array.of(0xff))).toBe(false);
     const options = { verifier: nodeVerifier };

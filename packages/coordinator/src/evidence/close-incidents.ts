@@ -2,7 +2,7 @@
  * Closes incidents that no round resolves: by hand, or because their monitor is paused or deleted.
  * Each gets a signed `amend` record that gives the reason. What is known of the monitor is forgotten
  * with it: if it is still checked and still fails, another incident opens once that is confirmed.
- * Whoever decides about the monitor finds its incident closed at the next commit (`loop/commit.ts`).
+ * The coordinator that decides about the monitor finds its incident closed at the next commit (`loop/commit.ts`).
  */
 import type { Closing } from '@trustmonitor/alerting';
 import { parseStatement, payloadOf, signRecord, type Signer } from '@trustmonitor/evidence';
@@ -70,7 +70,7 @@ interface Locked {
 
 /**
  * The incidents that one transaction closes. They are locked before their monitors, and signed at the
- * end, where the log is locked: in the order of whoever decides about them.
+ * end, where the log is locked: in the order that the decision loop uses.
  */
 export class Closings {
   readonly #tx: Queryable;

@@ -1,4 +1,4 @@
-/** Incidents whose proof is open to whoever has its link. */
+/** Incidents whose proof is open to anyone with its link. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 

@@ -63,7 +63,7 @@ export function statedIn(report: ReportFile['report'] | undefined): UptimePredic
   }
 }
 
-/** What a file says that it is, for whoever sends it. */
+/** What a file says that it is, for the Content-Type header. */
 export function mediaTypeIn(file: Uint8Array): string {
   // Quotes inside of its texts are escaped.
   return /"mediaType":"([^"]+)"/.exec(decodeUtf8(file))?.[1] ?? 'application/json';

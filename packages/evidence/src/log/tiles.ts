@@ -95,7 +95,7 @@ function placeOf({ level, index }: NodeId): { level: number; first: number; coun
 }
 
 /**
- * A tile's hashes, and the heads over them. Each head is computed once: whoever keeps a full tile
+ * A tile's hashes, and the heads over them. Each head is computed once: a caller that keeps a full tile
  * makes the next proof from it with hardly any hashing.
  */
 export class Tile {

@@ -16,7 +16,7 @@ IDENTITY[0] = 1;
 const keyObjects = new Map<string, KeyObject>();
 
 export const nodeVerifier: SignatureVerifier = {
-  // Out of a string into Buffer's pool: 1.2 us for a tree node, where a buffer of its own, which
+  // Out of a string into Buffer's pool: 1.2 us for a tree node, where a separate buffer, which
   // is also one more for the collector to find, takes 3.1 us.
   sha256: (bytes) => plainBytes(Buffer.from(hash('sha256', bytes, 'binary'), 'binary')),
   verify(publicKey, message, signature) {

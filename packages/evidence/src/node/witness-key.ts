@@ -19,10 +19,14 @@ export function loadOrCreateCosigner(file: string, algorithm?: WitnessAlgorithm)
   const der = Buffer.from(readFileSync(file, 'utf8').replaceAll(/-----.+-----/g, ''), 'base64');
   const isMlDsa = der.subarray(0, -SEED_BYTES).equals(SEED_HEAD);
   if (algorithm !== undefined && isMlDsa !== (algorithm === 'ml-dsa-44')) {
-    throw new TrustMonitorError('config.invalid', `${file} is not an ${algorithm} key`, {
-      where: '--algorithm',
-      hint: 'Omit --algorithm to keep this key, or start a new witness with another --data folder.',
-    });
+    throw new TrustMonitorError(
+      'config.invalid',
+      `${file} is not an ${algorithm} key made by this command`,
+      {
+        where: '--algorithm',
+        hint: 'Omit --algorithm to keep this key, or start a new witness with another --data folder.',
+      },
+    );
   }
   return isMlDsa
     ? mlDsaSignerOf(der.subarray(-SEED_BYTES), () => randomBytes(SEED_BYTES))

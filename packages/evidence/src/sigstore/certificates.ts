@@ -27,7 +27,9 @@ const oid = (hex: string) => writeDer(TAG.oid, decodeHex(hex));
 const TRUE = writeDer(TAG.boolean, Uint8Array.of(0xff));
 const ALGORITHM = sequence(oid(OID.ecdsaWithSha256));
 const CA_NAME = sequence(
-  writeDer(TAG.set, sequence(oid(OID.commonName), writeDer(TAG.utf8, encodeUtf8('TrustMonitor')))),
+  ...[OID.organization, OID.commonName].map((type) =>
+    writeDer(TAG.set, sequence(oid(type), writeDer(TAG.utf8, encodeUtf8('TrustMonitor')))),
+  ),
 );
 const extension = (id: string, value: Uint8Array) => sequence(oid(id), writeDer(TAG.octets, value));
 const critical = (id: string, value: Uint8Array) =>

@@ -61,7 +61,7 @@ export function existedBySeconds({ times }: Witnessed, f: number): number | null
   return times.length === 0 ? null : nth(times, f);
 }
 
-/** For what names no checkpoint of its own: it existed by then, and says no later time. */
+/** For what names no checkpoint itself: it existed by then, and says no later time. */
 export function checkExistedBy(
   claimed: string,
   what: string,

@@ -1,5 +1,5 @@
 /**
- * Each key ring against the witnesses of the one before. Whoever holds the keys of a coordinator, or even
+ * Each key ring against the witnesses of the one before. Someone with the keys of a coordinator, or even
  * the root's, can sign a version that names invented agents and witnesses; but it counts only from when
  * the witnesses that were there before had seen it in the log.
  */

@@ -55,7 +55,7 @@ export function checkMembers(
   for (const record of records) {
     // It decides nothing, and repeats members under a key ring that may have moved them.
     if (record.predicate.step === 'amend') continue;
-    // Of revoked keys too: that they no longer count is for a check of its own.
+    // Of revoked keys too: that they no longer count is for a separate check.
     const groupOf = new Map(
       record.ring.keysOf('agent-vote').map(({ region, group }) => [region, group]),
     );

@@ -2,7 +2,7 @@
  * The offline verifier: one file and one pinned root in, a list of named checks out.
  *
  * `verifyAll`, and `verifyIncident` behind it, are the order of verification, line by line. Each
- * check is a function of its own, takes only what the checks before it proved, and stops
+ * check is a separate function, takes only what the checks before it proved, and stops
  * everything when it does not hold.
  */
 import type { Bundle, IncidentStatement, RootFile } from '@trustmonitor/protocol';

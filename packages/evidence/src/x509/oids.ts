@@ -1,6 +1,7 @@
 /** Object identifiers of RFC 5280, as the hexadecimal of their encoding. */
 export const OID = {
   commonName: '550403',
+  organization: '55040a',
   subjectKeyId: '551d0e',
   keyUsage: '551d0f',
   subjectAltName: '551d11',

@@ -22,7 +22,7 @@ export interface Chain {
   /** The pinned root, from this machine: an API cannot vouch for itself. */
   readonly root: RootFile;
   readonly ring: TrustedKeyRing;
-  /** What the reader is told about where it is. */
+  /** Where it is, in words for the user. */
   readonly where: string;
   /** Verifies and puts the next versions into force. */
   publish(envelopes: readonly Envelope[]): Promise<void>;

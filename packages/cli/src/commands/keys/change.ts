@@ -23,7 +23,7 @@ export interface Change {
   readonly newRoots?: readonly Signer[];
 }
 
-/** Returns what the reader is told; the draft's name where more roots must sign. */
+/** Returns the message for the user; the draft's name where more roots must sign. */
 export async function changeRing(
   options: ChangeOptions,
   { settings, terminal }: Context,
@@ -56,7 +56,7 @@ export async function changeRing(
   return next;
 }
 
-/** Agents that only the enrolment key has signed for: whoever holds the root should know them. */
+/** Agents that only the enrolment key has signed for: the root's holder should know them. */
 function newcomersOf(ring: TrustedKeyRing): string[] {
   return ring
     .standingKeysOf('agent-vote')

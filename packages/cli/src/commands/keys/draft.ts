@@ -53,7 +53,7 @@ function publishCommand(context: Context): Command {
 const envelopeParser = parserOf(Envelope, 'keyring.invalid');
 const ringParser = parserOf(KeyRing, 'keyring.invalid');
 
-/** Returns the text that was signed: whoever signs should have read it. */
+/** Returns the text that was signed: the signer should have read it. */
 async function signDraft(
   file: string,
   options: ChangeOptions,

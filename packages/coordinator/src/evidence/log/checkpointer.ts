@@ -6,7 +6,7 @@
  *                                +-- nobody answers for long: a newer head takes its place
  *
  * One head is asked about at a time. A head that is never cosigned is no loss: a later one
- * covers its leaves too. What is cosigned is stored, then told to all agents, whose next batches
+ * covers its leaves too. What is cosigned is stored, then sent to all agents, whose next batches
  * name it: so votes cannot be made before it.
  */
 import {
@@ -292,7 +292,7 @@ export class Checkpointer {
     this.#newestSize = asking.size;
     this.#publishedAtMs = clock();
     this.#asking = null;
-    // Another coordinator's checkpointer was earlier, and told of its own.
+    // Another coordinator's checkpointer was earlier, and has sent its checkpoint.
     if (isFirst) sendSeen(bus, { v: 1, note });
   }
 }

@@ -107,7 +107,7 @@ export async function openTransparency(
     );
   }
   const transparency = new Transparency(loadSigner(logKeyFile), keyRings);
-  // Told at the start, not at the first checkpoint.
+  // Fails at the start, not at the first checkpoint.
   logIdentityOf(keyRings.ring, transparency.signer.kid);
   await database.transaction((tx) => logKeyRings(tx, keyRings));
   return transparency;

@@ -1,4 +1,4 @@
-/** What a report is computed from. The month of an SLA has saved days and credits, whoever asks for it first. */
+/** What a report is computed from. The month of an SLA has saved days and credits, however it is requested. */
 import type { Span } from '@trustmonitor/evidence';
 import { PPM, type UptimeSla } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';

@@ -91,7 +91,7 @@ export async function selectDays(
   return rows.map(({ measured }) => measured);
 }
 
-/** Goes on to the next month and queues the emails of this one; once, whoever comes first. */
+/** Goes on to the next month and queues the emails of this one; only the first call has an effect. */
 export async function closeMonth(
   db: Queryable,
   { monitor, next }: StoredSla,

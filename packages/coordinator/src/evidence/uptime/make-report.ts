@@ -1,5 +1,5 @@
 /**
- * Makes the signed report of a monitor's uptime: once for each period, whoever asks.
+ * Makes the signed report of a monitor's uptime: once for each period.
  *
  * The incidents and the maintenance are read while the log is locked, and the report is appended before it is let
  * go: so every record of an incident that stands in the log before the report is one that the

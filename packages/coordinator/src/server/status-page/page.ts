@@ -80,5 +80,5 @@ function componentItem(component: ComponentView, spanMs: number): Markup {
   const basis = isShort
     ? `${durationWords(measuredMs)} of data`
     : `${formatCoverage(measuredMs, spanMs)} measured`;
-  return markup`<li><div><b>${name}</b> <span class="s-${state}">${sign(state)} ${STATE_WORDS[state]}</span></div>${barsOf(component)}<div class="axis${isShort ? ' new' : ''}">${uptime === null ? 'No data yet' : `${percent(uptime)} uptime (${basis})`}</div></li>`;
+  return markup`<li><div><b>${name}</b> <span class="s-${state}">${sign(state)} ${STATE_WORDS[state]}</span></div>${barsOf(component)}<p${isShort ? markup` class="new"` : ''}>${uptime === null ? 'No data yet' : `${percent(uptime)} uptime (${basis})`}</p></li>`;
 }

@@ -90,10 +90,10 @@ ul,ol{list-style:none;margin:0;padding:0}
 .components li,.incidents li{padding:1rem 1.25rem}
 li+li{border-top:1px solid var(--line)}
 .components b{unicode-bidi:isolate}
-.components div{display:flex;justify-content:space-between;gap:1rem;flex-wrap:wrap}
+.components div,.components p{display:flex;justify-content:space-between;gap:1rem;flex-wrap:wrap}
 .components span{font-size:.95rem}
-.components .axis{flex-wrap:nowrap;color:var(--dim);font-size:.8rem;line-height:1.2}
-.axis::before{content:"90 days ago"}.axis::after{content:"today"}.axis.new::before{content:""}
+.components p{margin:0;flex-wrap:nowrap;color:var(--dim);font-size:.8rem;line-height:1.2}
+.components p::before{content:"90 days ago"}.components p::after{content:"today"}.components .new::before{content:""}
 svg[role=img]{display:block;width:100%;height:32px;margin:.6rem 0 .4rem}
 #gaps{fill:none;stroke:var(--bg);stroke-width:.3;pointer-events:none}
 small,.as-of,footer{color:var(--dim);font-size:.85rem;overflow-wrap:anywhere}

@@ -18,7 +18,7 @@ interface BatchHead {
 }
 
 /**
- * Each agent's batches, by its key: one that joins again under an old name begins a chain of its own.
+ * Each agent's batches, by its key: one that joins again under an old name begins a new chain.
  * They are numbered from 1, each naming the one before. An agent has several on
  * their way at once, so neighbours may stand in the log in another order; none may be missing.
  * Where some are gone, as many numbers must be free as there are leaves without a batch.
@@ -117,7 +117,7 @@ const AFTER: Readonly<Record<'nothing' | 'open' | 'resolved', readonly Step[]>> 
   resolved: ['amend'],
 };
 
-/** An incident as far as the log has told of it. */
+/** An incident as far as the log shows it. */
 interface IncidentHead {
   readonly monitor: string;
   readonly openedAt: string;
@@ -157,7 +157,7 @@ export class IncidentChains {
   }
 
   /**
-   * A report has to name every incident of its monitor and period that the log has told of before
+   * A report has to name every incident of its monitor and period that the log holds before
    * it, by its newest record: the coordinator appends nothing between reading and reporting.
    */
   addReport(index: number, { monitor, from, to, incidents }: UptimePredicate): void {

@@ -1,5 +1,5 @@
 /**
- * Decisions of the gate, held to what the log had told by then. A decision says how many leaves the
+ * Decisions of the gate, held to what the log held by then. A decision says how many leaves the
  * log had when it read the incidents; each incident of its monitors that is open after exactly so many
  * leaves has to be among them.
  *
@@ -13,7 +13,7 @@ import type { Findings } from './report.ts';
 /** Between two clocks; and from a record's time to its place in the log. */
 const APART_MS = 120_000;
 
-interface Told {
+interface LoggedIncident {
   readonly incident: string;
   /** Leaf of its first record. */
   readonly openedIn: number;
@@ -23,9 +23,9 @@ interface Told {
 
 /** The incidents of one monitor. */
 interface MonitorHistory {
-  readonly open: Map<string, Told>;
+  readonly open: Map<string, LoggedIncident>;
   /** In the order in which the log resolved them. */
-  readonly resolved: Told[];
+  readonly resolved: LoggedIncident[];
   /** Their ids. */
   readonly over: Set<string>;
 }
@@ -53,14 +53,14 @@ export class GateDecisions {
     const { open, resolved, over } = this.#historyOf(monitor);
     // Corrections come after the end.
     if (over.has(incident)) return;
-    const told = open.get(incident) ?? { incident, openedIn: index, resolvedIn: null };
+    const logged = open.get(incident) ?? { incident, openedIn: index, resolvedIn: null };
     if (resolvedAt === null) {
-      open.set(incident, told);
+      open.set(incident, logged);
       return;
     }
     open.delete(incident);
     over.add(incident);
-    resolved.push({ ...told, resolvedIn: index });
+    resolved.push({ ...logged, resolvedIn: index });
   }
 
   add(index: number, { facts, recordedAt }: GatePredicate): void {
@@ -95,7 +95,7 @@ export class GateDecisions {
   }
 
   /** Open after so many leaves. */
-  #openAt(monitor: string, logSize: number): Told[] {
+  #openAt(monitor: string, logSize: number): LoggedIncident[] {
     const history = this.#monitors.get(monitor);
     if (history === undefined) return [];
     const { open, resolved } = history;

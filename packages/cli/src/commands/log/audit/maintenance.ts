@@ -7,7 +7,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Findings } from './report.ts';
 
-/** An occurrence as far as the log has told of it. */
+/** An occurrence as far as the log shows it. */
 interface Announced {
   readonly startsAt: string;
   readonly endsAt: string;

@@ -55,12 +55,12 @@ export interface AuditReport {
   readonly monitor?: { readonly asOf: string; readonly incidents: readonly AuditedIncident[] };
 }
 
-const FAULTS_TOLD = 3;
+const FAULTS_SHOWN = 3;
 
 /** Collects faults while the log streams by; a rotten log of a million leaves stays small here. */
 export class Findings {
   readonly #passes = new Map<AuditCode, string>();
-  readonly #faults = new Map<AuditCode, { count: number; told: string[] }>();
+  readonly #faults = new Map<AuditCode, { count: number; shown: string[] }>();
 
   /** The check is through; unless it had faults, this is what it says. */
   done(code: AuditCode, detail: string): void {
@@ -68,9 +68,9 @@ export class Findings {
   }
 
   fault(code: AuditCode, detail: string): void {
-    const { count, told } = this.#faults.get(code) ?? { count: 0, told: [] };
-    if (told.length < FAULTS_TOLD) told.push(detail);
-    this.#faults.set(code, { count: count + 1, told });
+    const { count, shown } = this.#faults.get(code) ?? { count: 0, shown: [] };
+    if (shown.length < FAULTS_SHOWN) shown.push(detail);
+    this.#faults.set(code, { count: count + 1, shown });
   }
 
   /** Runs a step; what it throws is a fault of that check, and null comes back. */
@@ -93,9 +93,9 @@ export class Findings {
   }
 }
 
-function detailOf({ count, told }: { count: number; told: readonly string[] }) {
-  const more = count > told.length ? ` (and ${count - told.length} more)` : '';
-  return { detail: told.join('; ') + more, faults: count };
+function detailOf({ count, shown }: { count: number; shown: readonly string[] }) {
+  const more = count > shown.length ? ` (and ${count - shown.length} more)` : '';
+  return { detail: shown.join('; ') + more, faults: count };
 }
 
 /** Faults of the code itself are no findings. */
