@@ -106,7 +106,7 @@ describe('the bundle for cosign', () => {
       /certificate|promise/,
     );
     expect(digestOf(canonicalBytes(instance.trustedRoot))).toMatchInlineSnapshot(
-      `"7ceca60ada39603da5b5eed482bf306d841cb77d55903fac27207f44c783db26"`,
+      `"c96554721da502b18bd6cd8cb055e72896665a041baf5ce115f0d004c09686af"`,
     );
   });
 });

@@ -23,6 +23,7 @@ export interface Verified {
   readonly checks: readonly ShownCheck[];
   /** Only where everything holds. */
   readonly statement: IncidentStatement | null;
+  readonly asOf: string | null;
   readonly digest: string;
   readonly tookMs: number;
   readonly notProven: readonly string[];
@@ -49,6 +50,7 @@ export function verify(text: string, root: RootFile): Verified {
       return [{ code, title, state: 'not-made' as const, detail: 'each check builds on the last' }];
     }),
     statement: report.statement,
+    asOf: report.asOf?.at ?? null,
     digest: report.bundleDigest,
     tookMs: performance.now() - startedAt,
     notProven: NOT_PROVEN,

@@ -67,7 +67,7 @@ function endingOf({ passed, checks }: Verified, trust: Trust): Ending {
   };
 }
 
-function Said({ verified: { statement, digest } }: { readonly verified: Verified }) {
+function Said({ verified: { statement, asOf, digest } }: { readonly verified: Verified }) {
   if (statement === null) return null;
   const { predicate, subject } = statement;
   const down = new Set(predicate.votes.filter(({ vote }) => vote === 'down').map((v) => v.region));
@@ -81,6 +81,7 @@ function Said({ verified: { statement, digest } }: { readonly verified: Verified
           ? null
           : { name: 'Resolved', value: <Moment at={predicate.resolvedAt} show="full" /> },
         down.size === 0 ? null : { name: 'Down from', value: [...down].toSorted().join(', ') },
+        asOf === null ? null : { name: 'As of', value: <Moment at={asOf} show="full" /> },
         { name: 'File', value: <code title={digest}>sha256 {shortDigest(digest)}</code> },
       ]}
     />
