@@ -1,5 +1,11 @@
 /** The verifier in Python and ours give the same answer: both pass a file, or both fail it at the same check. */
-import { CHECKS, FURTHER_CHECKS, verifyBundle } from '@trustmonitor/evidence';
+import {
+  CHECKS,
+  FURTHER_CHECKS,
+  REPORT_CHECKS,
+  verifyBundle,
+  verifyReport,
+} from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { RootFile } from '@trustmonitor/protocol';
 import { execFile, spawnSync } from 'node:child_process';
@@ -11,31 +17,42 @@ import { ATTEMPTS } from '../../packages/evidence/test/fixture/attempts.ts';
 import { workedExample } from '../../packages/evidence/test/fixture/example.ts';
 import { World } from '../../packages/evidence/test/fixture/world.ts';
 import { forge, honest, type Forged } from './forge.ts';
+import type { Kind } from './log.ts';
 
 const CASES = Number(process.env['TM_TAMPER_CASES'] ?? 60);
+const REPORTS = Math.max(12, Math.ceil(CASES / 10));
 const AT_ONCE = 500;
 const RELEASED = join(import.meta.dirname, '../../packages/evidence/test/fixture/released');
 
-const hasPython = spawnSync('python3', ['-c', 'str.removesuffix']).status === 0;
-beforeEach(({ skip }) => skip(!hasPython, 'needs python3 (3.9 or later) on PATH'));
+const hasPython = spawnSync('python3', ['-c', 'from datetime import UTC']).status === 0;
+beforeEach(({ skip }) => skip(!hasPython, 'needs python3 (3.11 or later) on PATH'));
 
 type Case = Omit<Forged, 'change'>;
 
-async function theirs(cases: readonly Case[]): Promise<string[]> {
+/** For each case `ok`, or the code of the check that fails and the reason. */
+async function answersTo(cases: readonly Case[], kind: Kind): Promise<string[][]> {
   const running = promisify(execFile)('python3', [
     '-B',
     join(import.meta.dirname, 'python/main.py'),
   ]);
   const lines = cases.map(({ root, bytes }) =>
-    JSON.stringify({ root, bundle: Buffer.from(bytes).toString('base64') }),
+    JSON.stringify({ root, kind, file: Buffer.from(bytes).toString('base64') }),
   );
   // Where it ends early, its own error says more than a broken pipe.
   running.child.stdin?.on('error', () => undefined).end(lines.join('\n'));
-  return (await running).stdout.trimEnd().split('\n');
+  return (await running).stdout
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.split('\t'));
 }
 
-const ours = ({ root, bytes }: Case) =>
-  verifyBundle(bytes, root, { verifier: nodeVerifier }).checks.find(({ ok }) => !ok) ?? {
+const theirs = async (cases: readonly Case[], kind: Kind = 'bundle') =>
+  (await answersTo(cases, kind)).map(([code]) => code);
+
+const VERIFY = { bundle: verifyBundle, report: verifyReport };
+
+const ours = ({ root, bytes }: Case, kind: Kind = 'bundle') =>
+  VERIFY[kind](bytes, root, { verifier: nodeVerifier }).checks.find(({ ok }) => !ok) ?? {
     code: 'ok',
     detail: '',
   };
@@ -50,8 +67,14 @@ test('both pass honest evidence, the worked example and a file of the first rele
       bytes: readFileSync(join(RELEASED, 'incident.bundle')),
     },
   ];
-  expect(cases.map(ours).filter(({ code }) => code !== 'ok')).toEqual([]);
+  expect(cases.map((one) => ours(one)).filter(({ code }) => code !== 'ok')).toEqual([]);
   expect(await theirs(cases)).toEqual(cases.map(() => 'ok'));
+});
+
+test('both pass honest reports', async () => {
+  const cases = Array.from({ length: 6 }, (_, seed) => honest(seed, 'report'));
+  expect(cases.map((one) => ours(one, 'report').code)).toEqual(cases.map(() => 'ok'));
+  expect(await theirs(cases, 'report')).toEqual(cases.map(() => 'ok'));
 });
 
 test("it refuses an operator's attempts as the specification's table says", async () => {
@@ -72,24 +95,38 @@ test.each([253, 499])(
   },
 );
 
-test(`they agree on ${CASES} seeded mutations`, { timeout: 3_600_000 }, async () => {
+async function compare(kind: Kind, count: number) {
   const differences: string[] = [];
   const reached = new Set<string>();
-  for (let from = 0; from < CASES; from += AT_ONCE) {
-    const cases = Array.from({ length: Math.min(AT_ONCE, CASES - from) }, (_, i) =>
-      forge(from + i),
+  for (let from = 0; from < count; from += AT_ONCE) {
+    const cases = Array.from({ length: Math.min(AT_ONCE, count - from) }, (_, i) =>
+      forge(from + i, kind),
     );
-    const answers = await theirs(cases);
+    const answers = await answersTo(cases, kind);
     for (const [i, forged] of cases.entries()) {
-      const { code, detail } = ours(forged);
+      const { code, detail } = ours(forged, kind);
       reached.add(code);
-      if (code === answers[i]) continue;
+      const [answer, reason = ''] = answers[i] ?? [];
+      if (code === answer) continue;
       differences.push(
-        `Python ${answers[i]}, ours ${code} (${detail}); seed ${from + i}, ${forged.change}`,
+        `Python ${answer} (${reason}), ours ${code} (${detail}); seed ${from + i}, ${forged.change}`,
       );
     }
   }
-  expect(differences.toSorted().join('\n')).toBe('');
+  return { differences: differences.toSorted().join('\n'), reached };
+}
+
+test(`they agree on ${REPORTS} seeded mutations of reports`, { timeout: 3_600_000 }, async () => {
+  const { differences, reached } = await compare('report', REPORTS);
+  expect(differences).toBe('');
+  const own = Object.keys(REPORT_CHECKS).filter((code) => code.startsWith('report.'));
+  const wanted = CASES < 10_000 ? ['report.maintenance'] : ['ok', ...own];
+  expect(wanted.filter((code) => !reached.has(code))).toEqual([]);
+});
+
+test(`they agree on ${CASES} seeded mutations`, { timeout: 3_600_000 }, async () => {
+  const { differences, reached } = await compare('bundle', CASES);
+  expect(differences).toBe('');
   // The mutations get past the signatures: in the long run each check refuses some.
   const all = ['ok', ...Object.keys({ ...CHECKS, ...FURTHER_CHECKS })];
   const wanted = CASES < 10_000 ? ['ok', 'quorum.verdict'] : all;

@@ -1,37 +1,26 @@
 /**
- * A bundle for each seed, by a forger who holds every key: one thing is changed, and all that depends on it is
+ * A bundle or a report for each seed, by a forger who holds every key: one thing is changed, and all that depends on it is
  * signed again. So changes reach the checks behind the signatures.
  */
 import {
-  addSignatureLines,
   canonicalBytes,
   checkDigest,
-  checkpointText,
-  cosign,
   decodeUtf8,
   digestOf,
   encodeHex,
   encodeUtf8,
-  formatTlogProof,
   leafHash,
-  logLeafOf,
   MerkleTree,
   rootFileOf,
-  signCheckpoint,
-  signEnvelope,
-  type Signer,
 } from '@trustmonitor/evidence';
 import {
   BATCH_TYPE,
   INCIDENT_PREDICATE_TYPE,
-  logOrigin,
   PAYLOAD_TYPES,
   RULE_PREDICATE_TYPE,
   STATEMENT_TYPE,
   targetOf,
-  witnessName,
   type BundledVote,
-  type Envelope,
   type RootFile,
   type Vote,
 } from '@trustmonitor/protocol';
@@ -43,53 +32,24 @@ import {
   NETWORK,
   REPORT,
   ROOT,
-  signerOf,
   T0,
   type FixtureAgent,
 } from '../../packages/evidence/test/fixture/network.ts';
-import { witnessOf } from '../../packages/evidence/test/fixture/world.ts';
-import { mutate, picker, type Pick } from './mutate.ts';
+import { ForgedLog, STAGES, type Kind, type Logged, type Stage } from './log.ts';
+import { picker, type Pick } from './mutate.ts';
 import { ROUNDS, SCENES, STORIES, type Round, type Scene } from './scenes.ts';
+import {
+  figuresOf,
+  OCCURRENCE,
+  PERIOD_MS,
+  slaOf,
+  WINDOW_SUBJECT,
+  type Timeline,
+} from './uptime.ts';
 
-/** Most messages are the same from seed to seed, and signing is what takes time. */
-const signatures = new Map<string, Uint8Array>();
-function remembering(signer: Signer): Signer {
-  const sign = (message: Uint8Array): Uint8Array => {
-    const name = signer.kid + digestOf(message);
-    if (!signatures.has(name)) signatures.set(name, signer.sign(message));
-    return signatures.get(name)!;
-  };
-  return { kid: signer.kid, publicKey: signer.publicKey, sign };
-}
-
-const LOG = remembering(signerOf('log'));
-const WITNESSES = AGENTS.map(
-  (one) => [witnessName(NETWORK, one.agent), remembering(witnessOf(one))] as const,
-);
 const SUBJECT = [{ name: targetOf(DEFINITION), digest: { sha256: checkDigest(DEFINITION) } }];
 
-const STAGES = [
-  'ring',
-  'ring',
-  'rule',
-  'rounds',
-  'result',
-  'batch',
-  'record',
-  'record',
-  'record',
-  'witnesses',
-  'file',
-  'file',
-  'bytes',
-] as const;
-type Stage = (typeof STAGES)[number];
-
-interface Logged {
-  readonly envelope: Envelope;
-  readonly digest: string;
-  readonly index: number;
-}
+const PREDICATES = 'https://trustmonitor.dev/predicates';
 
 export interface Forged {
   readonly root: RootFile;
@@ -98,43 +58,123 @@ export interface Forged {
   readonly change: string;
 }
 
-export const honest = (seed: number): Forged => new Forger(picker(seed), null).bundle();
+export const honest = (seed: number, kind: Kind = 'bundle'): Forged =>
+  new Forger(picker(seed), null)[kind]();
 
 /** Tries until its change has found a place, and has made a difference. */
-export function forge(seed: number): Forged {
+export function forge(seed: number, kind: Kind = 'bundle'): Forged {
   const pick = picker(seed);
   for (;;) {
-    const forged = new Forger(pick, pick(STAGES)).bundle();
+    const forged = new Forger(pick, pick<Stage>(STAGES[kind]))[kind]();
     if (forged.change !== '') return forged;
   }
 }
 
 class Forger {
   readonly #pick: Pick;
-  readonly #stage: Stage | null;
   readonly #scene: Scene;
   readonly #format: object;
-  readonly #leaves: Uint8Array[] = [];
+  readonly #log: ForgedLog;
   readonly #votes: BundledVote[] = [];
   readonly #ofRevoked: Logged[] = [];
+  readonly #timeline: Timeline = [];
   #seen: object | null = null;
-  #change = '';
-  #nowMs = T0 - 3_500_000;
 
   constructor(pick: Pick, stage: Stage | null) {
     this.#pick = pick;
-    this.#stage = stage;
+    this.#log = new ForgedLog(pick, stage);
     this.#scene = pick(SCENES);
     this.#format = pick([{}, { v: 2, warnings: [], timeoutMs: 5_000 }]);
   }
 
   bundle(): Forged {
+    const { version, rings, incident } = this.#evidence();
+    return this.#file(`evidence.v${version}`, { ...rings, ...incident });
+  }
+
+  report(): Forged {
+    // Otherwise the incident's many checkpoints would take nearly all changes of this stage.
+    const stage = this.#log.stage;
+    if (stage === 'witnesses') this.#log.stage = null;
+    const { version, rings, incident, records, keyring } = this.#evidence();
+    this.#log.stage = stage;
+    const { occurrence, proofs } = this.#maintenance(keyring);
+    const isMeasured = this.#pick([true, false]);
+    const excludedUntil = occurrence.excludedFrom ? occurrence.endsAt : occurrence.startsAt;
+    const figures = figuresOf(this.#timeline, excludedUntil, isMeasured);
+    this.#log.nowMs = T0 + PERIOD_MS + 1_000;
+    const report = this.#state('report', `${PREDICATES}/uptime/v1`, {
+      ...figures,
+      network: NETWORK,
+      monitor: 'checkout',
+      keyring,
+      recordedAt: at(this.#log.nowMs),
+      incidents: [
+        {
+          incident: roundId(T0),
+          openedAt: this.#timeline[0]!.from,
+          resolvedAt: this.#timeline.find(({ verdict }) => verdict === 'up')?.from ?? null,
+          downMs: figures.time.downMs,
+          partialMs: figures.time.partialMs,
+          records: records.map(({ digest }) => digest),
+        },
+      ],
+      maintenance: [occurrence],
+      ...(version === 4 && isMeasured && { sla: slaOf(figures.figure.availabilityPpm) }),
+    });
+    return this.#file(`report.v${Math.max(version, isMeasured ? 2 : 1)}`, {
+      ...rings,
+      report: report.envelope,
+      incidents: [incident],
+      maintenance: [proofs],
+      tlogProof: this.#withProof(report).tlogProof,
+      ...(version === 4 && { timestamps: [this.#log.stamp(report)] }),
+    });
+  }
+
+  #maintenance(keyring: object) {
+    const uptime = this.#pick(['excluded', 'excluded', 'counted']);
+    const late = () => T0 + this.#pick([9_000, 10_000, 11_000, 30_000, 31_000]);
+    this.#log.nowMs = this.#log.maybe('notice', T0 - 90_000, late);
+    const ends = this.#pick([[90_000], [90_000, 50_000]]).map((ms) => at(T0 + ms));
+    const statements: string[] = [];
+    const [plan, end = null] = ends.map((endsAt, i) => {
+      const predicate = {
+        ...OCCURRENCE,
+        network: NETWORK,
+        step: i === 0 ? 'plan' : 'end',
+        previous: statements[0] ?? null,
+        endsAt,
+        selector: { monitors: ['checkout'] },
+        monitors: ['checkout'],
+        reason: 'database upgrade',
+        uptime,
+        recordedAt: at(this.#log.nowMs + i * 500),
+        keyring,
+      };
+      const logged = this.#state('plan', `${PREDICATES}/maintenance/v1`, predicate, WINDOW_SUBJECT);
+      statements.push(logged.digest);
+      return this.#withProof(logged);
+    });
+    const excludedFrom = uptime === 'excluded' ? OCCURRENCE.startsAt : null;
+    return {
+      occurrence: { ...OCCURRENCE, endsAt: ends.at(-1)!, uptime, excludedFrom, statements },
+      proofs: { plan, end },
+    };
+  }
+
+  #evidence() {
     const { first, second, signer } = this.#scene;
     const hasLog = first.policy.witness !== null;
-    const one = this.#log('ring', PAYLOAD_TYPES.keyring, first, ROOT);
-    const two = this.#log('ring', PAYLOAD_TYPES.keyring, { ...second, prev: one.digest }, signer);
+    const one = this.#log.append('ring', PAYLOAD_TYPES.keyring, first, ROOT);
+    const two = this.#log.append(
+      'ring',
+      PAYLOAD_TYPES.keyring,
+      { ...second, prev: one.digest },
+      signer,
+    );
     const isWitnessed = first.succession !== undefined;
-    const keyringProofs = [null, isWitnessed ? this.#prove(two) : null];
+    const keyringProofs = [null, isWitnessed ? this.#log.prove(two) : null];
     const terms = {
       network: NETWORK,
       monitor: 'checkout',
@@ -146,29 +186,32 @@ class Forger {
     const seenNotes = hasLog ? [this.#showAgents()] : [];
     const { records, openProof } = this.#incident(terms, isWitnessed);
     const [chain, last] = [records.slice(0, -1), records.at(-1)!];
-    const stamp = {
-      document: last.digest,
-      ...this.#placeOf(last),
-      checkpoint: checkpointText(this.#head()),
-      token: 'AAAA',
-    };
-    const file = {
-      mediaType: `application/vnd.trustmonitor.evidence.v${rules ? 4 : isWitnessed ? 2 : 1}+json`,
+    const incident = {
       incident: last.envelope,
       chain: chain.map(({ envelope }) => envelope),
       votes: this.#votes,
-      tlogProof: hasLog ? this.#prove(last) : null,
-      places: hasLog ? [...chain, ...this.#ofRevoked].map((each) => this.#placeOf(each)) : [],
+      tlogProof: hasLog ? this.#log.prove(last) : null,
+      places: hasLog ? [...chain, ...this.#ofRevoked].map((each) => this.#log.placeOf(each)) : [],
       seenNotes,
-      keyrings: [one.envelope, two.envelope],
       definitions: [DEFINITION],
-      ...(isWitnessed && { keyringProofs }),
       ...(openProof !== null && { openProof }),
-      ...(rules && { rules, timestamps: [stamp] }),
+      ...(rules && { rules, timestamps: [this.#log.stamp(last)] }),
     };
-    const text = decodeUtf8(canonicalBytes(this.#maybe('file', file)));
-    const bytes = encodeUtf8(this.#maybe('bytes', { text }).text);
-    return { root: rootFileOf(first), bytes, change: this.#change };
+    const rings = { keyrings: [one.envelope, two.envelope], ...(isWitnessed && { keyringProofs }) };
+    const version = rules ? 4 : isWitnessed ? 2 : 1;
+    return { version, rings, incident, records, keyring: terms.keyring };
+  }
+
+  #withProof(logged: Logged) {
+    const hasLog = this.#scene.first.policy.witness !== null;
+    return { envelope: logged.envelope, tlogProof: hasLog ? this.#log.prove(logged) : null };
+  }
+
+  #file(type: string, fields: object): Forged {
+    const file = { mediaType: `application/vnd.trustmonitor.${type}+json`, ...fields };
+    const text = decodeUtf8(canonicalBytes(this.#log.maybe('file', file)));
+    const bytes = encodeUtf8(this.#log.maybe('bytes', { text }).text);
+    return { root: rootFileOf(this.#scene.first), bytes, change: this.#log.change };
   }
 
   #rule(terms: object) {
@@ -178,15 +221,14 @@ class Forger {
       intervalMs: 10_000,
       regions: ['*'],
       saltDigest: '00'.repeat(32),
-      recordedAt: at(this.#nowMs),
+      recordedAt: at(this.#log.nowMs),
     };
-    const rule = this.#state('rule', RULE_PREDICATE_TYPE, predicate);
-    return { envelope: rule.envelope, tlogProof: this.#prove(rule) };
+    return this.#withProof(this.#state('rule', RULE_PREDICATE_TYPE, predicate));
   }
 
   #showAgents(): string {
-    this.#nowMs = T0;
-    const [note, { size, root }] = [this.#checkpoint(), this.#head()];
+    this.#log.nowMs = T0;
+    const [note, { size, root }] = [this.#log.checkpoint(), this.#log.head()];
     this.#seen = { size, root: encodeHex(root), note: digestOf(encodeUtf8(note)) };
     return note;
   }
@@ -195,15 +237,16 @@ class Forger {
     const records: Logged[] = [];
     const state: Record<string, unknown> = { resolvedAt: null };
     let openProof: string | null = null;
-    this.#nowMs = T0;
+    this.#log.nowMs = T0;
     for (const [step, round] of Object.entries(this.#pick(STORIES))) {
-      if (isWitnessed && records.length === 1) openProof = this.#prove(records[0]!);
+      if (isWitnessed && records.length === 1) openProof = this.#log.prove(records[0]!);
       const rounds = (round === null ? [] : this.#roundsOf(round)).map((one) => this.#round(one));
-      const recordedAt = at(this.#nowMs + 500);
+      const recordedAt = at(this.#log.nowMs + 500);
       const closedAt = rounds.at(-1)?.recorded.closedAt ?? recordedAt;
       state['openedAt'] ??= closedAt;
       state['verdict'] = round?.[0] ?? state['verdict'];
       if (step === 'resolve' || step === 'amend') state['resolvedAt'] ??= closedAt;
+      this.#timeline.push({ from: closedAt, verdict: round?.[0] ?? 'up' });
       records.push(
         this.#state('record', INCIDENT_PREDICATE_TYPE, {
           ...terms,
@@ -224,7 +267,7 @@ class Forger {
 
   #roundsOf(round: Round): Round[] {
     const other = () => this.#pick(ROUNDS);
-    return this.#maybe('rounds', [round, round], () =>
+    return this.#log.maybe('rounds', [round, round], () =>
       this.#pick([
         [round],
         [other(), round],
@@ -236,10 +279,15 @@ class Forger {
   }
 
   #round([verdict, ...outcomes]: Round) {
-    this.#nowMs += 10_000;
-    const round = roundId(this.#nowMs);
+    this.#log.nowMs += 10_000;
+    const round = roundId(this.#log.nowMs);
     return {
-      recorded: { round, verdict, openedAt: at(this.#nowMs), closedAt: at(this.#nowMs + 400) },
+      recorded: {
+        round,
+        verdict,
+        openedAt: at(this.#log.nowMs),
+        closedAt: at(this.#log.nowMs + 400),
+      },
       votes: outcomes.map((outcome, i) => this.#vote(this.#scene.voters[i]!, round, outcome)),
     };
   }
@@ -247,10 +295,10 @@ class Forger {
   #vote(voter: FixtureAgent, round: string, outcome: Vote) {
     const { agent, region, signer } = voter;
     const result = {
-      ...resultOf(voter, { round, outcome, startedAt: at(this.#nowMs + 20) }),
+      ...resultOf(voter, { round, outcome, startedAt: at(this.#log.nowMs + 20) }),
       ...this.#format,
     };
-    const leaf = canonicalBytes(this.#maybe('result', result));
+    const leaf = canonicalBytes(this.#log.maybe('result', result));
     const [hash, other] = [leafHash(leaf), leafHash(Uint8Array.of(0))];
     const root = encodeHex(new MerkleTree([other, hash]).head());
     const header = {
@@ -261,10 +309,10 @@ class Forger {
       prev: null,
       size: 2,
       root,
-      sealedAt: at(this.#nowMs + 150),
+      sealedAt: at(this.#log.nowMs + 150),
       seen: this.#seen,
     };
-    const batch = this.#log('batch', PAYLOAD_TYPES.batch, header, signer);
+    const batch = this.#log.append('batch', PAYLOAD_TYPES.batch, header, signer);
     if (this.#scene.signer === ROOT && voter === AGENTS[0]) this.#ofRevoked.push(batch);
     this.#votes.push({
       batch: batch.envelope,
@@ -283,57 +331,8 @@ class Forger {
     };
   }
 
-  #state(stage: Stage, predicateType: string, predicate: object): Logged {
-    const statement = { _type: STATEMENT_TYPE, subject: SUBJECT, predicateType, predicate };
-    return this.#log(stage, PAYLOAD_TYPES.record, statement, REPORT);
-  }
-
-  #log(stage: Stage, type: string, value: object, signer: Signer): Logged {
-    const payload = canonicalBytes(this.#maybe(stage, value));
-    const envelope = signEnvelope(type, payload, remembering(signer));
-    const index = this.#leaves.push(leafHash(logLeafOf(envelope, [signer.publicKey]))) - 1;
-    return { envelope, digest: digestOf(payload), index };
-  }
-
-  #head() {
-    return {
-      origin: logOrigin(NETWORK),
-      size: this.#leaves.length,
-      root: new MerkleTree(this.#leaves).head(),
-    };
-  }
-
-  #checkpoint(): string {
-    const note = signCheckpoint(this.#head(), LOG);
-    const late = () => this.#pick([-200, -121, -119, 1, 129, 131, 259_199, 259_201, 300_000]);
-    const delaysS = this.#maybe('witnesses', [1, 1, 1], () =>
-      Array.from({ length: this.#pick([1, 2, 3, 3]) }, late),
-    );
-    return addSignatureLines(
-      note,
-      delaysS.map((delayS, i) => cosign(note, ...WITNESSES[i]!, this.#nowMs / 1_000 + delayS)),
-    );
-  }
-
-  #prove({ index }: Logged): string {
-    const path = new MerkleTree(this.#leaves).inclusionProof(index);
-    return formatTlogProof({ index, path, checkpoint: this.#checkpoint() });
-  }
-
-  #placeOf({ index }: Logged) {
-    return {
-      index,
-      path: new MerkleTree(this.#leaves).inclusionProof(index).map((hash) => encodeHex(hash)),
-    };
-  }
-
-  /** Changes one value of the chosen stage: to what `other` gives, or at any place. */
-  #maybe<T>(stage: Stage, value: T, other?: () => T): T {
-    if (stage !== this.#stage || this.#change !== '') return value;
-    if (stage !== 'file' && stage !== 'bytes' && this.#pick([true, false])) return value;
-    const [changed, words] = other ? [other(), null] : mutate(value, this.#pick);
-    if (JSON.stringify(changed) === JSON.stringify(value)) return value;
-    this.#change = `${stage} at leaf ${this.#leaves.length}, ${words ?? JSON.stringify(changed)}`;
-    return changed;
+  #state(stage: Stage, predicateType: string, predicate: object, subject = SUBJECT): Logged {
+    const statement = { _type: STATEMENT_TYPE, subject, predicateType, predicate };
+    return this.#log.append(stage, PAYLOAD_TYPES.record, statement, REPORT);
   }
 }

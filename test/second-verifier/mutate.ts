@@ -35,6 +35,9 @@ const WORDS = [
   ['eu-central-1', 'us-east-1', 'ap-south-1'],
   ['hetzner', 'aws', 'gcp'],
   ['server_error', 'read_timeout'],
+  ['plan', 'end'],
+  ['excluded', 'counted'],
+  ['measured-down', 'incident-down'],
 ];
 
 type Place = readonly [holder: Record<string, unknown>, name: string];

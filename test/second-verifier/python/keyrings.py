@@ -1,138 +1,180 @@
-"""The section "Key ring", with "Succession" and "Delegation"."""
-import math
+"""Key ring and Delegation: what one version must be, and how it follows the one before."""
 
-from conventions import SKEW_MS, Signed, kid_of, ms, need, need_distinct, parse, raw_key, unb64
-from tlog import WITNESS, Policy, Proof, note_key
+from documents import (
+    CLOCK_SKEW_MS,
+    Json,
+    Refused,
+    millis,
+    require,
+    require_distinct,
+    sha256,
+    to_base64,
+)
+from envelopes import Envelope, public_key, thumbprint
+from tlog import WITNESS_KEY, Policy
 
-TYPE = "application/vnd.trustmonitor.keyring+json"
 AGENT_ROLES = ("agent-vote", "agent-witness")
 
 
-def by_kid(keys):
-    return {key["kid"]: key for key in keys}
+def is_valid_at(key: Json, time: str) -> bool:
+    start, end = key["validFor"]["start"], key["validFor"]["end"]
+    return millis(start) <= millis(time) and (end is None or millis(time) < millis(end))
 
 
-def place_of(entry):
-    return entry["region"], entry["group"], entry["operator"]
+def is_revoked(key: Json) -> bool:
+    return key["revokedAtLogSize"] is not None
 
 
-class Ring(Signed):
-    def __init__(self, envelope, root, before):
-        ring = parse(unb64(envelope["payload"]), "KeyRing")
-        roots = [before.value["root"] if before else root, ring["root"]]
-        delegation = before and before.value.get("delegation")
-        signers = [signature["keyid"] for signature in envelope["signatures"]]
-        is_delegated = delegation and signers == [delegation["key"]["kid"]]
-        may_sign = [delegation["key"]] if is_delegated else roots[1]["keys"] + roots[0]["keys"]
-        super().__init__(envelope, TYPE, "KeyRing", by_kid(may_sign))
-        self.keys = by_kid(ring["keys"])
-        self.known = {**(before.known if before else {}), **self.keys}
-        self.vouched = {*(before.vouched if before else ()), *(() if is_delegated else self.keys)}
-        self.policy = None if ring["policy"]["witness"] is None else Policy(ring["policy"]["witness"])
-        self.is_witnessed = "succession" in ring
-        self.set_aside = ring.get("setAside", [])
-        self.seen_ms = 0
-        need(ring["network"] == root["network"] and ring["prev"] == (before and before.digest))
-        need(ring["version"] == (before.value["version"] if before else 0) + 1)
-        pin = root.get("keyring", {})
-        need(pin.get("version") != ring["version"] or pin["digest"] == self.digest)
-        self.need_sound()
-        if before:
-            need(before.value["issuedAt"] <= ring["issuedAt"] and self.is_witnessed >= before.is_witnessed)
-        if is_delegated:
-            self.need_delegated(before, delegation)
-        else:
-            need(all(len(by_kid(one["keys"]).keys() & signers) >= one["threshold"] for one in roots))
+class Ring(Envelope):
+    def __init__(self, envelope: Json) -> None:
+        super().__init__(envelope, "KeyRing")
+        self.keys: list[Json] = self.body["keys"]
+        self.delegation: Json = self.body.get("delegation", {})
+        self.set_aside: list[Json] = self.body.get("setAside", [])
+        self.is_witnessed = "succession" in self.body
+        self.is_signed_by_root = False
+        self.f: int = self.body["policy"]["f"]
+        text = self.body["policy"]["witness"]
+        self._policy = None if text is None else Policy(text)
+        self.has_log = text is not None
+        self.group_of: dict[str, str] = {}
+        self._check_keys()
+        self._check_regions()
+        self._check_policy()
 
-    def revoked_at(self, kid):
-        if kid not in self.known:
-            return math.inf
-        raw_key(self.known[kid])
-        size = self.known[kid]["revokedAtLogSize"]
-        return math.inf if size is None else size
+    @property
+    def policy(self) -> Policy:
+        if self._policy is None:
+            raise Refused("the key ring has no log")
+        return self._policy
 
-    def need_signer(self, signed, role, time):
-        key = need(len(signed.kids) == 1 and self.keys.get(signed.kids[0]))
-        start, end = key["validFor"]["start"], key["validFor"]["end"]
-        need(key["role"] == role and ms(start) <= ms(time) and (end is None or ms(time) < ms(end)))
-        return key
+    def keys_of(self, *roles: str) -> list[Json]:
+        return [key for key in self.keys if key["role"] in roles]
 
-    def need_sound(self):
-        ring, delegation = self.value, self.value.get("delegation", {})
-        signing = ring["root"]["keys"] + ([delegation["key"]] if delegation else [])
-        need(all(raw_key(key) for key in signing))
-        for name in ("kid", "x"):
-            need_distinct(key[name] for key in signing + ring["keys"])
-        need(ms(ring["issuedAt"]) < ms(ring["expires"]))
-        agents = [key for key in ring["keys"] if key["role"] in AGENT_ROLES]
-        for key in ring["keys"]:
-            need(key["role"] != "root")
-            need(all(bool(key[name]) == (key in agents) for name in ("agent", "region", "group")))
-        regions = delegation.get("regions", [])
-        need_distinct(["push", *(one["region"] for one in regions)])
-        need_distinct(agent for agent, _ in {(key["agent"], key["region"]) for key in agents})
-        need_distinct(region for region, _ in {place_of(one)[:2] for one in agents + regions})
-        if self.policy is None:
-            need(ring["policy"]["f"] == 0)
-        else:
-            roles = {kid: key["role"] for kid, key in self.keys.items()}
-            need(all(roles.get(kid_of(key.raw)) == "log" for key in need(self.policy.logs)))
-            for key in self.policy.witnesses.values():
-                need(roles.get(kid_of(key.raw)) in (None, "agent-witness"))
+    def signer_of(self, envelope: Envelope, role: str, time: str) -> Json:
+        require(len(envelope.kids) == 1, "more than one signature")
+        envelope.verify(self.keys_of(role))
+        require(is_valid_at(envelope.signers[0], time), "the key was not valid then")
+        return envelope.signers[0]
+
+    def _check_keys(self) -> None:
+        own = self.body["root"]["keys"] + ([self.delegation["key"]] if self.delegation else [])
+        for key in own:
+            public_key(key)
+        for field in ("kid", "x"):
+            require_distinct([key[field] for key in own + self.keys], "key")
+        require(not self.keys_of("root"), "a root key is among the other keys")
+        for key in self.keys:
+            named = {key[field] is not None for field in ("agent", "region", "group")}
+            require(named == {key["role"] in AGENT_ROLES}, "a key's names do not fit its role")
+
+    def _check_regions(self) -> None:
+        agents, delegated = self.keys_of(*AGENT_ROLES), self.delegation.get("regions", [])
+        require_distinct(["push", *(one["region"] for one in delegated)], "or reserved region")
+        homes = {(key["agent"], key["region"]) for key in agents}
+        require_distinct([agent for agent, _ in homes], "agent")
+        for one in agents + delegated:
+            group = self.group_of.setdefault(one["region"], one["group"])
+            require(group == one["group"], "a region is in two voting groups")
+
+    def _check_policy(self) -> None:
         if self.is_witnessed:
-            need(need(self.policy).quorum != "none")
-            need_distinct(one["kid"] for one in self.set_aside)
-            need(all(one["kid"] in by_kid(agents) for one in self.set_aside))
+            require(self.policy.quorum != "none", "witnessed succession without witnesses")
         else:
-            need(not self.set_aside and "voters" not in delegation)
-
-    def need_delegated(self, before, delegation):
-        old, new = before.value, self.value
-        places = [place_of(one) for one in delegation["regions"]]
-        need(ms(new["issuedAt"]) < ms(delegation["expires"]))
-        need(all(old.get(name) == new.get(name) for name in ("expires", "root", "delegation", "succession")))
-        kept = len(before.set_aside)
-        need(self.set_aside[:kept] == before.set_aside)
-        need(all(place_of(self.keys[one["kid"]]) in places for one in self.set_aside[kept:]))
-        need(len(new["keys"]) >= len(old["keys"]))
-        for was, key in zip(old["keys"], new["keys"]):
-            may_revoke = not before.is_witnessed and place_of(was) in places
-            need(key == was or may_revoke and {**key, "revokedAtLogSize": None} == was)
-        for key in new["keys"][len(old["keys"]) :]:
-            need(place_of(key) in places and ms(key["validFor"]["start"]) == ms(new["issuedAt"]) - SKEW_MS)
-            need(key["validFor"]["end"] is None and key["revokedAtLogSize"] is None)
-        aside = by_kid(self.set_aside)
-        standing = [key for key in self.unrevoked() if key["kid"] not in aside and key["agent"]]
-        need_distinct((key["agent"], key["role"]) for key in standing)
-        voting = [key["region"] for key in standing if key["role"] == "agent-vote"]
-        need(all(voting.count(region) <= delegation["maxAgentsPerRegion"] for region, _, _ in places))
-        log = before.policy and before.policy.logs[0]
-        follows = log and not before.is_witnessed and old["policy"] == before.policy_of_agents(log)
-        need(new["policy"] == (self.policy_of_agents(log) if follows else old["policy"]))
-
-    def unrevoked(self):
-        return [key for key in self.value["keys"] if key["revokedAtLogSize"] is None]
-
-    def policy_of_agents(self, log):
-        witnesses = [key for key in self.unrevoked() if key["role"] == "agent-witness"]
-        lines, f = [f"log {log.vkey}"], len(witnesses) // 2
-        for key in witnesses:
-            name = f"trustmonitor/{self.value['network']}/witness/{key['agent']}"
-            lines.append(f"witness {key['agent']} {note_key(name, WITNESS, raw_key(key)).vkey}")
-        names = " ".join(key["agent"] for key in witnesses)
-        lines += [f"group agents {f + 1} {names}", "quorum agents"] if witnesses else ["quorum none"]
-        return {"witness": "".join(line + "\n" for line in lines), "f": f}
+            needs_it = "setAside" in self.body or "voters" in self.delegation
+            require(not needs_it, "setAside and voters need witnessed succession")
+        if not self.has_log:
+            require(self.f == 0, "f is not 0 without a log")
+            return
+        roles = {key["kid"]: key["role"] for key in self.keys}
+        require(self.policy.logs, "the policy names no log")
+        for log in self.policy.logs:
+            require(roles.get(thumbprint(log.public)) == "log", "the policy's log is not in the ring")
+        for witness in self.policy.witnesses.values():
+            role = roles.get(thumbprint(witness.public), "agent-witness")
+            require(role == "agent-witness", "a witness's key has another role")
 
 
-def need_succession(rings, proofs, root):
-    need(len(proofs) == len(rings) and proofs[0] is None)
-    for before, ring, text in zip(rings, rings[1:], proofs[1:]):
-        ring.seen_ms = before.seen_ms
-        if text is None:
-            pinned = root.get("keyring", {}).get("version", 0)
-            need(not before.is_witnessed or ring.value["version"] <= pinned)
-            continue
-        need(before.is_witnessed)
-        proof = Proof(text, ring)
-        ring.seen_ms = proof.existed_by(before, rings[-1])
-        need(all(one["logSize"] == proof.index for one in ring.set_aside[len(before.set_aside) :]))
+def read_chain(envelopes: list[Json], root: Json) -> list[Ring]:
+    rings = [Ring(envelope) for envelope in envelopes]
+    before: Ring | None = None
+    for version, ring in enumerate(rings, 1):
+        require(ring.body["network"] == root["network"], "key ring of another network")
+        require(ring.body["version"] == version, "the versions have a gap")
+        require(ring.body["prev"] == (before and before.digest), "prev is not the version before")
+        if root.get("keyring", {}).get("version") == version:
+            require(root["keyring"]["digest"] == ring.digest, "not the pinned key ring")
+        if before:
+            issued = millis(ring.body["issuedAt"])
+            require(issued >= millis(before.body["issuedAt"]), "issued before its predecessor")
+            # The operator's table has `keyring.chain` refuse this.
+            require(ring.is_witnessed or not before.is_witnessed, "succession was dropped")
+        if before and before.delegation and ring.kids == [before.delegation["key"]["kid"]]:
+            ring.verify([before.delegation["key"]])
+            _check_delegated(before, ring)
+        else:
+            _check_root_signatures(before.body["root"] if before else root, ring)
+        before = ring
+    return rings
+
+
+def _check_root_signatures(trusted: Json, ring: Ring) -> None:
+    ring.verify(trusted["keys"] + ring.body["root"]["keys"])
+    for roots in (trusted, ring.body["root"]):
+        signed = {key["kid"] for key in roots["keys"]}.intersection(ring.kids)
+        require(len(signed) >= roots["threshold"], "too few root keys signed")
+    ring.is_signed_by_root = True
+
+
+def _check_delegated(before: Ring, ring: Ring) -> None:
+    issued = millis(ring.body["issuedAt"])
+    require(issued < millis(before.delegation["expires"]), "the delegation had expired")
+    for field in ("expires", "root", "delegation", "succession"):
+        require(ring.body.get(field) == before.body.get(field), f"enrolment changed {field}")
+    covered = {
+        key["kid"]
+        for key in ring.keys_of(*AGENT_ROLES)
+        if {name: key[name] for name in ("region", "group", "operator")}
+        in ring.delegation["regions"]
+    }
+    kept = len(before.set_aside)
+    require(ring.set_aside[:kept] == before.set_aside, "enrolment rewrote setAside")
+    require({one["kid"] for one in ring.set_aside[kept:]} <= covered, "may not set that key aside")
+    require(len(ring.keys) >= len(before.keys), "enrolment removed a key")
+    for old, new in zip(before.keys, ring.keys):
+        may_revoke = new["kid"] in covered and not before.is_witnessed
+        only_revoked = may_revoke and old == new | {"revokedAtLogSize": None}
+        require(old == new or only_revoked, "enrolment changed a key")
+    for new in ring.keys[len(before.keys) :]:
+        require(new["kid"] in covered and not is_revoked(new), "enrolment may not add that key")
+        start, end = millis(new["validFor"]["start"]), new["validFor"]["end"]
+        require((start, end) == (issued - CLOCK_SKEW_MS, None), "wrong validity of a new key")
+    _check_agent_limits(ring)
+    policy = before.body["policy"]
+    if before.has_log and not before.is_witnessed and policy == _agents_policy(before, before):
+        policy = _agents_policy(before, ring)
+    require(ring.body["policy"] == policy, "enrolment changed the policy")
+
+
+def _check_agent_limits(ring: Ring) -> None:
+    aside = {one["kid"] for one in ring.set_aside}
+    active = [k for k in ring.keys_of(*AGENT_ROLES) if not is_revoked(k) and k["kid"] not in aside]
+    require_distinct([(key["agent"], key["role"]) for key in active], "key of an agent")
+    regions = [key["region"] for key in active if key["role"] == "agent-vote"]
+    for listed in ring.delegation["regions"]:
+        count = regions.count(listed["region"])
+        require(count <= ring.delegation["maxAgentsPerRegion"], "too many agents in a region")
+
+
+def _agents_policy(before: Ring, ring: Ring) -> Json:
+    """The policy that follows from the agents of `ring`, for the log of `before`."""
+    lines = [f"log {log.vkey}" for log in before.policy.logs[:1]]
+    witnesses = [key for key in ring.keys_of("agent-witness") if not is_revoked(key)]
+    for key in witnesses:
+        name = f"trustmonitor/{ring.body['network']}/witness/{key['agent']}"
+        typed = WITNESS_KEY + public_key(key)
+        key_id = sha256(f"{name}\n".encode() + typed)[:4].hex()
+        lines.append(f"witness {key['agent']} {name}+{key_id}+{to_base64(typed)}")
+    f, agents = len(witnesses) // 2, " ".join(key["agent"] for key in witnesses)
+    lines += [f"group agents {f + 1} {agents}", "quorum agents"] if witnesses else ["quorum none"]
+    return {"witness": "\n".join(lines) + "\n", "f": f}

@@ -1,16 +1,35 @@
-"""A second verifier of incident bundles, after docs/evidence.md. Python 3.9, no packages.
+"""A second verifier of evidence, written from docs/evidence.md and its schema alone.
 
-Each line of the input is {"root": ROOT_FILE, "bundle": BASE64}. Each line of the output is the
-code of the first check that fails, or "ok".
+It tests the specification, so change it only from that text, never from the TypeScript source.
+It makes the default checks: no pinned time-stamp authority, no required rule or notice.
+It does not read ML-DSA-44 cosignatures.
 
-It reads neither uptime reports, ML-DSA cosignatures nor the tokens of time-stamps.
+Each line of input is {"root": root file, "kind": "bundle" or "report", "file": base64}.
+Each line of output is `ok`, or the code of the first check that fails, a tab, and the reason.
 """
+
 import json
 import sys
 
-from checks import first_failure
-from conventions import unb64
+from bundles import check_bundle
+from documents import Json, Refused, canonical, from_base64, parse
+from reports import check_report
 
-for line in sys.stdin:
-    case = json.loads(line)
-    print(first_failure(unb64(case["bundle"]), case["root"]) or "ok", flush=True)
+CHECKS = {"bundle": check_bundle, "report": check_report}
+
+
+def verify(kind: str, data: bytes, root: Json) -> str:
+    begun = []
+    try:
+        for code in CHECKS[kind](data, root):
+            begun.append(code)
+    except Refused as reason:
+        return f"{begun[-1]}\t{reason}"
+    return "ok"
+
+
+if __name__ == "__main__":
+    for line in sys.stdin:
+        case = json.loads(line)
+        root_file = parse(canonical(case["root"]), "RootFile")
+        print(verify(case["kind"], from_base64(case["file"]), root_file))

@@ -1,0 +1,197 @@
+"""Uptime reports and Maintenance. The checks are yielded as in `bundles`."""
+
+from collections.abc import Iterator
+from itertools import pairwise
+
+from bundles import Incident, format_of
+from documents import (
+    CLOCK_SKEW_MS,
+    Json,
+    Refused,
+    from_base64,
+    millis,
+    parse,
+    parse_file,
+    require,
+    require_distinct,
+    sha256,
+)
+from tlog import Proof
+from trust import Statement, Trust, check_timestamps
+
+# Start and end in milliseconds, without the end.
+Span = tuple[int, int]
+
+
+def check_report(data: bytes, root: Json) -> Iterator[str]:
+    yield "report.format"
+    file = parse_file(data, "ReportFile")
+    _check_media_type(file)
+    yield "keyring.chain"
+    trust = Trust(file["keyrings"], root)
+    yield "keyring.witnessed"
+    trust.check_succession(file.get("keyringProofs"))
+    yield "report.signature"
+    report = Statement(file["report"], "UptimeStatement", trust.rings)
+    report.check_network()
+    yield "keyring.expiry"
+    trust.check_in_force(report)
+    yield "report.incidents"
+    incidents = [Incident(one, trust) for one in file["incidents"]]
+    _check_incidents(report.says, incidents)
+    yield "report.maintenance"
+    proofs, occurrences = file.get("maintenance", []), report.says["maintenance"]
+    require(len(proofs) == len(occurrences), "not the maintenance that the report names")
+    require_distinct([named["occurrence"] for named in occurrences], "occurrence")
+    for named, logged in zip(occurrences, proofs):
+        starts, ends = named["startsAt"], named["endsAt"]
+        require(starts < report.says["to"] and ends > report.says["from"], "outside the period")
+        announced_at = _check_occurrence(report.says["monitor"], named, logged, trust)
+        _check_exclusion(report, named, announced_at, incidents)
+    yield "report.figure"
+    _check_time(report, incidents)
+    _check_figure(report.says)
+    yield from _log_checks(report, file["tlogProof"], trust)
+    yield "time.authority"
+    check_timestamps(file.get("timestamps", []), [report])
+
+
+def _is_measured(says: Json) -> bool:
+    return bool(says["policy"]["downtime"] == "measured-down")
+
+
+def _check_media_type(file: Json) -> None:
+    try:
+        says = parse(from_base64(file["report"]["payload"]), "UptimeStatement")["predicate"]
+    except Refused:
+        return  # `report.signature` refuses it.
+    of_statement = 4 if "sla" in says else 2 if _is_measured(says) else 1
+    version = max(of_statement, format_of(file), *map(format_of, file["incidents"]))
+    require(file["mediaType"].endswith(f".v{version}+json"), "wrong media type")
+
+
+def _check_incidents(says: Json, incidents: list[Incident]) -> None:
+    require(len(incidents) == len(says["incidents"]), "not the incidents that the report names")
+    for named, incident in zip(says["incidents"], incidents):
+        list(incident.checks())
+        require(incident.newest.says["incident"] == named["incident"], "another incident")
+        require(incident.newest.says["monitor"] == says["monitor"], "another monitor")
+        require([one.digest for one in incident.records] == named["records"], "other records")
+
+
+def _check_occurrence(monitor: str, named: Json, logged: Json, trust: Trust) -> int:
+    """Returns the plan's time."""
+    steps: list[Statement] = []
+    times = []
+    for step in ("plan", "end") if logged["end"] else ("plan",):
+        one = Statement(logged[step]["envelope"], "MaintenanceStatement", trust.rings)
+        trust.check_in_force(one)
+        seen_at = trust.logged_by(one, logged[step]["tlogProof"])
+        require(seen_at is None or one.recorded_at <= seen_at + CLOCK_SKEW_MS, f"postdated {step}")
+        times.append(max(one.recorded_at, (seen_at or 0) - CLOCK_SKEW_MS))
+        previous = steps[0].digest if steps else None
+        require((one.says["step"], one.says["previous"]) == (step, previous), f"not its {step}")
+        for field in ("window", "occurrence", "startsAt"):
+            require(one.says[field] == named[field], f"the {step} has another {field}")
+        digest = {"sha256": sha256(named["occurrence"].encode()).hex()}
+        require(one.subject == {"name": named["window"], "digest": digest}, "another subject")
+        steps.append(one)
+    require([one.digest for one in steps] == named["statements"], "other statements")
+    require(monitor in steps[0].says["monitors"], "the plan does not name the monitor")
+    require(steps[0].says["uptime"] == named["uptime"], "the plan has another effect")
+    ends = [millis(one.says["endsAt"]) for one in steps]
+    require(all(planned > ended for planned, ended in pairwise(ends)), "the end does not shorten")
+    require(millis(named["startsAt"]) <= ends[-1] == millis(named["endsAt"]), "wrong endsAt")
+    return times[0]
+
+
+def _check_exclusion(
+    report: Statement, named: Json, announced_at: int, incidents: list[Incident]
+) -> None:
+    is_counted = named["uptime"] == "counted"
+    require((named["excludedFrom"] is None) == is_counted, "excludedFrom does not fit the effect")
+    if is_counted:
+        return
+    start = millis(named["excludedFrom"])
+    require(start >= max(millis(named["startsAt"]), announced_at), "excluded too early")
+    if not _is_measured(report.says) and not report.ring.is_witnessed:
+        return
+    for incident in incidents:
+        began = millis(incident.first.says["rounds"][0]["openedAt"])
+        ended = millis(incident.newest.says["resolvedAt"] or named["endsAt"])
+        require(not began < announced_at < ended or start >= ended, "announced into an outage")
+
+
+def _covered_ms(span: Span, windows: list[Span]) -> int:
+    (reached, limit), total = span, 0
+    for start, end in sorted(windows):
+        total += max(0, min(end, limit) - max(start, reached))
+        reached = max(reached, end)
+    return total
+
+
+def _lasted(incident: Incident, period: Span, excluded: list[Span]) -> dict[str, int]:
+    """The down and partial time that the records state, in the period and outside maintenance."""
+    steps = [one.says for one in incident.records if one.says["step"] in ("open", "update")]
+    resolved_at = incident.newest.says["resolvedAt"]
+    changes = [millis(step["rounds"][-1]["closedAt"]) for step in steps]
+    changes.append(millis(resolved_at) if resolved_at else period[1])
+    require(changes[0] < period[1] and changes[-1] > period[0], "an incident of another period")
+    lasted = {"downMs": 0, "partialMs": 0}
+    for step, (start, end) in zip(steps, pairwise(changes)):
+        start, end = max(start, period[0]), min(end, period[1])
+        lasted[f"{step['verdict']}Ms"] += max(0, end - start) - _covered_ms((start, end), excluded)
+    return lasted
+
+
+def _check_time(report: Statement, incidents: list[Incident]) -> None:
+    says, time = report.says, report.says["time"]
+    start, end = period = millis(says["from"]), millis(says["to"])
+    require(start < end <= report.recorded_at, "the period had not ended")
+    require(sum(time.values()) == end - start, "the time does not add up to the period")
+    windows = [one for one in says["maintenance"] if one["excludedFrom"]]
+    excluded = [(millis(one["excludedFrom"]), millis(one["endsAt"])) for one in windows]
+    require(time.get("maintenanceMs", 0) == _covered_ms(period, excluded), "wrong maintenanceMs")
+    for named, incident in zip(says["incidents"], incidents):
+        for field in ("openedAt", "resolvedAt"):
+            require(named[field] == incident.newest.says[field], f"another {field}")
+        lasted = _lasted(incident, period, excluded)
+        if _is_measured(says):
+            require(named["downMs"] + named["partialMs"] <= sum(lasted.values()), "too much time")
+        else:
+            require(lasted.items() <= named.items(), "not the time that the records state")
+    for earlier, later in pairwise(says["incidents"]):
+        resolved_at = earlier["resolvedAt"]
+        require(resolved_at and resolved_at <= later["openedAt"], "incidents overlap")
+    require(time["downMs"] == sum(one["downMs"] for one in says["incidents"]), "wrong downMs")
+
+
+def _check_figure(says: Json) -> None:
+    time = says["time"]
+    left_out = time.get("maintenanceMs", 0) + time["unknownMs"] + time["unmeasuredMs"]
+    counted = sum(time.values()) - left_out
+    down = time["downMs"] + (time["unconfirmedDownMs"] if _is_measured(says) else 0)
+    ppm = (counted - down) * 1_000_000 // counted if counted else None
+    figure = {"countedMs": counted, "downMs": down, "availabilityPpm": ppm}
+    require(says["figure"] == figure, "wrong figure")
+    if sla := says.get("sla"):
+        due = (one["creditPpm"] for one in sla["credits"] if one["belowPpm"] > ppm)
+        require(sla["creditPpm"] == (None if ppm is None else max(due, default=0)), "wrong credit")
+
+
+def _log_checks(report: Statement, text: str | None, trust: Trust) -> Iterator[str]:
+    yield "log.inclusion"
+    if not report.ring.has_log:
+        require(text is None, "a proof without a log")
+        yield "keyring.revocation"
+        trust.check_not_revoked(report, None)
+        return
+    proof = Proof(text, report.log_leaf())
+    yield "log.signature"
+    report.ring.policy.check_proof_note(proof.note)
+    yield "keyring.revocation"
+    trust.check_not_revoked(report, proof.index)
+    yield "witness.policy"
+    seen_at = trust.existed_by(report.ring, proof.note)
+    yield "time.bracket"
+    require(seen_at is None or report.recorded_at <= seen_at + CLOCK_SKEW_MS, "postdated report")
