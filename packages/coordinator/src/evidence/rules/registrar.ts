@@ -20,6 +20,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import { Repeater } from '../../runtime/repeater.ts';
 import type { Database } from '../../store/database.ts';
 import { selectNewestVersion } from '../../store/keyrings.ts';
+import { selectCosignedPlaces } from '../../store/log.ts';
 import { appendToLog } from '../log/append.ts';
 import type { ReportKey } from '../report-key.ts';
 import { insertMarkers, selectUnmarked } from './markers-table.ts';
@@ -79,6 +80,9 @@ export class Registrar implements Duty {
     const [ring, signer, nowMs] = [keyRings.ring, reportKey.current, clock()];
     // A rule that does not verify would spoil the evidence of every incident under it.
     if (signer === null || !ring.inForceAt(nowMs)) return 0;
+    // Agents that have joined may not run yet, and those that join next would cosign in their place.
+    const place = (await selectCosignedPlaces(database, [ring.digest])).get(ring.digest);
+    if (place?.checkpoint === null) return 0;
     const rules = revisions.map((revision) => ruleOf(revision, ring, signer, nowMs));
     const markers = unmarked.map(({ salt, ...marked }) => {
       const payload = markerPayload(marked.monitor, salt, marked.number);
