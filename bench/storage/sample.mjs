@@ -32,7 +32,7 @@ export const ROUNDS_A_DAY = (MONITORS * DAY_MS) / INTERVAL_MS;
 /** The hold counts from the job's start, so the check itself takes some of it. */
 const BATCH_EVERY_MS = holdMs(INTERVAL_MS, 10_000) - 200;
 export const BATCH_RESULTS = Math.floor((MONITORS * BATCH_EVERY_MS) / INTERVAL_MS / REGIONS.length);
-export const CHECKPOINTS_A_DAY = DAY_MS / QUIET_HEAD_EVERY_MS;
+const CHECKPOINTS_A_DAY = DAY_MS / QUIET_HEAD_EVERY_MS;
 const ORIGIN = 'trustmonitor.example/bench';
 const { sha256 } = nodeVerifier;
 
