@@ -4,8 +4,6 @@
  */
 import * as protocol from '@trustmonitor/protocol';
 
-type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
-
 interface Union {
   readonly anyOf?: readonly {
     readonly properties?: { readonly type?: { readonly enum?: readonly string[] } };
@@ -19,11 +17,13 @@ export class SharedSchemas {
   /** By form. */
   readonly #names = new Map<string, string>();
   readonly #found = new Map<string, unknown>();
+  /** Each part is serialised once, not again for every level above it. */
+  readonly #forms = new Map<object, string>();
 
   constructor() {
     for (const [name, value] of Object.entries(protocol)) {
       if (!isSchema(value)) continue;
-      const form = formOf(value);
+      const form = formOf(value, this.#forms);
       if (form.length >= SHORTEST && !this.#names.has(form)) this.#names.set(form, name);
     }
     for (const [form, name] of Array.from(this.#names))
@@ -37,8 +37,8 @@ export class SharedSchemas {
       const [tag = ''] = branch.properties?.type?.enum ?? [];
       const name =
         union + tag.replace(/(?:^|[\W_])(\w)/g, (_all, first: string) => first.toUpperCase());
-      if (taken.has(name) || this.#names.has(formOf(branch))) continue;
-      this.#names.set(formOf(branch), name);
+      if (taken.has(name) || this.#names.has(formOf(branch, this.#forms))) continue;
+      this.#names.set(formOf(branch, this.#forms), name);
       taken.add(name);
     }
   }
@@ -55,7 +55,7 @@ export class SharedSchemas {
         .filter((member) => !isEnumOfFractions(member))
         .map((member) => this.refer(member));
     if (typeof value !== 'object' || value === null) return value;
-    const name = this.#names.get(formOf(value));
+    const name = this.#names.get(formOf(value, this.#forms));
     if (name === undefined) return this.#inside(value);
     if (!this.#found.has(name)) {
       // Set before its parts are looked at, for one that holds itself.
@@ -90,16 +90,25 @@ function isSchema(value: unknown): value is object {
  * The same for two values that differ in the order of their keys only. The document writes a constant as a list
  * of one, and the members of a record as `additionalProperties`.
  */
-function formOf(value: unknown): string {
-  return JSON.stringify(value, (_key, member: Json) => {
-    if (typeof member !== 'object' || member === null || Array.isArray(member)) return member;
-    const { const: only, patternProperties, ...rest } = member as Readonly<Record<string, Json>>;
-    const members = Object.values(patternProperties ?? {})[0] as Json | undefined;
-    const same = {
-      ...rest,
-      ...(only === undefined ? {} : { enum: [only] }),
-      ...(members === undefined ? {} : { additionalProperties: members }),
-    };
-    return Object.fromEntries(Object.entries(same).toSorted(([a], [b]) => (a < b ? -1 : 1)));
-  });
+function formOf(value: unknown, known: Map<object, string>): string {
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value ?? null);
+  const form =
+    known.get(value) ??
+    (Array.isArray(value)
+      ? `[${value.map((member) => formOf(member, known)).join(',')}]`
+      : `{${entriesOf(value)
+          .map(([key, member]) => `${JSON.stringify(key)}:${formOf(member, known)}`)
+          .join(',')}}`);
+  known.set(value, form);
+  return form;
+}
+
+function entriesOf(schema: object): [string, unknown][] {
+  const { const: only, patternProperties, ...same } = schema as Record<string, unknown>;
+  const members: unknown = Object.values(patternProperties ?? {})[0];
+  if (only !== undefined) same['enum'] = [only];
+  if (members !== undefined) same['additionalProperties'] = members;
+  return Object.entries(same)
+    .filter(([, member]) => member !== undefined)
+    .toSorted(([a], [b]) => (a < b ? -1 : 1));
 }
