@@ -40,7 +40,7 @@ const patience = {
 };
 
 // What tests import is loaded once a worker, not once a file: half of their time else.
-const shared = { isolate: false };
+const shared = { isolate: false, setupFiles: ['test/support/property-seed.ts'] };
 
 export default defineConfig({
   ...built,
@@ -50,7 +50,7 @@ export default defineConfig({
     server,
     // Tests wait for processes, intervals and receipts more than they compute; but each has several
     // processes, and more workers starve rounds that have a second.
-    maxWorkers: availableParallelism() + 1,
+    maxWorkers: availableParallelism() + 2,
     projects: [
       {
         ...built,

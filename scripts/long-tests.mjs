@@ -1,5 +1,5 @@
 // What takes minutes by nature. `npm test` runs a sample of it, `npm run test:long` all.
-import { readdir } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ROOT } from './steps.mjs';
 
@@ -15,6 +15,7 @@ export const LONG_RUN = {
   TM_FLOODS: '1',
   TM_FUZZ_CASES: '10000',
   TM_FUZZ_MESSAGES: '30000',
+  TM_PROPERTY_SEED: 'random',
   TM_SOAK_HOURS: '50',
   TM_REPLICA: '1',
   TM_OUTSIDE_TOOLS: '1',
@@ -46,6 +47,17 @@ export const LONG_TESTS = [
   'packages/evidence/test/fuzz.test.ts',
   'packages/probes/test/differential',
 ];
+
+/** The packages' files with property tests. */
+export async function propertyTests() {
+  const found = [];
+  for (const name of await readdir(join(ROOT, 'packages'), { recursive: true })) {
+    if (!/^[^/]+\/test\/.+\.test\.ts$/.test(name)) continue;
+    const source = await readFile(join(ROOT, 'packages', name), 'utf8');
+    if (source.includes("from 'fast-check'")) found.push(`packages/${name}`);
+  }
+  return found;
+}
 
 /**
  * The files of scenarios that are not in today's sample; within eight days each was in one.

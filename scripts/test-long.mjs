@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { bootstrap } from './bootstrap.mjs';
 import { installCondaPackages } from './conda-packages.mjs';
 import { installDebianPackages, LONG_PACKAGES } from './debian-packages.mjs';
-import { LONG_RUN, LONG_TESTS } from './long-tests.mjs';
+import { LONG_RUN, LONG_TESTS, propertyTests } from './long-tests.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
 import { ROOT, runMain } from './steps.mjs';
 
@@ -15,8 +15,8 @@ await runMain(async () => {
   for (const [name, value] of Object.entries(LONG_RUN)) process.env[name] ??= value;
   const given = process.argv.slice(2);
   const isAll = given.every((argument) => argument.startsWith('-'));
-  const files = isAll ? LONG_TESTS : [];
-  // Each file in a process of its own: what hours of one leave behind is not the next one's.
+  const files = isAll ? [...LONG_TESTS, ...(await propertyTests())] : [];
+  // Each file in a new process: what hours of one leave behind is not the next one's.
   const tests = await runVitest(['--no-file-parallelism', '--isolate', ...files, ...given]);
   const simulated = isAll
     ? spawnSync(process.execPath, ['scripts/sim.mjs', '--long'], { cwd: ROOT, stdio: 'inherit' })

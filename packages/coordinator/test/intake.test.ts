@@ -184,7 +184,7 @@ describe('left unanswered', () => {
   });
 });
 
-const SEED = Number(process.env['TM_TEST_SEED'] ?? Date.now());
+const SEED = Number(process.env['TM_TEST_SEED'] ?? fc.readConfigureGlobal().seed ?? Date.now());
 
 /** `TM_FUZZ_MESSAGES=30000` for more of them. */
 const MESSAGES = Number(process.env['TM_FUZZ_MESSAGES'] ?? 2_000);

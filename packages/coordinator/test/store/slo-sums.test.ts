@@ -61,6 +61,17 @@ const history = fc.record({
   }),
 });
 
+const NEXT_ROUND_NOT_ROLLED_UP = {
+  steps: [10 * MINUTE + 10_000, 20 * MINUTE].map((gapMs) => ({
+    gapMs,
+    verdict: 'up' as const,
+    revision: 2 as const,
+    latenciesUs: [],
+  })),
+  looksAt: [15, 30],
+  excluded: [],
+};
+
 let made = 0;
 /** Totals over all windows, to prove that no figure was always zero. */
 const compared = { good: 0, bad: 0, slow: 0 };
@@ -77,9 +88,8 @@ test('the same, whenever it is looked at and whatever is left out', async () => 
       }
       const spans = await maintained(monitors[0]!, excluded);
       let storedMs = -Infinity;
-      for (const nowMs of looksAt
-        .toSorted((a, b) => a - b)
-        .map((at) => T0 + at * MINUTE + 40_000)) {
+      const looksMs = looksAt.toSorted((a, b) => a - b).map((at) => T0 + at * MINUTE + 40_000);
+      for (const nowMs of looksMs) {
         for (const [monitor, seen] of all) {
           await store(
             monitor,
@@ -92,10 +102,12 @@ test('the same, whenever it is looked at and whatever is left out', async () => 
         const measured = await measure(database, [own!, both!].map(inFull), {
           ...{ nowMs, withBudgets: true },
         });
-        for (const objective of [own!, both!]) compare(objective, measured, all, spans, nowMs);
+        for (const objective of [own!, both!])
+          compare(objective, measured, all, spans, { nowMs, looksMs });
       }
     }),
-    { numRuns: 5 },
+    // Shrinking would take many minutes.
+    { numRuns: 6, examples: [[NEXT_ROUND_NOT_ROLLED_UP]], endOnFailure: true },
   );
   expect(Math.min(...Object.values(compared))).toBeGreaterThan(0);
 });
@@ -188,14 +200,14 @@ function compare(
   measured: Measurement,
   all: ReadonlyMap<string, readonly Seen[]>,
   excluded: readonly ExcludedTime[],
-  nowMs: number,
+  { nowMs, looksMs }: Pick<Within, 'nowMs' | 'looksMs'>,
 ): void {
   const toMs = settledMs(nowMs);
   for (const span of [...BURN_WINDOWS_MS, WINDOW_DAYS * DAY]) {
     const fromMs = startOf(measured.grid, span);
     const parts = objective.members.map(({ id }) => {
       const spans = excluded.filter(({ monitor }) => monitor === id);
-      return bruteForce(all.get(id)!, objective, { fromMs, toMs, nowMs, spans });
+      return bruteForce(all.get(id)!, objective, { fromMs, toMs, nowMs, looksMs, spans });
     });
     const sum = (of: (part: (typeof parts)[0]) => number) =>
       parts.reduce((total, part) => total + of(part), 0);
@@ -222,12 +234,14 @@ interface Within {
   readonly fromMs: number;
   readonly toMs: number;
   readonly nowMs: number;
+  /** When rollups were made. */
+  readonly looksMs: readonly number[];
   readonly spans: readonly ExcludedTime[];
 }
 
 /** Round by round, and millisecond by millisecond where time is left out. */
 function bruteForce(seen: readonly Seen[], { level }: Objective, within: Within) {
-  const { fromMs, toMs, nowMs, spans } = within;
+  const { fromMs, toMs, nowMs, looksMs, spans } = within;
   const out = new Set(spans.map((span) => span.fromMs));
   const isOut = (at: number) => out.has(Math.floor(at / MINUTE) * MINUTE);
   const isBad = (verdict: Verdict) =>
@@ -236,12 +250,17 @@ function bruteForce(seen: readonly Seen[], { level }: Objective, within: Within)
   // The time after the last round is known only once the next round arrives.
   const rolled = known.filter(({ atMs }) => atMs < Math.floor((nowMs - 15_000) / MINUTE) * MINUTE);
   const last = Math.floor((rolled.at(-1)?.atMs ?? 0) / MINUTE) * MINUTE + MINUTE;
+  // That minute was rolled up once, with the rounds that were stored by then.
+  const rolledAtMs = looksMs.find((lookMs) => lookMs >= last) ?? nowMs;
   const sums = { good: 0, bad: 0, badRounds: 0, fast: 0, slow: 0, slowRounds: 0 };
   for (const [i, { id, verdict, revision, latenciesUs }] of known.entries()) {
     const at = uuid7Time(id);
     const next = known[i + 1];
     const longest = at + 2 * INTERVALS[revision - 1]!;
-    const ends = next === undefined ? at : Math.min(uuid7Time(next.id), longest, last, toMs);
+    const ends =
+      next === undefined || next.atMs >= rolledAtMs
+        ? at
+        : Math.min(uuid7Time(next.id), longest, last, toMs);
     const stood = minutesOf(Math.max(at, fromMs), ends).filter(([from]) => !isOut(from));
     const stoodMs = stood.reduce((total, [from, to]) => total + to - from, 0);
     if (isBad(verdict)) sums.bad += stoodMs;
