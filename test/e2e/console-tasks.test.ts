@@ -1,5 +1,5 @@
 /** What people do in the console, on the stack of `npm start`, with clicks and seconds: docs/benchmarks/console.md. */
-import { exec } from 'node:child_process';
+import { exec, execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -11,7 +11,6 @@ import { startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
 import { fillPages, pagesOf } from '../support/console-pages.ts';
-import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, PHONE, review } from '../support/review-page.ts';
@@ -21,7 +20,8 @@ import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
 import { until } from '../support/until.ts';
 
-const executablePath = process.env['TM_CONSOLE_TASKS'] === undefined ? null : findChromium();
+const executablePath =
+  process.env['TM_CONSOLE_TASKS'] === undefined ? null : findChromium({ fullBrowser: true });
 
 describe('tasks in the console', async () => {
   if (executablePath === null) {
@@ -297,18 +297,13 @@ describe('tasks in the console', async () => {
       await button(/^eu-west/).click();
       await button('Copy: the install command').click();
       await shows('Copied');
-      // Into the test's folder, where the test stands in for the service manager.
+      // Into the test's folder, where the installer runs the agent in the background.
       const env = { PATH: process.env['PATH'], TM_ROOT: stack.at('machine'), TM_AGENT: 'eu-2' };
-      await promisify(exec)((await clipboard()).replace('sudo ', ''), { env });
-      const data = stack.at('machine/var/lib/trustmonitor-agent');
-      const agent = new TestProcess('eu-2', CLI, { TM_ALLOW_TARGETS: '127.0.0.0/8' }, [
-        'agent',
-        '--data',
-        data,
-      ]);
+      const command = stack.at('machine/usr/local/bin/trustmonitor-agent');
       onTestFinished(async () => {
-        await agent.end('SIGTERM');
+        await promisify(execFile)(command, ['stop'], { env });
       });
+      await promisify(exec)((await clipboard()).replace('sudo ', ''), { env });
       await shows('eu-2 is online');
     });
     expect(clicks).toBe(2);

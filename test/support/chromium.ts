@@ -4,6 +4,8 @@ import { resolve } from 'node:path';
 import { chromium, type Browser } from 'playwright-core';
 
 const CHROMIUM = '/usr/bin/chromium';
+/** The same engine without a browser's windows, tabs and services, which cost more than most pages. */
+const HEADLESS_SHELL = '/usr/bin/chromium-headless-shell';
 
 /** A folder for pictures of pages, for people to look at; where nobody works, they are kept. Or ''. */
 export const SCREENSHOTS =
@@ -11,7 +13,8 @@ export const SCREENSHOTS =
   (process.env['CI'] === undefined ? '' : resolve(import.meta.dirname, '../../.cache/screenshots'));
 
 /** Null where tests of pages are to be skipped, which it says; `npm test` installs it where it may. */
-export function findChromium(): string | null {
+export function findChromium({ fullBrowser = false } = {}): string | null {
+  if (!fullBrowser && existsSync(HEADLESS_SHELL)) return HEADLESS_SHELL;
   if (existsSync(CHROMIUM)) return CHROMIUM;
   process.stderr.write(`Pages are not tested: ${CHROMIUM} is missing (apt-get install chromium)\n`);
   return null;
