@@ -58,11 +58,16 @@ function npm(args) {
 
 async function build() {
   const compile = () => runQuietly(process.execPath, [COMPILER, '-b', 'tsconfig.build.json']);
-  const result = await withSeconds('building (tsc -b)', compile);
+  // The console is built from sources, so it need not wait. If both fail, the compiler says best why.
+  const site = buildConsole();
+  const [result] = await Promise.all([
+    withSeconds('building (tsc -b)', compile),
+    site.catch(() => undefined),
+  ]);
   if (result.ok) {
     await buildPage();
     await buildVerifier();
-    await buildConsole();
+    await site;
     return;
   }
   throw new StepFailed(

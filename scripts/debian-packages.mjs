@@ -9,6 +9,7 @@ const INSTALL_LIMIT_S = 300;
 const PACKAGES = {
   caddy: 'caddy',
   chromium: 'chromium',
+  'chromium-headless-shell': 'chromium-headless-shell',
   'gnutls-bin': 'gnutls-serv',
   'golang-go': 'go',
   iproute2: 'ip',

@@ -14,10 +14,9 @@ const FAILED_OUTPUT_LINES = 200;
  * printed itself is shown when all are done.
  * @param {readonly string[]} names
  * @param {(name: string) => Promise<{ ok: boolean, output: string, note?: string }>} run
- * @param {() => Promise<void>} [last] begun once when no gate is left to begin
  * @returns {Promise<{ passed: number, failed: number }>}
  */
-export async function runGates(names, run, last = () => Promise.resolve()) {
+export async function runGates(names, run) {
   const tally = { passed: 0, failed: 0 };
   const outputs = [];
   const runOne = async (name) => {
@@ -29,21 +28,18 @@ export async function runGates(names, run, last = () => Promise.resolve()) {
     tally[ok ? 'passed' : 'failed'] += 1;
   };
   const queue = [...names];
-  let isLastBegun = false;
   const worker = async () => {
     for (let name = queue.shift(); name !== undefined; name = queue.shift()) await runOne(name);
-    if (isLastBegun) return;
-    isLastBegun = true;
-    await last();
   };
   await Promise.all(Array.from({ length: AT_ONCE }, worker));
   process.stdout.write(outputs.join(''));
   return tally;
 }
 
-/** Runs a gate's script as it is. */
-export function runScript(name) {
-  return runQuietly('npm', ['run', '--silent', name], { ...process.env, FORCE_COLOR: '0' });
+/** Runs a gate's script on the CPU time that tests leave while they wait. */
+export function runWhenIdle(name) {
+  const env = { ...process.env, FORCE_COLOR: '0' };
+  return runQuietly('nice', ['-n', '19', 'npm', 'run', '--silent', name], env);
 }
 
 /**

@@ -12,6 +12,7 @@ export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 export const COMPILER = join(ROOT, 'node_modules/typescript-native/bin/tsc');
 
 const TICK_MS = 1_000;
+const CLEAR_LINE = '\r\u001b[K';
 
 /** A step that failed; what is to be said about it has been said. */
 export class StepFailed extends Error {}
@@ -36,8 +37,8 @@ export function runQuietly(command, args, env = process.env) {
 }
 
 /**
- * Shows `title ... 38 s` around `work`. The seconds count up on a terminal; elsewhere they
- * come with the end, so that logs stay one line a step.
+ * Shows `title ... 38 s` around `work`. The seconds count up on a terminal; elsewhere the line
+ * comes at the end, so that steps which run at the same time have one each.
  * @template T
  * @param {string} title
  * @param {() => Promise<T>} work
@@ -47,15 +48,15 @@ export async function withSeconds(title, work) {
   const started = performance.now();
   const elapsed = () => `${Math.round((performance.now() - started) / 1000)} s`;
   const onTerminal = process.stdout.isTTY === true;
-  process.stdout.write(`${title} ...`);
-  const ticker = onTerminal
-    ? setInterval(() => process.stdout.write(`\r${title} ... ${elapsed()}`), TICK_MS)
-    : undefined;
+  const show = (end = '') =>
+    process.stdout.write(`${onTerminal ? CLEAR_LINE : ''}${title} ... ${elapsed()}${end}`);
+  if (onTerminal) show();
+  const ticker = onTerminal ? setInterval(show, TICK_MS) : undefined;
   try {
     return await work();
   } finally {
     clearInterval(ticker);
-    process.stdout.write(onTerminal ? `\r${title} ... ${elapsed()}\n` : ` ${elapsed()}\n`);
+    show('\n');
   }
 }
 

@@ -2,23 +2,16 @@
 import { bootstrap } from './bootstrap.mjs';
 import { installCondaPackages } from './conda-packages.mjs';
 import { installDebianPackages } from './debian-packages.mjs';
-import { GATES, runGates, runScript } from './gates.mjs';
+import { GATES, runGates, runWhenIdle } from './gates.mjs';
 import { leftOut } from './long-tests.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
 import { runMain } from './steps.mjs';
-import { TestSummary } from './test-summary.mjs';
 
 await runMain(async () => {
-  await bootstrap();
-  await installDebianPackages();
-  await installCondaPackages();
+  await Promise.all([bootstrap(), installDebianPackages().then(installCondaPackages)]);
   const given = process.argv.slice(2);
-  // Who names files wants those.
+  // Files that are named run even if they are not in the sample.
   if (given.length === 0) process.env.TM_TEST_LEFT_OUT = (await leftOut()).join(',');
-  let tests = new TestSummary();
-  // Beside the gate that takes longest.
-  const gates = await runGates(GATES, runScript, async () => {
-    tests = await runVitest(given);
-  });
+  const [tests, gates] = await Promise.all([runVitest(given), runGates(GATES, runWhenIdle)]);
   return conclude(tests, gates);
 });
