@@ -33,7 +33,7 @@ const to = (notify: string) => ({ alerts: [{ notify, remindEvery: '1m' }] });
 
 async function write(id: string, settings: Record<string, unknown> = {}): Promise<void> {
   await ok('PUT', `/v1/monitors/${id}`, {
-    ...{ id, name: id, url: `${target.url}${id}`, interval: '1s', timeout: '1s' },
+    ...{ id, name: id, url: `${target.url}${id}`, interval: '3s', timeout: '1s' },
     ...{ confirm: { rounds: 2, after: '1s' }, ...to('ops'), ...settings },
   });
 }

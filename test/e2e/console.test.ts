@@ -24,6 +24,31 @@ async function picture(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: join(SCREENSHOTS, `console-${name}.png`), fullPage: true });
 }
 
+/** They have the page painted sixty times a second, which takes a core without a GPU. */
+const PAUSE_ENDLESS_ANIMATIONS = `addEventListener('animationstart', () => {
+  for (const one of document.getAnimations())
+    if (one.effect.getTiming().iterations === Infinity) one.pause();
+})`;
+const IS_AT_REST = `document.getAnimations().every((one) => one.playState !== 'running')`;
+
+async function inspect(page: Page, name: string, colorScheme: 'light' | 'dark'): Promise<void> {
+  await page.setViewportSize(DESKTOP);
+  await page.emulateMedia({ colorScheme });
+  // Colours fade from one scheme to the other.
+  await expect.poll(() => page.evaluate(IS_AT_REST)).toBe(true);
+  expect(await violationsIn(page), `${name}, ${colorScheme}`).toEqual([]);
+  for (const viewport of [DESKTOP, PHONE]) {
+    await page.setViewportSize(viewport);
+    await picture(page, `${name}-${viewport.width}-${colorScheme}`);
+    // Charts take the new width with the next frame.
+    await expect
+      .poll(() => page.evaluate('document.documentElement.scrollWidth - innerWidth'), {
+        message: `${name}, ${viewport.width} wide`,
+      })
+      .toBe(0);
+  }
+}
+
 describe('the console', async () => {
   if (executablePath === null) {
     // Nothing is started, and the report says why.
@@ -285,15 +310,16 @@ describe('the console', async () => {
     );
   });
 
-  test.each(['light', 'dark'] as const)('hinders nobody, in %s', async (colorScheme) => {
+  test('is accessible and fits a phone, in light and dark', async () => {
     const monitor = (await monitorId()) ?? '';
     const [incident] = (await api.incidents(monitor)).data;
     const state = await context.storageState();
     const own = await browser.newContext({
-      ...{ colorScheme, viewport: DESKTOP, storageState: state },
+      storageState: state,
       // As most people see the pages.
       reducedMotion: 'no-preference',
     });
+    await own.addInitScript(PAUSE_ENDLESS_ANIMATIONS);
     const looked = await own.newPage();
     watch(looked);
     for (const [name, path] of pagesOf({ incident: incident?.id ?? '', monitor })) {
@@ -303,17 +329,7 @@ describe('the console', async () => {
       await until(`${name} to be read`, async () =>
         (await looked.locator('.loading').count()) === 0 ? true : null,
       );
-      expect([name, await violationsIn(looked)]).toEqual([name, []]);
-      for (const viewport of [DESKTOP, PHONE]) {
-        await looked.setViewportSize(viewport);
-        await picture(looked, `${name}-${viewport.width}-${colorScheme}`);
-        // Charts take the new width with the next frame.
-        await expect
-          .poll(() => looked.evaluate('document.documentElement.scrollWidth - innerWidth'), {
-            message: `${name}, ${viewport.width} wide`,
-          })
-          .toBe(0);
-      }
+      for (const scheme of ['light', 'dark'] as const) await inspect(looked, name, scheme);
     }
     await own.close();
     expect(faults).toEqual([]);

@@ -376,6 +376,9 @@ describe('a log that is rolled back', () => {
     );
     expect(grown).toContain('trustmonitor/e2e/log');
     // Agents wait a minute for what has a receipt to be in the log, and then send it again.
+    // The database is asked first: an audit takes a second of CPU time.
+    const gaps = 'select from batch group by agent having count(*) < max(seq)';
+    await until('the gaps to close', async () => (await sql.rows(gaps)).length === 0 || null);
     let told = '';
     const whole = async () => ((told = (await auditReport()).told) === '' ? true : null);
     await until('no batch to be missing', whole, 150_000, 3_000).catch(() => undefined);

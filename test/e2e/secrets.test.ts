@@ -100,7 +100,7 @@ const MONITOR = {
   name: 'planted',
   labels: { service: 'planted' },
   url: `http://user:${plant('password in a URL')}@${at(echo)}/?api_key=${plant('query of a URL')}`,
-  interval: '1s',
+  interval: '4s',
   timeout: '1s',
   confirm: { rounds: 2, after: '0s' },
   http: {
@@ -126,13 +126,13 @@ const BEARER = {
 };
 const TCP = {
   ...{ id: 'tcp', name: 'tcp', type: 'tcp', host: '127.0.0.1', port: tcpEcho.port },
-  ...{ interval: '1s', timeout: '1s', confirm: { rounds: 2, after: '0s' } },
+  ...{ interval: '4s', timeout: '1s', confirm: { rounds: 2, after: '0s' } },
   tcp: { script: [{ send: { secret: plant('script') } }, { expect: 'never' }] },
 };
 /** What it sends comes back, is saved, and is sent again. */
 const JOURNEY = {
   ...{ id: 'journey', name: 'journey', type: 'journey', evidence: { captureBody: 'excerpt' } },
-  ...{ interval: '2s', timeout: '2s', confirm: { rounds: 2, after: '0s' } },
+  ...{ interval: '4s', timeout: '2s', confirm: { rounds: 2, after: '0s' } },
   steps: [
     {
       name: 'sign in',

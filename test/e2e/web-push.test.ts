@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { consoleRoutes } from '../../packages/coordinator/dist/server/api/routes/console/routes.js';
 import { findChromium, startChromium } from '../support/chromium.ts';
 
-const executablePath = findChromium();
+const executablePath = findChromium({ fullBrowser: true });
 const KEYS = { p256dh: 'B'.repeat(87), auth: 'C'.repeat(22) };
 const ENDPOINT = 'https://push.example/one';
 const PUBLIC_KEY = 'D'.repeat(87);

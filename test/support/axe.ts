@@ -13,7 +13,7 @@ interface Violation {
 
 /** With `isStrict` all of them, else what it calls serious or worse; with the first element of each. */
 export async function violationsIn(page: Page, isStrict = false): Promise<string[]> {
-  await page.evaluate(await readFile(AXE, 'utf8'));
+  if (!(await page.evaluate(`'axe' in window`))) await page.evaluate(await readFile(AXE, 'utf8'));
   const { violations } = await page.evaluate<{ violations: Violation[] }>(
     `axe.run({ resultTypes: ['violations'] })`,
   );

@@ -14,7 +14,7 @@ export interface BrowserAnswer {
 export async function askChromium(
   urls: readonly string[],
 ): Promise<readonly (BrowserAnswer | null)[] | null> {
-  const path = findChromium();
+  const path = findChromium({ fullBrowser: true });
   if (path === null) return null;
   const browser = await startChromium(path);
   try {

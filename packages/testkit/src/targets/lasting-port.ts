@@ -8,7 +8,8 @@ const given = new Set<number>();
 /** Free, and below those that the system hands out: no other connection gets it while the server is down. */
 export async function lastingPort(): Promise<number> {
   for (;;) {
-    const port = randomInt(10_000, 32_000);
+    // Browsers and `fetch` refuse port 10080.
+    const port = randomInt(10_100, 32_000);
     if (given.has(port)) continue;
     given.add(port);
     const server = createServer().listen(port);

@@ -1,13 +1,16 @@
 /** The agent as the process that operators run. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { httpCheck, startNetwork, type LogLine, type TestNetwork } from './kit/network.ts';
-import { expectOneChain } from './kit/results.ts';
-import { startTarget, type Target } from './kit/target.ts';
-
-const MAIN = resolve(import.meta.dirname, '../dist/main.js');
+import {
+  httpCheck,
+  startNetwork,
+  type LogLine,
+  type TestNetwork,
+} from '../../packages/agent/test/kit/network.ts';
+import { expectOneChain } from '../../packages/agent/test/kit/results.ts';
+import { startTarget, type Target } from '../../packages/agent/test/kit/target.ts';
+import { AGENT } from '../support/program.ts';
 
 let network: TestNetwork;
 let target: Target;
@@ -35,7 +38,7 @@ interface AgentProcess {
 }
 
 function run(env: Record<string, string>): AgentProcess {
-  const child = spawn(process.execPath, [MAIN], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, [AGENT], { env, stdio: ['ignore', 'pipe', 'pipe'] });
   const lines: LogLine[] = [];
   let rest = '';
   let errors = '';
