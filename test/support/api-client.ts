@@ -46,7 +46,7 @@ export class ApiClient {
       const answer = await this.#fetch('GET', `/v1/incidents/${id}/evidence`);
       return answer.status === 409 ? null : answer;
     };
-    const response = await until(`evidence of ${id}`, cosigned, 30_000, IN_VAIN_MS);
+    const response = await until(`evidence of ${id}`, cosigned, undefined, IN_VAIN_MS);
     if (!response.ok) throw new Error(`evidence: ${response.status}`);
     return new Uint8Array(await response.arrayBuffer());
   }

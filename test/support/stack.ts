@@ -8,7 +8,6 @@ import { CLI } from './program.ts';
 import { until } from './until.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
-const FIRST_VERDICT_MS = 90_000;
 
 export interface Stack {
   /** Of its API. */
@@ -37,7 +36,7 @@ export async function startStack(name: string, command = CLI, settings = {}): Pr
     await rm(folder, { recursive: true, force: true });
   };
   const verdict = (): true | null => (stack.log.includes('first verdict demo') ? true : null);
-  await until('the first verdict', verdict, FIRST_VERDICT_MS).catch(async (error: unknown) => {
+  await until('the first verdict', verdict).catch(async (error: unknown) => {
     process.stderr.write(stack.log);
     await end();
     throw error;
