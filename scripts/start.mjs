@@ -6,8 +6,8 @@ import { bootstrap } from './bootstrap.mjs';
 import { ROOT, runMain } from './steps.mjs';
 
 /**
- * Runs the command line and resolves to its exit code. It runs in a session of its own: on
- * Ctrl-C the terminal and npm both signal us, and it must be told once, by us.
+ * Runs the command line and resolves to its exit code. It runs in a new session: on
+ * Ctrl-C the terminal and npm both signal us, and it must be signalled once, by us.
  * @param {readonly string[]} args
  * @returns {Promise<number>}
  */
@@ -16,10 +16,10 @@ function up(args) {
     stdio: 'inherit',
     detached: true,
   });
-  let told = false;
+  let isSignalled = false;
   const tell = (signal) => {
-    if (!told) child.kill(signal);
-    told = true;
+    if (!isSignalled) child.kill(signal);
+    isSignalled = true;
   };
   process.on('SIGINT', () => tell('SIGINT'));
   process.on('SIGTERM', () => tell('SIGTERM'));

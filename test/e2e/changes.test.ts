@@ -66,8 +66,8 @@ const CHANGES: Readonly<Record<ChangeName, () => Promise<void>>> = {
 };
 
 const typesOf = (id: string, receiver = ops): string[] =>
-  receiver.told.filter(({ monitor }) => monitor?.id === id).map(({ type }) => type);
-const told = (id: string, type: string, receiver = ops) =>
+  receiver.notifications.filter(({ monitor }) => monitor?.id === id).map(({ type }) => type);
+const notified = (id: string, type: string, receiver = ops) =>
   until(`${type} of ${id}`, () => (typesOf(id, receiver).includes(type) ? true : null), 150_000);
 
 const incidentsOf = async (id: string) => (await api.incidents(id)).data;
@@ -103,7 +103,7 @@ test('each change does to an open incident what the table says', async () => {
     if (name === 'drain-region') await write(name, { url: partial.url, partial: 'incident' });
     else await write(name, name === 'rename-channel' ? to('old-name') : {});
   }
-  await Promise.all(CHANGE_NAMES.map((name) => told(name, 'incident.opened')));
+  await Promise.all(CHANGE_NAMES.map((name) => notified(name, 'incident.opened')));
   // It cannot work without a monitor that is down: held until that one is paused.
   await write('dependent', { dependsOn: ['pause'] });
   await until('the dependent monitor to be held', async () => {
@@ -113,24 +113,24 @@ test('each change does to an open incident what the table says', async () => {
     return alerts.some(({ held }) => held?.by === 'pause') ? true : null;
   });
   await write('resume', { enabled: false });
-  await told('resume', 'incident.resolved');
+  await notified('resume', 'incident.resolved');
   const before = new Map<ChangeName, string | undefined>();
   for (const name of CHANGE_NAMES) before.set(name, (await incidentsOf(name))[0]?.id);
 
   expect(typesOf('dependent')).toEqual([]);
   for (const name of CHANGE_NAMES) await CHANGES[name]();
-  await told('dependent', 'incident.opened');
-  // Opened last, so whoever is reminded of the others is reminded before.
+  await notified('dependent', 'incident.opened');
+  // Opened last, so the reminders of the others come first.
   await write('control');
-  await told('control', 'incident.opened');
+  await notified('control', 'incident.opened');
   await until('the resumed monitor to fail again', async () =>
     (await incidentsOf('resume')).some(({ state }) => state === 'open') ? true : null,
   );
   const receiverOf = (name: ChangeName) => (name === 'edit-alerts' ? pager : ops);
   const heard = new Map(CHANGE_NAMES.map((name) => [name, typesOf(name, receiverOf(name)).length]));
   const fromMs = Date.now();
-  await told('control', 'incident.reminder');
-  await told('resume', 'incident.reminder');
+  await notified('control', 'incident.reminder');
+  await notified('resume', 'incident.reminder');
   const toMs = Date.now();
 
   for (const name of CHANGE_NAMES) {
@@ -162,7 +162,7 @@ test('each change does to an open incident what the table says', async () => {
   const { body } = await api.call<{ data: { id: string }[] }>('GET', '/v1/silences?state=open');
   await ok('DELETE', `/v1/silences/${body.data[0]!.id}`);
   await ok('POST', '/v1/maintenance/disks/end');
-  await told('silence', 'incident.reminder');
-  await told('maintenance', 'incident.reminder');
+  await notified('silence', 'incident.reminder');
+  await notified('maintenance', 'incident.reminder');
   await partial.close();
 }, 400_000);

@@ -196,7 +196,7 @@ describe('the console', async () => {
     await page.getByLabel('Name').waitFor();
   });
 
-  test('stays signed in where the server is not told, and leaves nothing of a session that ended', async () => {
+  test('stays signed in where the server cannot be reached, and leaves nothing of a session that ended', async () => {
     await page.getByRole('link', { name: 'Overview' }).first().click();
     await heading('All monitors up');
     await page.getByRole('button', { name: 'Sign out' }).click();

@@ -62,7 +62,9 @@ const tm = (...args: string[]): Promise<Ran> =>
 const audit = (...flags: string[]): Promise<Ran> =>
   trustmonitor('log', 'audit', '--token-file', network.adminTokenFile, ...flags);
 
-async function auditReport(): Promise<Audit & { code: number; failed: string[]; told: string }> {
+async function auditReport(): Promise<
+  Audit & { code: number; failed: string[]; findings: string }
+> {
   const { code, stdout, stderr } = await audit('--json');
   if (stdout === '') throw new Error(stderr);
   const report = JSON.parse(stdout) as Audit;
@@ -71,7 +73,7 @@ async function auditReport(): Promise<Audit & { code: number; failed: string[]; 
     ...report,
     code,
     failed: failed.map((check) => check.code),
-    told: failed.map((check) => `${check.code}: ${check.detail}`).join('\n'),
+    findings: failed.map((check) => `${check.code}: ${check.detail}`).join('\n'),
   };
 }
 
@@ -274,17 +276,17 @@ describe('a log that was tampered with', () => {
   test('is quiet first, and sound', async () => {
     for (const region of REGIONS) await network.agent(region).end('SIGTERM');
     await keepCopy('quiet');
-    expect((await auditReport()).told).toBe('');
+    expect((await auditReport()).findings).toBe('');
   });
 
-  test.each(CASES)('is found out when %s', async (_what, statement, codes, told) => {
+  test.each(CASES)('is found out when %s', async (_what, statement, codes, findings) => {
     showLogsOnFailure(network, REGIONS);
     await sql.rows(statement);
     try {
       const report = await auditReport();
       expect([report.passed, report.code]).toEqual([false, 1]);
       expect(report.failed).toEqual(expect.arrayContaining([...codes]));
-      expect(report.told).toMatch(told);
+      expect(report.findings).toMatch(findings);
     } finally {
       await restore('quiet');
     }
@@ -300,13 +302,15 @@ describe('a log that was tampered with', () => {
     const table = statement.split(' ')[1] ?? '';
     await sql.rows(`create table kept_${table} as table ${table}`);
     await sql.rows(`${statement} where digest in (select digest from ${table} limit 1)`);
-    const { failed, told } = await auditReport();
+    const { failed, findings } = await auditReport();
     expect(failed).toContain('log.documents');
-    expect(told).toMatch(/log\.documents: leaf \d+: its document has the digest 44136fa355b3678a/);
+    expect(findings).toMatch(
+      /log\.documents: leaf \d+: its document has the digest 44136fa355b3678a/,
+    );
     await sql.rows(
       `update ${table} t set envelope = k.envelope from kept_${table} k where k.digest = t.digest`,
     );
-    expect((await auditReport()).told).toBe('');
+    expect((await auditReport()).findings).toBe('');
   });
 });
 
@@ -361,7 +365,7 @@ describe('a log that is rolled back', () => {
     expect([1, 6]).toContain((await trustmonitor('log', 'compare', was, now)).code);
   });
 
-  test('goes on from the newest backup, with what agents had told the older one', async () => {
+  test('goes on from the newest backup, with what agents had sent to the older one', async () => {
     showLogsOnFailure(network, REGIONS);
     await network.coordinator.end('SIGTERM');
     await copyDatabase(BACKUP, DATABASE);
@@ -379,10 +383,10 @@ describe('a log that is rolled back', () => {
     // The database is asked first: an audit takes a second of CPU time.
     const gaps = 'select from batch group by agent having count(*) < max(seq)';
     await until('the gaps to close', async () => (await sql.rows(gaps)).length === 0 || null);
-    let told = '';
-    const whole = async () => ((told = (await auditReport()).told) === '' ? true : null);
+    let findings = '';
+    const whole = async () => ((findings = (await auditReport()).findings) === '' ? true : null);
     await until('no batch to be missing', whole, 150_000, 3_000).catch(() => undefined);
-    expect(told).toBe('');
+    expect(findings).toBe('');
   }, 300_000);
 });
 

@@ -25,7 +25,7 @@ expect((await api.call('PUT', '/v1/channels/outage', channel)).status).toBe(200)
 
 const announced = (monitor: string, type: string) =>
   until(`${type} of ${monitor}`, () =>
-    receiver.told.find((body) => body.monitor?.id === monitor && body.type === type),
+    receiver.notifications.find((body) => body.monitor?.id === monitor && body.type === type),
   );
 
 describe('a healthy target', () => {

@@ -1,5 +1,5 @@
 /**
- * What needs a network of its own: plugins that operators have listed, processes that are killed in the
+ * What needs a separate network: plugins that operators have listed, processes that are killed in the
  * middle of an incident, and raw rows that go.
  */
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';

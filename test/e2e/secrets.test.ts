@@ -36,14 +36,14 @@ const inbox = await listen(
     request.on('end', () => response.writeHead(204).end());
   }),
 );
-/** Tells back whatever it is told, in every way that HTTP has. */
+/** Echoes the request, in every way that HTTP has. */
 const echo = await listen(
   createServer((request, response) => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
       const { authorization = '', cookie = '', ...rest } = request.headers;
-      const told = {
+      const received = {
         url: request.url,
         authorization,
         cookie,
@@ -55,7 +55,7 @@ const echo = await listen(
         'x-echo': cookie,
         etag: `"${request.url}"`,
       });
-      response.end(JSON.stringify(told));
+      response.end(JSON.stringify(received));
     });
   }),
 );
@@ -222,14 +222,14 @@ async function readAll(who: string, token: string, { incidents, rounds }: Seen):
   }
 }
 
-/** Takes down what is told as it happens, until it is closed. */
+/** Records live events, until it is closed. */
 async function listenTo(who: string, token: string): Promise<{ close(): Promise<void> }> {
   const stop = new AbortController();
   const response = await fetch(`${api.url}/v1/events`, {
     headers: { authorization: `Bearer ${token}` },
     signal: stop.signal,
   });
-  const told = (async () => {
+  const received = (async () => {
     const text = new TextDecoder();
     const chunks = (response.body ?? []) as AsyncIterable<Uint8Array>;
     for await (const chunk of chunks) say(`${who}: events`, text.decode(chunk, { stream: true }));
@@ -237,7 +237,7 @@ async function listenTo(who: string, token: string): Promise<{ close(): Promise<
   return {
     close: () => {
       stop.abort();
-      return told;
+      return received;
     },
   };
 }
@@ -301,7 +301,7 @@ const leaks = (): string[] =>
     );
   });
 
-/** Whoever may change a channel sees where it is; and a monitor, where its job reports. */
+/** A caller who may change a channel sees where it is; and a monitor, where its job reports. */
 const FOR_OWNERS = [
   /^(?:deaf )?channel in admin: GET \/v1\/channels/,
   /^(?:deaf )?channel in trustmonitor export --notifications$/,
@@ -343,7 +343,7 @@ test('nothing that was planted comes out anywhere', async () => {
   const [incident = ''] = incidents;
   await joinTwice();
 
-  // Wrong input is told of in words; what was wrong with it is not told by its value.
+  // Errors describe invalid input without quoting it.
   const wrong = { ...MONITOR, id: 'wrong', http: { auth: { bearer: { secrets: plant('typo') } } } };
   await ask('writer', admin, 'POST', '/v1/monitors', wrong);
   await ask('writer', admin, 'POST', '/v1/monitors', { ...BEARER, id: 'x', interval: '0s' });

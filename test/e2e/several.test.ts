@@ -111,7 +111,7 @@ async function endsOnce(monitor: string, incident: string, api: Replica['api']):
   const report = verifyBundle(await api.evidence(incident), root, { verifier: nodeVerifier });
   expect(report.checks.filter(({ ok }) => !ok)).toEqual([]);
 
-  const messages = await until('the end to be told', async () => {
+  const messages = await until('the resolution to be sent', async () => {
     const rows = await sql.rows<{ type: string; n: number }>(
       `select one ->> 'type' as type, count(*)::int as n
          from outbox cross join lateral jsonb_array_elements(

@@ -175,7 +175,7 @@ describe.skipIf(executablePath === null)('the page of a coordinator', async () =
     await api.verdict('broken', 'up');
     network.voteAll('broken', 'down');
     const { id } = await api.incidentOf('broken', 'open');
-    const note = { note: 'We know why, and mend it', public: true };
+    const note = { note: 'We know why, and are fixing it', public: true };
     await api.call('POST', `/v1/incidents/${id}/notes`, { body: note });
     const colours = { light: { background: '#fff8e1', text: '#3e2723' } };
     const page = { id: 'shop', title: 'The shop', colours, evidence: true };
@@ -196,7 +196,9 @@ describe.skipIf(executablePath === null)('the page of a coordinator', async () =
       const faults = faultsOf(page);
       for (const path of paths) {
         await page.goto(`${api.url}/status/shop/${path}`);
-        expect(await page.locator('main').textContent()).toContain('We know why, and mend it');
+        expect(await page.locator('main').textContent()).toContain(
+          'We know why, and are fixing it',
+        );
         expect([path, await violationsIn(page)]).toEqual([path, []]);
         expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(
           390,

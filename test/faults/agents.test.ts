@@ -131,7 +131,7 @@ test('fault 13: a clock is off by ten minutes, or jumps', async () => {
   await expectInvariants(world, 'fault 13', before);
 });
 
-// Last: whoever is flagged is put in quarantine for a while.
+// Last: a flagged agent is put in quarantine for a while.
 test.skipIf(names === null)('fault 12: names are broken, or poisoned, for one agent', async () => {
   const url = new URL(truth.urlOf('named'));
   url.hostname = 'shop.example';

@@ -11,7 +11,7 @@ import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch } from './support/world.ts';
 
 let broker!: FragileServer;
-/** Each process reaches the broker by a way of its own. */
+/** Each process reaches the broker through a separate proxy. */
 const ways = new Map<string, FaultProxy>();
 const world = await startWorld({
   broker: async (config) => {
@@ -134,7 +134,7 @@ test(
   'fault 4: the broker is down while a target fails',
   async () => {
     if (isFull) await watch(world, 'usual', USUAL);
-    const told = receiver.told.length;
+    const earlier = receiver.notifications.length;
     const downFor = scaled('fault 4', GONE) * 1_000;
     const began = performance.now();
     await broker.kill();
@@ -142,11 +142,13 @@ test(
     if (isFull) truth.set('usual', DOWN);
     await until(
       'a message about the monitoring itself',
-      () => receiver.told.slice(told).find(({ type }) => type === 'monitoring.unknown'),
+      () => receiver.notifications.slice(earlier).find(({ type }) => type === 'monitoring.unknown'),
       60_000,
     );
     say('fault 4', `self-alert after ${Math.round(performance.now() - began)} ms`);
-    expect(receiver.told.slice(told).filter(({ monitor }) => monitor !== undefined)).toEqual([]);
+    expect(
+      receiver.notifications.slice(earlier).filter(({ monitor }) => monitor !== undefined),
+    ).toEqual([]);
     await pause(Math.max(0, downFor - (performance.now() - began)));
     await broker.startAgain();
     const healed = performance.now();

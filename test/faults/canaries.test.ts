@@ -58,23 +58,23 @@ test('fault 7: the way out of one region is a black hole', async () => {
 test('fault 9: all agents lose their network', async () => {
   const incidents = await sql.count('incident');
   // What is sure first, what it comes to or its cause, is the one message: that all regions are blind.
-  const told = () =>
+  const selfAlerts = () =>
     receiver.received.filter(
       ({ body: { type, topic } }) =>
         type === 'monitoring.unknown' ||
         (type === 'monitoring.failing' && topic === 'quarantine.withheld'),
     );
-  const toldBefore = told().length;
+  const alertsBefore = selfAlerts().length;
   for (const way of ways.values()) way.inject(BLACK_HOLE);
   for (const id of truth.monitors) truth.set(id, { is: 'hanging', regions: REGIONS });
   await verdict(world, 'steady', 'unknown', 60_000);
   await verdict(world, 'failing', 'unknown', 60_000);
-  await until('the self-alert', () => (told().length > toldBefore ? true : null), 60_000);
+  await until('the self-alert', () => (selfAlerts().length > alertsBefore ? true : null), 60_000);
   for (const way of ways.values()) way.heal();
   for (const id of truth.monitors) truth.set(id, UP);
   await verdict(world, 'steady', 'up', 60_000);
   await verdict(world, 'failing', 'up', 60_000);
   expect(await sql.count('incident')).toBe(incidents);
-  expect(told()).toHaveLength(toldBefore + 1);
+  expect(selfAlerts()).toHaveLength(alertsBefore + 1);
   await expectInvariants(world, 'fault 9', before);
 });

@@ -1,4 +1,4 @@
-/** Real outages of every kind, and how soon and how rightly they are told. */
+/** Real outages of every kind, and how soon and how accurately they are reported. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
@@ -132,7 +132,7 @@ test(
     );
     expect(now / ids.length).toBeGreaterThan(isFull ? 0.85 : 0.5);
     if (isFull) expect(once.size / ids.length).toBeGreaterThanOrEqual(0.97);
-    // Some come to be down, and whoever has an open incident cannot be deleted.
+    // Some come to be down, and a monitor with an open incident cannot be deleted.
     for (const id of ids) truth.set(id, UP);
     const open = 'resolved_at is null and monitor = any($1)';
     await until(

@@ -87,7 +87,9 @@ test.skipIf(why !== null)(
       `Banned ${afterMs} ms after the first request; ${site.dropped()} packets dropped\n`,
     );
     for (const bot of BOTS)
-      await expect.poll(() => JSON.stringify(receiver.told)).toContain(`Banned ${bot} for 10m`);
+      await expect
+        .poll(() => JSON.stringify(receiver.notifications))
+        .toContain(`Banned ${bot} for 10m`);
     expect(await tm('bans')).toMatch(/active +198\.18\.200\.7 +shop/);
 
     await tm('bans', 'lift', BOTS[0]);

@@ -20,7 +20,7 @@ type Environment = Readonly<Record<string, string>>;
 export interface NetworkOptions {
   /** One agent per region. */
   readonly members: readonly Member[];
-  /** Starts another broker than the usual; whoever gives it also stops it. */
+  /** Starts another broker than the usual; the caller stops it. */
   readonly broker?: (config: NatsConfig) => Promise<{ readonly url: string }>;
   /** An empty database other than the usual. */
   readonly databaseUrl?: string;

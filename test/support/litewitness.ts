@@ -1,4 +1,4 @@
-/** litewitness (filippo.io/torchwood), a witness program of others, with its key in an ssh-agent of its own. */
+/** litewitness (filippo.io/torchwood), a witness program of others, with its key in a private ssh-agent. */
 import { freePort } from '@trustmonitor/testkit/targets';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

@@ -30,7 +30,7 @@ const YEAR_MS = 365 * 86_400_000;
 
 type PublicJwk = Pick<RingKey, 'kty' | 'crv' | 'x' | 'kid' | 'alg'>;
 
-/** An agent with keys of its own; one in each region. */
+/** An agent with its keys; one in each region. */
 export interface Enrolled extends Member {
   readonly agent: string;
   readonly dataDirectory: string;

@@ -15,7 +15,7 @@ export async function startNetwork(options: NetworkOptions): Promise<Network> {
   return launchNetwork({ ...options, databaseUrl, broker }, afterAll);
 }
 
-/** What is told together is told within a second, where the usual ten are not what is tested. */
+/** Grouped notifications are sent within a second, where the usual ten are not what is tested. */
 export async function tellSoon(api: Pick<ApiClient, 'call'>): Promise<void> {
   const { status } = await api.call('PUT', '/v1/routing', { groupInterval: '1s' });
   if (status !== 200) throw new Error(`PUT /v1/routing: ${status}`);

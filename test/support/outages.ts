@@ -19,7 +19,7 @@ export class Outages {
     this.#network = network;
   }
 
-  /** A monitor of its own target, quick enough for a test; `await using` ends both. */
+  /** A monitor with a new target, quick enough for a test; `await using` ends both. */
   async watch(
     id: string,
     settings: Record<string, unknown> = {},

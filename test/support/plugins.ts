@@ -1,4 +1,4 @@
-/** A plugin for real agents that says what a test last told it. */
+/** A plugin for real agents that prints what the test has set. */
 import { chmod, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

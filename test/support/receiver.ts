@@ -3,7 +3,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
 
-export interface Told {
+export interface Notification {
   readonly type: string;
   readonly incident: string;
   /** Messages about the monitoring itself are about no monitor. */
@@ -16,14 +16,14 @@ export interface Told {
 
 export interface Received {
   readonly headers: IncomingHttpHeaders;
-  readonly body: Told & { readonly alerts?: readonly Told[] };
+  readonly body: Notification & { readonly alerts?: readonly Notification[] };
 }
 
 export interface Receiver {
   readonly url: string;
   readonly received: readonly Received[];
-  /** The same, with those told together each by itself. */
-  readonly told: readonly Told[];
+  /** The same, with groups taken apart. */
+  readonly notifications: readonly Notification[];
   /** Status to answer with from now on. */
   answerWith(status: number): void;
   close(): Promise<void>;
@@ -46,7 +46,7 @@ export async function startReceiver(): Promise<Receiver> {
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook`,
     received,
-    get told() {
+    get notifications() {
       return received.flatMap(({ body }) => body.alerts ?? [body]);
     },
     answerWith: (next) => (status = next),

@@ -106,7 +106,7 @@ async function launch({ url, runId }: Server, undo: Started['undo']): Promise<Ne
     },
     (end) => undo.push(end),
   );
-  // What is told together is told within a second.
+  // Grouped notifications are sent within a second.
   await network.api.call('PUT', '/v1/routing', { groupInterval: '1s' });
   return network;
 }

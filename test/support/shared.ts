@@ -1,6 +1,6 @@
 /**
  * The network that end-to-end tests share: a coordinator and an agent in each of three regions. Each test
- * has monitors, channels and targets under names of its own, and changes nothing that others see: it stops
+ * has monitors, channels and targets under unique names, and changes nothing that others see: it stops
  * no process, drains no region, and writes no routing. What has to do that starts its own (network.ts).
  */
 import { afterAll, inject, onTestFailed } from 'vitest';
@@ -30,7 +30,7 @@ export interface SharedNetwork extends Pick<
   showLogsOnFailure(): void;
 }
 
-/** Call it at the top of a test file; whoever asks first waits for its start. */
+/** Call it at the top of a test file; the first caller waits for its start. */
 export async function sharedNetwork(): Promise<SharedNetwork> {
   const host = inject('sharedNetwork');
   afterAll(async () => {

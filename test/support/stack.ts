@@ -1,4 +1,4 @@
-/** The network of one machine that `npm start` runs, in a folder and on a port of its own. */
+/** The network of one machine that `npm start` runs, in a new folder and on a free port. */
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
  */
 const SOONEST_MS = 10;
 const LATEST_MS = 250;
-/** For what is refused until it is there: the API holds back whoever asks 20 times a second in vain. */
+/** For what is refused until it is there: the API throttles a client that asks 20 times a second in vain. */
 export const IN_VAIN_MS = 250;
 /** Far above what anything takes: only what never comes is waited for that long. */
 const DEFAULT_LIMIT_MS = 240_000;

@@ -10,7 +10,7 @@ export interface Flood {
   stop(): Promise<void>;
 }
 
-/** Each job is of a monitor of its own name, so that the results are of all shards. */
+/** Each job names another monitor, so that the results are of all shards. */
 export async function startFlood(
   { network, regions, sql }: World,
   monitor: string,

@@ -1,5 +1,5 @@
 /**
- * Agents in network namespaces of their own, each behind a router of its own, so that what happens to a
+ * Agents in network namespaces of their own, each behind a separate router, so that what happens to a
  * region happens to packets, in the kernel, and not to connections in a proxy:
  *
  *     an agent's namespace --- its router's namespace --- this machine: broker, target, canaries
@@ -10,7 +10,7 @@ import { spawnSync } from 'node:child_process';
 import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { afterAll } from 'vitest';
 
-/** What agents reach, each at an address of its own. */
+/** What agents reach, each at a separate address. */
 const OUTSIDE = ['broker', 'target', 'canary'] as const;
 type Outside = (typeof OUTSIDE)[number];
 

@@ -50,14 +50,14 @@ export async function expectInvariants(
   await expectStoredOnce(world);
   await expectOneIncident(world);
   const rounds = await expectTruth(world);
-  const told = await expectTold(world);
+  const sent = await expectNotified(world);
   await expectFenced(world);
   const verified = await expectVerified(world);
   await expectBounded(world, before);
   say(
     fault,
     `I1-I7 hold; steady ${seconds} s after healing; ${rounds} rounds, ` +
-      `${told} messages, ${verified} incidents verified`,
+      `${sent} messages, ${verified} incidents verified`,
   );
 }
 
@@ -141,29 +141,29 @@ async function expectTruth({ sql, truth }: World): Promise<number> {
 }
 
 /**
- * Incidents of which another thing was told than that they opened, and, where they did, that they
+ * Incidents whose notifications say anything but that they opened, and, where they did, that they
  * ended. Of monitors that flap people are notified that they do.
  */
-const WRONGLY_TOLD = `
+const WRONGLY_NOTIFIED = `
   select i.id, i.monitor, i.resolved_at, o.types
     from incident i left join lateral (
-      select array_agg(told.one ->> 'type' order by number, told.n) filter
-               (where told.one ->> 'type' in ('incident.opened', 'incident.resolved')) as types
+      select array_agg(sent.one ->> 'type' order by number, sent.n) filter
+               (where sent.one ->> 'type' in ('incident.opened', 'incident.resolved')) as types
         from outbox
        cross join lateral jsonb_array_elements(
                coalesce(payload -> 'alerts', jsonb_build_array(payload))) with ordinality
-               as told (one, n)
+               as sent (one, n)
        where (incident = i.id or incidents @> array[i.id])
-         and told.one ->> 'incident' = i.id::text) o on true
+         and sent.one ->> 'incident' = i.id::text) o on true
    where o.types is distinct from case when i.resolved_at is null
            then array['incident.opened'] else array['incident.opened', 'incident.resolved'] end
      and not exists (select from alert where key = 'flapping/' || i.monitor)`;
 
 /** I5: one message for each beginning and each end, which has arrived. */
-async function expectTold({ sql, receiver }: World): Promise<number> {
-  // What is told together waits for up to 10 s.
-  await until('every incident to be told of once', async () => {
-    const wrong = await sql.rows(WRONGLY_TOLD);
+async function expectNotified({ sql, receiver }: World): Promise<number> {
+  // Grouped notifications wait for up to 10 s.
+  await until('every incident to be notified once', async () => {
+    const wrong = await sql.rows(WRONGLY_NOTIFIED);
     expect(wrong).toEqual([]);
     return true;
   });
@@ -174,7 +174,7 @@ async function expectTold({ sql, receiver }: World): Promise<number> {
   });
 }
 
-/** I6: whoever had gone on after its lease would have closed its rounds among another's. */
+/** I6: a coordinator that went on after its lease would have closed its rounds among another's. */
 async function expectFenced({ sql }: World): Promise<void> {
   const overlapping = await sql.rows(
     `select * from (select monitor, id, opened_at,

@@ -1,4 +1,4 @@
-/** Agents that resolve names by a server of the test: each in a mount namespace of its own. */
+/** Agents that resolve names by a server of the test: each in a separate mount namespace. */
 import { spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -44,7 +44,7 @@ export async function startNames(regions: readonly string[]): Promise<NameServer
   const folder = await mkdtemp(join(tmpdir(), 'tm-faults-names-'));
   undo.push(() => rm(folder, { recursive: true, force: true }));
   for (const [i, region] of regions.entries()) {
-    // resolv.conf knows no ports: an address of its own, of which no other run may know.
+    // resolv.conf knows no ports: a separate address, of which no other run may know.
     const address = `127.77.${process.pid % 250}.${i + 1}`;
     const socket = createSocket('udp4');
     socket.on('message', (question, peer) => {

@@ -18,7 +18,7 @@ import { UP, Truth } from './truth.ts';
 
 export const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 
-/** Every region in a group of its own. */
+/** Every region in a separate group. */
 const membersOf = (regions: readonly string[]): Member[] =>
   regions.map((region) => ({ region, group: `provider-${region}` }));
 

@@ -16,7 +16,7 @@ export interface FaultProxy {
   inject(toxics: Toxics, direction?: Direction | 'both'): void;
   /** Takes all toxics away; connections stay. */
   heal(): void;
-  /** Hangs up on everybody, and on whoever comes, until `up`. */
+  /** Hangs up on everybody, and on new connections, until `up`. */
   down(): void;
   up(): void;
   close(): Promise<void>;

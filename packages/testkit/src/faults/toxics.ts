@@ -8,7 +8,7 @@ export interface Toxics {
    * what was said meanwhile arrives when the toxic is gone, as TCP would send it again.
    */
   readonly timeout?: { readonly timeoutMs: number };
-  /** Small pieces, each a write of its own, with a pause between them. */
+  /** Small pieces, each written separately, with a pause between them. */
   readonly slicer?: { readonly bytes: number; readonly delayMs?: number };
   /** The connection is closed after so many bytes in this direction, counted from its beginning. */
   readonly limitData?: { readonly bytes: number };

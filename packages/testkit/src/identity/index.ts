@@ -1,5 +1,5 @@
 /**
- * A real OpenID provider on this machine. It asks nobody for a password: whoever comes is who the test
+ * A real OpenID provider on this machine. It asks nobody for a password: the visitor is who the test
  * says that they are.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
@@ -13,7 +13,7 @@ type ClientAuth = 'client_secret_basic' | 'client_secret_post';
 
 export interface IdentityProvider {
   readonly issuer: string;
-  /** Whoever comes next is this person, with these claims; their name is `sub`. */
+  /** The next visitor is this person, with these claims; their name is `sub`. */
   become(sub: string, claims: Readonly<Record<string, unknown>>): void;
   close(): Promise<void>;
 }
@@ -66,7 +66,7 @@ async function vouch(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  // Whoever was there before is forgotten: the next one to come may be somebody else.
+  // The last visitor is forgotten: the next one may be somebody else.
   await provider.interactionFinished(request, response, { login: { accountId, remember: false } });
 }
 

@@ -16,7 +16,7 @@ export interface TestBroker {
   stop(): Promise<void>;
 }
 
-/** Whoever starts it also stops it. */
+/** The caller stops it. */
 export async function startTestBroker(config: NatsConfig): Promise<TestBroker> {
   const binary = await testNatsBinary();
   const directory = await mkdtemp(join(tmpdir(), 'tm-broker-'));

@@ -9,7 +9,7 @@ import { afterAll } from 'vitest';
 const CACHE_DIR = resolve(import.meta.dirname, '../../../../.cache');
 
 /**
- * A nats-server of its own for one test file, on a free port, stopped when the file is done.
+ * A nats-server for one test file, on a free port, stopped when the file is done.
  * Call it at the top of the file, outside of hooks: `const nats = await testNats(...)`.
  */
 export async function testNats(config: NatsConfig): Promise<RunningNats> {
