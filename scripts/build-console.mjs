@@ -36,7 +36,7 @@ export async function buildConsole() {
   }
 }
 
-/** Whole or not at all, and whoever else builds now: of two renames the second follows at once. */
+/** Whole or not at all, even beside another build: of two renames the second follows at once. */
 async function replaceSite(partial) {
   const before = `${partial}.before`;
   for (;;) {

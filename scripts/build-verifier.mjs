@@ -1,4 +1,4 @@
-// Bundles `trustmonitor verify` into a package of its own, packages/cli/dist/verifier: one file,
+// Bundles `trustmonitor verify` into a separate package, packages/cli/dist/verifier: one file,
 // with nothing beside it at run time but the cryptography and canonical JSON. `npm pack` it there.
 import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

@@ -36,10 +36,10 @@ export async function runGates(names, run) {
   return tally;
 }
 
-/** Runs a gate's script on the CPU time that tests leave while they wait. */
-export function runWhenIdle(name) {
+/** Runs a gate's script at a low priority; at the lowest it would never end on a busy machine. */
+export function runBesideTests(name) {
   const env = { ...process.env, FORCE_COLOR: '0' };
-  return runQuietly('nice', ['-n', '19', 'npm', 'run', '--silent', name], env);
+  return runQuietly('nice', ['-n', '5', 'npm', 'run', '--silent', name], env);
 }
 
 /**

@@ -2,7 +2,7 @@
 import { bootstrap } from './bootstrap.mjs';
 import { installCondaPackages } from './conda-packages.mjs';
 import { installDebianPackages } from './debian-packages.mjs';
-import { GATES, runGates, runWhenIdle } from './gates.mjs';
+import { GATES, runGates, runBesideTests } from './gates.mjs';
 import { leftOut } from './long-tests.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
 import { runMain } from './steps.mjs';
@@ -12,6 +12,6 @@ await runMain(async () => {
   const given = process.argv.slice(2);
   // Files that are named run even if they are not in the sample.
   if (given.length === 0) process.env.TM_TEST_LEFT_OUT = (await leftOut()).join(',');
-  const [tests, gates] = await Promise.all([runVitest(given), runGates(GATES, runWhenIdle)]);
+  const [tests, gates] = await Promise.all([runVitest(given), runGates(GATES, runBesideTests)]);
   return conclude(tests, gates);
 });
