@@ -76,7 +76,7 @@ module.exports = {
       from: { path: '^packages/([^/]+)/' },
       to: {
         path: '^packages/(?!$1/)',
-        pathNot: '^packages/[^/]+/src/((node|validate)/)?index\\.ts$',
+        pathNot: '^packages/[^/]+/src/((node|validate|sigstore)/)?index\\.ts$',
       },
     },
     {
@@ -167,7 +167,7 @@ module.exports = {
       name: 'no-orphans',
       comment: 'A module that imports nothing and that nothing imports is dead',
       severity: 'error',
-      from: { orphan: true, pathNot: '/src/((node|validate)/)?(index|main|push-worker)\\.tsx?$' },
+      from: { orphan: true, pathNot: '/src/((node|validate|sigstore)/)?(index|main|push-worker)\\.tsx?$' },
       to: {},
     },
   ],
