@@ -167,7 +167,10 @@ module.exports = {
       name: 'no-orphans',
       comment: 'A module that imports nothing and that nothing imports is dead',
       severity: 'error',
-      from: { orphan: true, pathNot: '/src/((node|validate|sigstore)/)?(index|main|push-worker)\\.tsx?$' },
+      from: {
+        orphan: true,
+        pathNot: '/src/((node|validate|sigstore)/)?(index|main|push-worker)\\.tsx?$',
+      },
       to: {},
     },
   ],

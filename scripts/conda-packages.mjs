@@ -7,7 +7,11 @@ const INSTALL_LIMIT_S = 180;
 const PREFIX = join(ROOT, '.cache/conda');
 
 /** By a program that each brings. */
-const PACKAGES = { cosign: 'cosign', 'docker-compose': 'docker-compose', 'kubernetes-helm': 'helm' };
+const PACKAGES = {
+  cosign: 'cosign',
+  'docker-compose': 'docker-compose',
+  'kubernetes-helm': 'helm',
+};
 
 /** Puts them on this process's PATH where micromamba is; elsewhere their tests are skipped. Never fails. */
 export async function installCondaPackages() {

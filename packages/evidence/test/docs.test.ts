@@ -39,7 +39,7 @@ const RESULT_FIELDS = rowsOf(ResultV2).map(([path, value]) => {
 const tableOf = (rows: readonly (readonly string[])[]) =>
   rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 
-/** Prettier pads the cells of tables; that is its business. */
+/** The formatter pads the cells of tables; that is its business. */
 const squeezed = (page: string) => page.replaceAll(/ {2,}/g, ' ').replaceAll(/-{3,}/g, '---');
 
 /** The page with everything that comes from the code put in. */

@@ -16,7 +16,11 @@ export const OVERTIME_MS = 500;
 
 /** Why a job was dropped. Nothing is reported: the coordinator takes silence as an abstention. */
 export type Refusal =
-  'foreign_network' | 'foreign_region' | 'expired' | 'digest_mismatch' | 'repeated';
+  | 'foreign_network'
+  | 'foreign_region'
+  | 'expired'
+  | 'digest_mismatch'
+  | 'repeated';
 
 export type Admission =
   | { readonly admitted: true; readonly job: AdmittedJob }

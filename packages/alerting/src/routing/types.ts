@@ -151,7 +151,12 @@ export interface MonitorMemory {
 }
 
 export type ItemStep =
-  'opened' | 'escalated' | 'updated' | 'acknowledged' | 'reminder' | 'resolved';
+  | 'opened'
+  | 'escalated'
+  | 'updated'
+  | 'acknowledged'
+  | 'reminder'
+  | 'resolved';
 
 /** One notification about one alert; `news` identifies its message. */
 export interface Item {

@@ -67,7 +67,8 @@ export interface Operation {
   readonly body: Type | null;
   /** `bytes` is also for signed files, which must not be serialised again. */
   readonly answer:
-    { readonly form: 'json' | 'events'; readonly type: Type } | { readonly form: 'bytes' | 'none' };
+    | { readonly form: 'json' | 'events'; readonly type: Type }
+    | { readonly form: 'bytes' | 'none' };
 }
 
 export const pascalCase = (text: string): string =>

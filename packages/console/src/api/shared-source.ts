@@ -4,7 +4,8 @@ import { trustedScript } from '../model/trusted-script.ts';
 import type { Source } from './feed.ts';
 
 export type ToWorker =
-  { readonly is: 'open'; readonly names: readonly string[] } | { readonly is: 'close' };
+  | { readonly is: 'open'; readonly names: readonly string[] }
+  | { readonly is: 'close' };
 export type FromWorker =
   | { readonly is: 'open' }
   | { readonly is: 'error'; readonly isClosed: boolean }

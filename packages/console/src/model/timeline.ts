@@ -7,7 +7,14 @@ import type { ReadRecord } from './statement.ts';
 import { capitalised, plural } from './words.ts';
 
 export type EventKind =
-  'failed' | 'round' | 'record' | 'witnessed' | 'notified' | 'waiting' | 'said' | 'resolved';
+  | 'failed'
+  | 'round'
+  | 'record'
+  | 'witnessed'
+  | 'notified'
+  | 'waiting'
+  | 'said'
+  | 'resolved';
 
 export interface TimelineEvent {
   readonly at: string;

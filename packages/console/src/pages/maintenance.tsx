@@ -74,7 +74,11 @@ function Windows({ windows, mayWrite, reload }: WindowsProps) {
             <p dir="auto">{reason}</p>
             {schedule.type === 'cron' && <p>{recurrenceOf({ schedule })}</p>}
             <p className="muted">
-              <When state={state} nextAt={nextAt} endsAt={occurrences.at(-1)?.endsAt ?? null} /> ·{' '}
+              <When
+                state={state}
+                nextAt={nextAt}
+                endsAt={occurrences.at(-1)?.endsAt ?? null}
+              /> ·{' '}
               {namesOf(selector)} · uptime {uptime === 'excluded' ? 'excluded' : 'included'}
             </p>
           </div>

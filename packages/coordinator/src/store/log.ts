@@ -9,7 +9,14 @@ import { selectPackedBatches, selectPackedLeaves } from './blocks/log-tiles-tabl
 import type { Queryable } from './database.ts';
 
 export type LogKind =
-  'batch' | 'record' | 'keyring' | 'report' | 'maintenance' | 'decision' | 'rule' | 'marker';
+  | 'batch'
+  | 'record'
+  | 'keyring'
+  | 'report'
+  | 'maintenance'
+  | 'decision'
+  | 'rule'
+  | 'marker';
 
 export interface LogEntry {
   readonly index: number;

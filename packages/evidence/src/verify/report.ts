@@ -61,7 +61,9 @@ export const FURTHER_CHECKS = {
 } as const;
 
 export type CheckCode =
-  keyof typeof CHECKS | keyof typeof REPORT_CHECKS | keyof typeof FURTHER_CHECKS;
+  | keyof typeof CHECKS
+  | keyof typeof REPORT_CHECKS
+  | keyof typeof FURTHER_CHECKS;
 
 export interface CheckResult {
   readonly code: CheckCode;

@@ -71,8 +71,9 @@ function nameOf(subject: Der | undefined): string {
   const attributes = itemsOf(subject).flatMap((set) =>
     itemsOf(set, TAG.set).map((one) => itemsOf(one)),
   );
-  const name = (attributes.find(([type]) => oidOf(type) === OID.commonName) ??
-    attributes.at(-1))?.[1];
+  const name = (
+    attributes.find(([type]) => oidOf(type) === OID.commonName) ?? attributes.at(-1)
+  )?.[1];
   if (name === undefined) return 'an unnamed authority';
   return name.tag === TAG.utf8
     ? decodeUtf8(name.content)

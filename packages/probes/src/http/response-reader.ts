@@ -24,7 +24,14 @@ export interface ReaderEvents {
 }
 
 type State =
-  'head' | 'length' | 'chunk-line' | 'chunk' | 'chunk-end' | 'trailers' | 'close' | 'done';
+  | 'head'
+  | 'length'
+  | 'chunk-line'
+  | 'chunk'
+  | 'chunk-end'
+  | 'trailers'
+  | 'close'
+  | 'done';
 
 export class ResponseReader {
   private readonly method: string;

@@ -43,11 +43,9 @@ const linesOf = (text: string): string[] =>
     .filter((line) => line !== '');
 
 function decoded(text: string): string {
-  return text.replaceAll(
-    /&(?:#(\d{1,6})|([a-z]{2,6}));/gi,
-    (whole, code?: string, name?: string) =>
-      code === undefined
-        ? (ENTITIES[(name ?? '').toLowerCase()] ?? whole)
-        : String.fromCodePoint(Math.min(Number(code), 0x10_ff_ff)),
+  return text.replaceAll(/&(?:#(\d{1,6})|([a-z]{2,6}));/gi, (whole, code?: string, name?: string) =>
+    code === undefined
+      ? (ENTITIES[(name ?? '').toLowerCase()] ?? whole)
+      : String.fromCodePoint(Math.min(Number(code), 0x10_ff_ff)),
   );
 }

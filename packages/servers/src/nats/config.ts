@@ -22,7 +22,8 @@ export interface NatsTrust {
 
 /** What a nats-server is started and reloaded with: a list of users, or whom to believe. */
 export type NatsConfig = (
-  { readonly users: readonly NatsUser[] } | { readonly trust: NatsTrust }
+  | { readonly users: readonly NatsUser[] }
+  | { readonly trust: NatsTrust }
 ) & {
   /** PEM files of its certificate; without them nothing is encrypted. */
   readonly tls?: { readonly certFile: string; readonly keyFile: string } | undefined;

@@ -92,7 +92,8 @@ export function documentOf(app: FastifyInstance): unknown {
 
 function isListed(answer: Response | undefined): boolean {
   const schema = Object.values(answer?.content ?? {})[0]?.schema as
-    { type?: string; properties?: object } | undefined;
+    | { type?: string; properties?: object }
+    | undefined;
   return schema?.type === 'array' || 'nextCursor' in (schema?.properties ?? {});
 }
 

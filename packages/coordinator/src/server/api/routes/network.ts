@@ -158,7 +158,13 @@ function showAgentDrain(drain: Drain | undefined, confirmed: boolean): AgentReso
 }
 
 type TrustFields =
-  'agreement' | 'abstention' | 'refused' | 'forged' | 'replayed' | 'flagged' | 'flaggedAt';
+  | 'agreement'
+  | 'abstention'
+  | 'refused'
+  | 'forged'
+  | 'replayed'
+  | 'flagged'
+  | 'flaggedAt';
 
 function showTrust(score: TrustScore): Pick<AgentResource, TrustFields | 'doubtfulMonitors'> {
   const { totals, flaggedAtMs } = score;
