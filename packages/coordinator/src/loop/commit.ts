@@ -122,7 +122,9 @@ async function writeIncidents(
 ): Promise<void> {
   const written = await commitIncidents(tx, decisions.incidents, context);
   if (context.isLogged) {
-    const heads = decisions.batchHeads.filter(({ digest }) => stored.has(digest));
+    // A batch that was sent again may be in one turn twice.
+    const unlogged = new Set(stored);
+    const heads = decisions.batchHeads.filter(({ digest }) => unlogged.delete(digest));
     const records = written.flatMap((record) => record ?? []);
     await appendToLog(tx, [...heads, ...records.flatMap((record) => loggable(record, context))]);
     await requireNewestRing(tx, context.ring.version);

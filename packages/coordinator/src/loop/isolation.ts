@@ -53,6 +53,7 @@ export class Isolation {
 
   async isolate(turn: Turn, error: unknown): Promise<void> {
     const isSingle = turn.intakes.length + turn.due.length === 1;
+    if (!isSingle) this.#parts.log.warn({ err: error }, 'a turn is written in parts');
     for (const intake of turn.intakes) {
       if (isSingle && intake.accepted) await this.#storeApart(turn, intake, error);
       else await this.#parts.turn({ ...turn, intakes: [intake], due: [] });
