@@ -17,6 +17,8 @@ import type { WatchList } from './watch-list.ts';
 /** While no agent is overloaded: a broker's or a database's short absence is made good in seconds. */
 const MOST = 100;
 const MOST_SHARE = 0.02;
+/** A larger burst of jobs stalls the agents' event loops, and they abstain. */
+const MOST_PER_TURN = 100;
 const FEWEST = 5;
 /** By what an agent without time lessens the places. Where half of them have none, ten are left. */
 const DECREASE = 0.9;
@@ -44,7 +46,7 @@ export class UnknownLimit {
 
   /** Those of the due that may go on; the others wait until they are released. */
   admit(due: readonly string[]): string[] {
-    let room = this.#room();
+    let room = Math.min(MOST_PER_TURN, this.#room());
     return due.filter((id) => {
       const state = this.#watchList.get(id)?.state;
       if (state === undefined || !isUnjudged(state) || state.round !== null) return true;
@@ -72,7 +74,7 @@ export class UnknownLimit {
   /** Makes as many of those that wait due as there is room for. */
   release(): void {
     if (this.#waiting.size === 0) return;
-    const room = this.#room();
+    const room = Math.min(MOST_PER_TURN, this.#room());
     const next: string[] = [];
     // Tens of thousands may wait, and this runs in every turn.
     for (const id of this.#waiting) {

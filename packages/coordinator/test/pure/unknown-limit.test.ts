@@ -117,8 +117,12 @@ test('agents without time make places fewer, and the others make them as many as
   expect(limit.admit(NAMES)).toHaveLength(LEAST);
 });
 
-test('of many monitors more are asked at once', () => {
+test('of many monitors more are asked at once, a hundred in each turn', () => {
   const other = watchedOf('other');
   for (let i = 0; i < 20_000; i += 1) watched.set(`other-${i}`, other);
-  expect(limit.admit(NAMES)).toEqual(NAMES);
+  for (const from of [0, 100, 200]) {
+    const admitted = limit.admit(NAMES.slice(from));
+    expect(admitted).toEqual(NAMES.slice(from, from + 100));
+    open(admitted);
+  }
 });
