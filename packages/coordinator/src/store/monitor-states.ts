@@ -23,7 +23,8 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
        from unnest($1::text[], $2::text[]::jsonb[], $3::text[], $4::timestamptz[],
                    $5::smallint[])
          as decided (monitor, state, verdict, last_round_at, shard)
-       join monitor m on m.id = decided.monitor and m.shard = decided.shard
+      -- As a join, this reads all monitors in every turn.
+      where decided.shard = (select shard from monitor where id = decided.monitor)
      on conflict (monitor) do update
        set state = excluded.state, verdict = excluded.verdict,
            last_round_at = excluded.last_round_at, updated_at = now()`,

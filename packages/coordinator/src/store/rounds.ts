@@ -23,11 +23,11 @@ export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]
        from stored group by 1`,
     [
       rounds.map((round) => round.id),
-      rounds.map((round) => round.monitor),
+      textArray(rounds.map((round) => round.monitor)),
       rounds.map((round) => round.revision),
       rounds.map((round) => new Date(round.openedAtMs)),
       rounds.map((round) => new Date(round.closedAtMs)),
-      rounds.map((round) => round.verdict),
+      textArray(rounds.map((round) => round.verdict)),
       rounds.map((round) => round.required),
       textArray(rounds.map((round) => JSON.stringify(round.members))),
       textArray(rounds.map((round) => JSON.stringify(round.votes))),

@@ -15,6 +15,7 @@
  * A due bucket is read from its parts until it is written (`history.ts`), so a reader never sees
  * that this is late.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { insertDueHours } from '../packing/packing-table.ts';
 import { packNextTile } from '../packing/pack-log.ts';
 import { packSome, unpackFor } from '../packing/pack.ts';
@@ -47,7 +48,9 @@ const WIDTH_MS = { hour: 60 * MINUTE_MS, day: DAY_MS };
 /** Notes per transaction; each is about the monitors of one commit. A minute has up to some hundred. */
 const NOTES_AT_ONCE = 1_000;
 /** Per statement. An hour is made from sixty times as much as a minute. */
-const MINUTES_AT_ONCE = 10_000;
+const MINUTES_AT_ONCE = 2_000;
+/** After a full statement, so that decisions are not late for the seconds that a large network's minute takes. */
+const REST_MS = 500;
 const COARSE_AT_ONCE = 2_000;
 
 /**
@@ -91,11 +94,14 @@ async function rollMinutes(tx: Queryable, since: Date, nowMs: number): Promise<n
     { since, before: new Date(before), until: new Date(nowMs + DAY_MS) },
     NOTES_AT_ONCE,
   );
+  // A backlog is worked off without rest.
+  const isCurrent = minutes.every(({ at }) => at.getTime() >= before - MINUTE_MS);
   for (const some of chunks(minutes)) {
     await unpackFor(tx, some, nowMs);
     await rollMinutesByRegion(tx, some);
     await rollMinutesByMeasurement(tx, some);
     await rollMinutesByVerdict(tx, some, since);
+    if (some.length === MINUTES_AT_ONCE && isCurrent) await sleep(REST_MS);
   }
   return minutes.length;
 }

@@ -123,26 +123,30 @@ export async function rollMinutesByVerdict(
   await tx.query(
     `with ${MINUTES},
      stretch as (
-       select monitor, min(at) as lo, max(at) + interval '1 minute' as hi from due group by 1),
-     edge as (
+       select monitor, min(at) as lo, uuid7_floor(min(at)) as lo_id,
+              max(at) + interval '1 minute' as hi from due group by 1),
+     edge as materialized (
        select s.monitor, s.hi, greatest(
                 date_bin('1 minute', coalesce(uuid7_time(before.id), s.lo), 'epoch'), $3) as since
          from stretch s left join lateral (
-           select id from round where monitor = s.monitor and id < uuid7_floor(s.lo)
+           select id from round where monitor = s.monitor and id < s.lo_id
               and id >= uuid7_floor($3) order by id desc limit 1) as before on true),
+     -- Ids are computed once here, and not for each partition of each lookup.
+     bounds as materialized (
+       select *, uuid7_floor(since) as since_id, uuid7_floor(hi) as hi_id from edge),
      near as (
        select e.monitor, e.since, e.hi, r.id, r.verdict, r.revision,
               (v.definition->>'intervalMs')::bigint as interval_ms
-         from edge e cross join lateral (
+         from bounds e cross join lateral (
            (select id, verdict, revision from round
-             where monitor = e.monitor and id < uuid7_floor(e.since)
-               and id >= uuid7_floor($3 - interval '2 days') order by id desc limit 1)
+             where monitor = e.monitor and id < e.since_id
+               and id >= (select uuid7_floor($3 - interval '2 days')) order by id desc limit 1)
            union all
            select id, verdict, revision from round
-            where monitor = e.monitor and id >= uuid7_floor(e.since) and id < uuid7_floor(e.hi)
+            where monitor = e.monitor and id >= e.since_id and id < e.hi_id
            union all
            (select id, verdict, revision from round
-             where monitor = e.monitor and id >= uuid7_floor(e.hi) order by id limit 1)
+             where monitor = e.monitor and id >= e.hi_id order by id limit 1)
          ) as r
          left join monitor_revision v on v.monitor = e.monitor and v.revision = r.revision
        -- So that no definitions are sorted, of which only the interval is wanted.
