@@ -10,7 +10,7 @@ import { packDue, rollUp } from './roll-up.ts';
 const EVERY_MS = 20_000;
 /**
  * As long again passes before it goes on: half of the time at most, also where an older release left weeks of
- * rows. At 0.25 ms a round that keeps up with 50,000 monitors every 30 s.
+ * rows.
  */
 const PACKING_MS = 5_000;
 
