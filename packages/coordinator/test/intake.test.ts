@@ -65,22 +65,6 @@ describe('a receipt', () => {
     expect(await sql.count('result', 'round = $1 and counted', [job.round])).toBe(1);
   });
 
-  test('comes twice for a batch that is twice in one turn, which is written whole', async () => {
-    const job = await jobOf('twice');
-    const release = await sql.lock('result');
-    us.answer(job, 'up');
-    await until('the commit to wait', () =>
-      sql.count('pg_locks', "not granted and relation = 'result'::regclass"),
-    );
-    const sealed = eu.answer(job, 'up');
-    eu.publish(sealed.message, job.shard);
-    await eu.beat();
-    await release();
-    await eu.receiptOf(sealed, 2);
-    expect(await sql.count('log_entry', "digest = decode($1, 'hex')", [sealed.digest])).toBe(1);
-    expect(network.logs.filter(({ msg }) => msg === 'a turn is written in parts')).toEqual([]);
-  });
-
   test('is given for results of many monitors at once', async () => {
     const job = await jobOf('many');
     const many = Array.from({ length: 500 }, (_, i) =>

@@ -122,9 +122,7 @@ async function writeIncidents(
 ): Promise<void> {
   const written = await commitIncidents(tx, decisions.incidents, context);
   if (context.isLogged) {
-    // A batch that was sent again may be in one turn twice.
-    const unlogged = new Set(stored);
-    const heads = decisions.batchHeads.filter(({ digest }) => unlogged.delete(digest));
+    const heads = decisions.batchHeads.filter(({ digest }) => stored.has(digest));
     const records = written.flatMap((record) => record ?? []);
     await appendToLog(tx, [...heads, ...records.flatMap((record) => loggable(record, context))]);
     await requireNewestRing(tx, context.ring.version);

@@ -107,7 +107,7 @@ export class Decisions {
     missedRounds: 0,
     skippedRounds: 0,
   };
-  readonly #watchList: WatchList;
+  readonly #watchList: Pick<WatchList, 'get'>;
   readonly #enrolled: readonly Member[];
   readonly #newRoundId: (atMs: number) => Uuid7;
   readonly #guard: Guard;
@@ -115,7 +115,7 @@ export class Decisions {
   readonly heldSinceMs: number | null;
 
   constructor(
-    watchList: WatchList,
+    watchList: Pick<WatchList, 'get'>,
     enrolled: readonly Member[],
     newRoundId: (atMs: number) => Uuid7,
     guard: Guard,
@@ -152,12 +152,15 @@ export class Decisions {
       envelope: JSON.stringify(opened.envelope),
       leafHashes: opened.leaves.map((leaf) => leaf.hash),
     });
-    this.batchHeads.push({
-      kind: 'batch',
-      digest: opened.digest,
-      envelope: opened.envelope,
-      publicKeys: [opened.key.publicKey],
-    });
+    // A batch that was sent again may be in one turn twice, and the log refuses a second leaf.
+    if (!this.batchHeads.some(({ digest }) => digest === opened.digest)) {
+      this.batchHeads.push({
+        kind: 'batch',
+        digest: opened.digest,
+        envelope: opened.envelope,
+        publicKeys: [opened.key.publicKey],
+      });
+    }
     for (const leaf of opened.leaves) {
       if (part.monitor !== null && leaf.result.monitor !== part.monitor) continue;
       this.results.push({

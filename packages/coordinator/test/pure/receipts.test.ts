@@ -1,6 +1,8 @@
 import { sealBatch, signerFromSeed, type openBatch } from '@trustmonitor/evidence';
 import { TrustMonitorError, receiptParser, type Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
+import { Decisions } from '../../src/loop/decide.ts';
+import { newRoundId } from '../../src/loop/round-id.ts';
 import { committed, refused, refusedUnopened } from '../../src/loop/receipts.ts';
 
 const header = {
@@ -16,6 +18,8 @@ const sealed = sealBatch(header, [{ any: 'thing' } as unknown as Result], signer
 const opened = {
   digest: sealed.digest,
   batch: { agent: 'eu-1', seq: 7 },
+  key: signer,
+  leaves: [],
 } as unknown as ReturnType<typeof openBatch>;
 const why = new TrustMonitorError('signature.invalid', 'x'.repeat(500));
 
@@ -52,4 +56,16 @@ describe('a batch that could not be opened', () => {
     }
     expect(refusedUnopened('eu-1', Uint8Array.of(0xff, 0xfe, 0x0a), why)).toBeNull();
   });
+});
+
+test('a batch that was sent again before its receipt is logged once', () => {
+  const guard = {
+    regions: new Set<string>(),
+    drained: new Set<string>(),
+    isProbation: () => false,
+  };
+  const decisions = new Decisions(new Map(), [], newRoundId, guard);
+  decisions.takeBatch(opened, 0);
+  decisions.takeBatch(opened, 2_000);
+  expect(decisions.batchHeads.map(({ digest }) => digest)).toEqual([sealed.digest]);
 });
