@@ -1,5 +1,5 @@
 # One image for coordinators and agents: docker build -f deploy/Dockerfile -t trustmonitor .
-# The newest line of Node in long-term support; any from 20.19 on will do.
+# The current Node.js LTS; any release from 20.19 works.
 ARG NODE=26-slim
 
 FROM node:${NODE} AS build
@@ -7,7 +7,7 @@ WORKDIR /src
 COPY . .
 RUN npm ci --ignore-scripts --no-audit --no-fund && npm run build
 
-# What runs, by name, as deploy/systemd/install.sh takes it: whatever else lies in the checkout stays out.
+# Copy only the runtime files, as deploy/systemd/install.sh does.
 FROM build AS programs
 RUN mkdir /opt/trustmonitor \
  && tar -cf - --exclude=node_modules --exclude='*.tsbuildinfo' package.json \
@@ -23,8 +23,8 @@ FROM scratch AS sbom
 COPY --from=inventory /trustmonitor.cdx.json /
 
 FROM node:${NODE} AS runtime
-# ping, for icmp checks. Copied, it loses its file capability, without which it uses the datagram
-# sockets that everybody may open: the other way does not work where capabilities are dropped.
+# ping, for icmp checks. Copying removes its file capability, so it uses unprivileged datagram sockets
+# and works when all capabilities are dropped.
 RUN apt-get update && apt-get install --yes --no-install-recommends iputils-ping mtr-tiny \
  && cp /bin/ping /tmp/ping && mv /tmp/ping /bin/ping \
  && rm -rf /var/lib/apt/lists/* /usr/local/lib/node_modules/npm /usr/local/bin/npm /usr/local/bin/npx \

@@ -1,4 +1,4 @@
-# A network on one machine, as it would be on several: each service could be a separate machine.
+# A whole network on one machine. Each service could run on a separate one.
 # deploy/compose/prepare.sh first, then docker compose up, then deploy/compose/join.sh.
 name: trustmonitor
 
@@ -64,9 +64,9 @@ x-coordinator: &coordinator
   build: &build
     context: ../..
     dockerfile: deploy/Dockerfile
-  # The command would start this as a separate process, and wait for it.
+  # Run it directly: the CLI would start it as a child process.
   entrypoint: [node, /opt/trustmonitor/packages/coordinator/dist/main.js]
-  # Who has made the files in state/coordinator, which are for nobody else to read.
+  # The owner of the private files in state/coordinator.
   user: ${TM_USER:?run prepare.sh}
   volumes: ['./state/coordinator:/run/trustmonitor:ro']
   networks: [api, broker, database]
@@ -128,7 +128,7 @@ services:
       timeout: 2s
       retries: 12
 
-  # Alike but for their names, by which they are identified.
+  # Identical except for their names.
   coordinator-1:
     <<: *coordinator
     hostname: coordinator-1
@@ -187,7 +187,7 @@ services:
     ports: ['127.0.0.1:3000:3000']
     networks: [api]
 
-# Who may reach whom. Only agents go out to targets.
+# Network isolation. Only agents connect to targets.
 networks:
   api:
   broker:

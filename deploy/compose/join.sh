@@ -5,7 +5,7 @@ set -eu
 cd "$(dirname "$0")"
 url=${TM_URL:-http://127.0.0.1:7070}
 token=$(cat state/coordinator/admin.token)
-# Tokens go by standard input: command lines are there for everybody on the machine to see.
+# Tokens go through stdin, because other users can see command lines.
 ask() { # PATH JSON FIELD: posts, and prints one field of the answer
   printf 'header = "authorization: Bearer %s"\n' "$token" |
     curl --config - --silent --show-error --fail-with-body \
@@ -19,6 +19,6 @@ for region in eu-west us-east ap-south; do
     docker compose run --rm --no-deps --no-TTY --entrypoint trustmonitor "agent-$region-1" \
       agent join --url http://coordinator-1:7070 --name "$region-1" --data /var/lib/trustmonitor
 done
-# In place: the container has this very file.
+# Write in place, because the file is bind-mounted.
 ask /v1/tokens '{"name":"prometheus","scopes":["read"]}' token > state/prometheus.token
 docker compose up --detach

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Keys, certificates and passwords for compose.yaml, made once, in deploy/compose/state.
+# Creates keys, certificates and passwords for compose.yaml in deploy/compose/state. Run it once.
 #
 #   deploy/compose/prepare.sh NETWORK PASSPHRASE-FILE
 #
-# PASSPHRASE-FILE locks the root key. Afterwards move state/offline away from this machine.
+# PASSPHRASE-FILE encrypts the root key. Afterwards, move state/offline off this machine.
 # TRUSTMONITOR is the command, if it is not on PATH: TRUSTMONITOR='npx trustmonitor' prepare.sh ...
 set -eu
 [ $# -eq 2 ] || { echo 'usage: prepare.sh NETWORK PASSPHRASE-FILE' >&2; exit 2; }
@@ -19,7 +19,7 @@ ${TRUSTMONITOR:-trustmonitor} keys init --data "$state/offline" --network "$netw
   --region eu-west=provider-a us-east=provider-b ap-south=provider-c > /dev/null
 "$here/../nats/certificates.sh" "$state/offline/broker" nats-1 nats-2 nats-3 localhost 127.0.0.1
 
-# What each service sees, and nothing more.
+# Give each service only the files it needs.
 mkdir "$state/coordinator" "$state/nats"
 offline=$state/offline
 cp "$offline/root.json" "$offline/keyring.json" "$offline/broker/ca.pem" "$state/coordinator/"
@@ -31,7 +31,7 @@ cp "$offline/broker/ca.pem" "$offline/broker/server.pem" "$state/nats/"
 cp "$offline/nats-trust.conf" "$state/nats/trust.conf"
 mv "$offline/broker/server.key" "$state/nats/"
 cp "$offline/broker/ca.pem" "$state/"
-# Written by join.sh, in place: a container has this very file.
+# join.sh writes this in place, because it is bind-mounted.
 touch "$state/prometheus.token"
 chmod 644 "$state/ca.pem" "$state/prometheus.token"
 
@@ -50,10 +50,10 @@ TM_NETWORK=$network
 TM_USER=$user
 POSTGRES_PASSWORD=$(random)
 GRAFANA_PASSWORD=$(random)
-# Under which address people, and agents elsewhere, reach the API (a TLS proxy in front of both).
+# The public address of the API (a TLS proxy in front of both coordinators).
 #TM_PUBLIC_URL=https://monitor.example
 #TM_TRUSTED_PROXIES=172.16.0.0/12
-# Under which address agents elsewhere reach the broker.
+# The broker address for remote agents.
 #TM_NATS_ADVERTISE=tls://nats.example:4222
 #TM_DEADMAN_URL=https://heartbeat.example/ping/SECRET
 # Sign-in with an identity provider (docs/console.md).

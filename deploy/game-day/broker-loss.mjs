@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The broker is gone: nothing is judged, nothing is lost, nobody is paged for a target; and it comes back.
+// Broker outage: checks stop, no data is lost, no incident opens, and everything recovers.
 import { runExercise } from './lib/exercise.mjs';
 
 const USAGE = `Broker loss: nats-server answers nobody.

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// A deployment breaks what it deploys: the gate closes, the roll-back opens it, the record says so.
+// Failed deployment: the gate closes, a rollback reopens it, and the failure is recorded.
 import { runExercise } from './lib/exercise.mjs';
 import { CannotBegin } from './lib/network.mjs';
 
@@ -59,7 +59,7 @@ async function makeMonitor({ call, see, get, atTheEnd, incidents }, url) {
   const id = 'game-day';
   const input = { name: 'Game day', url, interval: '2s', timeout: '1s', labels: { service: id } };
   await atTheEnd(async () => {
-    // One with an open incident cannot be deleted; the demo target is fixed by now.
+    // Let its incident resolve before deleting it; the demo target is fixed by now.
     await see('no incident of it is open', 60, async () => {
       return (await get(`/v1/incidents?monitor=${id}&state=open`)).data.length === 0;
     });

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// A target gets slow: for one region, which is no outage; then for everybody, which is one.
+// A target slows down: first for one region (no outage), then for all (an outage).
 import { runExercise } from './lib/exercise.mjs';
 
 const USAGE = `Latency: answers come later than the monitor waits, in one region, then everywhere.

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// A region is gone: nobody is paged for it, the others decide without it, and it comes back.
+// Region outage: no incident opens, the other regions decide, and the region recovers.
 import { runExercise } from './lib/exercise.mjs';
 
 const USAGE = `Region loss: the agents of one region fall silent.
@@ -51,7 +51,7 @@ await runExercise(USAGE, async (exercise) => {
   });
 });
 
-/** What is really down is said to be, by those who are left. Returns how to fix it. */
+/** Checks that the remaining regions detect a real outage. Returns a function that ends it. */
 async function breakTarget({ breaks, demo, see, incidents }, region) {
   const restore = await breaks(demo({ mode: 'broken', regions: [] }));
   const found = await see('the other regions agree, and an incident opens', 60, async () => {

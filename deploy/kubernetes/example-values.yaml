@@ -1,5 +1,5 @@
-# One cluster with the coordinators and agents of two local regions, and everything said that can be.
-# Another cluster, with agents alone, has coordinator.enabled: false and agents.apiUrl.
+# A full example: coordinators and two regions in one cluster. An agents-only cluster sets
+# coordinator.enabled: false and agents.apiUrl.
 image:
   repository: registry.example/trustmonitor
   digest: sha256:0f1e2d3c4b5a69788796a5b4c3d2e1f00f1e2d3c4b5a69788796a5b4c3d2e1f0

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Certificates for nats-servers: an authority of your own, and one certificate for all the names given.
+# Creates a private CA and one nats-server certificate for all the given names.
 #
 #   certificates.sh FOLDER NAME...       NAME is a host name or an IPv4 address
 #

@@ -1,11 +1,10 @@
-# The gate's rules for Open Policy Agent: the same as the built-in ones. docs/gate.md lists both in one
-# table. Start from here and change what you like:
+# The gate's built-in rules (docs/gate.md) for Open Policy Agent. Use them as a starting point:
 #
 #     opa run --server --addr 127.0.0.1:8181 deploy/policy/gate.rego
 #     TM_OPA_URL=http://127.0.0.1:8181/v1/data/trustmonitor/gate
 #
 # `input` is the facts of one decision, with the stage's thresholds under `thresholds`. The coordinator
-# reads `allow` and `reasons`; it lets nothing through that is not `allow: true` without reasons.
+# allows a deployment only for `allow: true` with no `reasons`.
 package trustmonitor.gate
 
 import rego.v1
@@ -17,7 +16,7 @@ allow if {
 	count(reasons) == 0
 }
 
-# A rule about a fact that is missing is undefined, and gives no reason. So all of them have to be there.
+# A rule with a missing fact is undefined and gives no reason, so require all facts.
 complete if {
 	is_string(input.service)
 	is_array(input.monitors)
@@ -33,12 +32,12 @@ complete if {
 
 reasons contains "input: facts are missing" if not complete
 
-# service.monitored: somebody watches the service.
+# service.monitored: the service has a monitor.
 reasons contains sprintf("service.monitored: no monitor of %s is watched", [input.service]) if {
 	count(input.monitors) == 0
 }
 
-# monitoring.current: each monitor was decided lately, and nothing is held back.
+# monitoring.current: every verdict is recent, and no incidents are held.
 reasons contains "monitoring.current: much of the fleet changed at once: incidents are held back" if {
 	input.incidentsHeld
 }
@@ -72,7 +71,7 @@ reasons contains sprintf("incidents.open: %d open, %d allowed", [
 	count(input.incidents) > input.thresholds.maxOpenIncidents
 }
 
-# budget.left: each objective has enough of its budget left. None: the rule does not apply.
+# budget.left: each SLO has enough budget left. Skipped without SLOs.
 reasons contains sprintf("budget.left: nothing is measured yet for %s", [objective.objective]) if {
 	some objective in input.objectives
 	objective.budgetLeftPpm == null
@@ -87,7 +86,7 @@ reasons contains sprintf("budget.left: %d ppm of the budget of %s left", [
 	objective.budgetLeftPpm < input.thresholds.minBudgetLeftPpm
 }
 
-# burn.rate: no budget burns too fast. None: the rule does not apply.
+# burn.rate: no budget burns too fast. Skipped without SLOs.
 reasons contains sprintf("burn.rate: nothing is measured yet for %s", [objective.objective]) if {
 	some objective in input.objectives
 	objective.burnRateMilli == null
@@ -102,7 +101,7 @@ reasons contains sprintf("burn.rate: %s burns at %d thousandths", [
 	objective.burnRateMilli > input.thresholds.maxBurnRateMilli
 }
 
-# latency.p99: probes are fast enough. No limit, or nothing that has a latency: it does not apply.
+# latency.p99: probes are fast enough. Skipped without a limit, or for heartbeats.
 reasons contains "latency.p99: no probe succeeded" if {
 	is_number(input.thresholds.maxP99Us)
 	input.latency.p99Us == null
@@ -117,8 +116,8 @@ reasons contains sprintf("latency.p99: %d us, at most %d allowed", [
 	input.latency.p99Us > input.thresholds.maxP99Us
 }
 
-# traffic.errors, traffic.latency: the stage's own requests are no worse than the others of the service. The
-# chances are computed already; none where no agent reads requests.
+# traffic.errors, traffic.latency: the stage's requests are no worse than those of other stages. The
+# p-values are precomputed. Skipped if no agent reads requests.
 reasons contains "traffic.errors: more requests fail than of the others" if {
 	input.traffic.errorsByChancePpm <= 5000
 	input.traffic.own.errors * input.traffic.others.requests >= 1.5 * (input.traffic.others.errors * input.traffic.own.requests)

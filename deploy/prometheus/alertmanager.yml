@@ -1,5 +1,4 @@
-# TrustMonitor tells of incidents itself. What comes this way is about TrustMonitor: send it to
-# its operators, by another way than TrustMonitor's own channels.
+# These alerts are about TrustMonitor itself, so deliver them independently of its own channels.
 route:
   receiver: operators
   group_by: [alertname]
@@ -8,6 +7,6 @@ route:
   repeat_interval: 4h
 
 receivers:
-  # Name a receiver here; without one, alerts are seen in Alertmanager alone.
+  # Add a receiver here, or alerts appear only in Alertmanager.
   - name: operators
     # webhook_configs: [{ url: https://hooks.example/operators }]

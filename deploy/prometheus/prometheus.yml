@@ -1,4 +1,4 @@
-# For deploy/compose; elsewhere take the jobs, and your own targets.
+# For deploy/compose. Elsewhere, copy the jobs and change the targets.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -10,7 +10,7 @@ alerting:
     - static_configs: [{ targets: ['alertmanager:9093'] }]
 
 scrape_configs:
-  # Every coordinator: each shows the monitors that it decides about.
+  # Scrape every coordinator: each reports only its own monitors.
   - job_name: trustmonitor
     authorization: { credentials_file: trustmonitor.token }
     static_configs: [{ targets: ['coordinator-1:7070', 'coordinator-2:7070'] }]

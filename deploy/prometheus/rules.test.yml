@@ -49,7 +49,7 @@ tests:
               summary: No coordinator decides about anything
               description: Nothing is monitored. Look at the coordinators, and at the database.
 
-  # Scrapes go on: /metrics takes the token that it took before.
+  # Scrapes continue, because /metrics accepts a recently valid token.
   - name: the database is away, and comes back
     interval: 15s
     input_series:
@@ -75,7 +75,7 @@ tests:
       - { series: 'trustmonitor_agents_alive{region="us", instance="a"}', values: '1x80' }
       - { series: 'trustmonitor_agents_enrolled{region="eu", instance="a"}', values: '1x80' }
       - { series: 'trustmonitor_agents_enrolled{region="us", instance="a"}', values: '1x80' }
-      # Somebody works on that one.
+      # This region is drained.
       - { series: 'trustmonitor_agents_alive{region="ap", instance="a"}', values: '0x80' }
       - { series: 'trustmonitor_agents_enrolled{region="ap", instance="a"}', values: '1x80' }
       - { series: 'trustmonitor_region_drained{region="ap", instance="a"}', values: '1x80' }

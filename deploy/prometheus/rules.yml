@@ -1,5 +1,5 @@
-# Alerts about TrustMonitor itself. It reports its own faults too (docs/reliability.md); these see
-# what it cannot tell: that it is gone, or has no way to tell.
+# Alerts about TrustMonitor itself. It reports its own faults (docs/reliability.md), but these rules
+# also fire when it is down or cannot send notifications.
 groups:
   - name: trustmonitor
     rules:

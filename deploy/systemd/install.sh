@@ -4,8 +4,8 @@
 #   npm ci && npm run build
 #   sudo deploy/systemd/install.sh coordinator|agent [--keys FOLDER] [--root FOLDER] ...
 #
-# It may be run again: settings and keys that are there stay as they are, and the program is put
-# beside the one before it and then switched to, so that what runs is never half new.
+# Running it again keeps settings and keys. The new release is installed beside the old one and
+# activated atomically.
 set -eu
 
 usage() {
@@ -55,7 +55,7 @@ source=$(cd "$(dirname "$0")/../.." && pwd)
   process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' || fail "$node is older than Node 20.19"
 if [ -z "$root" ] && [ "$(id -u)" != 0 ]; then fail 'this has to be run by root, or with --root'; fi
 
-# The program: what `npm run build` made, and the packages that it needs at run time.
+# Copy the build output and its runtime dependencies.
 version=$("$node" -p "require('$source/package.json').version")
 release=${release:-$version-$(date -u +%Y%m%dT%H%M%SZ)}
 base=$root/opt/trustmonitor
@@ -74,7 +74,7 @@ ln -sfn "releases/$release" "$base/next.$$"
 mv -T "$base/next.$$" "$base/current"
 
 mkdir -p "$root/usr/local/bin" "$root/etc/systemd/system" "$root/etc/trustmonitor"
-# The services do not see home folders, where nvm and others put Node: they get a copy.
+# Services cannot see home folders, where nvm installs Node, so they get a copy.
 case $(readlink -f "$node") in
   /home/* | /root/* | /run/user/*)
     install -m 755 "$(readlink -f "$node")" "$target/node"
@@ -87,7 +87,7 @@ exec $node /opt/trustmonitor/current/packages/cli/bin/trustmonitor.js "\$@"
 WRAPPER
 chmod 755 "$root/usr/local/bin/trustmonitor"
 
-# The service, and its settings unless there are some.
+# Install the unit, and default settings if there are none.
 here=$source/deploy/systemd
 unit=trustmonitor-$role.service
 sed "s#^ExecStart=/usr/bin/node #ExecStart=$node #" "$here/$unit" > "$root/etc/systemd/system/$unit"
@@ -97,7 +97,7 @@ settings=$root/etc/trustmonitor/$role.env
 
 if [ "$role" = agent ]; then
   install -m 755 "$here/join.sh" "$root/usr/local/bin/trustmonitor-agent-join"
-  # Disabled until bans are wanted (docs/traffic.md). One that is there may have the operator's ports.
+  # Disabled by default (docs/traffic.md). Keep an existing unit, which may have custom ports.
   helper=$root/etc/systemd/system/trustmonitor-ban-helper.service
   [ -e "$helper" ] || install -m 644 "$here/${helper##*/}" "$helper"
   mkdir -p "$root/etc/sysusers.d"

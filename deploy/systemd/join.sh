@@ -1,7 +1,6 @@
 #!/bin/sh
-# Joins a network as the user that trustmonitor-agent.service runs as, so that the keys are made in
-# its folder and belong to it from the start. The token is read from standard input: command lines are
-# there for everybody on the machine to see, and in the journal.
+# Joins a network as the user of trustmonitor-agent.service, so that it owns the new keys. The token is
+# read from stdin, because command lines are visible to other users and in the journal.
 set -eu
 if [ $# -ne 2 ]; then
   echo 'usage: trustmonitor-agent-join URL NAME < TOKEN-FILE' >&2

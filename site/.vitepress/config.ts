@@ -32,7 +32,7 @@ export default defineConfig({
   cacheDir: resolve(ROOT, 'site/node_modules/.cache'),
   rewrites: { 'README.md': 'index.md', ':folder(.*)/README.md': ':folder/index.md' },
   ignoreDeadLinks: ['./LICENSE'],
-  // Pages are Markdown for every reader: `<ID>` is text.
+  // Disable HTML, so that placeholders such as `<ID>` stay text.
   markdown: { html: false },
   themeConfig: {
     search: { provider: 'local' },

@@ -1,16 +1,16 @@
-// An exercise: healthy before, broken on purpose, seen as it should be, fixed, healthy after.
+// An exercise checks health, injects a fault, awaits its effects, restores and checks health again.
 import { setTimeout as pause } from 'node:timers/promises';
 import { CannotBegin, openNetwork } from './network.mjs';
 import { readOptions } from './options.mjs';
 
 const POLL_MS = 500;
 
-/** What should have been seen, and was not. */
+/** An expected effect was not observed. */
 class NotSeen extends Error {}
 
 /**
- * Runs one exercise and ends the process: with 0, 1 (something was not seen), 2 (it could not begin), or
- * 128 + n after a signal.
+ * Runs one exercise and exits with 0, 1 (an expectation failed), 2 (it could not start), or 128 + n
+ * after a signal.
  * @param {string} usage its title in the first line, then what it does
  * @param {(exercise: Exercise) => Promise<void>} body
  */
@@ -29,7 +29,7 @@ export async function runExercise(usage, body) {
     }
     return notMended;
   };
-  /** Once a signal has come: never settles, and the process ends with it. */
+  /** Set after a signal. It never settles, because the process exits. */
   let stopping = null;
   for (const [signal, code] of [
     ['SIGINT', 130],
@@ -84,7 +84,7 @@ function exerciseOf(network, options, { undo, unlessStopping }) {
     );
   const noticesOpen = async () => (await get('/v1/notices?state=open')).data;
 
-  /** Waits until `look` returns something; says after how long it was seen. */
+  /** Waits until `look` returns a value, and prints how long that took. */
   async function see(what, withinS, look) {
     const start = performance.now();
     let last = '';
@@ -104,7 +104,7 @@ function exerciseOf(network, options, { undo, unlessStopping }) {
     }
   }
 
-  /** What has to be true now, and not only some time. */
+  /** Asserts a condition without waiting. */
   async function holds(what, look) {
     let why = '';
     const isTrue = await Promise.resolve(look()).catch(
@@ -132,7 +132,7 @@ function exerciseOf(network, options, { undo, unlessStopping }) {
       await fault.break();
       return restore;
     },
-    /** Something else to be done at the end, whatever happens. */
+    /** Registers a cleanup that always runs. */
     atTheEnd: async (step) => {
       await unlessStopping();
       undo.push(step);

@@ -1,11 +1,11 @@
-// The network that is broken: its API and, where it is the local stack, its processes.
+// The network under test: its API and, for the local stack, its processes.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const ANSWER_LIMIT_MS = 10_000;
 
-/** It cannot begin: nothing was broken. */
+/** The exercise cannot start; nothing was broken. */
 export class CannotBegin extends Error {}
 
 /** @param {ReturnType<import('./options.mjs').readOptions>} options */
@@ -18,11 +18,11 @@ export function openNetwork(options) {
     call,
     get: (path) => call('GET', path),
     monitor: options.monitor ?? 'demo-shop',
-    /** Whether its processes and its demo target are broken, and not by a command of the caller's. */
+    /** Whether faults are injected into the local stack rather than by the caller's commands. */
     isLocal: stack !== null && options.break === undefined,
-    /** How to stop processes of the local stack, by name, as if they were gone; and how to go on. */
+    /** Pauses and resumes local processes by name. */
     pausing: (names) => byCommand(options) ?? pausingOf(folder, names),
-    /** How to set the demo target's state; null where there is none. */
+    /** Sets the demo target's state; null without a demo target. */
     demo: (state) => byCommand(options) ?? demoOf(folder, stack, state),
   };
 }
@@ -47,7 +47,7 @@ function readToken(file) {
   }
 }
 
-/** @returns the parsed answer; throws for every other status than those of success */
+/** @returns the parsed response; throws unless the status is 2xx */
 function caller(url, token) {
   return async (method, path, body) => {
     const isJson = body === undefined ? {} : { 'content-type': 'application/json' };
@@ -63,7 +63,7 @@ function caller(url, token) {
   };
 }
 
-/** Null where none were given. */
+/** Null if none were given. */
 function byCommand({ break: breaking, mend }) {
   if (breaking === undefined) return null;
   const run = (command) => {
@@ -74,8 +74,8 @@ function byCommand({ break: breaking, mend }) {
 }
 
 /**
- * SIGSTOP, not SIGKILL: the stack would start a killed process again. Who is paused answers nobody, as if
- * the machine were gone. Only pids that the running stack has written down are ever signalled.
+ * Uses SIGSTOP, because the stack would restart a killed process. A paused one looks like a lost
+ * machine. Only pids recorded by the running stack are signalled.
  */
 function pausingOf(folder, names) {
   const { pids } = readStack(folder);

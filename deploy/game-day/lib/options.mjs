@@ -27,7 +27,7 @@ It ends with 0 when everything was seen, with 1 when something was not, with 2 w
 Whatever happens, what it broke is restored: at the end, on Ctrl-C, and on SIGTERM.`;
 
 /**
- * Ends the process for --help (0) and for what is no option (2).
+ * Exits with 0 for --help and 2 for an unknown option.
  * @param {string} usage what this exercise does, and its own options
  */
 export function readOptions(usage) {

@@ -4,5 +4,5 @@ description: Says that a service is down only when independent regions agree, an
 type: application
 version: 0.1.0
 appVersion: 0.1.0
-# PodDisruptionBudget, policy/v1; probes and security contexts as they are written here.
+# Required for policy/v1 PodDisruptionBudgets, and for the probes and security contexts.
 kubeVersion: '>=1.25.0-0'

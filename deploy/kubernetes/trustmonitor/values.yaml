@@ -1,10 +1,10 @@
-# What everything means, and the order in which to do it: docs/kubernetes.md. Secrets are never here:
-# each is a Secret that exists already, and is named.
+# See docs/kubernetes.md for the installation steps. Secrets are referenced by name and must already
+# exist.
 
-# Your image: docker build -f deploy/Dockerfile. A digest comes before a tag.
+# Your image: docker build -f deploy/Dockerfile. A digest overrides the tag.
 image:
   repository: trustmonitor
-  # The chart's appVersion when it is empty.
+  # Defaults to the chart's appVersion.
   tag: ''
   digest: ''
   pullPolicy: IfNotPresent
@@ -16,32 +16,32 @@ fullnameOverride: ''
 # As in the key ring (trustmonitor keys init --network).
 network: local
 
-# The authority that has signed the broker's certificates, when it is your own: of a Secret or a ConfigMap.
+# The broker's private CA, from a Secret or a ConfigMap.
 ca:
   secret: ''
   configMap: ''
   key: ca.crt
 
 coordinator:
-  # False in a cluster that has agents alone.
+  # Set to false in an agents-only cluster.
   enabled: true
   replicas: 2
   natsUrl: tls://nats:4222
-  # The broker address given to joining agents; natsUrl when it is empty.
+  # The broker address for joining agents. Defaults to natsUrl.
   natsAdvertise: ''
-  # With the files of the key ceremony under their names: root.json, keyring.json, coordinator-report.key,
+  # A Secret with the files of the key ceremony: root.json, keyring.json, coordinator-report.key,
   # log.key, push.key, enrolment.key, coordinator.nk, nats-account.nk, admin.token, secret.key;
   # to disconnect revoked agents also nats-operator.nk and nats-system.nk.
   keysSecret: trustmonitor-keys
-  # With the database's whole URL. The names are those that CloudNativePG makes for a cluster of this name.
+  # A Secret with the database URL. The defaults match CloudNativePG's.
   database:
     secret: trustmonitor-database-app
     key: uri
-  # What links in messages start with, and where people and agents reach the API.
+  # The public address of the API, also used in links.
   publicUrl: ''
-  # Addresses and CIDR blocks of the ingress controller: its X-Forwarded-For is believed.
+  # Addresses and CIDR blocks of the ingress controller, whose X-Forwarded-For is trusted.
   trustedProxies: []
-  # Somebody outside who waits for a sign of life: a Secret with the URL. None when the name is empty.
+  # Dead man's switch: a Secret with the URL. Disabled if the name is empty.
   deadMan:
     secret: ''
     key: url
@@ -53,7 +53,7 @@ coordinator:
   databaseReplica:
     secret: ''
     key: url
-  # Sign-in with an identity provider: a Secret with the client secret. Who vouches for whom is in
+  # Sign-in with an identity provider: a Secret with the client secret. Put the rest in
   # `settings`: TM_OIDC_ISSUER, TM_OIDC_CLIENT_ID, TM_OIDC_ADMINS, ... (docs/console.md).
   oidc:
     secret: ''
@@ -65,7 +65,7 @@ coordinator:
     opaUrl: ''
     opaTokenSecret: ''
     opaTokenKey: token
-  # Any other setting of docs/configuration.md that is no secret: TM_RETENTION_RAW_DAYS: '30'
+  # Other non-secret settings from docs/configuration.md: TM_RETENTION_RAW_DAYS: '30'
   settings: {}
   resources:
     requests: { cpu: 500m, memory: 512Mi }
@@ -88,14 +88,13 @@ coordinator:
     tlsSecret: ''
 
 agents:
-  # The API that they join at, and ask for a credential after an absence. The Service of this release when
-  # it has coordinators and this is empty.
+  # The API where agents join and renew expired credentials. Defaults to this release's Service.
   apiUrl: ''
-  # In the place of what an agent was given when it joined: for agents beside the broker, for one.
+  # Overrides the broker address received when joining, for example to use an in-cluster one.
   natsUrl: ''
-  # A key for each pod that has not joined yet, named as the pod, with its one-time token.
+  # A Secret that maps each new pod's name to its join token.
   joinSecret: trustmonitor-join
-  # What shows that the way out works: three addresses of three providers, where your targets are.
+  # Addresses at three providers near your targets, to test the agent's own connectivity.
   canaries: ['tcp://1.1.1.1:443', 'tcp://9.9.9.9:443', 'https://www.example.com']
   # Private targets that they may probe: CIDR blocks (which the NetworkPolicy lets through, too) and names.
   allowTargets: []
@@ -106,36 +105,36 @@ agents:
     limits: { memory: 512Mi }
   storage:
     size: 1Gi
-    # That of the cluster when it is empty.
+    # Defaults to the cluster's storage class.
     className: ''
   nodeSelector: {}
   tolerations: []
   affinity: {}
   podAnnotations: {}
   priorityClassName: ''
-  # Regions whose agents run in this cluster, as the key ring has them with their voting groups:
+  # The regions in this cluster, with their voting groups from the key ring:
   #   - name: eu-west
   #     group: hetzner
   #     replicas: 2
   #     nodeSelector: { topology.kubernetes.io/region: eu-west }
-  # canaries, allowTargets, resources, storage, nodeSelector, tolerations and affinity of a region are
-  # in the place of those above; its settings are added to them.
+  # A region can override canaries, allowTargets, resources, storage, nodeSelector, tolerations and
+  # affinity. Its settings are merged with those above.
   regions: []
 
-# Who may speak to whom. Each list holds peers as in a NetworkPolicy; what is said of an empty one is here.
+# Each list holds NetworkPolicy peers.
 networkPolicy:
   enabled: true
-  # Who may use the API beside the agents of this release: the ingress controller, above all. Empty: anybody.
+  # API clients besides this release's agents, such as the ingress controller. Empty allows all.
   apiFrom: []
-  # Who may read metrics. Empty: those of agents anybody; those of coordinators, which have one port with
-  # the API, the sources in apiFrom. With apiFrom filled, name your Prometheus here.
+  # Metrics clients. If empty, agents allow all and coordinators allow apiFrom, so list your Prometheus
+  # here when you set apiFrom.
   metricsFrom: []
   # Where the broker and the database are. Empty: anywhere, on their ports.
   nats: { to: [], port: 4222 }
   postgres: { to: [], port: 5432 }
-  # Ports of what is notified, of OPA, of the collector of traces, anywhere.
+  # Outbound ports for notifications, OPA and traces, to any address.
   notifyPorts: [80, 443, 465, 587, 4318, 8181]
-  # Never reached by agents, unless allowTargets names it: the second wall behind their own guard.
+  # Blocked for agents unless listed in allowTargets. This backs up their built-in guard.
   forbidden:
     - 0.0.0.0/8
     - 10.0.0.0/8
@@ -147,7 +146,7 @@ networkPolicy:
     - 198.18.0.0/15
   forbidden6: ['::1/128', 'fc00::/7', 'fe80::/10']
 
-# For the Prometheus Operator, whose resources must be known to the cluster.
+# Requires the Prometheus Operator's CRDs.
 monitoring:
   serviceMonitor:
     enabled: false

@@ -50,7 +50,7 @@ runAsNonRoot: true
 runAsUser: 10001
 runAsGroup: 10001
 fsGroup: 10001
-# Otherwise each start would open keys that are their owner's alone to the volume's group.
+# Otherwise each start would make the private keys group-readable.
 fsGroupChangePolicy: OnRootMismatch
 seccompProfile: { type: RuntimeDefault }
 {{- end -}}

@@ -3,7 +3,7 @@
 {{- $hasCa := include "trustmonitor.hasCa" . }}
 {{- if $agents.regions }}
 {{- $apiUrl := include "trustmonitor.apiUrl" . }}
-# Gives pods their names; nobody connects to an agent but for its metrics.
+# Gives pods stable names. Agents accept connections only for metrics.
 apiVersion: v1
 kind: Service
 metadata:
@@ -13,7 +13,7 @@ metadata:
     app.kubernetes.io/component: agent
 spec:
   clusterIP: None
-  # Also of those that still wait for the broker.
+  # Include pods that are still waiting for the broker.
   publishNotReadyAddresses: true
   ports:
     - { name: metrics, port: 9464, targetPort: metrics, protocol: TCP }
@@ -27,9 +27,7 @@ spec:
 {{- end }}
 {{- $own := dict "app.kubernetes.io/component" "agent" "trustmonitor/region" $region.name }}
 ---
-# Not a Deployment: an agent is enrolled once, under one name and with its own keys, and keeps on disk
-# what has no receipt yet and which head of the log it has cosigned. Two pods on one such folder, or one
-# without it, would be a witness that forgets; a StatefulSet gives each name its folder, and one pod.
+# A StatefulSet, because each agent's keys, spool and witness state must belong to exactly one pod.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -82,7 +80,7 @@ spec:
               {{- include "trustmonitor.selector" $ | nindent 14 }}
               {{- toYaml $own | nindent 14 }}
       initContainers:
-        # Once, under the pod's name; afterwards the folder says who the agent is, and no token is needed.
+        # Joins once under the pod's name. After that, the volume holds the agent's identity.
         - name: join
           image: {{ include "trustmonitor.image" $ | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
@@ -90,7 +88,7 @@ spec:
           args:
             - |
               mkdir -p "$TM_DATA_DIR"
-              # A volume may come with its group's rights on what is in it.
+              # Some storage drivers add group permissions on mount, and agents refuse such keys.
               chmod -R go= "$TM_DATA_DIR"
               [ ! -e "$TM_DATA_DIR/agent.json" ] || exit 0
               token=/run/trustmonitor/join/$POD_NAME
@@ -122,7 +120,7 @@ spec:
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           command: [node, /opt/trustmonitor/packages/agent/dist/main.js]
           env:
-            # Network, region, name, broker and log are in agent.json, since it has joined.
+            # Joining saved the network, region, name, broker and log key to agent.json.
             - { name: TM_DATA_DIR, value: /var/lib/trustmonitor/agent }
             - { name: TM_METRICS_ADDR, value: '0.0.0.0:9464' }
             - { name: TM_CANARIES, value: {{ join "," $of.canaries | quote }} }
@@ -138,8 +136,8 @@ spec:
             {{- include "trustmonitor.settings" $of.settings | nindent 12 }}
           ports:
             - { name: metrics, containerPort: 9464, protocol: TCP }
-          # Ready once it has reached the broker, so that an update that cannot stops at the first pod. No
-          # liveness: one that waits for the broker is well, and of one that hangs the coordinator tells.
+          # Ready once connected to the broker, so a broken update stops at the first pod. There is no
+          # liveness probe: waiting for the broker is healthy, and the coordinator reports a hung agent.
           readinessProbe:
             httpGet: { path: /metrics, port: metrics }
             periodSeconds: 10
@@ -156,7 +154,7 @@ spec:
             {{- end }}
       volumes:
         - name: join
-          # Optional: it may go when all have joined.
+          # Optional, so it can be deleted once all agents have joined.
           secret: { secretName: {{ $of.joinSecret }}, optional: true, defaultMode: 0440 }
         - name: tmp
           emptyDir: { medium: Memory, sizeLimit: 64Mi }

@@ -11,7 +11,7 @@ metadata:
     app.kubernetes.io/component: coordinator
 spec:
   replicas: {{ .replicas }}
-  # One at a time, the new one first: the others go on with its share.
+  # Start each new pod before stopping an old one.
   strategy:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
@@ -25,7 +25,7 @@ spec:
         {{- include "trustmonitor.selector" $ | nindent 8 }}
         app.kubernetes.io/component: coordinator
       annotations:
-        # What is read at the start alone: a change of it is a new pod.
+        # Read only at startup, so a change must replace the pod.
         checksum/gate: {{ .gate.stages | toJson | sha256sum }}
         {{- with .podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -33,7 +33,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # 10 s are enough to stop in good order.
+      # A graceful shutdown takes at most 10 s.
       terminationGracePeriodSeconds: 20
       securityContext:
         {{- include "trustmonitor.podSecurity" $ | nindent 8 }}
@@ -58,7 +58,7 @@ spec:
         - name: coordinator
           image: {{ include "trustmonitor.image" $ | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
-          # The image's own command would start this as a separate process, and wait for it.
+          # Run it directly: the image's default command would start it as a child process.
           command: [node, /opt/trustmonitor/packages/coordinator/dist/main.js]
           env:
             - { name: DATABASE_URL_FILE, value: /run/trustmonitor/database/url }
@@ -116,7 +116,7 @@ spec:
             {{- include "trustmonitor.settings" .settings | nindent 12 }}
           ports:
             - { name: http, containerPort: 7070, protocol: TCP }
-          # Until it listens: the first one migrates the database.
+          # Allow time for database migrations.
           startupProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 2
@@ -152,7 +152,7 @@ spec:
             - { name: oidc, mountPath: /run/trustmonitor/oidc, readOnly: true }
             {{- end }}
       volumes:
-        # Root's, and readable by the group of the pod: what a key file may be (docs/keys.md).
+        # Key files may be group-readable if root owns them (docs/keys.md).
         - name: keys
           secret: { secretName: {{ .keysSecret }}, defaultMode: 0440 }
         - name: database

@@ -28,9 +28,9 @@ metadata:
     {{- include "trustmonitor.labels" $ | nindent 4 }}
     app.kubernetes.io/component: coordinator
 spec:
-  # Not minAvailable: one replica alone would hold up every drain.
+  # With minAvailable, a single replica would block every drain.
   maxUnavailable: 1
-  # While the database is away none is ready, and nodes must still be drained.
+  # No pod is ready during a database outage, but nodes must still drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

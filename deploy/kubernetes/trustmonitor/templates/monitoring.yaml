@@ -24,7 +24,7 @@ spec:
         type: Bearer
         credentials: { name: {{ .serviceMonitor.tokenSecret }}, key: {{ .serviceMonitor.tokenKey | quote }} }
       relabelings:
-        # What rules and dashboards know it as.
+        # The job name that the rules and dashboards use.
         - { action: replace, targetLabel: job, replacement: trustmonitor }
 {{- end }}
 {{- if $.Values.agents.regions }}

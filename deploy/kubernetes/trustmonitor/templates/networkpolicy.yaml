@@ -17,7 +17,7 @@ spec:
       app.kubernetes.io/component: coordinator
   policyTypes: [Ingress, Egress]
   ingress:
-    # API and metrics have one port: it is open for as long as anybody may use the API.
+    # The API and metrics share a port, so it is open to all unless the API is restricted.
     - ports: [{ port: 7070, protocol: TCP }]
       {{- if .apiFrom }}
       from:
@@ -85,7 +85,7 @@ spec:
               {{- include "trustmonitor.selector" $ | nindent 14 }}
               app.kubernetes.io/component: coordinator
     {{- end }}
-    # The world, on every port: that is what they are for.
+    # Agents check public addresses on any port.
     - to:
         - ipBlock:
             cidr: 0.0.0.0/0
