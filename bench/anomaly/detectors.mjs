@@ -1,4 +1,4 @@
-// The detector as the coordinator runs it, and the two that people write first.
+// The coordinator's detector, and two naive ones for comparison.
 import {
   UNKNOWN_LATENCY,
   estimateOfHour,
@@ -28,7 +28,7 @@ export class Robust {
   }
 }
 
-/** What the hourly rollups would say. */
+/** Simulates the hourly rollups. */
 class Hours {
   hour = -1;
   current = new Map();
@@ -72,7 +72,7 @@ class Hours {
   }
 }
 
-/** Thirty minutes of samples of each region; every sample is judged by itself. */
+/** Keeps thirty minutes of samples per region, and judges each sample independently. */
 class Naive {
   windows = new Map();
 

@@ -1,4 +1,4 @@
-// How often the anomaly detector cries wolf, and what it sees how soon; beside it two simple ones.
+// False alarms, detection rate and delay of the anomaly detector, compared with two naive ones.
 //
 //     npm run build && npm run bench:anomaly [-- --days 90 --trials 200 --seed 1]
 //
@@ -23,7 +23,7 @@ const trials = Number(options.trials);
 const seed = Number(options.seed);
 const parts = new Set(options.only.split(','));
 
-/** Onsets of what a detector calls an anomaly. `factorAt(atMs, region)`: what befalls the service. */
+/** The onsets of detected anomalies. `factorAt(atMs, region)` is the injected slowdown. */
 function run(
   detector,
   service,
@@ -77,13 +77,13 @@ function falseAlarms() {
   }
 }
 
-/** Hours of the day count from seven days on. */
+/** Hour-of-day baselines need seven days of data. */
 const WARM_UP_DAYS = 8;
 
 const LEARN_ROUNDS = 240;
 const WATCH_ROUNDS = 120;
 
-/** Share of trials that are seen within an hour, and after how many rounds the middle one is. */
+/** The share of trials detected within an hour, and the median delay in rounds. */
 function detection(profile, topology, factorAt, make = DETECTORS.ours) {
   const delays = [];
   for (let trial = 0; trial < trials; trial += 1) {
@@ -134,7 +134,7 @@ function others() {
   }
 }
 
-/** What 50,000 monitors in three regions take, with full windows and hours. */
+/** The cost of 50,000 monitors in three regions, with full baselines. */
 function memory() {
   const monitors = 50_000;
   const topology = TOPOLOGIES[2];

@@ -1,4 +1,4 @@
-// Latencies of made-up services, from seeds: the same seed gives the same series.
+// Seeded, reproducible latencies of synthetic services.
 
 /** Mulberry32: 32 bits of state are enough for series of a year. */
 export function randomOf(seed) {
@@ -21,7 +21,7 @@ function normalOf(random) {
 
 const MINUTE_MS = 60_000;
 export const DAY_MS = 86_400_000;
-/** Between two rounds. */
+/** The check interval. */
 export const INTERVAL_MS = 30_000;
 /** A Monday, midnight UTC. */
 export const EPOCH_MS = Date.parse('2026-01-05T00:00:00Z');
@@ -33,13 +33,13 @@ export const TOPOLOGIES = [
 ];
 
 /**
- * What a quiet service does. Spreads are of natural logarithms.
- *   sigma: of single answers; swing: of the day, from trough to peak, as a factor
- *   wander: of the level, from minute to minute, with a memory of some twenty minutes
- *   slow: share of answers that take `slowTimes` as long (a cache that misses)
- *   spikes: share of answers of one region alone that take 3 to 20 times as long
- *   blipsADay: times that everything is 5 times as slow everywhere for 20 s
- *   job: minutes of 3:00 to 4:00 UTC, every night, in which all takes three times as long
+ * Models of healthy services. Spreads are on a natural log scale.
+ *   sigma: spread of single responses; swing: daily peak-to-trough ratio
+ *   wander: drift per minute, with a memory of about twenty minutes
+ *   slow: share of responses that take `slowTimes` as long (cache misses)
+ *   spikes: share of responses in a single region that take 3 to 20 times as long
+ *   blipsADay: number of 20 s stalls in which all regions are 5 times as slow
+ *   job: minutes after 3:00 UTC each night in which responses take three times as long
  *   walk: deploys a week, each of which changes the level by up to 20 %
  */
 export const QUIET = {
@@ -64,7 +64,7 @@ const NONE = {
   walk: 0,
 };
 
-/** One service as some regions see it. `next(atMs)` is asked in order of time. */
+/** One service as seen from several regions. Call `next(atMs)` in chronological order. */
 export class Service {
   constructor(profile, regions, seed) {
     this.profile = { ...NONE, ...profile };
@@ -80,7 +80,7 @@ export class Service {
     this.blipUntil = 0;
   }
 
-  /** Microseconds that a region measures; `factors` by region is what has befallen the service. */
+  /** Latency in microseconds. `factor` is the injected slowdown. */
   latencyUs(region, atMs, factor = 1) {
     this.#pass(atMs);
     const { sigma, swing, slow, slowTimes, spikes, job } = this.profile;
@@ -110,7 +110,7 @@ export class Service {
   }
 }
 
-/** Who is asked in a round: all regions, or one after the other. */
+/** The regions that check in a round: all, or one in turn. */
 export function askedIn(round, regions, mode) {
   return mode === 'all' ? regions : [regions[round % regions.length]];
 }

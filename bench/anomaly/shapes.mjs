@@ -1,5 +1,5 @@
-// Forms of answers from made-up services: how often another form is cried out that is none, and what is
-// seen how soon. The simple detector beside it: a content whose hash is not the one before.
+// False alarms and detection of shape anomalies in synthetic responses, compared with alerting on every
+// change of the body hash.
 import { performance } from 'node:perf_hooks';
 import { UNKNOWN_SHAPE, observeForms } from '../../packages/alerting/dist/index.js';
 import { seen, table } from './report.mjs';
@@ -19,7 +19,7 @@ const TOPOLOGIES = ALL_TOPOLOGIES.slice(0, 3);
 
 const BASE = { status: 200, redirect: '', type: 'application/json', json: 1, size: 12, headers: 1 };
 
-/** `random` is asked once for each answer, in order. */
+/** `random` is called once per response, in order. */
 const QUIET = {
   static: () => ({ ...BASE, body: 1 }),
   dynamic: (random) => ({
@@ -63,7 +63,7 @@ const QUIET = {
   }),
 };
 
-/** What befalls the service "variants". */
+/** Changes injected into the service "variants". */
 const BROKEN = {
   'a page of errors, as 200': { type: 'text/html', json: '', size: 9 },
   'keys are gone': { json: 4 },
@@ -153,7 +153,7 @@ function seenForms(trials, seed) {
   }
 }
 
-/** What 20,000 monitors in three regions take, an hour after they were first seen. */
+/** The cost of 20,000 monitors in three regions after an hour. */
 function cost(seed) {
   const monitors = 20_000;
   const topology = TOPOLOGIES[2];

@@ -1,4 +1,4 @@
-// What a signature costs per result, when many results share it.
+// Signature cost per result, by batch size.
 import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import { nobleVerifier, openBatch, sealBatch } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
@@ -36,7 +36,7 @@ export function measureBatches() {
   measureReference();
 }
 
-/** What nobody gets below: a bare signature and its verification, of as many bytes as are signed. */
+/** The lower bound: bare signing and verification of the same number of bytes. */
 function measureReference() {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519');
   const message = new Uint8Array(324);

@@ -1,4 +1,4 @@
-// Verifying one bundle: inside a process that is warm, and as a command from nothing.
+// Verifies one bundle in a warm process, and as a command from a cold start.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -56,7 +56,7 @@ function measureCommands(bundle, runs) {
   }
 }
 
-/** In turns, so that a busy machine is unfair to all alike. */
+/** Runs are interleaved, so background load affects all commands equally. */
 function inTurns(commands, runs) {
   const taken = commands.map(([name]) => ({ name, times: [], cpuMs: 0 }));
   for (let run = 0; run < runs; run++) {

@@ -1,4 +1,4 @@
-// The log at a million leaves: growing it and proving from it, in memory and from PostgreSQL.
+// Appends and proofs for a log of a million leaves, in memory and in PostgreSQL.
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -36,7 +36,7 @@ import { printTable, quantile, time, timeEach, timeOnce } from './measure.mjs';
 const { sha256 } = nodeVerifier;
 const APPEND_AT_ONCE = 1_000;
 const PROOFS = 1_000;
-/** Within the statement timeout on a busy machine too. */
+/** Small enough for the statement timeout, even on a busy machine. */
 const ENTRIES_AT_ONCE = 50_000;
 const APPENDED_FOR_REAL = 50_000;
 
@@ -75,7 +75,7 @@ async function growInMemory(size) {
   return { tree, levels, hashes, appendUs: spentUs / tree.size };
 }
 
-/** Places spread over the tree: no two calls in a row share a tile. */
+/** Spreads indexes over the tree, so consecutive calls share no tile. */
 function placesIn(size) {
   let at = 0;
   return () => (at = (at + 7_919) % size);
@@ -145,7 +145,7 @@ async function printFromDatabase(database, { tree, levels }) {
   );
 }
 
-/** As records and batches are appended: entries, tiles and the tree in one transaction. */
+/** Appends as the coordinator does: entries, tiles and the tree in one transaction. */
 async function appendForReal(database) {
   const publicKeys = [new Uint8Array(32)];
   const itemOf = () => ({
@@ -168,7 +168,7 @@ async function appendForReal(database) {
   return (APPENDED_FOR_REAL / spentMs) * 1_000;
 }
 
-/** Puts the tree of the memory in the place of what was appended, with as many entries. */
+/** Replaces the stored log with the in-memory tree and a matching number of entries. */
 async function fill(database, tree, levels) {
   await database.query('truncate log_tile, log_entry');
   for (const [level, row] of levels.entries()) {

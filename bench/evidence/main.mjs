@@ -1,4 +1,4 @@
-// What evidence costs: batches, bundles, the verifier as a command, and the log.
+// The cost of batches, bundles, the verify command and the log.
 //
 //     npm run build && npm run bench:evidence -- [--leaves 1000000] [--runs 21]
 //

@@ -1,5 +1,5 @@
-// Timing and tables. Work inside this process is measured by the CPU that it used, which a busy
-// machine hardly changes; what waits for others is measured by the clock.
+// Timing and tables. In-process work is measured in CPU time, which background load barely affects.
+// Work that waits on other processes is measured in wall time.
 
 const cpuUs = () => {
   const { user, system } = process.cpuUsage();
@@ -11,7 +11,7 @@ export function time(call, leastMs = 400) {
   for (let i = 0; i < 3; i++) call();
   let calls = 0;
   let spentUs;
-  // Asking for the CPU used takes tens of microseconds itself: it is asked for now and then.
+  // Reading the CPU time takes tens of microseconds, so do it only occasionally.
   let atOnce = 1;
   const from = cpuUs();
   do {
@@ -30,7 +30,7 @@ export async function timeOnce(work) {
   return cpuUs() - from;
 }
 
-/** Milliseconds of each of `count` calls by the clock, after some to warm up; ascending. */
+/** Wall times of `count` calls after a warm-up, in milliseconds, ascending. */
 export async function timeEach(call, count, warmUp) {
   for (let i = 0; i < warmUp; i++) await call();
   const times = [];
@@ -42,7 +42,7 @@ export async function timeEach(call, count, warmUp) {
   return times.toSorted((a, b) => a - b);
 }
 
-/** Of times in ascending order. */
+/** Expects times in ascending order. */
 export const quantile = (times, share) =>
   times[Math.min(times.length - 1, Math.floor(times.length * share))];
 

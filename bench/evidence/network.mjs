@@ -117,7 +117,7 @@ function policyText() {
   ].join('\n');
 }
 
-/** What an agent saw of one monitor. */
+/** One agent's result for one monitor. */
 export const resultOf = (of, changes = {}) => ({
   v: 1,
   network: NETWORK,
@@ -179,7 +179,10 @@ function cosignedCheckpoint(leaves, timeS) {
   return addSignatureLines(note, lines);
 }
 
-/** Five agents see it down in two rounds: an incident's first record, proved, logged, witnessed. */
+/**
+ * The opening record of an incident, with down votes from five agents in two rounds, logged and
+ * cosigned.
+ */
 export function fiveAgentBundle() {
   const early = [leafHash(Uint8Array.of(0))];
   const seenNote = cosignedCheckpoint(early, T0 / 1_000 - 10);

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { cpuMs, rssMb, startBlackbox } from '../reference/programs.mjs';
 import { measureLoop, warmUp } from './loop.mjs';
 
-/** One core, as every other engine has, and the cost of its whole process. */
+/** Limited to one core like the other engines. Measures the whole process. */
 export async function measureBlackbox(binary, job) {
   const folder = await mkdtemp(path.join(os.tmpdir(), 'blackbox-'));
   const child = await startBlackbox(binary, folder, job.ca, { GOMAXPROCS: '1' });

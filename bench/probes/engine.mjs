@@ -1,4 +1,4 @@
-// One engine in a process of its own: probes as told, then says what it cost.
+// Runs one engine in a separate process and reports its cost.
 import net from 'node:net';
 import { performance } from 'node:perf_hooks';
 import tls from 'node:tls';
@@ -7,7 +7,7 @@ import { completeMonitor } from '@trustmonitor/protocol';
 import { Agent, request } from 'undici';
 import { measureLoop, warmUp } from './loop.mjs';
 
-/** Each makes a function that probes once and resolves to whether it went well. */
+/** Each returns a function that probes once and resolves to whether it succeeded. */
 const ENGINES = { ours, bare, undici };
 
 process.once('message', async (job) => {
@@ -44,7 +44,7 @@ function ours({ url, ca }) {
   };
 }
 
-/** The floor: nothing but the socket, with its phases. */
+/** The lower bound: a bare socket with phase timings. */
 function bare({ url, ca }) {
   const { hostname, port, protocol } = new URL(url);
   const secureContext = tls.createSecureContext({ ca });

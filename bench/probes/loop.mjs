@@ -33,7 +33,7 @@ export async function measureLoop(probe, { concurrency, seconds, perSecond }) {
   };
 }
 
-/** Until the code is compiled and the pools are filled: what comes before is not measured. */
+/** An unmeasured warm-up, for JIT compilation and to fill the pools. */
 export async function warmUp(probe, { scheme, concurrency }) {
   const rounds = (scheme === 'https' ? 3_000 : 10_000) / concurrency;
   for (let i = 0; i < rounds; i += 1) {
@@ -41,7 +41,7 @@ export async function warmUp(probe, { scheme, concurrency }) {
   }
 }
 
-/** Starts do not wait for ends: what is slow is seen as slow, and not as rare. */
+/** Open loop: probes start on schedule, which avoids coordinated omission. */
 async function paced(once, startedAt, endsAt, perSecond) {
   const pending = [];
   let started = 0;

@@ -3,10 +3,9 @@
 //     npm run build && node bench/probes/main.mjs [--seconds 3] [--rounds 3] [--only TLS]
 //       [--engines ours,blackbox] [--json]
 //
-// Every engine is a process of its own and makes fresh connections to one target on loopback. The
-// engines take turns, round after round, so that a busy machine is unfair to all of them alike;
-// the table has medians. CPU is what the engine's process used, of the target's there is nothing
-// in it. docs/benchmarks/probes.md has the figures and what they mean.
+// Each engine runs in a separate process and opens fresh connections to one target on loopback. Engines
+// take turns, so background load affects them equally, and the table shows medians. CPU time excludes
+// the target. docs/benchmarks/probes.md has the figures.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import os from 'node:os';

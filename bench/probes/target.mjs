@@ -1,4 +1,4 @@
-// The target: it answers as cheaply as Node can, so that the engines are what is measured.
+// A minimal target, so that it does not limit the engines.
 import { Buffer } from 'node:buffer';
 import net from 'node:net';
 import tls from 'node:tls';

@@ -18,7 +18,7 @@ export function measureReference(options: {
   readonly failedProbes: number;
   readonly prometheus: ProcessCost;
   readonly blackbox: ProcessCost;
-  /** Of a block. Typical from 240 scrapes of each target on: two hours at 30 s. */
+  /** Measured in a block. Representative from 240 scrapes per target: two hours at 30 s. */
   readonly chunkBytesPerProbe: number;
   readonly indexBytesPerProbe: number;
 } | null>;

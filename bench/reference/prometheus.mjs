@@ -13,7 +13,7 @@ export const NO_REFERENCE =
 /** Prometheus looks for new targets every 5 s, and spreads their first scrapes over one interval. */
 const DISCOVERY_LIMIT_MS = 120_000;
 
-/** Types and units are in prometheus.d.mts. Null where the programs are not to be had. */
+/** Types and units are in prometheus.d.mts. Returns null if the programs are unavailable. */
 export async function measureReference({ targets, intervalMs, durationMs, scheme = 'http' }) {
   const [prometheusBinary, blackboxBinary] = [
     await findProgram('prometheus'),

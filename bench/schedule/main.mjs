@@ -1,6 +1,6 @@
-// What planning costs and how late rounds open, with the real watch list, decisions and engine on one
-// core, and neither a database nor a network: 50,000 monitors at 30 s, each with one vote a round.
-// And where their starts lie: over the interval, after a restart, and after a takeover.
+// Scheduler cost and lateness for 50,000 monitors at 30 s, with the real watch list, decisions and
+// engine but no database or network. Also measures how evenly rounds start, in steady state and after a
+// restart or takeover.
 //
 //     npm run bench:schedule [-- --monitors 50000 --interval 30 --seconds 60]
 //
@@ -24,10 +24,10 @@ const { values: options } = parseArgs({
 const count = Number(options.monitors);
 const intervalMs = Number(options.interval) * 1_000;
 const runMs = Number(options.seconds) * 1_000;
-/** As the coordinator's loop. */
+/** Matches the coordinator's loop. */
 const MAX_DUE_PER_TURN = 500;
 const REGIONS = ['ap', 'eu', 'sa', 'us', 'za'].map((region) => ({ region, group: region }));
-/** Taking them up takes a second, in which rounds become overdue. */
+/** Loading the monitors takes a second, during which rounds become overdue. */
 const WARM_UP_MS = 10_000;
 const NOBODY_OUT = { regions: new Set(), drained: new Set(), isProbation: () => false };
 const noSecrets = { openAll: () => ({}) };
@@ -46,7 +46,7 @@ function definitionOf(id) {
   };
 }
 
-/** As it would be stored: a monitor that is plainly up, and was asked at its last tick. */
+/** The stored state of a healthy monitor that was checked at its last tick. */
 function storedOf(id, lastRoundAtMs) {
   const definition = definitionOf(id);
   const config = engineConfigOf(definition);
@@ -77,7 +77,7 @@ function lastTickBefore(id, atMs) {
   return nextTick(id, intervalMs, atMs) - intervalMs;
 }
 
-/** How evenly starts lie over the interval, in slots of 100 ms. */
+/** How evenly starts are spread over the interval, in slots of 100 ms. */
 function spread() {
   const slots = new Array(intervalMs / 100).fill(0);
   for (const id of ids) slots[Math.floor((nextTick(id, intervalMs, 0) % intervalMs) / 100)] += 1;
@@ -89,7 +89,7 @@ function spread() {
   );
 }
 
-/** How many rounds are due in each second after a coordinator takes all of them up at once. */
+/** Rounds due in each second after a coordinator takes over all monitors at once. */
 function takenUp(what, lastRoundAtMs) {
   const now = 1_800_000_000_000;
   const list = new WatchList(noSecrets);
@@ -107,7 +107,7 @@ function takenUp(what, lastRoundAtMs) {
   );
 }
 
-/** The loop of `cycle.ts`, with a vote of `up` for whatever is asked, as soon as the loop is free. */
+/** The loop of `cycle.ts`, answering every job with `up` as soon as the loop is free. */
 async function lateness() {
   const list = new WatchList(noSecrets);
   const before = process.memoryUsage().rss;
@@ -158,7 +158,7 @@ async function lateness() {
   );
 }
 
-/** The primary's vote, through the engine. */
+/** Passes the primary region's vote to the engine. */
 function answer(list, id, atMs) {
   const watched = list.get(id);
   const { round } = watched.state;

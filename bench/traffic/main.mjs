@@ -1,5 +1,4 @@
-// How much processor time and memory it takes to read access logs, beside goaccess (Debian's package) on the
-// same file.
+// CPU time and memory for reading access logs, compared with Debian's goaccess on the same file.
 //
 //     npm run build && npm run bench:traffic [-- --lines 1000000]
 //
@@ -21,7 +20,7 @@ const count = Number(values.lines);
 const folder = await mkdtemp(join(tmpdir(), 'tm-bench-'));
 const quiet = { info() {}, warn: (...what) => console.error(...what), error: console.error };
 
-/** 20,000 requests a second of 30,000 addresses. */
+/** 20,000 requests a second from 30,000 addresses. */
 async function writeLog(path, lineOf) {
   const file = createWriteStream(path, { flags: 'a' });
   for (let i = 0; i < count; i += 1_000) {
@@ -78,7 +77,7 @@ async function read(name, lineOf) {
   const bytes = await writeLog(path, lineOf);
   const before = process.cpuUsage();
   while (!(await reader.poll(() => true)));
-  // As often as an agent looks for floods in that time.
+  // Check for floods as often as an agent would.
   for (let i = 0; i < count; i += 100_000) floods.get('shop').look(from + count / 20);
   const { user, system } = process.cpuUsage(before);
   const requests = sums.take().reduce((all, sum) => all + sum.requests, 0);

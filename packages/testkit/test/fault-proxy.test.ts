@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startFaultProxy, type FaultProxy } from '../src/faults/index.ts';
 import { startRawTarget, type Target } from '../src/targets/index.ts';
 
-/** Answers with what it gets, and keeps the sizes of the pieces in which that came. */
+/** An echo server that records the size of each chunk. */
 let echo: Target;
 let proxy: FaultProxy;
 let pieces: number[];
@@ -30,7 +30,7 @@ async function dial(): Promise<Socket> {
   return socket;
 }
 
-/** Reads so many bytes, and how long that took. */
+/** Reads the given number of bytes and measures the time. */
 async function read(socket: Socket, bytes: number): Promise<{ data: Buffer; ms: number }> {
   const began = performance.now();
   const chunks: Buffer[] = [];
@@ -48,7 +48,7 @@ async function send(socket: Socket, data: Buffer): Promise<{ data: Buffer; ms: n
   return reading;
 }
 
-/** `close` with the code of the error before it, null without one. */
+/** Waits for `close`, and returns the preceding error's code or null. */
 function end(socket: Socket): Promise<string | null> {
   let code: string | null = null;
   socket.on('error', (error: NodeJS.ErrnoException) => (code = error.code ?? 'unknown'));
@@ -59,7 +59,7 @@ function end(socket: Socket): Promise<string | null> {
 const SOME = Buffer.from('twenty bytes of text');
 const MUCH = Buffer.alloc(3_000_000, 'abcdefghij');
 
-test('passes everything on, and the end of each side for itself', async () => {
+test('forwards all data, and closes each direction separately', async () => {
   const socket = await dial();
   expect((await send(socket, MUCH)).data.equals(MUCH)).toBe(true);
   expect([proxy.open, proxy.accepted]).toEqual([1, 1]);
@@ -80,7 +80,7 @@ test('latency delays, and can be changed on an open connection', async () => {
   socket.destroy();
 });
 
-test('bandwidth and slicer slow down and cut up what passes, and lose nothing', async () => {
+test('bandwidth and slicer throttle and split data without loss', async () => {
   const socket = await dial();
   proxy.inject({ bandwidth: { bytesPerSecond: 200 } }, 'upstream');
   const slow = await send(socket, SOME);
@@ -88,13 +88,13 @@ test('bandwidth and slicer slow down and cut up what passes, and lose nothing', 
   pieces.length = 0;
   expect([slow.data, (await send(socket, SOME)).data]).toEqual([SOME, SOME]);
   expect(pieces).toEqual([7, 7, 6]);
-  // The next piece waits as long as the rate asks for those before it.
+  // The rate limit delays each chunk by the size of the earlier ones.
   proxy.inject({ bandwidth: { bytesPerSecond: 200 }, slicer: { bytes: 10 } }, 'upstream');
   expect((await send(socket, SOME)).ms).toBeGreaterThanOrEqual(45);
   socket.destroy();
 });
 
-test('timeout is a black hole that gives back what it swallowed, or hangs up', async () => {
+test('timeout holds data until it is removed, or closes the connection', async () => {
   const socket = await dial();
   proxy.inject({ timeout: { timeoutMs: 0 } });
   const reading = read(socket, SOME.length);
@@ -109,7 +109,7 @@ test('timeout is a black hole that gives back what it swallowed, or hangs up', a
   expect(await ended).toBeNull();
 });
 
-test('limit_data ends a connection after so many bytes, also one that passed more before', async () => {
+test('limit_data closes a connection at the limit, or if it is already past it', async () => {
   const [fresh, old] = [await dial(), await dial()];
   await send(old, SOME);
   proxy.inject({ limitData: { bytes: 8 } }, 'downstream');
@@ -122,7 +122,7 @@ test('limit_data ends a connection after so many bytes, also one that passed mor
   expect(Buffer.concat(got)).toEqual(SOME.subarray(0, 8));
 });
 
-test('reset_peer resets, and down hangs up on all until it is up again', async () => {
+test('reset_peer resets, and down closes all connections until up', async () => {
   const reset = await dial();
   const ended = end(reset);
   proxy.inject({ resetPeer: { timeoutMs: 5 } });
@@ -141,13 +141,13 @@ test('reset_peer resets, and down hangs up on all until it is up again', async (
   back.destroy();
 });
 
-test('who sends more than passes is held up: the proxy keeps a bounded part of it', async () => {
+test('a fast sender gets backpressure, and the buffer stays bounded', async () => {
   const socket = await dial();
   proxy.inject({ timeout: { timeoutMs: 0 } });
   const half = Buffer.alloc(32 * 1024 * 1024);
   expect(socket.write(half)).toBe(false);
   await new Promise((resolve) => setTimeout(resolve, 200));
-  // What the socket could not hand to the kernel is still here.
+  // Data that the kernel did not accept is still buffered in the socket.
   expect(socket.writableLength).toBeGreaterThan(half.length / 4);
   socket.destroy();
 });

@@ -33,7 +33,7 @@ test('each database is a copy of a template that is migrated once', async () => 
   expect((await query(second.url, 'SELECT * FROM migrated')).rows).toEqual([]);
 });
 
-test('a connection that is left open fails the drop, which happens all the same', async () => {
+test('a leaked connection throws, but the database is still dropped', async () => {
   const { url, runId } = testPostgres();
   const name = `${runId}_leaky`;
   await query(url, `CREATE DATABASE ${name}`);
@@ -48,7 +48,7 @@ test('a connection that is left open fails the drop, which happens all the same'
   expect(left.rowCount).toBe(0);
 });
 
-test('a database that is already gone drops without complaint', async () => {
+test('dropping a missing database succeeds', async () => {
   const { url, runId } = testPostgres();
   await dropTestDatabase(url, `${runId}_never_made`);
 });

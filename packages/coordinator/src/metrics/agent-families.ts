@@ -70,7 +70,7 @@ export function agentFamilies(parts: {
   ];
 }
 
-/** The coordinator's own vote key is no agent's, and an agent may have more than one key. */
+/** Excludes the coordinator's own vote key, and counts an agent with several keys once. */
 function enrolledOf({
   keyRings,
   roster,

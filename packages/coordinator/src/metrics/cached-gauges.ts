@@ -7,7 +7,7 @@ import type { Clock } from '../runtime/clock.ts';
 import type { Database } from '../store/database.ts';
 
 const KEPT_MS = 60_000;
-/** Older figures would look like current ones. */
+/** Older values would be mistaken for current ones. */
 const SHOWN_MS = 300_000;
 const LONGEST_WAIT_MS = 600_000;
 
@@ -35,12 +35,12 @@ export class CachedGauges<T> {
     this.#load = load;
   }
 
-  /** What was read last; nothing where that is too old. */
+  /** The cached values, or none if they are stale. */
   get known(): readonly T[] {
     return this.#parts.clock() - this.#readAtMs < SHOWN_MS ? this.#known : [];
   }
 
-  /** Reads again where it is time to; never rejects. */
+  /** Refreshes the cache if due; never rejects. */
   refresh(): Promise<void> {
     if (this.#parts.clock() < this.#nextAtMs) return Promise.resolve();
     this.#reading ??= this.#read().finally(() => (this.#reading = null));
@@ -58,7 +58,7 @@ export class CachedGauges<T> {
       this.#failures += 1;
       log.warn({ err: error }, `cannot read the metrics of ${this.#subject}`);
     }
-    // Counted from the end: a database that answers slowly is not asked without a pause.
+    // Measured from completion, so a slow database gets a pause between queries.
     const waitMs = Math.min(LONGEST_WAIT_MS, KEPT_MS * 2 ** this.#failures);
     this.#nextAtMs = (this.#failures === 0 ? nowMs : clock()) + waitMs;
   }

@@ -1,4 +1,4 @@
-/** The DORA metrics of the last 30 days, as `GET /v1/dora` has them by default. */
+/** DORA metrics of the last 30 days, matching the defaults of `GET /v1/dora`. */
 import { isTrustMonitorError, type DoraMetrics } from '@trustmonitor/protocol';
 import { selectDeployedServices } from '../deployments/deployments-table.ts';
 import { doraMetricsOf } from '../deployments/metrics.ts';

@@ -1,9 +1,9 @@
 /**
  * Metrics as text (https://prometheus.io/docs/instrumenting/exposition_formats, version 0.0.4).
  *
- * Written here and not with prom-client, which takes 1.7 s to write 130,000 series (2,000 monitors
- * in 5 regions) without a pause, while nothing is decided; this takes a fifth of that, and gives way
- * after each thousand lines. prom-client adds what it knows of the process.
+ * prom-client blocks decisions for 1.7 s to write 130,000 series (2,000 monitors in 5 regions). This
+ * takes a fifth of the time and yields every thousand lines. prom-client supplies only the process
+ * metrics.
  */
 import { setImmediate as giveWay } from 'node:timers/promises';
 
@@ -28,7 +28,7 @@ export interface Family {
 
 const LINES_AT_ONCE = 1_000;
 
-/** A family without samples is left out: Prometheus has no use for its name alone. */
+/** Omits families without samples. */
 export async function expose(families: Iterable<Family>): Promise<string> {
   const lines: string[] = [];
   for (const { name, type, help, samples } of families) {

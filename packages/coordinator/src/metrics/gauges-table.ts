@@ -3,14 +3,14 @@ import type { Queryable } from '../store/database.ts';
 
 export interface StoredGauges {
   readonly openIncidents: number;
-  /** Messages that are neither delivered nor given up, and the age of the oldest. */
+  /** Pending messages, and the age of the oldest. */
   readonly outboxWaiting: number;
   readonly outboxOldestSeconds: number;
-  /** Parts of the monitoring that fail, by topic. */
+  /** Open notices by topic. */
   readonly notices: Readonly<Record<string, number>>;
   /** Leaves of the log. */
   readonly logSize: number;
-  /** The newest head that enough witnesses cosigned; null before the first. */
+  /** The newest checkpoint with enough cosignatures; null before the first. */
   readonly checkpoint: { readonly size: number; readonly ageSeconds: number } | null;
 }
 

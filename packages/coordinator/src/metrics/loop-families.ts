@@ -1,4 +1,4 @@
-/** What this coordinator has done since it started, and what it does now. */
+/** Metrics of this coordinator's decision loop. */
 import { LATENESS_BOUNDS_MS, type Lateness } from '../loop/lateness.ts';
 import type { CycleStats } from '../loop/cycle-stats.ts';
 import type { Family, Sample } from './exposition.ts';
@@ -84,7 +84,7 @@ export function gauge(name: string, help: string, value: number): Family {
   return { name, help, type: 'gauge', samples: [{ value }] };
 }
 
-/** One series for each key, also where nothing was counted yet: an alert needs the zero. */
+/** One series per key, including zeros, which alert rules need. */
 export function byLabel(
   name: string,
   help: string,

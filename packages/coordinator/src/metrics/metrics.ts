@@ -1,4 +1,4 @@
-/** What `/metrics` shows: this coordinator's work, what the agents saw, and the stored whole. */
+/** Assembles `/metrics` from this coordinator's activity, probe results and stored state. */
 import { uuid7Time, type Member } from '@trustmonitor/protocol';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import type { Logger } from 'pino';
@@ -30,15 +30,15 @@ export interface MetricsParts {
   readonly newest: NewestResults;
   readonly keyRings: Pick<KeyRings, 'ring' | 'members'>;
   readonly roster: Roster;
-  /** What is usual for the monitors. */
+  /** Anomaly baselines. */
   readonly anomalies: Followed;
-  /** The regions that are not asked. */
+  /** Quarantined regions. */
   readonly quarantine: { readonly regions: ReadonlySet<string> };
   /** Drained regions and agents. */
   readonly drains: { readonly regions: ReadonlySet<string>; readonly agents: ReadonlySet<string> };
   /** Whether incidents are held back. */
   readonly brake: { readonly sinceMs: number | null };
-  /** The shards that it decides about. */
+  /** This coordinator's shards. */
   readonly leases: { readonly isFresh: boolean; readonly held: number };
   /** The status of SLOs. */
   readonly slos: Pick<SloGauges, 'known' | 'refresh'>;
@@ -61,7 +61,7 @@ const DATABASE_LIMIT_MS = 2_000;
 const STALE_TURNS = 3;
 const STALE_AFTER_MS = 5 * 60_000;
 
-/** Gauges that end like counters. Each has a twin, by type, without the ending. */
+/** Gauges with a counter's suffix. Each has an equivalent without the suffix, labelled by type. */
 const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`);
 
 export class Metrics {
@@ -77,7 +77,7 @@ export class Metrics {
     for (const name of MISNAMED) this.#process.removeSingleMetric(name);
   }
 
-  /** The exposition. Scrapes at one time share one answer. */
+  /** Renders the metrics. Concurrent scrapes share one response. */
   text(): Promise<string> {
     this.#underWay ??= this.#expose().finally(() => (this.#underWay = null));
     return this.#underWay;
@@ -137,7 +137,7 @@ export class Metrics {
     yield* probeFamilies(shown.flatMap((watched) => this.#probesOf(watched)));
   }
 
-  /** The `probe_*` series alone. Those of two coordinators do not overlap. */
+  /** Only the `probe_*` series, which do not overlap between coordinators. */
   probes(): Iterable<Family> {
     return probeFamilies(this.#monitors().shown.flatMap((watched) => this.#probesOf(watched)));
   }

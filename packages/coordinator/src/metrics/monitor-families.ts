@@ -1,4 +1,4 @@
-/** What this coordinator has decided of the monitors that it watches. */
+/** Verdict metrics for this coordinator's monitors. */
 import type { Verdict } from '@trustmonitor/protocol';
 import type { Watched } from '../loop/watch-list.ts';
 import type { Family } from './exposition.ts';
@@ -35,7 +35,7 @@ export function monitorFamilies(all: readonly Watched[], shown: readonly Watched
   ];
 }
 
-/** `pending` before the first. */
+/** `pending` until the first verdict. */
 function verdictOf({ state }: Watched): Verdict | 'pending' {
   return state.verdict ?? 'pending';
 }

@@ -1,4 +1,4 @@
-/** What each region saw last of each monitor, as far as metrics show it. Bounded in number. */
+/** A bounded cache of the latest result per monitor and region. */
 import { parseTimestamp, uuid7Time, type Measurement, type Result } from '@trustmonitor/protocol';
 import type { ResultRow } from '../store/results.ts';
 
@@ -9,7 +9,7 @@ export interface Seen extends Pick<Result, 'round' | 'outcome' | 'phases'> {
   readonly family: 4 | 6 | null;
   readonly bodyBytes: number | null;
   readonly httpVersion: string | null;
-  /** As its `Content-Length` says; null without one. */
+  /** From `Content-Length`; null if absent. */
   readonly contentLength: number | null;
   readonly redirects: number | null;
   readonly tlsVersion: string | null;
@@ -18,7 +18,7 @@ export interface Seen extends Pick<Result, 'round' | 'outcome' | 'phases'> {
   /** The expiry of the verified chain; null if none was verified. */
   readonly chainExpiresAtMs: number | null;
   readonly pingMeanUs: number | null;
-  /** What a plugin reported. */
+  /** A plugin's performance data. */
   readonly measurements: readonly Measurement[];
 }
 
@@ -30,12 +30,12 @@ export class NewestResults {
   readonly #seen = new Map<string, Map<string, Seen>>();
   #wanted: ReadonlySet<string> = new Set();
 
-  /** `limit` is the number of monitors beyond which only those are remembered that are wanted. */
+  /** Beyond `limit` monitors, only explicitly retained ones are cached. */
   constructor(limit: number) {
     this.#limit = limit;
   }
 
-  /** Takes results that are stored. The last attempt is what a probe saw in the end. */
+  /** Records stored results. Only a probe's final attempt counts. */
   note(rows: readonly Pick<ResultRow, 'result'>[], nowMs: number): void {
     for (const { result } of rows) {
       if (!result.final || uuid7Time(result.round) > nowMs + AHEAD_MS) continue;
@@ -48,12 +48,12 @@ export class NewestResults {
     }
   }
 
-  /** By region; undefined for a monitor of which nothing was heard. */
+  /** By region; undefined for a monitor without results. */
   of(monitor: string): ReadonlyMap<string, Seen> | undefined {
     return this.#seen.get(monitor);
   }
 
-  /** Forgets all monitors but these, for which there is room from now on. */
+  /** Evicts all other monitors, and reserves room for these. */
   retain(wanted: ReadonlySet<string>): void {
     this.#wanted = wanted;
     for (const monitor of this.#seen.keys()) if (!wanted.has(monitor)) this.#seen.delete(monitor);

@@ -1,13 +1,12 @@
 /**
- * Metrics of single probes, under the names of blackbox_exporter, so that its dashboards and alerts
- * go on working: https://github.com/prometheus/blackbox_exporter. `monitor` and `region` take the
- * place of `instance`.
+ * Probe metrics, named as in https://github.com/prometheus/blackbox_exporter so that its dashboards and
+ * alerts keep working. `monitor` and `region` replace `instance`.
  */
 import { uuid7Time, type CheckDefinition } from '@trustmonitor/protocol';
 import type { Family, Labels, Sample } from './exposition.ts';
 import type { Seen } from './newest-results.ts';
 
-/** The newest probe of one region, with what was probed. */
+/** A region's latest result for one monitor. */
 export interface ShownProbe {
   readonly monitor: string;
   readonly region: string;
@@ -15,7 +14,7 @@ export interface ShownProbe {
   readonly seen: Seen;
 }
 
-/** A value, with labels beside those of every probe; null where the probe has none. */
+/** A value with any extra labels; null if it does not apply to the probe. */
 type Reading = Sample | number | null;
 
 interface ProbeFamily {

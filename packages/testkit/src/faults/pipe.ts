@@ -1,8 +1,8 @@
-/** One direction of one connection: bytes wait in a bounded queue and leave as the toxics let them. */
+/** One direction of a connection: a bounded queue that drains as the toxics allow. */
 import type { Socket } from 'node:net';
 import type { ToxicSet, Toxics } from './toxics.ts';
 
-/** Above this the sender is not read from any more, and feels it as TCP lets it feel. */
+/** Above this, reading pauses and the sender sees TCP backpressure. */
 const MAX_QUEUED_BYTES = 1024 * 1024;
 
 interface Chunk {
@@ -13,7 +13,7 @@ interface Chunk {
 export interface PipeEnds {
   readonly from: Socket;
   readonly to: Socket;
-  /** Ends the whole connection, with RST where that is asked for. */
+  /** Closes the whole connection, optionally with RST. */
   readonly cut: (how: 'close' | 'reset') => void;
 }
 
@@ -124,12 +124,12 @@ export class Pipe {
     this.#waiting.clear();
   }
 
-  /** A change of the toxics, a drained socket or the end. */
+  /** Waits until the toxics change, the socket drains or the connection ends. */
   #news(): Promise<void> {
     return new Promise((resolve) => this.#waiting.add(resolve));
   }
 
-  /** Also ends with the connection. */
+  /** Returns early if the connection ends. */
   async #pause(ms: number): Promise<void> {
     if (ms <= 0 || this.#isClosed) return;
     await new Promise<void>((resolve) => {

@@ -10,19 +10,19 @@ export interface FaultProxy {
   /** Connections open now, and accepted so far. */
   readonly open: number;
   readonly accepted: number;
-  /** The same URL, by way of this proxy. */
+  /** Rewrites a URL to go through this proxy. */
   through(url: string): string;
-  /** These toxics and no others act from now on, on open and on new connections. */
+  /** Replaces the toxics of open and new connections. */
   inject(toxics: Toxics, direction?: Direction | 'both'): void;
-  /** Takes all toxics away; connections stay. */
+  /** Removes all toxics and keeps connections open. */
   heal(): void;
-  /** Hangs up on everybody, and on new connections, until `up`. */
+  /** Closes all connections, including new ones, until `up`. */
   down(): void;
   up(): void;
   close(): Promise<void>;
 }
 
-/** It listens on loopback, or at another address of this machine. */
+/** Listens on loopback or another local address. */
 export async function startFaultProxy(
   target: { readonly host: string; readonly port: number },
   address?: string,
@@ -102,7 +102,7 @@ function join(
     new Pipe({ from: client, to: upstream, cut }, toxics.upstream),
     new Pipe({ from: upstream, to: client, cut }, toxics.downstream),
   ];
-  // Gone when both have said all: a half-closed connection still carries the other half.
+  // Wait for both sides, because a half-closed connection still carries data.
   let closed = 0;
   for (const socket of [client, upstream]) {
     socket.on('close', () => {

@@ -1,16 +1,16 @@
-/** What a fault proxy does to a stream. The names and their meaning are toxiproxy's. */
+/** Faults that the proxy can inject, with toxiproxy's names and semantics. */
 export interface Toxics {
-  /** Each byte comes so much later, in order. */
+  /** Delays all data, preserving its order. */
   readonly latency?: { readonly latencyMs: number; readonly jitterMs?: number };
   readonly bandwidth?: { readonly bytesPerSecond: number };
   /**
    * Nothing gets through. After `timeoutMs` the connection is closed; with 0 it is a black hole, and
-   * what was said meanwhile arrives when the toxic is gone, as TCP would send it again.
+   * buffered data arrives once the toxic is removed, as with TCP retransmission.
    */
   readonly timeout?: { readonly timeoutMs: number };
   /** Small pieces, each written separately, with a pause between them. */
   readonly slicer?: { readonly bytes: number; readonly delayMs?: number };
-  /** The connection is closed after so many bytes in this direction, counted from its beginning. */
+  /** Closes the connection after this many bytes in total in this direction. */
   readonly limitData?: { readonly bytes: number };
   /** The connection is reset (RST) after `timeoutMs`, open or not. */
   readonly resetPeer?: { readonly timeoutMs: number };
@@ -19,7 +19,7 @@ export interface Toxics {
 /** `upstream` is from the client to the server, as in toxiproxy. */
 export type Direction = 'upstream' | 'downstream';
 
-/** The toxics of one direction, and a way to hear of their change. */
+/** The toxics of one direction, with change listeners. */
 export class ToxicSet {
   #toxics: Toxics = {};
   readonly #waiting = new Set<() => void>();
@@ -33,7 +33,7 @@ export class ToxicSet {
     for (const tell of [...this.#waiting]) tell();
   }
 
-  /** Calls `tell` at each change, until what is returned is called. */
+  /** Registers a change listener, and returns a function that removes it. */
   onChange(tell: () => void): () => void {
     this.#waiting.add(tell);
     return () => this.#waiting.delete(tell);

@@ -1,6 +1,5 @@
 /**
- * A real OpenID provider on this machine. It asks nobody for a password: the visitor is who the test
- * says that they are.
+ * A real local OpenID provider without passwords: the test chooses who signs in.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import Provider, { type Configuration } from 'oidc-provider';
@@ -13,16 +12,16 @@ type ClientAuth = 'client_secret_basic' | 'client_secret_post';
 
 export interface IdentityProvider {
   readonly issuer: string;
-  /** The next visitor is this person, with these claims; their name is `sub`. */
+  /** Sets the claims of the next user to sign in, identified by `sub`. */
   become(sub: string, claims: Readonly<Record<string, unknown>>): void;
   close(): Promise<void>;
 }
 
 /**
- * `redirectUris`: where it may send browsers back to, as they are when the first one comes. By
- * `localhost`: to a browser that is another site than `127.0.0.1`, as a provider is.
- * `clientAuth`: how the client is registered. The other way is refused, as Authelia does; the library
- * itself takes both.
+ * `redirectUris` is read on the first request. The provider uses `localhost`, which browsers treat as a
+ * different site from `127.0.0.1`.
+ * `clientAuth` is the registered method. The other one is rejected as in Authelia, although the library
+ * accepts both.
  */
 export async function startIdentityProvider(
   redirectUris: readonly string[],
@@ -66,7 +65,7 @@ async function vouch(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  // The last visitor is forgotten: the next one may be somebody else.
+  // Forget the previous session, so that another user can sign in.
   await provider.interactionFinished(request, response, { login: { accountId, remember: false } });
 }
 
@@ -94,13 +93,13 @@ function configurationOf(
     features: { devInteractions: { enabled: false } },
     interactions: { url: (_context, { uid }) => `/interaction/${uid}` },
     pkce: { required: () => true },
-    // Said, or it says on the console that they should be.
+    // Set explicitly to avoid the library's console warnings.
     ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
     findAccount: (_context, sub) => ({
       accountId: sub,
       claims: () => ({ sub, ...people.get(sub) }),
     }),
-    // Nobody is asked whether the client may know who they are.
+    // Skip the consent prompt.
     loadExistingGrant: async ({ oidc }) => {
       const { client, session } = oidc;
       const grant = new oidc.provider.Grant({

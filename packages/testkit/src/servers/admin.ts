@@ -19,7 +19,7 @@ export function urlOf(serverUrl: string, database: string): string {
   return url.href;
 }
 
-/** Drops what is left of a run: its templates, and the databases of files that were cut short. */
+/** Drops a run's templates, and any databases left by aborted test files. */
 export async function dropRunDatabases({ url, runId }: TestServer): Promise<void> {
   await asAdmin(url, async (client) => {
     const { rows } = await client.query<{ datname: string }>(

@@ -7,7 +7,7 @@ import { dropRunDatabases } from './admin.ts';
 import type { TestServer } from './provided.ts';
 
 /**
- * Starts one PostgreSQL for the whole test run, or takes the one of `TM_TEST_DATABASE_URL`
+ * Starts one PostgreSQL for the whole test run, or uses `TM_TEST_DATABASE_URL`
  * (a superuser's URL, or one of a role that may create databases). Named in vitest.config.ts.
  */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
@@ -33,7 +33,7 @@ function using(url: string): Server {
 
 async function startOwn(): Promise<Server> {
   const folder = await mkdtemp(join(tmpdir(), 'tm-test-postgres-'));
-  await chmod(folder, 0o711); // Run by root, the server is another user, who passes through it.
+  await chmod(folder, 0o711); // Under root, the server runs as another user and must traverse it.
   const server = await startPostgres({
     dataDirectory: join(folder, 'server'),
     // The same version on every machine. Tests of `up` and of the installed server use the distribution's.

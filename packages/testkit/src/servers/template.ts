@@ -4,16 +4,16 @@ import type { TestServer } from './provided.ts';
 
 /** A database that is prepared once per run and then copied, which takes a few milliseconds. */
 export interface DatabaseTemplate {
-  /** Lower-case letters, digits and `_`; two templates of one name are the same template. */
+  /** Lower-case letters, digits and `_`. Templates with the same name are shared. */
   readonly name: string;
   /** Prepares the empty database at this URL; must close its connections. */
   readonly migrate: (url: string) => Promise<void>;
 }
 
-/** Any fixed number; the lock makes the files of a run, in their own processes, take turns. */
+/** An arbitrary lock id that serialises template creation across test processes. */
 const TEMPLATE_LOCK = 7_461_001;
 
-/** Makes the template's database unless this run has it already, and returns its name. */
+/** Creates the template database once per run, and returns its name. */
 export async function ensureTemplate(
   server: TestServer,
   template: DatabaseTemplate,
@@ -26,7 +26,7 @@ export async function ensureTemplate(
   return name;
 }
 
-/** Migrates under another name, so that a failed migration leaves no half template. */
+/** Migrates under a temporary name, so a failure leaves no partial template. */
 async function build(
   client: pg.Client,
   server: TestServer,

@@ -5,12 +5,12 @@ import { startNatsServer, type NatsConfig, type RunningNats } from '@trustmonito
 import { vi } from 'vitest';
 import { testNatsBinary } from './test-nats.ts';
 
-/** A nats-server that a test can kill and bring back on its port. */
+/** A nats-server that a test can kill and restart on the same port. */
 export interface TestBroker {
   readonly url: string;
   /** SIGKILL; resolves when the process is gone. */
   kill(): Promise<void>;
-  /** Starts it again on the same port, configured as it was last. */
+  /** Restarts it with the same port and its latest configuration. */
   restart(): Promise<void>;
   reload(config: NatsConfig): Promise<void>;
   stop(): Promise<void>;
@@ -32,8 +32,8 @@ export async function startTestBroker(config: NatsConfig): Promise<TestBroker> {
       await server.exited;
     },
     async restart() {
-      // A client that tries to reconnect can hold the port itself for a moment: on loopback a
-      // connection to a free ephemeral port may meet its own source port.
+      // A reconnecting client can briefly hold the port: on loopback, a connection to a free ephemeral
+      // port may connect to itself.
       server = await vi.waitFor(() => start(port), { timeout: 10_000, interval: 200 });
     },
     async reload(next) {

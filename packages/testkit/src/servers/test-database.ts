@@ -7,7 +7,7 @@ import type { TestServer } from './provided.ts';
 import { ensureTemplate } from './template.ts';
 import type { DatabaseTemplate } from './template.ts';
 
-/** A server needs a moment to see that a client has hung up. */
+/** The server needs a moment to notice a disconnect. */
 const CLOSING_LIMIT_MS = 2_000;
 const POLL_MS = 10;
 
@@ -33,8 +33,8 @@ export async function createTestDatabase(
 ): Promise<TestDatabase> {
   const server = testPostgres();
   const name = `${server.runId}_${randomBytes(6).toString('hex')}`;
-  // Registered before the first await, while vitest still knows whose file this is. Hooks run
-  // last-registered first, so the file's own clean-up comes before the count.
+  // Register before the first await, while vitest still knows the current file. Hooks run in reverse
+  // order, so the file's cleanup precedes the leak check.
   afterAll(() => dropTestDatabase(server.url, name));
 
   const { template } = options;
@@ -51,7 +51,7 @@ export async function createTestDatabase(
 /**
  * Drops a test's database.
  *
- * @throws Error that lists the connections still open to it; it is dropped all the same.
+ * @throws Error listing any open connections; the database is dropped regardless.
  */
 export async function dropTestDatabase(serverUrl: string, name: string): Promise<void> {
   await asAdmin(serverUrl, async (client) => {

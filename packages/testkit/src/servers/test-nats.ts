@@ -14,7 +14,7 @@ const CACHE_DIR = resolve(import.meta.dirname, '../../../../.cache');
  */
 export async function testNats(config: NatsConfig): Promise<RunningNats> {
   const undo: (() => Promise<void>)[] = [];
-  // Registered before the first await, while vitest still knows whose file this is.
+  // Register before the first await, while vitest still knows the current file.
   afterAll(async () => {
     for (const step of undo.toReversed()) await step();
   });
@@ -27,7 +27,7 @@ export async function testNats(config: NatsConfig): Promise<RunningNats> {
   return server;
 }
 
-/** Path of the nats-server that tests use, fetched into the checkout's cache when need be. */
+/** The path of nats-server, downloaded to the checkout's cache if necessary. */
 export async function testNatsBinary(): Promise<string> {
   const search = { env: process.env, cacheDir: CACHE_DIR, log: () => {} };
   return (await findNatsServer(search)).path;

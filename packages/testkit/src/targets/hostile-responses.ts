@@ -1,18 +1,18 @@
-/** Answers that no honest server gives. Each must end as a typed failure, in bounded memory. */
+/** Malformed and malicious responses. Each must end as a typed failure, in bounded memory. */
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 import type { Behaviour } from './raw-target.ts';
 
 export interface HostileResponse {
   readonly name: string;
   readonly behave: Behaviour;
-  /** Failure classes that are an honest account of it; `up` where it does no harm. */
+  /** Acceptable failure classes, or `up` if the response is harmless. */
   readonly expected: readonly string[];
 }
 
 const MB = 1_048_576;
 const OK = 'HTTP/1.1 200 OK\r\n';
 
-/** About seventy of them. The limits they aim at: 1 MiB of content, 256 KiB of head. */
+/** About seventy cases, aimed at the limits of 1 MiB for the body and 256 KiB for headers. */
 export function hostileResponses(): HostileResponse[] {
   return [...bombs(), ...endless(), ...heads(), ...framings(), ...garbage()];
 }
@@ -243,7 +243,7 @@ function fixed(
   return { name, expected, behave: (socket) => socket.once('data', () => socket.end(bytes)) };
 }
 
-/** Sends `unit` as fast as the other side takes it, for as long as it does. */
+/** Repeats `unit` as fast as the client reads, until it disconnects. */
 function repeat(
   name: string,
   start: string,
@@ -266,7 +266,7 @@ function repeat(
   return { name, expected, behave };
 }
 
-/** One byte at a time, without an end. */
+/** Sends one byte at a time, endlessly. */
 function drip(name: string, text: string, expected: readonly string[]): HostileResponse {
   const behave: Behaviour = (socket) => {
     let sent = 0;
@@ -281,7 +281,7 @@ function drip(name: string, text: string, expected: readonly string[]): HostileR
   return { name, expected, behave };
 }
 
-/** Sends this much, and then keeps the connection open. */
+/** Sends the data and keeps the connection open. */
 function silent(name: string, text: string, expected: readonly string[]): HostileResponse {
   return { name, expected, behave: (socket) => socket.once('data', () => socket.write(text)) };
 }

@@ -7,14 +7,14 @@ import { listen, type Target } from './target.ts';
 
 export interface HttpTarget extends Target {
   readonly url: string;
-  /** What the next request meets. */
+  /** Determines how subsequent requests are handled. */
   handler: RequestListener;
 }
 
 export interface HttpTargetOptions {
   /** HTTPS with this identity. */
   readonly identity?: Identity;
-  /** Ask for a client certificate of this authority (PEM), and insist on it. */
+  /** Require a client certificate from this CA (PEM). */
   readonly clientCa?: string;
   /** Offer HTTP/2 besides HTTP/1.1; needs an identity. */
   readonly http2?: boolean;
@@ -55,7 +55,7 @@ function makeServer(dispatch: RequestListener, options: HttpTargetOptions): http
   };
   if (options.http2 !== true) return https.createServer(secure, dispatch);
   const server = http2.createSecureServer({ ...secure, allowHTTP1: true }, (request, response) =>
-    // The compatibility API of HTTP/2 has all that the handlers of tests use.
+    // The HTTP/2 compatibility API covers everything that test handlers use.
     dispatch(request as never, response as never),
   );
   return server as unknown as http.Server;

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 
 const given = new Set<number>();
 
-/** Free, and below those that the system hands out: no other connection gets it while the server is down. */
+/** A free port below the ephemeral range, so no connection takes it while the server is down. */
 export async function lastingPort(): Promise<number> {
   for (;;) {
     // Browsers and `fetch` refuse port 10080.

@@ -1,4 +1,4 @@
-/** A collector of traces (OTLP/HTTP, JSON): keeps what it is sent, and can refuse. */
+/** A trace collector (OTLP/HTTP, JSON) that records requests and can reject them. */
 import { listen, type Target } from './target.ts';
 import http from 'node:http';
 
@@ -15,16 +15,16 @@ export interface CollectedSpan {
   readonly status: { readonly code?: number; readonly message?: string };
   readonly events: readonly { readonly name: string }[];
   readonly attributes: Readonly<Record<string, string | number | undefined>>;
-  /** Of the process that sent it. */
+  /** Describes the sending process. */
   readonly resource: Readonly<Record<string, string | number | undefined>>;
 }
 
 export interface OtlpCollector extends Target {
   readonly url: string;
   readonly spans: readonly CollectedSpan[];
-  /** Everything it was sent, as it was sent. */
+  /** All requests, unmodified. */
   readonly bodies: readonly string[];
-  /** Status to answer with from now on. */
+  /** The status of subsequent responses. */
   answerWith(status: number): void;
 }
 

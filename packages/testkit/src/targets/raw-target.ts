@@ -1,4 +1,4 @@
-/** Servers below HTTP: bytes on a socket, TLS with something wrong, a listener that never accepts. */
+/** Low-level servers: raw sockets, broken TLS, and a listener that never accepts. */
 import { once } from 'node:events';
 import net, { type Socket } from 'node:net';
 import tls from 'node:tls';
@@ -26,14 +26,14 @@ export function startTlsTarget(
   );
 }
 
-/** Sends `answer` to whatever comes first, then ends the connection. */
+/** Replies to the first data with `answer`, then closes the connection. */
 export function replyOnce(answer: string | Buffer): Behaviour {
   return (socket) => {
     socket.once('data', () => socket.end(answer));
   };
 }
 
-/** Answers each line that a client sends, after a greeting: SMTP, IMAP and their like. */
+/** Sends a greeting and replies to each line, as in SMTP or IMAP. */
 export function lineServer(
   greeting: string,
   answer: (line: string, socket: Socket) => string,
@@ -50,8 +50,8 @@ export function lineServer(
 }
 
 /**
- * A listener whose queue is full: new connections neither open nor fail. A thread listens with
- * the shortest queue and then blocks, so that nobody accepts; connections of ours fill the queue.
+ * A listener with a full backlog, so new connections hang. A thread listens with the smallest backlog
+ * and blocks without accepting, and our own connections fill it.
  */
 export async function startFullTarget(): Promise<Omit<Target, 'connections'>> {
   const worker = new Worker(
@@ -67,7 +67,7 @@ export async function startFullTarget(): Promise<Omit<Target, 'connections'>> {
   const fillers = Array.from({ length: 16 }, () =>
     net.connect(port, LOOPBACK).on('error', () => undefined),
   );
-  // Linux takes one more than asked for; the first connection is proof that the queue is in use.
+  // Linux queues one more than the backlog; the first connection shows that it is in use.
   await Promise.race(fillers.map((filler) => once(filler, 'connect')));
   return {
     host: LOOPBACK,

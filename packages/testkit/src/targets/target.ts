@@ -1,4 +1,4 @@
-/** What all fake targets have in common: an address on loopback, and a clean end. */
+/** Shared by all fake targets: a loopback address and a clean shutdown. */
 import type { Server, Socket } from 'node:net';
 
 export const LOOPBACK = '127.0.0.1';
@@ -8,7 +8,7 @@ export interface Target {
   readonly port: number;
   /** Connections accepted so far. */
   readonly connections: number;
-  /** Cuts every connection, and resolves when the port is free. */
+  /** Closes every connection, and resolves when the port is free. */
   close(): Promise<void>;
 }
 

@@ -12,7 +12,7 @@ interface Series {
 /** Small enough for the limits of receivers, and to encode without delaying decisions. */
 const SERIES_AT_ONCE = 2_000;
 
-/** Each body is encoded when it is asked for. */
+/** Encodes each body lazily. */
 export function* writeRequests(
   families: Iterable<Family>,
   common: Labels,

@@ -1,4 +1,4 @@
-/** The endpoint of remote write. */
+/** The remote write endpoint. */
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { COORDINATOR_VERSION } from '../../runtime/version.ts';
@@ -7,7 +7,7 @@ import { byLabel } from '../loop-families.ts';
 import { writeRequests } from './encode.ts';
 
 export interface RemoteWriteSettings {
-  /** Without a user. */
+  /** Without credentials. */
   readonly url: string;
   readonly authorization: string | null;
   /** For Mimir and Thanos. */
@@ -17,7 +17,10 @@ export interface RemoteWriteSettings {
 
 const TIMEOUT_MS = 30_000;
 const MAX_REASON_CHARS = 300;
-/** The samples are at fault: too old, duplicate or too many. Anything else can be fixed, such as a password. */
+/**
+ * Permanent rejections: samples are too old, duplicated or too many. Other errors, such as a wrong
+ * password, can be fixed.
+ */
 const FINAL_STATUSES = new Set([400, 409, 413]);
 
 export class Receiver {
@@ -41,7 +44,7 @@ export class Receiver {
     );
   }
 
-  /** Throws if it is worth sending again. What the receiver rejects is logged and dropped. */
+  /** Throws on retryable failures. Rejected samples are logged and dropped. */
   async send(families: Iterable<Family>, atMs: number, signal: AbortSignal): Promise<void> {
     for (const body of writeRequests(
       families,
@@ -63,7 +66,7 @@ export class Receiver {
     const response = await fetch(url, {
       method: 'POST',
       body,
-      // A sign-in page must not pass for a receipt.
+      // A redirect to a sign-in page must not count as success.
       redirect: 'manual',
       signal: timeLimit(TIMEOUT_MS, stopping),
       headers: {

@@ -17,7 +17,7 @@ export interface RemoteWriteParts {
 
 export interface RemoteWrite {
   readonly duties: readonly Duty[];
-  /** About itself. */
+  /** Metrics of remote write itself. */
   families(): Family[];
   start(probes: () => Iterable<Family>, closing: Closing): void;
 }

@@ -1,4 +1,4 @@
-/** The rollups of one minute, and how far they were sent. */
+/** Queries for minute rollups and the remote write position. */
 import type { Histogram } from '@trustmonitor/alerting';
 import type { Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
@@ -22,7 +22,7 @@ export async function isRolledUp(db: Queryable, minute: Date): Promise<boolean> 
   return rows.length === 0;
 }
 
-/** A page of ids, deleted monitors too. */
+/** A page of monitor ids, including deleted ones. */
 export async function selectMonitorIds(
   db: Queryable,
   after: string,

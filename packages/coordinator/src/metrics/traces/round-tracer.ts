@@ -1,6 +1,5 @@
 /**
- * Follows rounds from their first job to what they decided, and hands out their spans when they are
- * over:
+ * Tracks each round from its first job to its verdict, and then emits its spans:
  *
  *     round
  *       job (one for each region that was asked; the agent's probe is below it)
@@ -11,7 +10,7 @@ import type { Tracing } from '@trustmonitor/tracing';
 import type { Decisions } from '../../loop/decide.ts';
 import { spansOfRound, type RoundTrace } from './spans.ts';
 
-/** Rounds that are followed at a time: of those that never close here the oldest are forgotten. */
+/** Limit on tracked rounds. Some never close here, so the oldest are evicted. */
 const MAX_ROUNDS = 20_000;
 
 export class RoundTracer {
@@ -28,7 +27,7 @@ export class RoundTracer {
     for (const { effect } of decisions.asks) {
       const { asked } = this.#of(effect.round);
       for (const region of effect.regions) {
-        // The first job of a region begins its span, also where it is sent again.
+        // A region's span starts with its first job, even if the job is resent.
         if (!asked.has(region)) asked.set(region, { atMs: effect.at, phase: effect.phase });
       }
     }

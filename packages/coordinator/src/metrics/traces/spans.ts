@@ -1,9 +1,9 @@
-/** A round that is over -> its spans. */
+/** Builds the spans of a closed round. */
 import { traceIdOf, type Vote } from '@trustmonitor/protocol';
 import { jobSpanId, roundSpanId, spanIdOf, type Span, type SpanEvent } from '@trustmonitor/tracing';
 import type { About, ClosedRoundEffect, Decisions } from '../../loop/decide.ts';
 
-/** What is known of a round while it is open, by region. */
+/** The per-region state of an open round. */
 export interface RoundTrace {
   readonly asked: Map<string, { readonly atMs: number; readonly phase: string }>;
   readonly votes: Map<
@@ -20,7 +20,7 @@ export function spansOfRound(
 ): Span[] {
   const traceId = traceIdOf(round.id);
   const spanId = roundSpanId(round.id);
-  // A clock that was set back must not turn a span around.
+  // A clock that was set back must not cause a negative duration.
   const endMs = Math.max(committedAtMs, round.closedAt);
   const common = { traceId, events: [], error: null };
   const root: Span = {
@@ -54,7 +54,7 @@ export function spansOfRound(
       attributes: {
         'trustmonitor.region': region,
         'trustmonitor.phase': phase,
-        // A round closes as soon as no vote that is missing could change it.
+        // A round closes as soon as the missing votes cannot change its verdict.
         'trustmonitor.vote': vote?.vote ?? 'none',
         ...(vote === undefined ? {} : { 'trustmonitor.agent': vote.agent }),
       },
