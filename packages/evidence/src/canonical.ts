@@ -21,12 +21,41 @@ export const DEFAULT_LIMITS: JsonLimits = { maxBytes: 4 * 1024 * 1024, maxDepth:
 /** RFC 8785 text of a JSON value. Throws `message.malformed` for what JSON cannot say exactly. */
 export function canonicalText(value: unknown): string {
   try {
-    const text = canonicalize(value);
+    const text = plainText(value) ?? canonicalize(value);
     if (text !== undefined) return text;
   } catch (cause) {
     throw malformed('a value has no canonical JSON form', cause);
   }
   throw malformed('a value has no canonical JSON form');
+}
+
+/**
+ * The fast path for plain data, see `isCanonical`. Undefined for anything else: integer-like keys, lone
+ * surrogates, instances of classes, numbers that JSON lacks.
+ */
+function plainText(value: unknown): string | undefined {
+  const sorted = sortedCopy(value, DEFAULT_LIMITS.maxDepth);
+  const text = sorted === undefined ? undefined : JSON.stringify(sorted);
+  return text?.includes('\\ud') === true ? undefined : text;
+}
+
+function sortedCopy(value: unknown, depthLeft: number): unknown {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
+  if (typeof value === 'number') return Number.isFinite(value) ? value : undefined;
+  if (typeof value !== 'object' || depthLeft === 0) return undefined;
+  if (Array.isArray(value)) {
+    const items = value.map((item) => sortedCopy(item, depthLeft - 1));
+    return items.includes(undefined) ? undefined : items;
+  }
+  if (Object.getPrototypeOf(value) !== Object.prototype) return undefined;
+  const copy: Record<string, unknown> = {};
+  for (const key of Object.keys(value).sort()) {
+    const item = sortedCopy((value as typeof copy)[key], depthLeft - 1);
+    // Keys that begin with a digit sort before the colon.
+    if (item === undefined || key < ':' || key === '__proto__') return undefined;
+    copy[key] = item;
+  }
+  return copy;
 }
 
 /** RFC 8785 bytes of a JSON value: what is hashed and signed. */
@@ -86,10 +115,10 @@ function keyOrder(value: unknown, depthLeft: number): 'sorted' | 'unsorted' | 'd
   let order: 'sorted' | 'unsorted' = 'sorted';
   let previous: string | null = null;
   const inArray = Array.isArray(value);
-  for (const [key, item] of Object.entries(value)) {
+  for (const key of Object.keys(value)) {
     if (!inArray && previous !== null && previous >= key) order = 'unsorted';
     previous = key;
-    const inner = keyOrder(item, depthLeft - 1);
+    const inner = keyOrder((value as Record<string, unknown>)[key], depthLeft - 1);
     if (inner === 'deep') return 'deep';
     if (inner === 'unsorted') order = 'unsorted';
   }

@@ -1,3 +1,4 @@
+import canonicalize from 'canonicalize';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -74,6 +75,33 @@ describe('parseCanonical', () => {
         const text = canonicalText(value);
         expect(canonicalText(parseCanonicalText(text))).toBe(text);
       }),
+    );
+  });
+
+  it('writes what the reference library writes, on the fast path and off it', () => {
+    const key = fc.constantFrom(
+      'a',
+      'b',
+      'B',
+      'é',
+      '😀',
+      '\uffff',
+      'toJSON',
+      '__proto__',
+      '9',
+      '10',
+      '',
+    );
+    const leaf = fc.oneof(
+      fc.jsonValue({ maxDepth: 1 }),
+      fc.constantFrom(undefined, -0, new Date(0), '\\ud800'),
+    );
+    const object = (item: fc.Arbitrary<unknown>) => fc.dictionary(key, item, { maxKeys: 3 });
+    fc.assert(
+      fc.property(object(fc.oneof(leaf, fc.array(leaf), object(leaf))), (value) => {
+        expect(canonicalText(value)).toBe(canonicalize(value));
+      }),
+      { numRuns: 2_000 },
     );
   });
 
