@@ -44,7 +44,7 @@ import {
 import type { Decisions } from '../loop/decide.ts';
 import type { Watched, WatchList } from '../loop/watch-list.ts';
 import { endReason, type AnomalyEnd } from './message.ts';
-import { Packed } from './packed.ts';
+import { Packed, type Baselines } from './packed.ts';
 
 /** An anomaly that began or ended, to be written and told. */
 export interface AnomalyChange {
@@ -70,7 +70,7 @@ interface Followed {
   /** By which it is judged; another one since is noticed by `sweep`. */
   definition: Monitor;
   /** Null until its past was read. */
-  baselines: Packed<Baselines> | null;
+  baselines: Packed | null;
   /** Votes of the round that is open, or was last. */
   round: OpenRound | null;
   /** The last hour that is known of; whole hours since 1970. */
@@ -78,12 +78,6 @@ interface Followed {
   /** How often what is known of its forms has changed. */
   formChanges: number;
   formsStoredAtMs: number;
-}
-
-interface Baselines {
-  /** Null while it is not looked for, and until its past was read again. */
-  latency: LatencyState | null;
-  shape: ShapeState;
 }
 
 interface OpenRound {
@@ -163,7 +157,7 @@ export class AnomalyTracker {
     this.#unlearnt.delete(definition.id);
     this.#behind.add(definition.id);
     if (followed.baselines === null) followed.formsStoredAtMs = atMs;
-    followed.baselines ??= new Packed<Baselines>({ latency: null, shape });
+    followed.baselines ??= new Packed({ latency: null, shape });
     followed.hour = 0;
     update(followed, (known) => {
       if (isLookedFor(definition, 'latency')) known.latency ??= latency;

@@ -1,0 +1,96 @@
+/** Writes values one after another, and reads them back in the same order. The bytes never leave the process. */
+
+/** Whole numbers below this take one byte for each seven bits; all others follow the tag `FLOAT` in eight. */
+const MAX_WHOLE = 2 ** 52;
+const FLOAT = 0;
+const MORE = 0x80;
+
+export class Bytes {
+  #buffer = Buffer.alloc(4_096);
+  #at = 0;
+
+  /** Starts again: to write, or to read `stored`. */
+  reset(stored?: ArrayBuffer): this {
+    this.#at = 0;
+    if (stored === undefined) return this;
+    this.#reserve(stored.byteLength);
+    this.#buffer.set(new Uint8Array(stored));
+    return this;
+  }
+
+  /** Valid until the next `reset`. */
+  get written(): Uint8Array {
+    return this.#buffer.subarray(0, this.#at);
+  }
+
+  putNumber(value: number): this {
+    this.#reserve(9);
+    if (!Number.isInteger(value) || value < 0 || value >= MAX_WHOLE) {
+      this.#buffer[this.#at] = FLOAT;
+      this.#at = this.#buffer.writeDoubleLE(value, this.#at + 1);
+      return this;
+    }
+    let rest = value + 1;
+    for (; rest >= MORE; rest = Math.floor(rest / MORE)) this.#buffer[this.#at++] = rest | MORE;
+    this.#buffer[this.#at++] = rest;
+    return this;
+  }
+
+  number(): number {
+    if (this.#buffer[this.#at] === FLOAT) {
+      this.#at += 9;
+      return this.#buffer.readDoubleLE(this.#at - 8);
+    }
+    for (let value = -1, scale = 1; ; scale *= MORE) {
+      const byte = this.#buffer[this.#at++] ?? 0;
+      value += (byte & ~MORE) * scale;
+      if (byte < MORE) return value;
+    }
+  }
+
+  putFlag(value: boolean): this {
+    return this.putNumber(Number(value));
+  }
+
+  flag(): boolean {
+    return this.number() === 1;
+  }
+
+  /** By UTF-16 code unit, as a text that was cut short may end in half a character. */
+  putText(value: string): this {
+    this.putNumber(value.length);
+    for (let i = 0; i < value.length; i += 1) this.putNumber(value.charCodeAt(i));
+    return this;
+  }
+
+  text(): string {
+    return String.fromCharCode(...this.list((bytes) => bytes.number()));
+  }
+
+  putList<T>(items: readonly T[], put: (bytes: Bytes, item: T) => void): this {
+    this.putNumber(items.length);
+    for (const item of items) put(this, item);
+    return this;
+  }
+
+  list<T>(read: (bytes: Bytes) => T): T[] {
+    const items: T[] = [];
+    for (let left = this.number(); left > 0; left -= 1) items.push(read(this));
+    return items;
+  }
+
+  putOptional<T>(value: T | null, put: (bytes: Bytes, value: T) => void): this {
+    this.putFlag(value !== null);
+    if (value !== null) put(this, value);
+    return this;
+  }
+
+  optional<T>(read: (bytes: Bytes) => T): T | null {
+    return this.flag() ? read(this) : null;
+  }
+
+  #reserve(bytes: number): void {
+    const needed = this.#at + bytes;
+    if (needed > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * needed);
+  }
+}
