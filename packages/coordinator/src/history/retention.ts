@@ -7,7 +7,7 @@
  * Results go before rounds: until both are gone, the rounds say which results there were. Heads go
  * last: the batches that are still there then say which of them they name.
  */
-import { tryLock } from '../store/advisory-locks.ts';
+import { lock } from '../store/advisory-locks.ts';
 import type { Database, Queryable } from '../store/database.ts';
 import { archiveTiles } from './packing/archive-log.ts';
 import { dropPackedBatches } from './packing/pack-log.ts';
@@ -102,12 +102,12 @@ async function expire(
 ): Promise<number> {
   let dropped = 0;
   for (const day of await selectExpired(database, table, cutoffDay)) {
-    const isDropped = await underLock(database, async (tx) => {
+    await underLock(database, async (tx) => {
       await keepEvidence(tx, table, day + 1, day * DAY_MS);
       await lockForDrop(tx, table);
       await dropPartition(tx, table, day);
     });
-    if (isDropped) dropped += 1;
+    dropped += 1;
   }
   await underLock(database, async (tx) => {
     if (!(await isInDefault(tx, table, cutoffDay))) return;
@@ -137,23 +137,14 @@ async function inParts(
   limit: number,
   work: (tx: Queryable, limit: number) => Promise<number>,
 ): Promise<void> {
-  let done: number;
-  do {
-    done = 0;
-    await underLock(database, async (tx) => {
-      done = await work(tx, limit);
-    });
-  } while (done === limit);
+  let done = limit;
+  while (done === limit) done = await underLock(database, (tx) => work(tx, limit));
 }
 
-/** False, and nothing is done, while another coordinator is at it. */
-async function underLock(
-  database: Database,
-  work: (tx: Queryable) => Promise<void>,
-): Promise<boolean> {
+/** Waits for the lock: in a large network rollups hold it most of the time, and a skipped run leaves a day on disk. */
+function underLock<T>(database: Database, work: (tx: Queryable) => Promise<T>): Promise<T> {
   return database.transaction(async (tx) => {
-    if (!(await tryLock(tx, 'history'))) return false;
-    await work(tx);
-    return true;
+    await lock(tx, 'history');
+    return work(tx);
   });
 }
