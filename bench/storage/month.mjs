@@ -1,6 +1,7 @@
 // Thirty simulated days of writing, rollups, packing, retention and archiving: does a round cost more with age?
 import { applyRetention, archiveLog } from '../../packages/coordinator/dist/history/retention.js';
-import { packDue, rollUp } from '../../packages/coordinator/dist/history/rollup/roll-up.js';
+import { packDue } from '../../packages/coordinator/dist/history/packing/pack.js';
+import { rollUp } from '../../packages/coordinator/dist/history/rollup/roll-up.js';
 import { ensurePartitions } from '../../packages/coordinator/dist/store/partitions.js';
 import {
   DAY_MS,

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { TILE_WIDTH, digestOf } from '../../packages/evidence/dist/index.js';
 import { appendToLog } from '../../packages/coordinator/dist/evidence/log/append.js';
 import { archiveLog } from '../../packages/coordinator/dist/history/retention.js';
-import { packDue } from '../../packages/coordinator/dist/history/rollup/roll-up.js';
+import { packDue } from '../../packages/coordinator/dist/history/packing/pack.js';
 import { REGIONS, some } from './checks.mjs';
 import { sizesOf, total, withDatabase } from './database.mjs';
 import { printTable } from './table.mjs';

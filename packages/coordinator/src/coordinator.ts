@@ -124,7 +124,7 @@ async function start(
   closing.add(() => trust.stop());
 
   // The coordinator's own votes, on jobs that report in.
-  const { network, databaseUrl, publicUrl: apiUrl, metrics: shown } = config;
+  const { network, databaseUrl, publicUrl: apiUrl, metrics: shown, retention } = config;
   const push = await openPush(foundations, { clock, log, network }, closing, (batch) =>
     loop.cycle.offer(batch),
   );
@@ -135,7 +135,7 @@ async function start(
   const remoteWrite = openRemoteWrite(config, common);
   const duties = new Duties(
     [
-      ...historyDutiesOf({ ...common, retention: config.retention }),
+      ...historyDutiesOf({ ...common, retention, lagMs: (): number => loop.cycle.lagMs }),
       ...remoteWrite.duties,
       ...evidenceDuties(foundations, config, { clock, log }),
       ...(push === null ? [] : [push]),

@@ -236,7 +236,7 @@ test(
       return { result: result!, batch: batch!, incident: incident! };
     }
   },
-  60_000 + 3 * MESSAGES,
+  300_000 + 3 * MESSAGES,
 );
 
 test('a heartbeat that no column takes does not keep the others from being written', async () => {

@@ -85,7 +85,7 @@ export async function loadHours(
 
 function hourOf(rows: readonly LatencyRow[], hour: number): HourlyEstimate[] {
   const days = rows
-    .filter(({ at }) => (at.getTime() / HOUR_MS) % 24 === hour % 24)
+    .filter(({ atMs }) => (atMs / HOUR_MS) % 24 === hour % 24)
     .map((row) => {
       const at = (q: number): number => quantile(row, q) ?? 0;
       const samples = countOf(row);
@@ -107,7 +107,7 @@ const SPREADING = 0.618_033_988_75;
 
 /** One value of the minute, as a baseline has one; each minute is asked for another quantile. */
 function latencyOf(row: LatencyRow): StoredLatency[] {
-  const atMs = row.at.getTime();
+  const { atMs } = row;
   const share = ((atMs / MINUTE_MS) * SPREADING) % 1;
   const latencyUs = quantile(row, Math.max(share, Number.EPSILON));
   return latencyUs === null ? [] : [{ atMs, region: row.region, latencyUs }];

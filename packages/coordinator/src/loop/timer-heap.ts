@@ -5,8 +5,8 @@
  * early and costs several times as much.
  */
 export class TimerHeap {
-  readonly #heap: { key: string; at: number }[] = [];
-  readonly #position = new Map<string, number>();
+  readonly #heap: Entry[] = [];
+  readonly #entries = new Map<string, Entry>();
 
   get size(): number {
     return this.#heap.length;
@@ -19,28 +19,23 @@ export class TimerHeap {
 
   /** Sets when `key` is due, replacing what was set before. */
   set(key: string, at: number): void {
-    const index = this.#position.get(key);
-    if (index === undefined) {
-      this.#heap.push({ key, at });
-      this.#place(this.#heap.length - 1);
-      this.#up(this.#heap.length - 1);
-      return;
+    let entry = this.#entries.get(key);
+    if (entry === undefined) {
+      entry = { key, at, index: this.#heap.length };
+      this.#heap.push(entry);
+      this.#entries.set(key, entry);
     }
-    this.#at(index).at = at;
-    this.#up(index);
-    this.#down(this.#position.get(key) ?? index);
+    entry.at = at;
+    this.#sift(entry);
   }
 
   delete(key: string): void {
-    const index = this.#position.get(key);
-    if (index === undefined) return;
-    const last = this.#heap.pop();
-    this.#position.delete(key);
-    if (last === undefined || last.key === key) return;
-    this.#heap[index] = last;
-    this.#place(index);
-    this.#up(index);
-    this.#down(this.#position.get(last.key) ?? index);
+    const [entry, last] = [this.#entries.get(key), this.#heap.at(-1)];
+    if (entry === undefined || last === undefined) return;
+    this.#swap(entry, last);
+    this.#heap.pop();
+    this.#entries.delete(key);
+    if (last !== entry) this.#sift(last);
   }
 
   /** Removes and returns the keys due at or before `now`, at most `limit`, earliest first. */
@@ -55,45 +50,27 @@ export class TimerHeap {
     return due;
   }
 
-  #at(index: number): { key: string; at: number } {
-    const entry = this.#heap[index];
-    if (entry === undefined) throw new RangeError(`no heap entry ${index}`);
-    return entry;
+  #swap(a: Entry, b: Entry): void {
+    [a.index, b.index] = [b.index, a.index];
+    this.#heap[a.index] = a;
+    this.#heap[b.index] = b;
   }
 
-  #place(index: number): void {
-    this.#position.set(this.#at(index).key, index);
-  }
-
-  #swap(a: number, b: number): void {
-    const entry = this.#at(a);
-    this.#heap[a] = this.#at(b);
-    this.#heap[b] = entry;
-    this.#place(a);
-    this.#place(b);
-  }
-
-  #up(start: number): void {
-    let index = start;
-    while (index > 0) {
-      const parent = (index - 1) >> 1;
-      if (this.#at(parent).at <= this.#at(index).at) return;
-      this.#swap(index, parent);
-      index = parent;
-    }
-  }
-
-  #down(start: number): void {
-    let index = start;
+  /** Moves an entry up or down to where its time belongs. */
+  #sift(entry: Entry): void {
     for (;;) {
-      const left = 2 * index + 1;
-      let least = index;
-      for (const child of [left, left + 1]) {
-        if (child < this.#heap.length && this.#at(child).at < this.#at(least).at) least = child;
-      }
-      if (least === index) return;
-      this.#swap(index, least);
-      index = least;
+      const parent = entry.index === 0 ? undefined : this.#heap[(entry.index - 1) >> 1];
+      const [left, right] = [this.#heap[2 * entry.index + 1], this.#heap[2 * entry.index + 2]];
+      const child = left && right && right.at < left.at ? right : left;
+      if (parent && parent.at > entry.at) this.#swap(entry, parent);
+      else if (child && child.at < entry.at) this.#swap(entry, child);
+      else return;
     }
   }
+}
+
+interface Entry {
+  readonly key: string;
+  at: number;
+  index: number;
 }

@@ -1,7 +1,7 @@
 /** The engine's state of each monitor. */
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { Queryable } from './database.ts';
-import { textArray } from './text-array.ts';
+import { textArray, timeArray } from './arrays.ts';
 
 export interface StateRow {
   readonly monitor: string;
@@ -29,10 +29,10 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
        set state = excluded.state, verdict = excluded.verdict,
            last_round_at = excluded.last_round_at, updated_at = now()`,
     [
-      rows.map((row) => row.monitor),
+      textArray(rows.map((row) => row.monitor)),
       textArray(rows.map((row) => JSON.stringify(row.state))),
       rows.map((row) => row.state.verdict),
-      rows.map((row) => new Date(row.lastRoundAtMs)),
+      timeArray(rows.map((row) => row.lastRoundAtMs)),
       rows.map((row) => row.shard),
     ],
   );

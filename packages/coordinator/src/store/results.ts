@@ -11,7 +11,7 @@ import { selectPacked, type UnpackedResult } from './blocks/blocks-table.ts';
 import { selectPackedBatches } from './blocks/log-tiles-table.ts';
 import { selectArchivedIndexes } from './blocks/log-archive-table.ts';
 import type { Queryable } from './database.ts';
-import { textArray } from './text-array.ts';
+import { plainArray, textArray } from './arrays.ts';
 import type { BatchRow } from './stored-batch.ts';
 
 export interface ResultRow {
@@ -58,19 +58,19 @@ export async function insertResults(tx: Queryable, rows: readonly ResultRow[]): 
      select date_bin('1 minute', uuid7_time(round), 'epoch'), array_agg(distinct monitor)
        from stored group by 1`,
     [
-      rows.map((row) => row.result.round),
+      plainArray(rows.map((row) => row.result.round)),
       textArray(rows.map((row) => row.result.agent)),
-      rows.map((row) => row.result.attempt),
-      rows.map((row) => row.result.final),
+      plainArray(rows.map((row) => row.result.attempt)),
+      plainArray(rows.map((row) => row.result.final)),
       textArray(rows.map((row) => row.result.monitor)),
       textArray(rows.map((row) => row.result.region)),
       textArray(rows.map((row) => row.result.outcome)),
       rows.map((row) => row.result.failure?.class ?? null),
-      rows.map((row) => row.result.durationMs),
-      rows.map((row) => row.result.phases.totalUs),
-      rows.map((row) => row.counted),
+      plainArray(rows.map((row) => row.result.durationMs)),
+      plainArray(rows.map((row) => row.result.phases.totalUs)),
+      plainArray(rows.map((row) => row.counted)),
       textArray(rows.map((row) => row.batch)),
-      rows.map((row) => row.index),
+      plainArray(rows.map((row) => row.index)),
       textArray(rows.map((row) => row.leaf)),
     ],
   );

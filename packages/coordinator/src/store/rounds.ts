@@ -1,8 +1,9 @@
 /** Closed rounds. A round that was open when a coordinator stopped has no row: it decided nothing. */
-import { uuid7Time, type Member, type Uuid7, type Verdict } from '@trustmonitor/protocol';
+import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import { packedHours, selectPacked } from './blocks/blocks-table.ts';
 import type { Queryable } from './database.ts';
-import { textArray } from './text-array.ts';
+import { epochMs } from './epoch.ts';
+import { plainArray, textArray, timeArray } from './arrays.ts';
 import type { StoredRound, StoredVote } from './stored-round.ts';
 
 export type { StoredRound, StoredVote };
@@ -22,13 +23,13 @@ export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]
      select date_bin('1 minute', uuid7_time(id), 'epoch'), array_agg(distinct monitor)
        from stored group by 1`,
     [
-      rounds.map((round) => round.id),
+      plainArray(rounds.map((round) => round.id)),
       textArray(rounds.map((round) => round.monitor)),
-      rounds.map((round) => round.revision),
-      rounds.map((round) => new Date(round.openedAtMs)),
-      rounds.map((round) => new Date(round.closedAtMs)),
+      plainArray(rounds.map((round) => round.revision)),
+      timeArray(rounds.map((round) => round.openedAtMs)),
+      timeArray(rounds.map((round) => round.closedAtMs)),
       textArray(rounds.map((round) => round.verdict)),
-      rounds.map((round) => round.required),
+      plainArray(rounds.map((round) => round.required)),
       textArray(rounds.map((round) => JSON.stringify(round.members))),
       textArray(rounds.map((round) => JSON.stringify(round.votes))),
     ],
@@ -44,42 +45,17 @@ export async function noteLastRounds(tx: Queryable, monitors: readonly string[])
   );
 }
 
-export interface RoundRow {
-  id: Uuid7;
-  monitor: string;
-  revision: number;
-  opened_at: Date;
-  closed_at: Date;
-  verdict: Verdict;
-  required: number;
-  members: Member[];
-  votes: StoredVote[];
-}
-
-const COLUMNS = 'id, monitor, revision, opened_at, closed_at, verdict, required, members, votes';
-
-export function toStored(row: RoundRow): StoredRound {
-  return {
-    id: row.id,
-    monitor: row.monitor,
-    revision: row.revision,
-    openedAtMs: row.opened_at.getTime(),
-    closedAtMs: row.closed_at.getTime(),
-    verdict: row.verdict,
-    required: row.required,
-    members: row.members,
-    votes: row.votes,
-  };
-}
+/** Selects a `StoredRound`. */
+export const ROUND_COLUMNS = `id, monitor, revision, ${epochMs('opened_at')} as "openedAtMs",
+  ${epochMs('closed_at')} as "closedAtMs", verdict, required, members, votes`;
 
 export async function selectRound(db: Queryable, id: Uuid7): Promise<StoredRound | null> {
-  const { rows } = await db.query<RoundRow>(
-    `select ${COLUMNS} from round where id = $1
-     union select ${COLUMNS} from kept_round where id = $1`,
+  const { rows } = await db.query<StoredRound>(
+    `select ${ROUND_COLUMNS} from round where id = $1
+     union select ${ROUND_COLUMNS} from kept_round where id = $1`,
     [id],
   );
-  if (rows[0] !== undefined) return toStored(rows[0]);
-  return (await selectPacked(db, [id])).rounds[0] ?? null;
+  return rows[0] ?? (await selectPacked(db, [id])).rounds[0] ?? null;
 }
 
 export interface RoundFilter {
@@ -100,8 +76,8 @@ export async function selectRoundPage(
   limit: number,
 ): Promise<StoredRound[]> {
   const { from, to, before } = filter;
-  const { rows } = await db.query<RoundRow>(
-    `select ${COLUMNS} from round
+  const { rows } = await db.query<StoredRound>(
+    `select ${ROUND_COLUMNS} from round
       where monitor = $1
         and id >= coalesce(uuid7_floor($2), '00000000-0000-0000-0000-000000000000')
         and id < coalesce(least(uuid7_floor($3), $4::uuid),
@@ -109,7 +85,7 @@ export async function selectRoundPage(
       order by id desc limit $5`,
     [monitor, from, to, before, limit],
   );
-  return withPacked(db, monitor, { filter, limit }, rows.map(toStored));
+  return withPacked(db, monitor, { filter, limit }, rows);
 }
 
 /** Of an hour that is over rounds may be in rows, in its block, or some in each. */

@@ -14,7 +14,8 @@ import { selectRoundsWithin, selectVerdictSpans } from '../../src/evidence/uptim
 import { KeyRings } from '../../src/fleet/keyrings.ts';
 import { selectLatencyDelta } from '../../src/gate/gate-table.ts';
 import { applyRetention, archiveLog } from '../../src/history/retention.ts';
-import { packDue, rollUp } from '../../src/history/rollup/roll-up.ts';
+import { packDue } from '../../src/history/packing/pack.ts';
+import { rollUp } from '../../src/history/rollup/roll-up.ts';
 import { selectLastGood } from '../../src/loop/last-good-table.ts';
 import { openDatabase, type Database } from '../../src/store/database.ts';
 import { selectKeyRings } from '../../src/store/keyrings.ts';

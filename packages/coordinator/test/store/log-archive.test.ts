@@ -7,7 +7,7 @@ import { proofsOfBatches } from '../../src/evidence/log/batch-proofs.ts';
 import { QUIET_HEAD_EVERY_MS, isCheckpointDue } from '../../src/evidence/log/pace.ts';
 import { consistencyPath } from '../../src/evidence/log/proofs.ts';
 import { applyRetention, archiveLog } from '../../src/history/retention.ts';
-import { packDue } from '../../src/history/rollup/roll-up.ts';
+import { packDue } from '../../src/history/packing/pack.ts';
 import { register } from '../../src/lease/coordinators-table.ts';
 import {
   insertLogEntries,

@@ -8,7 +8,8 @@ import {
   type Verdict,
 } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { packDue, rollUp } from '../../src/history/rollup/roll-up.ts';
+import { packDue } from '../../src/history/packing/pack.ts';
+import { rollUp } from '../../src/history/rollup/roll-up.ts';
 import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
 import { insertResults } from '../../src/store/results.ts';
 import { insertRounds, type StoredRound } from '../../src/store/rounds.ts';

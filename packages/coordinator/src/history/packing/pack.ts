@@ -14,12 +14,15 @@ import { packHour } from '../../store/blocks/block.ts';
 import {
   deleteBlocks,
   hourOf,
-  insertBlock,
+  insertBlocks,
   unpackBlock,
   type MonitorHour,
 } from '../../store/blocks/blocks-table.ts';
-import type { Queryable } from '../../store/database.ts';
+import type { Database, Queryable } from '../../store/database.ts';
 import type { MonitorBucket } from '../rollup/rollups-table.ts';
+import { grouped } from '../rollup/summary.ts';
+import { FULL_SPEED, repeatStep } from '../steps.ts';
+import { packNextTile } from './pack-log.ts';
 import {
   insertDueHours,
   restoreRows,
@@ -41,8 +44,17 @@ const NEW_MS = 10 * MINUTE_MS;
 /** More that is late may come for the same hour. */
 const SETTLES_MS = 10 * MINUTE_MS;
 
+/** Packs the log's leaves and the rounds that are due, in turns. */
+export async function packDue(database: Database, nowMs: number, pace = FULL_SPEED): Promise<void> {
+  await repeatStep(
+    database,
+    pace,
+    async (tx) => Number(await packNextTile(tx, nowMs)) + (await packSome(tx, nowMs)),
+  );
+}
+
 /** Packs some of the hours that are due. Returns how many were looked at; 0 when none is due. */
-export async function packSome(tx: Queryable, nowMs: number): Promise<number> {
+async function packSome(tx: Queryable, nowMs: number): Promise<number> {
   const { hours, looked } = await takeDueHours(tx, new Date(nowMs), HOURS_AT_ONCE);
   if (hours.length === 0) return looked;
   await unpack(tx, hours);
@@ -53,31 +65,23 @@ export async function packSome(tx: Queryable, nowMs: number): Promise<number> {
     rounds.map(({ id }) => id),
   );
   const placeOf = new Map(rounds.map((round) => [round.id, keyOf(round)]));
-  const resultsOf = groupBy(results, ({ round }) => placeOf.get(round) ?? '');
-  for (const [place, own] of groupBy(rounds, keyOf)) {
+  const resultsOf = grouped(results, ({ round }) => placeOf.get(round) ?? '');
+  const blocks = [];
+  for (const [place, own] of grouped(rounds, keyOf)) {
     const ownResults = resultsOf.get(place) ?? [];
     const [monitor = '', hour] = place.split(' ');
-    await insertBlock(tx, {
+    blocks.push({
       ...{ monitor, hour: new Date(Number(hour)), ids: own.map(({ id }) => id) },
       warned: ownResults.some(({ leaf }) => leaf.includes('"warnings":[{')),
       ...(await packHour(own, ownResults)),
     });
   }
+  await insertBlocks(tx, blocks);
   return looked;
 }
 
 const keyOf = ({ monitor, id }: { readonly monitor: string; readonly id: string }): string =>
   `${monitor} ${hourOf(uuid7Time(id)).getTime()}`;
-
-function groupBy<T>(items: readonly T[], nameOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(nameOf(item));
-    if (group === undefined) groups.set(nameOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
-}
 
 /** Before these minutes are rolled up: the rows that are read for it are there. */
 export async function unpackFor(

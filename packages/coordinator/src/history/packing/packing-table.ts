@@ -3,7 +3,9 @@ import type { Result, Uuid7 } from '@trustmonitor/protocol';
 import type { PackedResult } from '../../store/blocks/block.ts';
 import type { MonitorHour, Unpacked } from '../../store/blocks/blocks-table.ts';
 import type { Queryable } from '../../store/database.ts';
-import { toStored, type RoundRow } from '../../store/rounds.ts';
+import { plainArray } from '../../store/arrays.ts';
+import { epochMs } from '../../store/epoch.ts';
+import { ROUND_COLUMNS } from '../../store/rounds.ts';
 import type { StoredRound } from '../../store/stored-round.ts';
 
 /**
@@ -18,14 +20,20 @@ const columnsOf = (hours: readonly MonitorHour[]): [string[], Date[]] => [
   hours.map(({ hour }) => hour),
 ];
 
-/** These hours are to be packed, from `dueAt` on. */
+/**
+ * Queues hours for packing from `dueAt` on. Null means at once, in the order of their first rounds: monitors
+ * that are checked at the same moment share their pages on disk, so each page is rewritten once.
+ */
 export async function insertDueHours(
   tx: Queryable,
   hours: readonly MonitorHour[],
-  dueAt: Date,
+  dueAt: Date | null,
 ): Promise<void> {
   await tx.query(
-    `insert into block_due (monitor, hour, due_at) select distinct monitor, hour, $3::timestamptz
+    `insert into block_due (monitor, hour, due_at)
+     select distinct monitor, hour, coalesce($3::timestamptz, (
+              select opened_at from round where monitor = d.monitor and id >= uuid7_floor(d.hour)
+                 and id < uuid7_floor(d.hour + interval '1 hour') order by id limit 1), hour)
        from ${HOURS} on conflict do nothing`,
     [...columnsOf(hours), dueAt],
   );
@@ -67,7 +75,7 @@ export async function takeRounds(
   hours: readonly MonitorHour[],
 ): Promise<StoredRound[]> {
   const times = hours.map(({ hour }) => hour.getTime());
-  const { rows } = await tx.query<RoundRow>(
+  const { rows } = await tx.query<StoredRound>(
     `with taken as (
        delete from round r using ${HOURS}
         where r.monitor = d.monitor and r.id >= uuid7_floor(d.hour)
@@ -75,10 +83,10 @@ export async function takeRounds(
           -- Other partitions are not even planned for.
           and r.id >= uuid7_floor($3) and r.id < uuid7_floor($4)
        returning r.*)
-     select * from taken order by id`,
+     select ${ROUND_COLUMNS} from taken order by id`,
     [...columnsOf(hours), new Date(Math.min(...times)), new Date(Math.max(...times) + 3_600_000)],
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 /** Takes every result of these rounds, in order of round, agent and attempt. */
@@ -86,30 +94,16 @@ export async function takeResults(
   tx: Queryable,
   rounds: readonly Uuid7[],
 ): Promise<PackedResult[]> {
-  const { rows } = await tx.query<{
-    round: Uuid7;
-    leaf: string;
-    digest: string;
-    idx: string | null;
-    batch_index: number;
-    counted: boolean;
-    received_at: Date;
-  }>(
+  const { rows } = await tx.query<PackedResult>(
     `with taken as (
        delete from result where round = any($1::uuid[]) and round >= $2 and round <= $3 returning *)
-     select round, leaf, encode(batch, 'hex') as digest, e.idx, batch_index, counted, received_at
+     select round, leaf, batch_index as index, counted, ${epochMs('received_at')} as "receivedAtMs",
+            coalesce(to_json(e.idx), to_json(encode(batch, 'hex'))) as batch
        from taken left join log_entry e on e.digest = taken.batch
       order by round, taken.agent, attempt`,
-    [rounds, rounds[0], rounds.at(-1)],
+    [plainArray(rounds), rounds[0], rounds.at(-1)],
   );
-  return rows.map((row) => ({
-    round: row.round,
-    leaf: row.leaf,
-    batch: row.idx === null ? row.digest : Number(row.idx),
-    index: row.batch_index,
-    counted: row.counted,
-    receivedAtMs: row.received_at.getTime(),
-  }));
+  return rows;
 }
 
 const RESULT_VALUES = [

@@ -1,6 +1,7 @@
 /** Reading rollups: a bucket that is due is read from its parts. */
 import type { Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
+import { VERDICT_COLUMNS } from './rollups-table.ts';
 
 export type Level = 'minute' | 'hour' | 'day';
 
@@ -75,44 +76,68 @@ export async function selectDue(
   return rows;
 }
 
-const AT_MS = `date_part('epoch', p.at) * 1000 as "atMs"`;
-
-/**
- * One statement for each level; its plan is held by a test. Times come as numbers and arrays as text: the
- * driver's parsers, and `to_json` in the server, cost more than finding the rows.
- */
-export const regionRowsSql = (level: Level): string =>
-  `select ${AT_MS}, region, up, down, abstain, slow, failures, total_us::float8 as "totalUs",
-          buckets::text, counts::text, measurements
-     from unnest($2::timestamptz[], $3::timestamptz[]) as s (lo, hi)
-     join rollup_${level} p on p.monitor = $1 and p.at >= s.lo and p.at < s.hi
-    where p.at >= $4 and p.at < $5 and p.at <> all ($6::timestamptz[])`;
-
-export const verdictRowsSql = (level: Level): string =>
-  `select ${AT_MS}, up, degraded, partial, down, unknown,
-          up_ms, degraded_ms, partial_ms, down_ms, unknown_ms
-     from unnest($2::timestamptz[], $3::timestamptz[]) as s (lo, hi)
-     join verdict_${level} p on p.monitor = $1 and p.at >= s.lo and p.at < s.hi
-    where p.at >= $4 and p.at < $5 and p.at <> all ($6::timestamptz[])`;
-
-export async function selectRegionRows(db: Queryable, from: Stretches): Promise<RegionRow[]> {
-  if (from.stretches.length === 0) return [];
-  const { rows } = await db.query<
-    Omit<RegionRow, 'buckets' | 'counts'> & { buckets: string; counts: string }
-  >(regionRowsSql(from.level), stretchValues(from));
-  return rows.map((row) => ({
-    ...row,
-    buckets: numbersOf(row.buckets),
-    counts: numbersOf(row.counts),
-  }));
+export interface HistoryRows {
+  readonly regions: readonly RegionRow[];
+  readonly verdicts: readonly VerdictRow[];
 }
 
-const numbersOf = (list: string): number[] => JSON.parse(`[${list.slice(1, -1)}]`) as number[];
+/**
+ * All rows as one JSON array of arrays, time first: the driver's parsers, and `to_json` in the server, cost
+ * more than finding the rows. A test holds the plan.
+ */
+const rowsSql = (table: string, columns: string): string =>
+  `select string_agg('[' || concat_ws(',', date_part('epoch', p.at)::int8 * 1000, ${columns}) || ']', ',')
+     from unnest($2::timestamptz[], $3::timestamptz[]) as s (lo, hi)
+     join ${table} p on p.monitor = $1 and p.at >= s.lo and p.at < s.hi
+    where p.at >= $4 and p.at < $5 and p.at <> all ($6::timestamptz[])`;
 
-export async function selectVerdictRows(db: Queryable, from: Stretches): Promise<VerdictRow[]> {
-  if (from.stretches.length === 0) return [];
-  const { rows } = await db.query<VerdictRow>(verdictRowsSql(from.level), stretchValues(from));
-  return rows;
+export const regionRowsSql = (level: Level): string =>
+  rowsSql(
+    `rollup_${level}`,
+    `to_json(region), up, down, abstain, slow, coalesce(failures, 'null'), total_us,
+     '[' || array_to_string(buckets, ',') || ']', '[' || array_to_string(counts, ',') || ']',
+     coalesce(measurements, 'null')`,
+  );
+
+function regionRowOf(values: unknown[]): RegionRow {
+  const [atMs, region, up, down, abstain, slow, failures, totalUs, buckets, counts, measurements] =
+    values;
+  return {
+    atMs,
+    region,
+    up,
+    down,
+    abstain,
+    slow,
+    failures,
+    totalUs,
+    buckets,
+    counts,
+    measurements,
+  } as RegionRow;
+}
+
+export const verdictRowsSql = (level: Level): string =>
+  rowsSql(`verdict_${level}`, VERDICT_COLUMNS.join());
+
+function verdictRowOf(values: unknown[]): VerdictRow {
+  const row: Record<string, unknown> = { atMs: values[0] };
+  VERDICT_COLUMNS.forEach((column, i) => (row[column] = values[i + 1]));
+  return row as VerdictRow;
+}
+
+export async function selectRows(db: Queryable, from: Stretches): Promise<HistoryRows> {
+  if (from.stretches.length === 0) return { regions: [], verdicts: [] };
+  const { rows } = await db.query<Record<keyof HistoryRows, string | null>>(
+    `select (${regionRowsSql(from.level)}) as regions, (${verdictRowsSql(from.level)}) as verdicts`,
+    stretchValues(from),
+  );
+  const parse = (name: keyof HistoryRows) =>
+    JSON.parse(`[${rows[0]?.[name] ?? ''}]`) as unknown[][];
+  return {
+    regions: parse('regions').map(regionRowOf),
+    verdicts: parse('verdicts').map(verdictRowOf),
+  };
 }
 
 /** The outer bounds are there twice: with them partitions are left out before anything runs. */

@@ -14,8 +14,8 @@ import {
   type ExcludedTime,
   type VerdictSums,
 } from '../../slo/slo-sums-table.ts';
-import type { HistorySubject, Level, RegionRow } from './history-table.ts';
-import { WIDTH_MS, readRows, type HistoryRows, type Stretch } from './read.ts';
+import type { HistoryRows, HistorySubject, Level, RegionRow } from './history-table.ts';
+import { WIDTH_MS, readRows, type Stretch } from './read.ts';
 import { grouped, quorumHistory, regionHistory } from './summary.ts';
 
 const LEVELS = { '1m': 'minute', '1h': 'hour', '1d': 'day' } as const satisfies Record<

@@ -5,6 +5,7 @@ import {
   MINUTE_MS,
   boundsOf,
   columnsOf,
+  partsOf,
   type CoarseLevel,
   type MonitorBucket,
 } from './rollups-table.ts';
@@ -12,9 +13,8 @@ import {
 /** Few monitors have any, and looking into the results of the others would take most of the time. */
 const DUE = `due as materialized (
   select d.monitor, d.at from unnest($1::text[], $2::timestamptz[]) as d (monitor, at)
-    join monitor m on m.id = d.monitor
-    join monitor_revision v on v.monitor = m.id and v.revision = m.revision
-   where v.definition->'check'->>'type' = 'plugin')`;
+   where (select definition->'check'->>'type' from monitor_revision
+           where monitor = d.monitor order by revision desc limit 1) = 'plugin')`;
 
 /** From the signed results of closed rounds. Their rows must have been written before. */
 export async function rollMinutesByMeasurement(
@@ -53,7 +53,7 @@ export async function rollUpByMeasurement(
   level: CoarseLevel,
   buckets: readonly MonitorBucket[],
 ): Promise<void> {
-  const { parts, width, widthMs } = LEVELS[level];
+  const { widthMs } = LEVELS[level];
   await tx.query(
     `with ${DUE},
      figure as (
@@ -61,10 +61,7 @@ export async function rollUpByMeasurement(
               jsonb_build_object('unit', max(f.value->>'unit'),
                 'n', sum((f.value->>'n')::int8), 'sum', sum((f.value->>'sum')::float8),
                 'min', min((f.value->>'min')::float8), 'max', max((f.value->>'max')::float8)) as stored
-         from due d
-         join rollup_${parts} p on p.monitor = d.monitor and p.at >= d.at and p.at < d.at + ${width}
-                     and p.at >= $3 and p.at < $4
-         cross join jsonb_each(p.measurements) as f
+         from due d, ${partsOf('rollup', level)}, jsonb_each(p.measurements) as f
         group by 1, 2, 3, 4),
      whole as (
        select monitor, at, region, jsonb_object_agg(name, stored) as measurements

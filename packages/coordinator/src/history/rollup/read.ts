@@ -6,12 +6,10 @@
 import type { Database } from '../../store/database.ts';
 import {
   selectDue,
-  selectRegionRows,
-  selectVerdictRows,
+  selectRows,
+  type HistoryRows,
   type Level,
-  type RegionRow,
   type Stretches,
-  type VerdictRow,
 } from './history-table.ts';
 
 export const WIDTH_MS = { minute: 60_000, hour: 3_600_000, day: 86_400_000 } as const;
@@ -25,18 +23,13 @@ export interface Stretch {
   readonly toMs: number;
 }
 
-export interface HistoryRows {
-  readonly regions: readonly RegionRow[];
-  readonly verdicts: readonly VerdictRow[];
-}
-
 export async function readRows(database: Database, stretch: Stretch): Promise<HistoryRows> {
   const sources = await sourcesOf(database, stretch);
-  const [regions, verdicts] = await Promise.all([
-    Promise.all(sources.map((source) => selectRegionRows(database, source))),
-    Promise.all(sources.map((source) => selectVerdictRows(database, source))),
-  ]);
-  return { regions: regions.flat(), verdicts: verdicts.flat() };
+  const levels = await Promise.all(sources.map((source) => selectRows(database, source)));
+  return {
+    regions: levels.flatMap(({ regions }) => regions),
+    verdicts: levels.flatMap(({ verdicts }) => verdicts),
+  };
 }
 
 async function sourcesOf(

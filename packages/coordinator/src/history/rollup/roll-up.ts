@@ -15,22 +15,19 @@
  * A due bucket is read from its parts until it is written (`history.ts`), so a reader never sees
  * that this is late.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { insertDueHours } from '../packing/packing-table.ts';
-import { packNextTile } from '../packing/pack-log.ts';
-import { packSome, unpackFor } from '../packing/pack.ts';
+import { unpackFor } from '../packing/pack.ts';
 import type { Retention } from '../retention.ts';
-import { tryLock } from '../../store/advisory-locks.ts';
+import { FULL_SPEED, repeatStep, runStep, type Pace } from '../steps.ts';
 import type { Database, Queryable } from '../../store/database.ts';
 import { DAY_MS } from '../../store/partitions.ts';
 import { rollMinutesByMeasurement, rollUpByMeasurement } from './measurements-table.ts';
+import { deleteNotes, selectDirtyMinutes, takeDue } from './queue-table.ts';
 import {
   rollMinutesByRegion,
   rollMinutesByVerdict,
   rollUpByRegion,
   rollUpByVerdict,
-  takeDirtyMinutes,
-  takeDue,
   type CoarseLevel,
   type MonitorBucket,
 } from './rollups-table.ts';
@@ -45,64 +42,62 @@ const MINUTE_SETTLES_MS = 15_000;
 const COARSE_SETTLES_MS = { hour: 65 * MINUTE_MS, day: 75 * MINUTE_MS };
 const WIDTH_MS = { hour: 60 * MINUTE_MS, day: DAY_MS };
 
-/** Notes per transaction; each is about the monitors of one commit. A minute has up to some hundred. */
-const NOTES_AT_ONCE = 1_000;
-/** Per statement. An hour is made from sixty times as much as a minute. */
-const MINUTES_AT_ONCE = 2_000;
-/** After a full statement, so that decisions are not late for the seconds that a large network's minute takes. */
-const REST_MS = 500;
-const COARSE_AT_ONCE = 2_000;
+/** Enough for a whole minute (two for each commit), so that no monitor's minute is built twice. */
+const NOTES_AT_ONCE = 5_000;
+/** Per transaction. An hour is built from sixty times as many rows as a minute. */
+const MINUTES_AT_ONCE = 1_000;
+const COARSE_AT_ONCE = 250;
+
+type Kept = Pick<Retention, 'rawDays' | 'minuteDays'>;
+
+/** Brings all rollups up to `nowMs`, unless another coordinator is at it. Returns how many buckets were written. */
+export async function rollUp(database: Database, kept: Kept, nowMs: number): Promise<number> {
+  const minutes = await rollUpMinutes(database, kept, nowMs, FULL_SPEED);
+  return minutes + (await rollUpCoarse(database, nowMs, FULL_SPEED));
+}
 
 /**
- * Brings all rollups up to `nowMs`. What another coordinator is at is left to it.
- *
- * A minute is made again only while raw rows and minutes are kept for its whole day, and the day
- * before: a result that comes later than that stays raw. Returns how many buckets were written.
+ * A minute is rebuilt only while raw rows and minutes are kept for its whole day, and the day before: a
+ * result that comes later than that stays raw. Notes are deleted last, so an interrupted pass is repeated.
  */
-export async function rollUp(
+export async function rollUpMinutes(
   database: Database,
-  { rawDays, minuteDays }: Pick<Retention, 'rawDays' | 'minuteDays'>,
+  { rawDays, minuteDays }: Kept,
+  nowMs: number,
+  pace: Pace,
+): Promise<number> {
+  const since = new Date(Math.floor(nowMs / DAY_MS - Math.min(rawDays, minuteDays) + 1) * DAY_MS);
+  const before = new Date(Math.floor((nowMs - MINUTE_SETTLES_MS) / MINUTE_MS) * MINUTE_MS);
+  const range = { since, before, until: new Date(nowMs + DAY_MS) };
+  let written = 0;
+  for (;;) {
+    const { notes, minutes } = await selectDirtyMinutes(database, range, NOTES_AT_ONCE);
+    if (notes.length === 0) return written;
+    for (let at = 0; at < minutes.length; at += MINUTES_AT_ONCE) {
+      const chunk = minutes.slice(at, at + MINUTES_AT_ONCE);
+      const count = await runStep(database, (tx) => rollMinutes(tx, chunk, since, nowMs));
+      written += count;
+      if (count === 0 || !(await pace())) return written;
+    }
+    await deleteNotes(database, notes);
+  }
+}
+
+export async function rollUpCoarse(database: Database, nowMs: number, pace: Pace): Promise<number> {
+  const hours = await repeatStep(database, pace, (tx) => rollCoarse(tx, 'hour', nowMs));
+  return hours + (await repeatStep(database, pace, (tx) => rollCoarse(tx, 'day', nowMs)));
+}
+
+async function rollMinutes(
+  tx: Queryable,
+  minutes: readonly MonitorBucket[],
+  since: Date,
   nowMs: number,
 ): Promise<number> {
-  const keptDays = Math.min(rawDays, minuteDays);
-  const since = new Date(Math.floor(nowMs / DAY_MS - keptDays + 1) * DAY_MS);
-  let written = 0;
-  const repeat = async (step: (tx: Queryable) => Promise<number>): Promise<void> => {
-    for (;;) {
-      const count = await underLock(database, step);
-      if (count === 0) return;
-      written += count;
-    }
-  };
-  await repeat((tx) => rollMinutes(tx, since, nowMs));
-  await repeat((tx) => rollCoarse(tx, 'hour', nowMs));
-  await repeat((tx) => rollCoarse(tx, 'day', nowMs));
-  return written;
-}
-
-async function underLock(
-  database: Database,
-  step: (tx: Queryable) => Promise<number>,
-): Promise<number> {
-  return database.transaction(async (tx) => ((await tryLock(tx, 'history')) ? step(tx) : 0));
-}
-
-async function rollMinutes(tx: Queryable, since: Date, nowMs: number): Promise<number> {
-  const before = Math.floor((nowMs - MINUTE_SETTLES_MS) / MINUTE_MS) * MINUTE_MS;
-  const minutes = await takeDirtyMinutes(
-    tx,
-    { since, before: new Date(before), until: new Date(nowMs + DAY_MS) },
-    NOTES_AT_ONCE,
-  );
-  // A backlog is worked off without rest.
-  const isCurrent = minutes.every(({ at }) => at.getTime() >= before - MINUTE_MS);
-  for (const some of chunks(minutes)) {
-    await unpackFor(tx, some, nowMs);
-    await rollMinutesByRegion(tx, some);
-    await rollMinutesByMeasurement(tx, some);
-    await rollMinutesByVerdict(tx, some, since);
-    if (some.length === MINUTES_AT_ONCE && isCurrent) await sleep(REST_MS);
-  }
+  await unpackFor(tx, minutes, nowMs);
+  await rollMinutesByRegion(tx, minutes);
+  await rollMinutesByMeasurement(tx, minutes);
+  await rollMinutesByVerdict(tx, minutes, since);
   return minutes.length;
 }
 
@@ -115,38 +110,7 @@ async function rollCoarse(tx: Queryable, level: CoarseLevel, nowMs: number): Pro
   await rollUpByVerdict(tx, level, buckets);
   if (level === 'hour') {
     const hours = buckets.map(({ monitor, at }) => ({ monitor, hour: at }));
-    await insertDueHours(tx, hours, new Date(nowMs));
+    await insertDueHours(tx, hours, null);
   }
   return buckets.length;
-}
-
-/**
- * Packs rounds that are due, then leaves of the log: for `limitMs` at most, half for each. What works beside it
- * is to notice nothing of it. Returns whether more is due.
- */
-export async function packDue(
-  database: Database,
-  nowMs: number,
-  limitMs = Infinity,
-): Promise<boolean> {
-  const steps = [
-    (tx: Queryable) => packSome(tx, nowMs),
-    async (tx: Queryable) => Number(await packNextTile(tx, nowMs)),
-  ];
-  let isMoreDue = false;
-  for (const step of steps) {
-    const start = performance.now();
-    let looked = 1;
-    while (looked > 0 && performance.now() - start < limitMs / steps.length) {
-      looked = await underLock(database, step);
-    }
-    isMoreDue ||= looked > 0;
-  }
-  return isMoreDue;
-}
-
-function* chunks(buckets: readonly MonitorBucket[]): Generator<readonly MonitorBucket[]> {
-  for (let at = 0; at < buckets.length; at += MINUTES_AT_ONCE) {
-    yield buckets.slice(at, at + MINUTES_AT_ONCE);
-  }
 }

@@ -1,54 +1,73 @@
-/** Rolls up every few seconds, for as long as the coordinator runs. */
+/** Rolls up and packs in the background, and yields to the decision loop whenever checks are late. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Duty } from '../../lease/duties.ts';
 import { Repeater } from '../../runtime/repeater.ts';
+import { packDue } from '../packing/pack.ts';
 import type { Retention } from '../retention.ts';
 import type { Database } from '../../store/database.ts';
-import { packDue, rollUp } from './roll-up.ts';
+import { rollUpCoarse, rollUpMinutes } from './roll-up.ts';
 
 const EVERY_MS = 20_000;
-/**
- * As long again passes before it goes on: half of the time at most, also where an older release left weeks of
- * rows.
- */
-const PACKING_MS = 5_000;
+/** Hours, days and packing get this much of a pass. Then minutes come first again: alerts read them. */
+const SLICE_MS = 5_000;
+const BETWEEN_SLICES_MS = 500;
+
+const LATE_MS = 150;
+const POLL_MS = 25;
+/** After each step, so that history advances even on an overloaded coordinator. */
+const LONGEST_YIELD_MS = 500;
 
 interface RollerParts {
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Logger;
   readonly retention: Retention;
+  /** How far the decision loop is behind. */
+  readonly lagMs: () => number;
 }
 
 export class Roller implements Duty {
   readonly #parts: RollerParts;
-  readonly #repeater = new Repeater(async () => {
-    const isMoreDue = await this.#roll();
-    return isMoreDue ? PACKING_MS : EVERY_MS;
-  });
+  readonly #repeater = new Repeater(async () =>
+    (await this.#roll()) ? BETWEEN_SLICES_MS : EVERY_MS,
+  );
+  #isStopping = false;
 
   constructor(parts: RollerParts) {
     this.#parts = parts;
   }
 
   start(): void {
+    this.#isStopping = false;
     this.#repeater.start(EVERY_MS);
   }
 
   stop(): Promise<void> {
+    this.#isStopping = true;
     return this.#repeater.stop();
   }
 
-  /** What fails stays noted: the next pass makes up for it. Returns whether there is more to pack. */
+  /** Work that fails stays queued for the next pass. Returns whether the slice was too short. */
   async #roll(): Promise<boolean> {
     const { database, clock, log, retention } = this.#parts;
     try {
-      await rollUp(database, retention, clock());
-      return await packDue(database, clock(), PACKING_MS);
+      await rollUpMinutes(database, retention, clock(), () => this.#yield());
+      const endsAt = performance.now() + SLICE_MS;
+      const pace = async () => (await this.#yield()) && performance.now() < endsAt;
+      await rollUpCoarse(database, clock(), pace);
+      await packDue(database, clock(), pace);
+      return performance.now() >= endsAt;
     } catch (error) {
-      log.warn({ err: error }, 'history cannot be rolled up now; it is tried again');
+      log.warn({ err: error }, 'cannot roll up history; retrying');
       return false;
     }
+  }
+
+  async #yield(): Promise<boolean> {
+    const endsAt = performance.now() + LONGEST_YIELD_MS;
+    while (this.#parts.lagMs() > LATE_MS && performance.now() < endsAt) await sleep(POLL_MS);
+    return !this.#isStopping;
   }
 }

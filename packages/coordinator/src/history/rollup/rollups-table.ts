@@ -1,4 +1,4 @@
-/** Writing rollups: what was noted, what is due, and the statements that make each level. */
+/** The statements that build each level of rollups. */
 import type { Queryable } from '../../store/database.ts';
 import { endedAfter, standsUntil } from '../../store/verdict-time.ts';
 
@@ -6,27 +6,6 @@ import { endedAfter, standsUntil } from '../../store/verdict-time.ts';
 export interface MonitorBucket {
   readonly monitor: string;
   readonly at: Date;
-}
-
-/**
- * Takes the minutes that were written to and have ended by `before`, each once. Those that begin
- * before `since`, or after `until` (an agent can invent round ids), are forgotten.
- */
-export async function takeDirtyMinutes(
-  tx: Queryable,
-  { since, before, until }: { since: Date; before: Date; until: Date },
-  limit: number,
-): Promise<MonitorBucket[]> {
-  const { rows } = await tx.query<{ monitor: string; at: Date }>(
-    `with taken as (
-       delete from rollup_dirty where ctid = any (array(
-         select ctid from rollup_dirty where minute < $2 or minute > $3 limit $4))
-       returning minute, monitors)
-     select distinct monitor, minute as at from taken, unnest(monitors) as monitor
-      where minute >= $1 and minute < $2 order by at, monitor`,
-    [since, before, until, limit],
-  );
-  return rows;
 }
 
 const MINUTES = `due as (select * from unnest($1::text[], $2::timestamptz[]) as d (monitor, at))`;
@@ -100,13 +79,17 @@ export async function rollMinutesByRegion(
 }
 
 const VERDICTS = ['up', 'degraded', 'partial', 'down', 'unknown'] as const;
-const VERDICT_COLUMNS = [...VERDICTS, ...VERDICTS.map((verdict) => `${verdict}_ms`)];
+export const VERDICT_COLUMNS = [...VERDICTS, ...VERDICTS.map((verdict) => `${verdict}_ms`)];
 
 const REPLACE_VERDICT = `
   on conflict (monitor, at) do update
      set ${VERDICT_COLUMNS.map((column) => `${column} = excluded.${column}`).join(', ')}`;
 
 const SUM_VERDICTS = VERDICT_COLUMNS.map((column) => `sum(${column})::int`).join(', ');
+
+const intervalOf = (monitor: string, revision: string): string =>
+  `(select (v.definition->>'intervalMs')::bigint from monitor_revision v
+     where v.monitor = ${monitor} and v.revision = ${revision})`;
 
 /**
  * How many rounds decided what in these minutes, and how long each verdict stood (`verdict-time.ts`).
@@ -126,17 +109,19 @@ export async function rollMinutesByVerdict(
        select monitor, min(at) as lo, uuid7_floor(min(at)) as lo_id,
               max(at) + interval '1 minute' as hi from due group by 1),
      edge as materialized (
-       select s.monitor, s.hi, greatest(
+       select s.monitor, s.hi, before.revision, greatest(
                 date_bin('1 minute', coalesce(uuid7_time(before.id), s.lo), 'epoch'), $3) as since
          from stretch s left join lateral (
-           select id from round where monitor = s.monitor and id < s.lo_id
+           select id, revision from round where monitor = s.monitor and id < s.lo_id
               and id >= uuid7_floor($3) order by id desc limit 1) as before on true),
-     -- Ids are computed once here, and not for each partition of each lookup.
+     -- Computed once for a monitor, and not for each round or each partition of each lookup.
      bounds as materialized (
-       select *, uuid7_floor(since) as since_id, uuid7_floor(hi) as hi_id from edge),
+       select *, uuid7_floor(since) as since_id, uuid7_floor(hi) as hi_id,
+              ${intervalOf('edge.monitor', 'edge.revision')} as interval_ms from edge),
      near as (
-       select e.monitor, e.since, e.hi, r.id, r.verdict, r.revision,
-              (v.definition->>'intervalMs')::bigint as interval_ms
+       select e.monitor, e.since, e.hi, r.id, uuid7_time(r.id) as t, r.verdict, r.revision,
+              case when r.revision = e.revision then e.interval_ms
+                   else ${intervalOf('e.monitor', 'r.revision')} end as interval_ms
          from bounds e cross join lateral (
            (select id, verdict, revision from round
              where monitor = e.monitor and id < e.since_id
@@ -148,16 +133,14 @@ export async function rollMinutesByVerdict(
            (select id, verdict, revision from round
              where monitor = e.monitor and id >= e.hi_id order by id limit 1)
          ) as r
-         left join monitor_revision v on v.monitor = e.monitor and v.revision = r.revision
-       -- So that no definitions are sorted, of which only the interval is wanted.
        offset 0),
      stood as (
-       select monitor, since, hi, verdict, uuid7_time(id) as t,
-              lead(uuid7_time(id)) over later as next, coalesce(interval_ms, 60000) as interval_ms,
+       select monitor, since, hi, verdict, t,
+              lead(t) over later as next, coalesce(interval_ms, 60000) as interval_ms,
               -- Only another revision can have paused it.
               case when lead(revision) over later is distinct from revision
                    then ${endedAfter('near.monitor', 'near.revision')} end as ended
-         from near window later as (partition by monitor order by id)),
+         from near window later as (partition by monitor collate "C" order by id)),
      span as (
        select monitor, since, hi, verdict, t as starts,
               ${standsUntil('t', 'next', 'interval_ms', 'ended')} as ends
@@ -193,28 +176,11 @@ export const LEVELS = {
   day: { parts: 'hour', width: "interval '1 day'", widthMs: 86_400_000 },
 } as const;
 
-/**
- * Takes buckets that begin by `lastStart` and are due, at most `limit`; days only when none of
- * their hours is.
- */
-export async function takeDue(
-  tx: Queryable,
-  level: CoarseLevel,
-  lastStart: Date,
-  limit: number,
-): Promise<MonitorBucket[]> {
-  const { rows } = await tx.query<{ monitor: string; at: Date }>(
-    `delete from rollup_due where ctid = any (array(
-       select d.ctid from rollup_due d
-        where d.level = $1 and d.at <= $2
-          and not exists (select from rollup_due h
-                           where d.level = 'day' and h.level = 'hour' and h.monitor = d.monitor
-                             and h.at >= d.at and h.at < d.at + interval '1 day')
-        limit $3))
-     returning monitor, at`,
-    [level, lastStart, limit],
-  );
-  return rows;
+/** The parts `p` of a due bucket `d`, by index: as a join, this may read a whole partition. */
+export function partsOf(table: 'rollup' | 'verdict', level: CoarseLevel): string {
+  const { parts, width } = LEVELS[level];
+  return `lateral (select * from ${table}_${parts} where monitor = d.monitor and at >= d.at
+                      and at < d.at + ${width} and at >= $3 and at < $4 offset 0) as p`;
 }
 
 /** A coarse bucket's regions from its parts: counts added, histograms merged. */
@@ -223,14 +189,13 @@ export async function rollUpByRegion(
   level: CoarseLevel,
   buckets: readonly MonitorBucket[],
 ): Promise<void> {
-  const { parts, width, widthMs } = LEVELS[level];
+  const { widthMs } = LEVELS[level];
   await tx.query(
     `with ${MINUTES},
      part as (
        select p.monitor, d.at, p.region, p.up, p.down, p.abstain, p.slow, p.failures, p.total_us,
               p.buckets, p.counts
-         from due d join rollup_${parts} p on p.monitor = d.monitor
-                     and p.at >= d.at and p.at < d.at + ${width} and p.at >= $3 and p.at < $4),
+         from due d, ${partsOf('rollup', level)}),
      -- Grouped, not joined: see rollMinutesByRegion.
      fact as (
        select monitor, at, region, null::smallint as bucket, null as class, null::int as n,
@@ -260,13 +225,12 @@ export async function rollUpByVerdict(
   level: CoarseLevel,
   buckets: readonly MonitorBucket[],
 ): Promise<void> {
-  const { parts, width, widthMs } = LEVELS[level];
+  const { widthMs } = LEVELS[level];
   await tx.query(
     `with ${MINUTES}
      insert into verdict_${level} (monitor, at, ${VERDICT_COLUMNS.join(', ')})
      select d.monitor, d.at, ${SUM_VERDICTS}
-       from due d join verdict_${parts} p on p.monitor = d.monitor
-                   and p.at >= d.at and p.at < d.at + ${width} and p.at >= $3 and p.at < $4
+       from due d, ${partsOf('verdict', level)}
       group by d.monitor, d.at
      ${REPLACE_VERDICT}`,
     [...columnsOf(buckets), ...boundsOf(buckets, widthMs)],
@@ -275,9 +239,9 @@ export async function rollUpByVerdict(
 
 export const MINUTE_MS = 60_000;
 
-export const columnsOf = (buckets: readonly MonitorBucket[]): [string[], Date[]] => [
+export const columnsOf = (buckets: readonly MonitorBucket[]): [string[], string[]] => [
   buckets.map(({ monitor }) => monitor),
-  buckets.map(({ at }) => at),
+  buckets.map(({ at }) => at.toISOString()),
 ];
 
 /** From the first bucket to the end of the last: other partitions are not even planned for. */

@@ -36,7 +36,7 @@ export function quorumHistory(
   spanMs: number,
 ): QuorumHistory | null {
   if (verdicts.length === 0) return null;
-  const timeMs = byVerdict((verdict) => sum(verdicts, (row) => row[`${verdict}_ms`]));
+  const timeMs = byVerdict((verdict) => sum(verdicts, (row) => row[TIME_COLUMNS[verdict]]));
   const measured = measuredOf(timeMs);
   const { measuredMs } = measured;
   return {
@@ -96,7 +96,9 @@ function latencyOf(rows: readonly RegionRow[]): LatencySummary | null {
   return { count, meanUs, p50Us: at(0.5), p95Us: at(0.95), p99Us: at(0.99) };
 }
 
-function byVerdict(of: (verdict: Verdict) => number): Record<Verdict, number> {
+const TIME_COLUMNS = byVerdict((verdict) => `${verdict}_ms` as const);
+
+function byVerdict<T>(of: (verdict: Verdict) => T): Record<Verdict, T> {
   return {
     up: of('up'),
     degraded: of('degraded'),

@@ -71,7 +71,11 @@ function roundTexts(rounds: readonly StoredRound[]): string[] {
       rest: id.slice(14).replaceAll('-', ''),
       opened: openedAtMs - bornAt,
       closed: closedAtMs - openedAtMs,
-      ...{ revision, verdict, required, members, votes },
+      revision,
+      verdict,
+      required,
+      members,
+      votes,
     };
     before = bornAt;
     return JSON.stringify(text);
@@ -153,6 +157,7 @@ export async function unpackResults(
 }
 
 const TIME = /^"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"$/;
+const TIME_LENGTH = 26;
 
 /** The round's own id, and times near it, which are all that differs in most steady results. */
 function withinRound(round: Uuid7): Shorthand {
@@ -161,7 +166,7 @@ function withinRound(round: Uuid7): Shorthand {
   return {
     shorten: (value) => {
       if (value === id) return '#';
-      if (!TIME.test(value)) return value;
+      if (value.length !== TIME_LENGTH || !TIME.test(value)) return value;
       const after = Date.parse(value.slice(1, -1)) - bornAt;
       const isNear = Math.abs(after) < HOUR_MS && `"${formatTimestamp(bornAt + after)}"` === value;
       return isNear ? `+${after}` : value;

@@ -34,14 +34,20 @@ export interface NewBlock extends MonitorHour, PackedHour {
   readonly warned: boolean;
 }
 
-export async function insertBlock(
-  tx: Queryable,
-  { monitor, hour, ids, warned, rounds, results }: NewBlock,
-): Promise<void> {
+export async function insertBlocks(tx: Queryable, blocks: readonly NewBlock[]): Promise<void> {
   await tx.query(
     `insert into round_block (monitor, hour, marks, warned, rounds, results)
-     values ($1, $2, $3, $4, $5, $6)`,
-    [monitor, hour, ids.map(markOf), warned, rounds, results],
+     select monitor, hour, marks::smallint[], warned, rounds, results
+       from unnest($1::text[], $2::timestamptz[], $3::text[], $4::bool[], $5::bytea[], $6::bytea[])
+         as b (monitor, hour, marks, warned, rounds, results)`,
+    [
+      blocks.map(({ monitor }) => monitor),
+      blocks.map(({ hour }) => hour),
+      blocks.map(({ ids }) => `{${ids.map(markOf).join()}}`),
+      blocks.map(({ warned }) => warned),
+      blocks.map(({ rounds }) => rounds),
+      blocks.map(({ results }) => results),
+    ],
   );
 }
 

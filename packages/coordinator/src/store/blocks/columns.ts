@@ -18,28 +18,58 @@ export interface Shorthand {
 const VALUE = /"(?:[^"\\]|\\.)*":?|-?\d[\d.eE+-]*|true|false|null/g;
 const GAP = '\0';
 
+const VALUE_HERE = new RegExp(VALUE.source, 'y');
+
 interface Form {
-  /** What stands around the values. */
-  readonly around: string;
-  /** By place, then by text. */
-  readonly values: string[][];
+  readonly number: number;
+  /** The text before, between and after the values. */
+  readonly parts: readonly string[];
+  /** By position, then by text. */
+  readonly columns: string[][];
 }
 
 export function toColumns(texts: readonly string[], shorthands: readonly Shorthand[]): string {
-  const forms = new Map<string, Form & { readonly number: number }>();
+  const forms = new Map<string, Form>();
+  let form: Form | undefined;
   const order = texts.map((text, i) => {
-    const { around, values } = takeApart(text);
-    const form = forms.get(around) ?? { number: forms.size, around, values: values.map(() => []) };
-    forms.set(around, form);
-    const shorthand = shorthands[i];
-    values.forEach((value, place) =>
-      form.values[place]?.push(shorthand === undefined ? value : shorthand.shorten(value)),
-    );
+    // Most texts have the form of the one before, which is quicker to confirm than to find.
+    let values = form && valuesBetween(form.parts, text);
+    if (form === undefined || values === undefined) {
+      const { around, values: found } = takeApart(text);
+      values = found;
+      form = forms.get(around) ?? {
+        number: forms.size,
+        parts: around.split(GAP),
+        columns: found.map(() => []),
+      };
+      forms.set(around, form);
+    }
+    const [{ columns }, shorthand] = [form, shorthands[i]];
+    values.forEach((value, place) => columns[place]?.push(shorthand?.shorten(value) ?? value));
     return form.number;
   });
   const lines = [order.join(' ')];
-  for (const { around, values } of forms.values()) lines.push(around, ...values.flat());
+  for (const [around, { columns }] of forms) {
+    lines.push(around);
+    for (const column of columns) lines.push(column.join('\n'));
+  }
   return lines.join('\n');
+}
+
+/** Undefined if the text has another form. */
+function valuesBetween(parts: readonly string[], text: string): string[] | undefined {
+  const values: string[] = [];
+  let at = 0;
+  for (const part of parts) {
+    if (text.slice(at, at + part.length) !== part) return undefined;
+    at += part.length;
+    if (values.length === parts.length - 1) break;
+    VALUE_HERE.lastIndex = at;
+    if (!VALUE_HERE.test(text)) return undefined;
+    values.push(text.slice(at, VALUE_HERE.lastIndex));
+    at = VALUE_HERE.lastIndex;
+  }
+  return at === text.length ? values : undefined;
 }
 
 /** The texts that `toColumns` was given, with the same shorthands. */

@@ -1,4 +1,12 @@
+/** Array parameters for statements that write thousands of rows a second. */
 const TEXT_OID = 25;
+
+/** Only for values that need no quotes: numbers, booleans and UUIDs. */
+export const plainArray = (values: readonly (number | boolean | string)[]): string =>
+  `{${values.join()}}`;
+
+export const timeArray = (epochMs: readonly number[]): string =>
+  plainArray(epochMs.map((at) => new Date(at).toISOString()));
 
 /**
  * A `text[]` parameter in PostgreSQL's binary format (`array_recv`). In the text format the driver escapes

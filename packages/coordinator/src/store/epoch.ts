@@ -1,0 +1,3 @@
+/** A timestamp column as whole milliseconds, which the driver reads several times faster than a date. */
+export const epochMs = (column: string): string =>
+  `round(date_part('epoch', date_trunc('milliseconds', ${column})) * 1000)`;
