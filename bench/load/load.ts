@@ -10,12 +10,14 @@ import { DOWN, UP } from '../../test/faults/support/truth.ts';
 import { startWorld } from '../../test/faults/support/world.ts';
 import { until } from '../../test/support/until.ts';
 import { NO_REFERENCE, measureReference } from '../reference/prometheus.mjs';
+import { Past } from './past.ts';
 import { bytesRead, cpuSeconds, peakMb } from './usage.ts';
 
 const MONITORS = Number(process.env['TM_LOAD_MONITORS']);
 const INTERVAL_MS = Number(process.env['TM_LOAD_INTERVAL_S']) * 1_000;
 const MINUTES = Number(process.env['TM_LOAD_MINUTES']);
 const ANSWERED = process.env['TM_LOAD_ANSWERED'] === '1';
+const AGED = process.env['TM_LOAD_AGED'] === '1';
 const REFERENCE = process.env['TM_LOAD_REFERENCE'] === '1';
 const NODE_OPTIONS = process.env['TM_LOAD_NODE_OPTIONS'] ?? '';
 const REGIONS = ['ap-south', 'eu-west', 'sa-east', 'us-east', 'za-south'];
@@ -25,8 +27,10 @@ const SETTLE_MS = 60_000;
 const PAUSE_MS = 2_000;
 /** The last rounds of the run are closed by then. */
 const CLOSING_MS = 12_000;
+/** As docs/own-servers.md recommends. */
+const POSTGRES_SETTINGS = { shared_buffers: '1GB', max_wal_size: '8GB' };
 
-const postgres = await fragilePostgres();
+const postgres = await fragilePostgres(POSTGRES_SETTINGS);
 let brokerPid = 0;
 const world = await startWorld({
   regions: REGIONS,
@@ -44,15 +48,19 @@ const ids = Array.from({ length: MONITORS }, (_, i) => `load-${i}`);
 const print = (line: string): boolean => process.stdout.write(`${line}\n`);
 
 test('load', async () => {
+  const past = AGED ? new Past(sql, REGIONS, INTERVAL_MS) : null;
+  await past?.addLatencies(ids);
   const started = performance.now();
   await watchAll();
   print(`${MONITORS} monitors up after ${seconds(performance.now() - started)} s`);
+  await past?.addHour(ids.slice(-Math.ceil((MONITORS * MINUTES) / 60)));
   // Until agents have had every definition, and the first rounds are rolled up.
   await pause(Math.max(SETTLE_MS, started + REGIONS.length * INTERVAL_MS - performance.now()));
 
   const before = await footprint(world);
   const usedBefore = await usage();
   const [since, began] = [Date.now(), performance.now()];
+  const packed = past?.packHour();
   const loads: number[] = [];
   for (let minute = 0; minute < MINUTES; minute += 1) {
     outages(minute);
@@ -60,6 +68,7 @@ test('load', async () => {
     loads.push(loadavg()[0] ?? 0);
   }
   const used = await usage();
+  const unrolled = await sql.count('rollup_dirty', "minute < now() - interval '3 minutes'");
   const ranS = (performance.now() - began) / 1_000;
   for (const id of ids) if (truth.isDown(id)) truth.set(id, UP);
   await pause(CLOSING_MS);
@@ -69,7 +78,8 @@ test('load', async () => {
     `through the broker: ${Math.round((used.published - usedBefore.published) / rounds)} bytes a round`,
   );
   print(
-    `database, before packing: ${Math.round((used.stored - usedBefore.stored) / rounds)} bytes a round`,
+    (await packed) ??
+      `database, before packing: ${Math.round((used.stored - usedBefore.stored) / rounds)} bytes a round`,
   );
   print('| process | CPU for a round | of a core | memory at most |\n| --- | ---: | ---: | ---: |');
   for (const [name, pid] of processes()) {
@@ -78,6 +88,7 @@ test('load', async () => {
     const mb = pid === postgres.pid ? null : await peakMb(pid);
     printCost(name, (cpuS * 1_000) / rounds, rounds / ranS, mb);
   }
+  expect(unrolled, 'notes of minutes whose rollup is overdue').toBe(0);
   // One that is unknown is asked again at its next tick.
   await expectInvariants(world, 'load', before, 2 * INTERVAL_MS + 60_000);
 });

@@ -5,6 +5,7 @@
 //     npm run bench:load [-- --monitors 10000 --interval 60 --minutes 10 --answered]
 //
 // With `--answered` all targets but those that fail are probed once only; see answering-agent.mjs.
+// With `--aged` the coordinator also does the work of a network that has run for hours; see past.ts.
 // Prometheus with blackbox_exporter then probes as many targets, unless `--no-reference` is given.
 //
 // Vitest only runs it: it starts and ends the processes as the tests do. docs/benchmarks/load.md has
@@ -21,6 +22,7 @@ const { values: options } = parseArgs({
     // Of the coordinator.
     'node-options': { type: 'string', default: '' },
     'no-reference': { type: 'boolean', default: false },
+    aged: { type: 'boolean', default: false },
     answered: { type: 'boolean', default: false },
   },
 });
@@ -36,6 +38,7 @@ const child = spawn(process.execPath, [join(root, 'node_modules/vitest/vitest.mj
     TM_LOAD_MINUTES: options.minutes,
     TM_LOAD_NODE_OPTIONS: options['node-options'],
     TM_LOAD_REFERENCE: options['no-reference'] ? '' : '1',
+    TM_LOAD_AGED: options.aged ? '1' : '',
     TM_LOAD_ANSWERED: options.answered ? '1' : '',
   },
 });
