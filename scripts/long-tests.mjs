@@ -25,6 +25,9 @@ export const LONG_RUN = {
   TM_TEST_RELEASE: 'full',
 };
 
+/** They wait for real reminders or hundreds of rounds, as the fault tests do. */
+const SCENARIOS = ['changes', 'game-day', 'log-archive'].map((name) => `test/e2e/${name}.test.ts`);
+
 export const LONG_TESTS = [
   'test/causes',
   'test/e2e/plugins.test.ts',
@@ -34,7 +37,8 @@ export const LONG_TESTS = [
   'test/floods',
   'test/machines',
   'test/e2e/database-failover.test.ts',
-  'test/e2e/game-day.test.ts',
+  ...SCENARIOS,
+  'test/e2e/several.test.ts',
   'test/released',
   'packages/coordinator/test/alerts-soak.test.ts',
   'test/e2e/outsider.test.ts',
@@ -60,17 +64,14 @@ export async function propertyTests() {
 }
 
 /**
- * The files of scenarios that are not in today's sample; within eight days each was in one.
+ * The files of scenarios that are not in today's sample; within ten days each was in one.
  * `TM_TEST_SEED` chooses the sample of another day.
  */
 export async function leftOut() {
   const faults = (await readdir(join(ROOT, 'test/faults'))).filter((one) =>
     one.endsWith('.test.ts'),
   );
-  const files = [
-    ...faults.toSorted().map((one) => `test/faults/${one}`),
-    'test/e2e/game-day.test.ts',
-  ];
+  const files = [...faults.toSorted().map((one) => `test/faults/${one}`), ...SCENARIOS];
   const seed = Number(process.env.TM_TEST_SEED ?? Math.floor(Date.now() / DAY_MS));
   const sample = Array.from(
     { length: SAMPLE },

@@ -1,6 +1,6 @@
 // Runs the tests on several releases of Node.js: their TLS, DNS, HTTP and timers differ.
 //
-//     npm run test:nodes                     # all tests on 20, 22, 24 and 26
+//     npm run test:nodes                     # the tests of `npm test` on 20, 22, 24 and 26
 //     npm run test:nodes -- 24               # on one release
 //     npm run test:nodes -- 22 24 packages/probes
 //
@@ -9,15 +9,20 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, delimiter, join } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
+import { installCondaPackages } from './conda-packages.mjs';
+import { installDebianPackages } from './debian-packages.mjs';
+import { leftOut } from './long-tests.mjs';
 import { ROOT, runMain } from './steps.mjs';
 
 const RELEASES = ['20', '22', '24', '26'];
 
 await runMain(async () => {
   await bootstrap();
+  await installDebianPackages().then(installCondaPackages);
   const given = process.argv.slice(2);
   const chosen = given.filter((one) => /^\d+$/.test(one));
   const rest = given.filter((one) => !/^\d+$/.test(one));
+  if (rest.length === 0) process.env.TM_TEST_LEFT_OUT = (await leftOut()).join(',');
   const results = (chosen.length > 0 ? chosen : RELEASES).map((release) => runOn(release, rest));
   process.stdout.write(`\n${results.map(({ said }) => said).join('\n')}\n`);
   return results.every(({ ok }) => ok) ? 0 : 1;

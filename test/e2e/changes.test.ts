@@ -80,7 +80,7 @@ async function timeOf(id: string, fromMs: number, toMs: number): Promise<UptimeP
     const answer = await api.call<ReportFile>('GET', path);
     return answer.status === 200 ? answer.body : null;
   };
-  const { report } = await until(`a report of ${id}`, look, 30_000, IN_VAIN_MS);
+  const { report } = await until(`a report of ${id}`, look, undefined, IN_VAIN_MS);
   return parseUptimeStatement(payloadOf(report, PAYLOAD_TYPES.record)).predicate.time;
 }
 

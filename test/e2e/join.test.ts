@@ -99,13 +99,10 @@ test('an agent joins a running network, is counted and heard as a witness, and i
   const listed = (await json<Agent[]>('agents')).find(({ agent }) => agent === 'sa-1');
   expect(listed?.state).toBe('alive');
   // In turn with the others: of a machine that is busy that takes a while.
-  await until(
-    'its region to vote',
-    async () =>
-      (await api.rounds('demo-shop')).data.find(({ votes }) =>
-        votes.some(({ region, vote }) => region === 'sa-east' && vote === 'up'),
-      ),
-    90_000,
+  await until('its region to vote', async () =>
+    (await api.rounds('demo-shop')).data.find(({ votes }) =>
+      votes.some(({ region, vote }) => region === 'sa-east' && vote === 'up'),
+    ),
   );
   await ok('demo', 'break');
   const opened = await until(
@@ -141,13 +138,10 @@ test('an agent joins a running network, is counted and heard as a witness, and i
   await writeFile(at('token'), `${again.token}\n`);
   await ok(...join, at('agent-again'), '--token-file', at('token'));
   startAgent('sa-1', at('agent-again'));
-  await until(
-    'the new agent to vote',
-    async () =>
-      (await api.rounds('demo-shop')).data.find(({ votes }) =>
-        votes.some(({ region, vote }) => region === 'sa-east' && vote === 'up'),
-      ),
-    90_000,
+  await until('the new agent to vote', async () =>
+    (await api.rounds('demo-shop')).data.find(({ votes }) =>
+      votes.some(({ region, vote }) => region === 'sa-east' && vote === 'up'),
+    ),
   );
   await writeFile(at('bundle.json'), await ok('evidence', incident.id));
   const replaced = await verify();
@@ -167,14 +161,10 @@ test('the root vouches for the agents, and the same commands go on working', asy
   );
   await ok('agents', 'revoke', (await api.agents()).data.at(-1)?.agent ?? '');
   await ok('demo', 'mend');
-  const incident = await until(
-    'the end of the incident',
-    async () => {
-      const { data } = await api.incidents('demo-shop');
-      return data.find(({ id, state }) => id === opened.id && state === 'resolved');
-    },
-    90_000,
-  );
+  const incident = await until('the end of the incident', async () => {
+    const { data } = await api.incidents('demo-shop');
+    return data.find(({ id, state }) => id === opened.id && state === 'resolved');
+  });
   await api.evidence(incident.id);
   await writeFile(at('root.json'), await ok('keys', 'root'));
   await writeFile(at('bundle.json'), await ok('evidence', incident.id));

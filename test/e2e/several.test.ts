@@ -5,13 +5,14 @@ import { verifyBundle } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
+import { promisedMs } from '../faults/support/scale.ts';
 import { showLogsOnFailure, startNetwork, tellSoon, type Replica } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget } from '../support/target.ts';
 import { until } from '../support/until.ts';
 
-/** 15 s are promised: 10 s for the lease, and two steps. The rest is for the machine. */
-const TAKEOVER_LIMIT_MS = 20_000;
+/** 10 s for the lease, and two steps. */
+const TAKEOVER_LIMIT_MS = promisedMs(15_000);
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 
 const network = await startNetwork({
@@ -54,7 +55,6 @@ async function split(monitor: string): Promise<{ holder: Replica; other: Replica
     'equal shares',
     async () =>
       (await shares()).every(({ shards }) => shards === SHARD_COUNT / replicas.length) || null,
-    60_000,
   );
   const port = await until(`a holder of ${monitor}`, () => holderOf(monitor));
   const [holder] = replicas.filter((replica) => portOf(replica) === port);

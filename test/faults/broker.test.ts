@@ -5,7 +5,7 @@ import { afterAll, beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
 import { until } from '../support/until.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
-import { isFull, limitFor, say, scaled } from './support/scale.ts';
+import { isFull, limitFor, say, scaled, promisedMs } from './support/scale.ts';
 import { fragileBroker, type FragileServer } from './support/servers.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch } from './support/world.ts';
@@ -75,9 +75,9 @@ test(
       if (i === Math.floor(count / 2)) truth.set('failing', DOWN);
       await broker.kill();
       await broker.startAgain();
-      taken.push(await resumption('steady', 10_000));
+      taken.push(await resumption('steady', promisedMs(10_000)));
     }
-    await verdict(world, 'failing', 'down', 30_000);
+    await verdict(world, 'failing', 'down', promisedMs(30_000));
     truth.set('failing', UP);
     say('fault 1', `decides again ${Math.round(Math.max(...taken))} ms after a start, at most`);
     await expectInvariants(world, 'fault 1', before);
@@ -119,7 +119,7 @@ test(
 
 /** The second round of a failure comes 5 s after the first. */
 const USUAL = { interval: '30s', confirm: { rounds: 2, after: '5s' } };
-const USUAL_LIMIT_MS = 1.5 * 30_000;
+const USUAL_LIMIT_MS = promisedMs(1.5 * 30_000);
 
 async function expectUsual(healedMs: number): Promise<void> {
   await incidentOf(world, 'usual', 'open', USUAL_LIMIT_MS);
@@ -152,7 +152,7 @@ test(
     await pause(Math.max(0, downFor - (performance.now() - began)));
     await broker.startAgain();
     const healed = performance.now();
-    await incidentOf(world, 'failing', 'open', 30_000);
+    await incidentOf(world, 'failing', 'open', promisedMs(30_000));
     say('fault 4', `incident ${Math.round(performance.now() - healed)} ms after healing`);
     if (isFull) await expectUsual(healed);
     truth.set('failing', UP);

@@ -10,17 +10,15 @@ import { showLogsOnFailure, type Replica } from '../support/network.ts';
 import { COMPILED_COORDINATOR } from '../support/program.ts';
 import { until } from '../support/until.ts';
 import { expectInvariants, footprint } from './support/invariants.ts';
-import { isFull, limitFor, say, scaled } from './support/scale.ts';
+import { limitFor, say, scaled, promisedMs } from './support/scale.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch } from './support/world.ts';
 
 const DIE_AT = join(import.meta.dirname, 'support/die-at.cjs');
 /** Promised; the lease is 10 s of them. */
-const TAKEOVER_MS = 15_000;
+const TAKEOVER_MS = promisedMs(15_000);
 /** Promised of one that has lost the broker alone: it notices, waits, and hands over. */
-const BROKER_TAKEOVER_MS = 30_000;
-/** For a machine that is busy with all the other tests of a run. */
-const SLACK_MS = isFull ? 0 : 10_000;
+const BROKER_TAKEOVER_MS = promisedMs(30_000);
 
 const { url: databaseUrl } = await createTestDatabase();
 const { hostname, port } = new URL(databaseUrl);
@@ -121,7 +119,7 @@ const sharesOf = (one: Named): Promise<number> =>
   );
 
 /** Milliseconds until the monitor is decided about by a round that is opened after now. */
-async function takeover(monitor: string, limitMs = TAKEOVER_MS + SLACK_MS): Promise<number> {
+async function takeover(monitor: string, limitMs = TAKEOVER_MS): Promise<number> {
   const began = performance.now();
   const since = Date.now();
   await until(
@@ -176,7 +174,7 @@ test(
     truth.set('failing', UP);
     await verdict(world, 'failing', 'up', 60_000);
     say('fault 16', `taken over ${Math.round(Math.max(...taken))} ms after, at most`);
-    expect(Math.max(...taken)).toBeLessThan(TAKEOVER_MS + SLACK_MS);
+    expect(Math.max(...taken)).toBeLessThan(TAKEOVER_MS);
     await expectInvariants(world, 'fault 16', before);
   },
   limitFor(POINTS, 40_000),
@@ -204,7 +202,7 @@ test('fault 18: one of the coordinators is cut from the broker alone', async () 
   const incident = await incidentOf(world, 'failing', 'open');
   const { holder, other } = await roles('failing');
   ways.get(holder.name)!.broker.inject({ timeout: { timeoutMs: 0 } });
-  const took = await takeover('failing', BROKER_TAKEOVER_MS + SLACK_MS);
+  const took = await takeover('failing', BROKER_TAKEOVER_MS);
   say('fault 18', `without the broker: decided by the other ${Math.round(took)} ms after`);
   expect((await roles('failing')).holder.name).toBe(other.name);
   // It stands by, with nothing to decide, and loses nothing by it.

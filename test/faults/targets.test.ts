@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
 import { until } from '../support/until.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
-import { isFull, limitFor, say, scaled } from './support/scale.ts';
+import { isFull, limitFor, say, scaled, promisedMs } from './support/scale.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, startWorld } from './support/world.ts';
 
@@ -60,9 +60,7 @@ const quantile = (sorted: readonly number[], q: number): number =>
 const named = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, i) => `${prefix}-${i}`);
 
-/** Among all the other tests of a run, on a machine that is busy with them, the bar is another. */
-const BUSY_MS = isFull ? 0 : 20_000;
-const barOf = (intervalS: number): number => 1_500 * intervalS + 5_000 + BUSY_MS;
+const barOf = (intervalS: number): number => promisedMs(1_500 * intervalS + 5_000);
 
 /** In full runs only: fault 28 holds the same bar in others. */
 const HARD_INTERVAL_S = 30;
@@ -107,7 +105,7 @@ test(
     await watchMany(ids, { interval: `${intervalMs / 1_000}s`, timeout: '1s', mode: 'all' });
     const since = Date.now();
     for (const id of ids) truth.set(id, { is: 'failing', share: 0.3 });
-    const limitMs = isFull ? 10 * intervalMs : 30_000;
+    const limitMs = promisedMs(10 * intervalMs);
     // What is seen once is not so permanently, and of some intervals nothing comes on a busy machine.
     const once = new Set<string>();
     let now = 0;

@@ -3,11 +3,12 @@ import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { describe, expect, test } from 'vitest';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
-import { CLI } from '../support/program.ts';
+import { CLI, COORDINATOR } from '../support/program.ts';
 import { releasedProgram } from './program.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
@@ -21,6 +22,7 @@ describe.each(['agent', 'coordinator'] as const)('with the %s of the release', a
       members: REGIONS.map((region) => ({ region, group: `provider-${region}` })),
       databaseUrl: (await createTestDatabase()).url,
       [`${part}Script`]: released[part],
+      env: (name) => (name.startsWith('coordinator-') ? { TM_SHARDS: '32' } : {}),
     }));
 
   test.skipIf(network === null)('an outage is decided, and both verifiers accept it', async () => {
@@ -49,5 +51,21 @@ describe.each(['agent', 'coordinator'] as const)('with the %s of the release', a
       expect((await command('monitors')).stdout).toContain('shop');
       expect((await command('incidents', 'show', id)).stdout).toContain('shop');
     }
+  });
+
+  test.skipIf(network === null)('an incident outlasts a shard split', async () => {
+    showLogsOnFailure(network!, REGIONS);
+    const id = ['a', 'b', 'c', 'd', 'p', 'q'].find((name) => shardOf(name, 32) >= SHARD_COUNT)!;
+    const outages = new Outages(network!);
+    await using target = await outages.watch(id);
+    target.fail('all');
+    const opened = await outages.incidentOf(id, 'open');
+    const { api } = await network!.startReplica(COORDINATOR);
+    await expect
+      .poll(async () => (await fetch(`${api.url}/readyz`)).text())
+      .toContain('of 32 shards');
+    target.fail([]);
+    expect((await outages.incidentOf(id, 'resolved')).id).toBe(opened.id);
+    expect(await outages.verify(await api.evidence(opened.id))).toMatchObject({ code: 0 });
   });
 });

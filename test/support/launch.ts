@@ -60,7 +60,7 @@ export interface Network {
   /** Starts the coordinator again, on the same database and keys. */
   startCoordinator(): Promise<void>;
   /** Starts another one beside it, on the same database, broker and keys. */
-  startReplica(): Promise<Replica>;
+  startReplica(script?: string): Promise<Replica>;
 }
 
 export interface Replica {
@@ -101,8 +101,8 @@ export async function launchNetwork(
     processes.set(name, child);
     return child;
   };
-  const launch = async (name: string, at: number): Promise<TestProcess> => {
-    const child = start(name, options.coordinatorScript ?? COORDINATOR, {
+  const launch = async (name: string, at: number, script = options.coordinatorScript) => {
+    const child = start(name, script ?? COORDINATOR, {
       DATABASE_URL: databaseUrl,
       TM_NATS_URL: nats.url,
       TM_NETWORK: NETWORK,
@@ -155,10 +155,10 @@ export async function launchNetwork(
       return named(processes, 'coordinator');
     },
     startCoordinator,
-    async startReplica() {
+    async startReplica(script) {
       const at = await lastingPort();
       return {
-        process: await launch(`coordinator-${at}`, at),
+        process: await launch(`coordinator-${at}`, at, script),
         api: new ApiClient(urlAt(at), token),
       };
     },

@@ -10,12 +10,12 @@ import { promisify } from 'node:util';
 import { expect } from 'vitest';
 import { CLI } from '../../support/program.ts';
 import { until } from '../../support/until.ts';
-import { say } from './scale.ts';
+import { say, promisedMs } from './scale.ts';
 import type { World } from './world.ts';
 
 const run = promisify(execFile);
 
-const STEADY_LIMIT_MS = 60_000;
+const STEADY_LIMIT_MS = promisedMs(60_000);
 /** A process of the CLI takes half a second: of more incidents, as many evenly chosen ones. */
 const VERIFIED_AT_MOST = 8;
 const MEMORY_MB_AT_MOST = 100;

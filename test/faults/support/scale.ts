@@ -4,6 +4,12 @@
  */
 export const isFull = process.env['TM_FAULTS'] === 'full';
 
+/**
+ * A promised time. It is enforced in the full run, which has the machine to itself; `npm test` only waits for
+ * the condition.
+ */
+export const promisedMs = (ms: number): number => (isFull ? ms : ms + 180_000);
+
 export interface Scale {
   readonly full: number;
   readonly fast: number;
@@ -19,7 +25,7 @@ export function scaled(fault: string, { full, fast, unit }: Scale): number {
 
 /** A limit for a test that takes `perUnitMs` for each unit. */
 export const limitFor = ({ full, fast }: Scale, perUnitMs: number): number =>
-  60_000 + 2 * perUnitMs * (isFull ? full : fast);
+  promisedMs(60_000 + 2 * perUnitMs * (isFull ? full : fast));
 
 /** A measured figure, for people and for docs/fault-tests.md. */
 export function say(fault: string, what: string): void {
