@@ -40,11 +40,10 @@ export function setQuery(changes: Readonly<Record<string, string | null>>): void
   navigate(window.location.pathname + (text === '' ? '' : `?${text}`), { replace: true });
 }
 
-type LinkProps = AnchorHTMLAttributes<HTMLAnchorElement> & { readonly to: string };
+type LinkProps = Omit<AnchorHTMLAttributes<HTMLAnchorElement>, 'onClick'> & { readonly to: string };
 
-export function Link({ to, onClick, ...rest }: LinkProps) {
+export function Link({ to, ...rest }: LinkProps) {
   const follow = (event: MouseEvent<HTMLAnchorElement>): void => {
-    onClick?.(event);
     const isPlain = event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey;
     if (event.defaultPrevented || !isPlain || event.altKey) return;
     event.preventDefault();

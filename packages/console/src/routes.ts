@@ -1,47 +1,33 @@
 /** Which page an address is; the coordinator serves the same paths (`api/console/routes.ts`). */
 export type Route =
-  | { readonly page: 'overview' }
-  | { readonly page: 'monitor'; readonly id: string }
-  | { readonly page: 'editor'; readonly id: string | null }
-  | { readonly page: 'incidents' }
-  | { readonly page: 'incident'; readonly id: string }
-  | { readonly page: 'evidence'; readonly id: string }
-  | { readonly page: 'check' }
-  | { readonly page: 'regions' }
-  | { readonly page: 'slos' }
-  | { readonly page: 'deployments' }
-  | { readonly page: 'slo'; readonly id: string }
-  | { readonly page: 'notifications' }
-  | { readonly page: 'maintenance' }
-  | { readonly page: 'transparency' }
-  | { readonly page: 'settings' }
-  | { readonly page: 'status-page'; readonly id: string | null }
-  | { readonly page: 'status-pages' }
-  | { readonly page: 'private-page'; readonly id: string }
-  | { readonly page: 'import' }
-  | { readonly page: 'wall' }
-  | { readonly page: 'nowhere' };
+  | { readonly page: (typeof TOP_LEVEL)[number] | 'overview' | 'nowhere' }
+  | {
+      readonly page: 'monitor' | 'incident' | 'evidence' | 'slo' | 'private-page';
+      readonly id: string;
+    }
+  | { readonly page: 'editor' | 'status-page'; readonly id: string | null };
 
-const PLAIN = new Map<string, Route>([
-  ['', { page: 'overview' }],
-  ['incidents', { page: 'incidents' }],
-  ['check', { page: 'check' }],
-  ['regions', { page: 'regions' }],
-  ['slos', { page: 'slos' }],
-  ['deployments', { page: 'deployments' }],
-  ['notifications', { page: 'notifications' }],
-  ['maintenance', { page: 'maintenance' }],
-  ['transparency', { page: 'transparency' }],
-  ['settings', { page: 'settings' }],
-  ['status-pages', { page: 'status-pages' }],
-  ['import', { page: 'import' }],
-  ['wall', { page: 'wall' }],
-]);
+/** Pages whose path is their name. */
+const TOP_LEVEL = [
+  'incidents',
+  'check',
+  'regions',
+  'slos',
+  'deployments',
+  'notifications',
+  'maintenance',
+  'transparency',
+  'settings',
+  'status-pages',
+  'import',
+  'wall',
+] as const;
 
 export function routeOf(path: string): Route {
   const parts = path.split('/').filter(Boolean).map(decoded);
-  const plain = parts.length < 2 ? PLAIN.get(parts[0] ?? '') : undefined;
-  return plain ?? routeOfThing(parts) ?? { page: 'nowhere' };
+  if (parts.length === 0) return { page: 'overview' };
+  if (parts.length === 1) return { page: TOP_LEVEL.find((page) => page === parts[0]) ?? 'nowhere' };
+  return routeOfThing(parts) ?? { page: 'nowhere' };
 }
 
 function routeOfThing([kind, id, view, ...rest]: readonly string[]): Route | null {

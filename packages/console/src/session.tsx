@@ -1,10 +1,11 @@
 /** The signed-in user. */
-import type { SessionResource } from '@trustmonitor/protocol';
+import type { Scope, SessionResource } from '@trustmonitor/protocol';
 import { createContext, useContext } from 'react';
 import { ApiProblem, remove, write } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
-import { regionVotes } from './api/region-votes.ts';
+import { clearVotes } from './api/region-votes.ts';
 import { forgetAll } from './api/resource.ts';
+import { hasScope } from './model/scopes.ts';
 
 export const SessionContext = createContext<SessionResource | null>(null);
 
@@ -14,11 +15,7 @@ export function useSession(): SessionResource {
   return session;
 }
 
-/** The rule of `covers` in packages/protocol, whose schemas a browser should not have to load. */
-export function useMay(scope: string): boolean {
-  const { scopes } = useSession();
-  return scopes.includes('admin') || scopes.includes(scope);
-}
+export const useMay = (scope: Scope): boolean => hasScope(useSession().scopes, scope);
 
 const CODE = /^#sign-in=([A-Za-z0-9_-]{1,200})$/;
 
@@ -67,5 +64,5 @@ export async function signOut(): Promise<void> {
 export function forgetSession(): void {
   liveFeed.close();
   forgetAll();
-  regionVotes.clear();
+  clearVotes();
 }

@@ -1,9 +1,11 @@
 /** How the console reads: what is loaded later, one read at a time, and a feed that comes back. */
+import { covers } from '@trustmonitor/protocol';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { LiveFeed, type Source, type FeedEvent } from '../src/api/feed.ts';
 import { loadPart } from '../src/api/part.ts';
 import { Reader } from '../src/api/reader.ts';
 import { asError } from '../src/model/errors.ts';
+import { hasScope } from '../src/model/scopes.ts';
 
 test('a part that is gone after an upgrade says what to do', async () => {
   const cause = new TypeError('Failed to fetch dynamically imported module');
@@ -134,3 +136,12 @@ describe('the feed', () => {
     expect(sources.length).toBe(1);
   });
 });
+
+test.each(['bans:read', 'tokens:read', 'audit:read', 'bans:write'] as const)(
+  '%s is granted as on the server',
+  (needed) => {
+    for (const held of ['admin', 'read', 'bans:read', 'bans:write', 'tokens:write']) {
+      expect(hasScope([held], needed), held).toBe(covers([held], needed));
+    }
+  },
+);

@@ -14,13 +14,14 @@ import {
   ofKind,
   usualPort,
   withChannel,
+  withFields,
 } from '../src/model/draft.ts';
 import { listed, moveGroup, moveTo, shownGroups } from '../src/model/page-draft.ts';
 import { authOf, headersOf, httpWith, writtenAuth } from '../src/model/http-options.ts';
+import { isTyping } from '../src/model/keys.ts';
 import { stepTimes } from '../src/model/step-times.ts';
 import {
   bodyOf,
-  changed,
   methodOf,
   moved,
   newStep,
@@ -145,6 +146,13 @@ test('YAML is completed by the schema of the place', () => {
   expect(schemasAt(['http', 'method'])[0]?.enum).toContain('HEAD');
 });
 
+test('shortcuts ignore typing in the YAML editor, which is in a shadow root', () => {
+  const element = (isContentEditable: boolean) => ({ isContentEditable, matches: () => false });
+  const host = element(false);
+  expect(isTyping({ composedPath: () => [element(true), host] })).toBe(true);
+  expect(isTyping({ composedPath: () => [host] })).toBe(false);
+});
+
 test('a check that is run once is of any kind that can be asked, from the regions that are named', () => {
   // A journey has steps to fill in: it is run from the editor.
   const kinds = CheckInput.properties.type.enum.filter((kind) => kind !== 'journey');
@@ -189,11 +197,11 @@ test('steps of a journey are moved, and keep their JSON, values and unknown fiel
   const login = { name: 'a', timeout: '1s', request: { url: 'https://x.example/in' } };
   expect(newStep([login])).toEqual({ name: 'Step 2', request: { url: 'https://x.example/' } });
   expect(moved(['a', 'b', 'c'], 2, 0)).toEqual(['c', 'a', 'b']);
-  expect(changed(login, { save: writtenSaves('t: json($.t)\n') })).toEqual({
+  expect(withFields(login, { save: writtenSaves('t: json($.t)\n') })).toEqual({
     ...login,
     save: { t: 'json($.t)' },
   });
-  const sent = changed(login.request, writtenBody('{"a": {"secretRef": "x"}}'));
+  const sent = withFields(login.request, writtenBody('{"a": {"secretRef": "x"}}'));
   expect([methodOf(login.request), methodOf(sent)]).toEqual(['GET', 'POST']);
   expect(writtenBody(bodyOf(sent))).toEqual({ json: { a: { secretRef: 'x' } }, body: undefined });
   expect(writtenBody('{"a": ')).toEqual({ json: undefined, body: '{"a": ' });

@@ -18,7 +18,7 @@ import { noted, spread, stateOfRegion, type Votes } from '../src/model/region-vo
 import { newestRing, stateOfKey } from '../src/model/ring.ts';
 import { seenNow } from '../src/model/seen-now.ts';
 import { measuredIn, measurementSeries, newestFigures } from '../src/model/measurements.ts';
-import { duration, latency, percent } from '../src/model/words.ts';
+import { duration, latency, percent, roughly } from '../src/model/words.ts';
 import { paths, routeOf, titleOf } from '../src/routes.ts';
 
 const NOW = Date.UTC(2026, 10, 21, 12, 30, 20);
@@ -160,6 +160,7 @@ describe('the list', () => {
     ['state=down', false],
     ['state=down,up', true],
     ['state=nonsense&range=never', true],
+    ['range=constructor', true],
     ['group=Web', true],
     ['group=Mail', false],
   ])('%j', (query, expected) => {
@@ -325,6 +326,10 @@ test.each([
   [duration(61_000), '1 min 1 s'],
   [duration(7_500_000), '2 h 5 min'],
   [duration(360_000_000), '4 d 4 h'],
+  [duration(-90_000), '-1 min 30 s'],
+  [roughly(59_999), '59 s'],
+  [roughly(7_199_999), '1 h'],
+  [roughly(-1_500), '0 s'],
   [latency(420), '0.42 ms'],
   [latency(null), '–'],
   [percent(1), '100 %'],

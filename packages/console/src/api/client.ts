@@ -1,5 +1,8 @@
 /** The console's API client, authenticated only by the session cookie. */
 import type { Problem } from '@trustmonitor/protocol';
+import { readUpTo, type Page } from '../model/paged.ts';
+
+export type { Page };
 
 /** An error response, with the server's message. */
 export class ApiProblem extends Error {
@@ -23,7 +26,7 @@ export const SIGNED_OUT = 'console:signed-out';
 export interface Sent {
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Throws `ApiProblem` if the server refuses, and a plain error if it is unreachable. */
@@ -88,28 +91,28 @@ export async function write<T>(
   return (response.status === 204 ? null : await response.json()) as T;
 }
 
-export async function remove(
+export async function remove(path: string): Promise<void> {
+  await send('DELETE', path);
+}
+
+export interface Versioned<T> {
+  readonly value: T;
+  readonly etag: string;
+}
+
+/** Loads a resource for editing. Send its ETag as `If-Match` to detect concurrent changes. */
+export async function getVersioned<T>(path: string, signal?: AbortSignal): Promise<Versioned<T>> {
+  const response = await send('GET', path, { signal });
+  return { value: (await response.json()) as T, etag: response.headers.get('etag') ?? '*' };
+}
+
+/** All pages of a list, up to `max` entries. */
+export async function getAll<T>(
   path: string,
-  headers: Readonly<Record<string, string>> = {},
-): Promise<void> {
-  await send('DELETE', path, { headers });
-}
-
-export interface Page<T> {
-  readonly data: readonly T[];
-  readonly nextCursor: string | null;
-}
-
-/** All pages of a list, up to `most` entries. */
-export async function getAll<T>(path: string, most = 2_000, signal?: AbortSignal): Promise<T[]> {
-  const all: T[] = [];
-  const separator = path.includes('?') ? '&' : '?';
-  let cursor: string | null = null;
-  do {
-    const from: string = cursor === null ? '' : `&cursor=${encodeURIComponent(cursor)}`;
-    const page: Page<T> = await get<Page<T>>(`${path}${separator}limit=200${from}`, signal);
-    all.push(...page.data);
-    cursor = page.nextCursor;
-  } while (cursor !== null && all.length < most);
-  return all;
+  max: number,
+  signal?: AbortSignal,
+): Promise<readonly T[]> {
+  const [list = '', query] = path.split('?');
+  const filter = Object.fromEntries(new URLSearchParams(query));
+  return (await readUpTo((page) => get<Page<T>>(page, signal), list, filter, max)).rows;
 }

@@ -5,6 +5,7 @@ import type {
   IncidentResource,
   SilenceResource,
 } from '@trustmonitor/protocol';
+import { selectorBatches } from '../model/selector.ts';
 import { clockOf, plural } from '../model/words.ts';
 import { say } from '../parts/notice.tsx';
 import { remove, write } from './client.ts';
@@ -21,17 +22,6 @@ export const subjectOf = (monitors: readonly { id: string; name: string }[]): Su
   words: monitors.length === 1 ? (monitors[0]?.name ?? '') : plural(monitors.length, 'monitor'),
 });
 
-/** As many patterns as a selector takes. */
-const MOST_AT_ONCE = 64;
-
-function inParts(monitors: readonly string[]): (readonly string[])[] {
-  const parts = [];
-  for (let i = 0; i < monitors.length; i += MOST_AT_ONCE) {
-    parts.push(monitors.slice(i, i + MOST_AT_ONCE));
-  }
-  return parts;
-}
-
 export async function acknowledge({ id, monitorName }: IncidentResource): Promise<void> {
   await write('POST', `/v1/incidents/${id}/ack`, {});
   say(`Acknowledged ${monitorName}. Reminders stop.`);
@@ -43,7 +33,7 @@ export async function silence(
   onChange: () => void,
 ): Promise<void> {
   const made: SilenceResource[] = [];
-  for (const part of inParts(monitors)) {
+  for (const part of selectorBatches(monitors)) {
     const body = {
       match: { monitors: part },
       until: until.toISOString(),
@@ -68,7 +58,7 @@ type Change = Omit<BulkInput, 'match'>;
 
 async function changeAll(monitors: readonly string[], change: Change): Promise<string[]> {
   const changed: string[] = [];
-  for (const part of inParts(monitors)) {
+  for (const part of selectorBatches(monitors)) {
     const result = await write<BulkResult>('POST', '/v1/bulk', {
       match: { monitors: part },
       ...change,

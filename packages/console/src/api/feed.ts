@@ -6,6 +6,7 @@
  * too many listeners); a new source is opened after a delay. `close` stops all of this.
  */
 import { LIVE_EVENT_TYPES, type LiveEvent } from '@trustmonitor/protocol';
+import { Store } from '../model/store.ts';
 
 /** `reset`: events were missed, so what is shown must be read again. */
 export type FeedEvent = LiveEvent | { readonly type: 'reset' };
@@ -27,10 +28,10 @@ const SPREAD_MS = 2_500;
 export class LiveFeed {
   readonly #connect: () => Source;
   readonly #listeners = new Set<Listener>();
-  readonly #watchers = new Set<() => void>();
+  readonly #state = new Store<LiveState>('connecting');
+  readonly watch = this.#state.subscribe;
   #source: Source | null = null;
   #timer: ReturnType<typeof setTimeout> | null = null;
-  #state: LiveState = 'connecting';
   #wasLost = false;
   #isPaused = false;
 
@@ -39,7 +40,7 @@ export class LiveFeed {
   }
 
   get state(): LiveState {
-    return this.#state;
+    return this.#state.get();
   }
 
   open(): void {
@@ -47,14 +48,14 @@ export class LiveFeed {
     const source = this.#connect();
     this.#source = source;
     source.addEventListener('open', () => {
-      this.#become('live');
+      this.#state.set('live');
       // The browser goes on from the last event it saw; one that saw none has nothing to go on from.
       if (this.#wasLost) this.#emit({ type: 'reset' });
       this.#wasLost = false;
     });
     source.addEventListener('error', () => {
       this.#wasLost = true;
-      if (!source.isClosed()) this.#become('connecting');
+      if (!source.isClosed()) this.#state.set('connecting');
       else if (source === this.#source) this.#openLater();
     });
     source.addEventListener('stream.reset', () => this.#emit({ type: 'reset' }));
@@ -69,7 +70,7 @@ export class LiveFeed {
     this.#source?.close();
     this.#source = null;
     this.#wasLost = false;
-    this.#become('connecting');
+    this.#state.set('connecting');
   }
 
   /** Closes it until `resume`, after which what was missed is read again. */
@@ -90,15 +91,10 @@ export class LiveFeed {
     return () => this.#listeners.delete(listener);
   }
 
-  watch = (watcher: () => void): (() => void) => {
-    this.#watchers.add(watcher);
-    return () => this.#watchers.delete(watcher);
-  };
-
   #openLater(): void {
     this.#source?.close();
     this.#source = null;
-    this.#become('lost');
+    this.#state.set('lost');
     this.#timer = setTimeout(
       () => {
         this.#timer = null;
@@ -110,10 +106,5 @@ export class LiveFeed {
 
   #emit(event: FeedEvent): void {
     for (const listener of this.#listeners) listener(event);
-  }
-
-  #become(state: LiveState): void {
-    this.#state = state;
-    for (const watcher of this.#watchers) watcher();
   }
 }

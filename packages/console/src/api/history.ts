@@ -11,6 +11,7 @@ import {
   type LiveVote,
   type RangeName,
 } from '../model/bars.ts';
+import type { Span } from '../model/incident-picture.ts';
 import { useNow } from '../parts/time.tsx';
 import { useLive } from './live.ts';
 import { useRecentRounds } from './recent-rounds.ts';
@@ -27,28 +28,15 @@ export interface ShownBars {
   readonly history: History | null;
 }
 
-const NONE: readonly string[] = [];
-
-type Shown = Pick<MonitorResource, 'id' | 'verdict' | 'lastRoundAt'>;
-
-interface BarsOptions {
-  /** False while it is not visible. */
-  readonly isWanted?: boolean;
-  /** Regions that are asked; the same array each time. */
-  readonly asked?: readonly string[];
-}
-
 export function useBars(
-  monitor: Shown,
+  { id, verdict, lastRoundAt }: MonitorResource,
   range: RangeName,
-  { isWanted = true, asked = NONE }: BarsOptions = {},
+  /** The regions that check it. The array's identity must be stable. */
+  asked: readonly string[],
 ): ShownBars {
-  const { id, verdict, lastRoundAt } = monitor;
   const grid = useGrid(range);
-  const { fromMs, toMs, step } = grid;
-  const query = `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
-  const path = `/v1/monitors/${encodeURIComponent(id)}/history?step=${step}&${query}`;
-  const resource = useResource<History>(isWanted ? path : null, { everyMs: READ_EVERY_MS });
+  const { toMs, step } = grid;
+  const resource = useResource<History>(historyPath(id, grid), { everyMs: READ_EVERY_MS });
   // While the grid moves on the bars do not vanish.
   const last = useLastSeen(resource);
   const history = last?.monitor === id && last.step === step ? last : null;
@@ -67,6 +55,11 @@ export function useBars(
     return barsOf(history, grid, votes, { ...now, rounds }, asked);
   }, [history, grid, live, rounds, verdict, lastRoundAt, asked]);
   return { grid, bars, history };
+}
+
+export function historyPath(monitor: string, { fromMs, toMs, step }: Span): string {
+  const query = `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
+  return `/v1/monitors/${encodeURIComponent(monitor)}/history?step=${step}&${query}`;
 }
 
 /** The same until its last cell is over. */

@@ -9,9 +9,9 @@ import type {
 import { isSelected } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { RANGES, type RangeName } from '../model/bars.ts';
-import { get, getAll } from './client.ts';
+import { get } from './client.ts';
 import type { FeedEvent } from './feed.ts';
-import { useLastSeen, useRead, type Resource } from './resource.ts';
+import { useAll, useLastSeen, useRead, type Resource } from './resource.ts';
 
 /** Votes alone change no list; what they lead to does. */
 const changesList = ({ type }: FeedEvent): boolean => type !== 'vote.cast';
@@ -31,16 +31,13 @@ export function useMonitorList(range: RangeName): Resource<readonly MonitorUptim
   return { ...read, data: last?.data ?? null };
 }
 
-const NONE: readonly never[] = [];
 const MOST_OPEN = 1_000;
 
 export function useOpenIncidents(): Resource<readonly IncidentResource[]> {
-  const read = useRead<IncidentResource[]>(
-    'open incidents',
-    (signal) => getAll<IncidentResource>('/v1/incidents?state=open', MOST_OPEN, signal),
-    { everyMs: 15_000, on: ({ type }) => type.startsWith('incident.') },
-  );
-  return { ...read, data: read.data ?? NONE };
+  return useAll('/v1/incidents?state=open', MOST_OPEN, {
+    everyMs: 15_000,
+    on: ({ type }) => type.startsWith('incident.'),
+  });
 }
 
 export interface QuietTimes {
@@ -52,21 +49,13 @@ export interface QuietTimes {
 
 /** Silences and maintenance that are in force. */
 export function useQuietTimes(): QuietTimes {
-  const silences = useRead<SilenceResource[]>(
-    'open silences',
-    (signal) => getAll<SilenceResource>('/v1/silences?state=open', 500, signal),
-    { everyMs: 30_000 },
-  );
-  const windows = useRead<MaintenanceResource[]>(
-    'maintenance',
-    (signal) => getAll<MaintenanceResource>('/v1/maintenance', 500, signal),
-    { everyMs: 30_000 },
-  );
+  const silences = useAll<SilenceResource>('/v1/silences?state=open', 500, { everyMs: 30_000 });
+  const windows = useAll<MaintenanceResource>('/v1/maintenance', 500, { everyMs: 30_000 });
   const { reload } = silences;
   return useMemo(
     () => ({
-      silences: (silences.data ?? NONE).filter(({ state }) => state === 'active'),
-      windows: (windows.data ?? NONE).filter(({ state }) => state === 'running'),
+      silences: (silences.data ?? []).filter(({ state }) => state === 'active'),
+      windows: (windows.data ?? []).filter(({ state }) => state === 'running'),
       reload,
     }),
     [silences.data, windows.data, reload],
@@ -75,9 +64,7 @@ export function useQuietTimes(): QuietTimes {
 
 type Selected = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels'>;
 
-const byMonitor = ({ monitor, name, group, labels }: Selected) => ({
-  ...{ id: monitor, name, group, labels },
-});
+const byMonitor = (selected: Selected) => ({ ...selected, id: selected.monitor });
 
 /** The silence of a monitor that ends last; null where there is none. */
 export function silenceOf(

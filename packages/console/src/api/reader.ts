@@ -36,16 +36,15 @@ export class Reader<T> {
   async #readOn(): Promise<void> {
     const { signal } = this.#stop;
     const { onData, onError } = this.#listener;
-    const unlessStopped = (emit: () => void): void => {
-      if (!signal.aborted) emit();
-    };
     this.#isReading = true;
     while (this.#isStale && !signal.aborted) {
       this.#isStale = false;
-      await this.#read(signal).then(
-        (data) => unlessStopped(() => onData(data)),
-        (error: unknown) => unlessStopped(() => onError(error)),
-      );
+      try {
+        const data = await this.#read(signal);
+        if (!this.#stop.signal.aborted) onData(data);
+      } catch (error) {
+        if (!this.#stop.signal.aborted) onError(error);
+      }
     }
     this.#isReading = false;
   }

@@ -1,17 +1,15 @@
 import { matchRegions, type RegionResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
-import { getAll } from './client.ts';
-import { useRead, type Resource } from './resource.ts';
+import { useAll, type Resource } from './resource.ts';
 
 const NONE: readonly RegionResource[] = [];
 
 /** All regions, with what went wrong. */
-export function useRegionsRead(): Resource<RegionResource[]> {
-  return useRead<RegionResource[]>(
-    'regions',
-    (signal) => getAll<RegionResource>('/v1/regions', 200, signal),
-    { everyMs: 15_000, on: ({ type }) => type.startsWith('region.') || type.startsWith('agent.') },
-  );
+export function useRegionsRead(): Resource<readonly RegionResource[]> {
+  return useAll<RegionResource>('/v1/regions', 200, {
+    everyMs: 15_000,
+    on: ({ type }) => type.startsWith('region.') || type.startsWith('agent.'),
+  });
 }
 
 /** All regions; none before they have been read. The same array until it is read again. */

@@ -1,6 +1,6 @@
 /** API data for a component: loaded on mount, and reloaded on events. */
 import { useCallback, useEffect, useRef, useState } from 'react';
-import { get } from './client.ts';
+import { get, getAll, send } from './client.ts';
 import { asError } from '../model/errors.ts';
 import type { FeedEvent } from './feed.ts';
 import { useLive } from './live.ts';
@@ -113,13 +113,11 @@ function useRefresh({ everyMs, on, isKept }: Refresh, reload: () => void): void 
   }, []);
   useEffect(() => {
     if (everyMs === undefined) return;
-    const again = window.setInterval(() => {
-      // A hidden page is reloaded when it becomes visible.
-      if (!document.hidden) reload();
-    }, everyMs);
+    // A hidden page is reloaded when it becomes visible.
     const shown = (): void => {
       if (!document.hidden) reload();
     };
+    const again = window.setInterval(shown, everyMs);
     document.addEventListener('visibilitychange', shown);
     return () => {
       window.clearInterval(again);
@@ -131,4 +129,14 @@ function useRefresh({ everyMs, on, isKept }: Refresh, reload: () => void): void 
 /** One answer of the API. */
 export function useResource<T>(path: string | null, refresh: Refresh = {}): Resource<T> {
   return useRead<T>(path, (signal) => get<T>(path ?? '', signal), refresh);
+}
+
+/** All pages of a list, up to `max` entries. */
+export function useAll<T>(path: string, max: number, refresh?: Refresh): Resource<readonly T[]> {
+  return useRead(`all ${path}`, (signal) => getAll<T>(path, max, signal), refresh);
+}
+
+/** A response as unparsed text, for signed documents. */
+export function useText(path: string, refresh?: Refresh): Resource<string> {
+  return useRead(path, async (signal) => (await send('GET', path, { signal })).text(), refresh);
 }

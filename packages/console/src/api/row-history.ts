@@ -2,7 +2,8 @@
 import type { History, MonitorUptime } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
 import { barsOf, type Cell, type Grid } from '../model/bars.ts';
-import { regionVotes } from './region-votes.ts';
+import { historyPath } from './history.ts';
+import { recordVote } from './region-votes.ts';
 import { useLastSeen, useResource } from './resource.ts';
 
 /** Rollups come by the minute. */
@@ -20,13 +21,9 @@ type Shown = Pick<MonitorUptime, 'monitor' | 'state' | 'lastRoundAt'>;
 
 export function useRowHistory({ monitor, state, lastRoundAt }: Shown, grid: Grid): RowHistory {
   const isSettled = useSettled();
-  const { fromMs, toMs, step } = grid;
-  const query = `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
-  const path = `/v1/monitors/${encodeURIComponent(monitor)}/history?step=${step}&${query}`;
-  const last = useLastSeen(
-    useResource<History>(isSettled ? path : null, { everyMs: READ_EVERY_MS }),
-  );
-  const history = last?.step === step ? last : null;
+  const path = isSettled ? historyPath(monitor, grid) : null;
+  const last = useLastSeen(useResource<History>(path, { everyMs: READ_EVERY_MS }));
+  const history = last?.step === grid.step ? last : null;
   useRegionsOf(monitor, history);
   return useMemo(() => {
     const verdict = state === 'pending' || state === 'paused' ? null : state;
@@ -57,7 +54,7 @@ function useRegionsOf(monitor: string, history: History | null): void {
     for (const [region, seen] of Object.entries(regions)) {
       if (seen === null || seen.up + seen.down === 0) continue;
       const state = seen.down === 0 ? 'up' : seen.up === 0 ? 'down' : 'partial';
-      regionVotes.note(region, monitor, { state, atMs: Date.parse(at) });
+      recordVote(region, monitor, { state, atMs: Date.parse(at) });
     }
   }, [monitor, history]);
 }

@@ -4,6 +4,7 @@
  */
 import { CHANNEL_KINDS, type Channel, type ChannelType } from '@trustmonitor/protocol';
 import { listOf, pairsOf } from '../model/selector.ts';
+import { capitalised } from '../model/words.ts';
 
 /** The selectable types. Browser push is set up by a button instead, since it cannot be typed in. */
 export const kinds: readonly (readonly [ChannelType, string])[] = CHANNEL_KINDS.filter(
@@ -43,7 +44,10 @@ export function fieldsOf(type: ChannelType): ChannelField[] {
     .map(([name, schema]): ChannelField => {
       const shape = shapeOf(schema, secrets.includes(name));
       return {
-        ...{ name, shape, label: labelOf(name), options: schema.enum ?? [] },
+        name,
+        shape,
+        label: labelOf(name),
+        options: schema.enum ?? [],
         hint: schema.description ?? HINTS[shape] ?? '',
         isRequired: required.includes(name),
       };
@@ -77,8 +81,7 @@ const ACRONYMS: Readonly<Record<string, string>> = {
 /** `apiUrl` -> `API URL`, `routingKey` -> `Routing key`. */
 function labelOf(name: string): string {
   const words = name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`).split(' ');
-  const label = words.map((word) => ACRONYMS[word] ?? word).join(' ');
-  return label.charAt(0).toUpperCase() + label.slice(1);
+  return capitalised(words.map((word) => ACRONYMS[word] ?? word).join(' '));
 }
 
 /** The form values of a stored channel. Secrets are never shown, so their fields are empty. */
@@ -105,8 +108,6 @@ export interface Before {
   readonly channel: Channel;
   readonly forgotten: ReadonlySet<string>;
 }
-
-export const hasSecret = (channel: Channel, name: string): boolean => name in channel;
 
 /** For the API. A stored secret in whose place nothing was typed is kept: its reference says so. */
 export function channelOf(
@@ -136,10 +137,7 @@ function valueOf(given: string, shape: ChannelField['shape']): unknown {
       return pairsOf(given);
     case 'secrets':
       return given.split(/\s+/);
-    case 'text':
-    case 'long':
-    case 'choice':
-    case 'secret':
+    default:
       return given;
   }
 }

@@ -1,16 +1,9 @@
 /** Monitors, SLOs and routes in their file format. Loaded lazily: it needs the schemas and YAML. */
-import {
-  CheckInput,
-  writtenMonitor,
-  writtenSlo,
-  type MonitorRevisionResource,
-  type SloResource,
-} from '@trustmonitor/protocol';
+import { CheckInput, writtenMonitor, writtenSlo, type SloResource } from '@trustmonitor/protocol';
 import { parse, stringify } from 'yaml';
 import type { Fields } from '../model/draft.ts';
 
-export const writtenOf = (definition: MonitorRevisionResource['definition']): Fields =>
-  writtenMonitor(definition);
+export { writtenMonitor };
 
 /**
  * The one-off check for a monitor's input, without its scheduling fields. `id` names the edited

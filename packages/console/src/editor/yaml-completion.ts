@@ -43,8 +43,8 @@ export function pathTo(lines: readonly string[], at: number): string[] {
 }
 
 /** The schemas that a value at `path` may have. */
-export function schemasAt(path: readonly string[], from: Schema = MonitorInput): Schema[] {
-  let found = branchesOf(from);
+export function schemasAt(path: readonly string[]): Schema[] {
+  let found = branchesOf(MonitorInput);
   for (const step of path) {
     found = found.flatMap(({ properties, items }) => {
       const next = step === '-' ? items : properties?.[step];

@@ -11,7 +11,7 @@ import { EditorView, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { completeYaml } from './yaml-completion.ts';
 
-interface Opening {
+export interface Opening {
   readonly label: string;
   readonly text: string;
   readonly onText: (text: string) => void;

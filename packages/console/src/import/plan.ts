@@ -6,6 +6,7 @@ import {
   type MaintenanceInput,
   type PlanInput,
 } from '@trustmonitor/protocol';
+import { selectorBatches } from '../model/selector.ts';
 import type { Source } from './read-files.ts';
 
 /** Ids that are taken. */
@@ -92,17 +93,12 @@ export function planOf(
   };
 }
 
-const MOST_SELECTED = 64;
-
 /** A window for "all monitors" of the other tool must not mute those that were here before. */
 function narrowed(window: MaintenanceInput, ids: readonly string[]): MaintenanceInput[] {
   const own = ids.filter((id) => window.selector.monitors?.includes(id) ?? true);
-  return Array.from({ length: Math.ceil(own.length / MOST_SELECTED) }, (_, i) => ({
+  return selectorBatches(own).map((monitors) => ({
     ...window,
-    selector: {
-      ...window.selector,
-      monitors: own.slice(i * MOST_SELECTED, (i + 1) * MOST_SELECTED),
-    },
+    selector: { ...window.selector, monitors },
   }));
 }
 

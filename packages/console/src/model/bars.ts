@@ -158,23 +158,25 @@ function endsWith({ buckets }: History, verdict: Verdict | null): boolean {
   return WORST_FIRST.every((one) => one === verdict || last.timeMs[one] === 0);
 }
 
-function regionCell(atMs: number, { up, down, abstain, slow }: RegionHistory): Cell {
-  return { atMs, state: stateOf(up, down, abstain, slow), words: wordsOf(up, down, abstain, slow) };
+type VoteCounts = Pick<RegionHistory, 'up' | 'down' | 'abstain' | 'slow'>;
+
+function regionCell(atMs: number, counts: VoteCounts): Cell {
+  return { atMs, state: stateOfVotes(counts), words: wordsOf(counts) };
 }
 
 export function votesCell(atMs: number, votes: readonly Vote[]): Cell {
   const count = (vote: Vote) => votes.filter((one) => one === vote).length;
-  const [up, down, abstain] = [count('up'), count('down'), count('abstain')];
-  return { atMs, state: stateOf(up, down, abstain, 0), words: wordsOf(up, down, abstain, 0) };
+  const counts = { up: count('up'), down: count('down'), abstain: count('abstain'), slow: 0 };
+  return regionCell(atMs, counts);
 }
 
-function stateOf(up: number, down: number, abstain: number, slow: number): Verdict | null {
+export function stateOfVotes({ up, down, abstain, slow }: VoteCounts): Verdict | null {
   if (down > 0) return up > 0 ? 'partial' : 'down';
   if (up > 0) return slow > 0 ? 'degraded' : 'up';
   return abstain > 0 ? 'unknown' : null;
 }
 
-function wordsOf(up: number, down: number, abstain: number, slow: number): string {
+function wordsOf({ up, down, abstain, slow }: VoteCounts): string {
   const parts = [
     down > 0 ? `${down} down` : '',
     up > 0 ? `${up} up` : '',

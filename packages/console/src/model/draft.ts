@@ -2,33 +2,14 @@
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-export interface Draft {
-  readonly name: string;
-  readonly type: string;
-  /** URL, host, or the name of a plugin. */
-  readonly target: string;
-  /** For a plugin: `host: db.example`, one per line. */
-  readonly arguments: string;
-  readonly port: string;
-  readonly interval: string;
-  readonly timeout: string;
-  /** For a heartbeat: the expected period and the grace period. */
-  readonly period: string;
-  readonly grace: string;
-  readonly mode: string;
-  readonly quorum: string;
-  readonly group: string;
-  /** By commas. */
-  readonly regions: string;
-  /** One a line. */
-  readonly assertions: string;
-  readonly slo: string;
-}
+export type Draft = Readonly<typeof EMPTY>;
 
-export const EMPTY: Draft = {
+export const EMPTY = {
   name: '',
   type: 'http',
+  /** URL, host, or the name of a plugin. */
   target: 'https://',
+  /** For a plugin: `host: db.example`, one per line. */
   arguments: '',
   port: '',
   interval: '30s',
@@ -38,7 +19,9 @@ export const EMPTY: Draft = {
   mode: 'rotate',
   quorum: 'majority',
   group: '',
+  /** Comma-separated. */
   regions: '',
+  /** One per line. */
   assertions: '',
   slo: '',
 };
@@ -93,32 +76,37 @@ export function ofKind({ target }: Draft, type: string): Pick<Draft, 'type' | 't
   return { type, target: target === EMPTY.target ? '' : target };
 }
 
-const text = (value: unknown): string =>
+/** Numbers are unquoted in YAML, but text in a form field. */
+export const fieldText = (value: unknown): string =>
   typeof value === 'string' ? value : typeof value === 'number' ? String(value) : '';
 
-const lines = (value: unknown): string[] => (Array.isArray(value) ? value.map(text) : []);
+const lines = (value: unknown): string[] => (Array.isArray(value) ? value.map(fieldText) : []);
+
+/** Empty unless `value` is an object. */
+export const asFields = (value: unknown): Fields =>
+  typeof value === 'object' && value !== null ? (value as Fields) : {};
 
 /** Missing fields get their defaults. */
 export function draftOf(written: Fields): Draft {
-  const type = text(written['type']) || 'http';
+  const type = fieldText(written['type']) || 'http';
   const slo = written['slo'] as { target?: unknown } | null | undefined;
   const heartbeat = written['heartbeat'] as Fields | null | undefined;
   return {
-    name: text(written['name']),
+    name: fieldText(written['name']),
     type,
-    target: text(written[hasUrl(type) ? 'url' : isPlugin(type) ? 'plugin' : 'host']),
+    target: fieldText(written[hasUrl(type) ? 'url' : isPlugin(type) ? 'plugin' : 'host']),
     arguments: argumentLines(written['arguments']),
-    port: text(written['port']),
-    interval: text(written['interval']) || EMPTY.interval,
-    timeout: text(written['timeout']) || EMPTY.timeout,
-    period: text(heartbeat?.['period']),
-    grace: text(heartbeat?.['grace']),
-    mode: text(written['mode']) || EMPTY.mode,
-    quorum: text(written['quorum']) || EMPTY.quorum,
-    group: text(written['group']),
+    port: fieldText(written['port']),
+    interval: fieldText(written['interval']) || EMPTY.interval,
+    timeout: fieldText(written['timeout']) || EMPTY.timeout,
+    period: fieldText(heartbeat?.['period']),
+    grace: fieldText(heartbeat?.['grace']),
+    mode: fieldText(written['mode']) || EMPTY.mode,
+    quorum: fieldText(written['quorum']) || EMPTY.quorum,
+    group: fieldText(written['group']),
     regions: lines(written['regions']).join(', '),
     assertions: lines(written['assertions']).join('\n'),
-    slo: text(slo?.target),
+    slo: fieldText(slo?.target),
   };
 }
 
@@ -163,10 +151,13 @@ function placeOf(draft: Draft, written: Fields): Fields {
 
 /** Omits the fields that the server rejects for heartbeats. */
 function reportsOf({ heartbeat }: Fields, { period, grace }: Draft): Fields {
-  const known = typeof heartbeat === 'object' && heartbeat !== null ? heartbeat : {};
   return {
     ...{ quorum: undefined, regions: undefined, assertions: undefined },
-    heartbeat: without({ ...known, period: optional(period), grace: optional(grace) }),
+    heartbeat: without({
+      ...asFields(heartbeat),
+      period: optional(period),
+      grace: optional(grace),
+    }),
   };
 }
 
@@ -188,20 +179,22 @@ export const keepsObjects = (written: Fields): boolean =>
 const STORED = '(stored)';
 
 function argumentLines(written: unknown): string {
-  if (typeof written !== 'object' || written === null) return '';
-  return Object.entries(written)
+  return Object.entries(asFields(written) as Record<string, string | number | boolean | object>)
     .map(([name, value]) => `${name}: ${typeof value === 'object' ? STORED : String(value)}`)
     .join('\n');
 }
 
 function argumentsOf(lines: string, written: Fields): Fields | undefined {
   const before = (written['arguments'] ?? {}) as Fields;
-  const given = (listOf(lines, '\n') ?? []).map((line) => {
-    const colon = line.includes(':') ? line.indexOf(':') : line.length;
-    const [name, value] = [line.slice(0, colon).trim(), line.slice(colon + 1).trim()];
-    return [name, value === STORED ? before[name] : value] as const;
-  });
+  const given = (listOf(lines, '\n') ?? [])
+    .map(splitAtColon)
+    .map(([name, value]) => [name, value === STORED ? before[name] : value] as const);
   return given.length === 0 ? undefined : without(Object.fromEntries(given));
+}
+
+export function splitAtColon(line: string): [name: string, value: string] {
+  const [name = '', ...value] = line.split(':');
+  return [name.trim(), value.join(':').trim()];
 }
 
 const optional = (value: string): string | undefined =>
@@ -223,9 +216,8 @@ function listOf(value: string, separator: string): string[] | undefined {
 
 function sloOf(before: unknown, target: string): unknown {
   if (target.trim() === '') return undefined;
-  const known = typeof before === 'object' && before !== null ? before : {};
   const value = Number(target.replace('%', ''));
-  return { ...known, target: Number.isNaN(value) ? target : value };
+  return { ...asFields(before), target: Number.isNaN(value) ? target : value };
 }
 
 function without(fields: Record<string, unknown>): Fields {
@@ -242,7 +234,7 @@ export function checkOfDraft(draft: Draft): Fields {
 
 /** A copy is another monitor: the server names it. */
 export function cloneOf(written: Fields): Fields {
-  return without({ ...written, id: undefined, name: `${text(written['name'])} (copy)` });
+  return without({ ...written, id: undefined, name: `${fieldText(written['name'])} (copy)` });
 }
 
 export interface Alert {

@@ -1,7 +1,6 @@
 /** Which monitors are listed, as the address says; and in which order. */
 import type { MonitorResource, MonitorUptime } from '@trustmonitor/protocol';
-import type { RangeName } from './bars.ts';
-import { RANGES } from './bars.ts';
+import { RANGES, type RangeName } from './bars.ts';
 
 export const SHOWN_STATES = [
   'down',
@@ -32,7 +31,7 @@ export function readFilters(query: URLSearchParams): Filters {
     text: query.get('q') ?? '',
     states: SHOWN_STATES.filter((state) => states.includes(state)),
     group: query.get('group'),
-    range: range in RANGES ? (range as RangeName) : '1h',
+    range: Object.hasOwn(RANGES, range) ? (range as RangeName) : '1h',
   };
 }
 
@@ -60,8 +59,7 @@ function textOf({ monitor, name, group, labels }: Listed): string {
 }
 
 const ALPHABET = new Intl.Collator('en', { numeric: true });
-const RANKS = new Map(SHOWN_STATES.map((state, rank) => [state, rank]));
-const rankOf = ({ state }: Listed): number => RANKS.get(state) ?? 0;
+const rankOf = ({ state }: Listed): number => SHOWN_STATES.indexOf(state);
 
 /** The worst first, then by name. */
 export function inOrder<T extends Listed>(monitors: readonly T[]): T[] {

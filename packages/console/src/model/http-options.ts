@@ -1,5 +1,5 @@
 /** The `http` block of a monitor as a form has it. What the form does not show is kept as it was. */
-import type { Fields } from './draft.ts';
+import { asFields, fieldText, type Fields } from './draft.ts';
 
 /** As it is written: text, or a reference to a secret that is stored. */
 export type Text = string | Fields;
@@ -8,11 +8,7 @@ export const isStoredSecret = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && 'secretRef' in value;
 
 const textOf = (value: unknown): Text =>
-  typeof value === 'object' && value !== null ? (value as Fields) : plainOf(value);
-
-/** Numbers are written without quotes in YAML, and are text in a field. */
-const plainOf = (value: unknown): string =>
-  typeof value === 'string' || typeof value === 'number' ? `${value}` : '';
+  typeof value === 'object' && value !== null ? (value as Fields) : fieldText(value);
 
 export interface Header {
   readonly name: string;
@@ -20,8 +16,7 @@ export interface Header {
 }
 
 export function headersOf({ headers }: Fields): Header[] {
-  if (typeof headers !== 'object' || headers === null) return [];
-  return Object.entries(headers).map(([name, value]) => ({ name, value: textOf(value) }));
+  return Object.entries(asFields(headers)).map(([name, value]) => ({ name, value: textOf(value) }));
 }
 
 export const AUTH_KINDS = [
@@ -47,7 +42,7 @@ export function authOf({ auth }: Fields): Auth {
   for (const kind of ['basic', 'digest'] as const) {
     const own = known[kind] as Fields | undefined;
     if (own === undefined) continue;
-    return { kind, username: plainOf(own['username']), secret: textOf(own['password']) };
+    return { kind, username: fieldText(own['username']), secret: textOf(own['password']) };
   }
   return { kind: 'none', username: '', secret: '' };
 }

@@ -6,7 +6,7 @@ import {
   type History,
   type Verdict,
 } from '@trustmonitor/protocol';
-import { votesCell, votesOf, type RecentRound } from './bars.ts';
+import { stateOfVotes, votesCell, votesOf, type RecentRound } from './bars.ts';
 import type { TimelineEvent } from './timeline.ts';
 
 export interface Span {
@@ -71,9 +71,8 @@ function rolledLanes({ buckets, regions, step }: History): Lane[] {
     region,
     cells: buckets.flatMap(({ at, regions: seen }) => {
       const own = seen[region] ?? null;
-      if (own === null || own.up + own.down + own.abstain === 0) return [];
-      const state =
-        own.down > 0 ? (own.up > 0 ? 'partial' : 'down') : own.up > 0 ? 'up' : 'unknown';
+      const state = own && stateOfVotes({ ...own, slow: 0 });
+      if (state === null) return [];
       const fromMs = Date.parse(at);
       return [{ fromMs, toMs: fromMs + width, state } as const];
     }),

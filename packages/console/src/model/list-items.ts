@@ -21,8 +21,10 @@ export function itemsOf(
 ): ListItem[] {
   const hasHeads = groups.some(({ name }) => name !== null);
   return groups.flatMap(({ name, monitors }): ListItem[] => {
-    const rows = monitors.map((monitor) => ({
-      ...{ is: 'monitor' as const, key: `m ${monitor.monitor}`, monitor },
+    const rows = monitors.map((monitor): ListItem => ({
+      is: 'monitor',
+      key: `m ${monitor.monitor}`,
+      monitor,
     }));
     if (!hasHeads) return rows;
     const title = name ?? OTHERS;

@@ -51,12 +51,7 @@ export function matrixOf(
           : undefined,
       ),
     }));
-  return {
-    rounds: rounds.map(({ id, openedAt, verdict, isRecorded }) => ({
-      ...{ id, openedAt, verdict, isRecorded },
-    })),
-    rows,
-  };
+  return { rounds, rows };
 }
 
 /** Those that records rest on are never left out; of the others the newest are shown. */
@@ -70,10 +65,8 @@ function newest(rounds: readonly Known[], most: number): Known[] {
 }
 
 function fromList({ id, openedAt, verdict, members, votes }: RoundResource): Known {
-  return {
-    ...{ id, openedAt, verdict, members, isRecorded: false },
-    votes: new Map(votes.map(({ region, vote }) => [region, vote])),
-  };
+  const byRegion = new Map(votes.map(({ region, vote }) => [region, vote]));
+  return { id, openedAt, verdict, members, isRecorded: false, votes: byRegion };
 }
 
 function fromRecord({ predicate }: ReadRecord): Known[] {

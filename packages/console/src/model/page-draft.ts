@@ -1,5 +1,6 @@
 /** The draft of a status page: its groups and their monitors, and edits of them. */
 import { isSelected, type MonitorUptime, type StatusPage } from '@trustmonitor/protocol';
+import { moved } from './steps.ts';
 
 type Groups = StatusPage['groups'];
 
@@ -74,7 +75,6 @@ export const withGroup = (groups: Groups, name: string): Groups => [
 
 /** Up by one, or down. */
 export function moveGroup(groups: Groups, from: number, by: 1 | -1): Groups {
-  const group = groups[from];
-  if (group === undefined || from + by < 0 || from + by >= groups.length) return groups;
-  return groups.toSpliced(from, 1).toSpliced(from + by, 0, group);
+  const to = from + by;
+  return to < 0 || to >= groups.length ? groups : moved(groups, from, to);
 }

@@ -1,13 +1,8 @@
 /** Lists that come in pages. */
 
-interface Page<T> {
+export interface Page<T> {
   readonly data: readonly T[];
   readonly nextCursor: string | null;
-}
-
-export interface Paged<T> {
-  readonly rows: readonly T[];
-  readonly hasMore: boolean;
 }
 
 /** As much as the API gives at once. */
@@ -19,7 +14,7 @@ export async function readUpTo<T>(
   path: string,
   filter: Readonly<Record<string, string>>,
   most: number,
-): Promise<Paged<T>> {
+): Promise<{ readonly rows: readonly T[]; readonly hasMore: boolean }> {
   const rows: T[] = [];
   let cursor: string | null = null;
   do {

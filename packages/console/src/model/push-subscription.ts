@@ -35,13 +35,12 @@ function channelOf({ endpoint = '', keys = {} }: PushSubscriptionJSON) {
   return { id, type: 'webpush', site: location.origin, device, url: endpoint, p256dh, auth };
 }
 
-const BROWSERS = [/Edg/, /Firefox/, /Chrome/, /Safari/] as const;
-const SYSTEMS = [/Android/, /iPhone/, /iPad/, /Windows/, /Mac/, /Linux/] as const;
+const BROWSERS = ['Edg', 'Firefox', 'Chrome', 'Safari'];
+const SYSTEMS = ['Android', 'iPhone', 'iPad', 'Windows', 'Mac', 'Linux'];
 
 /** `Chrome on Android` */
 function deviceOf(userAgent: string): string {
-  const nameIn = (patterns: readonly RegExp[]): string | undefined =>
-    patterns.map((pattern) => pattern.exec(userAgent)?.[0]).find((name) => name !== undefined);
+  const nameIn = (names: readonly string[]) => names.find((name) => userAgent.includes(name));
   const browser = nameIn(BROWSERS)?.replace('Edg', 'Edge') ?? 'Browser';
   const system = nameIn(SYSTEMS);
   return system === undefined ? browser : `${browser} on ${system}`;

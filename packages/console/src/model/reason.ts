@@ -1,4 +1,5 @@
 /** Why something is down, as short as a list has room for. */
+import { capitalised } from './words.ts';
 
 /** Names of the statuses that outages are made of (RFC 9110). */
 const STATUSES: Readonly<Record<string, string>> = {
@@ -24,6 +25,5 @@ export function shortReason(reason: string): string {
   const status = /\bthe status was (\d{3})\b/.exec(reason)?.[1];
   if (status !== undefined) return `HTTP ${status} ${STATUSES[status] ?? ''}`.trimEnd();
   const [words = ''] = reason.split(' (');
-  const bare = words.replace(/^(?:the|an?) /, '');
-  return bare.charAt(0).toUpperCase() + bare.slice(1);
+  return capitalised(words.replace(/^(?:the|an?) /, ''));
 }

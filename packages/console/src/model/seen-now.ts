@@ -1,13 +1,11 @@
 /** A region's current state, from its latest live vote and its result in the latest loaded round. */
-import type { RawVote, RoundDetail, Vote } from '@trustmonitor/protocol';
+import type { LiveEvent, RawVote, RoundDetail, Vote } from '@trustmonitor/protocol';
 
 /** A vote from the event stream. */
-export interface Cast {
-  readonly at: string;
-  readonly round: string;
-  readonly vote: Vote;
-  readonly latencyUs: number | null;
-}
+export type Cast = Pick<
+  Extract<LiveEvent, { type: 'vote.cast' }>,
+  'at' | 'round' | 'vote' | 'latencyUs'
+>;
 
 export interface SeenNow {
   /** Null: it has not voted yet. */

@@ -43,3 +43,11 @@ export function namesOf({ monitors, groups, labels }: Selector): string {
   const names = [...(monitors ?? []), ...(groups ?? []).map((name) => `group ${name}`), ...pairs];
   return names.length === 0 ? 'all monitors' : names.join(', ');
 }
+
+const MAX_PATTERNS = 64;
+
+/** Splits monitor ids into batches that each fit one selector. */
+export const selectorBatches = (ids: readonly string[]): string[][] =>
+  Array.from({ length: Math.ceil(ids.length / MAX_PATTERNS) }, (_, i) =>
+    ids.slice(i * MAX_PATTERNS, (i + 1) * MAX_PATTERNS),
+  );

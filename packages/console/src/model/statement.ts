@@ -1,19 +1,13 @@
 /** Reads a signed record for display, without verifying it. */
-import type {
-  IncidentDetail,
-  IncidentPredicate,
-  IncidentStatement,
-  RecordLog,
-} from '@trustmonitor/protocol';
+import type { IncidentDetail, IncidentPredicate, IncidentStatement } from '@trustmonitor/protocol';
+import { asError } from './errors.ts';
 import { shortDigest } from './words.ts';
 
-export interface ReadRecord {
-  readonly digest: string;
-  readonly step: IncidentPredicate['step'];
-  readonly recordedAt: string;
+export interface ReadRecord extends Pick<
+  IncidentDetail['records'][number],
+  'digest' | 'step' | 'recordedAt' | 'log'
+> {
   readonly predicate: IncidentPredicate;
-  /** Null before witnesses have cosigned it. */
-  readonly log: RecordLog | null;
 }
 
 /** Throws for a record that cannot be read, and says which. */
@@ -25,13 +19,12 @@ export function readRecords({ records }: Pick<IncidentDetail, 'records'>): ReadR
       return { digest, step, recordedAt, predicate, log };
     } catch (cause) {
       const which = `record ${i + 1} of ${records.length} (${step}, sha256 ${shortDigest(digest)})`;
-      throw new Error(`The payload of ${which} cannot be read: ${reasonOf(cause)}`, { cause });
+      throw new Error(`The payload of ${which} cannot be read: ${asError(cause).message}`, {
+        cause,
+      });
     }
   });
 }
-
-const reasonOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);
 
 /** Base64 of UTF-8. */
 export function textOf(base64: string): string {

@@ -9,13 +9,8 @@ export interface StepColumn {
   readonly phases: Phases | null;
 }
 
-export interface StepRow {
-  readonly name: string;
-  readonly columns: readonly StepColumn[];
-}
-
 export interface StepTimes {
-  readonly rows: readonly StepRow[];
+  readonly rows: readonly { readonly name: string; readonly columns: readonly StepColumn[] }[];
   /** The longest step, which sets the scale of all columns. */
   readonly longestUs: number;
 }

@@ -1,17 +1,10 @@
 /** Steps of a journey as a form has them. What the form does not show is kept as it was. */
-import type { Fields } from './draft.ts';
+import { asFields, splitAtColon, type Fields } from './draft.ts';
 
 export const stepsOf = ({ steps }: Fields): readonly Fields[] =>
   Array.isArray(steps) ? (steps as readonly Fields[]) : [];
 
-export const requestOf = ({ request }: Fields): Fields =>
-  typeof request === 'object' && request !== null ? (request as Fields) : {};
-
-/** Without those of `changes` that are undefined. */
-export const changed = (fields: Fields, changes: Fields): Fields =>
-  Object.fromEntries(
-    Object.entries({ ...fields, ...changes }).filter(([, value]) => value !== undefined),
-  );
+export const requestOf = ({ request }: Fields): Fields => asFields(request);
 
 export const newStep = (steps: readonly Fields[]): Fields => ({
   name: `Step ${steps.length + 1}`,
@@ -58,20 +51,13 @@ export const writtenLines = (text: string): string[] | undefined => {
 
 /** `token: json($.access_token)`, one a line. */
 export const savesOf = ({ save }: Fields): string =>
-  typeof save === 'object' && save !== null
-    ? Object.entries(save)
-        .map(([name, value]) => `${name}: ${String(value)}`)
-        .join('\n')
-    : '';
+  Object.entries(asFields(save))
+    .map(([name, value]) => `${name}: ${String(value)}`)
+    .join('\n');
 
 export function writtenSaves(text: string): Fields | undefined {
-  const pairs = (writtenLines(text) ?? []).map((line) => {
-    const colon = line.indexOf(':');
-    return colon < 0
-      ? [line.trim(), '']
-      : [line.slice(0, colon).trim(), line.slice(colon + 1).trim()];
-  });
-  return pairs.length === 0 ? undefined : (Object.fromEntries(pairs) as Fields);
+  const pairs = writtenLines(text)?.map(splitAtColon);
+  return pairs && Object.fromEntries(pairs);
 }
 
 export function moved<T>(items: readonly T[], from: number, to: number): T[] {

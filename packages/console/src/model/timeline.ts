@@ -6,15 +6,7 @@ import type { IncidentDetail, RoundDetail, TimelineEntry, Verdict } from '@trust
 import type { ReadRecord } from './statement.ts';
 import { capitalised, plural } from './words.ts';
 
-export type EventKind =
-  | 'failed'
-  | 'round'
-  | 'record'
-  | 'witnessed'
-  | 'notified'
-  | 'waiting'
-  | 'said'
-  | 'resolved';
+type EventKind = (typeof ORDER)[number];
 
 export interface TimelineEvent {
   readonly at: string;
@@ -51,7 +43,7 @@ export function timelineOf(parts: TimelineParts): TimelineEvent[] {
 }
 
 /** The order of events with equal times. */
-const ORDER: readonly EventKind[] = [
+const ORDER = [
   'failed',
   'round',
   'record',
@@ -60,7 +52,7 @@ const ORDER: readonly EventKind[] = [
   'waiting',
   'witnessed',
   'said',
-];
+] as const;
 const rank = (kind: EventKind): number => ORDER.indexOf(kind);
 
 /** By the coordinator's clock: when the first result that says `down` arrived. */
@@ -149,31 +141,17 @@ function witnessEvent({ recordedAt, log }: ReadRecord): Bare[] {
   ];
 }
 
-function saidWords({
-  type,
-  actor,
-  public: isPublic,
-}: Extract<TimelineEntry, { readonly actor: string }>): string {
-  if (type === 'acknowledged') return `Acknowledged by ${actor}`;
-  return isPublic ? `Status update by ${actor}` : `Note by ${actor}`;
-}
-
 function eventsOfEntry(entry: TimelineEntry): Bare[] {
   switch (entry.type) {
     case 'recorded':
       // Shown from the record itself, which has more detail.
       return [];
     case 'acknowledged':
-    case 'noted':
-      return [
-        {
-          at: entry.at,
-          kind: 'said',
-          tone: null,
-          title: saidWords(entry),
-          detail: entry.note ?? '',
-        },
-      ];
+    case 'noted': {
+      const note = entry.public ? 'Status update' : 'Note';
+      const title = `${entry.type === 'acknowledged' ? 'Acknowledged' : note} by ${entry.actor}`;
+      return [{ at: entry.at, kind: 'said', tone: null, title, detail: entry.note ?? '' }];
+    }
     case 'notified': {
       const { at, channel, message, state, attempts, lastError } = entry;
       const words = {
@@ -207,12 +185,11 @@ export interface Milestones {
 }
 
 export function milestonesOf(events: readonly TimelineEvent[]): Milestones {
-  const first = (is: (event: TimelineEvent) => boolean): number | null =>
-    events.find(is)?.afterMs ?? null;
+  const first = (kind: EventKind) => events.find((event) => event.kind === kind)?.afterMs ?? null;
   return {
-    recordedMs: first(({ kind }) => kind === 'record'),
-    witnessedMs: first(({ kind }) => kind === 'witnessed'),
-    notifiedMs: first(({ kind }) => kind === 'notified'),
-    resolvedMs: first(({ kind }) => kind === 'resolved'),
+    recordedMs: first('record'),
+    witnessedMs: first('witnessed'),
+    notifiedMs: first('notified'),
+    resolvedMs: first('resolved'),
   };
 }

@@ -35,7 +35,7 @@ export function whatChanged(good: RoundDetail | null, bad: RoundDetail | null): 
 type Fact = (vote: RawVote) => string | null;
 
 const FACTS: readonly (readonly [name: string, fact: Fact])[] = [
-  ['Status', ({ result }) => textOf(result.response?.status)],
+  ['Status', ({ result }) => result.response?.status?.toString() ?? null],
   ['Response time', ({ result }) => latency(result.phases.totalUs)],
   ['Address', ({ result }) => result.response?.address ?? null],
   ['Size', ({ result }) => bytesOf(result.response?.bodyBytes)],
@@ -46,8 +46,6 @@ const FACTS: readonly (readonly [name: string, fact: Fact])[] = [
   ['Certificate', ({ result }) => digestOf(result.response?.certificates[0]?.sha256)],
 ];
 
-const textOf = (value: number | null | undefined): string | null =>
-  value === null || value === undefined ? null : String(value);
 const bytesOf = (value: number | null | undefined): string | null =>
   value === null || value === undefined ? null : bytes(value);
 const digestOf = (value: string | undefined): string | null =>

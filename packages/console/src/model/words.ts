@@ -1,18 +1,15 @@
 /** Formats times, durations and numbers. */
-import { formatSpan, percentOf } from '@trustmonitor/protocol';
+import { MINUTE_MS, formatSpan, percentOf } from '@trustmonitor/protocol';
 
 const SECOND = 1_000;
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
 
-/** The two largest units of a span: `2 h 05 min`, `4 d 3 h`, `1.25 s`, `84 ms`. */
+/** Like `formatSpan`, but signed and more precise below a minute: `2 h 5 min`, `1.25 s`, `84 ms`. */
 export function duration(ms: number): string {
   const size = Math.abs(ms);
   if (size < SECOND) return `${Math.round(ms)} ms`;
   if (size < 10 * SECOND) return `${trimmed(ms / SECOND, 2)} s`;
-  if (size < MINUTE) return `${trimmed(ms / SECOND, 1)} s`;
-  return formatSpan(ms);
+  if (size < MINUTE_MS) return `${trimmed(ms / SECOND, 1)} s`;
+  return `${ms < 0 ? '-' : ''}${formatSpan(size)}`;
 }
 
 const trimmed = (value: number, digits: number): string =>
@@ -20,11 +17,8 @@ const trimmed = (value: number, digits: number): string =>
 
 /** One unit: `12 s`, `5 min`, `3 h`, `2 d`. */
 export function roughly(ms: number): string {
-  const size = Math.max(0, ms);
-  if (size < MINUTE) return `${Math.floor(size / SECOND)} s`;
-  if (size < HOUR) return `${Math.floor(size / MINUTE)} min`;
-  if (size < DAY) return `${Math.floor(size / HOUR)} h`;
-  return `${Math.floor(size / DAY)} d`;
+  const [count, unit] = formatSpan(ms - (ms % SECOND)).split(' ');
+  return `${count} ${unit}`;
 }
 
 export const ago = (at: string, nowMs: number): string => `${roughly(nowMs - Date.parse(at))} ago`;
@@ -60,18 +54,17 @@ export const plural = (count: number, one: string, many = `${one}s`): string =>
 /** Abbreviates a digest, visibly, to a length that still identifies it. */
 export const shortDigest = (hex: string): string => `${hex.slice(0, 12)}…`;
 
-const CLOCK = new Intl.DateTimeFormat('en-GB', {
-  hour: '2-digit',
-  minute: '2-digit',
-  timeZoneName: 'short',
-});
-const DAY_AND_CLOCK = new Intl.DateTimeFormat('en-GB', {
-  day: 'numeric',
-  month: 'short',
-  hour: '2-digit',
-  minute: '2-digit',
-  timeZoneName: 'short',
-});
+const dateFormat = (options: Intl.DateTimeFormatOptions) =>
+  new Intl.DateTimeFormat('en-GB', options);
+
+export const SHORT_TIME = dateFormat({ timeStyle: 'short' });
+export const EXACT_TIME = dateFormat({ timeStyle: 'medium' });
+export const SHORT_DATE = dateFormat({ day: 'numeric', month: 'short' });
+export const DATE_TIME = dateFormat({ dateStyle: 'medium', timeStyle: 'long' });
+
+const ZONED = { hour: '2-digit', minute: '2-digit', timeZoneName: 'short' } as const;
+const CLOCK = dateFormat(ZONED);
+const DAY_AND_CLOCK = dateFormat({ ...ZONED, day: 'numeric', month: 'short' });
 
 /** `04:41 CET`, with its day where that is another: `22 Dec, 04:41 CET`. */
 export function clockOf(at: Date, nowMs: number = Date.now()): string {

@@ -56,7 +56,7 @@ export function AlertTiles() {
           <span>Teams, PagerDuty, SMS</span>
         </Link>
       </div>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       {made !== null ? (
         <SendTest key={made} channel={made} />
       ) : (
@@ -96,7 +96,7 @@ function SendTest({ channel }: { readonly channel: string }) {
             : `Test not delivered: ${delivery.lastError ?? 'no answer yet'}`}
         </span>
       )}
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
     </div>
   );
 }

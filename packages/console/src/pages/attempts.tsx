@@ -2,7 +2,7 @@
 import type { RawVote, RoundDetail } from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
 import { bytes, latency, plural, shortDigest } from '../model/words.ts';
-import { Facts, Fault, Loading } from '../parts/basics.tsx';
+import { Facts, LoadState } from '../parts/basics.tsx';
 import { Mark, toneOfVote } from '../parts/mark.tsx';
 import { PhaseBar } from '../parts/phases.tsx';
 import { Steps } from '../parts/steps.tsx';
@@ -28,12 +28,8 @@ export function Attempts({ round, region, onClose }: AttemptsProps) {
           Close
         </button>
       </header>
-      {detail.error !== null && <Fault error={detail.error} retry={detail.reload} />}
-      {detail.data === null ? (
-        detail.error === null && <Loading />
-      ) : (
-        <Results detail={detail.data} region={region} />
-      )}
+      <LoadState of={detail} />
+      {detail.data !== null && <Results detail={detail.data} region={region} />}
     </section>
   );
 }
@@ -123,45 +119,43 @@ function Seen({ vote: { result } }: { readonly vote: RawVote }) {
     <>
       <Facts
         facts={[
-          seen.address === null
-            ? null
-            : {
-                name: 'Address',
-                value: (
-                  <>
-                    <code>{seen.address}</code>
-                    {seen.addresses.length > 1 &&
-                      ` of ${plural(seen.addresses.length, 'address', 'addresses')}`}
-                  </>
-                ),
-              },
-          seen.status === null
-            ? null
-            : { name: 'Status', value: `${seen.status} (HTTP/${seen.httpVersion ?? '?'})` },
-          seen.bodyBytes === null ? null : { name: 'Body', value: bytes(seen.bodyBytes) },
-          seen.tlsVersion === null
-            ? null
-            : { name: 'TLS', value: `${seen.tlsVersion}, ${seen.tlsCipher ?? '?'}` },
-          leaf === undefined
-            ? null
-            : {
-                name: 'Certificate',
-                value: (
-                  <>
-                    until <Moment at={leaf.notAfter} show="day" />, sha256{' '}
-                    <code title={leaf.sha256}>{shortDigest(leaf.sha256)}</code>
-                  </>
-                ),
-              },
-          seen.redirects.length === 0
-            ? null
-            : { name: 'Redirects', value: seen.redirects.join(' → ') },
-          seen.dns === null
-            ? null
-            : { name: 'DNS', value: `${seen.dns.rcode}: ${seen.dns.answers.join(', ')}` },
-          seen.icmp === null
-            ? null
-            : { name: 'Ping', value: `${seen.icmp.received} of ${seen.icmp.sent} came back` },
+          seen.address !== null && {
+            name: 'Address',
+            value: (
+              <>
+                <code>{seen.address}</code>
+                {seen.addresses.length > 1 &&
+                  ` of ${plural(seen.addresses.length, 'address', 'addresses')}`}
+              </>
+            ),
+          },
+          seen.status !== null && {
+            name: 'Status',
+            value: `${seen.status} (HTTP/${seen.httpVersion ?? '?'})`,
+          },
+          seen.bodyBytes !== null && { name: 'Body', value: bytes(seen.bodyBytes) },
+          seen.tlsVersion !== null && {
+            name: 'TLS',
+            value: `${seen.tlsVersion}, ${seen.tlsCipher ?? '?'}`,
+          },
+          leaf !== undefined && {
+            name: 'Certificate',
+            value: (
+              <>
+                until <Moment at={leaf.notAfter} show="day" />, sha256{' '}
+                <code title={leaf.sha256}>{shortDigest(leaf.sha256)}</code>
+              </>
+            ),
+          },
+          seen.redirects.length > 0 && { name: 'Redirects', value: seen.redirects.join(' → ') },
+          seen.dns !== null && {
+            name: 'DNS',
+            value: `${seen.dns.rcode}: ${seen.dns.answers.join(', ')}`,
+          },
+          seen.icmp !== null && {
+            name: 'Ping',
+            value: `${seen.icmp.received} of ${seen.icmp.sent} came back`,
+          },
         ]}
       />
       {seen.failedAssertions.map(({ index, expected, actual, where }) => (

@@ -1,27 +1,14 @@
 /** A channel of any kind, new or stored. */
 import type { Channel, ChannelType } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
+import { useState } from 'react';
 import { usePart } from '../api/part.ts';
-import type {
-  ChannelField,
-  ChannelText,
-  channelOf,
-  fieldsOf,
-  hasSecret,
-  kinds,
-  textOfChannel,
-} from '../editor/channels.ts';
+import type * as channelForms from '../editor/channels.ts';
+import type { ChannelField, ChannelText } from '../editor/channels.ts';
 import { useAct } from '../parts/act.tsx';
 import { Fault, Loading, PartFault } from '../parts/basics.tsx';
 import { Field, Select, TextArea } from '../parts/field.tsx';
 
-interface Channels {
-  readonly channelOf: typeof channelOf;
-  readonly fieldsOf: typeof fieldsOf;
-  readonly hasSecret: typeof hasSecret;
-  readonly kinds: typeof kinds;
-  readonly textOfChannel: typeof textOfChannel;
-}
+type Channels = typeof channelForms;
 
 interface Props {
   /** Null for a new one. */
@@ -49,16 +36,13 @@ function Form({ stored, only, save, onCancel, channels }: Props & { readonly cha
   );
   const [forgotten, setForgotten] = useState<ReadonlySet<string>>(new Set());
   const act = useAct();
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      const before = stored === null ? null : { channel: stored, forgotten };
-      const name = stored?.id ?? id;
-      await save(channels.channelOf(type, name, text, before));
-      setId('');
-      setText({});
-    });
-  };
+  const submit = act.onSubmit(async () => {
+    const before = stored === null ? null : { channel: stored, forgotten };
+    const name = stored?.id ?? id;
+    await save(channels.channelOf(type, name, text, before));
+    setId('');
+    setText({});
+  });
   const forget = (name: string, isForgotten: boolean): void => {
     const others = [...forgotten].filter((other) => other !== name);
     setForgotten(new Set(isForgotten ? [...others, name] : others));
@@ -78,7 +62,7 @@ function Form({ stored, only, save, onCancel, channels }: Props & { readonly cha
             field={field}
             value={text[field.name] ?? ''}
             onText={(value) => setText({ ...text, [field.name]: value })}
-            isStored={stored !== null && channels.hasSecret(stored, field.name)}
+            isStored={stored !== null && field.name in stored}
             isForgotten={forgotten.has(field.name)}
             onForget={(isForgotten) => forget(field.name, isForgotten)}
           />
@@ -94,7 +78,7 @@ function Form({ stored, only, save, onCancel, channels }: Props & { readonly cha
           )}
         </div>
       </form>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
     </>
   );
 }

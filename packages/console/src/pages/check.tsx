@@ -1,6 +1,6 @@
 /** Ask something once, from every region or from some. */
 import { useState, type SubmitEvent } from 'react';
-import { ASKED_KINDS, EMPTY, checkOfDraft, type Draft } from '../model/draft.ts';
+import { EMPTY, checkOfDraft, type Draft } from '../model/draft.ts';
 import { PageHead, Section } from '../parts/basics.tsx';
 import { CheckResult, useCheck } from '../parts/check-result.tsx';
 import { Assertions, Regions, Target } from './editor-form.tsx';
@@ -23,7 +23,7 @@ export function CheckPage() {
       />
       <Section title="Check">
         <form className="form-row" onSubmit={submit}>
-          <Target kinds={ASKED_KINDS} {...{ draft, onChange }} />
+          <Target {...{ draft, onChange }} />
           <Regions {...{ draft, onChange }} />
           <Assertions {...{ draft, onChange }} rows={2} />
           <button type="submit" className="primary" disabled={checking.isRunning}>

@@ -3,7 +3,17 @@ import type { DeploymentResource, DoraMetrics, GateDecision } from '@trustmonito
 import type { Page } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { duration, percent } from '../model/words.ts';
-import { Empty, Facts, Fault, Loading, PageHead, Section, type Fact } from '../parts/basics.tsx';
+import {
+  Empty,
+  Facts,
+  Fault,
+  LoadState,
+  Loading,
+  PageHead,
+  Section,
+  Table,
+  type Fact,
+} from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
 
 const READ_EVERY_MS = 15_000;
@@ -13,14 +23,13 @@ export function DeploymentsPage() {
   const refresh = { everyMs: READ_EVERY_MS };
   const decisions = useResource<Page<GateDecision>>(`/v1/gate/decisions?limit=${SHOWN}`, refresh);
   const deployed = useResource<Page<DeploymentResource>>(`/v1/deployments?limit=${SHOWN}`, refresh);
-  const fault = decisions.error ?? deployed.error;
+  const failed = [decisions, deployed].find(({ error }) => error !== null);
   const isRead = decisions.data !== null && deployed.data !== null;
   const services = new Set(deployed.data?.data.map(({ service }) => service));
   return (
     <>
       <PageHead title="Deployments" lead="DORA metrics, and decisions of the deployment gate." />
-      {fault !== null && <Fault error={fault} retry={decisions.reload} />}
-      {!isRead && fault === null && <Loading />}
+      {failed === undefined ? !isRead && <Loading /> : <LoadState of={failed} />}
       {isRead && services.size === 0 && (
         <Empty>
           No deployments yet. Record them with <code>trustmonitor deployments add</code>.
@@ -72,38 +81,25 @@ function factOf(name: string, { value, reason }: Figure, say: (value: number) =>
 
 function Decisions({ decisions }: { readonly decisions: readonly GateDecision[] }) {
   return (
-    <div className="table-scroll">
-      <table>
-        <thead>
-          <tr>
-            {['When', 'Service', 'Stage', 'Release', 'Outcome', 'Why'].map((title) => (
-              <th key={title} scope="col">
-                {title}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {decisions.map(({ id, decidedAt, service, stage, facts, outcome, reasons }) => (
-            <tr key={id}>
-              <td>
-                <Moment at={decidedAt} />
-              </td>
-              <td>
-                <bdi>{service}</bdi>
-              </td>
-              <td>{stage}</td>
-              <td>
-                <bdi>{facts.version ?? '–'}</bdi>
-              </td>
-              <td>
-                <span className={outcome === 'allowed' ? 'tag' : 'tag alarming'}>{outcome}</span>
-              </td>
-              <td>{reasons.join('; ')}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table columns={['When', 'Service', 'Stage', 'Release', 'Outcome', 'Why']}>
+      {decisions.map(({ id, decidedAt, service, stage, facts, outcome, reasons }) => (
+        <tr key={id}>
+          <td>
+            <Moment at={decidedAt} />
+          </td>
+          <td>
+            <bdi>{service}</bdi>
+          </td>
+          <td>{stage}</td>
+          <td>
+            <bdi>{facts.version ?? '–'}</bdi>
+          </td>
+          <td>
+            <span className={outcome === 'allowed' ? 'tag' : 'tag alarming'}>{outcome}</span>
+          </td>
+          <td>{reasons.join('; ')}</td>
+        </tr>
+      ))}
+    </Table>
   );
 }

@@ -1,6 +1,6 @@
 /** The weekly digest: who gets it, and whether it arrived. */
 import type { Channel, WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
+import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { listOf } from '../model/selector.ts';
@@ -17,7 +17,7 @@ export function DigestSection({ channels }: { readonly channels: readonly Channe
   const senders = channels.filter(({ type }) => type === 'email').map(({ id }) => id);
   return (
     <Section title="Weekly digest" aside="Uptime and incidents by email, Mondays at 06:00 UTC">
-      {error !== null && <Fault error={error} retry={reload} />}
+      <Fault error={error} retry={reload} />
       {senders.length === 0 && <p className="muted">Add an email channel to send it.</p>}
       {mayWrite && data !== null && (senders.length > 0 || data.spec !== null) && (
         <DigestForm
@@ -55,15 +55,12 @@ function DigestForm({ spec, senders, onSaved }: FormProps) {
   const [chosen, choose] = useState(spec?.channel);
   const channel = senders.find((id) => id === chosen) ?? senders[0] ?? '';
   const act = useAct();
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      const to = listOf(text);
-      await (to.length === 0 ? remove('/v1/digest') : write('PUT', '/v1/digest', { channel, to }));
-      say(to.length === 0 ? 'Weekly digest turned off.' : 'Weekly digest saved.');
-      onSaved();
-    });
-  };
+  const submit = act.onSubmit(async () => {
+    const to = listOf(text);
+    await (to.length === 0 ? remove('/v1/digest') : write('PUT', '/v1/digest', { channel, to }));
+    say(to.length === 0 ? 'Weekly digest turned off.' : 'Weekly digest saved.');
+    onSaved();
+  });
   return (
     <form className="form-row" onSubmit={submit} onInput={act.clear}>
       <Field

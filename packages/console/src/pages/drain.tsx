@@ -1,5 +1,5 @@
 /** Takes a region or an agent out for planned work, and puts it in again. */
-import type { AgentResource, DrainResource, RegionResource } from '@trustmonitor/protocol';
+import type { AgentResource, DrainResource } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { ApiProblem, remove, write } from '../api/client.ts';
 import { ActButton, useAct } from '../parts/act.tsx';
@@ -7,14 +7,11 @@ import { Fault } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
 import { Verdictly } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
+import { useMay } from '../session.tsx';
+import type { RegionProps } from './region-place.tsx';
 
-interface RegionDrainProps {
-  readonly region: RegionResource;
-  readonly mayWrite: boolean;
-  readonly reload: () => void;
-}
-
-export function RegionDrain({ region: { region, drain }, mayWrite, reload }: RegionDrainProps) {
+export function RegionDrain({ region: { region, drain }, reload }: RegionProps) {
+  const mayWrite = useMay('agents:write');
   const at = `/v1/regions/${region}/drain`;
   if (drain !== null) {
     return (
@@ -58,16 +55,7 @@ interface FormProps {
 }
 
 function Undrain({ at, reload }: FormProps) {
-  return (
-    <ActButton
-      work={async () => {
-        await remove(at);
-        reload();
-      }}
-    >
-      Undrain
-    </ActButton>
-  );
+  return <ActButton work={() => remove(at).then(reload)}>Undrain</ActButton>;
 }
 
 function RegionForm({ at, reload }: FormProps) {
@@ -92,7 +80,7 @@ function RegionForm({ at, reload }: FormProps) {
       <button type="submit" disabled={act.isBusy}>
         Drain
       </button>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       {isTooFew && (
         <button type="button" className="danger" onClick={() => drain(true)}>
           Drain anyway
@@ -113,10 +101,7 @@ export function AgentDrain({ agent: { agent, drain }, reload }: AgentDrainProps)
   return (
     <ActButton
       confirm="Drain this agent? It takes no jobs until you undrain it."
-      work={async () => {
-        await write('PUT', at, {});
-        reload();
-      }}
+      work={() => write('PUT', at, {}).then(reload)}
     >
       Drain
     </ActButton>

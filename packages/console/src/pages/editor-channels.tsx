@@ -1,20 +1,13 @@
 /** Which channels a monitor notifies: those that are checked, or those of the routing rules. */
 import type { Channel } from '@trustmonitor/protocol';
-import { getAll } from '../api/client.ts';
-import { useRead } from '../api/resource.ts';
-import { asAlerts, withChannel, type Fields } from '../model/draft.ts';
+import { useAll } from '../api/resource.ts';
+import { asAlerts, withChannel } from '../model/draft.ts';
 import { Link } from '../navigation.tsx';
 import { paths } from '../routes.ts';
+import type { WrittenProps } from './editor-http.tsx';
 
-interface BoxesProps {
-  readonly written: Fields;
-  readonly onWrite: (changes: Fields) => void;
-}
-
-export function ChannelBoxes({ written, onWrite }: BoxesProps) {
-  const { data } = useRead<Channel[]>('channels', (signal) =>
-    getAll<Channel>('/v1/channels', 500, signal),
-  );
+export function ChannelBoxes({ written, onWrite }: Omit<WrittenProps, 'faultAt'>) {
+  const { data } = useAll<Channel>('/v1/channels', 500);
   const alerts = asAlerts(written);
   const isMuted = Array.isArray(written['alerts']) && alerts.length === 0;
   return (

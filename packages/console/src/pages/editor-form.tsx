@@ -1,5 +1,6 @@
 /** A monitor as a form: what most need is in view, the rest one click away. YAML has all of it. */
 import {
+  ASKED_KINDS,
   KINDS,
   hasUrl,
   isHeartbeat,
@@ -9,11 +10,10 @@ import {
   ofKind,
   usualPort,
   type Draft,
-  type Fields,
 } from '../model/draft.ts';
 import { Field, Select, TextArea } from '../parts/field.tsx';
 import { ChannelBoxes } from './editor-channels.tsx';
-import { HttpOptions } from './editor-http.tsx';
+import { HttpOptions, type WrittenProps } from './editor-http.tsx';
 import { StepsEditor } from './editor-steps.tsx';
 
 const MODES = [
@@ -21,14 +21,9 @@ const MODES = [
   ['all', 'all regions, every time'],
 ] as const;
 
-interface FormProps {
+interface FormProps extends WrittenProps {
   readonly draft: Draft;
-  readonly written: Fields;
   readonly onChange: (changes: Partial<Draft>) => void;
-  /** Called with changed fields of the monitor; `undefined` removes one. */
-  readonly onWrite: (changes: Fields) => void;
-  /** The server's error for a field, by its JSON pointer, or null. */
-  readonly faultAt: (pointer: string) => string | null;
 }
 
 const setterOf = (onChange: FormProps['onChange']) => (name: keyof Draft) => (value: string) =>
@@ -45,7 +40,7 @@ export function EditorForm(props: FormProps) {
   };
   return (
     <div className="editor-form">
-      <TypeTiles type={type} onChoose={(kind) => onChange(ofKind(draft, kind))} />
+      <TypeTiles {...{ draft, onChange }} />
       <div onBlur={suggestName}>
         <TargetFields {...{ draft, onChange, faultAt }} />
       </div>
@@ -71,12 +66,7 @@ export function EditorForm(props: FormProps) {
   );
 }
 
-interface TilesProps {
-  readonly type: string;
-  readonly onChoose: (type: string) => void;
-}
-
-function TypeTiles({ type, onChoose }: TilesProps) {
+function TypeTiles({ draft, onChange }: PartProps) {
   return (
     <fieldset className="types">
       <legend>Type</legend>
@@ -86,8 +76,8 @@ function TypeTiles({ type, onChoose }: TilesProps) {
             <input
               type="radio"
               name="type"
-              checked={kind === type}
-              onChange={() => onChoose(kind)}
+              checked={kind === draft.type}
+              onChange={() => onChange(ofKind(draft, kind))}
               aria-label={title}
             />
             <b>{title}</b>
@@ -183,7 +173,7 @@ function Votes({ draft, written, onChange, faultAt }: FormProps) {
       {keepsObjects(written) ? (
         <p className="muted">These assertions can only be edited as YAML.</p>
       ) : (
-        <Assertions {...{ draft, onChange }} rows={3} fault={faultAt('/assertions')} />
+        <Assertions {...{ draft, onChange, faultAt }} rows={3} />
       )}
       <Select<string>
         label="Check from"
@@ -237,17 +227,16 @@ export function Regions({ draft, onChange, faultAt = noFault }: PartProps) {
 
 interface AssertionsProps extends PartProps {
   readonly rows: number;
-  readonly fault?: string | null;
 }
 
-export function Assertions({ draft, onChange, rows, fault = null }: AssertionsProps) {
+export function Assertions({ draft, onChange, rows, faultAt = noFault }: AssertionsProps) {
   return (
     <TextArea
       label="Assertions (one per line)"
       value={draft.assertions}
       onText={(assertions) => onChange({ assertions })}
       rows={rows}
-      fault={fault}
+      fault={faultAt('/assertions')}
       hint={
         <>
           such as <code>status == 200</code>, <code>latency &lt; 800ms</code>,{' '}
@@ -258,18 +247,14 @@ export function Assertions({ draft, onChange, rows, fault = null }: AssertionsPr
   );
 }
 
-interface TargetProps extends PartProps {
-  readonly kinds: readonly (readonly [kind: string, words: string, hint: string])[];
-}
-
 /** The target, with a menu for its type. */
-export function Target({ draft, onChange, kinds }: TargetProps) {
+export function Target({ draft, onChange }: PartProps) {
   return (
     <>
       <Select<string>
         label="Type"
         value={draft.type}
-        options={kinds.map(([kind, words]) => [kind, words] as const)}
+        options={ASKED_KINDS.map(([kind, words]) => [kind, words] as const)}
         onChoose={(kind) => onChange(ofKind(draft, kind))}
       />
       <TargetFields {...{ draft, onChange }} />

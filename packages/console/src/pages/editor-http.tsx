@@ -13,9 +13,11 @@ import {
 } from '../model/http-options.ts';
 import { Field, Select } from '../parts/field.tsx';
 
-interface OptionsProps {
+export interface WrittenProps {
   readonly written: Fields;
+  /** Called with the changed fields; `undefined` removes one. */
   readonly onWrite: (changes: Fields) => void;
+  /** The server's error for a field, by its JSON pointer, or null. */
   readonly faultAt: (pointer: string) => string | null;
 }
 
@@ -23,7 +25,7 @@ export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTION
   (method) => [method, method] as const,
 );
 
-export function HttpOptions({ written, onWrite, faultAt }: OptionsProps) {
+export function HttpOptions({ written, onWrite, faultAt }: WrittenProps) {
   const http = (written['http'] ?? {}) as Fields;
   const set = (changes: Fields): void => onWrite({ http: httpWith(http, changes) });
   const method = typeof http['method'] === 'string' ? http['method'] : 'GET';
@@ -36,34 +38,19 @@ export function HttpOptions({ written, onWrite, faultAt }: OptionsProps) {
         options={METHODS}
         onChoose={(chosen) => set({ method: chosen === 'GET' ? undefined : chosen })}
       />
-      <Headers
-        headers={headersOf(http)}
-        fault={faultAt('/http/headers')}
-        onChange={(headers) =>
-          set({
-            headers:
-              headers.length === 0
-                ? undefined
-                : Object.fromEntries(headers.map(({ name, value }) => [name, value])),
-          })
-        }
-      />
-      <Authentication
-        auth={authOf(http)}
-        fault={faultAt('/http/auth')}
-        onChange={(auth) => set({ auth: writtenAuth(auth) })}
-      />
+      <Headers written={http} onWrite={set} faultAt={(at) => faultAt(`/http${at}`)} />
+      <Authentication written={http} onWrite={set} faultAt={(at) => faultAt(`/http${at}`)} />
     </details>
   );
 }
 
-interface HeadersProps {
-  readonly headers: readonly Header[];
-  readonly fault: string | null;
-  readonly onChange: (headers: readonly Header[]) => void;
-}
-
-export function Headers({ headers, fault, onChange }: HeadersProps) {
+export function Headers({ written, onWrite, faultAt }: WrittenProps) {
+  const headers = headersOf(written);
+  const fault = faultAt('/headers');
+  const onChange = (next: readonly Header[]): void => {
+    const pairs = next.map(({ name, value }) => [name, value] as const);
+    onWrite({ headers: pairs.length === 0 ? undefined : Object.fromEntries(pairs) });
+  };
   const change = (i: number, changes: Partial<Header>): void =>
     onChange(headers.map((header, at) => (at === i ? { ...header, ...changes } : header)));
   return (
@@ -104,13 +91,9 @@ export function Headers({ headers, fault, onChange }: HeadersProps) {
   );
 }
 
-interface AuthProps {
-  readonly auth: Auth;
-  readonly fault: string | null;
-  readonly onChange: (auth: Auth) => void;
-}
-
-function Authentication({ auth, fault, onChange }: AuthProps) {
+function Authentication({ written, onWrite, faultAt }: WrittenProps) {
+  const auth = authOf(written);
+  const onChange = (next: Auth): void => onWrite({ auth: writtenAuth(next) });
   const { kind, username, secret } = auth;
   const isStored = isStoredSecret(secret);
   return (
@@ -120,7 +103,7 @@ function Authentication({ auth, fault, onChange }: AuthProps) {
         value={kind}
         options={AUTH_KINDS}
         onChoose={(chosen) => onChange({ ...auth, kind: chosen })}
-        fault={fault}
+        fault={faultAt('/auth')}
       />
       {(kind === 'basic' || kind === 'digest') && (
         <Field

@@ -1,10 +1,8 @@
 /** The steps of a journey: requests in order, with what each checks and saves. */
 import { useState } from 'react';
-import type { Fields } from '../model/draft.ts';
-import { headersOf } from '../model/http-options.ts';
+import { withFields, type Fields } from '../model/draft.ts';
 import {
   bodyOf,
-  changed,
   linesOf,
   methodOf,
   moved,
@@ -17,15 +15,9 @@ import {
   writtenSaves,
 } from '../model/steps.ts';
 import { Field, Select, TextArea } from '../parts/field.tsx';
-import { Headers, METHODS } from './editor-http.tsx';
+import { Headers, METHODS, type WrittenProps } from './editor-http.tsx';
 
-interface StepsProps {
-  readonly written: Fields;
-  readonly onWrite: (changes: Fields) => void;
-  readonly faultAt: (pointer: string) => string | null;
-}
-
-export function StepsEditor({ written, onWrite, faultAt }: StepsProps) {
+export function StepsEditor({ written, onWrite, faultAt }: WrittenProps) {
   const steps = stepsOf(written);
   // Texts are kept as they are typed: those of a step that moves are read again.
   const [order, setOrder] = useState(0);
@@ -43,7 +35,7 @@ export function StepsEditor({ written, onWrite, faultAt }: StepsProps) {
             <StepFields
               step={step}
               number={i + 1}
-              onChange={(changes) => write(steps.with(i, changed(step, changes)))}
+              onChange={(changes) => write(steps.with(i, withFields(step, changes)))}
               faultAt={(pointer) => faultAt(`/steps/${i}${pointer}`)}
             />
             <div className="actions">
@@ -89,7 +81,7 @@ interface StepProps {
 
 function StepFields({ step, number, onChange, faultAt }: StepProps) {
   const request = requestOf(step);
-  const send = (changes: Fields): void => onChange({ request: changed(request, changes) });
+  const send = (changes: Fields): void => onChange({ request: withFields(request, changes) });
   const text = (value: unknown): string => (typeof value === 'string' ? value : '');
   return (
     <>
@@ -121,18 +113,7 @@ function StepFields({ step, number, onChange, faultAt }: StepProps) {
       <StepChecks {...{ step, onChange, faultAt }} />
       <details open={request['json'] !== undefined || request['headers'] !== undefined}>
         <summary>Headers and body</summary>
-        <Headers
-          headers={headersOf(request)}
-          fault={faultAt('/request/headers')}
-          onChange={(headers) =>
-            send({
-              headers:
-                headers.length === 0
-                  ? undefined
-                  : Object.fromEntries(headers.map(({ name, value }) => [name, value])),
-            })
-          }
-        />
+        <Headers written={request} onWrite={send} faultAt={(at) => faultAt(`/request${at}`)} />
         {request['form'] === undefined ? (
           <Typed
             label="Body"

@@ -1,10 +1,10 @@
 /** A monitor as a form or as YAML: either can be written, and both say the same. */
 import type { MonitorResource, MonitorRevisionResource } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
+import { useState } from 'react';
 import { ApiProblem, get, write as send } from '../api/client.ts';
 import { usePart } from '../api/part.ts';
 import { useRead } from '../api/resource.ts';
-import type { checkOf, fromYaml, writtenOf, yamlOf } from '../editor/written.ts';
+import type * as fileFormat from '../editor/written.ts';
 import {
   EMPTY,
   applyDraft,
@@ -18,18 +18,13 @@ import {
 import { asError } from '../model/errors.ts';
 import { Link, navigate, useQuery } from '../navigation.tsx';
 import { useAct } from '../parts/act.tsx';
-import { Choice, Fault, Loading, PageHead, PartFault, Section } from '../parts/basics.tsx';
+import { Choice, Fault, LoadState, PageHead, PartFault, Section } from '../parts/basics.tsx';
 import { CheckResult, useCheck } from '../parts/check-result.tsx';
 import { YamlEditor } from '../parts/yaml-editor.tsx';
 import { paths } from '../routes.ts';
 import { EditorForm } from './editor-form.tsx';
 
-interface Writing {
-  readonly checkOf: typeof checkOf;
-  readonly fromYaml: typeof fromYaml;
-  readonly writtenOf: typeof writtenOf;
-  readonly yamlOf: typeof yamlOf;
-}
+type Writing = typeof fileFormat;
 
 interface Begun {
   readonly written: Fields;
@@ -50,7 +45,7 @@ export function EditorPage({ id }: { readonly id: string | null }) {
       const at = `/v1/monitors/${encodeURIComponent(source)}`;
       const { revision } = await get<MonitorResource>(at);
       const stored = await get<MonitorRevisionResource>(`${at}/revisions/${revision}`);
-      const written = writing.writtenOf(stored.definition);
+      const written = writing.writtenMonitor(stored.definition);
       return id === null ? { written: cloneOf(written), revision: null } : { written, revision };
     },
     { isKept: false },
@@ -73,10 +68,8 @@ export function EditorPage({ id }: { readonly id: string | null }) {
         }
       />
       {unloaded !== null && <PartFault error={unloaded} />}
-      {known.error !== null && <Fault error={known.error} retry={known.reload} />}
-      {writing === null || known.data === null ? (
-        (unloaded ?? known.error) === null && <Loading />
-      ) : (
+      {unloaded === null && <LoadState of={known} />}
+      {writing !== null && known.data !== null && (
         <Editor key={begins} id={id} begun={known.data} writing={writing} />
       )}
     </>
@@ -137,13 +130,10 @@ function Editor({ id, begun: given, writing }: EditorProps) {
     act.clear();
     write.writeYaml(text);
   };
-  const save = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      const made = await saveMonitor(id, begun.revision, written);
-      navigate(paths.monitor(made.id));
-    });
-  };
+  const save = act.onSubmit(async () => {
+    const made = await saveMonitor(id, begun.revision, written);
+    navigate(paths.monitor(made.id));
+  });
   const isBroken = yamlFault !== null;
   const faults = faultsOf(act.error);
   return (
@@ -169,9 +159,9 @@ function Editor({ id, begun: given, writing }: EditorProps) {
             faultAt={(pointer) => faults.find((one) => isAt(one.pointer, pointer))?.detail ?? null}
           />
         )}
-        {yamlFault !== null && <Fault error={yamlFault} />}
+        <Fault error={yamlFault} />
       </Section>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       <div className="actions editor-actions">
         <button type="submit" className="primary" disabled={act.isBusy || isBroken}>
           {id === null ? 'Create monitor' : 'Save changes'}

@@ -38,7 +38,7 @@ export function Verdict({ verified, trust, lie }: VerdictProps) {
             <ins>{lie.after}</ins>.
           </p>
         )}
-        {verified.statement !== null && <Said verified={verified} />}
+        <Said verified={verified} />
       </div>
     </div>
   );
@@ -77,11 +77,12 @@ function Said({ verified: { statement, asOf, digest } }: { readonly verified: Ve
         { name: 'Target', value: subject.map(({ name }) => name).join(', ') },
         { name: 'Outage', value: outageOf(predicate) },
         { name: 'Opened', value: <Moment at={predicate.openedAt} show="full" /> },
-        predicate.resolvedAt === null
-          ? null
-          : { name: 'Resolved', value: <Moment at={predicate.resolvedAt} show="full" /> },
-        down.size === 0 ? null : { name: 'Down from', value: [...down].toSorted().join(', ') },
-        asOf === null ? null : { name: 'As of', value: <Moment at={asOf} show="full" /> },
+        predicate.resolvedAt !== null && {
+          name: 'Resolved',
+          value: <Moment at={predicate.resolvedAt} show="full" />,
+        },
+        down.size > 0 && { name: 'Down from', value: [...down].toSorted().join(', ') },
+        asOf !== null && { name: 'As of', value: <Moment at={asOf} show="full" /> },
         { name: 'File', value: <code title={digest}>sha256 {shortDigest(digest)}</code> },
       ]}
     />
@@ -123,12 +124,7 @@ export function CheckList({ checks }: { readonly checks: readonly ShownCheck[] }
   );
 }
 
-interface CheckMarkProps {
-  readonly state: ShownCheck['state'];
-  readonly size?: number;
-}
-
-function CheckMark({ state, size = 18 }: CheckMarkProps) {
+function CheckMark({ state, size = 18 }: Pick<ShownCheck, 'state'> & { readonly size?: number }) {
   return (
     <svg
       className={`check-mark ${state}`}

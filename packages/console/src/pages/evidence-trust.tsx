@@ -75,7 +75,7 @@ export function TrustChoice({ network, trust, verifier, onPinned }: TrustProps) 
               />
             </label>
           </div>
-          {error !== null && <Fault error={error} />}
+          <Fault error={error} />
         </>
       )}
     </Section>

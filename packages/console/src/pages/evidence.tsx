@@ -1,15 +1,22 @@
 /** An incident's evidence, verified in the browser: the checks, the trusted key, and the tamper test. */
 import type { Bundle } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
-import { ApiProblem, send } from '../api/client.ts';
+import { ApiProblem } from '../api/client.ts';
 import { usePart } from '../api/part.ts';
-import { useRead } from '../api/resource.ts';
+import { useText } from '../api/resource.ts';
 import { pinnedRoot } from '../evidence/pinned-root.ts';
-import type { Verified, readRoot, verify } from '../evidence/verifier.ts';
 import { attempt } from '../model/errors.ts';
 import { textOfBundle, type Tampered } from '../model/tamper.ts';
 import { Link } from '../navigation.tsx';
-import { Copyable, Fault, Loading, PageHead, PartFault, Section } from '../parts/basics.tsx';
+import {
+  Copyable,
+  Fault,
+  LoadState,
+  Loading,
+  PageHead,
+  PartFault,
+  Section,
+} from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { paths } from '../routes.ts';
 import { useSession } from '../session.tsx';
@@ -17,18 +24,10 @@ import { CheckList, Verdict } from './evidence-checks.tsx';
 import { TamperDemo } from './evidence-tamper.tsx';
 import { TrustChoice, type Trust } from './evidence-trust.tsx';
 
-/** The lazily loaded verifier. */
-interface Verifier {
-  readonly verify: typeof verify;
-  readonly readRoot: typeof readRoot;
-}
-
 export function EvidencePage({ id }: { readonly id: string }) {
-  const evidence = useRead<string>(
-    `evidence ${id}`,
-    async (signal) => (await send('GET', `/v1/incidents/${id}/evidence`, { signal })).text(),
-    { on: (event) => 'incident' in event && event.incident === id },
-  );
+  const evidence = useText(`/v1/incidents/${id}/evidence`, {
+    on: (event) => 'incident' in event && event.incident === id,
+  });
   const { error, reload } = evidence;
   const isPending = error instanceof ApiProblem && error.status === 409;
   useEffect(() => {
@@ -53,9 +52,8 @@ export function EvidencePage({ id }: { readonly id: string }) {
           The agents have not cosigned the log yet; this takes a moment …
         </p>
       )}
-      {error !== null && !isPending && <Fault error={error} retry={reload} />}
+      {!isPending && <LoadState of={evidence} />}
       {evidence.data !== null && <Verification key={evidence.data} id={id} text={evidence.data} />}
-      {evidence.data === null && error === null && <Loading />}
     </>
   );
 }
@@ -68,11 +66,9 @@ interface VerificationProps {
 
 function Verification({ id, text }: VerificationProps) {
   const { network } = useSession();
-  const { part: verifier, error: unloaded } = usePart<Verifier>(loadVerifier);
+  const { part: verifier, error: unloaded } = usePart(loadVerifier);
   const [pinned, setPinned] = useState(() => pinnedRoot(network));
-  const served = useRead<string>('root', async (signal) =>
-    (await send('GET', '/v1/keys/root', { signal })).text(),
-  );
+  const served = useText('/v1/keys/root');
   const [lie, setLie] = useState<Tampered | null>(null);
   const root = pinned ?? served.data;
   const trust: Trust = pinned !== null ? 'pinned' : 'served';
@@ -98,7 +94,10 @@ function Verification({ id, text }: VerificationProps) {
         ) : (
           <>
             <Verdict verified={outcome} trust={trust} lie={lie} />
-            <Section title="Checks" aside={<Took verified={outcome} />}>
+            <Section
+              title="Checks"
+              aside={`in this browser, ${Math.max(1, Math.round(outcome.tookMs))} ms, no network`}
+            >
               <CheckList checks={outcome.checks} />
             </Section>
             {outcome.passed && (
@@ -127,10 +126,6 @@ function Verification({ id, text }: VerificationProps) {
 }
 
 const loadVerifier = () => import('../evidence/verifier.ts');
-
-function Took({ verified }: { readonly verified: Verified }) {
-  return <>in this browser, {Math.max(1, Math.round(verified.tookMs))} ms, no network</>;
-}
 
 function TakeAway({ id }: { readonly id: string }) {
   const file = `incident-${id}.json`;

@@ -1,6 +1,6 @@
 /** An empty system: from a URL to a verdict of all regions, and from there to the first alert. */
 import type { MonitorResource, RegionResource } from '@trustmonitor/protocol';
-import { useEffect, useState, type SubmitEvent } from 'react';
+import { useEffect, useState } from 'react';
 import { write } from '../api/client.ts';
 import { useLive } from '../api/live.ts';
 import { useResource } from '../api/resource.ts';
@@ -16,10 +16,6 @@ import { AlertTiles } from './alert-tiles.tsx';
 /** The monitor that is looked at for the first time, in the address: it is there after a reload too. */
 export const useWelcome = (): string | null => useQuery().get('welcome');
 
-interface FirstProps {
-  readonly regions: readonly RegionResource[];
-}
-
 interface Seen {
   readonly tone: Tone;
   readonly latencyUs: number | null;
@@ -28,7 +24,7 @@ interface Seen {
 /** By monitor and region. */
 type Lights = ReadonlyMap<string, Seen>;
 
-export function FirstRun({ regions }: FirstProps) {
+export function FirstRun({ regions }: { readonly regions: readonly RegionResource[] }) {
   const made = useWelcome();
   const [lights, setLights] = useState<Lights>(new Map());
   // From the beginning: the first votes may come before the monitor is known here.
@@ -77,13 +73,10 @@ export function FirstRun({ regions }: FirstProps) {
 function UrlForm({ regions }: { readonly regions: number }) {
   const [url, setUrl] = useState('');
   const act = useAct();
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      const made = await write<MonitorResource>('POST', '/v1/monitors', inputOf(url.trim()));
-      setQuery({ welcome: made.id });
-    });
-  };
+  const submit = act.onSubmit(async () => {
+    const made = await write<MonitorResource>('POST', '/v1/monitors', inputOf(url.trim()));
+    setQuery({ welcome: made.id });
+  });
   return (
     <>
       <h1>What do you want to monitor?</h1>
@@ -104,7 +97,7 @@ function UrlForm({ regions }: { readonly regions: number }) {
           Create monitor
         </button>
       </form>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       <p className="lead">
         {regions === 0 ? (
           <>

@@ -1,15 +1,12 @@
 /** Where the job of a heartbeat monitor reports in, ready to paste, and what it reported. */
 import type { MonitorResource, PingResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
+import type { Page } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { duration } from '../model/words.ts';
 import { Choice, Copyable, Section } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { Ago } from '../parts/time.tsx';
-
-interface Pings {
-  readonly data: readonly PingResource[];
-}
 
 /** Poll quickly while the user waits for the first ping. */
 const WAITING_MS = 2_000;
@@ -18,9 +15,12 @@ const MOST_SHOWN = 5;
 
 export function HeartbeatSection({ monitor }: { readonly monitor: MonitorResource }) {
   const [isHeard, setHeard] = useState(false);
-  const { data } = useResource<Pings>(`/v1/monitors/${encodeURIComponent(monitor.id)}/pings`, {
-    everyMs: isHeard ? READ_EVERY_MS : WAITING_MS,
-  });
+  const { data } = useResource<Page<PingResource>>(
+    `/v1/monitors/${encodeURIComponent(monitor.id)}/pings`,
+    {
+      everyMs: isHeard ? READ_EVERY_MS : WAITING_MS,
+    },
+  );
   const pings = data?.data ?? [];
   if (pings.length > 0 && !isHeard) setHeard(true);
   const { pingUrl } = monitor;

@@ -65,7 +65,7 @@ export function ImportReview({ source, existing, onCancel }: ReviewProps) {
           </>
         }
       />
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       <Notes source={source} />
       <MissingValues
         labels={[...new Set([...channels, ...monitors].flatMap(({ asks }) => asks))]}

@@ -3,7 +3,7 @@ import type { FiledMonitor } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { trialOf, type Candidate } from '../import/plan.ts';
 import { useTrials, type Trial } from '../import/trials.ts';
-import { Section } from '../parts/basics.tsx';
+import { Section, Table } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { useMay } from '../session.tsx';
 
@@ -36,44 +36,35 @@ export function ImportTable({ monitors, leftOut, onToggle }: TableProps) {
   };
   return (
     <Section title="Monitors" aside="Those without a channel follow your routing rules">
-      <div className="table-scroll import-table">
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Name</th>
-              <th scope="col">Group</th>
-              <th scope="col">Target</th>
-              <th scope="col">Result</th>
+      <Table
+        frame={{ className: 'table-scroll import-table' }}
+        columns={['Name', 'Group', 'Target', 'Result']}
+      >
+        {rows.map((row) => {
+          const { id, spec, state, isChosen } = row;
+          const { tone, words } = resultOf(row);
+          return (
+            <tr key={id}>
+              <th scope="row">
+                <label>
+                  <input
+                    type="checkbox"
+                    disabled={state !== 'ready'}
+                    checked={isChosen}
+                    onChange={() => onToggle(id)}
+                  />{' '}
+                  <bdi>{spec.name}</bdi>
+                </label>
+              </th>
+              <td className="muted">{spec.group}</td>
+              <td className="muted">{spec.url ?? spec.host ?? spec.plugin ?? spec.type}</td>
+              <td>
+                <Mark tone={tone} label="" size={14} /> {words}
+              </td>
             </tr>
-          </thead>
-          <tbody>
-            {rows.map((row) => {
-              const { id, spec, state, isChosen } = row;
-              const { tone, words } = resultOf(row);
-              return (
-                <tr key={id}>
-                  <th scope="row">
-                    <label>
-                      <input
-                        type="checkbox"
-                        disabled={state !== 'ready'}
-                        checked={isChosen}
-                        onChange={() => onToggle(id)}
-                      />{' '}
-                      <bdi>{spec.name}</bdi>
-                    </label>
-                  </th>
-                  <td className="muted">{spec.group}</td>
-                  <td className="muted">{spec.url ?? spec.host ?? spec.plugin ?? spec.type}</td>
-                  <td>
-                    <Mark tone={tone} label="" size={14} /> {words}
-                  </td>
-                </tr>
-              );
-            })}
-          </tbody>
-        </table>
-      </div>
+          );
+        })}
+      </Table>
       {monitors.length > count && (
         <button type="button" onClick={() => setCount(count + PAGE_SIZE)}>
           Show more ({monitors.length - count} left)

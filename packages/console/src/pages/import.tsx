@@ -52,7 +52,7 @@ export function ImportPage() {
           }}
         />
       </label>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       <Section title="Supported files">
         <Facts facts={FILES} />
       </Section>

@@ -2,7 +2,7 @@
 import type { IncidentDetail, IncidentFinding } from '@trustmonitor/protocol';
 import { shortReason } from '../model/reason.ts';
 import type { WhatChanged } from '../model/what-changed.ts';
-import { Section } from '../parts/basics.tsx';
+import { Section, Table } from '../parts/basics.tsx';
 import { Steps } from '../parts/steps.tsx';
 
 interface CauseProps {
@@ -29,26 +29,15 @@ export function IncidentCause({ incident, changed }: CauseProps) {
         </figure>
       )}
       {changed !== null && changed.changes.length > 0 && (
-        <div className="table-scroll">
-          <table className="changes">
-            <thead>
-              <tr>
-                <th scope="col">What changed</th>
-                <th scope="col">Before</th>
-                <th scope="col">First failure</th>
-              </tr>
-            </thead>
-            <tbody>
-              {changed.changes.map(({ name, before, after }) => (
-                <tr key={name}>
-                  <th scope="row">{name}</th>
-                  <td>{before}</td>
-                  <td>{after}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table className="changes" columns={['What changed', 'Before', 'First failure']}>
+          {changed.changes.map(({ name, before, after }) => (
+            <tr key={name}>
+              <th scope="row">{name}</th>
+              <td>{before}</td>
+              <td>{after}</td>
+            </tr>
+          ))}
+        </Table>
       )}
     </Section>
   );

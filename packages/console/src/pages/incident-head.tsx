@@ -1,18 +1,16 @@
 /** The sticky header of an incident's page: what is wrong, and the actions. */
 import type { IncidentDetail } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
+import { useState } from 'react';
 import { acknowledge } from '../api/deeds.ts';
 import { write } from '../api/client.ts';
-import { silenceOf, useQuietTimes } from '../api/overview.ts';
 import { shortReason } from '../model/reason.ts';
 import { duration, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { ActButton, useAct } from '../parts/act.tsx';
 import { Fault } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
-import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { SilenceButton } from '../parts/silence-button.tsx';
+import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, Moment, Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -102,40 +100,22 @@ interface ActionsProps extends HeadProps {
 }
 
 function Actions({ incident, deed, setDeed, onDone }: ActionsProps) {
-  const quiet = useQuietTimes();
   const { id, monitor, monitorName, acknowledged } = incident;
   const isOpen = incident.state === 'open';
-  const silence = silenceOf(
-    { ...{ monitor, name: monitorName, group: null }, labels: {} },
-    quiet.silences,
-  );
   const toggle = (wanted: Deed) => () => setDeed(deed === wanted ? null : wanted);
   return (
     <div className="actions">
       {isOpen && acknowledged === null && (
-        <ActButton
-          className="primary"
-          work={async () => {
-            await acknowledge(incident);
-            onDone();
-          }}
-        >
+        <ActButton className="primary" work={() => acknowledge(incident).then(onDone)}>
           Acknowledge
         </ActButton>
       )}
       {isOpen && (
-        <SilenceButton
-          className=""
-          subject={{ monitors: [monitor], words: monitorName }}
-          silence={silence}
+        <SilenceMonitor
+          monitor={{ monitor, name: monitorName, group: null, labels: {} }}
           incident={acknowledged === null ? id : null}
-          onChange={() => {
-            quiet.reload();
-            onDone();
-          }}
-        >
-          <Icon name="bellOff" /> {silence === null ? 'Silence' : 'Silenced'}
-        </SilenceButton>
+          onChange={onDone}
+        />
       )}
       <button type="button" aria-expanded={deed === 'publish'} onClick={toggle('publish')}>
         Post update
@@ -160,29 +140,25 @@ interface FormProps {
   readonly onCancel: () => void;
 }
 
-const FORMS: Readonly<Record<FormProps['deed'], { label: string; hint: string; button: string }>> =
-  {
-    note: { label: 'Note', hint: 'Visible to your team only.', button: 'Add note' },
-    resolve: {
-      label: 'Reason',
-      hint: 'Public and permanent. Don’t include names.',
-      button: 'Resolve manually',
-    },
-  };
+const FORMS = {
+  note: { label: 'Note', hint: 'Visible to your team only.', button: 'Add note' },
+  resolve: {
+    label: 'Reason',
+    hint: 'Public and permanent. Don’t include names.',
+    button: 'Resolve manually',
+  },
+};
 
 function DeedForm({ deed, id, onDone, onCancel }: FormProps) {
   const [text, setText] = useState('');
   const act = useAct();
   const form = FORMS[deed];
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      const said = text.trim();
-      if (deed === 'note') await write('POST', `/v1/incidents/${id}/notes`, { note: said });
-      else await write('POST', `/v1/incidents/${id}/resolve`, { reason: said });
-      onDone();
-    });
-  };
+  const submit = act.onSubmit(async () => {
+    const said = text.trim();
+    if (deed === 'note') await write('POST', `/v1/incidents/${id}/notes`, { note: said });
+    else await write('POST', `/v1/incidents/${id}/resolve`, { reason: said });
+    onDone();
+  });
   return (
     <form className="deed" onSubmit={submit} onInput={act.clear}>
       <TextArea label={form.label} hint={form.hint} value={text} onText={setText} required />
@@ -194,7 +170,7 @@ function DeedForm({ deed, id, onDone, onCancel }: FormProps) {
           Cancel
         </button>
       </div>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
     </form>
   );
 }

@@ -2,9 +2,15 @@
  * An incident at a glance: response times, the outage, votes of each region and user actions, on one
  * axis.
  */
-import type { DeploymentResource, History, IncidentDetail } from '@trustmonitor/protocol';
+import {
+  DAY_MS,
+  type DeploymentResource,
+  type History,
+  type IncidentDetail,
+} from '@trustmonitor/protocol';
 import { useMemo, useRef } from 'react';
 import type { Page } from '../api/client.ts';
+import { historyPath } from '../api/history.ts';
 import { useRecentRounds } from '../api/recent-rounds.ts';
 import { useLastSeen, useResource } from '../api/resource.ts';
 import { lanesCsv } from '../model/csv.ts';
@@ -15,12 +21,13 @@ import {
   spanOf,
   ticksOf,
   type Cluster,
+  type Flag,
   type FlagKind,
   type Lane,
   type Span,
 } from '../model/incident-picture.ts';
 import type { TimelineEvent } from '../model/timeline.ts';
-import { duration, latency, plural } from '../model/words.ts';
+import { SHORT_DATE, SHORT_TIME, duration, latency, plural } from '../model/words.ts';
 import { Loading, Section } from '../parts/basics.tsx';
 import { Downloadable } from '../parts/downloadable.tsx';
 import { useNow } from '../parts/time.tsx';
@@ -41,8 +48,7 @@ export function IncidentPicture({ incident, events }: PictureProps) {
   const span = useMemo(() => spanOf(Date.parse(openedAt), endMs, nowMs), [openedAt, endMs, nowMs]);
   const from = new Date(span.fromMs).toISOString();
   const to = new Date(span.toMs).toISOString();
-  const path = `/v1/monitors/${encodeURIComponent(monitor)}/history?step=${span.step}&from=${from}&to=${to}`;
-  const history = useLastSeen(useResource<History>(path));
+  const history = useLastSeen(useResource<History>(historyPath(monitor, span)));
   const deployments = useLastSeen(
     useResource<Page<DeploymentResource>>(`/v1/deployments?limit=50&from=${from}&to=${to}`),
   );
@@ -65,10 +71,7 @@ export function IncidentPicture({ incident, events }: PictureProps) {
               title={`${monitor} incident ${openedAt.slice(0, 10)}`}
               csv={() => lanesCsv(lanes)}
             >
-              <Drawing
-                {...{ lanes, span, width, incident }}
-                flagsAt={(xOf) => clustersOf(flags, xOf, 18)}
-              />
+              <Drawing {...{ lanes, span, width, incident, flags }} />
             </Downloadable>
           )
         )}
@@ -86,15 +89,12 @@ const FLAGS = 34;
 const AXIS = 20;
 const MOST_TICKS_APART = 110;
 
-const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
-const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
-
 interface DrawingProps {
   readonly lanes: readonly Lane[];
   readonly span: Span;
   readonly width: number;
   readonly incident: IncidentDetail;
-  readonly flagsAt: (xOf: (atMs: number) => number) => readonly Cluster[];
+  readonly flags: readonly Flag[];
 }
 
 const scaleOf =
@@ -104,7 +104,7 @@ const scaleOf =
     return LEFT + share * (width - LEFT - RIGHT);
   };
 
-function Drawing({ lanes, span, width, incident, flagsAt }: DrawingProps) {
+function Drawing({ lanes, span, width, incident, flags }: DrawingProps) {
   const { fromMs, toMs } = span;
   const xOf = scaleOf(span, width);
   const lanesTop = FLAGS + PLOT + 14;
@@ -112,7 +112,7 @@ function Drawing({ lanes, span, width, incident, flagsAt }: DrawingProps) {
   const openedMs = Date.parse(incident.openedAt);
   const endMs = incident.resolvedAt === null ? toMs : Date.parse(incident.resolvedAt);
   const ticks = ticksOf(span, Math.max(2, Math.floor((width - LEFT) / MOST_TICKS_APART)));
-  const format = toMs - fromMs > 2 * 86_400_000 ? DAY : CLOCK;
+  const format = toMs - fromMs > 2 * DAY_MS ? SHORT_DATE : SHORT_TIME;
   const long = duration(endMs - openedMs);
   return (
     <svg
@@ -166,8 +166,8 @@ function Drawing({ lanes, span, width, incident, flagsAt }: DrawingProps) {
           ))}
         </g>
       ))}
-      {flagsAt(xOf).map((cluster) => (
-        <FlagMark key={cluster.x} cluster={cluster} bottom={bottom} />
+      {clustersOf(flags, xOf, 18).map((cluster) => (
+        <FlagMark key={cluster.x} {...cluster} bottom={bottom} />
       ))}
     </svg>
   );
@@ -205,16 +205,11 @@ function pathOf(
   xOf: (atMs: number) => number,
   yOf: (us: number) => number,
 ): string {
-  let isDrawing = false;
   return line
-    .map(({ atMs, us }) => {
-      if (us === null) {
-        isDrawing = false;
-        return '';
-      }
-      const step = `${isDrawing ? 'L' : 'M'}${xOf(atMs).toFixed(1)} ${yOf(us).toFixed(1)}`;
-      isDrawing = true;
-      return step;
+    .map(({ atMs, us }, i) => {
+      if (us === null) return '';
+      const command = typeof line[i - 1]?.us === 'number' ? 'L' : 'M';
+      return `${command}${xOf(atMs).toFixed(1)} ${yOf(us).toFixed(1)}`;
     })
     .join('');
 }
@@ -227,16 +222,10 @@ const LETTERS: Readonly<Record<FlagKind, string>> = {
   deployed: '⇡',
 };
 
-function FlagMark({
-  cluster: { x, flags },
-  bottom,
-}: {
-  readonly cluster: Cluster;
-  readonly bottom: number;
-}) {
+function FlagMark({ x, flags, bottom }: Cluster & { readonly bottom: number }) {
   const [first] = flags;
   if (first === undefined) return null;
-  const words = flags.map((flag) => `${CLOCK.format(flag.atMs)} ${flag.words}`).join('\n');
+  const words = flags.map((flag) => `${SHORT_TIME.format(flag.atMs)} ${flag.words}`).join('\n');
   return (
     <g className={`flag flag-${first.kind}`}>
       <title>{words}</title>

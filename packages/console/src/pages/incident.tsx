@@ -9,7 +9,7 @@ import { milestonesOf, timelineOf, type Milestones } from '../model/timeline.ts'
 import { whatChanged } from '../model/what-changed.ts';
 import { duration } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { Facts, Fault, Loading, Section } from '../parts/basics.tsx';
+import { Facts, Fault, LoadState, Section } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
@@ -25,13 +25,12 @@ export function IncidentPage({ id }: { readonly id: string }) {
     on: (event) => 'incident' in event && event.incident === id,
     everyMs: 5_000,
   });
-  const { data, error, reload } = incident;
+  const { data, reload } = incident;
   const records = useMemo(() => (data === null ? null : attempt(() => readRecords(data))), [data]);
   return (
     <>
-      {error !== null && <Fault error={error} retry={reload} />}
+      <LoadState of={incident} />
       {records instanceof Error && <Fault error={records} retry={reload} />}
-      {data === null && error === null && <Loading />}
       {data !== null && <IncidentHead incident={data} onDone={reload} />}
       {data !== null && records !== null && !(records instanceof Error) && (
         <Shown incident={data} records={records} />

@@ -3,7 +3,7 @@ import type { IncidentResource } from '@trustmonitor/protocol';
 import { shortReason } from '../model/reason.ts';
 import { duration, plural } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
-import { Choice, Empty, Fault, Loading, PageHead } from '../parts/basics.tsx';
+import { Choice, Empty, LoadState, PageHead } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Moment, Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
@@ -55,62 +55,47 @@ export function IncidentsPage() {
           />
         }
       />
-      {incidents.error !== null && <Fault error={incidents.error} retry={incidents.reload} />}
-      {incidents.rows === null ? (
-        incidents.error === null && <Loading />
-      ) : (
-        <>
-          <IncidentList incidents={incidents.rows} />
-          <More list={incidents} what="incidents" />
-        </>
-      )}
+      <LoadState of={incidents} />
+      {incidents.data !== null && <IncidentList incidents={incidents.data} />}
+      <More list={incidents} what="incidents" />
     </>
   );
 }
 
-interface ListProps {
-  readonly incidents: readonly IncidentResource[];
-}
-
-export function IncidentList({ incidents }: ListProps) {
+export function IncidentList({ incidents }: { readonly incidents: readonly IncidentResource[] }) {
   if (incidents.length === 0) return <Empty>No incidents</Empty>;
   return (
-    <>
-      <ul className="rows">
-        {incidents.map((incident) => (
-          <li key={incident.id} className="incident-row">
-            <Mark
-              tone={incident.state === 'open' ? incident.verdict : 'up'}
-              label={incident.state}
-            />
-            <div className="grow">
-              <Link to={paths.incident(incident.id)} className="name">
-                <bdi>{incident.monitorName}</bdi>
-              </Link>{' '}
-              <span className="reason">{shortReason(incident.reason)}</span>
-              <p className="muted">
-                <Moment at={incident.openedAt} /> · {incident.regionsDown.length} of{' '}
-                {plural(incident.regions.length, 'region')}
-                {incident.acknowledged !== null && (
-                  <>
-                    {' '}
-                    · Acknowledged by <bdi>{incident.acknowledged.by}</bdi>
-                  </>
-                )}
-              </p>
-            </div>
-            <span className={`lasting ${incident.state}`}>
-              {incident.resolvedAt === null ? (
+    <ul className="rows">
+      {incidents.map((incident) => (
+        <li key={incident.id} className="incident-row">
+          <Mark tone={incident.state === 'open' ? incident.verdict : 'up'} label={incident.state} />
+          <div className="grow">
+            <Link to={paths.incident(incident.id)} className="name">
+              <bdi>{incident.monitorName}</bdi>
+            </Link>{' '}
+            <span className="reason">{shortReason(incident.reason)}</span>
+            <p className="muted">
+              <Moment at={incident.openedAt} /> · {incident.regionsDown.length} of{' '}
+              {plural(incident.regions.length, 'region')}
+              {incident.acknowledged !== null && (
                 <>
-                  open for <Since at={incident.openedAt} />
+                  {' '}
+                  · Acknowledged by <bdi>{incident.acknowledged.by}</bdi>
                 </>
-              ) : (
-                duration(Date.parse(incident.resolvedAt) - Date.parse(incident.openedAt))
               )}
-            </span>
-          </li>
-        ))}
-      </ul>
-    </>
+            </p>
+          </div>
+          <span className={`lasting ${incident.state}`}>
+            {incident.resolvedAt === null ? (
+              <>
+                open for <Since at={incident.openedAt} />
+              </>
+            ) : (
+              duration(Date.parse(incident.resolvedAt) - Date.parse(incident.openedAt))
+            )}
+          </span>
+        </li>
+      ))}
+    </ul>
   );
 }

@@ -25,7 +25,7 @@ export function Invite({ agents }: { readonly agents: readonly AgentResource[] }
   };
   return (
     <Section title="Add agent" aside="Choose its region">
-      {error !== null && <Fault error={error} retry={reload} />}
+      <Fault error={error} retry={reload} />
       <div className="tiles">
         {data?.regions.map((region) => (
           <button
@@ -46,7 +46,7 @@ export function Invite({ agents }: { readonly agents: readonly AgentResource[] }
           To add a region, run <code>trustmonitor keys region add</code> where the root key is.
         </p>
       )}
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       {invited !== null && (
         <Invitation key={invited.token.token} invited={invited} agents={agents} />
       )}

@@ -1,28 +1,16 @@
 /** Times without notifications: scheduled maintenance, and silences. */
 import type { MaintenanceResource, SilenceResource } from '@trustmonitor/protocol';
-import { getAll, remove, write } from '../api/client.ts';
-import { useRead } from '../api/resource.ts';
+import { remove, write } from '../api/client.ts';
+import { useAll } from '../api/resource.ts';
 import { recurrenceOf } from '../model/quiet-time.ts';
 import { namesOf } from '../model/selector.ts';
 import { ActButton } from '../parts/act.tsx';
-import { Empty, Fault, Loading, PageHead, Section } from '../parts/basics.tsx';
+import { Empty, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { In, Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
 import { NewMaintenance, NewSilence } from './new-quiet-time.tsx';
 
 export function MaintenancePage() {
-  const mayPlan = useMay('maintenance:write');
-  const maySilence = useMay('incidents:write');
-  const windows = useRead<MaintenanceResource[]>(
-    'maintenance',
-    (signal) => getAll<MaintenanceResource>('/v1/maintenance', 500, signal),
-    { everyMs: 15_000 },
-  );
-  const silences = useRead<SilenceResource[]>(
-    'silences',
-    (signal) => getAll<SilenceResource>('/v1/silences', 200, signal),
-    { everyMs: 15_000 },
-  );
   return (
     <>
       <PageHead
@@ -30,91 +18,71 @@ export function MaintenancePage() {
         lead="Maintenance is published on status pages and can be excluded from uptime. A silence only stops notifications."
       />
       <div className="columns">
-        <div>
-          <Section title="Maintenance">
-            {windows.error !== null && <Fault error={windows.error} retry={windows.reload} />}
-            {windows.data === null ? (
-              <Loading />
-            ) : (
-              <Windows windows={windows.data} mayWrite={mayPlan} reload={windows.reload} />
-            )}
-          </Section>
-          {mayPlan && <NewMaintenance onMade={windows.reload} />}
-        </div>
-        <div>
-          <Section title="Silences">
-            {silences.error !== null && <Fault error={silences.error} retry={silences.reload} />}
-            {silences.data === null ? (
-              <Loading />
-            ) : (
-              <Silences silences={silences.data} mayWrite={maySilence} reload={silences.reload} />
-            )}
-          </Section>
-          {maySilence && <NewSilence onMade={silences.reload} />}
-        </div>
+        <Windows />
+        <Silences />
       </div>
     </>
   );
 }
 
-interface WindowsProps {
-  readonly windows: readonly MaintenanceResource[];
-  readonly mayWrite: boolean;
-  readonly reload: () => void;
-}
-
-function Windows({ windows, mayWrite, reload }: WindowsProps) {
-  if (windows.length === 0) return <Empty>No maintenance scheduled</Empty>;
+function Windows() {
+  const mayWrite = useMay('maintenance:write');
+  const windows = useAll<MaintenanceResource>('/v1/maintenance', 500, { everyMs: 15_000 });
+  const { data, reload } = windows;
   return (
-    <ul className="rows">
-      {windows.map(({ id, state, reason, nextAt, occurrences, selector, schedule, uptime }) => (
-        <li key={id}>
-          <div className="grow">
-            <b>{id}</b> <span className="tag">{state}</span>
-            <p dir="auto">{reason}</p>
-            {schedule.type === 'cron' && <p>{recurrenceOf({ schedule })}</p>}
-            <p className="muted">
-              <When
-                state={state}
-                nextAt={nextAt}
-                endsAt={occurrences.at(-1)?.endsAt ?? null}
-              /> ·{' '}
-              {namesOf(selector)} · uptime {uptime === 'excluded' ? 'excluded' : 'included'}
-            </p>
-          </div>
-          {mayWrite && state === 'running' && (
-            <ActButton
-              confirm="End it now?"
-              work={async () => {
-                await write('POST', `/v1/maintenance/${id}/end`, undefined);
-                reload();
-              }}
-            >
-              End
-            </ActButton>
-          )}
-          {mayWrite && state === 'planned' && (
-            <ActButton
-              confirm="Cancel this maintenance?"
-              work={async () => {
-                await remove(`/v1/maintenance/${id}`);
-                reload();
-              }}
-            >
-              Cancel maintenance
-            </ActButton>
-          )}
-        </li>
-      ))}
-    </ul>
+    <div>
+      <Section title="Maintenance">
+        <LoadState of={windows} />
+        {data?.length === 0 && <Empty>No maintenance scheduled</Empty>}
+        {data !== null && data.length > 0 && (
+          <ul className="rows">
+            {data.map((one) => (
+              <WindowRow key={one.id} {...one} reload={reload} />
+            ))}
+          </ul>
+        )}
+      </Section>
+      {mayWrite && <NewMaintenance onMade={reload} />}
+    </div>
   );
 }
 
-interface WhenProps extends Pick<MaintenanceResource, 'state' | 'nextAt'> {
-  readonly endsAt: string | null;
+function WindowRow({ reload, ...window }: MaintenanceResource & { readonly reload: () => void }) {
+  const mayWrite = useMay('maintenance:write');
+  const { id, state, reason, selector, schedule, uptime } = window;
+  return (
+    <li>
+      <div className="grow">
+        <b>{id}</b> <span className="tag">{state}</span>
+        <p dir="auto">{reason}</p>
+        {schedule.type === 'cron' && <p>{recurrenceOf({ schedule })}</p>}
+        <p className="muted">
+          <When {...window} /> · {namesOf(selector)} · uptime{' '}
+          {uptime === 'excluded' ? 'excluded' : 'included'}
+        </p>
+      </div>
+      {mayWrite && state === 'running' && (
+        <ActButton
+          confirm="End it now?"
+          work={() => write('POST', `/v1/maintenance/${id}/end`, undefined).then(reload)}
+        >
+          End
+        </ActButton>
+      )}
+      {mayWrite && state === 'planned' && (
+        <ActButton
+          confirm="Cancel this maintenance?"
+          work={() => remove(`/v1/maintenance/${id}`).then(reload)}
+        >
+          Cancel maintenance
+        </ActButton>
+      )}
+    </li>
+  );
 }
 
-function When({ state, nextAt, endsAt }: WhenProps) {
+function When({ state, nextAt, occurrences }: MaintenanceResource) {
+  const endsAt = occurrences.at(-1)?.endsAt ?? null;
   if (state === 'running' && endsAt !== null) {
     return (
       <b>
@@ -138,43 +106,45 @@ function When({ state, nextAt, endsAt }: WhenProps) {
   );
 }
 
-interface SilencesProps {
-  readonly silences: readonly SilenceResource[];
-  readonly mayWrite: boolean;
-  readonly reload: () => void;
-}
-
-function Silences({ silences, mayWrite, reload }: SilencesProps) {
-  if (silences.length === 0) return <Empty>No silences</Empty>;
+function Silences() {
+  const mayWrite = useMay('incidents:write');
+  const silences = useAll<SilenceResource>('/v1/silences', 200, { everyMs: 15_000 });
+  const { data, reload } = silences;
   return (
-    <ul className="rows">
-      {silences.map(({ id, match, state, from, until, reason, createdBy }) => (
-        <li key={id}>
-          <div className="grow">
-            <b>{namesOf(match)}</b> <span className="tag">{state}</span>
-            <p>
-              <bdi>{reason}</bdi>{' '}
-              <span className="muted">
-                by <bdi>{createdBy}</bdi>
-              </span>
-            </p>
-            <p className="muted">
-              <Moment at={from} /> to <Moment at={until} />
-            </p>
-          </div>
-          {mayWrite && state !== 'ended' && (
-            <ActButton
-              confirm="End it now?"
-              work={async () => {
-                await remove(`/v1/silences/${id}`);
-                reload();
-              }}
-            >
-              End
-            </ActButton>
-          )}
-        </li>
-      ))}
-    </ul>
+    <div>
+      <Section title="Silences">
+        <LoadState of={silences} />
+        {data?.length === 0 && <Empty>No silences</Empty>}
+        {data !== null && data.length > 0 && (
+          <ul className="rows">
+            {data.map(({ id, match, state, from, until, reason, createdBy }) => (
+              <li key={id}>
+                <div className="grow">
+                  <b>{namesOf(match)}</b> <span className="tag">{state}</span>
+                  <p>
+                    <bdi>{reason}</bdi>{' '}
+                    <span className="muted">
+                      by <bdi>{createdBy}</bdi>
+                    </span>
+                  </p>
+                  <p className="muted">
+                    <Moment at={from} /> to <Moment at={until} />
+                  </p>
+                </div>
+                {mayWrite && state !== 'ended' && (
+                  <ActButton
+                    confirm="End it now?"
+                    work={() => remove(`/v1/silences/${id}`).then(reload)}
+                  >
+                    End
+                  </ActButton>
+                )}
+              </li>
+            ))}
+          </ul>
+        )}
+      </Section>
+      {mayWrite && <NewSilence onMade={reload} />}
+    </div>
   );
 }

@@ -1,10 +1,10 @@
 /** One lane a region and one for the quorum, on one time axis. */
-import { formatCoverage } from '@trustmonitor/protocol';
+import { formatCoverage, parseDuration, type UptimeWindow } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useUptime, type ShownBars } from '../api/history.ts';
 import { readingOf, type Bars, type Cell, type Reading } from '../model/bars.ts';
 import { barsCsv } from '../model/csv.ts';
-import { latency, percent } from '../model/words.ts';
+import { DATE_TIME, latency, percent } from '../model/words.ts';
 import { Downloadable } from '../parts/downloadable.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { BarLegend, TimeAxis, TimeBars } from '../parts/time-bars.tsx';
@@ -33,20 +33,22 @@ export function MonitorLanes({ id, shown: { grid, bars } }: LanesProps) {
         </div>
       </Downloadable>
       <p className="reading">
-        <b>{MOMENT.format(reading.atMs)}</b>
+        <b>{DATE_TIME.format(reading.atMs)}</b>
         {reading.lines.map(({ name, state, words }) => (
           <span key={name}>
             {state !== null && <Mark tone={state} label="" size={12} />} {name}: {words}
           </span>
         ))}
       </p>
-      <UptimeFigures id={id} />
+      <dl className="figures">
+        {WINDOWS.map((window) => (
+          <UptimeFigure key={window} id={id} window={window} />
+        ))}
+      </dl>
       <BarLegend />
     </>
   );
 }
-
-const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
 
 interface MomentProps {
   readonly bars: Bars;
@@ -62,7 +64,7 @@ function MomentChoice({ bars, reading, onPick }: MomentProps) {
       type="range"
       className="moment"
       aria-label="Moment to read"
-      aria-valuetext={`${MOMENT.format(reading.atMs)}. ${said}`}
+      aria-valuetext={`${DATE_TIME.format(reading.atMs)}. ${said}`}
       min={0}
       max={bars.quorum.length - 1}
       value={reading.index}
@@ -97,31 +99,8 @@ function Lane({ name, cells, isQuorum = false, chosen, onPick }: LaneProps) {
 
 const WINDOWS = ['24h', '7d', '30d', '90d'] as const;
 
-function UptimeFigures({ id }: { readonly id: string }) {
-  return (
-    <dl className="figures">
-      {WINDOWS.map((window) => (
-        <UptimeFigure key={window} id={id} window={window} />
-      ))}
-    </dl>
-  );
-}
-
-const WINDOW_MS = {
-  '24h': 86_400_000,
-  '7d': 604_800_000,
-  '30d': 2_592_000_000,
-  '90d': 7_776_000_000,
-};
-
 /** A figure for a month that rests on an hour says so. */
-function UptimeFigure({
-  id,
-  window,
-}: {
-  readonly id: string;
-  readonly window: (typeof WINDOWS)[number];
-}) {
+function UptimeFigure({ id, window }: { readonly id: string; readonly window: UptimeWindow }) {
   const quorum = useUptime(id, window)?.quorum ?? null;
   return (
     <div>
@@ -130,7 +109,7 @@ function UptimeFigure({
       <dd className="basis">
         {quorum === null
           ? 'nothing measured yet'
-          : `${formatCoverage(quorum.measuredMs, WINDOW_MS[window])} measured · p50 ${latency(quorum.latency?.p50Us ?? null)}`}
+          : `${formatCoverage(quorum.measuredMs, parseDuration(window))} measured · p50 ${latency(quorum.latency?.p50Us ?? null)}`}
       </dd>
     </div>
   );

@@ -5,7 +5,7 @@ import { useUptime } from '../api/history.ts';
 import type { RangeName } from '../model/bars.ts';
 import { latencySeries, latencyTable, type Quantile } from '../model/latency.ts';
 import { latency } from '../model/words.ts';
-import { Choice, Empty, Loading, Section } from '../parts/basics.tsx';
+import { Choice, Empty, Loading, Section, Table, numeric } from '../parts/basics.tsx';
 import { Chart } from '../parts/chart.tsx';
 
 interface LatencyProps {
@@ -25,6 +25,7 @@ export function MonitorLatency({ id, range, history }: LatencyProps) {
   const [quantile, setQuantile] = useState<Quantile>('p50Us');
   const uptime = useUptime(id, range);
   const table = uptime === null ? null : latencyTable(uptime);
+  const series = useMemo(() => history && latencySeries(history, quantile), [history, quantile]);
   return (
     <Section
       title="Latency"
@@ -32,63 +33,34 @@ export function MonitorLatency({ id, range, history }: LatencyProps) {
         <Choice label="Quantile" value={quantile} options={QUANTILES} onChoose={setQuantile} />
       }
     >
-      {history === null || table === null ? (
+      {series === null || table === null ? (
         <Loading />
       ) : table.length === 0 ? (
         <Empty>No response times in this period.</Empty>
       ) : (
         <>
-          <Plot history={history} quantile={quantile} />
-          <div className="table-scroll">
-            <table>
-              <thead>
-                <tr>
-                  <th scope="col">Region</th>
-                  {QUANTILES.map(([key, words]) => (
-                    <th key={key} scope="col" className="figure">
-                      {words}
-                    </th>
-                  ))}
-                  <th scope="col" className="figure">
-                    answers
-                  </th>
-                </tr>
-              </thead>
-              <tbody>
-                {table.map(({ region, count, ...figures }) => (
-                  <tr key={region}>
-                    <th scope="row">{region}</th>
-                    {QUANTILES.map(([key]) => (
-                      <td key={key} className="figure">
-                        {latency(figures[key])}
-                      </td>
-                    ))}
-                    <td className="figure">{count}</td>
-                  </tr>
+          <Chart
+            series={series}
+            title={`${id} latency ${quantile.slice(0, 3)}`}
+            unit="ms"
+            label="Latency by region over time; the table has the figures"
+          />
+          <Table columns={['Region', ...numeric(...QUANTILES.map(([, name]) => name), 'answers')]}>
+            {table.map(({ region, count, ...figures }) => (
+              <tr key={region}>
+                <th scope="row">{region}</th>
+                {QUANTILES.map(([key]) => (
+                  <td key={key} className="figure">
+                    {latency(figures[key])}
+                  </td>
                 ))}
-              </tbody>
-            </table>
-          </div>
+                <td className="figure">{count}</td>
+              </tr>
+            ))}
+          </Table>
           <p className="muted">Percentiles over the selected period (±2 %).</p>
         </>
       )}
     </Section>
-  );
-}
-
-interface PlotProps {
-  readonly history: History;
-  readonly quantile: Quantile;
-}
-
-function Plot({ history, quantile }: PlotProps) {
-  const series = useMemo(() => latencySeries(history, quantile), [history, quantile]);
-  return (
-    <Chart
-      series={series}
-      title={`${history.monitor} latency ${quantile.slice(0, 3)}`}
-      unit="ms"
-      label="Latency by region over time; the table has the figures"
-    />
   );
 }

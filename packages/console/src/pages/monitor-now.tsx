@@ -101,8 +101,7 @@ function useVotes(id: string): ReadonlyMap<string, Cast> {
   const [votes, setVotes] = useState<ReadonlyMap<string, Cast>>(new Map());
   useLive((event) => {
     if (event.type !== 'vote.cast' || event.monitor !== id) return;
-    const { at, round, region, vote, latencyUs } = event;
-    setVotes((before) => new Map(before).set(region, { at, round, vote, latencyUs }));
+    setVotes((before) => new Map(before).set(event.region, event));
   });
   return votes;
 }

@@ -1,10 +1,10 @@
 /** What users' own requests say of the monitor's service, beside the probes. */
-import type { Traffic, TrafficFigures } from '@trustmonitor/protocol';
+import type { Traffic } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useResource } from '../api/resource.ts';
 import { RANGES, type RangeName } from '../model/bars.ts';
-import { latency as inWords, percent } from '../model/words.ts';
-import { Section } from '../parts/basics.tsx';
+import { latency, percent } from '../model/words.ts';
+import { Section, Table } from '../parts/basics.tsx';
 import { TrafficBans } from './traffic-bans.tsx';
 
 /** Agents report every ten seconds. */
@@ -38,40 +38,19 @@ function Requests({ service, range }: TrafficProps) {
   if (stages.length === 0) return null;
   return (
     <Section title="Users' requests" aside={service}>
-      <div className="table-scroll">
-        <table>
-          <thead>
-            <tr>
-              {['Stage', 'Requests', 'Failed', 'p50', 'p95', 'p99', 'Saturation'].map((title) => (
-                <th key={title} scope="col">
-                  {title}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {stages.map(([stage, figures]) => (
-              <tr key={stage}>
-                <th scope="row">{stage}</th>
-                {cellsOf(figures).map(([name, text]) => (
-                  <td key={name}>{text}</td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table columns={['Stage', 'Requests', 'Failed', 'p50', 'p95', 'p99', 'Saturation']}>
+        {stages.map(([stage, figures]) => (
+          <tr key={stage}>
+            <th scope="row">{stage}</th>
+            <td>{figures.requests.toLocaleString('en')}</td>
+            <td>{percent(figures.errorRate)}</td>
+            <td>{latency(figures.latency?.p50Us ?? null)}</td>
+            <td>{latency(figures.latency?.p95Us ?? null)}</td>
+            <td>{latency(figures.latency?.p99Us ?? null)}</td>
+            <td>{percent(figures.saturation)}</td>
+          </tr>
+        ))}
+      </Table>
     </Section>
   );
-}
-
-function cellsOf({ requests, errorRate, latency, saturation }: TrafficFigures) {
-  return [
-    ['requests', requests.toLocaleString('en')],
-    ['failed', percent(errorRate)],
-    ['p50', inWords(latency?.p50Us ?? null)],
-    ['p95', inWords(latency?.p95Us ?? null)],
-    ['p99', inWords(latency?.p99Us ?? null)],
-    ['saturation', percent(saturation)],
-  ] as const;
 }

@@ -9,18 +9,15 @@ import {
 import { useBars } from '../api/history.ts';
 import { remove, write, type Page } from '../api/client.ts';
 import type { FeedEvent } from '../api/feed.ts';
-import { silenceOf, useQuietTimes } from '../api/overview.ts';
 import { useNamed, useRegions } from '../api/regions.ts';
 import { useLastSeen, useResource } from '../api/resource.ts';
 import { readFilters, stateOf, targetOf } from '../model/filters.ts';
 import { duration, shortDigest } from '../model/words.ts';
-import type { RangeName } from '../model/bars.ts';
-import { Link, navigate, setQuery, useQuery } from '../navigation.tsx';
+import { Link, navigate, useQuery } from '../navigation.tsx';
 import { ActButton } from '../parts/act.tsx';
-import { Choice, Facts, Fault, Loading, PageHead, Section } from '../parts/basics.tsx';
-import { Icon } from '../parts/icon.tsx';
+import { Facts, Fault, LoadState, Loading, PageHead, Section } from '../parts/basics.tsx';
 import { Verdictly } from '../parts/mark.tsx';
-import { SilenceButton } from '../parts/silence-button.tsx';
+import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, In, Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -34,7 +31,7 @@ import { MonitorPromises } from './monitor-slo.tsx';
 import { MonitorTraffic } from './monitor-traffic.tsx';
 import { MonitorRevisions } from './monitor-revisions.tsx';
 import { MonitorSteps } from './monitor-steps.tsx';
-import { RANGE_CHOICES } from './overview-filters.tsx';
+import { RangeChoice } from './overview-filters.tsx';
 
 /** Enough to include every region when regions rotate. */
 const RECENT_ROUNDS = 20;
@@ -51,17 +48,11 @@ export function MonitorPage({ id }: { readonly id: string }) {
   const newest = rounds.data?.data[0] ?? null;
   // The round before stays until the next one has been read.
   const detail = useLastSeen(useResource<RoundDetail>(newest && `/v1/rounds/${newest.id}`));
-  if (monitor.data === null) {
-    return monitor.error === null ? (
-      <Loading />
-    ) : (
-      <Fault error={monitor.error} retry={monitor.reload} />
-    );
-  }
+  if (monitor.data === null) return <LoadState of={monitor} />;
   const { data, error, reload } = monitor;
   return (
     <>
-      {error !== null && <Fault error={error} retry={reload} />}
+      <Fault error={error} retry={reload} />
       <Shown monitor={data} round={detail} recent={rounds.data?.data ?? NONE} reload={reload} />
     </>
   );
@@ -79,7 +70,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
   const { range } = readFilters(useQuery());
   const regions = useRegions();
   const asked = useNamed(monitor.regions, regions);
-  const past = useBars(monitor, range, { asked });
+  const past = useBars(monitor, range, asked);
   return (
     <>
       <Head monitor={monitor} reload={reload} />
@@ -87,17 +78,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
       {monitor.check.type !== 'heartbeat' && (
         <MonitorNow id={monitor.id} {...{ asked, round, recent }} />
       )}
-      <Section
-        title="History"
-        aside={
-          <Choice<RangeName>
-            label="Time shown"
-            value={range}
-            options={RANGE_CHOICES}
-            onChoose={(chosen) => setQuery({ range: chosen === '1h' ? null : chosen })}
-          />
-        }
-      >
+      <Section title="History" aside={<RangeChoice label="Time shown" range={range} />}>
         <MonitorLanes id={monitor.id} shown={past} />
       </Section>
       {monitor.check.type === 'journey' && <MonitorSteps recent={recent} />}
@@ -181,23 +162,14 @@ function Head({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
 }
 
 function Deeds({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
-  const quiet = useQuietTimes();
-  const silence = silenceOf({ ...monitor, monitor: monitor.id }, quiet.silences);
   const at = `/v1/monitors/${encodeURIComponent(monitor.id)}`;
   return (
     <>
-      <SilenceButton
-        className=""
-        subject={{ monitors: [monitor.id], words: monitor.name }}
-        silence={silence}
+      <SilenceMonitor
+        monitor={{ ...monitor, monitor: monitor.id }}
         incident={monitor.openIncident}
-        onChange={() => {
-          quiet.reload();
-          reload();
-        }}
-      >
-        <Icon name="bellOff" /> {silence === null ? 'Silence' : 'Silenced'}
-      </SilenceButton>
+        onChange={reload}
+      />
       <Link to={paths.edit(monitor.id)} className="button">
         Edit
       </Link>
@@ -205,10 +177,9 @@ function Deeds({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
         Clone
       </Link>
       <ActButton
-        work={async () => {
-          await write('PATCH', at, { enabled: !monitor.enabled }, { 'if-match': '*' });
-          reload();
-        }}
+        work={() =>
+          write('PATCH', at, { enabled: !monitor.enabled }, { 'if-match': '*' }).then(reload)
+        }
       >
         {monitor.enabled ? 'Pause' : 'Resume'}
       </ActButton>
@@ -243,9 +214,9 @@ function Settings({ monitor }: { readonly monitor: MonitorResource }) {
           name: 'Confirmation',
           value: `${policy.confirmRounds} rounds, at least ${duration(policy.confirmAfterMs)} apart`,
         },
-        pairs.length === 0 ? null : { name: 'Labels', value: pairs.join(', ') },
-        owner === null ? null : { name: 'Applied by', value: owner },
-        runbook === null ? null : { name: 'Runbook', value: runbook },
+        pairs.length > 0 && { name: 'Labels', value: pairs.join(', ') },
+        owner !== null && { name: 'Applied by', value: owner },
+        runbook !== null && { name: 'Runbook', value: runbook },
         {
           name: 'Definition',
           value: <code title={checkDigest}>sha256 {shortDigest(checkDigest)}</code>,

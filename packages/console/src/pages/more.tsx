@@ -1,17 +1,13 @@
 /** A paginated list that loads more on request. */
 import { useEffect, useState } from 'react';
 import { get, type Page } from '../api/client.ts';
-import { useRead, type Refresh } from '../api/resource.ts';
+import { useRead, type Refresh, type Resource } from '../api/resource.ts';
 import { readUpTo } from '../model/paged.ts';
 
-export interface List<T> {
-  /** Null until it was read. */
-  readonly rows: readonly T[] | null;
+interface List<T> extends Resource<readonly T[]> {
   readonly hasMore: boolean;
   readonly isReadingMore: boolean;
   readonly more: () => void;
-  readonly error: Error | null;
-  readonly reload: () => void;
 }
 
 export function useList<T>(
@@ -33,7 +29,7 @@ export function useList<T>(
   }, [most, atOnce, reload]);
   const hasMore = data?.hasMore ?? false;
   return {
-    rows: data?.rows ?? null,
+    data: data?.rows ?? null,
     hasMore,
     isReadingMore: hasMore && error === null && (data?.rows.length ?? 0) < most,
     more: () => setMost((before) => before + atOnce),
@@ -43,19 +39,19 @@ export function useList<T>(
 }
 
 interface MoreProps {
-  readonly list: Pick<List<unknown>, 'rows' | 'hasMore' | 'isReadingMore' | 'more'>;
+  readonly list: List<unknown>;
   /** The name of the list's items. */
   readonly what: string;
 }
 
-export function More({ list: { rows, hasMore, isReadingMore, more }, what }: MoreProps) {
+export function More({ list: { data, hasMore, isReadingMore, more }, what }: MoreProps) {
   if (!hasMore) return null;
   return (
     <p className="actions">
       <button type="button" onClick={more} disabled={isReadingMore} aria-label={`More ${what}`}>
         {isReadingMore ? 'Reading …' : 'More'}
       </button>
-      <span className="muted">the newest {rows?.length ?? 0} are shown</span>
+      <span className="muted">the newest {data?.length ?? 0} are shown</span>
     </p>
   );
 }

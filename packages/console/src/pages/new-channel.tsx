@@ -10,12 +10,7 @@ export function NewChannel({ onMade }: { readonly onMade: () => void }) {
       title="Add a channel"
       aside={
         canSubscribe() && (
-          <ActButton
-            work={async () => {
-              await subscribeThisBrowser();
-              onMade();
-            }}
-          >
+          <ActButton work={() => subscribeThisBrowser().then(onMade)}>
             Notify this browser
           </ActButton>
         )
@@ -23,10 +18,7 @@ export function NewChannel({ onMade }: { readonly onMade: () => void }) {
     >
       <ChannelForm
         stored={null}
-        save={async (channel) => {
-          await write('POST', '/v1/channels', channel);
-          onMade();
-        }}
+        save={(channel) => write('POST', '/v1/channels', channel).then(onMade)}
       />
     </Section>
   );

@@ -56,7 +56,7 @@ export function NewMaintenance({ onMade }: FormProps) {
           Schedule maintenance
         </button>
       </form>
-      {form.act.error !== null && <Fault error={form.act.error} />}
+      <Fault error={form.act.error} />
     </Section>
   );
 }
@@ -160,7 +160,7 @@ export function NewSilence({ onMade }: FormProps) {
           Silence alerts
         </button>
       </form>
-      {form.act.error !== null && <Fault error={form.act.error} />}
+      <Fault error={form.act.error} />
     </Section>
   );
 }

@@ -1,5 +1,5 @@
 import { DAY_MS, type CreatedToken } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
+import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { useAct } from '../parts/act.tsx';
 import { Copyable, Fault } from '../parts/basics.tsx';
@@ -45,17 +45,14 @@ export function NewToken({ onMade }: { readonly onMade: () => void }) {
   const [days, setDays] = useState<(typeof LASTS)[number][0]>('90');
   const [made, setMade] = useState<CreatedToken | null>(null);
   const act = useAct();
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      const expiresAt =
-        days === '' ? null : new Date(Date.now() + Number(days) * DAY_MS).toISOString();
-      const asked = { name, scopes: SCOPES[kind], expiresAt };
-      setMade(await write<CreatedToken>('POST', '/v1/tokens', asked));
-      setName('');
-      onMade();
-    });
-  };
+  const submit = act.onSubmit(async () => {
+    const expiresAt =
+      days === '' ? null : new Date(Date.now() + Number(days) * DAY_MS).toISOString();
+    const asked = { name, scopes: SCOPES[kind], expiresAt };
+    setMade(await write<CreatedToken>('POST', '/v1/tokens', asked));
+    setName('');
+    onMade();
+  });
   return (
     <>
       <form className="form-row" onSubmit={submit} onInput={act.clear}>
@@ -66,7 +63,7 @@ export function NewToken({ onMade }: { readonly onMade: () => void }) {
           Create token
         </button>
       </form>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       {made !== null && (
         <>
           <p>Copy it now. You won’t see it again.</p>

@@ -1,11 +1,11 @@
 /** Channels, whether they work, and what was delivered. */
 import type { Channel, DeliveryResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { getAll, remove, write } from '../api/client.ts';
-import { useRead } from '../api/resource.ts';
+import { remove, write } from '../api/client.ts';
+import { useAll } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
 import { ActButton, useAct } from '../parts/act.tsx';
-import { Empty, Fault, Loading, PageHead, Section } from '../parts/basics.tsx';
+import { Empty, Fault, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
@@ -18,24 +18,16 @@ import { RoutingSection } from './routing.tsx';
 
 export function NotificationsPage() {
   const mayWrite = useMay('channels:write');
-  const channels = useRead<Channel[]>('channels', (signal) =>
-    getAll<Channel>('/v1/channels', 500, signal),
-  );
+  const channels = useAll<Channel>('/v1/channels', 500);
   return (
     <>
       <PageHead title="Notifications" lead="Failed deliveries are retried automatically." />
-      {channels.error !== null && <Fault error={channels.error} retry={channels.reload} />}
-      {channels.data === null && channels.error === null && <Loading />}
+      <LoadState of={channels} />
       {channels.data?.length === 0 && (
         <Empty>No notification channels yet. Add one to get alerts.</Empty>
       )}
       {channels.data?.map((channel) => (
-        <ChannelSection
-          key={channel.id}
-          channel={channel}
-          mayWrite={mayWrite}
-          reload={channels.reload}
-        />
+        <ChannelSection key={channel.id} channel={channel} reload={channels.reload} />
       ))}
       {mayWrite && <NewChannel onMade={channels.reload} />}
       {channels.data !== null && <DigestSection channels={channels.data} />}
@@ -46,11 +38,11 @@ export function NotificationsPage() {
 
 interface ChannelProps {
   readonly channel: Channel;
-  readonly mayWrite: boolean;
   readonly reload: () => void;
 }
 
-function ChannelSection({ channel, mayWrite, reload }: ChannelProps) {
+function ChannelSection({ channel, reload }: ChannelProps) {
+  const mayWrite = useMay('channels:write');
   const path = `/v1/channels/${channel.id}`;
   const deliveries = useList<DeliveryResource>(`${path}/deliveries`, {}, 10, {
     everyMs: 10_000,
@@ -81,7 +73,13 @@ function ChannelSection({ channel, mayWrite, reload }: ChannelProps) {
               >
                 Edit
               </button>
-              <Remove path={path} onRemoved={reload} />
+              <ActButton
+                className="danger"
+                confirm="Delete this channel? It will stop receiving alerts."
+                work={() => remove(path).then(reload)}
+              >
+                Delete
+              </ActButton>
             </>
           )}
         </span>
@@ -97,14 +95,10 @@ function ChannelSection({ channel, mayWrite, reload }: ChannelProps) {
           onCancel={() => setChanging(false)}
         />
       )}
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       {tested !== null && <Tested delivery={tested} />}
-      {deliveries.error !== null && <Fault error={deliveries.error} retry={deliveries.reload} />}
-      {deliveries.rows === null ? (
-        deliveries.error === null && <Loading />
-      ) : (
-        <Deliveries deliveries={deliveries.rows} />
-      )}
+      <LoadState of={deliveries} />
+      {deliveries.data !== null && <Deliveries deliveries={deliveries.data} />}
       <More list={deliveries} what={`messages to ${channel.id}`} />
     </Section>
   );
@@ -113,36 +107,9 @@ function ChannelSection({ channel, mayWrite, reload }: ChannelProps) {
 function Tested({ delivery: { state, lastError } }: { readonly delivery: DeliveryResource }) {
   return (
     <p role="status">
-      {state === 'delivered' ? (
-        <>
-          <Mark tone="up" label="" size={14} /> Test delivered.
-        </>
-      ) : (
-        <>
-          <Mark tone="down" label="" size={14} /> Test not delivered: {lastError}
-        </>
-      )}
+      <Mark tone={state === 'delivered' ? 'up' : 'down'} label="" size={14} />{' '}
+      {state === 'delivered' ? 'Test delivered.' : `Test not delivered: ${lastError ?? ''}`}
     </p>
-  );
-}
-
-interface RemoveProps {
-  readonly path: string;
-  readonly onRemoved: () => void;
-}
-
-function Remove({ path, onRemoved }: RemoveProps) {
-  return (
-    <ActButton
-      className="danger"
-      confirm="Delete this channel? It will stop receiving alerts."
-      work={async () => {
-        await remove(path);
-        onRemoved();
-      }}
-    >
-      Delete
-    </ActButton>
   );
 }
 

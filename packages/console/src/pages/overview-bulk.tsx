@@ -1,5 +1,5 @@
 /** What can be done to all monitors that are picked, in place of the list's head. */
-import { useState, type SubmitEvent } from 'react';
+import { useState } from 'react';
 import { deleteAll, label, setPaused, type Subject } from '../api/deeds.ts';
 import { pairsOf } from '../model/selector.ts';
 import { ActButton, useAct } from '../parts/act.tsx';
@@ -38,10 +38,7 @@ export function BulkActions({ subject, onChange, onClear }: BulkProps) {
         </button>
         <ActButton
           confirm={`Delete ${words}? History and incidents are kept.`}
-          work={async () => {
-            await deleteAll(subject, onChange);
-            onClear();
-          }}
+          work={() => deleteAll(subject, onChange).then(onClear)}
         >
           <Icon name="bin" /> Delete
         </ActButton>
@@ -61,13 +58,10 @@ interface LabelProps extends Omit<BulkProps, 'onClear'> {
 function LabelForm({ subject, onChange, onDone }: LabelProps) {
   const [text, setText] = useState('');
   const act = useAct();
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      await label(subject, pairsOf(text), onChange);
-      onDone();
-    });
-  };
+  const submit = act.onSubmit(async () => {
+    await label(subject, pairsOf(text), onChange);
+    onDone();
+  });
   return (
     <form onSubmit={submit} onInput={act.clear}>
       <input
@@ -81,7 +75,7 @@ function LabelForm({ subject, onChange, onDone }: LabelProps) {
       <button type="submit" className="primary" disabled={act.isBusy}>
         Add labels
       </button>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
     </form>
   );
 }

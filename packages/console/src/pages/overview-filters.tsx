@@ -11,12 +11,17 @@ interface FilterBarProps {
   readonly counts: ReadonlyMap<ShownState, number>;
 }
 
-export const RANGE_CHOICES: readonly (readonly [RangeName, string])[] = [
+const RANGE_CHOICES: readonly (readonly [RangeName, string])[] = [
   ['1h', '1 h'],
   ['24h', '24 h'],
   ['30d', '30 d'],
   ['90d', '90 d'],
 ];
+
+export function RangeChoice({ label, range }: Pick<Filters, 'range'> & { readonly label: string }) {
+  const choose = (chosen: RangeName): void => setQuery({ range: chosen === '1h' ? null : chosen });
+  return <Choice label={label} value={range} options={RANGE_CHOICES} onChoose={choose} />;
+}
 
 export function FilterBar({ filters, counts }: FilterBarProps) {
   const { text, states, group, range } = filters;
@@ -56,12 +61,7 @@ export function FilterBar({ filters, counts }: FilterBarProps) {
           Group: {group === '' ? 'none' : group} ×
         </button>
       )}
-      <Choice
-        label="Time that the bars show"
-        value={range}
-        options={RANGE_CHOICES}
-        onChoose={(chosen) => setQuery({ range: chosen === '1h' ? null : chosen })}
-      />
+      <RangeChoice label="Time that the bars show" range={range} />
     </div>
   );
 }

@@ -1,7 +1,7 @@
 /** Monitors as rows of one height, in groups that fold. Only those in view are there. */
 import type { IncidentResource, MonitorUptime } from '@trustmonitor/protocol';
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
-import { useEffect, useMemo, useRef, useState } from 'react';
+import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
 import { subjectOf } from '../api/deeds.ts';
 import { useGrid } from '../api/history.ts';
 import type { QuietTimes } from '../api/overview.ts';
@@ -21,7 +21,7 @@ interface ListProps {
 }
 
 /** On a phone a row has two lines. */
-const PHONE = '(max-width: 860px)';
+const PHONE = window.matchMedia('(max-width: 860px)');
 const ROW_PX = 40;
 const PHONE_ROW_PX = 58;
 
@@ -112,7 +112,7 @@ const RANGE_WORDS: Readonly<Record<RangeName, string>> = {
 
 function useRows(items: readonly ListItem[]) {
   const body = useRef<HTMLDivElement>(null);
-  const isPhone = useMatch(PHONE);
+  const isPhone = useSyncExternalStore(watchPhone, () => PHONE.matches);
   const [scrollMargin, setMargin] = useState(0);
   // Outages above the list come and go, and move it.
   useEffect(() => {
@@ -137,27 +137,15 @@ function useRows(items: readonly ListItem[]) {
   return { body, rows };
 }
 
-function useMatch(query: string): boolean {
-  const [isMatch, setMatch] = useState(() => window.matchMedia(query).matches);
-  useEffect(() => {
-    const list = window.matchMedia(query);
-    const change = (): void => setMatch(list.matches);
-    list.addEventListener('change', change);
-    return () => list.removeEventListener('change', change);
-  }, [query]);
-  return isMatch;
+function watchPhone(onChange: () => void): () => void {
+  PHONE.addEventListener('change', onChange);
+  return () => PHONE.removeEventListener('change', onChange);
 }
 
-interface Picked {
-  readonly ids: ReadonlySet<string>;
-  /** `isRange`: with all from the one that was picked last. */
-  readonly pick: (index: number, isRange: boolean) => void;
-  readonly clear: () => void;
-}
-
-function usePicked(items: readonly ListItem[]): Picked {
+function usePicked(items: readonly ListItem[]) {
   const [ids, setIds] = useState<ReadonlySet<string>>(new Set());
   const last = useRef<number | null>(null);
+  /** `isRange` extends the selection from the last row picked. */
   const pick = (index: number, isRange: boolean): void => {
     const from = isRange && last.current !== null ? last.current : index;
     const between = items.slice(Math.min(from, index), Math.max(from, index) + 1);

@@ -14,7 +14,7 @@ import { toneOf } from './region-tone.ts';
 
 const MARK_PX = 18;
 
-interface MapProps {
+export interface MapProps {
   readonly regions: readonly RegionResource[];
   /** Ids of the monitors that are listed. */
   readonly monitors: ReadonlySet<string>;

@@ -83,13 +83,7 @@ function Outage({ incident, silence: silenced, onChange }: OutageProps) {
       {mayWrite && (
         <div className="actions">
           {acknowledged === null && (
-            <ActButton
-              className="primary"
-              work={async () => {
-                await acknowledge(incident);
-                onChange();
-              }}
-            >
+            <ActButton className="primary" work={() => acknowledge(incident).then(onChange)}>
               Acknowledge
             </ActButton>
           )}

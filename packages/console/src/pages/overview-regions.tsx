@@ -1,5 +1,4 @@
 /** Regions in one line, which opens to a map. */
-import type { RegionResource } from '@trustmonitor/protocol';
 import { Suspense, lazy, useState } from 'react';
 import { loadPart } from '../api/part.ts';
 import { Link } from '../navigation.tsx';
@@ -7,6 +6,7 @@ import { Boundary } from '../parts/boundary.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
+import type { MapProps } from './overview-map.tsx';
 import { toneOf } from './region-tone.ts';
 
 /** The world weighs more than all else on the page. */
@@ -14,15 +14,9 @@ const OverviewMap = lazy(async () => ({
   default: (await loadPart(() => import('./overview-map.tsx'))).OverviewMap,
 }));
 
-interface RegionsProps {
-  readonly regions: readonly RegionResource[];
-  /** Ids of the monitors that are listed. */
-  readonly monitors: ReadonlySet<string>;
-}
-
 const KEY = 'map';
 
-export function RegionStrip({ regions, monitors }: RegionsProps) {
+export function RegionStrip({ regions, monitors }: MapProps) {
   const [isOpen, setOpen] = useState(() => window.localStorage.getItem(KEY) === 'open');
   const toggle = (): void => {
     window.localStorage.setItem(KEY, isOpen ? 'closed' : 'open');

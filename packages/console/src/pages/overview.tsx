@@ -7,7 +7,7 @@ import { countStates, matcherOf, readFilters, type ShownState } from '../model/f
 import { headlineOf } from '../model/headline.ts';
 import { plural } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';
-import { Empty, Fault, Loading, PageHead } from '../parts/basics.tsx';
+import { Empty, Fault, LoadState, PageHead } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
@@ -24,13 +24,11 @@ export function OverviewPage() {
   const regions = useRegions();
   const welcome = useWelcome();
   const { data, error, reload } = monitors;
-  if (data === null) {
-    return error === null ? <Loading /> : <Fault error={error} retry={reload} />;
-  }
+  if (data === null) return <LoadState of={monitors} />;
   if (data.length === 0 || welcome !== null) return <FirstRun regions={regions} />;
   return (
     <>
-      {error !== null && <Fault error={error} retry={reload} />}
+      <Fault error={error} retry={reload} />
       {data.every(({ monitor }) => DEMO.has(monitor)) && <FirstRun regions={regions} />}
       <Shown monitors={data} regions={regions} reload={reload} />
     </>

@@ -1,6 +1,6 @@
 /** A public update on an incident, from a template that only has to be made precise. */
 import type { StatusPage } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
+import { useState } from 'react';
 import { write, type Page } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
@@ -42,15 +42,12 @@ export function PostUpdate({ incident, onDone }: PostProps) {
     if (text === TEMPLATES[phase] || text.trim() === '') setText(TEMPLATES[chosen]);
     setPhase(chosen);
   };
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      const body = { note: text.trim(), public: true };
-      await write('POST', `/v1/incidents/${incident}/notes`, body);
-      say(hasPage ? 'Update posted to any status page that shows this monitor.' : 'Update saved.');
-      onDone();
-    });
-  };
+  const submit = act.onSubmit(async () => {
+    const body = { note: text.trim(), public: true };
+    await write('POST', `/v1/incidents/${incident}/notes`, body);
+    say(hasPage ? 'Update posted to any status page that shows this monitor.' : 'Update saved.');
+    onDone();
+  });
   return (
     <form className="post-update" onSubmit={submit} onInput={act.clear}>
       <Choice label="Status" value={phase} options={PHASES} onChoose={choose} />
@@ -78,7 +75,7 @@ export function PostUpdate({ incident, onDone }: PostProps) {
           Cancel
         </button>
       </div>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
     </form>
   );
 }

@@ -1,18 +1,19 @@
 /** Shows and edits a region's location on the map. */
 import type { RegionResource } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
+import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { ActButton, useAct } from '../parts/act.tsx';
 import { Fault } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
+import { useMay } from '../session.tsx';
 
-interface PlaceProps {
+export interface RegionProps {
   readonly region: RegionResource;
-  readonly mayWrite: boolean;
   readonly reload: () => void;
 }
 
-export function RegionPlace({ region, mayWrite, reload }: PlaceProps) {
+export function RegionPlace({ region, reload }: RegionProps) {
+  const mayWrite = useMay('agents:write');
   const { location } = region;
   if (!mayWrite) return <p className="muted">{wordsOf(location)}</p>;
   return (
@@ -31,18 +32,15 @@ function wordsOf(location: RegionResource['location']): string {
   return `On the map at ${north}, ${east}${source === 'name' ? ', by its name' : ''}`;
 }
 
-function PlaceForm({ region: { region, location }, reload }: Omit<PlaceProps, 'mayWrite'>) {
+function PlaceForm({ region: { region, location }, reload }: RegionProps) {
   const [latitude, setLatitude] = useState(String(location?.latitude ?? ''));
   const [longitude, setLongitude] = useState(String(location?.longitude ?? ''));
   const act = useAct();
   const at = `/v1/regions/${region}/location`;
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      await write('PUT', at, { latitude: Number(latitude), longitude: Number(longitude) });
-      reload();
-    });
-  };
+  const submit = act.onSubmit(async () => {
+    await write('PUT', at, { latitude: Number(latitude), longitude: Number(longitude) });
+    reload();
+  });
   const number = { type: 'number', step: 'any', required: true, inputMode: 'decimal' } as const;
   return (
     <form className="form-row" onSubmit={submit} onInput={act.clear}>
@@ -60,17 +58,11 @@ function PlaceForm({ region: { region, location }, reload }: Omit<PlaceProps, 'm
         Place it
       </button>
       {location?.source === 'set' && (
-        <ActButton
-          className="quiet"
-          work={async () => {
-            await remove(at);
-            reload();
-          }}
-        >
+        <ActButton className="quiet" work={() => remove(at).then(reload)}>
           Go by its name
         </ActButton>
       )}
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
     </form>
   );
 }

@@ -1,42 +1,35 @@
 /** Where probes run: regions, their agents, and how more of them join. */
 import type { AgentResource, RegionResource } from '@trustmonitor/protocol';
-import { getAll, write } from '../api/client.ts';
+import { write } from '../api/client.ts';
 import { useRegionsRead } from '../api/regions.ts';
-import { useRead } from '../api/resource.ts';
+import { useAll } from '../api/resource.ts';
 import { duration, percent, plural } from '../model/words.ts';
 import { ActButton } from '../parts/act.tsx';
-import { Empty, Fault, Loading, PageHead, Section } from '../parts/basics.tsx';
+import { Empty, LoadState, PageHead, Section, Table, numeric } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
 import { AgentDrain, AgentDrainMark, RegionDrain } from './drain.tsx';
 import { Invite } from './invite.tsx';
-import { RegionPlace } from './region-place.tsx';
+import { RegionPlace, type RegionProps } from './region-place.tsx';
 
 export function RegionsPage() {
   const regions = useRegionsRead();
   const mayWrite = useMay('agents:write');
-  const agents = useRead<AgentResource[]>(
-    'agents',
-    (signal) => getAll<AgentResource>('/v1/agents', 1_000, signal),
-    { everyMs: 5_000, on: ({ type }) => type.startsWith('agent.') },
-  );
+  const agents = useAll<AgentResource>('/v1/agents', 1_000, {
+    everyMs: 5_000,
+    on: ({ type }) => type.startsWith('agent.'),
+  });
   return (
     <>
       <PageHead
         title="Regions and agents"
         lead="Each voting group counts once, however many agents it has."
       />
-      {agents.error !== null && <Fault error={agents.error} retry={agents.reload} />}
-      {agents.data === null && agents.error === null && <Loading />}
+      <LoadState of={agents} />
       <ul className="region-cards">
         {(regions.data ?? []).map((region) => (
-          <RegionCard
-            key={region.region}
-            region={region}
-            mayWrite={mayWrite}
-            reload={regions.reload}
-          />
+          <RegionCard key={region.region} region={region} reload={regions.reload} />
         ))}
       </ul>
       {agents.data !== null && (
@@ -49,13 +42,7 @@ export function RegionsPage() {
   );
 }
 
-interface CardProps {
-  readonly region: RegionResource;
-  readonly mayWrite: boolean;
-  readonly reload: () => void;
-}
-
-function RegionCard({ region, mayWrite, reload }: CardProps) {
+function RegionCard({ region, reload }: RegionProps) {
   const { alive, agents, quarantine, flagged, agreement, group } = region;
   const tone = toneOf(region);
   return (
@@ -74,8 +61,8 @@ function RegionCard({ region, mayWrite, reload }: CardProps) {
           {quarantine.agreeing} of {quarantine.needed} answers agree again
         </p>
       )}
-      <RegionDrain region={region} mayWrite={mayWrite} reload={reload} />
-      <RegionPlace region={region} mayWrite={mayWrite} reload={reload} />
+      <RegionDrain region={region} reload={reload} />
+      <RegionPlace region={region} reload={reload} />
     </li>
   );
 }
@@ -100,44 +87,17 @@ const AGENT_TONES: Readonly<Record<AgentResource['state'], Tone>> = {
 
 function Agents({ agents, mayWrite, reload }: AgentsProps) {
   if (agents.length === 0) return <Empty>No agents connected yet.</Empty>;
+  const figures = numeric('Clock', 'Agreement', 'No vote', 'Queued', 'Rejected');
+  const actions = mayWrite ? [{ title: <span className="spoken">Actions</span> }] : [];
   return (
-    <div className="table-scroll" tabIndex={0} role="region" aria-label="Table of agents">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Agent</th>
-            <th scope="col">Region</th>
-            <th scope="col">Last seen</th>
-            <th scope="col">Version</th>
-            <th scope="col" className="figure">
-              Clock
-            </th>
-            <th scope="col" className="figure">
-              Agreement
-            </th>
-            <th scope="col" className="figure">
-              No vote
-            </th>
-            <th scope="col" className="figure">
-              Queued
-            </th>
-            <th scope="col" className="figure">
-              Rejected
-            </th>
-            {mayWrite && (
-              <th scope="col">
-                <span className="spoken">Actions</span>
-              </th>
-            )}
-          </tr>
-        </thead>
-        <tbody>
-          {agents.map((agent) => (
-            <AgentRow key={agent.agent} agent={agent} mayWrite={mayWrite} reload={reload} />
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      frame={{ tabIndex: 0, role: 'region', 'aria-label': 'Table of agents' }}
+      columns={['Agent', 'Region', 'Last seen', 'Version', ...figures, ...actions]}
+    >
+      {agents.map((agent) => (
+        <AgentRow key={agent.agent} agent={agent} mayWrite={mayWrite} reload={reload} />
+      ))}
+    </Table>
   );
 }
 
@@ -170,10 +130,7 @@ function AgentRow({ agent, mayWrite, reload }: AgentRowProps) {
           <ActButton
             className="danger"
             confirm="Revoke this agent? Its results will be rejected."
-            work={async () => {
-              await write('POST', `/v1/agents/${agent.agent}/revoke`, undefined);
-              reload();
-            }}
+            work={() => write('POST', `/v1/agents/${agent.agent}/revoke`, undefined).then(reload)}
           >
             Revoke
           </ActButton>

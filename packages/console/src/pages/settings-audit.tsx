@@ -2,7 +2,7 @@
 import type { AuditResource } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { setQuery, useQuery } from '../navigation.tsx';
-import { Fault, Loading, Section } from '../parts/basics.tsx';
+import { LoadState, Section } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
 import { Moment } from '../parts/time.tsx';
 import { More, useList } from './more.tsx';
@@ -54,11 +54,10 @@ function Entries({ filter }: { readonly filter: AuditFilter }) {
   });
   return (
     <>
-      {audit.error !== null && <Fault error={audit.error} retry={audit.reload} />}
-      {audit.rows === null && audit.error === null && <Loading />}
-      {audit.rows?.length === 0 && <p className="muted">No matching entries</p>}
+      <LoadState of={audit} />
+      {audit.data?.length === 0 && <p className="muted">No matching entries</p>}
       <ul className="rows audit">
-        {audit.rows?.map(({ id, at, actor, action, subject, address }) => (
+        {audit.data?.map(({ id, at, actor, action, subject, address }) => (
           <li key={id}>
             <div className="grow">
               <b>{action}</b> {subject}

@@ -3,7 +3,7 @@ import type { Envelope, RingKey } from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
 import { newestRing, stateOfKey, type KeyState } from '../model/ring.ts';
 import { plural, shortDigest } from '../model/words.ts';
-import { Fault, Loading, Section } from '../parts/basics.tsx';
+import { LoadState, Section } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { Moment, useNow } from '../parts/time.tsx';
 
@@ -16,12 +16,11 @@ const TONES: Readonly<Record<KeyState, Tone>> = {
 };
 
 export function Keys() {
-  const { data, error, reload } = useResource<readonly Envelope[]>(RING, { everyMs: 60_000 });
-  const ring = data === null ? null : newestRing(data);
+  const versions = useResource<readonly Envelope[]>(RING, { everyMs: 60_000 });
+  const ring = newestRing(versions.data ?? []);
   return (
     <Section title="Keys" aside={ring === null ? undefined : `version ${ring.version} of the ring`}>
-      {error !== null && <Fault error={error} retry={reload} />}
-      {data === null && error === null && <Loading />}
+      <LoadState of={versions} />
       {ring !== null && (
         <>
           <p className="muted">

@@ -1,20 +1,17 @@
 /** API tokens, with their permissions and expiry. */
 import type { TokenResource } from '@trustmonitor/protocol';
-import { getAll, remove } from '../api/client.ts';
-import { useRead } from '../api/resource.ts';
+import { remove } from '../api/client.ts';
+import { useAll } from '../api/resource.ts';
 import { ActButton } from '../parts/act.tsx';
-import { Fault, Loading, Section } from '../parts/basics.tsx';
+import { LoadState, Section } from '../parts/basics.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { NewToken } from './new-token.tsx';
 
 export function Tokens({ mayWrite }: { readonly mayWrite: boolean }) {
-  const tokens = useRead<TokenResource[]>('tokens', (signal) =>
-    getAll<TokenResource>('/v1/tokens', 500, signal),
-  );
+  const tokens = useAll<TokenResource>('/v1/tokens', 500);
   return (
     <Section title="Tokens">
-      {tokens.error !== null && <Fault error={tokens.error} retry={tokens.reload} />}
-      {tokens.data === null && tokens.error === null && <Loading />}
+      <LoadState of={tokens} />
       <ul className="rows">
         {tokens.data?.map((token) => (
           <Token key={token.id} {...{ token, mayWrite }} reload={tokens.reload} />
@@ -63,10 +60,7 @@ function Token({ token, mayWrite, reload }: TokenProps) {
         <ActButton
           className="danger"
           confirm="Revoke this token? Its sessions end too."
-          work={async () => {
-            await remove(`/v1/tokens/${id}`);
-            reload();
-          }}
+          work={() => remove(`/v1/tokens/${id}`).then(reload)}
         >
           Revoke
         </ActButton>

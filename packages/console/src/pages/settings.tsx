@@ -13,7 +13,7 @@ import { Tokens } from './settings-tokens.tsx';
 export function SettingsPage() {
   const session = useSession();
   const mayWriteTokens = useMay('tokens:write');
-  const maySeeTokens = useMay('tokens:read') || mayWriteTokens;
+  const maySeeTokens = useMay('tokens:read');
   const maySeeAudit = useMay('audit:read');
   return (
     <>
@@ -86,18 +86,14 @@ function SystemStatus() {
             name: 'Root',
             value: `${keyring.root.threshold} of ${plural(keyring.root.keys, 'key')}`,
           },
-          stored === null
-            ? null
-            : {
-                name: 'Database',
-                value: `PostgreSQL ${stored.database.version}, ${bytes(stored.database.bytes)}`,
-              },
-          stored === null
-            ? null
-            : {
-                name: 'Outbox',
-                value: `${stored.outbox.waiting} queued, ${stored.outbox.givenUp} failed today`,
-              },
+          stored !== null && {
+            name: 'Database',
+            value: `PostgreSQL ${stored.database.version}, ${bytes(stored.database.bytes)}`,
+          },
+          stored !== null && {
+            name: 'Outbox',
+            value: `${stored.outbox.waiting} queued, ${stored.outbox.givenUp} failed today`,
+          },
         ]}
       />
     </Section>

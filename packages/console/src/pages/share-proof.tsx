@@ -2,7 +2,7 @@
 import type { IncidentDetail, ProofLinkResource } from '@trustmonitor/protocol';
 import { remove, write } from '../api/client.ts';
 import { ActButton } from '../parts/act.tsx';
-import { Copyable } from '../parts/basics.tsx';
+import { Copyable, copyText } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { say } from '../parts/notice.tsx';
 import { useMay } from '../session.tsx';
@@ -15,8 +15,7 @@ interface ShareProps {
 export function ShareProof({ incident: { id }, onDone }: ShareProps) {
   const share = async (): Promise<void> => {
     const { url } = await write<ProofLinkResource>('PUT', `/v1/incidents/${id}/proof-link`, {});
-    // Refused without TLS, and by some browsers: the page shows the link as well.
-    const isCopied = await copied(url);
+    const isCopied = await copyText(url);
     onDone();
     say(isCopied ? 'Link to the proof copied.' : 'Proof shared.', async () => {
       await remove(`/v1/incidents/${id}/proof-link`);
@@ -28,15 +27,6 @@ export function ShareProof({ incident: { id }, onDone }: ShareProps) {
       <Icon name="seal" /> Share proof
     </ActButton>
   );
-}
-
-async function copied(text: string): Promise<boolean> {
-  try {
-    await navigator.clipboard.writeText(text);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 export function SharedProof({

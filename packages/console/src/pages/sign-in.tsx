@@ -1,6 +1,6 @@
 /** The way in: an identity provider if there is one, or a token, where no link has brought a code. */
 import type { SessionResource, SignInWays } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
+import { useState } from 'react';
 import { useResource } from '../api/resource.ts';
 import { useAct } from '../parts/act.tsx';
 import { Copyable, Fault } from '../parts/basics.tsx';
@@ -17,16 +17,13 @@ interface SignInProps {
 export function SignIn({ onSignedIn, fault: earlier }: SignInProps) {
   const [token, setToken] = useState('');
   const act = useAct();
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => onSignedIn(await signIn({ token })));
-  };
+  const submit = act.onSubmit(async () => onSignedIn(await signIn({ token })));
   const fault = act.error ?? earlier;
   return (
     <main className="sign-in">
       <Brand />
       <h1>Sign in</h1>
-      {fault !== null && <Fault error={fault} />}
+      <Fault error={fault} />
       <ByProvider />
       <form onSubmit={submit} onInput={act.clear}>
         <Field

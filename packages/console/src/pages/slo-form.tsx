@@ -5,7 +5,7 @@ import { loadPart } from '../api/part.ts';
 import { useRead } from '../api/resource.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActButton } from '../parts/act.tsx';
-import { Fault, Loading, Section } from '../parts/basics.tsx';
+import { LoadState, Section } from '../parts/basics.tsx';
 import { YamlForm } from '../parts/form.tsx';
 import { paths } from '../routes.ts';
 
@@ -32,10 +32,7 @@ export function NewSlo({ onMade }: { readonly onMade: () => void }) {
         action="Create SLO"
         example={EXAMPLE}
         text=""
-        save={async (written) => {
-          await write('POST', '/v1/slos', written);
-          onMade();
-        }}
+        save={(written) => write('POST', '/v1/slos', written).then(onMade)}
       />
     </Section>
   );
@@ -93,8 +90,7 @@ function ChangeForm({ slo, reload }: Props) {
     },
     { isKept: false },
   );
-  if (text.error !== null) return <Fault error={text.error} retry={text.reload} />;
-  if (text.data === null) return <Loading />;
+  if (text.data === null) return <LoadState of={text} />;
   return (
     <YamlForm
       key={key}
@@ -103,10 +99,7 @@ function ChangeForm({ slo, reload }: Props) {
       action="Save changes"
       example={EXAMPLE}
       text={text.data}
-      save={async (written) => {
-        await write('PUT', `/v1/slos/${id}`, written);
-        reload();
-      }}
+      save={(written) => write('PUT', `/v1/slos/${id}`, written).then(reload)}
     />
   );
 }

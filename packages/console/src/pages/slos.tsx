@@ -1,10 +1,9 @@
 /** SLOs and their remaining error budgets. */
 import type { SliStatus, SloDetail, SloResource } from '@trustmonitor/protocol';
-import { getAll } from '../api/client.ts';
-import { useRead, useResource } from '../api/resource.ts';
+import { useAll, useResource } from '../api/resource.ts';
 import { capitalised, duration, percent, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { Empty, Fault, Loading, PageHead, Section } from '../parts/basics.tsx';
+import { Empty, Fault, LoadState, PageHead, Section, Table, numeric } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
@@ -14,16 +13,11 @@ import { ChangeSlo, NewSlo } from './slo-form.tsx';
 
 export function SlosPage() {
   const mayWrite = useMay('monitors:write');
-  const slos = useRead<SloResource[]>(
-    'slos',
-    (signal) => getAll<SloResource>('/v1/slos', 1_000, signal),
-    { everyMs: 30_000 },
-  );
+  const slos = useAll<SloResource>('/v1/slos', 1_000, { everyMs: 30_000 });
   return (
     <>
       <PageHead title="SLOs" lead="Uptime and latency targets, and remaining error budget." />
-      {slos.error !== null && <Fault error={slos.error} retry={slos.reload} />}
-      {slos.data === null && slos.error === null && <Loading />}
+      <LoadState of={slos} />
       {slos.data?.length === 0 && (
         <Empty>
           No SLOs yet. Give a monitor <code>slo: {'{ target: 99.9 }'}</code> in the editor or in its
@@ -55,13 +49,11 @@ export function SlosPage() {
 export function SloPage({ id }: { readonly id: string }) {
   const mayWrite = useMay('monitors:write');
   const slo = useResource<SloDetail>(`/v1/slos/${encodeURIComponent(id)}`, { everyMs: 30_000 });
-  if (slo.data === null) {
-    return slo.error === null ? <Loading /> : <Fault error={slo.error} retry={slo.reload} />;
-  }
+  if (slo.data === null) return <LoadState of={slo} />;
   const { name, monitor, indicators, spending, level } = slo.data;
   return (
     <>
-      {slo.error !== null && <Fault error={slo.error} retry={slo.reload} />}
+      <Fault error={slo.error} retry={slo.reload} />
       <PageHead
         over={<Link to={paths.slos}>SLOs</Link>}
         title={name}
@@ -123,43 +115,27 @@ function Spending({ spending }: Pick<SloDetail, 'spending'>) {
 function Burns({ indicator: { burn } }: { readonly indicator: SliStatus }) {
   const rate = (value: number | null): string => (value === null ? '–' : value.toFixed(2));
   return (
-    <div className="table-scroll">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Burn</th>
-            <th scope="col" className="figure">
-              long window
-            </th>
-            <th scope="col" className="figure">
-              short window
-            </th>
-            <th scope="col">Alert</th>
-          </tr>
-        </thead>
-        <tbody>
-          {burn.map(({ pair, longMs, shortMs, longRate, shortRate, firing }) => (
-            <tr key={pair}>
-              <th scope="row">{pair}</th>
-              <td className="figure">
-                {rate(longRate)} <span className="muted">in {duration(longMs)}</span>
-              </td>
-              <td className="figure">
-                {rate(shortRate)} <span className="muted">in {duration(shortMs)}</span>
-              </td>
-              <td>
-                {firing ? (
-                  <>
-                    <Mark tone="down" label="" size={13} /> burning
-                  </>
-                ) : (
-                  'quiet'
-                )}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table columns={['Burn', ...numeric('long window', 'short window'), 'Alert']}>
+      {burn.map(({ pair, longMs, shortMs, longRate, shortRate, firing }) => (
+        <tr key={pair}>
+          <th scope="row">{pair}</th>
+          <td className="figure">
+            {rate(longRate)} <span className="muted">in {duration(longMs)}</span>
+          </td>
+          <td className="figure">
+            {rate(shortRate)} <span className="muted">in {duration(shortMs)}</span>
+          </td>
+          <td>
+            {firing ? (
+              <>
+                <Mark tone="down" label="" size={13} /> burning
+              </>
+            ) : (
+              'quiet'
+            )}
+          </td>
+        </tr>
+      ))}
+    </Table>
   );
 }

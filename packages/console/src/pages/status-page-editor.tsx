@@ -1,14 +1,14 @@
 /** Edits a status page in place, as visitors see it. */
 import type { StatusPage, UptimeOverview } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
-import { get, send, write } from '../api/client.ts';
+import { useState } from 'react';
+import { get, getVersioned, write } from '../api/client.ts';
 import { useMonitorList } from '../api/overview.ts';
 import { useRead } from '../api/resource.ts';
 import { groupsOf } from '../model/filters.ts';
 import { shownGroups, withChanges, type PageChanges } from '../model/page-draft.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { useAct } from '../parts/act.tsx';
-import { Fault, Loading, PageHead } from '../parts/basics.tsx';
+import { Fault, LoadState, PageHead } from '../parts/basics.tsx';
 import { say } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 import { LogoField } from './status-page-logo.tsx';
@@ -39,8 +39,9 @@ export function StatusPageEditor({ id }: { readonly id: string | null }) {
     `status page ${id ?? ''}`,
     async (signal) => {
       if (id === null) return { page: await newPage(signal), etag: null };
-      const response = await send('GET', `/v1/status-pages/${encodeURIComponent(id)}`, { signal });
-      return { page: (await response.json()) as StatusPage, etag: response.headers.get('etag') };
+      const path = `/v1/status-pages/${encodeURIComponent(id)}`;
+      const { value, etag } = await getVersioned<StatusPage>(path, signal);
+      return { page: value, etag };
     },
     { isKept: false },
   );
@@ -51,8 +52,8 @@ export function StatusPageEditor({ id }: { readonly id: string | null }) {
         title={id === null ? 'New status page' : 'Edit status page'}
         lead="Click anything to change it. Published as soon as it is saved."
       />
-      {read.error !== null && <Fault error={read.error} retry={read.reload} />}
-      {read.data === null ? read.error === null && <Loading /> : <Editor begun={read.data} />}
+      <LoadState of={read} />
+      {read.data !== null && <Editor begun={read.data} />}
     </>
   );
 }
@@ -68,15 +69,12 @@ function Editor({ begun: given }: { readonly begun: Read }) {
     act.clear();
     setPage((before) => withChanges(before, changes));
   };
-  const save = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      const condition = begun.etag === null ? { 'if-none-match': '*' } : { 'if-match': begun.etag };
-      await write('PUT', `/v1/status-pages/${encodeURIComponent(page.id)}`, page, condition);
-      say(`Saved ${page.title}.`);
-      navigate(paths.statusPages);
-    });
-  };
+  const save = act.onSubmit(async () => {
+    const condition = begun.etag === null ? { 'if-none-match': '*' } : { 'if-match': begun.etag };
+    await write('PUT', `/v1/status-pages/${encodeURIComponent(page.id)}`, page, condition);
+    say(`Saved ${page.title}.`);
+    navigate(paths.statusPages);
+  });
   const accent = page.accent ?? '#1a5fb4';
   return (
     <form className="page-editor" onSubmit={save}>
@@ -109,7 +107,7 @@ function Editor({ begun: given }: { readonly begun: Read }) {
         />
       </div>
       <PageOptions {...{ page, accent, change }} stored={begun.etag === null ? null : begun.page} />
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
       <div className="actions">
         <button type="submit" className="primary" disabled={act.isBusy}>
           Save page

@@ -81,7 +81,7 @@ interface GroupProps {
 }
 
 function Group(props: GroupProps) {
-  const { group, names, others, targets, at, onRename, onRenameMonitor, onMove } = props;
+  const { group, names, others, targets, at, onRenameMonitor, onMove } = props;
   const { name, members, isListed } = group;
   const [isOver, setOver] = useState(false);
   const take = (event: DragEvent): void => {
@@ -103,7 +103,7 @@ function Group(props: GroupProps) {
       onDragLeave={() => setOver(false)}
       onDrop={take}
     >
-      <GroupHead {...props} onRename={onRename} />
+      <GroupHead {...props} />
       <ul>
         {members.map(({ monitor, name: own, state }) => (
           <li

@@ -1,7 +1,6 @@
 /** The settings of a status page that are not edited in place. */
 import type { Channel, StatusPage } from '@trustmonitor/protocol';
-import { getAll } from '../api/client.ts';
-import { useRead } from '../api/resource.ts';
+import { useAll } from '../api/resource.ts';
 import type { PageChanges } from '../model/page-draft.ts';
 import { Section } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
@@ -113,9 +112,7 @@ function Access({ page: { access = 'public', password }, stored, change }: Optio
 }
 
 function Updates({ page, change }: OptionsProps) {
-  const { data } = useRead<Channel[]>('channels', (signal) =>
-    getAll<Channel>('/v1/channels', 500, signal),
-  );
+  const { data } = useAll<Channel>('/v1/channels', 500);
   const senders = (data ?? [])
     .filter(({ type }) => type === 'email')
     .map(({ id }) => [id, `Sent by ${id}`] as const);

@@ -1,18 +1,16 @@
 /** The subscribers of a status page. */
 import type { PageSubscriber } from '@trustmonitor/protocol';
-import { getAll, remove } from '../api/client.ts';
-import { useRead } from '../api/resource.ts';
+import { remove } from '../api/client.ts';
+import { useAll } from '../api/resource.ts';
 import { ActButton } from '../parts/act.tsx';
 import { Fault, Section } from '../parts/basics.tsx';
 
 export function Subscribers({ page }: { readonly page: string }) {
   const path = `/v1/status-pages/${page}/subscribers`;
-  const { data, error, reload } = useRead(path, (signal) =>
-    getAll<PageSubscriber>(path, Infinity, signal),
-  );
+  const { data, error, reload } = useAll<PageSubscriber>(path, Infinity);
   return (
     <Section title="Subscribers" aside={data?.length}>
-      {error !== null && <Fault error={error} retry={reload} />}
+      <Fault error={error} retry={reload} />
       {data?.length === 0 && <p className="muted">No subscribers yet.</p>}
       <ul className="rows">
         {data?.map(({ id, kind, address, confirmedAt }) => (

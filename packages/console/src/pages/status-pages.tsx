@@ -1,13 +1,13 @@
 /** Public status pages, each as a file would have it. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { getAll, remove, send, write } from '../api/client.ts';
+import { getVersioned, remove, write } from '../api/client.ts';
 import { loadPart } from '../api/part.ts';
-import { useRead } from '../api/resource.ts';
+import { useAll } from '../api/resource.ts';
 import type { Fields } from '../model/draft.ts';
 import { Link } from '../navigation.tsx';
 import { ActButton } from '../parts/act.tsx';
-import { Fault, Loading, PageHead, Section } from '../parts/basics.tsx';
+import { LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { YamlForm } from '../parts/form.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -43,17 +43,14 @@ export function StatusPagesPage() {
 function PageList() {
   const mayWrite = useMay('pages:write');
   const [draft, setDraft] = useState<Draft | null>(null);
-  const pages = useRead<StatusPage[]>('status-pages', (signal) =>
-    getAll<StatusPage>('/v1/status-pages', 500, signal),
-  );
+  const pages = useAll<StatusPage>('/v1/status-pages', 500);
   const done = (): void => {
     setDraft(null);
     pages.reload();
   };
   return (
     <Section title="Your pages">
-      {pages.error !== null && <Fault error={pages.error} retry={pages.reload} />}
-      {pages.data === null && pages.error === null && <Loading />}
+      <LoadState of={pages} />
       {pages.data?.length === 0 && <p className="muted">No status pages yet.</p>}
       <ul className="rows">
         {pages.data?.map(({ id, title, domain, access = 'public' }) => (
@@ -88,7 +85,16 @@ function PageList() {
         </div>
       )}
       {draft !== null && (
-        <PageForm key={draft.id} draft={draft} onSaved={done} onCancel={() => setDraft(null)} />
+        <YamlForm
+          key={draft.id}
+          label={draft.id === null ? 'New page (YAML)' : `${draft.id} (YAML)`}
+          hint="Published as soon as it is saved, at /status/ and the id."
+          text={draft.text}
+          example={EXAMPLE}
+          action="Save page"
+          save={(written) => save(draft, written).then(done)}
+          onCancel={() => setDraft(null)}
+        />
       )}
     </Section>
   );
@@ -113,10 +119,7 @@ function PageButtons({ id, onEdit, onGone }: ButtonsProps) {
         className="danger"
         aria-label={`Delete ${id}`}
         confirm="Delete this status page?"
-        work={async () => {
-          await remove(`/v1/status-pages/${id}`);
-          onGone();
-        }}
+        work={() => remove(`/v1/status-pages/${id}`).then(onGone)}
       >
         Delete
       </ActButton>
@@ -127,32 +130,8 @@ function PageButtons({ id, onEdit, onGone }: ButtonsProps) {
 /** Loaded with YAML, which weighs more than the page. */
 async function readDraft(id: string): Promise<Draft> {
   const { yamlOf } = await loadPart(() => import('../editor/written.ts'));
-  const response = await send('GET', `/v1/status-pages/${id}`);
-  const page = (await response.json()) as StatusPage;
-  return { id, etag: response.headers.get('etag') ?? '*', text: yamlOf(page) };
-}
-
-interface FormProps {
-  readonly draft: Draft;
-  readonly onSaved: () => void;
-  readonly onCancel: () => void;
-}
-
-function PageForm({ draft, onSaved, onCancel }: FormProps) {
-  return (
-    <YamlForm
-      label={draft.id === null ? 'New page (YAML)' : `${draft.id} (YAML)`}
-      hint="Published as soon as it is saved, at /status/ and the id."
-      text={draft.text}
-      example={EXAMPLE}
-      action="Save page"
-      save={async (written) => {
-        await save(draft, written);
-        onSaved();
-      }}
-      onCancel={onCancel}
-    />
-  );
+  const { value, etag } = await getVersioned<StatusPage>(`/v1/status-pages/${id}`);
+  return { id, etag, text: yamlOf(value) };
 }
 
 /** Nothing is overwritten that was not seen. */

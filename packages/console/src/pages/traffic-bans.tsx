@@ -29,7 +29,7 @@ export function TrafficBans({ service }: { readonly service: string }) {
   if (error === null && (data?.data.length ?? 0) === 0) return null;
   return (
     <Section title="Banned clients" aside={service}>
-      {error !== null && <Fault error={error} retry={reload} />}
+      <Fault error={error} retry={reload} />
       <ul className="rows">
         {data?.data.map((ban) => (
           <Ban key={ban.id} ban={ban} reload={reload} />
@@ -67,14 +67,7 @@ function Ban({ ban, reload }: { readonly ban: TrafficBanResource; readonly reloa
         </p>
       </div>
       {mayLift && state !== 'lifting' && (
-        <ActButton
-          work={async () => {
-            await remove(`/v1/traffic-bans/${id}`);
-            reload();
-          }}
-        >
-          Lift ban
-        </ActButton>
+        <ActButton work={() => remove(`/v1/traffic-bans/${id}`).then(reload)}>Lift ban</ActButton>
       )}
     </li>
   );

@@ -1,34 +1,26 @@
 /** The checkpoints that are kept, and who vouches for each. */
 import type { CheckpointResource } from '@trustmonitor/protocol';
 import { duration, plural } from '../model/words.ts';
-import { Empty, Fault, Loading, Section } from '../parts/basics.tsx';
+import { Empty, LoadState, Section } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
 import { More, useList } from './more.tsx';
 
 const AT_ONCE = 20;
-const NO_FILTER = {};
 
 export function Checkpoints() {
-  const list = useList<CheckpointResource>('/v1/log/checkpoints', NO_FILTER, AT_ONCE, {
-    everyMs: 15_000,
-  });
+  const list = useList<CheckpointResource>('/v1/log/checkpoints', {}, AT_ONCE, { everyMs: 15_000 });
   return (
     <Section title="Checkpoints" aside="newest first; old checkpoints are pruned">
-      {list.error !== null && <Fault error={list.error} retry={list.reload} />}
-      {list.rows === null ? (
-        list.error === null && <Loading />
-      ) : list.rows.length === 0 ? (
-        <Empty>No checkpoints yet.</Empty>
-      ) : (
-        <>
-          <ul className="rows">
-            {list.rows.map((checkpoint) => (
-              <Row key={checkpoint.size} checkpoint={checkpoint} />
-            ))}
-          </ul>
-          <More list={list} what="checkpoints" />
-        </>
+      <LoadState of={list} />
+      {list.data?.length === 0 && <Empty>No checkpoints yet.</Empty>}
+      {list.data !== null && list.data.length > 0 && (
+        <ul className="rows">
+          {list.data.map((checkpoint) => (
+            <Row key={checkpoint.size} checkpoint={checkpoint} />
+          ))}
+        </ul>
       )}
+      <More list={list} what="checkpoints" />
     </Section>
   );
 }

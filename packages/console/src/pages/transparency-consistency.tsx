@@ -62,20 +62,13 @@ export function ConsistencyCheck({ note }: { readonly note: string }) {
           Check consistency
         </button>
       </div>
-      {act.error !== null && <Fault error={act.error} />}
-      {outcome !== null && <Result outcome={outcome} onForget={forget} />}
+      <Fault error={act.error} />
+      {outcome !== null && <Result {...outcome} onForget={forget} />}
     </Section>
   );
 }
 
-function Result({
-  outcome,
-  onForget,
-}: {
-  readonly outcome: Outcome;
-  readonly onForget: () => void;
-}) {
-  const { found, before, now } = outcome;
+function Result({ found, before, now, onForget }: Outcome & { readonly onForget: () => void }) {
   if (found.holds) {
     const grown = found.to - found.from;
     return (

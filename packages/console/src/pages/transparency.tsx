@@ -1,23 +1,18 @@
 /** The log: its newest head, who cosigned it, and how to audit it. */
 import type { SystemResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
-import { send } from '../api/client.ts';
-import { useRead, useResource } from '../api/resource.ts';
+import { useResource, useText } from '../api/resource.ts';
 import { attempt } from '../model/errors.ts';
 import { readCheckpoint, type Head } from '../model/statement.ts';
 import { plural } from '../model/words.ts';
-import { Copyable, Facts, Fault, Loading, PageHead, Section } from '../parts/basics.tsx';
+import { Copyable, Facts, Fault, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { Checkpoints } from './transparency-checkpoints.tsx';
 import { ConsistencyCheck } from './transparency-consistency.tsx';
 
 export function TransparencyPage() {
-  const checkpoint = useRead<string>(
-    'checkpoint',
-    async (signal) => (await send('GET', '/log/checkpoint', { signal })).text(),
-    { everyMs: 5_000 },
-  );
+  const checkpoint = useText('/log/checkpoint', { everyMs: 5_000 });
   const system = useResource<SystemResource>('/v1/system', { everyMs: 15_000 });
   const note = checkpoint.data;
   const head = useMemo(() => (note === null ? null : attempt(() => readCheckpoint(note))), [note]);
@@ -28,8 +23,7 @@ export function TransparencyPage() {
         title="Transparency log"
         lead="An append-only Merkle tree over every batch of votes, every record and every key ring. The agents cosign only heads that extend the one that they saw last: the past cannot be rewritten for one reader alone."
       />
-      {checkpoint.error !== null && <Fault error={checkpoint.error} retry={checkpoint.reload} />}
-      {note === null && checkpoint.error === null && <Loading />}
+      <LoadState of={checkpoint} />
       {note !== null && (
         <div className="columns">
           <div>
@@ -109,12 +103,10 @@ function Stored({ log: { size, witnesses, checkpoint } }: { readonly log: Stored
         facts={[
           { name: 'Stored', value: plural(size, 'leaf', 'leaves') },
           { name: 'Witnesses', value: `${witnesses} in the policy` },
-          checkpoint === null
-            ? null
-            : {
-                name: 'Cosigned',
-                value: `${checkpoint.size} leaves, by ${plural(checkpoint.cosignatures, 'witness', 'witnesses')}`,
-              },
+          checkpoint !== null && {
+            name: 'Cosigned',
+            value: `${checkpoint.size} leaves, by ${plural(checkpoint.cosignatures, 'witness', 'witnesses')}`,
+          },
         ]}
       />
     </Section>

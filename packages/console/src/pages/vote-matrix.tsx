@@ -2,11 +2,10 @@
 import type { Vote } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import type { Matrix, MatrixRound } from '../model/matrix.ts';
+import { EXACT_TIME } from '../model/words.ts';
 import { Empty } from '../parts/basics.tsx';
 import { Mark, toneOfVote } from '../parts/mark.tsx';
 import { Attempts } from './attempts.tsx';
-
-const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 
 interface Opened {
   readonly round: string;
@@ -93,7 +92,7 @@ function VoteCell({ region, round, vote, isOpen, onOpen }: VoteCellProps) {
         type="button"
         className="cell"
         aria-expanded={isOpen}
-        aria-label={`${region}, round of ${CLOCK.format(new Date(round.openedAt))}: ${said}`}
+        aria-label={`${region}, round of ${EXACT_TIME.format(new Date(round.openedAt))}: ${said}`}
         title={`${region}: ${said}`}
         onClick={() => onOpen(isOpen ? null : { round: round.id, region })}
       >
@@ -108,7 +107,7 @@ function RoundHead({ round }: { readonly round: MatrixRound }) {
   const title = `${openedAt}${isRecorded ? ', in a signed record' : ''}`;
   return (
     <th scope="col" className={isRecorded ? 'recorded' : ''} title={title}>
-      <span>{CLOCK.format(new Date(openedAt))}</span>
+      <span>{EXACT_TIME.format(new Date(openedAt))}</span>
     </th>
   );
 }

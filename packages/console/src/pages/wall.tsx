@@ -1,5 +1,5 @@
 /** A screen for the office: the worst first, and never green when its data is old. */
-import { formatCoverage } from '@trustmonitor/protocol';
+import { DAY_MS, formatCoverage } from '@trustmonitor/protocol';
 import { useEffect } from 'react';
 import { useLiveState } from '../api/live.ts';
 import { useMonitorList, useOpenIncidents } from '../api/overview.ts';
@@ -12,7 +12,6 @@ import { Mark } from '../parts/mark.tsx';
 import { Since, useNow } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 
-const DAY_MS = 86_400_000;
 const MOST_TILES = 48;
 const STALE = { tone: 'unknown', words: 'Disconnected: this may be out of date' } as const;
 

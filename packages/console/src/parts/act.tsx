@@ -1,17 +1,10 @@
 /** Buttons that change something on the server, and say how that went. */
-import { useState, type ButtonHTMLAttributes, type ReactNode } from 'react';
+import { useState, type ButtonHTMLAttributes, type ReactNode, type SubmitEvent } from 'react';
 import { asError } from '../model/errors.ts';
 import { Fault } from './basics.tsx';
 
-export interface Acting {
-  readonly isBusy: boolean;
-  readonly error: Error | null;
-  readonly run: (work: () => Promise<void>) => void;
-  readonly clear: () => void;
-}
-
 /** One thing at a time, with what went wrong last. */
-export function useAct(): Acting {
+export function useAct() {
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<Error | null>(null);
   const run = (work: () => Promise<void>): void => {
@@ -22,7 +15,12 @@ export function useAct(): Acting {
       .catch((fault: unknown) => setError(asError(fault)))
       .finally(() => setBusy(false));
   };
-  return { isBusy, error, run, clear: () => setError(null) };
+  /** Returns a form's submit handler that runs `work`. */
+  const onSubmit = (work: () => Promise<void>) => (event: SubmitEvent) => {
+    event.preventDefault();
+    run(work);
+  };
+  return { isBusy, error, run, onSubmit, clear: () => setError(null) };
 }
 
 type ActProps = Omit<ButtonHTMLAttributes<HTMLButtonElement>, 'onClick'> & {
@@ -66,7 +64,7 @@ export function ActButton({ work, confirm, children, ...rest }: ActProps) {
       >
         {children}
       </button>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
     </>
   );
 }

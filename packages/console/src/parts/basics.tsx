@@ -1,6 +1,7 @@
 /** Small pieces that every page is made of. */
-import { useState, type ReactNode } from 'react';
+import { useState, type HTMLAttributes, type ReactNode } from 'react';
 import { ApiProblem } from '../api/client.ts';
+import type { Resource } from '../api/resource.ts';
 
 interface HeadProps {
   readonly title: ReactNode;
@@ -26,12 +27,11 @@ interface SectionProps {
   readonly title: string;
   readonly aside?: ReactNode;
   readonly children: ReactNode;
-  readonly id?: string;
 }
 
-export function Section({ title, aside, children, id }: SectionProps) {
+export function Section({ title, aside, children }: SectionProps) {
   return (
-    <section className="section" aria-label={title} id={id}>
+    <section className="section" aria-label={title}>
       <div className="section-head">
         <h2>{title}</h2>
         {aside !== undefined && <div className="aside">{aside}</div>}
@@ -42,7 +42,7 @@ export function Section({ title, aside, children, id }: SectionProps) {
 }
 
 interface FaultProps {
-  readonly error: Error;
+  readonly error: Error | null;
   readonly retry?: () => void;
   /** On the button. */
   readonly words?: string;
@@ -50,6 +50,7 @@ interface FaultProps {
 
 /** What went wrong, in the server's words, with what it advises. */
 export function Fault({ error, retry, words = 'Try again' }: FaultProps) {
+  if (error === null) return null;
   const known = error instanceof ApiProblem ? error : null;
   const hint = known?.hint ?? null;
   return (
@@ -90,25 +91,31 @@ export function Loading() {
   );
 }
 
+/** A resource's error, or a placeholder until it has loaded. */
+export function LoadState({ of: { data, error, reload } }: { readonly of: Resource<unknown> }) {
+  return data === null && error === null ? <Loading /> : <Fault error={error} retry={reload} />;
+}
+
 export function Empty({ children }: { readonly children: ReactNode }) {
   return <div className="empty">{children}</div>;
 }
 
+/** False if the browser refuses. Without TLS there is no clipboard at all. */
+export async function copyText(text: string): Promise<boolean> {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** Text to take away, with the button that takes it. */
 export function Copyable({ text, label }: { readonly text: string; readonly label: string }) {
-  const [state, setState] = useState<'idle' | 'copied' | 'failed'>('idle');
+  const [words, setWords] = useState('Copy');
   const copy = (): void => {
-    // Without TLS there is no clipboard at all.
-    if (!window.isSecureContext) {
-      setState('failed');
-      return;
-    }
-    navigator.clipboard.writeText(text).then(
-      () => setState('copied'),
-      () => setState('failed'),
-    );
+    void copyText(text).then((ok) => setWords(ok ? 'Copied' : 'Copy failed: select the text'));
   };
-  const words = { idle: 'Copy', copied: 'Copied', failed: 'Copy failed: select the text' }[state];
   return (
     <div className="copyable">
       <code tabIndex={0}>{text}</code>
@@ -124,12 +131,12 @@ export interface Fact {
   readonly value: ReactNode;
 }
 
-export function Facts({ facts }: { readonly facts: readonly (Fact | null)[] }) {
+export function Facts({ facts }: { readonly facts: readonly (Fact | false)[] }) {
   return (
     <dl className="facts">
       {facts.map(
         (fact) =>
-          fact !== null && (
+          fact !== false && (
             <div key={fact.name}>
               <dt>{fact.name}</dt>
               <dd>{fact.value}</dd>
@@ -140,7 +147,39 @@ export function Facts({ facts }: { readonly facts: readonly (Fact | null)[] }) {
   );
 }
 
-interface ChoiceProps<T extends string> {
+interface TableProps {
+  readonly columns: readonly (string | { title: ReactNode; className?: string })[];
+  readonly className?: string;
+  /** Attributes of the scroll container. */
+  readonly frame?: HTMLAttributes<HTMLDivElement>;
+  readonly children: ReactNode;
+}
+
+/** Right-aligned columns. */
+export const numeric = (...titles: string[]) =>
+  titles.map((title) => ({ title, className: 'figure' }));
+
+export function Table({ columns, className, frame, children }: TableProps) {
+  const heads = columns.map((column) => (typeof column === 'string' ? { title: column } : column));
+  return (
+    <div className="table-scroll" {...frame}>
+      <table className={className}>
+        <thead>
+          <tr>
+            {heads.map(({ title, ...rest }, i) => (
+              <th key={i} scope="col" {...rest}>
+                {title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>{children}</tbody>
+      </table>
+    </div>
+  );
+}
+
+export interface ChoiceProps<T extends string> {
   readonly label: string;
   readonly value: T;
   readonly options: readonly (readonly [value: T, words: string])[];

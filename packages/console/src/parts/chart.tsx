@@ -5,12 +5,7 @@ import { seriesCsv } from '../model/csv.ts';
 import type { Series } from '../model/latency.ts';
 import { PartFault } from './basics.tsx';
 import { Downloadable } from './downloadable.tsx';
-import type { plot } from './plot.ts';
 import { useScheme } from './scheme.ts';
-
-interface Plotter {
-  readonly plot: typeof plot;
-}
 
 const loadPlotter = () => import('./plot.ts');
 
@@ -19,13 +14,13 @@ interface ChartProps {
   readonly series: Series;
   readonly label: string;
   /** For downloads. */
-  readonly title?: string;
-  readonly unit?: string;
+  readonly title: string;
+  readonly unit: string;
 }
 
-export function Chart({ series, label, title = label, unit = '' }: ChartProps) {
+export function Chart({ series, label, title, unit }: ChartProps) {
   const place = useRef<HTMLDivElement>(null);
-  const { part: plotter, error } = usePart<Plotter>(loadPlotter);
+  const { part: plotter, error } = usePart(loadPlotter);
   const scheme = useScheme();
   useEffect(() => {
     if (plotter === null || place.current === null) return;

@@ -16,15 +16,8 @@ import { PhaseBar } from './phases.tsx';
 import { Steps } from './steps.tsx';
 import { Warnings } from './warnings.tsx';
 
-export interface Checking {
-  readonly run: CheckRun;
-  readonly isRunning: boolean;
-  readonly error: Error | null;
-  readonly start: (body: unknown) => void;
-}
-
 /** One at a time; it is broken off when the page is left. */
-export function useCheck(): Checking {
+export function useCheck() {
   const [run, setRun] = useState<CheckRun>(NOT_STARTED);
   const [isRunning, setRunning] = useState(false);
   const [error, setError] = useState<Error | null>(null);
@@ -48,11 +41,11 @@ export function useCheck(): Checking {
   return { run, isRunning, error, start };
 }
 
-export function CheckResult({ checking }: { readonly checking: Checking }) {
+export function CheckResult({ checking }: { readonly checking: ReturnType<typeof useCheck> }) {
   const { run, isRunning, error } = checking;
   return (
     <div className="check-result" aria-live="polite">
-      {error !== null && <Fault error={error} />}
+      <Fault error={error} />
       {isRunning && run.started === null && <p className="loading">Running…</p>}
       {run.verdict !== null && (
         <p className={`outcome tone-${run.verdict.verdict}`}>

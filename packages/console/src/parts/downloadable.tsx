@@ -1,5 +1,6 @@
 /** A chart with buttons that save it as PNG and its data as CSV. */
 import { useRef, type ReactNode } from 'react';
+import { DATE_TIME } from '../model/words.ts';
 import { ActButton } from './act.tsx';
 import { imageOf } from './chart-image.ts';
 import { Icon } from './icon.tsx';
@@ -11,14 +12,12 @@ interface DownloadableProps {
   readonly children: ReactNode;
 }
 
-const SAVED = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
-
 export function Downloadable({ title, csv, children }: DownloadableProps) {
   const chart = useRef<HTMLDivElement>(null);
   const name = title.replaceAll(/[^\p{L}\p{N}]+/gu, '-');
   const saveImage = async (): Promise<void> => {
     if (chart.current !== null)
-      save(await imageOf(chart.current, `${title} · saved ${SAVED.format()}`), `${name}.png`);
+      save(await imageOf(chart.current, `${title} · saved ${DATE_TIME.format()}`), `${name}.png`);
   };
   return (
     <div>

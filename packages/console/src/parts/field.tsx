@@ -1,5 +1,6 @@
 /** Labelled inputs. */
 import { useId, type InputHTMLAttributes, type ReactNode } from 'react';
+import type { ChoiceProps } from './basics.tsx';
 
 interface FieldProps extends Omit<InputHTMLAttributes<HTMLInputElement>, 'onChange' | 'value'> {
   readonly label: ReactNode;
@@ -30,14 +31,11 @@ export function Field({ label, value, onText, hint, fault = null, ...rest }: Fie
   );
 }
 
-interface AreaProps {
-  readonly label: ReactNode;
-  readonly value: string;
-  readonly onText: (text: string) => void;
+interface AreaProps extends Pick<
+  FieldProps,
+  'label' | 'value' | 'onText' | 'hint' | 'required' | 'fault'
+> {
   readonly rows?: number;
-  readonly hint?: ReactNode;
-  readonly required?: boolean;
-  readonly fault?: string | null;
 }
 
 export function TextArea(props: AreaProps) {
@@ -62,11 +60,7 @@ export function TextArea(props: AreaProps) {
   );
 }
 
-interface SelectProps<T extends string> {
-  readonly label: ReactNode;
-  readonly value: T;
-  readonly options: readonly (readonly [value: T, words: string])[];
-  readonly onChoose: (value: T) => void;
+interface SelectProps<T extends string> extends ChoiceProps<T> {
   /** The empty value is no choice. */
   readonly required?: boolean;
   readonly fault?: string | null;

@@ -2,7 +2,7 @@
 import { useState, type ReactNode, type SubmitEvent } from 'react';
 import { loadPart } from '../api/part.ts';
 import type { Fields } from '../model/draft.ts';
-import { useAct, type Acting } from './act.tsx';
+import { useAct } from './act.tsx';
 import { Fault } from './basics.tsx';
 import { TextArea } from './field.tsx';
 
@@ -10,7 +10,7 @@ type Values = Readonly<Record<string, string>>;
 
 export interface Form<T extends Values> {
   readonly values: T;
-  readonly act: Acting;
+  readonly act: ReturnType<typeof useAct>;
   readonly set: (changes: Partial<T>) => void;
   /** The value and change handler of a named input. */
   readonly field: (name: keyof T) => {
@@ -27,15 +27,15 @@ export function useForm<T extends Values>(empty: T, save: (values: T) => Promise
     act.clear();
     setValues((before) => ({ ...before, ...changes }));
   };
-  const onSubmit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      await save(values);
-      setValues(empty);
-    });
-  };
+  const onSubmit = act.onSubmit(async () => {
+    await save(values);
+    setValues(empty);
+  });
   return {
-    ...{ values, act, set, onSubmit },
+    values,
+    act,
+    set,
+    onSubmit,
     field: (name) => ({
       value: values[name] ?? '',
       onText: (text) => set({ [name]: text } as unknown as Partial<T>),
@@ -61,15 +61,12 @@ export function YamlForm(props: YamlProps) {
   const { label, hint, text: before, example, action, save, onCancel } = props;
   const [text, setText] = useState(before);
   const act = useAct();
-  const onSubmit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    act.run(async () => {
-      // Loaded with the schemas and YAML, which weigh more than the page.
-      const { fromYaml } = await loadPart(() => import('../editor/written.ts'));
-      await save(text.trim() === '' ? {} : fromYaml(text));
-      if (before === '') setText('');
-    });
-  };
+  const onSubmit = act.onSubmit(async () => {
+    // Loaded with the schemas and YAML, which weigh more than the page.
+    const { fromYaml } = await loadPart(() => import('../editor/written.ts'));
+    await save(text.trim() === '' ? {} : fromYaml(text));
+    if (before === '') setText('');
+  });
   return (
     <form className="yaml-form" onSubmit={onSubmit} onInput={act.clear}>
       <TextArea
@@ -94,7 +91,7 @@ export function YamlForm(props: YamlProps) {
           </button>
         )}
       </div>
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
     </form>
   );
 }

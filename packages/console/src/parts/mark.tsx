@@ -1,6 +1,6 @@
 /** Icons for verdicts and votes. Each has a distinct shape, so that none relies on colour alone. */
 import type { Verdict, Vote } from '@trustmonitor/protocol';
-import type { ReactNode } from 'react';
+import type { PropsWithChildren, ReactNode } from 'react';
 
 export type Tone = Verdict | 'paused' | 'pending';
 
@@ -61,13 +61,7 @@ export function Mark({ tone, label = tone, size = 16 }: MarkProps) {
 }
 
 /** The mark with its word. */
-export function Verdictly({
-  tone,
-  children,
-}: {
-  readonly tone: Tone;
-  readonly children?: ReactNode;
-}) {
+export function Verdictly({ tone, children }: PropsWithChildren<{ readonly tone: Tone }>) {
   return (
     <span className={`verdict tone-${tone}`}>
       <Mark tone={tone} label="" />

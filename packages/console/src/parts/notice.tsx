@@ -1,6 +1,7 @@
 /** A toast that confirms an action, with undo if available. */
 import { useEffect, useSyncExternalStore } from 'react';
 import { asError } from '../model/errors.ts';
+import { Store } from '../model/store.ts';
 
 interface Notice {
   readonly id: number;
@@ -12,19 +13,9 @@ interface Notice {
 /** Long enough to read it and to think better of it. */
 const SHOWN_MS = 9_000;
 
-let notice: Notice | null = null;
+const notice = new Store<Notice | null>(null);
 let last = 0;
-const watchers = new Set<() => void>();
-
-function show(next: Notice | null): void {
-  notice = next;
-  for (const watcher of watchers) watcher();
-}
-
-const watch = (watcher: () => void): (() => void) => {
-  watchers.add(watcher);
-  return () => watchers.delete(watcher);
-};
+const show = notice.set;
 
 export function say(words: string, undo: (() => Promise<void>) | null = null): void {
   show({ id: ++last, words, undo, isFault: false });
@@ -34,13 +25,8 @@ function sayFault(thrown: unknown): void {
   show({ id: ++last, words: asError(thrown).message, undo: null, isFault: true });
 }
 
-/** Does it, and says what went wrong where something did. */
-function attemptTo(work: () => Promise<void>): void {
-  work().catch(sayFault);
-}
-
 export function Notices() {
-  const shown = useSyncExternalStore(watch, () => notice);
+  const shown = useSyncExternalStore(notice.subscribe, notice.get);
   useEffect(() => {
     if (shown === null || shown.isFault) return;
     const timer = window.setTimeout(() => show(null), SHOWN_MS);
@@ -57,7 +43,7 @@ export function Notices() {
               onClick={() => {
                 const { undo } = shown;
                 show(null);
-                if (undo !== null) attemptTo(undo);
+                if (undo !== null) undo().catch(sayFault);
               }}
             >
               Undo

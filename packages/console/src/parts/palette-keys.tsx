@@ -1,6 +1,7 @@
 /** Keys that work on every page: Ctrl-K opens the command palette, which lists the others. */
 import { Suspense, lazy, useEffect, useState } from 'react';
 import { loadPart } from '../api/part.ts';
+import { isTyping } from '../model/keys.ts';
 import { navigate } from '../navigation.tsx';
 import { paths } from '../routes.ts';
 import { Icon } from './icon.tsx';
@@ -8,10 +9,6 @@ import { Icon } from './icon.tsx';
 const Palette = lazy(async () => ({
   default: (await loadPart(() => import('./palette.tsx'))).Palette,
 }));
-
-const isTyping = ({ target }: KeyboardEvent): boolean =>
-  target instanceof HTMLElement &&
-  (target.isContentEditable || target.matches('input:not([type="checkbox"]), textarea, select'));
 
 /** Goes to the row before or after the one that has the focus. */
 function moveInList(by: 1 | -1): void {

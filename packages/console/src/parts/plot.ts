@@ -1,6 +1,7 @@
 /** Lines over time, by uPlot. */
 import UPlot from 'uplot';
 import type { Series } from '../model/latency.ts';
+import { SHORT_DATE, SHORT_TIME } from '../model/words.ts';
 import { colourOf } from './scheme.ts';
 
 /** Lines differ by dashes as well as colour. */
@@ -53,12 +54,9 @@ export function plot(place: HTMLElement, { times, lines, words }: Series): () =>
   };
 }
 
-const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
-const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
-
 /** Tick labels of the time axis: times, or dates if the ticks are days apart. */
 function clocks(_chart: UPlot, seconds: readonly number[]): string[] {
   const [first = 0, second = 0] = seconds;
-  const format = second - first >= 86_400 ? DAY : CLOCK;
+  const format = second - first >= 86_400 ? SHORT_DATE : SHORT_TIME;
   return seconds.map((at) => format.format(at * 1_000));
 }

@@ -1,27 +1,21 @@
 /** The colours in force, for what is drawn on a canvas, which knows neither variables nor `light-dark()`. */
 import { useSyncExternalStore } from 'react';
+import { Store } from '../model/store.ts';
 
 const known = new Map<string, string>();
-const watchers = new Set<() => void>();
-let version = 0;
+const version = new Store(0);
 
 /** The system's choice changed, or the reader's. */
 function change(): void {
   known.clear();
-  version++;
-  for (const watcher of watchers) watcher();
+  version.set(version.get() + 1);
 }
 
 window.matchMedia('(prefers-color-scheme: dark)').addEventListener('change', change);
 new MutationObserver(change).observe(document.documentElement, { attributeFilter: ['data-theme'] });
 
-const watch = (watcher: () => void): (() => void) => {
-  watchers.add(watcher);
-  return () => watchers.delete(watcher);
-};
-
 /** Another number whenever what is drawn has to be drawn again. */
-export const useScheme = (): number => useSyncExternalStore(watch, () => version);
+export const useScheme = (): number => useSyncExternalStore(version.subscribe, version.get);
 
 /** Resolves a CSS variable such as `--up`. */
 export function colourOf(variable: string): string {

@@ -2,7 +2,9 @@
 import type { SilenceResource } from '@trustmonitor/protocol';
 import { Suspense, lazy, useRef, useState, type ReactNode } from 'react';
 import type { Subject } from '../api/deeds.ts';
+import { silenceOf } from '../api/overview.ts';
 import { loadPart } from '../api/part.ts';
+import { useAll } from '../api/resource.ts';
 import { clockOf } from '../model/words.ts';
 import { Icon } from './icon.tsx';
 
@@ -61,5 +63,32 @@ export function SilenceButton(props: SilenceProps) {
         </Suspense>
       )}
     </>
+  );
+}
+
+interface MonitorProps extends Pick<SilenceProps, 'incident' | 'onChange'> {
+  readonly monitor: Parameters<typeof silenceOf>[0];
+}
+
+/** The labelled button of a page header, which looks up the monitor's silence itself. */
+export function SilenceMonitor({ monitor, incident = null, onChange }: MonitorProps) {
+  const silences = useAll<SilenceResource>('/v1/silences?state=open', 500, { everyMs: 30_000 });
+  const silence = silenceOf(
+    monitor,
+    silences.data?.filter(({ state }) => state === 'active') ?? [],
+  );
+  return (
+    <SilenceButton
+      className=""
+      subject={{ monitors: [monitor.monitor], words: monitor.name }}
+      silence={silence}
+      incident={incident}
+      onChange={() => {
+        silences.reload();
+        onChange();
+      }}
+    >
+      <Icon name="bellOff" /> {silence === null ? 'Silence' : 'Silenced'}
+    </SilenceButton>
   );
 }

@@ -80,7 +80,7 @@ export function SilencePanel(props: PanelProps) {
         isBusy={act.isBusy}
         onChoose={(until) => carryOut(() => silenceFor(subject, until, onChange))}
       />
-      {act.error !== null && <Fault error={act.error} />}
+      <Fault error={act.error} />
     </Popover>
   );
 }

@@ -7,12 +7,9 @@ import { PhaseBar } from './phases.tsx';
 export function Steps({ result }: { readonly result: Result }) {
   const steps = result.v === 1 ? [] : (result.steps ?? []);
   if (steps.length === 0) return null;
-  const totals = steps.map(({ phases }) => phases.totalUs);
-  const wholeUs = Math.max(
-    1,
-    totals.reduce((sum, us) => sum + us, 0),
-  );
-  const startOf = (i: number): number => totals.slice(0, i).reduce((sum, us) => sum + us, 0);
+  const startOf = (i: number): number =>
+    steps.slice(0, i).reduce((sum, { phases }) => sum + phases.totalUs, 0);
+  const wholeUs = Math.max(1, startOf(steps.length));
   return (
     <ol className="attempt-steps" aria-label="Steps">
       {steps.map(({ name, outcome, phases, status, failure }, i) => (

@@ -16,7 +16,7 @@ interface CanvasProps {
 }
 
 /** Drawn again when its size, its colours or `draw` change. */
-function Canvas({ className, label, draw, onMouseMove }: CanvasProps) {
+function Canvas({ label, draw, ...rest }: CanvasProps) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const scheme = useScheme();
   useEffect(() => {
@@ -36,15 +36,7 @@ function Canvas({ className, label, draw, onMouseMove }: CanvasProps) {
     observer.observe(current);
     return () => observer.disconnect();
   }, [draw, scheme]);
-  return (
-    <canvas
-      ref={canvas}
-      className={className}
-      role="img"
-      aria-label={label}
-      onMouseMove={onMouseMove}
-    />
-  );
+  return <canvas ref={canvas} role="img" aria-label={label} {...rest} />;
 }
 
 /** Worse is taller, so that no state relies on colour alone. */
@@ -129,18 +121,11 @@ function drawLine(
   pen.lineWidth = 1.4;
   pen.lineJoin = 'round';
   pen.beginPath();
-  let isDrawing = false;
   for (const [i, value] of values.entries()) {
-    if (value === null) {
-      isDrawing = false;
-    } else if (isDrawing) {
-      pen.lineTo(x(i), y(value));
-    } else {
-      // A moment alone is a dot.
-      pen.moveTo(x(i) - 0.5, y(value));
-      pen.lineTo(x(i), y(value));
-      isDrawing = true;
-    }
+    if (value === null) continue;
+    // The offset makes an isolated value show as a dot.
+    if (typeof values[i - 1] !== 'number') pen.moveTo(x(i) - 0.5, y(value));
+    pen.lineTo(x(i), y(value));
   }
   pen.stroke();
 }

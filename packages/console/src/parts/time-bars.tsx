@@ -2,9 +2,10 @@
  * Cells of time side by side. Height says as much as colour: up is low, worse is higher, and what
  * nothing is known of is a hatched stub.
  */
-import type { Verdict } from '@trustmonitor/protocol';
+import { DAY_MS, type Verdict } from '@trustmonitor/protocol';
 import { memo, useId, type MouseEvent } from 'react';
-import { spoken, type Cell } from '../model/bars.ts';
+import { spoken, type Cell, type Grid } from '../model/bars.ts';
+import { SHORT_DATE, SHORT_TIME } from '../model/words.ts';
 
 const CELL = 10;
 const GAP = 2.5;
@@ -22,8 +23,6 @@ const SHARE: Readonly<Record<Verdict | 'none', number>> = {
 interface TimeBarsProps {
   readonly label: string;
   readonly cells: readonly Cell[];
-  /** A strip is for a region, beneath the bar of the quorum. */
-  readonly size?: 'bar' | 'strip';
   /** Index of the cell that is read. */
   readonly chosen?: number | null;
   /** Called with the start of the cell under the pointer. Keyboard access is separate. */
@@ -33,7 +32,7 @@ interface TimeBarsProps {
 /** Drawn again only when it is of other cells: a page has hundreds. */
 export const TimeBars = memo(DrawnBars);
 
-function DrawnBars({ label, cells, size = 'bar', chosen = null, onPick }: TimeBarsProps) {
+function DrawnBars({ label, cells, chosen = null, onPick }: TimeBarsProps) {
   const hatch = useId();
   const width = cells.length * CELL - GAP;
   const pick = (event: MouseEvent<SVGSVGElement>): void => {
@@ -43,7 +42,7 @@ function DrawnBars({ label, cells, size = 'bar', chosen = null, onPick }: TimeBa
   };
   return (
     <svg
-      className={`time-bars ${size}`}
+      className="time-bars bar"
       onClick={pick}
       viewBox={`0 0 ${width} ${HEIGHT}`}
       preserveAspectRatio="none"
@@ -77,16 +76,8 @@ function DrawnBars({ label, cells, size = 'bar', chosen = null, onPick }: TimeBa
   );
 }
 
-interface AxisProps {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
-const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
-const DAY = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
-
-export function TimeAxis({ fromMs, toMs }: AxisProps) {
-  const format = toMs - fromMs > 2 * 86_400_000 ? DAY : CLOCK;
+export function TimeAxis({ fromMs, toMs }: Grid) {
+  const format = toMs - fromMs > 2 * DAY_MS ? SHORT_DATE : SHORT_TIME;
   const middle = (fromMs + toMs) / 2;
   return (
     <div className="time-axis" aria-hidden="true">

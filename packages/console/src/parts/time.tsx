@@ -1,27 +1,17 @@
 /** Moments and how long ago they were; the clock that they are counted from ticks for all of them. */
 import { useSyncExternalStore } from 'react';
-import { ago, roughly } from '../model/words.ts';
+import { Store } from '../model/store.ts';
+import { DATE_TIME, EXACT_TIME, ago, roughly } from '../model/words.ts';
 
-let nowMs = Date.now();
-const watchers = new Set<() => void>();
-window.setInterval(() => {
-  nowMs = Date.now();
-  for (const watcher of watchers) watcher();
-}, 1_000);
-
-function watch(watcher: () => void): () => void {
-  watchers.add(watcher);
-  return () => watchers.delete(watcher);
-}
+const nowMs = new Store(Date.now());
+window.setInterval(() => nowMs.set(Date.now()), 1_000);
 
 /** The Unix time in ms, rounded down to `stepMs`. The component re-renders once per step. */
 export function useNow(stepMs = 1_000): number {
-  return useSyncExternalStore(watch, () => Math.floor(nowMs / stepMs) * stepMs);
+  return useSyncExternalStore(nowMs.subscribe, () => Math.floor(nowMs.get() / stepMs) * stepMs);
 }
 
 const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'long' });
-const EXACT = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
-const DAY_AND_CLOCK = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
 const DAY = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' });
 
 interface MomentProps {
@@ -36,8 +26,8 @@ export function Moment({ at, show = 'full' }: MomentProps) {
   return (
     <time dateTime={at} title={at}>
       {show === 'exact'
-        ? `${EXACT.format(date)}.${at.slice(20, 23)}`
-        : (show === 'clock' ? CLOCK : show === 'day' ? DAY : DAY_AND_CLOCK).format(date)}
+        ? `${EXACT_TIME.format(date)}.${at.slice(20, 23)}`
+        : (show === 'clock' ? CLOCK : show === 'day' ? DAY : DATE_TIME).format(date)}
     </time>
   );
 }

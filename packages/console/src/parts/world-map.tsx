@@ -21,29 +21,16 @@ const SHOWN = {
   ],
 };
 
-const projection = geoNaturalEarth1()
-  .rotate([-11, 0])
-  .fitExtent(
-    [
-      [0, 0],
-      [WIDTH, HEIGHT],
-    ],
-    SHOWN,
-  )
-  .clipExtent([
-    [0, 0],
-    [WIDTH, HEIGHT],
-  ]);
+const EXTENT: [[number, number], [number, number]] = [
+  [0, 0],
+  [WIDTH, HEIGHT],
+];
+const projection = geoNaturalEarth1().rotate([-11, 0]).fitExtent(EXTENT, SHOWN).clipExtent(EXTENT);
 const topology = world as unknown as Topology;
 const LAND = geoPath(projection).digits(1)(feature(topology, world.objects.land as never)) ?? '';
 
-interface Place {
-  readonly latitude: number;
-  readonly longitude: number;
-}
-
 /** In the map's own measure, `WIDTH` by `HEIGHT`. */
-export function pointOf({ latitude, longitude }: Place): Point {
+export function pointOf({ latitude, longitude }: Record<'latitude' | 'longitude', number>): Point {
   const [x = 0, y = 0] = projection([longitude, latitude]) ?? [];
   return { x, y };
 }

@@ -1,23 +1,13 @@
 /** YAML with colours and completion, loaded by who opens it. */
 import { useEffect, useRef } from 'react';
 import { usePart } from '../api/part.ts';
-import type { openYaml, OpenYaml } from '../editor/yaml-view.ts';
+import type { OpenYaml, Opening } from '../editor/yaml-view.ts';
 import { Loading, PartFault } from './basics.tsx';
 
-interface Views {
-  readonly openYaml: typeof openYaml;
-}
+const loadViews = () => import('../editor/yaml-view.ts');
 
-const loadViews = (): Promise<Views> => import('../editor/yaml-view.ts');
-
-interface EditorProps {
-  readonly label: string;
-  readonly text: string;
-  readonly onText: (text: string) => void;
-}
-
-export function YamlEditor({ label, text, onText }: EditorProps) {
-  const { part: views, error } = usePart<Views>(loadViews);
+export function YamlEditor({ label, text, onText }: Opening) {
+  const { part: views, error } = usePart(loadViews);
   const place = useRef<HTMLDivElement>(null);
   const view = useRef<OpenYaml | null>(null);
   const newest = useRef({ text, onText });
@@ -28,7 +18,8 @@ export function YamlEditor({ label, text, onText }: EditorProps) {
   useEffect(() => {
     if (views === null || place.current === null) return;
     const opened = views.openYaml(place.current, {
-      ...{ label, text: newest.current.text },
+      label,
+      text: newest.current.text,
       onText: (written) => newest.current.onText(written),
     });
     view.current = opened;
