@@ -1,5 +1,5 @@
 /** Credentials in an address are secrets: a file has their names only. */
-import { fieldsOf, type Fields } from './values.ts';
+import { decoded, fieldsOf, type Fields } from './values.ts';
 
 const SECRET_NAMES =
   /^(?:.*(?:token|secret)|(?:api[-_]?)?key|pass(?:word)?|sig(?:nature)?|x-amz-signature)$/i;
@@ -12,7 +12,7 @@ export function concealUrl(input: Fields): Fields {
   if (scheme === '') return input;
   const [, base = '', search, fragment = ''] =
     /^([^?#]*)(?:\?([^#]*))?(#.*)?$/s.exec(afterwards) ?? [];
-  const parameters = (search ?? '').split('&').map((text) => ({ text, name: nameIn(text) }));
+  const parameters = (search?.split('&') ?? []).map((text) => ({ text, name: nameIn(text) }));
   const secret = parameters.filter(({ name }) => SECRET_NAMES.test(name));
   if (userinfo === undefined && secret.length === 0) return input;
   const kept = parameters.filter((one) => !secret.includes(one)).map(({ text }) => text);
@@ -34,15 +34,11 @@ export function concealUrl(input: Fields): Fields {
 
 const nameIn = (parameter: string): string => decoded(parameter.split('=')[0] ?? '');
 
-function authOf(userinfo: string): Fields {
-  const username = decoded(userinfo.split(':')[0] ?? '');
-  return { basic: { username, password: { secretRef: 'http.auth.password' } } };
-}
+const authOf = (userinfo: string): Fields => ({
+  basic: login(decoded(userinfo.split(':')[0] ?? '')),
+});
 
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text.replaceAll('+', ' '));
-  } catch {
-    return text;
-  }
+/** Credentials for `http.auth.basic` or `http.auth.digest`. */
+export function login(username: unknown): Fields {
+  return { username, password: { secretRef: 'http.auth.password' } };
 }

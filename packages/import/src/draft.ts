@@ -14,7 +14,7 @@ import {
   type MonitorInput,
   type StatusPage,
 } from '@trustmonitor/protocol';
-import type { Fields } from './values.ts';
+import { isFields, type Fields } from './values.ts';
 
 /** A file of another tool. */
 export interface SourceText {
@@ -30,13 +30,9 @@ export interface Note {
 }
 
 /** A monitor as it will be written; values may still be wrong. */
-export interface Draft {
+export interface Draft extends Probe {
   readonly where: string;
-  readonly input: Readonly<Record<string, unknown>> & { readonly name: string };
-  /** Validated one by one; those that the check type does not support are dropped with a note. */
-  readonly assertions: readonly DraftAssertion[];
-  /** Each is left out with its note where this release knows no such setting. */
-  readonly extras?: readonly Extra[];
+  readonly input: Fields & { readonly name: string };
   /** Windows about this monitor alone. */
   readonly maintenance?: readonly Fields[];
 }
@@ -58,7 +54,9 @@ export interface Extra {
 /** What a kind adds to a monitor: type, target, block. */
 export interface Probe {
   readonly input: Fields;
-  readonly assertions: readonly DraftAssertion[];
+  /** Validated one by one; those that the check type does not support are dropped with a note. */
+  readonly assertions?: readonly DraftAssertion[];
+  /** Settings that are dropped with their note if they do not validate. */
   readonly extras?: readonly Extra[];
 }
 
@@ -67,12 +65,19 @@ export type Probed = Probe | { readonly why: string };
 /** Says what was left out of a monitor. */
 export type Say = (what: string) => void;
 
+export const NEW_PING_URL = 'reports to another address now: see `pingUrl` of the monitor';
+
+/** Notes why a monitor is not imported, and returns no draft. */
+export function skip(why: string, say: Say): [] {
+  say(`was left out: ${why}`);
+  return [];
+}
+
 /** What else a tool has beside its monitors; values may still be wrong. */
 export interface Surroundings {
   readonly defaults?: MonitorDefaults;
   readonly channels?: readonly { readonly where: string; readonly input: Fields }[];
   readonly maintenance?: readonly { readonly where: string; readonly input: Fields }[];
-  readonly statusPages?: readonly StatusPage[];
 }
 
 export interface Imported {
@@ -100,7 +105,7 @@ export function settle(
   standIn: (input: unknown) => unknown = (input) => input,
 ): Settled {
   const said: Note[] = [...notes];
-  const { defaults = {}, channels = [], maintenance = [], statusPages = [] } = around;
+  const { defaults = {}, channels = [], maintenance = [] } = around;
   const keep = <T>(items: Surroundings['channels'] & object, check: (input: unknown) => void) =>
     items.flatMap(({ where, input }): T[] => {
       const fault = faultOf(() => check(standIn(input)));
@@ -127,14 +132,14 @@ export function settle(
     maintenance: keep<MaintenanceInput>(maintenance, (input) =>
       completeMaintenance(maintenanceInputParser.parse(input)),
     ),
-    statusPages,
+    statusPages: [],
     notes: said,
     idAt,
   };
 }
 
 function settleOne(
-  { where, input, assertions, extras = [] }: Draft,
+  { where, input, assertions = [], extras = [] }: Draft,
   defaults: MonitorDefaults,
   said: Note[],
   standIn: (input: unknown) => unknown,
@@ -173,11 +178,9 @@ const READ_WHOLE = { http: { maxBodyBytes: 16_777_216 } };
 
 /** Blocks are put together, everything else is replaced. */
 function merged(input: Fields, set: Fields): Fields {
-  const isBlock = (value: unknown): value is Fields =>
-    typeof value === 'object' && value !== null && !Array.isArray(value);
   const entries = Object.entries(set).map(([name, value]): [string, unknown] => {
     const before = input[name];
-    return [name, isBlock(before) && isBlock(value) ? merged(before, value) : value];
+    return [name, isFields(before) && isFields(value) ? merged(before, value) : value];
   });
   return { ...input, ...Object.fromEntries(entries) };
 }
@@ -206,10 +209,15 @@ function withOwnId(monitor: MonitorInput, ids: Set<string>): MonitorInput {
   const { name, group } = monitor;
   const plain = monitor.id ?? slugOf(name);
   const grouped = group === undefined ? plain : slugOf(`${group} ${name}`);
-  let id = ids.has(plain) ? grouped : plain;
-  for (let i = 2; ids.has(id); i++) id = `${grouped.slice(0, 59)}-${i}`;
-  ids.add(id);
-  return { id, ...monitor };
+  return { id: claimId(ids.has(plain) ? grouped : plain, ids), ...monitor };
+}
+
+/** Adds a numeric suffix if `wanted` is taken, and marks the result as taken. */
+export function claimId(wanted: string, taken: Set<string>): string {
+  let id = wanted;
+  for (let i = 2; taken.has(id); i++) id = `${wanted.slice(0, 59)}-${i}`;
+  taken.add(id);
+  return id;
 }
 
 /** A whole number of seconds in our words; at least a second, at most a day. */

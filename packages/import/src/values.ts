@@ -34,15 +34,14 @@ export const isTrue = (value: unknown): boolean =>
 export const isFalse = (value: unknown): boolean =>
   /^(?:false|no|off|n|0)$/i.test(textOf(value) ?? '');
 
-export function fieldsOf(value: unknown): Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Fields)
-    : {};
-}
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Without the members that are null. */
+export const fieldsOf = (value: unknown): Fields => (isFields(value) ? value : {});
+
+/** Omits null and undefined members. */
 export function given(fields: Fields): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null));
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => (value ?? null) !== null));
 }
 
 /** Null for an object without members, so that none is written. */
@@ -61,3 +60,38 @@ export function at(value: unknown, path: readonly string[]): unknown {
 
 export const listOf = (value: unknown): unknown[] =>
   Array.isArray(value) ? (value as unknown[]) : [];
+
+export const rowsOf = (value: unknown): Fields[] => listOf(value).map(fieldsOf);
+
+/** Parses a string as JSON (null if invalid). Other values count as already parsed. */
+export function jsonOf(value: unknown): unknown {
+  try {
+    return typeof value === 'string' ? JSON.parse(value) : value;
+  } catch {
+    return null;
+  }
+}
+
+/** Applies `change` to every string in a nested value. */
+export function mapTexts(value: unknown, change: (text: string) => string): unknown {
+  if (typeof value === 'string') return change(value);
+  if (Array.isArray(value)) return value.map((item) => mapTexts(item, change));
+  if (!isFields(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, member]) => [name, mapTexts(member, change)]),
+  );
+}
+
+export function inSnakeCase(fields: Fields): Fields {
+  const renamed = (name: string) => name.replace(/([a-z])([A-Z])/g, '$1_$2').toLowerCase();
+  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [renamed(name), value]));
+}
+
+/** Decodes form encoding; malformed text is returned unchanged. */
+export function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text.replaceAll('+', ' '));
+  } catch {
+    return text;
+  }
+}

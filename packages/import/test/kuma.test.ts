@@ -94,3 +94,9 @@ test('groups pause, maintain and show what they hold', () => {
     'status page "Empty": was left out: it shows no monitor that was imported',
   ]);
 });
+
+test('a URL with credentials and no query gains no question mark', () => {
+  const monitors = [monitor(1, { type: 'http', url: 'https://me:planted@b.example/health' })];
+  const imported = importKuma({ ...SOURCE, monitors }, NOW);
+  expect(imported.monitors).toMatchObject([{ url: 'https://b.example/health' }]);
+});

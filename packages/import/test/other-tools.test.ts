@@ -109,7 +109,9 @@ test('blackbox_exporter: targets are relabelled, and read from their files', () 
       ...{ interval: 86_400, timeout: 9.5, http: { proxy: 'http://p:1' } },
     },
   ]);
-  expect(said(imported)).toMatch(/gone\.yml was left out: name it too[^]*there is no module other/);
+  expect(said(imported)).toMatch(
+    /gone\.yml was left out: pass that file too[^]*there is no module other/,
+  );
 });
 
 test('UptimeRobot: the keyword type says when there is an alarm', () => {

@@ -51,6 +51,10 @@ async function judged<Row extends readonly unknown[]>(
   return all;
 }
 
+/** For rows that mostly wait for timeouts. */
+const judgedConcurrently: typeof judged = async (rows, importedOf) =>
+  (await Promise.all(rows.map((row) => judged([row], importedOf)))).flat();
+
 const gatus = (endpoints: readonly object[]): Imported => {
   const named = endpoints.map((endpoint) => ({ name: 'x', ...endpoint }));
   return importGatus([{ file: 'gatus.yaml', text: JSON.stringify({ endpoints: named }) }]);
@@ -78,7 +82,7 @@ test('Gatus', LIMIT, async () => {
     return gatus([{ url: names.address, dns: question, conditions: [condition] }]);
   });
   expect(dns).toEqual(GATUS_DNS_VERDICTS);
-  const tcp = await judged(GATUS_TCP_VERDICTS, ([scheme, body, condition]) =>
+  const tcp = await judgedConcurrently(GATUS_TCP_VERDICTS, ([scheme, body, condition]) =>
     gatus(
       speakers.addresses.map((address) => ({
         ...{ url: `${scheme}://${address}`, body },
@@ -132,7 +136,7 @@ test('blackbox_exporter', LIMIT, async () => {
   const http = await judged(HTTP_VERDICTS, ([settings]) => blackbox('http', settings, urls));
   expect(http).toEqual(HTTP_VERDICTS);
   await web.close();
-  const tcp = await judged(TCP_VERDICTS, ([settings]) =>
+  const tcp = await judgedConcurrently(TCP_VERDICTS, ([settings]) =>
     blackbox('tcp', settings, speakers.addresses),
   );
   expect(tcp).toEqual(TCP_VERDICTS);

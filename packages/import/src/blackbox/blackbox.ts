@@ -2,9 +2,9 @@
  * A configuration of blackbox_exporter with the Prometheus one that names its targets -> monitors. A
  * module says how, a target where; the rules are those of prober/*.go.
  */
-import { TrustMonitorError } from '@trustmonitor/protocol';
 import {
   settle,
+  skip,
   type Draft,
   type Imported,
   type Note,
@@ -12,9 +12,10 @@ import {
   type Say,
   type SourceText,
 } from '../draft.ts';
-import { at, fieldsOf, given, listOf, orNull, textOf, type Fields } from '../values.ts';
+import { prometheusDuration } from '../duration.ts';
+import { refused } from '../json-source.ts';
+import { at, fieldsOf, given, orNull, rowsOf, textOf, type Fields } from '../values.ts';
 import { readYaml } from '../yaml-source.ts';
-import { milliseconds } from './duration.ts';
 import { http } from './http.ts';
 import { dns, grpc, icmp, tcp, websocket } from './kinds.ts';
 import { targetsOf, type Target } from './targets.ts';
@@ -27,8 +28,7 @@ export function importBlackbox(sources: readonly SourceText[]): Imported {
   const files = sources.map((source) => ({ file: source.file, value: readYaml(source).value }));
   const modules = Object.assign({}, ...files.map(({ value }) => at(value, ['modules']))) as Fields;
   const jobs = files.flatMap(({ value }) =>
-    listOf(at(value, ['scrape_configs']))
-      .map(fieldsOf)
+    rowsOf(at(value, ['scrape_configs']))
       .filter((job) => textOf(job['metrics_path']) === '/probe')
       .map((job) => ({ job, global: fieldsOf(at(value, ['global'])) })),
   );
@@ -52,21 +52,19 @@ export function importBlackbox(sources: readonly SourceText[]): Imported {
 function refuseMissing(where: string, modules: Fields, jobs: readonly unknown[]): void {
   if (Object.keys(modules).length > 0 && jobs.length > 0) return;
   const what = jobs.length === 0 ? 'no scrape_configs with metrics_path: /probe' : 'no modules';
-  throw new TrustMonitorError('input.malformed', `${where} has ${what}`, {
+  throw refused(
     where,
-    hint: 'name the configurations of blackbox_exporter and of Prometheus',
-  });
+    `has ${what}`,
+    'pass the configurations of blackbox_exporter and Prometheus',
+  );
 }
 
 function draftTarget(target: Target, job: Fields, module: Fields, notes: Note[]): Draft[] {
   const { where, address, labels } = target;
   const say: Say = (what) => notes.push({ where, what });
   const probe = probeOf(target, module, say);
-  if ('why' in probe) {
-    say(`was left out: ${probe.why}`);
-    return [];
-  }
-  const intervalMs = milliseconds(job['scrape_interval']) ?? 60_000;
+  if ('why' in probe) return skip(probe.why, say);
+  const intervalMs = prometheusDuration(job['scrape_interval']) ?? 60_000;
   const shown = Object.entries(labels).filter(
     ([name]) => !name.startsWith('__') && name !== 'job' && name !== 'instance',
   );
@@ -77,14 +75,14 @@ function draftTarget(target: Target, job: Fields, module: Fields, notes: Note[])
     timeout: timeoutMs(job, module, intervalMs) / 1_000,
     ...probe.input,
   };
-  return [{ where, input, assertions: probe.assertions, extras: probe.extras ?? [] }];
+  return [{ ...probe, where, input }];
 }
 
 /** Half a second is left for the scrape (prober/handler.go). */
 function timeoutMs(job: Fields, module: Fields, intervalMs: number): number {
   const usual = Math.min(intervalMs, 10_000);
-  const scrape = (milliseconds(job['scrape_timeout']) ?? usual) - 500;
-  const own = milliseconds(module['timeout']) ?? 0;
+  const scrape = (prometheusDuration(job['scrape_timeout']) ?? usual) - 500;
+  const own = prometheusDuration(module['timeout']) ?? 0;
   return own > 0 && (own < scrape || scrape < 0) ? Math.min(own, intervalMs) : scrape;
 }
 

@@ -1,5 +1,5 @@
 /** The http prober of blackbox_exporter (prober/http.go). */
-import { concealUrl } from '../conceal-url.ts';
+import { concealUrl, login } from '../conceal-url.ts';
 import type { DraftAssertion, Extra, Probed, Say } from '../draft.ts';
 import { sentHeaders } from '../headers.ts';
 import { quoted } from '../quoted.ts';
@@ -54,9 +54,7 @@ function headersOf(settings: Fields): (readonly [string, unknown])[] {
 
 function authOf(settings: Fields, say: Say): Fields | null {
   const { username } = fieldsOf(settings['basic_auth']);
-  if (username !== undefined) {
-    return { basic: { username, password: { secretRef: 'http.auth.password' } } };
-  }
+  if (username !== undefined) return { basic: login(username) };
   const authorization = fieldsOf(settings['authorization']);
   const type = textOf(authorization['type']) ?? 'Bearer';
   const hasToken = textOf(settings['bearer_token']) !== null || orNull(authorization) !== null;

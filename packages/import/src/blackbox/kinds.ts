@@ -10,15 +10,14 @@ import {
   listOf,
   numberOf,
   orNull,
+  rowsOf,
   textOf,
   type Fields,
 } from '../values.ts';
 import { familyOf, tlsOf } from './tls.ts';
 
-const only = (input: Fields): Probed => ({ input, assertions: [] });
-
 export function icmp(address: string, settings: Fields): Probed {
-  return only({ type: 'icmp', host: address, icmp: { count: 1, ...familyOf(settings) } });
+  return { input: { type: 'icmp', host: address, icmp: { count: 1, ...familyOf(settings) } } };
 }
 
 function hostAndPort(target: string): Fields {
@@ -27,7 +26,7 @@ function hostAndPort(target: string): Fields {
 }
 
 export function tcp(address: string, settings: Fields, say: Say): Probed {
-  const steps = listOf(settings['query_response']).map(fieldsOf);
+  const steps = rowsOf(settings['query_response']);
   if (steps.some(({ expect_bytes: bytes }) => bytes !== undefined)) {
     return { why: 'it expects bytes' };
   }
@@ -46,7 +45,7 @@ export function tcp(address: string, settings: Fields, say: Say): Probed {
     tls: hasTls ? orNull(tlsOf(settings, say, 'tcp')) : null,
     ...familyOf(settings),
   });
-  return only({ type: 'tcp', ...hostAndPort(address), ...given({ tcp: orNull(block) }) });
+  return { input: given({ type: 'tcp', ...hostAndPort(address), tcp: orNull(block) }) };
 }
 
 /** The text to send may refer to groups of the expected pattern. */
@@ -115,11 +114,11 @@ export function grpc(address: string, settings: Fields, say: Say): Probed {
     ...familyOf(settings),
   });
   const port = target['port'] ?? (isTls ? 443 : 80);
-  return only({ type: 'grpc', ...target, port, ...given({ grpc: orNull(block) }) });
+  return { input: given({ type: 'grpc', ...target, port, grpc: orNull(block) }) };
 }
 
 export function websocket(address: string, settings: Fields, say: Say): Probed {
-  const steps = listOf(settings['query_response']).map(fieldsOf);
+  const steps = rowsOf(settings['query_response']);
   const [first = {}, second = {}] = steps;
   const isOneEach = steps.length < 2 || (first['expect'] === undefined && steps.length === 2);
   if (!isOneEach || steps.some(answersWithMatch)) {
@@ -136,5 +135,5 @@ export function websocket(address: string, settings: Fields, say: Say): Probed {
     tls: orNull(tlsOf(fieldsOf(settings['http_config']), say, 'websocket')),
     ...familyOf(settings),
   });
-  return only({ type: 'websocket', url: address, ...given({ websocket: orNull(block) }) });
+  return { input: given({ type: 'websocket', url: address, websocket: orNull(block) }) };
 }

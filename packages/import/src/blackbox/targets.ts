@@ -1,6 +1,6 @@
 /** The targets that Prometheus hands to blackbox_exporter, and by which module. */
-import type { Note, SourceText } from '../draft.ts';
-import { at, fieldsOf, listOf, textOf, type Fields } from '../values.ts';
+import type { Note, Say, SourceText } from '../draft.ts';
+import { at, fieldsOf, listOf, rowsOf, textOf, type Fields } from '../values.ts';
 import { relabelled, type Labels } from './relabel.ts';
 
 export interface Target {
@@ -19,8 +19,11 @@ export interface TargetFile extends Pick<SourceText, 'file'> {
 export function targetsOf(job: Fields, files: readonly TargetFile[], notes: Note[]): Target[] {
   const name = textOf(job['job_name']) ?? 'blackbox';
   const where = `job ${name}`;
-  const groups = [...listOf(job['static_configs']), ...groupsIn(job, files, where, notes)];
-  const configs = listOf(job['relabel_configs']).map(fieldsOf);
+  const groups = [
+    ...listOf(job['static_configs']),
+    ...groupsIn(job, files, (what) => notes.push({ where, what })),
+  ];
+  const configs = rowsOf(job['relabel_configs']);
   return groups.map(fieldsOf).flatMap(({ targets, labels }) =>
     listOf(targets).flatMap((target): Target[] => {
       const address = String(target);
@@ -29,15 +32,9 @@ export function targetsOf(job: Fields, files: readonly TargetFile[], notes: Note
       const before = { ...startOf(job, address), ...textsOf(fieldsOf(labels)) };
       const after = relabelled(before, configs, say);
       if (after === null) return [];
-      return [
-        {
-          where: place,
-          address: after['__param_target'] ?? address,
-          // The exporter's default.
-          module: after['__param_module'] ?? 'http_2xx',
-          labels: after,
-        },
-      ];
+      // http_2xx is the exporter's default.
+      const module = after['__param_module'] ?? 'http_2xx';
+      return [{ where: place, address: after['__param_target'] ?? address, module, labels: after }];
     }),
   );
 }
@@ -55,15 +52,10 @@ const textsOf = (labels: Fields): Labels =>
   Object.fromEntries(Object.entries(labels).map(([name, value]) => [name, textOf(value) ?? '']));
 
 /** Targets from files that were given too; every other discovery is named. */
-function groupsIn(
-  job: Fields,
-  files: readonly TargetFile[],
-  where: string,
-  notes: Note[],
-): unknown[] {
+function groupsIn(job: Fields, files: readonly TargetFile[], say: Say): unknown[] {
   for (const key of Object.keys(job)) {
     if (key.endsWith('_sd_configs') && key !== 'file_sd_configs') {
-      notes.push({ where, what: `${key} is not translated: write its targets out` });
+      say(`${key} is not translated: list its targets explicitly`);
     }
   }
   const patterns = listOf(job['file_sd_configs'])
@@ -72,7 +64,7 @@ function groupsIn(
   return patterns.flatMap((pattern) => {
     const found = files.filter(({ file }) => fits(file, pattern));
     if (found.length > 0) return found.flatMap(({ value }) => listOf(value));
-    notes.push({ where, what: `${pattern} was left out: name it too, behind the other files` });
+    say(`${pattern} was left out: pass that file too`);
     return [];
   });
 }

@@ -8,12 +8,8 @@ export function familyOf(settings: Fields): Fields {
   return { ipFamily: settings['preferred_ip_protocol'] === 'ip4' ? 'ipv4' : 'ipv6' };
 }
 
-const VERSIONS: Readonly<Record<string, string>> = {
-  TLS10: '1.0',
-  TLS11: '1.1',
-  TLS12: '1.2',
-  TLS13: '1.3',
-};
+/** `TLS12` -> `1.2` */
+const versionOf = (name: unknown) => /^TLS(1)([0-3])$/.exec(String(name))?.slice(1).join('.');
 
 export function tlsOf(settings: Fields, say: Say, block: string): Fields {
   const {
@@ -33,8 +29,8 @@ export function tlsOf(settings: Fields, say: Say, block: string): Fields {
   return given({
     verify: isTrue(insecure) ? false : null,
     serverName: textOf(serverName),
-    minVersion: VERSIONS[textOf(min) ?? ''] ?? null,
-    maxVersion: VERSIONS[textOf(max) ?? ''] ?? null,
+    minVersion: versionOf(min),
+    maxVersion: versionOf(max),
     ca: textOf(ca),
     client: hasClient ? { certificate: cert, key: { secretRef: `${block}.tls.client.key` } } : null,
   });

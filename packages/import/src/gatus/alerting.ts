@@ -1,6 +1,7 @@
 /** Converts Gatus's `alerting` to channels, and its endpoints' `alerts` to alert settings. */
 import { formatDuration, slugOf } from '@trustmonitor/protocol';
 import type { Note, Say } from '../draft.ts';
+import { goDuration } from '../duration.ts';
 import {
   at,
   fieldsOf,
@@ -9,10 +10,10 @@ import {
   isTrue,
   listOf,
   numberOf,
+  rowsOf,
   textOf,
   type Fields,
 } from '../values.ts';
-import { milliseconds } from './go-duration.ts';
 
 type ChannelOf = (provider: Fields) => Fields;
 
@@ -31,22 +32,16 @@ const CHANNELS: Readonly<Record<string, ChannelOf>> = {
   googlechat: webhook('googlechat'),
   pagerduty: (provider) => ({ type: 'pagerduty', routingKey: provider['integration-key'] }),
   opsgenie: (provider) => ({ type: 'opsgenie', apiKey: provider['api-key'] }),
-  telegram: (provider) => ({
-    type: 'telegram',
-    ...{ botToken: provider['token'], chatId: textOf(provider['id']) },
-    ...given({
+  telegram: (provider) =>
+    given({
+      type: 'telegram',
+      botToken: provider['token'],
+      chatId: textOf(provider['id']),
       threadId: numberOf(provider['topic-id']),
       apiUrl: textOf(provider['api-url']),
     }),
-  }),
-  ntfy: ({ topic, url, token }) => ({
-    type: 'ntfy',
-    ...given({ topic, url: url ?? null, token: token ?? null }),
-  }),
-  gotify: (provider) => ({
-    type: 'gotify',
-    ...{ url: provider['server-url'], token: provider['token'] },
-  }),
+  ntfy: ({ topic, url, token }) => given({ type: 'ntfy', topic, url, token }),
+  gotify: (provider) => ({ type: 'gotify', url: provider['server-url'], token: provider['token'] }),
   pushover: (provider) => ({
     type: 'pushover',
     ...{ token: provider['application-token'], user: provider['user-key'] },
@@ -107,7 +102,7 @@ export function readAlerting(config: unknown, where: string, notes: Note[]): Ale
 
 /** One default channel, plus one for each group with overrides. */
 function channelsOf(name: string, provider: Fields, make: ChannelOf, where: string) {
-  const overrides = listOf(provider['overrides']).map(fieldsOf);
+  const overrides = rowsOf(provider['overrides']);
   const ofGroups = overrides.map((override) => ({
     where,
     input: {
@@ -132,13 +127,13 @@ function alertSettings(alerts: readonly Fields[], intervalMs: number): Fields {
     recover: { rounds: Math.min(20, successes) },
     alerts: alerts.map((alert) => {
       const laterMs = Math.min(WEEK_MS, (failuresOf(alert) - least) * intervalMs);
-      const remindMs = milliseconds(textOf(alert['minimum-reminder-interval']) ?? '') ?? 0;
-      return {
+      const remindMs = goDuration(alert['minimum-reminder-interval']) ?? 0;
+      return given({
         notify: alert['channel'],
-        ...(laterMs === 0 ? {} : { after: formatDuration(laterMs) }),
-        ...(remindMs === 0 ? {} : { remindEvery: formatDuration(Math.min(WEEK_MS, remindMs)) }),
+        after: laterMs === 0 ? null : formatDuration(laterMs),
+        remindEvery: remindMs === 0 ? null : formatDuration(Math.min(WEEK_MS, remindMs)),
         onResolve: isTrue(alert['send-on-resolved']),
-      };
+      });
     }),
   };
 }

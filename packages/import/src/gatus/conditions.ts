@@ -69,7 +69,7 @@ function translate(condition: Condition, answering: Answering, recordType: strin
     case 'STATUS':
       return answering === 'http' ? status(condition) : constant({ left: '0', op, right });
     case 'CONNECTED':
-      if (holds('true', op, right)) return holds('false', op, right) ? HOLDS : texts();
+      if (holds('true', op, right)) return HOLDS;
       return holds('false', op, right) ? { texts: [], isDown: true } : NEVER;
     case 'RESPONSE_TIME':
       return latency(condition);

@@ -1,6 +1,14 @@
 /** One endpoint of Gatus -> the draft of a monitor, as config/endpoint/endpoint.go calls it. */
 import { formatDuration } from '@trustmonitor/protocol';
-import type { Draft, DraftAssertion, Extra, Note, Say } from '../draft.ts';
+import {
+  skip,
+  type Draft,
+  type DraftAssertion,
+  type Extra,
+  type Note,
+  type Say,
+} from '../draft.ts';
+import { goDuration } from '../duration.ts';
 import {
   at,
   fieldsOf,
@@ -10,22 +18,17 @@ import {
   listOf,
   numberOf,
   orNull,
+  rowsOf,
   textOf,
   type Fields,
 } from '../values.ts';
 import type { AlertingOf } from './alerting.ts';
 import { translateCondition, type Answering } from './conditions.ts';
-import { milliseconds } from './go-duration.ts';
 import { windowOf } from './maintenance.ts';
 import { holdsInSilence } from './silence.ts';
 
 /** The type, target and type-specific block, or why they cannot be imported. */
 type Probe = (Fields & { readonly answering: Answering }) | { readonly why: string };
-
-const NO_KIND: Readonly<Record<string, string>> = {
-  udp: 'there is no check of UDP',
-  sctp: 'there is no check of SCTP',
-};
 
 /** Settings of the client that no monitor has. */
 const CLIENT_SETTINGS: Readonly<Record<string, string>> = {
@@ -46,10 +49,7 @@ export function draftEndpoint(
   const note: Say = (what) => notes.push({ where, what });
   const fields: Fields = { ...endpoint, body: bodyOf(endpoint, note) };
   const probe = probeOf(fields);
-  if ('why' in probe) {
-    note(`was left out: ${String(probe['why'])}`);
-    return [];
-  }
+  if ('why' in probe) return skip(String(probe['why']), note);
   for (const [setting, instead] of Object.entries(CLIENT_SETTINGS)) {
     if (at(fields, ['client', setting]) !== undefined)
       note(`client.${setting} was left out: ${instead}`);
@@ -63,22 +63,17 @@ export function draftEndpoint(
     ...settingsOf(fields, intervalMs, note),
     ...target,
   };
-  const windows = listOf(fields['maintenance-windows']).map((window) =>
-    windowOf(fieldsOf(window), note),
+  const maintenance = rowsOf(fields['maintenance-windows']).flatMap<Fields>(
+    (one) => windowOf(one, note) ?? [],
   );
-  return [
-    {
-      ...{ where, input, assertions },
-      extras: [...proxyOf(fields), ...(isDown ? [EXPECT_DOWN] : [])],
-      maintenance: windows.filter((window) => window !== null),
-    },
-  ];
+  const extras = [...proxyOf(fields), ...(isDown ? [EXPECT_DOWN] : [])];
+  return [{ where, input, assertions, extras, maintenance }];
 }
 
 /** The value may be a variable. */
 function durationAt(fields: Fields, path: readonly string[], usualMs: number, note: Say): number {
   const text = textOf(at(fields, path));
-  const ms = milliseconds(text ?? '');
+  const ms = goDuration(text ?? '');
   if (text !== null && ms === null) {
     note(`${path.join('.')} ${text} is no duration: it became ${formatDuration(usualMs)}`);
   }
@@ -133,9 +128,10 @@ function probeOf(fields: Fields): Probe {
   const url = textOf(fields['url']) ?? '';
   if (fields['dns'] !== undefined) return dnsOf(url, fieldsOf(fields['dns']));
   const scheme = /^([a-z]+):\/\//.exec(url)?.[1] ?? 'http';
-  const unknown = NO_KIND[scheme];
-  if (unknown !== undefined) return { why: unknown };
   switch (scheme) {
+    case 'udp':
+    case 'sctp':
+      return { why: `there is no check of ${scheme.toUpperCase()}` };
     case 'http':
     case 'https':
       return { answering: 'http', url, ...given({ http: orNull(httpOf(fields)) }) };
@@ -158,14 +154,10 @@ function dnsOf(url: string, dns: Fields): Probe {
 
 /** One echo request. */
 function icmpOf(url: string, fields: Fields): Fields {
-  const family = familyOf(fields);
-  const icmp = { count: 1, ...given({ ipFamily: family }) };
+  const network = at(fields, ['client', 'network']);
+  const ipFamily = network === 'ip4' ? 'ipv4' : network === 'ip6' ? 'ipv6' : null;
+  const icmp = given({ count: 1, ipFamily });
   return { type: 'icmp', host: url.slice('icmp://'.length), icmp };
-}
-
-function familyOf(fields: Fields): string | null {
-  const network = textOf(at(fields, ['client', 'network']));
-  return network === 'ip4' ? 'ipv4' : network === 'ip6' ? 'ipv6' : null;
 }
 
 function socketOf(scheme: string, url: string, fields: Fields): Probe {

@@ -1,11 +1,19 @@
 /** A configuration of Gatus (gatus.io, version 5) -> monitors, channels and maintenance. */
-import { TrustMonitorError, formatDuration } from '@trustmonitor/protocol';
-import { settle, type Draft, type Imported, type Note, type SourceText } from '../draft.ts';
+import { formatDuration } from '@trustmonitor/protocol';
+import {
+  NEW_PING_URL,
+  settle,
+  type Draft,
+  type Imported,
+  type Note,
+  type SourceText,
+} from '../draft.ts';
+import { goDuration } from '../duration.ts';
+import { refused } from '../json-source.ts';
 import { at, fieldsOf, given, isFalse, listOf, textOf, type Fields } from '../values.ts';
 import { readYaml, type YamlSource } from '../yaml-source.ts';
 import { readAlerting, type AlertingOf } from './alerting.ts';
 import { draftEndpoint } from './endpoint.ts';
-import { milliseconds } from './go-duration.ts';
 import { windowOf } from './maintenance.ts';
 import { asIfSet, withOurReferences } from './references.ts';
 
@@ -55,10 +63,11 @@ export function importGatus(files: readonly SourceText[]): Imported {
   const has = (section: string) => sources.some(({ value }) => at(value, [section]) !== undefined);
   if (!has('endpoints') && !has('external-endpoints')) {
     const where = files.map(({ file }) => file).join(', ');
-    throw new TrustMonitorError('input.malformed', `${where} has no endpoints`, {
+    throw refused(
       where,
-      hint: 'name the configuration file of Gatus, or all files of its folder',
-    });
+      'has no endpoints',
+      'pass the Gatus configuration file, or all files in its folder',
+    );
   }
   const notes = sources.flatMap((source) =>
     Object.entries(SECTIONS).flatMap(([section, what]): Note[] =>
@@ -76,12 +85,8 @@ export function importGatus(files: readonly SourceText[]): Imported {
   ]);
   const maintenance = sources.flatMap((source) => maintenanceOf(source, notes));
   notes.push(...notQuite(drafts));
-  return settle(
-    drafts,
-    notes,
-    { defaults: DEFAULTS, channels: alerting.channels, maintenance },
-    asIfSet,
-  );
+  const around = { defaults: DEFAULTS, channels: alerting.channels, maintenance };
+  return settle(drafts, notes, around, asIfSet);
 }
 
 /** The section may be spread over several files. */
@@ -94,7 +99,7 @@ function alertingOf(sources: readonly YamlSource[], notes: Note[]): AlertingOf {
 
 function notQuite(drafts: readonly Draft[]): Note[] {
   const isSaid = ({ of, kind }: (typeof NOT_QUITE)[number]) =>
-    drafts.some(({ input, assertions }) => {
+    drafts.some(({ input, assertions = [] }) => {
       const type = input['type'] ?? 'http';
       const fits = kind === undefined ? type !== 'dns' : type === kind;
       return fits && assertions.some(({ source }) => of.test(source));
@@ -109,13 +114,8 @@ function maintenanceOf(source: YamlSource, notes: Note[]): { where: string; inpu
   return window === null ? [] : [{ where, input: { id: 'maintenance', selector: {}, ...window } }];
 }
 
-interface Item {
-  readonly fields: Fields;
-  readonly where: string;
-}
-
-function itemsOf(source: YamlSource, section: string): Item[] {
-  return listOf(at(source.value, [section])).flatMap((item, i): Item[] => {
+function itemsOf(source: YamlSource, section: string): { fields: Fields; where: string }[] {
+  return listOf(at(source.value, [section])).flatMap((item, i) => {
     if (typeof item !== 'object' || item === null) return [];
     const fields = item as Fields;
     const where = source.placeOf([section, String(i)]);
@@ -131,13 +131,13 @@ function draftExternal(
   { settingsOf }: AlertingOf,
 ): Draft[] {
   const say = (what: string) => notes.push({ where, what });
-  const ms = milliseconds(textOf(at(fields, ['heartbeat', 'interval'])) ?? '');
+  const ms = goDuration(at(fields, ['heartbeat', 'interval']));
   if (ms === null || ms < 1_000) {
     const what = 'was left out: it has no heartbeat.interval to expect reports in';
     say(`${what}; write a monitor of type heartbeat with its period`);
     return [];
   }
-  say('reports to another address now: see `pingUrl` of the monitor');
+  say(NEW_PING_URL);
   const input = {
     name: textOf(fields['name']) ?? '',
     ...given({
@@ -148,5 +148,5 @@ function draftExternal(
     heartbeat: { period: formatDuration(ms), grace: 0 },
     ...settingsOf(fields, ms, say),
   };
-  return [{ where, input, assertions: [] }];
+  return [{ where, input }];
 }

@@ -1,8 +1,8 @@
 /** A maintenance window of Gatus (config/maintenance): a time of the day, on some days of the week. */
 import { formatDuration } from '@trustmonitor/protocol';
 import type { Say } from '../draft.ts';
+import { goDuration } from '../duration.ts';
 import { isFalse, listOf, textOf, type Fields } from '../values.ts';
-import { milliseconds } from './go-duration.ts';
 
 const DAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
 
@@ -10,7 +10,7 @@ const DAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 
 export function windowOf(window: Fields, say: Say): Fields | null {
   if (Object.keys(window).length === 0 || isFalse(window['enabled'])) return null;
   const [, hour, minute] = /^(\d\d):(\d\d)$/.exec(textOf(window['start']) ?? '') ?? [];
-  const ms = milliseconds(textOf(window['duration']) ?? '');
+  const ms = goDuration(window['duration']);
   const days = listOf(window['every']).map((day) => DAYS.indexOf(String(day)));
   if (hour === undefined || ms === null || days.includes(-1)) {
     say('its maintenance window was left out: write it as `cron` and `duration`');

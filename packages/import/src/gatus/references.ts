@@ -3,6 +3,7 @@
  * Their values are not known while a file is translated.
  */
 import { escaped } from '../quoted.ts';
+import { mapTexts } from '../values.ts';
 
 export function withOurReferences(value: unknown): unknown {
   return mapTexts(value, (text) =>
@@ -31,14 +32,5 @@ export function literal(part: string): string {
 export function asIfSet(input: unknown): unknown {
   return mapTexts(input, (text) =>
     text.replace(/^\$\{[^}]*\}(?=$|[/:])/, 'https://stand-in.invalid').replace(/\$\{[^}]*\}/g, '1'),
-  );
-}
-
-function mapTexts(value: unknown, change: (text: string) => string): unknown {
-  if (typeof value === 'string') return change(value);
-  if (Array.isArray(value)) return value.map((item) => mapTexts(item, change));
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([name, member]) => [name, mapTexts(member, change)]),
   );
 }

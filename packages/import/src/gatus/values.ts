@@ -1,12 +1,13 @@
 /** How Gatus compares: everything is text, and a number where a number is asked for. */
+import { goDuration } from '../duration.ts';
 import { escaped } from '../quoted.ts';
-import { milliseconds } from './go-duration.ts';
 import { literal, partsOf } from './references.ts';
 
 /** `isEqual` of config/endpoint/condition.go: patterns, lists, whole numbers, then text. */
 function isEqual(actual: string, expected: string): boolean {
   const pattern = argumentOf(expected, 'pat');
-  if (pattern !== null) return matchesPattern(pattern, actual);
+  if (pattern !== null)
+    return new RegExp(patternToRegExp(pattern).replace('(?s)', ''), 's').test(actual);
   const options = argumentOf(expected, 'any');
   if (options !== null) return optionsIn(options).includes(actual);
   const [a, b] = [integerOf(actual), integerOf(expected)];
@@ -31,7 +32,7 @@ function integerOf(text: string): number | null {
 
 /** Durations are in milliseconds, fractions are truncated, and non-numbers are 0. */
 export function numberIn(text: string): number {
-  const duration = milliseconds(text);
+  const duration = goDuration(text);
   if (duration !== null && duration !== 0) return duration;
   const number = integerOf(text) ?? Number(text);
   return Number.isFinite(number) && text !== '' ? Math.trunc(number) : 0;
@@ -64,11 +65,6 @@ const PARTS = /\$\$\{|\$\{[A-Za-z_][^}]*\}|\\.|\[\^?(?:\\.|[^\]\\])+\]|[^]/g;
 
 /** Escapes text for a regular expression, including the values of its references. */
 export const literally = (text: string): string => partsOf(text).map(literal).join('');
-
-function matchesPattern(pattern: string, text: string): boolean {
-  const expression = patternToRegExp(pattern);
-  return expression === '' || new RegExp(expression.replace('(?s)', ''), 's').test(text);
-}
 
 /** `a < b` and the like. */
 export function compares(a: number, operator: string, b: number): boolean {

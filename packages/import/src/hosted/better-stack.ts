@@ -1,6 +1,8 @@
 /** Better Stack: the answers of `GET /api/v2/monitors` and `/api/v2/heartbeats`. */
 import {
+  NEW_PING_URL,
   settle,
+  skip,
   type Draft,
   type Imported,
   type Note,
@@ -17,10 +19,12 @@ import {
   listOf,
   noteNonNumbers,
   numberOf,
+  orNull,
+  rowsOf,
   textOf,
   type Fields,
 } from '../values.ts';
-import { basic, httpInput } from './http.ts';
+import { httpInput } from './http.ts';
 import { itemsIn } from './read.ts';
 
 const HINT = 'save the answer of GET https://uptime.betterstack.com/api/v2/monitors';
@@ -45,19 +49,16 @@ export function importBetterStack(files: readonly SourceText[]): Imported {
     const general = { name, ...(isTrue(one['paused']) ? { enabled: false } : {}) };
     const maintenance = windowOf(one, say);
     if (item['type'] === 'heartbeat') {
-      say('reports to another address now: see `pingUrl` of the monitor');
+      say(NEW_PING_URL);
       const heartbeat = given({ period: numberOf(one['period']), grace: numberOf(one['grace']) });
       const input = { ...general, type: 'heartbeat', heartbeat };
-      return [{ where, input, assertions: [], maintenance }];
+      return [{ where, input, maintenance }];
     }
     const probe = probeOf(one, say);
-    if ('why' in probe) {
-      say(`was left out: ${probe.why}`);
-      return [];
-    }
+    if ('why' in probe) return skip(probe.why, say);
     sayMore(one, say);
-    const { input: target, ...others } = probe;
-    return [{ where, input: { ...general, ...timingOf(one), ...target }, ...others, maintenance }];
+    const input = { ...general, ...timingOf(one), ...probe.input };
+    return [{ ...probe, where, input, maintenance }];
   });
   return settle(drafts, notes);
 }
@@ -102,16 +103,14 @@ function probeOf(monitor: Fields, say: Say): Probed {
     case 'keyword_absence':
       return http(monitor, 'status < 600', `body not contains ${quoted(keyword)}`);
     case 'ping':
-      return { input: { type: 'icmp', host: address }, assertions: [] };
+      return { input: { type: 'icmp', host: address } };
     case 'tcp':
     case 'smtp':
     case 'pop':
     case 'imap':
       return port(type, address, monitor, say);
-    case 'dns': {
-      const dns = { server: address };
-      return { input: { type: 'dns', host: monitor['request_body'], dns }, assertions: [] };
-    }
+    case 'dns':
+      return { input: { type: 'dns', host: monitor['request_body'], dns: { server: address } } };
     default:
       return { why: `there is no check for ${type}` };
   }
@@ -128,26 +127,24 @@ function port(type: string, host: string, monitor: Fields, say: Say): Probed {
   if (others.length > 0) {
     say(`looks at port ${first} only: write another monitor for ${others.join(', ')}`);
   }
-  if (type === 'smtp') return { input: { type, host, port: number }, assertions: [] };
+  if (type === 'smtp') return { input: { type, host, port: number } };
   const expect = textOf(monitor['required_keyword']) ?? GREETINGS[type];
   const tcp = {
     ...(SECURE.has(number) && type !== 'tcp' ? { implicitTls: true } : {}),
     ...(expect === undefined ? {} : { script: [{ expect }] }),
   };
-  const block = Object.keys(tcp).length === 0 ? {} : { tcp };
-  return { input: { type: 'tcp', host, port: number, ...block }, assertions: [] };
+  return { input: { type: 'tcp', host, port: number, ...given({ tcp: orNull(tcp) }) } };
 }
 
 function http(monitor: Fields, ...texts: readonly string[]): Probed {
-  const username = textOf(monitor['auth_username']);
   const input = httpInput({
     url: textOf(monitor['url']) ?? '',
     method: textOf(monitor['http_method']),
-    headers: listOf(monitor['request_headers'])
-      .map(fieldsOf)
-      .map(({ name, value }) => [String(name), value] as const),
+    headers: rowsOf(monitor['request_headers']).map(
+      ({ name, value }) => [String(name), value] as const,
+    ),
     body: textOf(monitor['request_body']),
-    auth: username === null ? null : basic(username),
+    username: textOf(monitor['auth_username']),
     isFollowing: !isFalse(monitor['follow_redirects']),
     isVerifying: !isFalse(monitor['verify_ssl']),
     ipFamily: textOf(monitor['ip_version']),

@@ -4,12 +4,7 @@ import { jsonPathOf } from '../json-path.ts';
 import { escaped, quoted } from '../quoted.ts';
 import { fieldsOf, listOf, textOf, type Fields } from '../values.ts';
 
-interface Written {
-  readonly source: string;
-  readonly property: string;
-  readonly comparison: string;
-  readonly target: string;
-}
+type Written = Readonly<Record<'source' | 'property' | 'comparison' | 'target', string>>;
 
 export function assertionsOf(request: Fields, say: Say): DraftAssertion[] {
   return listOf(request['assertions']).flatMap((one): DraftAssertion[] => {
@@ -51,7 +46,7 @@ function assertionOf({ source, property, comparison, target }: Written): string 
       // With a property a part of the content is cut out first.
       return property === '' ? textual('body', comparison, target) : null;
     case 'JSON_BODY':
-      return json(jsonPathOf(property), order, comparison, target);
+      return json(jsonPathOf(property), comparison, target);
     case 'RESPONSE_CODE':
       return order === undefined ? compared('dns.rcode') : null;
     case 'CERTIFICATE':
@@ -63,12 +58,8 @@ function assertionOf({ source, property, comparison, target }: Written): string 
   }
 }
 
-function json(
-  path: string | null,
-  order: string | undefined,
-  comparison: string,
-  target: string,
-): string | null {
+function json(path: string | null, comparison: string, target: string): string | null {
+  const order = ORDER[comparison];
   if (path === null) return null;
   switch (comparison) {
     case 'HAS_KEY':

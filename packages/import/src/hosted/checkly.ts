@@ -1,6 +1,8 @@
 /** Checkly: the answer of `GET /v1/checks`. */
 import {
+  NEW_PING_URL,
   settle,
+  skip,
   type Draft,
   type Imported,
   type Note,
@@ -16,11 +18,12 @@ import {
   listOf,
   numberOf,
   orNull,
+  rowsOf,
   textOf,
   type Fields,
 } from '../values.ts';
 import { assertionsOf } from './checkly-assertions.ts';
-import { basic, httpInput } from './http.ts';
+import { httpInput } from './http.ts';
 import { itemsIn } from './read.ts';
 
 const HINT = 'save the answer of GET https://api.checklyhq.com/v1/checks?limit=100';
@@ -37,10 +40,7 @@ export function importCheckly(files: readonly SourceText[]): Imported {
     const where = `check ${textOf(check['id']) ?? '?'} "${name}"`;
     const say: Say = (what) => notes.push({ where, what });
     const probe = probeOf(check, say);
-    if ('why' in probe) {
-      say(`was left out: ${probe.why}`);
-      return [];
-    }
+    if ('why' in probe) return skip(probe.why, say);
     if (JSON.stringify(check['request'] ?? '').includes('{{')) {
       say('has variables, {{NAME}}: write their values');
     }
@@ -51,7 +51,7 @@ export function importCheckly(files: readonly SourceText[]): Imported {
       ...(probe.input['type'] === 'heartbeat' ? {} : timingOf(check)),
       ...probe.input,
     };
-    return [{ where, input, assertions: probe.assertions }];
+    return [{ ...probe, where, input }];
   });
   return settle(drafts, notes);
 }
@@ -157,11 +157,11 @@ function probeOf(check: Fields, say: Say): Probed {
 }
 
 function heartbeat({ period, periodUnit, grace, graceUnit }: Fields, say: Say): Probed {
-  say('reports to another address now: see `pingUrl` of the monitor');
+  say(NEW_PING_URL);
   const seconds = (value: unknown, unit: unknown) =>
     (numberOf(value) ?? 0) * (UNIT_SECONDS[String(unit)] ?? 1);
   const times = { period: seconds(period, periodUnit), grace: seconds(grace, graceUnit) };
-  return { input: { type: 'heartbeat', heartbeat: times }, assertions: [] };
+  return { input: { type: 'heartbeat', heartbeat: times } };
 }
 
 const familyOf = (request: Fields): Fields => {
@@ -185,7 +185,6 @@ function http(check: Fields, request: Fields, status: string, say: Say): Probed 
   if (scripts.some((name) => textOf(check[name]) !== null)) say('its scripts were left out');
   const contentType = CONTENT_TYPES[textOf(request['bodyType']) ?? ''];
   const body = textOf(request['body']);
-  const username = textOf(fieldsOf(request['basicAuth'])['username']);
   const input = httpInput({
     url: withQuery(textOf(request['url']) ?? '', listOf(request['queryParameters'])),
     method: textOf(request['method']),
@@ -193,12 +192,10 @@ function http(check: Fields, request: Fields, status: string, say: Say): Probed 
       ...(contentType === undefined || body === null
         ? []
         : [['content-type', contentType] as const]),
-      ...listOf(request['headers'])
-        .map(fieldsOf)
-        .map(({ key, value }) => [String(key), value] as const),
+      ...rowsOf(request['headers']).map(({ key, value }) => [String(key), value] as const),
     ],
     body: request['bodyType'] === 'GRAPHQL' ? JSON.stringify({ query: body ?? '' }) : body,
-    auth: username === null ? null : basic(username),
+    username: textOf(fieldsOf(request['basicAuth'])['username']),
     isFollowing: !isFalse(request['followRedirects']),
     isVerifying: !isTrue(request['skipSSL']),
     ipFamily: textOf(familyOf(request)['ipFamily']),

@@ -1,36 +1,34 @@
 /** An HTTP request as a hosted service describes it -> the target and block of a monitor. */
-import { concealUrl } from '../conceal-url.ts';
+import { concealUrl, login } from '../conceal-url.ts';
 import { sentHeaders } from '../headers.ts';
 import { given, orNull, type Fields } from '../values.ts';
 
 export interface Request {
   readonly url: string;
-  readonly method?: string | null;
-  readonly headers?: readonly (readonly [name: string, value: unknown])[];
+  readonly method: string | null;
+  readonly headers: readonly (readonly [name: string, value: unknown])[];
   readonly body?: string | null;
-  /** As `http.auth` has it; secrets by name. */
+  /** For basic authentication. */
+  readonly username?: string | null;
+  /** Any other `http.auth`. */
   readonly auth?: Fields | null;
-  readonly isFollowing?: boolean;
-  readonly isVerifying?: boolean;
+  readonly isFollowing: boolean;
+  readonly isVerifying: boolean;
   readonly ipFamily?: string | null;
   readonly proxy?: Fields | null;
 }
-
-export const basic = (username: string): Fields => ({
-  basic: { username, password: { secretRef: 'http.auth.password' } },
-});
 
 export function httpInput(request: Request): Fields {
   const method = request.method?.toUpperCase() ?? 'GET';
   const http = given({
     method: method === 'GET' ? null : method,
-    headers: orNull(sentHeaders(request.headers ?? [])),
-    body: request.body ?? null,
-    auth: request.auth ?? null,
-    followRedirects: request.isFollowing === false ? false : null,
-    ipFamily: request.ipFamily?.toLowerCase() ?? null,
-    tls: request.isVerifying === false ? { verify: false } : null,
-    proxy: request.proxy ?? null,
+    headers: orNull(sentHeaders(request.headers)),
+    body: request.body,
+    auth: request.username ? { basic: login(request.username) } : request.auth,
+    followRedirects: request.isFollowing ? null : false,
+    ipFamily: request.ipFamily?.toLowerCase(),
+    tls: request.isVerifying ? null : { verify: false },
+    proxy: request.proxy,
   });
   return concealUrl({ url: request.url, ...given({ http: orNull(http) }) });
 }

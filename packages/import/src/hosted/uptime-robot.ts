@@ -1,7 +1,10 @@
 /** UptimeRobot: the answer of `GET /v3/monitors`, or of `getMonitors` (API v2). */
+import { login } from '../conceal-url.ts';
 import {
+  NEW_PING_URL,
   intervalOf,
   settle,
+  skip,
   type Draft,
   type DraftAssertion,
   type Imported,
@@ -15,6 +18,7 @@ import {
   at,
   fieldsOf,
   given,
+  inSnakeCase,
   isFalse,
   isTrue,
   listOf,
@@ -23,7 +27,7 @@ import {
   textOf,
   type Fields,
 } from '../values.ts';
-import { basic, httpInput } from './http.ts';
+import { httpInput } from './http.ts';
 import { itemsIn } from './read.ts';
 
 const HINT = 'save the answer of GET https://api.uptimerobot.com/v3/monitors';
@@ -35,16 +39,14 @@ const PORTS: Readonly<Record<string, number>> = { 1: 80, 2: 443, 3: 21, 4: 25, 5
 export function importUptimeRobot(files: readonly SourceText[]): Imported {
   const notes: Note[] = [{ where: 'alert contacts', what: 'are not in it: write `notifications`' }];
   const drafts = itemsIn(files, ['monitors', 'data'], HINT).flatMap((written): Draft[] => {
+    // Version 2 uses snake case, version 3 camel case.
     const monitor = inSnakeCase(written);
     const name = textOf(monitor['friendly_name']) ?? textOf(monitor['url']) ?? '';
     const where = `monitor ${textOf(monitor['id']) ?? '?'} "${name}"`;
     const say: Say = (what) => notes.push({ where, what });
     noteNonNumbers(monitor, ['interval', 'timeout', 'grace_period'], say);
     const probe = probeOf(monitor, say);
-    if ('why' in probe) {
-      say(`was left out: ${probe.why}`);
-      return [];
-    }
+    if ('why' in probe) return skip(probe.why, say);
     const windows = listOf(monitor['maintenance_windows'] ?? monitor['mwindows']);
     if (windows.length > 0) say('its maintenance windows were left out: write `maintenance`');
     const isPaused = numberOf(monitor['status']) === 0 || monitor['status'] === 'PAUSED';
@@ -55,19 +57,9 @@ export function importUptimeRobot(files: readonly SourceText[]): Imported {
       ...(isHeartbeat ? {} : timingOf(monitor)),
       ...probe.input,
     };
-    return [{ where, input, assertions: probe.assertions }];
+    return [{ ...probe, where, input }];
   });
   return settle(drafts, notes);
-}
-
-/** Version 2 has names in snake case, version 3 in camel case. */
-function inSnakeCase(monitor: Fields): Fields {
-  return Object.fromEntries(
-    Object.entries(monitor).map(([name, value]) => [
-      name.replace(/([a-z])([A-Z])/g, '$1_$2').toLowerCase(),
-      value,
-    ]),
-  );
 }
 
 function timingOf(monitor: Fields): Fields {
@@ -85,16 +77,16 @@ function probeOf(monitor: Fields, say: Say): Probed {
     case 'KEYWORD':
       return http(monitor, keywordOf(monitor), say);
     case 'PING':
-      return { input: { type: 'icmp', host: url }, assertions: [] };
+      return { input: { type: 'icmp', host: url } };
     case 'PORT': {
       const port = numberOf(monitor['port']) || PORTS[textOf(monitor['sub_type']) ?? ''];
-      return { input: { type: 'tcp', host: url, port }, assertions: [] };
+      return { input: { type: 'tcp', host: url, port } };
     }
     case 'HEARTBEAT': {
-      say('reports to another address now: see `pingUrl` of the monitor');
+      say(NEW_PING_URL);
       const period = numberOf(monitor['interval']) ?? 300;
       const heartbeat = { period, ...given({ grace: numberOf(monitor['grace_period']) }) };
-      return { input: { type: 'heartbeat', heartbeat }, assertions: [] };
+      return { input: { type: 'heartbeat', heartbeat } };
     }
     case 'DNS':
       return dns(url, monitor, say);
@@ -126,8 +118,7 @@ function authOf(monitor: Fields): Fields | null {
   const type = monitor['auth_type'] ?? monitor['http_auth_type'];
   if (type === 'BEARER') return { bearer: { secretRef: 'http.auth.token' } };
   if (username === null || type === 'NONE') return null;
-  const login = basic(username);
-  return type === 'DIGEST' || type === 2 ? { digest: login['basic'] } : login;
+  return { [type === 'DIGEST' || type === 2 ? 'digest' : 'basic']: login(username) };
 }
 
 /** `["2xx", "3xx"]`, or `404:1_500:0` with 1 for those that are good beside the usual ones. */

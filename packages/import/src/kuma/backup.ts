@@ -1,7 +1,7 @@
 /** The JSON backup of Uptime Kuma 1 -> rows, as its database has them. */
 import type { SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
-import { fieldsOf, listOf, numberOf, type Fields } from '../values.ts';
+import { fieldsOf, inSnakeCase, isFields, numberOf, rowsOf, type Fields } from '../values.ts';
 import type { KumaSource } from './kuma.ts';
 
 const HINT = 'name the JSON backup (Settings, Backup; version 1), or the file data/kuma.db';
@@ -16,7 +16,8 @@ export function readKumaBackup(source: SourceText): KumaSource {
   const proxies = rowsIn(backup['proxyList']);
   return {
     monitors: rowsIn(list).map((row) => {
-      const monitor = withColumnNames(row);
+      // The backup has some column names in camel case.
+      const monitor = inSnakeCase(row);
       const proxyId = numberOf(monitor['proxy_id']);
       return {
         ...monitor,
@@ -31,15 +32,4 @@ export function readKumaBackup(source: SourceText): KumaSource {
 }
 
 /** One list, or a map by id, as its live messages have it. */
-const rowsIn = (value: unknown): Fields[] =>
-  (Array.isArray(value) ? listOf(value) : Object.values(fieldsOf(value))).map(fieldsOf);
-
-/** The backup has some names in camel case; those of columns are in snake case. */
-function withColumnNames(monitor: Fields): Fields {
-  return Object.fromEntries(
-    Object.entries(monitor).map(([name, value]) => [
-      name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
-      value,
-    ]),
-  );
-}
+const rowsIn = (value: unknown): Fields[] => rowsOf(isFields(value) ? Object.values(value) : value);

@@ -1,8 +1,7 @@
 /** Conditions of a DNS monitor (server/monitor-conditions): one record must fit them. */
 import type { DraftAssertion, Say } from '../draft.ts';
 import { escaped, quoted } from '../quoted.ts';
-import { fieldsOf, listOf, textOf, type Fields } from '../values.ts';
-import { tryJson } from './http.ts';
+import { jsonOf, rowsOf, textOf, type Fields } from '../values.ts';
 
 const OPERATORS: Readonly<Record<string, (text: string) => string>> = {
   equals: (text) => text,
@@ -20,8 +19,7 @@ const AROUND: Readonly<Record<string, readonly [before: string, after: string]>>
 };
 
 export function conditionsOf(monitor: Fields, recordType: string, say: Say): DraftAssertion[] {
-  const written = monitor['conditions'];
-  const list = listOf(typeof written === 'string' ? tryJson(written) : written).map(fieldsOf);
+  const list = rowsOf(jsonOf(monitor['conditions']));
   if (list.length === 0) return [];
   const source = list
     .map(({ operator, value }) => `record ${textOf(operator) ?? ''} ${textOf(value) ?? ''}`)

@@ -1,11 +1,12 @@
 /** The types `http`, `keyword` and `json-query` of Uptime Kuma, as server/model/monitor.js calls them. */
-import { concealUrl } from '../conceal-url.ts';
-import type { DraftAssertion, Extra, Probed, Say } from '../draft.ts';
+import { concealUrl, login } from '../conceal-url.ts';
+import type { Extra, Probed, Say } from '../draft.ts';
 import { sentHeaders } from '../headers.ts';
 import {
   fieldsOf,
   given,
   isTrue,
+  jsonOf,
   listOf,
   numberOf,
   orNull,
@@ -19,7 +20,10 @@ export function draftHttp(type: string, monitor: Fields, say: Say): Probed {
   const input = concealUrl({ url: textOf(monitor['url']) ?? '', ...given({ http }) });
   const codes = codesOf(monitor);
   if (codes.length === 0) return { why: 'no status code is accepted, so that it is never up' };
-  const assertions = [...statusOf(codes)];
+  const ranges = codes.map((code) => code.replace(/\s*-\s*/, '..')).join(', ');
+  const assertions = [
+    { text: `status in ${ranges}`, source: `accepted status codes ${codes.join(', ')}` },
+  ];
   if (type === 'keyword') assertions.push(...keywordOf(monitor));
   if (type === 'json-query') assertions.push(...queryOf(monitor, say));
   if (isTrue(monitor['cache_bust'])) say('adds no parameter against caches to its address');
@@ -29,7 +33,6 @@ export function draftHttp(type: string, monitor: Fields, say: Say): Probed {
 function httpOf(monitor: Fields, say: Say): Fields {
   const method = textOf(monitor['method'])?.toUpperCase() ?? 'GET';
   const redirects = numberOf(monitor['maxredirects']) ?? 10;
-  const family = textOf(monitor['ip_family']);
   const headers = headersOf(monitor, say);
   return given({
     method: method === 'GET' ? null : method,
@@ -39,7 +42,7 @@ function httpOf(monitor: Fields, say: Say): Fields {
     auth: headers !== null && 'authorization' in headers ? null : authOf(monitor, say),
     followRedirects: redirects === 0 ? false : null,
     maxRedirects: redirects === 0 || redirects === 5 ? null : Math.min(20, redirects),
-    ipFamily: family === 'ipv4' || family === 'ipv6' ? family : null,
+    ipFamily: familyOf(monitor),
     tls: orNull(tlsOf(monitor)),
   });
 }
@@ -52,7 +55,7 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
 
 export function headersOf(monitor: Fields, say: Say, block = 'http'): Fields | null {
   const text = textOf(monitor['headers']);
-  const own = text === null ? {} : fieldsOf(tryJson(text));
+  const own = fieldsOf(jsonOf(text));
   if (text !== null && Object.keys(own).length === 0 && text.trim() !== '{}') {
     say('its headers were left out: they are no JSON object of texts');
   }
@@ -61,12 +64,8 @@ export function headersOf(monitor: Fields, say: Say, block = 'http'): Fields | n
   return orNull(given({ ...usual, ...sentHeaders(Object.entries(own), block) }));
 }
 
-export function tryJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
+export function familyOf({ ip_family: family }: Fields): string | null {
+  return family === 'ipv4' || family === 'ipv6' ? family : null;
 }
 
 /** Only what the method says: a user and a password may be left from before. */
@@ -76,7 +75,7 @@ function authOf(monitor: Fields, say: Say): Fields | null {
   const isOld = monitor['auth_method'] === undefined && username !== '';
   switch (isOld ? 'basic' : textOf(monitor['auth_method'])) {
     case 'basic':
-      return { basic: { username, password: { secretRef: 'http.auth.password' } } };
+      return { basic: login(username) };
     case 'bearer':
       return { bearer: { secretRef: 'http.auth.token' } };
     case 'oauth2-cc':
@@ -92,8 +91,7 @@ function authOf(monitor: Fields, say: Say): Fields | null {
 
 function digestOf(monitor: Fields): Extra[] {
   if (textOf(monitor['auth_method']) !== 'digest') return [];
-  const username = textOf(monitor['basic_auth_user']) ?? '';
-  const digest = { username, password: { secretRef: 'http.auth.password' } };
+  const digest = login(textOf(monitor['basic_auth_user']) ?? '');
   return [{ set: { http: { auth: { digest } } }, otherwise: 'digest authentication was left out' }];
 }
 
@@ -121,12 +119,6 @@ export function tlsOf(monitor: Fields, block = 'http'): Fields {
 
 /** `["200-299", "304"]`, as a list or as JSON text. */
 export function codesOf(monitor: Fields, usual = '200-299'): string[] {
-  const value = monitor['accepted_statuscodes'] ?? monitor['accepted_statuscodes_json'];
-  const list = typeof value === 'string' ? tryJson(value) : value;
+  const list = jsonOf(monitor['accepted_statuscodes'] ?? monitor['accepted_statuscodes_json']);
   return Array.isArray(list) ? listOf(list).map(String) : [usual];
-}
-
-function statusOf(codes: readonly string[]): DraftAssertion[] {
-  const text = `status in ${codes.map((code) => code.replace(/\s*-\s*/, '..')).join(', ')}`;
-  return [{ text, source: `accepted status codes ${codes.join(', ')}` }];
 }

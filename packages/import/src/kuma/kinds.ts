@@ -1,9 +1,9 @@
 /** The types of Uptime Kuma -> kinds of checks (server/monitor-types). */
-import type { Extra, Probe, Probed, Say } from '../draft.ts';
+import { NEW_PING_URL, type Extra, type Probed, type Say } from '../draft.ts';
 import { given, isTrue, numberOf, orNull, textOf, type Fields } from '../values.ts';
 import { conditionsOf } from './dns-conditions.ts';
 import { draftPlugin } from './plugins.ts';
-import { codesOf, draftHttp, headersOf, tlsOf } from './http.ts';
+import { codesOf, draftHttp, familyOf, headersOf, tlsOf } from './http.ts';
 
 export function draftProbe(type: string, monitor: Fields, say: Say): Probed {
   if (isTrue(monitor['upside_down'])) return upsideDown(type, monitor, say);
@@ -18,11 +18,7 @@ export function draftProbe(type: string, monitor: Fields, say: Say): Probed {
       return openPort(host, port, monitor);
     case 'ping': {
       const count = Math.min(20, Math.max(1, numberOf(monitor['ping_count']) ?? 1));
-      return only({
-        type: 'icmp',
-        host,
-        icmp: { count, ...given({ ipFamily: familyOf(monitor) }) },
-      });
+      return { input: { type: 'icmp', host, icmp: given({ count, ipFamily: familyOf(monitor) }) } };
     }
     case 'dns':
       return dns(host, port, monitor, say);
@@ -38,8 +34,6 @@ export function draftProbe(type: string, monitor: Fields, say: Say): Probed {
       return draftPlugin(type, monitor, say) ?? { why: reasonFor(type) };
   }
 }
-
-const only = (input: Fields): Probe => ({ input, assertions: [] });
 
 const EXPECT_DOWN: Extra = {
   set: { expect: 'down' },
@@ -57,9 +51,7 @@ function upsideDown(type: string, monitor: Fields, say: Say): Probed {
 }
 
 /** Other protocols over TCP, imported as port checks. */
-const OVER_TCP: readonly string[] = [
-  ...['sqlserver', 'oracledb', 'kafka-producer', 'gamedig', 'steam', 'sip-options'],
-];
+const OVER_TCP = ['sqlserver', 'oracledb', 'kafka-producer', 'gamedig', 'steam', 'sip-options'];
 
 function reasonFor(type: string): string {
   if (OVER_TCP.includes(type)) {
@@ -71,28 +63,23 @@ function reasonFor(type: string): string {
   return `there is no check for ${type === '' ? 'a monitor without a type' : type}`;
 }
 
-function familyOf(monitor: Fields): string | null {
-  const family = textOf(monitor['ip_family']);
-  return family === 'ipv4' || family === 'ipv6' ? family : null;
-}
-
 function openPort(host: string, port: number | null, monitor: Fields): Probed {
   const alert = textOf(monitor['expected_tls_alert']) ?? 'none';
   if (alert !== 'none') return { why: `it expects the TLS alert ${alert}` };
   // The certificate is checked only if expiry notifications are on.
   const isSecure = monitor['smtp_security'] === 'secure' && isTrue(monitor['expiry_notification']);
   const tcp = isSecure ? { implicitTls: true } : null;
-  return only({ type: 'tcp', host, ...given({ port, tcp }) });
+  return { input: given({ type: 'tcp', host, port, tcp }) };
 }
 
 /** Silence is a failure after the interval and a second, and an alarm after its retries. */
 function push(monitor: Fields, say: Say): Probed {
-  say('reports to another address now: see `pingUrl` of the monitor');
+  say(NEW_PING_URL);
   const period = numberOf(monitor['interval']) ?? 60;
   const retries = numberOf(monitor['maxretries']) ?? 0;
   const retryInterval = numberOf(monitor['retry_interval']) || period;
   const grace = 1 + retries * retryInterval;
-  return only({ type: 'heartbeat', heartbeat: { period: `${period}s`, grace: `${grace}s` } });
+  return { input: { type: 'heartbeat', heartbeat: { period: `${period}s`, grace: `${grace}s` } } };
 }
 
 function dns(host: string, port: number | null, monitor: Fields, say: Say): Probed {
@@ -116,12 +103,9 @@ function grpc(monitor: Fields, say: Say): Probed {
   if (address === null) return { why: `"${url}" has no host and port` };
   say('asks the standard health service (grpc.health.v1.Health); its own call was left out');
   const block = isTrue(monitor['grpc_enable_tls']) ? null : { tls: false };
-  return only({
-    type: 'grpc',
-    host: address[1] ?? '',
-    port: Number(address[2]),
-    ...given({ grpc: block }),
-  });
+  return {
+    input: given({ type: 'grpc', host: address[1], port: Number(address[2]), grpc: block }),
+  };
 }
 
 const SMTP_SECURITY: Readonly<Record<string, string>> = {
@@ -131,7 +115,7 @@ const SMTP_SECURITY: Readonly<Record<string, string>> = {
 
 function smtp(host: string, port: number | null, monitor: Fields): Probed {
   const security = SMTP_SECURITY[textOf(monitor['smtp_security']) ?? ''] ?? 'none';
-  return only({ type: 'smtp', host, port: port ?? 25, smtp: { security } });
+  return { input: { type: 'smtp', host, port: port ?? 25, smtp: { security } } };
 }
 
 function websocket(monitor: Fields, say: Say): Probed {
@@ -159,10 +143,6 @@ function websocket(monitor: Fields, say: Say): Probed {
     // Without a client certificate, it never ignores TLS errors.
     tls: method === 'mtls' ? orNull(tlsOf(monitor, 'websocket')) : null,
   });
-  const input = {
-    type: 'websocket',
-    url: textOf(monitor['url']) ?? '',
-    ...given({ websocket: orNull(block) }),
-  };
-  return only(input);
+  const url = textOf(monitor['url']) ?? '';
+  return { input: given({ type: 'websocket', url, websocket: orNull(block) }) };
 }

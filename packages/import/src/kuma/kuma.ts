@@ -1,20 +1,13 @@
 /** Uptime Kuma -> monitors, channels, maintenance and status pages. */
+import { intervalOf, settle, skip, type Draft, type Imported, type Note } from '../draft.ts';
 import {
-  intervalOf,
-  settle,
-  type Draft,
-  type Imported,
-  type Note,
-  type Settled,
-} from '../draft.ts';
-import {
-  fieldsOf,
   given,
   isTrue,
   listOf,
   noteNonNumbers,
   numberOf,
   orNull,
+  rowsOf,
   textOf,
   type Fields,
 } from '../values.ts';
@@ -22,7 +15,7 @@ import { MonitorTree } from './groups.ts';
 import { draftProbe } from './kinds.ts';
 import { whenOf, type Clock } from './maintenance.ts';
 import { readNotifications, type KumaChannels } from './notifications.ts';
-import { pagesOf, type PageRows } from './status-pages.ts';
+import { MAX_SELECTED, pagesOf, type PageRows } from './status-pages.ts';
 
 /** Rows of its tables, with the names of their columns: `ignore_tls`, `accepted_statuscodes_json`. */
 export interface KumaSource extends PageRows {
@@ -50,31 +43,16 @@ export function importKuma(source: KumaSource, nowMs: number): Imported {
     notes.push({ where: 'certificate expiry', what });
   }
   const settled = settle(drafts, notes, { defaults: DEFAULTS, channels: channels.channels });
-  return { ...settled, ...aboutMonitors(source, tree, settled, nowMs) };
-}
-
-/** Objects that refer to monitors need their ids first. */
-function aboutMonitors(
-  source: KumaSource,
-  tree: MonitorTree,
-  { idAt, notes: before }: Settled,
-  nowMs: number,
-): Pick<Imported, 'maintenance' | 'statusPages' | 'notes'> {
+  // Maintenance and pages refer to monitors, which have their ids only now.
   const idsOf = (monitor: number): string[] =>
-    tree.within(monitor).flatMap((one) => idAt.get(placeOf(one)) ?? []);
-  const notes: Note[] = [];
+    tree.within(monitor).flatMap((one) => settled.idAt.get(placeOf(one)) ?? []);
   const clock = { nowMs, timezone: source.timezone };
-  const maintenance = source.maintenance.flatMap((row) =>
-    windowsOf(row, { idsOf, clock, notes, all: idAt.size }),
-  );
-  const checked = settle([], notes, { maintenance });
+  const context = { idsOf, clock, notes: [...settled.notes], all: settled.idAt.size };
+  const windows = source.maintenance.flatMap((row) => windowsOf(row, context));
+  const { maintenance, notes: earlier } = settle([], context.notes, { maintenance: windows });
   const pageNotes: Note[] = [];
   const statusPages = pagesOf(source, idsOf, pageNotes);
-  return {
-    maintenance: checked.maintenance,
-    statusPages,
-    notes: [...before, ...checked.notes, ...pageNotes],
-  };
+  return { ...settled, maintenance, statusPages, notes: [...earlier, ...pageNotes] };
 }
 
 interface About {
@@ -84,9 +62,6 @@ interface About {
   /** How many monitors there are. */
   readonly all: number;
 }
-
-/** As many as one selector names. */
-const MOST = 64;
 
 function windowsOf(row: Fields, { idsOf, clock, notes, all }: About) {
   const title = textOf(row['title']) ?? 'maintenance';
@@ -99,8 +74,8 @@ function windowsOf(row: Fields, { idsOf, clock, notes, all }: About) {
   const id = `maintenance-${textOf(row['id']) ?? '1'}`;
   const about = { ...when, reason: title.slice(0, 500) };
   if (monitors.length === all) return [{ where, input: { id, selector: {}, ...about } }];
-  return Array.from({ length: Math.ceil(monitors.length / MOST) }, (_, i) => {
-    const selector = { monitors: monitors.slice(i * MOST, (i + 1) * MOST) };
+  return Array.from({ length: Math.ceil(monitors.length / MAX_SELECTED) }, (_, i) => {
+    const selector = { monitors: monitors.slice(i * MAX_SELECTED, (i + 1) * MAX_SELECTED) };
     return { where, input: { id: i === 0 ? id : `${id}-${i + 1}`, selector, ...about } };
   });
 }
@@ -131,18 +106,14 @@ function draftMonitor(
   }
   noteNonNumbers(monitor, TIMING, note);
   const probe = draftProbe(type, monitor, note);
-  if ('why' in probe) {
-    note(`was left out: ${probe.why}`);
-    return [];
-  }
-  const { input: target, ...others } = probe;
+  if ('why' in probe) return skip(probe.why, note);
   const input = {
     name: nameOf(monitor).slice(0, 200),
     ...generalOf(monitor, tree),
     ...alertsOf(monitor, channels),
-    ...target,
+    ...probe.input,
   };
-  return [{ where, input, ...others }];
+  return [{ ...probe, where, input }];
 }
 
 function generalOf(monitor: Fields, tree: MonitorTree): Fields {
@@ -182,12 +153,10 @@ function alertsOf(monitor: Fields, { idOf }: KumaChannels): Fields {
 }
 
 function labelsOf(monitor: Fields): Fields {
-  const labels = listOf(monitor['tags'])
-    .map(fieldsOf)
-    .flatMap((tag): [string, string][] => {
-      const name = textOf(tag['name']);
-      return name === null ? [] : [[name.slice(0, 63), (textOf(tag['value']) ?? '').slice(0, 200)]];
-    });
+  const labels = rowsOf(monitor['tags']).flatMap((tag): [string, string][] => {
+    const name = textOf(tag['name']);
+    return name === null ? [] : [[name.slice(0, 63), (textOf(tag['value']) ?? '').slice(0, 200)]];
+  });
   const description = textOf(monitor['description']);
   const own = Object.fromEntries(labels);
   return description === null ? own : { description: description.slice(0, 200), ...own };

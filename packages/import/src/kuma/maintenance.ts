@@ -1,7 +1,6 @@
 /** Maintenance of Uptime Kuma (server/model/maintenance.js) -> windows. */
 import type { Say } from '../draft.ts';
-import { listOf, numberOf, textOf, type Fields } from '../values.ts';
-import { tryJson } from './http.ts';
+import { jsonOf, listOf, numberOf, textOf, type Fields } from '../values.ts';
 import { epochMs } from './wall-clock.ts';
 
 export interface Clock {
@@ -70,8 +69,7 @@ function cronOf(row: Fields, strategy: string): string | null {
   }
 }
 
-const daysIn = (value: unknown): string[] =>
-  listOf(typeof value === 'string' ? tryJson(value) : value).map(String);
+const daysIn = (value: unknown): string[] => listOf(jsonOf(value)).map(String);
 
 /** Over midnight too. */
 function lengthOf(row: Fields): number {

@@ -1,8 +1,7 @@
 /** Notification settings of Uptime Kuma (server/notification-providers) -> channels. */
 import { slugOf } from '@trustmonitor/protocol';
-import type { Note } from '../draft.ts';
-import { fieldsOf, given, isTrue, numberOf, textOf, type Fields } from '../values.ts';
-import { tryJson } from './http.ts';
+import { claimId, type Note } from '../draft.ts';
+import { fieldsOf, given, isTrue, jsonOf, numberOf, textOf, type Fields } from '../values.ts';
 
 const secret = (name: string) => ({ secretRef: name });
 
@@ -91,7 +90,7 @@ export function readNotifications(rows: readonly Fields[], notes: Note[]): KumaC
   const channels = rows.flatMap((row) => {
     const name = textOf(row['name']) ?? 'notification';
     const where = `notification "${name}"`;
-    const config = fieldsOf(tryJson(textOf(row['config']) ?? ''));
+    const config = fieldsOf(jsonOf(textOf(row['config'])));
     const type = textOf(config['type']) ?? '';
     const make = CHANNELS[type];
     if (make === undefined) {
@@ -101,9 +100,7 @@ export function readNotifications(rows: readonly Fields[], notes: Note[]): KumaC
       });
       return [];
     }
-    let id = slugOf(name);
-    for (let i = 2; taken.has(id); i++) id = `${slugOf(name).slice(0, 59)}-${i}`;
-    taken.add(id);
+    const id = claimId(slugOf(name), taken);
     idOf.set(numberOf(row['id']) ?? 0, id);
     return [{ where, input: { id, ...make(config) } }];
   });

@@ -1,6 +1,7 @@
 /** Maps Uptime Kuma's protocol-specific monitor types to the recipes in docs/plugins.md. */
+import { login } from '../conceal-url.ts';
 import type { DraftAssertion, Probed, Say } from '../draft.ts';
-import { given, listOf, numberOf, textOf, type Fields } from '../values.ts';
+import { given, jsonOf, listOf, numberOf, textOf, type Fields } from '../values.ts';
 
 const PASSWORD = { secretRef: 'plugin.arguments.password' };
 
@@ -85,19 +86,13 @@ function mqtt(monitor: Fields, say: Say): Probed {
 
 /** Its management API is asked over HTTP, there and here. */
 function rabbitmq(monitor: Fields, say: Say): Probed {
-  const nodes = listOf(parsed(textOf(monitor['rabbitmq_nodes']) ?? ''));
+  const nodes = listOf(jsonOf(textOf(monitor['rabbitmq_nodes'])));
   const node = textOf(nodes[0]);
   if (node === null) return { why: 'it names no node' };
   if (nodes.length > 1) say(`asks ${node} only: one monitor asks one node`);
   const username = textOf(monitor['rabbitmq_username']);
-  const password = { secretRef: 'http.auth.password' };
-  return {
-    input: {
-      url: `${node.replace(/\/$/, '')}/api/health/checks/alarms`,
-      ...(username === null ? {} : { http: { auth: { basic: { username, password } } } }),
-    },
-    assertions: [],
-  };
+  const url = `${node.replace(/\/$/, '')}/api/health/checks/alarms`;
+  return { input: given({ url, http: username && { auth: { basic: login(username) } } }) };
 }
 
 function snmp(monitor: Fields, say: Say): Probed {
@@ -127,11 +122,3 @@ const contains = (text: string): DraftAssertion => ({
   text: `body contains ${JSON.stringify(text)}`,
   source: text,
 });
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}

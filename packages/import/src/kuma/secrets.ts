@@ -1,7 +1,6 @@
 /** The values of the secrets that an import of Uptime Kuma names, for an import that writes no file. */
 import type { Imported, Settled } from '../draft.ts';
-import { fieldsOf, numberOf, textOf, type Fields } from '../values.ts';
-import { tryJson } from './http.ts';
+import { fieldsOf, jsonOf, numberOf, textOf, type Fields } from '../values.ts';
 import type { KumaSource } from './kuma.ts';
 import { readNotifications } from './notifications.ts';
 
@@ -48,7 +47,7 @@ export function kumaSecrets(
   };
 }
 
-const jsonIn = (value: unknown): Fields => fieldsOf(tryJson(textOf(value) ?? ''));
+const jsonIn = (value: unknown): Fields => fieldsOf(jsonOf(textOf(value)));
 
 function secretOf(monitor: Fields, name: string): unknown {
   const header = /^\w+\.headers\.(.+)$/.exec(name)?.[1];

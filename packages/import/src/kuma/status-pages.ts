@@ -11,8 +11,8 @@ export interface PageRows {
   readonly members: readonly Fields[];
 }
 
-/** As many as one selector names. */
-const MOST = 64;
+/** The maximum number of monitors in one selector. */
+export const MAX_SELECTED = 64;
 
 /** `idsOf`: of a monitor, or of all in a group of them. */
 export function pagesOf(
@@ -32,10 +32,10 @@ export function pagesOf(
         const monitors = [...new Set(ids)];
         if (monitors.length === 0) return [];
         const name = lineOf(group['name']) ?? 'Services';
-        if (monitors.length > MOST) {
-          notes.push({ where, what: `shows the first ${MOST} monitors of ${name} only` });
+        if (monitors.length > MAX_SELECTED) {
+          notes.push({ where, what: `shows the first ${MAX_SELECTED} monitors of ${name} only` });
         }
-        return [{ name, select: { monitors: monitors.slice(0, MOST) } }];
+        return [{ name, select: { monitors: monitors.slice(0, MAX_SELECTED) } }];
       });
     if (shown.length === 0) {
       notes.push({ where, what: 'was left out: it shows no monitor that was imported' });

@@ -15,16 +15,10 @@ function offsetMs(ms: number, timezone: string): number | null {
   try {
     const format = new Intl.DateTimeFormat('en-US', {
       timeZone: timezone,
-      hourCycle: 'h23',
-      ...{ year: 'numeric', month: 'numeric', day: 'numeric' },
-      ...{ hour: 'numeric', minute: 'numeric', second: 'numeric' },
+      timeZoneName: 'longOffset',
     });
-    const parts = new Map(
-      format.formatToParts(new Date(ms)).map(({ type, value }) => [type, Number(value)]),
-    );
-    const of = (name: Intl.DateTimeFormatPartTypes): number => parts.get(name) ?? 0;
-    const day = [of('year'), of('month') - 1, of('day')] as const;
-    return Date.UTC(...day, of('hour'), of('minute'), of('second')) - ms;
+    const offset = /[+-]\d\d:\d\d/.exec(format.format(ms))?.[0] ?? 'Z';
+    return -Date.parse(`1970-01-01T00:00${offset}`);
   } catch {
     return null;
   }

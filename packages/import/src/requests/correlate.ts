@@ -3,7 +3,7 @@
  * on each run, so they become saved values.
  */
 import { escaped } from '../quoted.ts';
-import { fieldsOf } from '../values.ts';
+import { fieldsOf, mapTexts } from '../values.ts';
 import type { Content, Recorded } from './recorded.ts';
 
 export interface Exchange {
@@ -76,11 +76,7 @@ function nameFor({ name, from, step }: Source, names: Map<string, string>): stri
 }
 
 function mapped(recorded: Recorded, use: (text: string, isId?: boolean) => string): Recorded {
-  const [, origin = '', rest = ''] = /^(\w+:\/\/[^/?#]+)(.*)$/s.exec(recorded.url) ?? [
-    '',
-    '',
-    recorded.url,
-  ];
+  const [, origin = '', rest = recorded.url] = /^(\w+:\/\/[^/?#]+)(.*)$/s.exec(recorded.url) ?? [];
   return {
     ...recorded,
     url: origin + use(rest, true),
@@ -93,15 +89,7 @@ function usedIn(content: Content, use: (text: string) => string): Content {
   if ('text' in content) return { text: use(content.text) };
   if ('form' in content)
     return { form: content.form.map(([name, value]) => [name, use(value)] as const) };
-  const inside = (value: unknown): unknown => {
-    if (typeof value === 'string') return use(value);
-    if (Array.isArray(value)) return value.map(inside);
-    if (typeof value !== 'object' || value === null) return value;
-    return Object.fromEntries(
-      Object.entries(value).map(([name, member]) => [name, inside(member)]),
-    );
-  };
-  return { json: inside(content.json) };
+  return { json: mapTexts(content.json, use) };
 }
 
 function sourcesIn({ json, headers }: Exchange, step: number): Source[] {
@@ -127,13 +115,8 @@ function leaves(value: unknown, path: string, name: string, step: number): Sourc
   }
   return Object.entries(fieldsOf(value))
     .flatMap(([key, member]) => {
-      const isPlain = /^[A-Za-z_]\w*$/.test(key);
-      return leaves(
-        member,
-        isPlain ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`,
-        key,
-        step,
-      );
+      const selector = /^[A-Za-z_]\w*$/.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`;
+      return leaves(member, path + selector, key, step);
     })
     .slice(0, MAX_LEAVES);
 }

@@ -1,10 +1,10 @@
 /** HAR files, which browsers save of what they did (HTTP Archive 1.2). */
 import { settle, type Imported, type Note, type SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
-import { fieldsOf, listOf, numberOf, textOf, type Fields } from '../values.ts';
+import { decoded, fieldsOf, listOf, numberOf, rowsOf, textOf, type Fields } from '../values.ts';
 import { correlated, type Exchange } from './correlate.ts';
 import { jsonOr } from './postman.ts';
-import { draftOf, MAX_STEPS, type Content, type Recorded } from './recorded.ts';
+import { draftOf, limitSteps, type Content, type Recorded } from './recorded.ts';
 import { asIfSet, Variables } from './variables.ts';
 
 const HINT = 'save it in the network tools of a browser: "Save all as HAR"';
@@ -18,7 +18,7 @@ export function importHar(files: readonly SourceText[]): Imported {
     const { file } = source;
     const log = fieldsOf(fieldsOf(readJson(source, HINT))['log']);
     if (!Array.isArray(log['entries'])) throw refused(file, 'is no HAR file', HINT);
-    const entries = listOf(log['entries']).map(fieldsOf);
+    const entries = rowsOf(log['entries']);
     const kept = withoutRedirects(ofOneSite(entries.filter(isAsked)));
     const left = entries.length - kept.length;
     if (left > 0) {
@@ -27,15 +27,9 @@ export function importHar(files: readonly SourceText[]): Imported {
         what: `${left} requests for other things than pages and data were left out`,
       });
     }
-    if (kept.length > MAX_STEPS) {
-      notes.push({
-        where: file,
-        what: `has more than ${MAX_STEPS} requests: the others were left out`,
-      });
-    }
     const name = titleOf(log, kept) ?? file;
     const variables = new Variables(new Map(), name);
-    const requests = correlated(kept.slice(0, MAX_STEPS).map(exchangeOf));
+    const requests = correlated(limitSteps(kept, file, notes).map(exchangeOf));
     const draft = draftOf({ name, where: file, requests }, variables);
     notes.push(...variables.notes());
     return draft;
@@ -96,7 +90,7 @@ function exchangeOf(entry: Fields): Exchange {
     name: `${method} ${path === '' ? '/' : path}`,
     method,
     url: urlOf(entry),
-    headers: headersOf(request).filter(([name]) => !OWN.test(name)),
+    headers: pairsOf(request['headers']).filter(([name]) => !OWN.test(name)),
     content: contentOf(fieldsOf(request['postData'])),
     save: {},
     assertions: isPlain ? [`status == ${status}`] : [],
@@ -104,35 +98,16 @@ function exchangeOf(entry: Fields): Exchange {
   const { text, encoding } = fieldsOf(response['content']);
   const content = encoding === 'base64' ? null : jsonOr(textOf(text) ?? '');
   const json = content !== null && 'json' in content ? content.json : null;
-  return { recorded, json, headers: headersOf(response) };
+  return { recorded, json, headers: pairsOf(response['headers']) };
 }
 
-const headersOf = (message: Fields): [string, string][] =>
-  listOf(message['headers'])
-    .map(fieldsOf)
-    .map(({ name, value }) => [textOf(name) ?? '', textOf(value) ?? '']);
+const pairsOf = (list: unknown): [string, string][] =>
+  rowsOf(list).map(({ name, value }) => [textOf(name) ?? '', textOf(value) ?? '']);
 
 function contentOf({ mimeType, text, params }: Fields): Content | null {
-  const fields = listOf(params).map(fieldsOf);
-  if (/x-www-form-urlencoded/i.test(textOf(mimeType) ?? '')) {
-    const sent = textOf(text) ?? '';
-    const pairs = sent === '' ? [] : sent.split('&').map((pair) => pair.split('='));
-    const known = fields.map(
-      ({ name, value }) => [textOf(name) ?? '', textOf(value) ?? ''] as const,
-    );
-    const form =
-      known.length > 0
-        ? known
-        : pairs.map(([name = '', ...rest]) => [name, rest.join('=')] as const);
-    return { form: form.map(([name, value]) => [decoded(name), decoded(value)] as const) };
-  }
-  return jsonOr(textOf(text) ?? '');
-}
-
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text.replaceAll('+', ' '));
-  } catch {
-    return text;
-  }
+  if (!/x-www-form-urlencoded/i.test(textOf(mimeType) ?? '')) return jsonOr(textOf(text) ?? '');
+  const parsed = pairsOf(params);
+  const raw = textOf(text)?.split('&') ?? [];
+  const pairs = parsed.length > 0 ? parsed : raw.map((pair) => pair.split('='));
+  return { form: pairs.map(([name = '', ...value]) => [decoded(name), decoded(value.join('='))]) };
 }

@@ -1,9 +1,9 @@
 /** `.http` files, as editors send them: REST Client of VS Code, JetBrains' HTTP client, Visual Studio. */
-import { TrustMonitorError } from '@trustmonitor/protocol';
 import { settle, type Imported, type Note, type SourceText } from '../draft.ts';
-import { fieldsOf, textOf } from '../values.ts';
+import { refused } from '../json-source.ts';
+import { fieldsOf, jsonOf, textOf } from '../values.ts';
 import { jsonOr } from './postman.ts';
-import { draftOf, MAX_STEPS, type Auth, type Recorded } from './recorded.ts';
+import { draftOf, limitSteps, type Auth, type Recorded } from './recorded.ts';
 import { readScript } from './scripts.ts';
 import { asIfSet, Variables } from './variables.ts';
 
@@ -11,6 +11,7 @@ import { asIfSet, Variables } from './variables.ts';
 const ANSWER = /\{\{\s*([\w-]+)\.response\.(body|headers)\.([^{}]+?)\s*\}\}/g;
 const REQUEST = /^(?:(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)\s+)?(\S.*?)(?:\s+HTTP\/[\d.]+)?$/i;
 const VARIABLE = /^@([\w.-]+)\s*=\s*(.*)$/;
+const HINT = 'a request begins with a line such as GET https://shop.example/';
 
 /** Each file becomes a journey. Environments of JetBrains (`http-client.env.json`) may come along. */
 export function importHttpFile(files: readonly SourceText[]): Imported {
@@ -25,19 +26,9 @@ export function importHttpFile(files: readonly SourceText[]): Imported {
       const [, name, value] = VARIABLE.exec(line.trimEnd()) ?? [];
       if (name !== undefined) values.set(name, value ?? '');
     }
-    const requests = blocksIn(lines).flatMap((block) => recordedOf(block, file, answers, notes));
-    if (requests.length === 0) {
-      throw new TrustMonitorError('input.malformed', `${file} has no request`, {
-        where: file,
-        hint: 'a request begins with a line such as GET https://shop.example/',
-      });
-    }
-    if (requests.length > MAX_STEPS) {
-      notes.push({
-        where: file,
-        what: `has more than ${MAX_STEPS} requests: the others were left out`,
-      });
-    }
+    const found = blocksIn(lines).flatMap((block) => recordedOf(block, file, answers, notes));
+    if (found.length === 0) throw refused(file, 'has no request', HINT);
+    const requests = limitSteps(found, file, notes);
     const name =
       (file.split(/[/\\]/).at(-1) ?? file).replace(/\.(?:http|rest)$/i, '') || 'Requests';
     const variables = new Variables(values, name);
@@ -54,7 +45,7 @@ function takeEnvironment(
   notes: Note[],
 ): boolean {
   if (!/\.json$/i.test(file)) return false;
-  const environments = Object.entries(fieldsOf(parsed(text)));
+  const environments = Object.entries(fieldsOf(jsonOf(text)));
   const [[name, first] = ['', {}], ...others] = environments.filter(([key]) => key !== '$shared');
   const shared = environments.find(([key]) => key === '$shared')?.[1];
   for (const [key, value] of Object.entries({ ...fieldsOf(shared), ...fieldsOf(first) })) {
@@ -62,14 +53,6 @@ function takeEnvironment(
   }
   if (others.length > 0) notes.push({ where: file, what: `the values are those of "${name}"` });
   return true;
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return {};
-  }
 }
 
 interface Answer {
@@ -142,16 +125,12 @@ function recordedOf(
         return header === undefined ? [] : [[header, value]];
       }),
   );
+  const continuation = head.filter(isMore).map((line) => line.trim());
   return [
     {
       name: title === '' ? (own[0] ?? `${method ?? 'GET'} ${url}`) : title,
       method: method ?? 'GET',
-      url:
-        url +
-        head
-          .filter(isMore)
-          .map((line) => line.trim())
-          .join(''),
+      url: url + continuation.join(''),
       headers,
       content: jsonOr(body),
       auth,

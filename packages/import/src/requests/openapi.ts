@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { settle, type Imported, type Note, type SourceText } from '../draft.ts';
 import { refused } from '../json-source.ts';
 import { fieldsOf, isTrue, listOf, textOf, type Fields } from '../values.ts';
-import { draftOf, MAX_STEPS, type Auth, type Content, type Recorded } from './recorded.ts';
+import { draftOf, limitSteps, type Auth, type Content, type Recorded } from './recorded.ts';
 import { asIfSet, Variables } from './variables.ts';
 
 const HINT = 'name a document of OpenAPI 3 or Swagger 2, as YAML or JSON';
@@ -27,14 +27,7 @@ export function importOpenApi(files: readonly SourceText[]): Imported {
     const made = [...api.groups()].map(([group, operations]) => {
       const name = `${api.title}: ${group}`.slice(0, 200);
       const where = `${source.file} "${group}"`;
-      if (operations.length > MAX_STEPS) {
-        notes.push({
-          where,
-          what: `has more than ${MAX_STEPS} operations: the others were left out`,
-        });
-      }
-      variables.forget();
-      const requests = api.requestsOf(operations.slice(0, MAX_STEPS));
+      const requests = api.requestsOf(limitSteps(operations, where, notes));
       return draftOf({ name, where, requests, isSkeleton: true }, variables);
     });
     notes.push(...variables.notes());
@@ -81,24 +74,16 @@ class Api {
       for (const method of METHODS) {
         if (of[method] === undefined) continue;
         const fields = fieldsOf(of[method]);
-        const parameters = [...listOf(of['parameters']), ...listOf(fields['parameters'])];
+        const parameters = [of, fields].flatMap((level) =>
+          listOf(level['parameters']).map((one) => this.#resolved(one)),
+        );
         const group = textOf(listOf(fields['tags'])[0]) ?? path.split('/')[1] ?? 'requests';
-        const own = groups.get(group) ?? [];
-        own.push({
-          method,
-          path,
-          fields,
-          parameters: parameters.map((one) => this.#resolved(one)),
-        });
-        groups.set(group, own);
+        groups.set(group, [...(groups.get(group) ?? []), { method, path, fields, parameters }]);
       }
     }
     const rank = ({ method }: Operation): number => METHODS.findIndex((one) => one === method);
-    for (const [group, operations] of groups) {
-      groups.set(
-        group,
-        operations.toSorted((a, b) => rank(a) - rank(b) || a.path.length - b.path.length),
-      );
+    for (const operations of groups.values()) {
+      operations.sort((a, b) => rank(a) - rank(b) || a.path.length - b.path.length);
     }
     return groups;
   }

@@ -1,8 +1,8 @@
 /** Collections of Postman (v2.0 and v2.1), with exported environments beside them. */
-import { settle, type Imported, type Note, type SourceText } from '../draft.ts';
+import { settle, type Imported, type Note, type Say, type SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
-import { fieldsOf, isTrue, listOf, textOf, type Fields } from '../values.ts';
-import { draftOf, MAX_STEPS, type Auth, type Content, type Recorded } from './recorded.ts';
+import { fieldsOf, isTrue, listOf, rowsOf, textOf, type Fields } from '../values.ts';
+import { draftOf, limitSteps, type Auth, type Content, type Recorded } from './recorded.ts';
 import { readScript } from './scripts.ts';
 import { asIfSet, Variables } from './variables.ts';
 
@@ -35,15 +35,8 @@ export function importPostman(files: readonly SourceText[]): Imported {
     const all = folders.flatMap(({ requests }) => requests);
     const variables = new Variables(values, name);
     const made = folders.map((folder) => {
-      const requests = withProviders(folder.requests, all);
       const where = `folder "${folder.name}"`;
-      if (requests.length > MAX_STEPS) {
-        notes.push({
-          where,
-          what: `has more than ${MAX_STEPS} requests: the others were left out`,
-        });
-      }
-      variables.forget();
+      const requests = limitSteps(withProviders(folder.requests, all), where, notes);
       return draftOf({ name: folder.name, where, requests }, variables);
     });
     notes.push(...variables.notes());
@@ -54,7 +47,7 @@ export function importPostman(files: readonly SourceText[]): Imported {
 
 function foldersIn(parent: Fields, path: string, auth: unknown, notes: Note[]): Folder[] {
   const own = parent['auth'] ?? auth;
-  const items = listOf(parent['item']).map(fieldsOf);
+  const items = rowsOf(parent['item']);
   const isFolder = (item: Fields): boolean => Array.isArray(item['item']);
   const requests = items
     .filter((item) => !isFolder(item))
@@ -87,8 +80,8 @@ function recordedOf(item: Fields, inherited: unknown, notes: Note[]): Recorded {
   const say = (what: string): unknown => notes.push({ where: `request "${name}"`, what });
   const request =
     typeof item['request'] === 'string' ? { url: item['request'] } : fieldsOf(item['request']);
-  const { auth, header } = authOf(fieldsOf(request['auth'] ?? inherited), say);
-  const tests = listOf(item['event']).map(fieldsOf);
+  const { auth = null, header = [] } = authOf(fieldsOf(request['auth'] ?? inherited), say);
+  const tests = rowsOf(item['event']);
   const script = readScript(scriptOf(tests, 'test'));
   if (script.left > 0) say('has a script that was left out but for what it saves');
   if (scriptOf(tests, 'prerequest').trim() !== '') say('has a script before it that was left out');
@@ -122,8 +115,7 @@ function urlOf(url: unknown): string {
 
 /** Names and values of a list, without those that are switched off. */
 function pairsOf(list: unknown): [name: string, value: string][] {
-  return listOf(list)
-    .map(fieldsOf)
+  return rowsOf(list)
     .filter((one) => !isTrue(one['disabled']))
     .flatMap((one): [string, string][] => {
       const name = textOf(one['key']);
@@ -131,38 +123,32 @@ function pairsOf(list: unknown): [name: string, value: string][] {
     });
 }
 
-function authOf(
-  auth: Fields,
-  say: (what: string) => unknown,
-): { auth: Auth | null; header: [string, string][] } {
+function authOf(auth: Fields, say: Say): { auth?: Auth; header?: [string, string][] } {
   const type = textOf(auth['type']) ?? 'noauth';
   const block = auth[type];
   const of = Array.isArray(block) ? Object.fromEntries(pairsOf(block)) : fieldsOf(block);
   const text = (name: string): string => textOf(of[name]) ?? '';
   switch (type) {
     case 'noauth':
-      return { auth: null, header: [] };
+      return {};
     case 'bearer':
-      return { auth: { kind: 'bearer', token: text('token') }, header: [] };
+      return { auth: { kind: 'bearer', token: text('token') } };
     case 'oauth2':
-      return { auth: { kind: 'bearer', token: text('accessToken') }, header: [] };
+      return { auth: { kind: 'bearer', token: text('accessToken') } };
     case 'basic':
     case 'digest':
-      return {
-        auth: { kind: type, username: text('username'), password: text('password') },
-        header: [],
-      };
+      return { auth: { kind: type, username: text('username'), password: text('password') } };
     case 'apikey':
-      if (text('in') !== 'query') return { auth: null, header: [[text('key'), text('value')]] };
+      if (text('in') !== 'query') return { header: [[text('key'), text('value')]] };
       say('sends its key in the URL: write it under `query`');
-      return { auth: null, header: [] };
+      return {};
     default:
       say(`signs in by ${type}, which was left out`);
-      return { auth: null, header: [] };
+      return {};
   }
 }
 
-function contentOf(body: Fields, say: (what: string) => unknown): Content | null {
+function contentOf(body: Fields, say: Say): Content | null {
   const mode = textOf(body['mode']);
   switch (mode) {
     case 'raw':

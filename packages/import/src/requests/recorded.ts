@@ -1,6 +1,6 @@
 /** Requests as tools for developers keep them, on their way into the steps of a journey. */
 import { slugOf } from '@trustmonitor/protocol';
-import type { Draft } from '../draft.ts';
+import type { Draft, Note } from '../draft.ts';
 import { given, orNull, type Fields } from '../values.ts';
 import type { Variables } from './variables.ts';
 
@@ -36,7 +36,14 @@ export interface Journey {
   readonly isSkeleton?: boolean;
 }
 
-export const MAX_STEPS = 32;
+const MAX_STEPS = 32;
+
+export function limitSteps<T>(requests: readonly T[], where: string, notes: Note[]): T[] {
+  if (requests.length > MAX_STEPS) {
+    notes.push({ where, what: `has more than ${MAX_STEPS} requests: the others were left out` });
+  }
+  return requests.slice(0, MAX_STEPS);
+}
 
 /** They do something each time: less often than a look at a page. */
 const INTERVAL = '5m';
@@ -45,8 +52,9 @@ export function draftOf(
   { name, where, requests, isSkeleton = false }: Journey,
   variables: Variables,
 ): Draft {
+  variables.forget();
   const names = new Set<string>();
-  const steps = requests.slice(0, MAX_STEPS).map((request) => {
+  const steps = requests.map((request) => {
     const step = stepOf({ ...request, name: ownName(request.name, names) }, variables);
     for (const saved of Object.keys(request.save)) variables.save(saved);
     return step;
@@ -59,7 +67,7 @@ export function draftOf(
     ...(isSkeleton ? { enabled: false } : {}),
     steps,
   };
-  return { where, input, assertions: [] };
+  return { where, input };
 }
 
 /** Names that make the same id are the same. */

@@ -3,7 +3,7 @@
  * or else a variable of the environment. Secrets are not copied: each becomes such a variable too.
  */
 import type { Note } from '../draft.ts';
-import { fieldsOf, listOf } from '../values.ts';
+import { fieldsOf, mapTexts, rowsOf } from '../values.ts';
 
 const REFERENCE = /\{\{\s*([^{}]+?)\s*\}\}/g;
 /** The nesting limit for variables that refer to others. */
@@ -39,7 +39,7 @@ export class Variables {
 
   /** As a monitors file has it. */
   text(text: string, depth = 0): string {
-    return eachPart(text, literal, (name) => {
+    return eachPart(text, (name) => {
       const value = this.#values.get(name);
       if (this.#saved.has(this.idOf(name))) return `\${${this.idOf(name)}}`;
       if (name.startsWith('$')) return this.#madeUp(name);
@@ -70,7 +70,7 @@ export class Variables {
     if (areSaved) return this.text(text);
     const [scheme = ''] = SCHEMES.exec(text) ?? [];
     if (names.length === 0) return { secret: `${scheme}${this.#ask(`${this.#prefix} ${name}`)}` };
-    return { secret: eachPart(text, literal, (one) => this.#ask(one)) };
+    return { secret: eachPart(text, (one) => this.#ask(one)) };
   }
 
   /** Resolves variables that are aliases of others. */
@@ -120,20 +120,16 @@ export class Variables {
 /** `${` of others is text, for the file and for the journey. */
 const literal = (text: string): string => text.replaceAll('${', () => '$$${');
 
-function eachPart(
-  text: string,
-  plain: (part: string) => string,
-  reference: (name: string) => string,
-): string {
+function eachPart(text: string, reference: (name: string) => string): string {
   return text
     .split(REFERENCE)
-    .map((part, i) => (i % 2 === 0 ? plain(part) : reference(part)))
+    .map((part, i) => (i % 2 === 0 ? literal(part) : reference(part)))
     .join('');
 }
 
 /** Is checked as if the environment had its variables. */
 export function asIfSet(input: unknown): unknown {
-  const steps = listOf(fieldsOf(input)['steps']).map(fieldsOf);
+  const steps = rowsOf(fieldsOf(input)['steps']);
   const saved = new Set(steps.flatMap((step) => Object.keys(fieldsOf(step['save']))));
   const set = (text: string): string =>
     text.replace(/\$\$\{|\$\{(\w+)\}/g, (whole, name: string | undefined, at: number) => {
@@ -141,13 +137,5 @@ export function asIfSet(input: unknown): unknown {
       if (saved.has(name)) return whole;
       return at === 0 ? 'https://stand-in.invalid' : '1';
     });
-  const inside = (value: unknown): unknown => {
-    if (typeof value === 'string') return set(value);
-    if (Array.isArray(value)) return value.map(inside);
-    if (typeof value !== 'object' || value === null) return value;
-    return Object.fromEntries(
-      Object.entries(value).map(([name, member]) => [name, inside(member)]),
-    );
-  };
-  return inside(input);
+  return mapTexts(input, set);
 }
