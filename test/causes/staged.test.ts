@@ -1,6 +1,6 @@
 /**
- * Sixty outages of real servers, seen by real agents in three regions. No sentence that an incident
- * shows blames the wrong thing, and each cause that is visible from outside is named.
+ * Sixty outages of real servers, seen by real agents in three regions. No incident states a wrong
+ * cause, and every cause that is visible from outside is named.
  *
  * Takes minutes and needs root: `npm run test:long -- test/causes`.
  */
@@ -56,7 +56,7 @@ async function startEnvironment(): Promise<Environment> {
   }
 }
 
-/** Every sentence that the incident shows, until the findings are in. */
+/** Every cause that the incident states until its findings are complete. */
 async function causesOf({ api }: Environment, { id, isHidden }: Outage): Promise<string[]> {
   const causes = new Set<string>();
   await eventually(`the cause of ${id}`, async () => {

@@ -32,7 +32,7 @@ function ordinary(minute: number): Visit[] {
 
 describe.skipIf(why !== null).each(['nginx', 'caddy'] as const)(`%s${why ?? ''}`, (proxy) => {
   test(
-    'an ordinary day causes no ban, and each attack its own',
+    'an ordinary day causes no ban, and each attack is banned',
     { timeout: 1_200_000 },
     async () => {
       const site = await startSite(proxy, 'nftables');
@@ -49,7 +49,7 @@ describe.skipIf(why !== null).each(['nginx', 'caddy'] as const)(`%s${why ?? ''}`
       onTestFinished(() => reader.close());
       await reader.poll(() => false);
 
-      /** One minute; returns who was banned in it. */
+      /** Simulates one minute and returns the clients banned in it. */
       async function pass(...attack: Visit[]) {
         const visits = [...ordinary(minute), ...attack];
         expect(await site.visit(visits)).not.toContain(0);
@@ -88,7 +88,7 @@ describe.skipIf(why !== null).each(['nginx', 'caddy'] as const)(`%s${why ?? ''}`
     },
   );
 
-  test('a deny list turns away the banned client only', async () => {
+  test('a deny list rejects only the banned client', async () => {
     const site = await startSite(proxy, 'deny-list');
     const blocks = [BOT, '2001:db8:1::/48'].map((client) => ({ client, seconds: 600 }));
     expect(await sendBlocks(site.socket, blocks), site.helper.log).toBeNull();

@@ -1,6 +1,6 @@
 /**
  * The steps of deploy/Dockerfile without a container engine: each stage is an overlay, each RUN a chroot. A
- * minimal Debian with this machine's Node.js stands for the base image.
+ * minimal Debian with this machine's Node.js stands in for the base image.
  */
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
@@ -13,7 +13,7 @@ import { debianImage, ISOLATED, whyNoMachines } from './support/image.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 
-/** A function of the shell for each instruction. */
+/** A shell function for each instruction. */
 const INSTRUCTIONS = `
 image=$1 checkout=$2 node=$3 registry=$(npm config get registry)
 mkdir -p scratch base/usr/local/bin base/usr/local/lib/node_modules base/etc/apt

@@ -51,14 +51,14 @@ async function add(name: string, number: number): Promise<Machine> {
   return machine;
 }
 
-/** Runs a command until it says what is expected. */
+/** Repeats a command until its output matches. */
 function eventually(machine: Machine, command: string, expected: RegExp): Promise<string> {
   return until(
-    `${command} to say ${expected}`,
+    `${command} to print ${expected}`,
     async () => {
-      const said = await machine.sh(`${command} || true`);
-      if (expected.test(said)) return said;
-      throw new Error(said);
+      const output = await machine.sh(`${command} || true`);
+      if (expected.test(output)) return output;
+      throw new Error(output);
     },
     120_000,
     2_000,
@@ -75,7 +75,7 @@ const startShop = () => hub.sh('systemd-run --collect --unit shop nats-server --
 const asUser = (command: string) =>
   `sudo -iu ops XDG_RUNTIME_DIR=/run/user/1000 sh -e <<'END'\n${command}\nEND`;
 
-/** Returns the authorities of its directory and of its certificates. */
+/** Returns the CA certificates for the ACME directory and for what it issues. */
 async function startAuthority(): Promise<string> {
   const issuer = makeAuthority();
   const own = makeCertificate({ commonName: 'hub.example', names: ['hub.example'], issuer });

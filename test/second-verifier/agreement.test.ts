@@ -38,7 +38,7 @@ async function answersTo(cases: readonly Case[], kind: Kind): Promise<string[][]
   const lines = cases.map(({ root, bytes }) =>
     JSON.stringify({ root, kind, file: Buffer.from(bytes).toString('base64') }),
   );
-  // Where it ends early, its own error says more than a broken pipe.
+  // If Python exits early, its error is more useful than a broken pipe.
   running.child.stdin?.on('error', () => undefined).end(lines.join('\n'));
   return (await running).stdout
     .trimEnd()

@@ -61,7 +61,7 @@ export interface Forged {
 export const honest = (seed: number, kind: Kind = 'bundle'): Forged =>
   new Forger(picker(seed), null)[kind]();
 
-/** Tries until its change has found a place, and has made a difference. */
+/** Retries until a mutation applies and changes something. */
 export function forge(seed: number, kind: Kind = 'bundle'): Forged {
   const pick = picker(seed);
   for (;;) {

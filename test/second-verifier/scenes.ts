@@ -20,7 +20,7 @@ export interface Scene {
   readonly voters: readonly FixtureAgent[];
 }
 
-/** Without a log, with one, and witnessed; then an agent joins, or the root revokes one behind the incident. */
+/** Networks with no log, a log, or a witnessed log; an agent then joins, or is revoked after the incident. */
 export const SCENES = [
   { ...firstRing(), policy: { witness: null, f: 0 } },
   firstRing(),

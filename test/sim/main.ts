@@ -1,4 +1,4 @@
-/** `npm run sim`: many seeds of a scenario, or one of them again. */
+/** `npm run sim`: runs many seeds of a scenario, or replays one. */
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { Journal } from './kernel/journal.ts';
@@ -66,7 +66,7 @@ function runLarge(seed: number, monitors: number): number {
   return breach === null ? 0 : 1;
 }
 
-/** What docs/benchmarks/accuracy.md holds; takes hours. */
+/** Produces the figures of docs/benchmarks/accuracy.md; takes hours. */
 function runLong(seed: number): number {
   for (const name of scenarioNames()) {
     const hashes = [1, 2].map(() => runScenario(name, seed, LONG_SEEDS));

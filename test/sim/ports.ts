@@ -1,4 +1,4 @@
-/** The ways between the parties: who can ask whom for what, and how it travels. */
+/** Connects the parties through the simulated network. */
 import type { Job } from '@trustmonitor/protocol';
 import { SecretBox } from '../../packages/coordinator/src/runtime/secret-box.ts';
 import { jobsOf } from '../../packages/coordinator/src/loop/dispatch.ts';
@@ -108,7 +108,7 @@ function regionPorts({
   ): void => {
     let isDone = false;
     network.send(from, store, what, () => {
-      // A connection repeats nothing.
+      // A database connection does not duplicate requests.
       if (isDone) return;
       isDone = true;
       const rows = work();
@@ -146,6 +146,6 @@ function sendJob(
 }
 
 function found<T>(value: T | undefined): T {
-  if (value === undefined) throw new RangeError('nobody of that name');
+  if (value === undefined) throw new RangeError('unknown name');
   return value;
 }

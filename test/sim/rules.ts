@@ -1,4 +1,4 @@
-/** Rules of the product that a test may break, to see that the checker finds what follows. */
+/** Product rules that a test may disable, to verify that the checker detects the consequences. */
 export interface Rules {
   /** A deciding transaction checks its epochs. */
   readonly fencing: boolean;
@@ -8,7 +8,7 @@ export interface Rules {
   readonly uniqueResults: boolean;
   /** A monitor has at most one open incident. */
   readonly oneOpenIncident: boolean;
-  /** A transaction that is tried again is known by its turn. */
+  /** A retried transaction is recognised by its turn. */
   readonly knowsTurns: boolean;
   /** A vote counts in its own round only. */
   readonly bindsRounds: boolean;
@@ -18,7 +18,7 @@ export interface Rules {
   readonly asksCanaries: boolean;
   /** While much of the fleet fails at once, an incident waits for one more round. */
   readonly brakesFleet: boolean;
-  /** Meanwhile agents ask their canaries again, and do not go by what these said before. */
+  /** While the brake is on, agents recheck their canaries instead of using cached results. */
   readonly asksCanariesAgain: boolean;
   /** No round asks a region in quarantine. */
   readonly leavesOutQuarantined: boolean;

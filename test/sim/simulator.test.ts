@@ -21,18 +21,18 @@ test('finds every outage of a healthy network in time', () => {
   expect(outcomes.flatMap(({ detectionMs }) => detectionMs)).toHaveLength(4 * 3);
 });
 
-test('opens nothing over lossy ways to sound targets', () => {
+test('opens no incident for healthy targets over lossy uplinks', () => {
   const outcomes = seeds(1, 4).map((seed) => runPlan(SCENARIOS.noise(seed), seed));
   expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
 });
 
-test('opens nothing while every region is blind, and then all that is down', () => {
+test('opens no incident while all uplinks are down, then one for each real outage', () => {
   const outcome = runPlan(SCENARIOS.fleet(1), 1);
   expect(breachOf(outcome)).toBeNull();
   expect(outcome.incidents).toBe(36);
 });
 
-test('puts a region that is wrong about everything into quarantine, and takes it back', () => {
+test('quarantines a region that votes wrongly, and restores it', () => {
   const outcomes = seeds(1, 2).map((seed) => runPlan(SCENARIOS.wrong(seed), seed));
   expect(outcomes.map(breachOf)).toEqual([null, null]);
   const moves = ['r0 out: flagged', 'r0 back'];
@@ -40,7 +40,7 @@ test('puts a region that is wrong about everything into quarantine, and takes it
   expect(outcomes.map(({ incidents }) => incidents)).toEqual([1, 1]);
 });
 
-test('opens nothing while processes stand still under targets that answer in time', () => {
+test('opens no incident while processes pause and targets respond in time', () => {
   const outcomes = seeds(1, 6).map((seed) => runPlan(SCENARIOS.pauses(seed), seed));
   expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
   expect(outcomes.map(({ incidents }) => incidents)).toEqual(outcomes.map(() => 0));
@@ -52,13 +52,13 @@ test('shares the work among more than 16 coordinators once shards were split', (
   expect(outcome.shares).toEqual(times(20, () => 2));
 });
 
-test('a seed is a run: the same log, to the last line', () => {
+test('the same seed gives the same log', () => {
   const [first, again] = [1, 2].map(() => seeds(20, 6).map((seed) => shortRun(seed).hash));
   expect(again).toEqual(first);
   expect(new Set(first).size).toBe(6);
 });
 
-/** Rules broken on purpose, what else goes wrong, and who may be the first to notice. */
+/** The rules to disable, the faults to inject, and the invariants that may fail first. */
 const BROKEN: readonly {
   readonly rules: readonly (keyof Rules)[];
   readonly invariants: readonly Invariant[];
@@ -88,13 +88,13 @@ const BROKEN: readonly {
   {
     rules: ['knowsTurns', 'oneOpenIncident'],
     invariants: ['I2'],
-    // Answers to commits are lost again and again, so that commits are tried again.
+    // Commit replies are lost repeatedly, which forces retries.
     faults: times(300, (i) => fault('coordinator-cut-from-store', 40_000 + 130 * i, 60, i)),
     spells: [{ kind: 'down', from: 40_000, to: 120_000, regions: null }],
   },
   { rules: ['brakesFleet'], invariants: ['I4'], scenario: 'fleet' },
   { rules: ['asksCanariesAgain'], invariants: ['I4'], scenario: 'fleet' },
-  // Whatever is really down.
+  // I8 also applies to real outages.
   { rules: ['brakesFleet'], invariants: ['I8'], scenario: 'fleet', faults: [] },
   { rules: ['leavesOutQuarantined'], invariants: ['I9'], scenario: 'wrong' },
   {
@@ -106,7 +106,7 @@ const BROKEN: readonly {
   },
 ];
 
-/** The scenario that the row names, with the row's faults if it has any; else sound targets. */
+/** The scenario that the row names, with the row's faults if it has any; else healthy targets. */
 function planOf({ scenario, faults, spells = [] }: (typeof BROKEN)[number]): Plan {
   const plan = SCENARIOS[scenario ?? 'noise'](1);
   if (scenario !== undefined) return { ...plan, faults: faults ?? plan.faults, endsSteady: false };

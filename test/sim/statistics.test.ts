@@ -1,4 +1,4 @@
-/** The statistical mode: that its short cuts are none, and that counts agree with theory. */
+/** The statistical mode: its shortcuts are exact, and its counts agree with theory. */
 import { nextWake, step, type MonitorState } from '@trustmonitor/quorum';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -13,7 +13,7 @@ import { independent, type VoteSource } from './stats/sources.ts';
 
 const SOUND: VoteSource = { failure: null, vote: () => 'up' };
 
-test.each(['rotate', 'all'] as const)('%s: a clean round changes nothing that is kept', (mode) => {
+test.each(['rotate', 'all'] as const)('%s: a clean round leaves the state unchanged', (mode) => {
   const run = new EngineRun(defaults(mode), 5, SOUND);
   run.run(10);
   expect(run.isSteady).toBe(true);
@@ -25,7 +25,7 @@ test.each(['rotate', 'all'] as const)('%s: a clean round changes nothing that is
   expect(nextWake(run.state)).toBeNull();
 });
 
-test('rounds that are skipped are as many as those that are run', () => {
+test('skipping rounds gives the same failure rate as running them', () => {
   const rounds = 10_000;
   const [one, other] = [undefined, new Rng(7, 'skip')].map((chance) => {
     let failing = 0;
@@ -37,11 +37,11 @@ test('rounds that are skipped are as many as those that are run', () => {
     return failing;
   });
   expect(one).toBeGreaterThan(100);
-  // Two counts of one rate: their difference has a spread of the root of their sum.
+  // The difference of two Poisson counts has a standard deviation of the root of their sum.
   expect(Math.abs(one! - other!)).toBeLessThan(4 * Math.sqrt(one! + other!));
 });
 
-test('what can be counted agrees with theory', () => {
+test('counts of frequent events agree with theory', () => {
   const figures = EXPERIMENTS.splitting.run(3, 200_000);
   const countable = figures.filter(({ theory }) => theory !== null && theory > 8);
   expect(countable.length).toBeGreaterThan(1);

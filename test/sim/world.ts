@@ -1,4 +1,4 @@
-/** One run, put together: parties, what they see of each other, and who watches. */
+/** Assembles one run: parties, their connections and the checkers. */
 import { completeMonitor, shardOf, type Member } from '@trustmonitor/protocol';
 import type { RegionRecord } from '../../packages/coordinator/src/fleet/quarantine/plan.ts';
 import type { StoredMonitor } from '../../packages/coordinator/src/store/monitors.ts';
@@ -24,7 +24,7 @@ import type { Plan, PlannedMonitor } from './scenario/plan.ts';
 
 const CHANNELS = ['mail', 'pager'] as const;
 
-/** A monitor as it is stored, and what it watches. */
+/** A stored monitor and its target. */
 export interface Watch {
   readonly stored: StoredMonitor;
   readonly target: Target;
@@ -54,7 +54,7 @@ export class World {
     this.plan = plan;
     this.rules = rules;
     this.rng = (name) => new Rng(seed, name);
-    this.network = new Network(this.sim, this.rng('network'), plan.weather);
+    this.network = new Network(this.sim, this.rng('network'), plan.linkQuality);
     this.watches = new Map(plan.monitors.map((monitor, i) => [`m${i}`, watchOf(monitor, i)]));
     const holders = new Map<number, Holder>();
     this.regions = times(plan.regions, (i) => {
@@ -97,7 +97,7 @@ export class World {
     return this.agents.filter(({ region }) => region === name);
   }
 
-  /** Begins a life of a process. */
+  /** Starts or restarts a process. */
   start(party: Party): void {
     if (party instanceof Agent) party.start();
     if (party instanceof Coordinator) {

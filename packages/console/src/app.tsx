@@ -5,7 +5,7 @@ import { ApiProblem, SIGNED_OUT, get } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { asError } from './model/errors.ts';
 import { usePath } from './navigation.tsx';
-import { Fault, Loading } from './parts/basics.tsx';
+import { ErrorMessage, Loading } from './parts/basics.tsx';
 import { Boundary } from './parts/boundary.tsx';
 import { Shell } from './parts/shell.tsx';
 import { PageOf } from './pages/page-of.tsx';
@@ -31,7 +31,7 @@ export function App() {
   const path = usePath();
   const route = useMemo(() => routeOf(path), [path]);
   const start = (): void => {
-    void whoIsThere().then(setState);
+    void loadSession().then(setState);
   };
   useEffect(start, []);
   useEffect(() => {
@@ -48,7 +48,7 @@ export function App() {
     case 'asking':
       return <Loading />;
     case 'away':
-      return <Fault error={state.error} retry={start} />;
+      return <ErrorMessage error={state.error} retry={start} />;
     case 'signed-out':
       return (
         <SignIn
@@ -76,16 +76,16 @@ export function App() {
 }
 
 /** A sign-in link's code takes precedence over an existing session. Requested only once. */
-let asked: Promise<State> | null = null;
+let pending: Promise<State> | null = null;
 
-function whoIsThere(): Promise<State> {
+function loadSession(): Promise<State> {
   const code = takeCode();
-  if (code === null && asked !== null) return asked;
-  asked = code === null ? bySession(takeFailure()) : byCode(code);
-  void asked.then((state) => {
-    if (state.is !== 'signed-in') asked = null;
+  if (code === null && pending !== null) return pending;
+  pending = code === null ? bySession(takeFailure()) : byCode(code);
+  void pending.then((state) => {
+    if (state.is !== 'signed-in') pending = null;
   });
-  return asked;
+  return pending;
 }
 
 async function byCode(code: string): Promise<State> {

@@ -13,7 +13,7 @@ interface WorkerScope {
 
 const tabs = new Set<MessagePort>();
 let source: EventSource | null = null;
-/** Names that are listened to already. */
+/** The event names to forward. */
 let names: readonly string[] = [];
 
 const emit = (message: FromWorker): void => {

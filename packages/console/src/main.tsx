@@ -1,4 +1,4 @@
-/** Where the console begins. */
+/** The entry point. */
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { App } from './app.tsx';
@@ -6,7 +6,7 @@ import { applyTheme } from './parts/theme.tsx';
 
 applyTheme();
 const place = document.getElementById('console');
-if (place === null) throw new Error('index.html has no place for the console');
+if (place === null) throw new Error('index.html has no #console element');
 createRoot(place).render(
   <StrictMode>
     <App />

@@ -1,4 +1,4 @@
-/** The address bar: what it says, and links that change it without loading the page again. */
+/** Client-side navigation: the current URL, and links that change it without a page load. */
 import { useSyncExternalStore, type AnchorHTMLAttributes, type MouseEvent } from 'react';
 
 const CHANGED = 'console:navigated';
@@ -16,7 +16,7 @@ export function usePath(): string {
   return useSyncExternalStore(subscribe, () => window.location.pathname);
 }
 
-/** The query, as one text so that it is equal to itself. */
+/** Subscribes to the query as a string, because snapshots are compared by identity. */
 export function useQuery(): URLSearchParams {
   return new URLSearchParams(useSyncExternalStore(subscribe, () => window.location.search));
 }
@@ -29,7 +29,7 @@ export function navigate(to: string, { replace = false } = {}): void {
   if (!replace) window.scrollTo(0, 0);
 }
 
-/** Changes parameters of the query in place; null takes one out. */
+/** Changes query parameters in place; null removes one. */
 export function setQuery(changes: Readonly<Record<string, string | null>>): void {
   const query = new URLSearchParams(window.location.search);
   for (const [name, value] of Object.entries(changes)) {

@@ -1,10 +1,10 @@
-/** Shows notifications that come by Web Push, also while no page of the console is open. */
+/** Shows Web Push notifications, even while the console is closed. */
 
 /** As `packages/coordinator/src/alerts/channels/web-push.ts` sends it. */
 interface Pushed {
   readonly title: string;
   readonly body: string;
-  /** The same for all about one alert: the newest takes the place of the one before. */
+  /** Identifies the alert, so that a new notification replaces the previous one. */
   readonly tag: string;
   readonly url: string;
 }
@@ -35,7 +35,7 @@ worker.addEventListener('push', (event) => {
     data: url ?? '/',
     renotify: tag !== undefined,
   };
-  // Browsers take the subscription from who shows nothing.
+  // Browsers revoke the subscription if a push shows no notification.
   event.waitUntil(worker.registration.showNotification(title ?? 'TrustMonitor', options));
 });
 

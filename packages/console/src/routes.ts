@@ -1,4 +1,4 @@
-/** Which page an address is; the coordinator serves the same paths (`api/console/routes.ts`). */
+/** Maps paths to pages. The coordinator serves the same paths (`routes/console/routes.ts`). */
 export type Route =
   | { readonly page: (typeof TOP_LEVEL)[number] | 'overview' | 'nowhere' }
   | {
@@ -27,10 +27,10 @@ export function routeOf(path: string): Route {
   const parts = path.split('/').filter(Boolean).map(decoded);
   if (parts.length === 0) return { page: 'overview' };
   if (parts.length === 1) return { page: TOP_LEVEL.find((page) => page === parts[0]) ?? 'nowhere' };
-  return routeOfThing(parts) ?? { page: 'nowhere' };
+  return routeWithId(parts) ?? { page: 'nowhere' };
 }
 
-function routeOfThing([kind, id, view, ...rest]: readonly string[]): Route | null {
+function routeWithId([kind, id, view, ...rest]: readonly string[]): Route | null {
   if (id === undefined || rest.length > 0) return null;
   if (kind === 'monitors' && view === undefined) {
     return id === 'new' ? { page: 'editor', id: null } : { page: 'monitor', id };

@@ -4,14 +4,14 @@ import { createContext, useContext } from 'react';
 import { ApiProblem, remove, write } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { clearVotes } from './api/region-votes.ts';
-import { forgetAll } from './api/resource.ts';
+import { clearCache } from './api/resource.ts';
 import { hasScope } from './model/scopes.ts';
 
 export const SessionContext = createContext<SessionResource | null>(null);
 
 export function useSession(): SessionResource {
   const session = useContext(SessionContext);
-  if (session === null) throw new Error('shown before anybody was signed in');
+  if (session === null) throw new Error('useSession was called before sign-in');
   return session;
 }
 
@@ -19,7 +19,7 @@ export const useMay = (scope: Scope): boolean => hasScope(useSession().scopes, s
 
 const CODE = /^#sign-in=([A-Za-z0-9_-]{1,200})$/;
 
-/** The code that a link brought, once: it leaves the address bar and the history at once. */
+/** Returns a sign-in link's code, and removes it from the URL and the history. */
 export function takeCode(): string | null {
   const code = CODE.exec(window.location.hash)?.[1] ?? null;
   if (code !== null) window.history.replaceState(null, '', window.location.pathname);
@@ -39,7 +39,7 @@ const FAILURES: Readonly<Record<string, string>> = {
     'You signed in with the identity provider, but have no access here. Ask this server’s operator to add your verified email address or one of your groups.',
 };
 
-/** Why a sign-in with the identity provider came to nothing, once. */
+/** Returns the identity provider's sign-in error, and removes it from the URL. */
 export function takeFailure(): Error | null {
   const code = FAILED.exec(window.location.hash)?.[1];
   if (code === undefined) return null;
@@ -50,19 +50,19 @@ export function takeFailure(): Error | null {
 export const signIn = (by: { token: string } | { code: string }): Promise<SessionResource> =>
   write<SessionResource>('POST', '/v1/session', by);
 
-/** Throws where the server still knows the session afterwards, or may. */
+/** Throws if the session may still be valid. */
 export async function signOut(): Promise<void> {
   try {
     await remove('/v1/session');
   } catch (error) {
-    // There was none any more.
+    // 401: the session had already ended.
     if (!(error instanceof ApiProblem && error.status === 401)) throw error;
   }
 }
 
-/** However a session ended, nothing that was read in it is left. */
+/** Clears all data loaded during the session. */
 export function forgetSession(): void {
   liveFeed.close();
-  forgetAll();
+  clearCache();
   clearVotes();
 }

@@ -1,4 +1,4 @@
-/** How the console reads: what is loaded later, one read at a time, and a feed that comes back. */
+/** Data loading: lazy chunks, serialised reads and the reconnecting event feed. */
 import { covers } from '@trustmonitor/protocol';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { LiveFeed, type Source, type FeedEvent } from '../src/api/feed.ts';
@@ -7,7 +7,7 @@ import { Reader } from '../src/api/reader.ts';
 import { asError } from '../src/model/errors.ts';
 import { hasScope } from '../src/model/scopes.ts';
 
-test('a part that is gone after an upgrade says what to do', async () => {
+test('a chunk missing after an upgrade asks for a reload', async () => {
   const cause = new TypeError('Failed to fetch dynamically imported module');
   await expect(loadPart(() => Promise.reject(cause))).rejects.toMatchObject({
     message: expect.stringContaining('reload the page') as string,
@@ -18,50 +18,55 @@ test('a part that is gone after an upgrade says what to do', async () => {
 });
 
 describe('a reader', () => {
-  /** Reads that end when the test says so. */
+  /** The test completes each read by hand. */
   function start() {
-    const begun: { end: (data: number) => void; fail: (error: Error) => void }[] = [];
+    const started: { end: (data: number) => void; fail: (error: Error) => void }[] = [];
     const signals: AbortSignal[] = [];
     const received: unknown[] = [];
     const read = (signal: AbortSignal) => {
       signals.push(signal);
-      return new Promise<number>((end, fail) => begun.push({ end, fail }));
+      return new Promise<number>((end, fail) => started.push({ end, fail }));
     };
     const emit = (what: unknown) => void received.push(what);
-    return { reader: new Reader(read, { onData: emit, onError: emit }), begun, signals, received };
+    return {
+      reader: new Reader(read, { onData: emit, onError: emit }),
+      started,
+      signals,
+      received,
+    };
   }
   const settled = () => new Promise(setImmediate);
 
-  test('ends what it has begun, and then reads again however often it was asked', async () => {
-    const { reader, begun, signals, received } = start();
+  test('finishes the current read, then coalesces requests into one more', async () => {
+    const { reader, started, signals, received } = start();
     reader.again();
     for (let i = 0; i < 9; i++) reader.again();
     await settled();
-    expect([begun.length, signals[0]?.aborted]).toEqual([1, false]);
-    begun[0]?.end(1);
+    expect([started.length, signals[0]?.aborted]).toEqual([1, false]);
+    started[0]?.end(1);
     await settled();
-    expect([received, begun.length]).toEqual([[1], 2]);
+    expect([received, started.length]).toEqual([[1], 2]);
     const fault = new Error('away');
-    begun[1]?.fail(fault);
+    started[1]?.fail(fault);
     await settled();
-    expect([received, begun.length]).toEqual([[1, fault], 2]);
+    expect([received, started.length]).toEqual([[1, fault], 2]);
     reader.again();
-    begun[2]?.end(3);
+    started[2]?.end(3);
     await settled();
-    expect([received, begun.length]).toEqual([[1, fault, 3], 3]);
+    expect([received, started.length]).toEqual([[1, fault, 3], 3]);
   });
 
   test('neither delivers nor reads after it is stopped', async () => {
-    const { reader, begun, signals, received } = start();
+    const { reader, started, signals, received } = start();
     reader.again();
     reader.again();
     reader.stop();
     expect(signals[0]?.aborted).toBe(true);
-    begun[0]?.end(1);
+    started[0]?.end(1);
     await settled();
     reader.again();
     await settled();
-    expect([received, begun.length]).toEqual([[], 1]);
+    expect([received, started.length]).toEqual([[], 1]);
   });
 });
 
@@ -83,13 +88,13 @@ describe('the feed', () => {
     isClosed(): boolean {
       return this.closed;
     }
-    say(type: string, data = ''): void {
+    dispatch(type: string, data = ''): void {
       this.#listeners.get(type)?.({ data });
     }
-    /** What a browser does upon an answer like 502. */
+    /** Mimics a browser that receives a 502. */
     refuse(): void {
       this.closed = true;
-      this.say('error');
+      this.dispatch('error');
     }
   }
 
@@ -107,10 +112,10 @@ describe('the feed', () => {
     return { feed, sources, received };
   }
 
-  test('is opened again after an answer that ended it, and says that events were missed', () => {
+  test('reconnects after an error status and emits a reset', () => {
     const { feed, sources, received } = start();
-    sources[0]?.say('open');
-    sources[0]?.say('vote.cast', '{"type":"vote.cast"}');
+    sources[0]?.dispatch('open');
+    sources[0]?.dispatch('vote.cast', '{"type":"vote.cast"}');
     expect([feed.state, received]).toEqual(['live', ['vote.cast']]);
     sources[0]?.refuse();
     feed.open();
@@ -121,13 +126,13 @@ describe('the feed', () => {
     expect(sources.length).toBe(2);
     sources[1]?.refuse();
     vi.advanceTimersByTime(7_500);
-    sources[2]?.say('open');
+    sources[2]?.dispatch('open');
     expect([feed.state, received]).toEqual(['live', ['vote.cast', 'reset']]);
   });
 
-  test('leaves to the browser what the browser connects again, and stays closed', () => {
+  test('leaves retries to the browser where it can, and stays closed after close', () => {
     const { feed, sources } = start();
-    sources[0]?.say('error');
+    sources[0]?.dispatch('error');
     vi.advanceTimersByTime(60_000);
     expect([feed.state, sources.length]).toEqual(['connecting', 1]);
     sources[0]?.refuse();

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { checkOf } from '../src/editor/written.ts';
 import { pathTo, schemasAt } from '../src/editor/yaml-completion.ts';
 import {
-  ASKED_KINDS,
+  ONE_OFF_KINDS,
   EMPTY,
   KINDS,
   applyDraft,
@@ -12,7 +12,7 @@ import {
   cloneOf,
   draftOf,
   ofKind,
-  usualPort,
+  defaultPort,
   withChannel,
   withFields,
 } from '../src/model/draft.ts';
@@ -30,7 +30,7 @@ import {
   writtenSaves,
 } from '../src/model/steps.ts';
 
-const taken = (written: unknown) => completeMonitor(monitorInputParser.parse(written));
+const validated = (written: unknown) => completeMonitor(monitorInputParser.parse(written));
 
 describe('the editor', () => {
   const written = {
@@ -39,7 +39,7 @@ describe('the editor', () => {
     ...{ http: { method: 'HEAD' }, confirm: { rounds: 3 } },
   };
 
-  test('keeps what its form does not show, and leaves out what is as usual', () => {
+  test('preserves fields that the form lacks and omits defaults', () => {
     const draft = draftOf(written);
     expect(applyDraft(written, draft)).toEqual(written);
     const changed = applyDraft(written, { ...draft, interval: '30s', quorum: '2', slo: '99.99' });
@@ -51,18 +51,18 @@ describe('the editor', () => {
     expect('url' in tcp).toBe(false);
   });
 
-  test('makes and changes a heartbeat, which has no target and no voters to choose', () => {
+  test('creates and edits a heartbeat without target or regions', () => {
     const draft = { ...EMPTY, name: 'Backup', type: 'heartbeat', period: '1d' };
     const made = applyDraft(
       {},
       { ...draft, regions: 'eu-*', quorum: 'all', assertions: 'loss < 1' },
     );
     expect(made).toEqual({ name: 'Backup', type: 'heartbeat', heartbeat: { period: '1d' } });
-    expect(taken(made).check).toMatchObject({ heartbeat: { periodMs: 86_400_000 } });
+    expect(validated(made).check).toMatchObject({ heartbeat: { periodMs: 86_400_000 } });
     const changed = applyDraft(made, { ...draftOf(made), grace: '2h' });
     expect(changed['heartbeat']).toEqual({ period: '1d', grace: '2h' });
     expect(draftOf(changed)).toMatchObject({ period: '1d', grace: '2h', target: '' });
-    taken(changed);
+    validated(changed);
     const asked = applyDraft(changed, {
       ...draftOf(changed),
       type: 'http',
@@ -71,7 +71,7 @@ describe('the editor', () => {
     expect(asked).toEqual({ name: 'Backup', url: 'https://x.example' });
   });
 
-  test.each(KINDS)('makes what the server takes: %s', (type) => {
+  test.each(KINDS)('produces a valid monitor: %s', (type) => {
     const target =
       type === 'http' || type === 'journey'
         ? 'https://x.example'
@@ -80,14 +80,14 @@ describe('the editor', () => {
           : type === 'plugin'
             ? 'mysql'
             : 'x.example';
-    const port = usualPort(type) === null ? '5432' : '';
+    const port = defaultPort(type) === null ? '5432' : '';
     const draft = { ...EMPTY, name: 'It', type, target, port, period: '1h' };
-    expect(taken(applyDraft({}, draft)).check.type).toBe(type);
+    expect(validated(applyDraft({}, draft)).check.type).toBe(type);
     expect(ofKind(EMPTY, type).target).toBe(target.includes('://') ? 'https://' : '');
     expect(ofKind({ ...EMPTY, target: 'x' }, type)).toEqual({ type, target: 'x' });
   });
 
-  test('asks once what a monitor would ask, and copies under another name', () => {
+  test('derives a one-off check, and clones under a new name', () => {
     expect(Object.keys(checkOf(written, null)).toSorted()).toEqual([
       'assertions',
       'http',
@@ -104,7 +104,7 @@ describe('the editor', () => {
   });
 });
 
-test('headers and authentication keep what is stored, and leave out what is not there', () => {
+test('headers and authentication keep stored secrets and omit empty blocks', () => {
   const stored = { secretRef: 'http.auth' };
   const http = {
     headers: { accept: 'text/html' },
@@ -118,19 +118,19 @@ test('headers and authentication keep what is stored, and leave out what is not 
   expect(httpWith(http, { auth: writtenAuth(auth) })).toEqual(http);
   const bearer = writtenAuth({ kind: 'bearer', username: '', secret: 'abc' });
   const written = { name: 'x', url: 'https://x.example', http: httpWith(http, { auth: bearer }) };
-  expect(taken(written).check).toMatchObject({ http: { auth: { scheme: 'bearer' } } });
+  expect(validated(written).check).toMatchObject({ http: { auth: { scheme: 'bearer' } } });
   expect(
     httpWith({ auth: bearer }, { auth: writtenAuth({ ...auth, kind: 'none' }) }),
   ).toBeUndefined();
 });
 
-test('a monitor notifies the channels that are checked, as it is written of each', () => {
+test('toggling a channel preserves the settings of the others', () => {
   const slow = { notify: 'ops', after: '5m' };
   expect(withChannel([slow], 'phone', true)).toEqual([slow, { notify: 'phone' }]);
   expect(withChannel([slow], 'ops', false)).toBeUndefined();
 });
 
-test('YAML is completed by the schema of the place', () => {
+test('YAML completion uses the schema at the cursor', () => {
   const lines = [
     ...['name: x', 'http:', '  auth:', '    basic:', '      '],
     ...['alerts:', '- notify: ops', '  ', '- ', 'slo:', '  '],
@@ -153,10 +153,10 @@ test('shortcuts ignore typing in the YAML editor, which is in a shadow root', ()
   expect(isTyping({ composedPath: () => [host] })).toBe(false);
 });
 
-test('a check that is run once is of any kind that can be asked, from the regions that are named', () => {
+test('a one-off check supports every type and the given regions', () => {
   // A journey has steps to fill in: it is run from the editor.
   const kinds = CheckInput.properties.type.enum.filter((kind) => kind !== 'journey');
-  expect(ASKED_KINDS.map(([kind]) => kind).toSorted()).toEqual([...kinds].toSorted());
+  expect(ONE_OFF_KINDS.map(([kind]) => kind).toSorted()).toEqual([...kinds].toSorted());
   const smtp = { ...EMPTY, type: 'smtp', target: 'mx.example', regions: 'eu-*, us-east' };
   expect(checkOfDraft({ ...smtp, assertions: 'latency < 1s' })).toEqual({
     ...{ type: 'smtp', host: 'mx.example', regions: ['eu-*', 'us-east'] },
@@ -180,12 +180,12 @@ describe('a status page that is edited in place', () => {
   test('shows each monitor once, and moves it from group to group', () => {
     expect(shown(groups)).toEqual(['a', 'b', 'c']);
     expect(shown(moveTo(groups, 'a', 1) as typeof groups)).toEqual(['', 'ab', 'c']);
-    // Where no group names it, the rule shows it.
+    // An unlisted monitor falls to the rule.
     expect(shown(moveTo(groups, 'a', null) as typeof groups)).toEqual(['', 'b', 'ac']);
     expect(shown(moveGroup(groups, 2, -1) as typeof groups)).toEqual(['a', 'bc', '']);
   });
 
-  test('names the monitors of a rule one by one when asked to', () => {
+  test('converts a rule to a list of monitors', () => {
     const [, , rest] = shownGroups(groups, all);
     expect(listed(groups, 2, rest!)[2]).toEqual({ name: 'Rest', select: { monitors: ['c'] } });
   });
@@ -207,7 +207,7 @@ test('steps of a journey are moved, and keep their JSON, values and unknown fiel
   expect(writtenBody('{"a": ')).toEqual({ json: undefined, body: '{"a": ' });
 });
 
-test('the chart has a column for each check, also where it did not get to a step', () => {
+test('the step chart has a column per check, including steps not reached', () => {
   const phases = { totalUs: 5 };
   const round = (id: string, ...names: string[]) => ({
     ...{ id, closedAt: id },

@@ -1,4 +1,4 @@
-/** What the forms of the console send, held against what the server takes. */
+/** Validates form output against the server's schemas. */
 import {
   CHANNEL_KINDS,
   channelParser,
@@ -61,7 +61,7 @@ describe('a channel', () => {
   };
 
   test.each(CHANNEL_KINDS)(
-    '$type: is made by the form, and changed without its secrets',
+    '$type: can be created, and edited without revealing secrets',
     ({ type }) => {
       const input = channelParser.parse(channelOf(type, 'ops', typed[type]), 'it');
       const { channel, secrets } = publishChannel(input, () => '');
@@ -70,13 +70,13 @@ describe('a channel', () => {
       const again = channelOf(type, 'ops', text, { channel, forgotten: new Set() });
       expect(again).toEqual(channel);
       channelParser.parse(again, 'it');
-      // What has to be there is asked for first.
+      // Required fields come first.
       const required = fieldsOf(type).map(({ isRequired }) => isRequired);
       expect(required).toEqual(required.toSorted((a, b) => Number(b) - Number(a)));
     },
   );
 
-  test('has its secrets replaced or forgotten, and its labels read', () => {
+  test('replaces or clears secrets, and derives field labels', () => {
     const channel = {
       ...{ id: 'ops', type: 'ntfy', url: 'https://ntfy.example' },
       ...{ topic: { secretRef: 'topic' }, token: { secretRef: 'token' } },
@@ -91,7 +91,7 @@ describe('a channel', () => {
   });
 });
 
-test('a selection of monitors is read as it is shown, and what is no label is refused', () => {
+test('a selector is parsed and formatted, and a malformed label is rejected', () => {
   expect(selectorOf(ALL_MONITORS)).toEqual({});
   const text = { monitors: 'shop, api-*,', groups: 'Web', labels: 'team = pay,tier=1=2' };
   const selector = selectorOf(text);
@@ -103,24 +103,24 @@ test('a selection of monitors is read as it is shown, and what is no label is re
   expect(() => selectorOf({ ...text, labels: 'team' })).toThrow('“team” has no value');
 });
 
-describe('a window of maintenance', () => {
+describe('a maintenance window', () => {
   const text = { ...noWindow('Europe/Berlin'), id: 'upgrade', reason: 'upgrade' };
-  const taken = (input: unknown) => completeMaintenance(maintenanceInputParser.parse(input));
+  const validated = (input: unknown) => completeMaintenance(maintenanceInputParser.parse(input));
 
   test('is one-off or recurring, and sets how it counts for uptime', () => {
     const once = { ...text, from: '2026-11-21T10:00', until: '2026-11-21T12:00', groups: 'Web' };
-    expect(taken(windowOf({ ...once, cron: 'left over' }))).toMatchObject({
+    expect(validated(windowOf({ ...once, cron: 'left over' }))).toMatchObject({
       ...{ selector: { groups: ['Web'] }, uptime: 'excluded' },
       schedule: { from: new Date(2026, 10, 21, 10).toISOString() },
     });
     const cron = { ...text, schedule: 'cron', cron: '0 3 * * 0', duration: '2h' } as const;
-    const window = taken(windowOf({ ...cron, from: once.from, uptime: 'counted' }));
+    const window = validated(windowOf({ ...cron, from: once.from, uptime: 'counted' }));
     expect(window).toMatchObject({ schedule: { timezone: 'Europe/Berlin' }, uptime: 'counted' });
     expect(recurrenceOf(window)).toBe('0 3 * * 0 (Europe/Berlin), for 2 h');
   });
 });
 
-test('an objective is written to be changed as it was given', () => {
+test('an SLO round-trips to its input', () => {
   const given = {
     ...{ id: 'checkout', name: 'Checkout', selector: { groups: ['Web'] }, target: 99.9 },
     ...{ window: '7d', alerts: [{ notify: 'ops' }] },

@@ -1,4 +1,4 @@
-/** Files of other tools as the console reads them. SQLite itself writes the databases and judges what is read. */
+/** Importing in the browser. The sqlite3 CLI writes the databases and is the reference for reading them. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -117,7 +117,7 @@ test.each([
   expect(source).toMatchObject({ tool, imported: { monitors: [{ url }] } });
 });
 
-test('names a file that it does not know', async () => {
+test('names an unrecognised file', async () => {
   await expect(readFiles([new File(['milk'], 'list.txt')])).rejects.toThrow(
     'Can’t import list.txt',
   );

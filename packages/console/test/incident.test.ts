@@ -1,4 +1,4 @@
-/** What the incident and evidence pages work out, on a bundle that was really signed. */
+/** The models of the incident and evidence pages, on a signed bundle. */
 import { nobleVerifier, verifyBundle } from '@trustmonitor/evidence';
 import type { Bundle, IncidentDetail, RoundDetail, RoundResource } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
@@ -8,7 +8,7 @@ import { leadInOf, roundsQuery } from '../src/model/lead-in.ts';
 import { matrixOf } from '../src/model/matrix.ts';
 import { shortReason } from '../src/model/reason.ts';
 import { readCheckpoint, readRecords } from '../src/model/statement.ts';
-import { LIES, textOfBundle } from '../src/model/tamper.ts';
+import { FORGERIES, textOfBundle } from '../src/model/tamper.ts';
 import { milestonesOf, timelineOf } from '../src/model/timeline.ts';
 import { whatChanged } from '../src/model/what-changed.ts';
 
@@ -32,20 +32,20 @@ const [open] = records;
 const verify = (text: string) =>
   verifyBundle(new TextEncoder().encode(text), net.root, { verifier: nobleVerifier });
 
-describe('a lie', () => {
-  test('is the only thing that is changed: without one the same bytes come out, and pass', () => {
+describe('a forgery', () => {
+  test('is the only change: an untouched bundle round-trips and verifies', () => {
     expect(textOfBundle(bundle)).toBe(new TextDecoder().decode(bytes).trimEnd());
     expect(verify(textOfBundle(bundle)).passed).toBe(true);
   });
 
-  test.each(LIES)('$id is found out', ({ apply }) => {
+  test.each(FORGERIES)('$id is detected', ({ apply }) => {
     const tampered = apply(bundle);
     expect(tampered).not.toBeNull();
     expect(tampered!.before).not.toBe(tampered!.after);
     const report = verify(textOfBundle(tampered!.bundle));
     const failed = report.checks.find(({ ok }) => !ok);
     expect([report.passed, report.malformed]).toEqual([false, false]);
-    // A lie that only made the file unreadable would show nothing.
+    // A merely malformed file would demonstrate nothing.
     expect(failed?.code).not.toBe('bundle.format');
   });
 });
@@ -61,7 +61,7 @@ describe('the timeline', () => {
   const incident = {
     timeline: [
       { at: at(3_600_000), type: 'noted', actor: 'ada', note: 'looked', public: false },
-      { at: at(3_700_000), type: 'noted', actor: 'ada', note: 'mended', public: true },
+      { at: at(3_700_000), type: 'noted', actor: 'ada', note: 'fixed', public: true },
       {
         ...{ at: at(9_000_000), type: 'notified', channel: 'ops', message: 'incident.opened' },
         ...{ state: 'delivered', attempts: 2, lastError: 'refused' },
@@ -71,7 +71,7 @@ describe('the timeline', () => {
   const rounds = [{ results } as unknown as RoundDetail];
   const events = timelineOf({ incident, records, rounds });
 
-  test('begins with the first vote that says down, and counts from there', () => {
+  test('starts at the first down vote and measures from it', () => {
     expect(events[0]).toMatchObject({ afterMs: 0, kind: 'failed', detail: 'refused' });
     expect(events[0]?.title).toContain('eu');
     expect(events.map(({ at }) => at)).toEqual(events.map(({ at }) => at).toSorted());
@@ -81,10 +81,10 @@ describe('the timeline', () => {
   });
 
   test('distinguishes internal notes from public updates', () => {
-    const said = events.filter(({ kind }) => kind === 'said');
-    expect(said.map(({ title, detail }) => [title, detail])).toEqual([
+    const notes = events.filter(({ kind }) => kind === 'note');
+    expect(notes.map(({ title, detail }) => [title, detail])).toEqual([
       ['Note by ada', 'looked'],
-      ['Status update by ada', 'mended'],
+      ['Status update by ada', 'fixed'],
     ]);
   });
 
@@ -99,7 +99,7 @@ describe('the timeline', () => {
     expect(witnessedMs).toBe((recordedMs ?? 0) + 1_500);
     const unseen = records.map((record) => ({ ...record, log: null }));
     expect(milestonesOf(timelineOf({ incident, records: unseen, rounds })).witnessedMs).toBeNull();
-    // A witness's whole second, which is all that is known of older ones, may begin before the record.
+    // Older cosignatures have whole seconds only, which may precede the record.
     const early = { ...open!, log: { ...open!.log!, cosignedAt: round.openedAt } };
     const [clamped] = timelineOf({ incident, records: [early], rounds }).filter(
       ({ kind }) => kind === 'witnessed',
@@ -107,7 +107,7 @@ describe('the timeline', () => {
     expect(clamped?.at).toBe(open!.recordedAt);
   });
 
-  test('claims no seconds where the votes are not kept any more', () => {
+  test('omits offsets once the votes have expired', () => {
     const later = timelineOf({ incident, records, rounds: [] });
     expect(later.every(({ afterMs }) => afterMs === null)).toBe(true);
     expect(milestonesOf(later).recordedMs).toBeNull();
@@ -125,7 +125,7 @@ describe('the timeline', () => {
   });
 });
 
-test('a reason is as short as a list has room for', () => {
+test('reasons are shortened for lists', () => {
   for (const [reason, short] of [
     [
       'an unexpected 5xx status (expected status < 400, but the status was 500)',
@@ -138,10 +138,10 @@ test('a reason is as short as a list has room for', () => {
   }
 });
 
-describe('the picture', () => {
+describe('the incident chart', () => {
   const minute = 60_000;
 
-  test('shows what was before and after, and nothing that is to come', () => {
+  test('adds margins but never extends into the future', () => {
     expect(spanOf(100 * minute, null, 110 * minute)).toEqual({
       ...{ fromMs: 88 * minute, toMs: 110 * minute, step: '1m' },
     });
@@ -149,13 +149,13 @@ describe('the picture', () => {
     expect([fromMs, toMs, step]).toEqual([-360 * minute, 1_360 * minute, '1h']);
   });
 
-  test('has times between its ends, no more than there is room for', () => {
+  test('limits ticks to the span and the available width', () => {
     const ticks = ticksOf({ fromMs: minute, toMs: 62 * minute }, 5);
     expect(ticks.map((at) => at / minute)).toEqual([15, 30, 45, 60]);
   });
 
-  test('puts marks that would cover each other into one', () => {
-    const flag = (atMs: number) => ({ atMs, kind: 'said' as const, words: String(atMs) });
+  test('merges overlapping markers', () => {
+    const flag = (atMs: number) => ({ atMs, kind: 'note' as const, words: String(atMs) });
     const clusters = clustersOf([flag(0), flag(9), flag(30)], (atMs) => atMs, 18);
     expect(clusters.map(({ x, flags }) => [x, flags.length])).toEqual([
       [0, 2],
@@ -181,7 +181,7 @@ test('changes are shown for one region, and only the differences', () => {
   expect(whatChanged(good, good)).toBeNull();
 });
 
-describe('the table of votes', () => {
+describe('the vote matrix', () => {
   test('keeps every round behind a record, and distinguishes no response from not asked', () => {
     const { rounds, members } = open!.predicate;
     const listed = Array.from({ length: 40 }, (_, i) => ({
@@ -216,10 +216,10 @@ test('cosignatures are read from a checkpoint, and none from invalid text', () =
   });
   expect(() => readCheckpoint('')).toThrow('line 2');
   const cut = note.replace(signature, 'no*base64');
-  expect(() => readCheckpoint(cut)).toThrow('line 6, by net/eu-1, is no base64');
+  expect(() => readCheckpoint(cut)).toThrow('line 6, by net/eu-1, is not base64');
 });
 
-test('a record that cannot be read is named, not taken for another fault', () => {
+test('the error for an unreadable record names it', () => {
   const [first] = stored;
   for (const payload of ['*', btoa('{"predicate"'), btoa('{}')]) {
     const envelope = { ...first!.envelope, payload };
@@ -233,7 +233,7 @@ describe('the rounds of an incident', () => {
   const times = { openedAt: '2026-05-01T10:00:20.000Z', resolvedAt: '2026-05-01T11:00:00.000Z' };
   const opening = open!.predicate.rounds[0]!.openedAt;
 
-  test('are asked for by its time, however long ago it was', () => {
+  test('are queried by its time range', () => {
     const asked = (query: string | null) => {
       const { pathname, searchParams } = new URL(query ?? '', 'http://x');
       return [pathname, Object.fromEntries(searchParams)];
@@ -255,22 +255,22 @@ describe('the rounds of an incident', () => {
     expect(roundsQuery.before('shop', [], 24)).toBeNull();
   });
 
-  test('begin with the first that failed, which no record may name', () => {
-    const of = (said: string) =>
-      Array.from(said, (letter, i) => ({
+  test('start at the first failure, even if no record names it', () => {
+    const of = (pattern: string) =>
+      Array.from(pattern, (letter, i) => ({
         ...{ id: `${i}`, openedAt: new Date(Date.parse(opening) - (99 - i) * 1_000).toISOString() },
         verdict: letter === 'u' || letter === 'v' ? 'up' : letter === 'd' ? 'down' : 'partial',
         votes: [{ region: 'eu', vote: letter === 'u' ? 'up' : 'down' }],
       })) as unknown as RoundResource[];
-    const begun = (said: string, most = 24) =>
-      leadInOf(of(said).toReversed(), most).map(({ id }) => id);
-    expect(begun('pudpd')).toEqual(['2', '3', '4']);
-    expect(begun('dvp')).toEqual(['2']);
-    expect(begun('ddu')).toEqual([]);
-    expect(begun('')).toEqual([]);
-    // All of what is kept: nothing says that it was up before.
-    expect(begun('pd')).toEqual(['0', '1']);
+    const leadIn = (pattern: string, max = 24) =>
+      leadInOf(of(pattern).toReversed(), max).map(({ id }) => id);
+    expect(leadIn('pudpd')).toEqual(['2', '3', '4']);
+    expect(leadIn('dvp')).toEqual(['2']);
+    expect(leadIn('ddu')).toEqual([]);
+    expect(leadIn('')).toEqual([]);
+    // The run covers all retained rounds.
+    expect(leadIn('pd')).toEqual(['0', '1']);
     // A failure older than all loaded rounds is not this incident's lead-in.
-    expect(begun('pppp', 4)).toEqual([]);
+    expect(leadIn('pppp', 4)).toEqual([]);
   });
 });

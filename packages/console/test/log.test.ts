@@ -1,4 +1,4 @@
-/** What the log page works out: whether a log is still what it was, and lists in pages. */
+/** Log consistency checks and pagination. */
 import {
   EMPTY_TREE,
   appendLeaves,
@@ -15,7 +15,7 @@ import { readUpTo } from '../src/model/paged.ts';
 const signer = signerFromSeed(new Uint8Array(32).fill(7));
 const HASH_BYTES = 32;
 
-/** A log of these leaves: its checkpoints, and its tiles as they are once it has all of them. */
+/** A log of these leaves: checkpoints of any size, and the final tiles. */
 function logOf(leaves: readonly string[], origin = 'test/log') {
   const hashes = leaves.map((leaf) => leafHash(new TextEncoder().encode(leaf)));
   const levels = new Map<number, Uint8Array[]>();
@@ -70,7 +70,7 @@ describe('a log', () => {
     const seen = log.note(300);
     const found = await checkConsistency(seen, forked.note(1_000), forked.tileAt);
     expect(found).toEqual({ holds: false, why: expect.stringContaining('not the first 300 of') });
-    // Nor do tiles help that are not those of the head it shows, whichever of the two they are of.
+    // The original log's tiles do not make the forked checkpoint pass either.
     expect(await checkConsistency(seen, forked.note(1_000), log.tileAt)).toMatchObject({
       holds: false,
     });
@@ -90,7 +90,7 @@ describe('a log', () => {
       log.tileAt,
       'have the root',
     ],
-    ['has another name', logOf(leaves(400), 'other/log').note(400), log.tileAt, 'calls itself'],
+    ['has another name', logOf(leaves(400), 'other/log').note(400), log.tileAt, 'origin is'],
     ['hides a tile', log.note(700), () => Promise.resolve(null), 'does not show tile/'],
     [
       'cuts a tile',
@@ -121,7 +121,7 @@ test('a list is loaded as far as requested, in as few pages as possible', async 
     const nextCursor = end < all.length ? String(end) : null;
     return Promise.resolve({ data: all.slice(start, end), nextCursor });
   };
-  const upTo = (most: number) => readUpTo(read, '/v1/things', { state: 'open' }, most);
+  const upTo = (max: number) => readUpTo(read, '/v1/things', { state: 'open' }, max);
   expect(await upTo(100)).toEqual({ rows: all.slice(0, 100), hasMore: true });
   expect(asked.splice(0)).toEqual(['/v1/things?state=open&limit=100']);
   expect(await upTo(300)).toEqual({ rows: all.slice(0, 300), hasMore: true });

@@ -1,4 +1,4 @@
-/** What the overview and a monitor's page work out: bars on one grid, filters, addresses, words. */
+/** The models of the overview and monitor pages: bars, filters, routes and formatting. */
 import type {
   CheckEvent,
   History,
@@ -14,7 +14,7 @@ import { groupsOf, matcherOf, readFilters, type ShownState } from '../src/model/
 import { headlineOf } from '../src/model/headline.ts';
 import { latencyTable } from '../src/model/latency.ts';
 import { itemsOf } from '../src/model/list-items.ts';
-import { noted, spread, stateOfRegion, type Votes } from '../src/model/region-votes.ts';
+import { withVote, spread, stateOfRegion, type Votes } from '../src/model/region-votes.ts';
 import { newestRing, stateOfKey } from '../src/model/ring.ts';
 import { seenNow } from '../src/model/seen-now.ts';
 import { measuredIn, measurementSeries, newestFigures } from '../src/model/measurements.ts';
@@ -66,7 +66,7 @@ describe('bars', () => {
     expect(spoken(all)).toBe('no data in 58, down in 1, up in 1');
   });
 
-  test('take in what came since, in its own minute only', () => {
+  test('include live votes, each in its own minute', () => {
     const live = [
       { atMs: NOW, region: 'eu', vote: 'down' as const },
       { atMs: NOW - 3_600_000, region: 'eu', vote: 'up' as const },
@@ -93,7 +93,7 @@ describe('bars', () => {
     expect(states(stale.quorum)).toEqual([null, null, null, null]);
   });
 
-  test('are read one moment at a time, the newest where another is gone', () => {
+  test('are read at one time, falling back to the latest cell', () => {
     const bars = barsOf(history, grid);
     const { atMs = 0 } = bars.quorum.at(-4) ?? {};
     expect(readingOf(bars, atMs)).toEqual({
@@ -110,7 +110,7 @@ describe('bars', () => {
     }
   });
 
-  test('say of a region what was seen last, and of which round its details are', () => {
+  test("show a region's latest vote and flag details from an earlier round", () => {
     const at = (second: number) => new Date(NOW + second * 1_000).toISOString();
     const result = (region: string, receivedAt: string) => ({
       ...{ receivedAt, result: { region, final: true, outcome: 'up', phases: { totalUs: 5 } } },
@@ -137,7 +137,7 @@ describe('bars', () => {
     expect(fields(seen(null, 'ap'))).toEqual([null, null, null, false]);
   });
 
-  test('have figures of all answers of their time, of who answered', () => {
+  test('list latency only for regions that responded', () => {
     const summary = { count: 3, meanUs: 2, p50Us: 1, p95Us: 2, p99Us: 9 };
     const uptime = { regions: { eu: { latency: summary }, us: { latency: null } } };
     expect(latencyTable(uptime as unknown as Uptime)).toEqual([{ region: 'eu', ...summary }]);
@@ -189,7 +189,7 @@ describe('the list', () => {
     ]);
   });
 
-  test('folds groups, and has no heads where there are none', () => {
+  test('collapses groups, and omits headers without groups', () => {
     const keys = itemsOf(groupsOf(all), new Set(['Web'])).map(({ key }) => key);
     expect(keys).toEqual(['g Data', 'm c', 'g Web', 'g Other monitors', 'm o']);
     const bare = itemsOf(groupsOf([monitor({ group: null })]), new Set());
@@ -211,8 +211,8 @@ test.each<[Partial<Record<ShownState, number>>, ShownState, string]>([
   expect(headlineOf(known)).toEqual({ tone, words });
 });
 
-describe('addresses', () => {
-  test('lead where they say, and the coordinator serves each of them', () => {
+describe('paths', () => {
+  test('resolve to pages and are served by the coordinator', () => {
     const served = CONSOLE_PATHS.map((path) => new RegExp(`^${path.replace('*', '.+')}$`));
     for (const make of Object.values(paths)) {
       const path = typeof make === 'string' ? make : make('a:b c');
@@ -231,7 +231,7 @@ describe('addresses', () => {
     }
     const all = Object.values(paths).map((path) => (typeof path === 'string' ? path : path('a')));
     const titles = all.map((path) => titleOf(routeOf(path.split('?')[0]!)));
-    // The copy is a new one.
+    // Cloning has the same title as adding.
     expect(new Set(titles).size).toBe(all.length - 1);
     expect(titleOf(routeOf('/incidents/01a1fb9d-1356-7795-9f3c-7659368e2423/evidence'))).toBe(
       'Evidence 01a1fb9d-1356…',
@@ -239,7 +239,7 @@ describe('addresses', () => {
   });
 });
 
-test('a check that runs shows each region as it reports, and who was silent', () => {
+test("a one-off check shows each region's result or silence", () => {
   const events = [
     {
       type: 'check.started',
@@ -265,11 +265,11 @@ test('a check that runs shows each region as it reports, and who was silent', ()
 
 describe('the map', () => {
   const vote = (votes: Votes, monitor: string, state: 'up' | 'down' | 'unknown', atMs: number) =>
-    noted(votes, 'eu', monitor, { state, atMs });
+    withVote(votes, 'eu', monitor, { state, atMs });
   const all = new Set(['shop', 'mail']);
   const toneOf = (votes: Votes) => stateOfRegion(votes, 'eu', all).tone;
 
-  test('says in one word what a region saw last of each monitor', () => {
+  test("summarises a region's latest votes as one state", () => {
     const none: Votes = new Map();
     const up = vote(none, 'shop', 'up', 2);
     expect([toneOf(none), toneOf(up)]).toEqual(['pending', 'up']);
@@ -288,7 +288,7 @@ describe('the map', () => {
     expect(stateOfRegion(mixed, 'eu', new Set(['shop'])).tone).toBe('up');
   });
 
-  test('keeps marks apart, and those that have room where they are', () => {
+  test('moves only overlapping markers', () => {
     const points = [...Array.from({ length: 6 }, () => ({ x: 50, y: 50 })), { x: 200, y: 50 }];
     const apart = spread(points, 18);
     expect([apart[0], apart.at(-1)]).toEqual([points[0], points.at(-1)]);
@@ -300,7 +300,7 @@ describe('the map', () => {
   });
 });
 
-test('a key is in force in its time, until it is revoked', () => {
+test('a key is valid within its period unless revoked', () => {
   const day = (n: number) => new Date(NOW + n * 86_400_000).toISOString();
   const key = (start: number, end: number | null, revokedAtLogSize: number | null = null) =>
     ({
@@ -342,7 +342,7 @@ test.each([
   expect(words).toBe(expected);
 });
 
-test('what a plugin measured is drawn by region, and its newest figures are read out', () => {
+test('plugin measurements are charted by region, with their latest values', () => {
   const figure = (mean: number, unit: string) => ({ unit, mean, min: mean, max: mean });
   const region = (measurements: Record<string, ReturnType<typeof figure>>) => ({
     ...{ up: 1, down: 0, abstain: 0, slow: 0, failures: {}, uptime: 1, unknownShare: 0 },

@@ -1,4 +1,4 @@
-/** Credentials in an address are secrets: a file has their names only. */
+/** Replaces credentials in a URL with secret references. */
 import { decoded, fieldsOf, type Fields } from './values.ts';
 
 const SECRET_NAMES =

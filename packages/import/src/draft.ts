@@ -1,4 +1,4 @@
-/** Monitors of another tool on their way into a monitors file. */
+/** Validates imported drafts and assembles them into a monitors file. */
 import {
   channelParser,
   completeMaintenance,
@@ -22,18 +22,18 @@ export interface SourceText {
   readonly text: string;
 }
 
-/** Something that could not be translated, or not quite: where, why, and what to do instead. */
+/** Something that was dropped or changed: where, why, and what to do instead. */
 export interface Note {
   /** `gatus.yaml:12:5 Shop`, `monitor 7 "Shop"`. */
   readonly where: string;
   readonly what: string;
 }
 
-/** A monitor as it will be written; values may still be wrong. */
+/** A monitor that is not validated yet. */
 export interface Draft extends Probe {
   readonly where: string;
   readonly input: Fields & { readonly name: string };
-  /** Windows about this monitor alone. */
+  /** Windows for this monitor only. */
   readonly maintenance?: readonly Fields[];
 }
 
@@ -47,11 +47,11 @@ export interface Extra {
   readonly set: Fields;
   /** The note to add if it cannot be set. */
   readonly otherwise: string;
-  /** Without it the verdict would be another: the monitor is left out too. */
+  /** The verdict depends on it, so the monitor is dropped too. */
   readonly isNeeded?: boolean;
 }
 
-/** What a kind adds to a monitor: type, target, block. */
+/** The type-specific part of a monitor. */
 export interface Probe {
   readonly input: Fields;
   /** Validated one by one; those that the check type does not support are dropped with a note. */
@@ -62,19 +62,19 @@ export interface Probe {
 
 export type Probed = Probe | { readonly why: string };
 
-/** Says what was left out of a monitor. */
-export type Say = (what: string) => void;
+/** Adds a note about the current item. */
+export type AddNote = (what: string) => void;
 
 export const NEW_PING_URL = 'reports to another address now: see `pingUrl` of the monitor';
 
 /** Notes why a monitor is not imported, and returns no draft. */
-export function skip(why: string, say: Say): [] {
-  say(`was left out: ${why}`);
+export function skip(why: string, note: AddNote): [] {
+  note(`was left out: ${why}`);
   return [];
 }
 
-/** What else a tool has beside its monitors; values may still be wrong. */
-export interface Surroundings {
+/** Imported objects other than monitors, not validated yet. */
+export interface Related {
   readonly defaults?: MonitorDefaults;
   readonly channels?: readonly { readonly where: string; readonly input: Fields }[];
   readonly maintenance?: readonly { readonly where: string; readonly input: Fields }[];
@@ -101,16 +101,16 @@ export interface Settled extends Imported {
 export function settle(
   drafts: readonly Draft[],
   notes: readonly Note[],
-  around: Surroundings = {},
+  around: Related = {},
   standIn: (input: unknown) => unknown = (input) => input,
 ): Settled {
-  const said: Note[] = [...notes];
+  const allNotes: Note[] = [...notes];
   const { defaults = {}, channels = [], maintenance = [] } = around;
-  const keep = <T>(items: Surroundings['channels'] & object, check: (input: unknown) => void) =>
+  const keep = <T>(items: Related['channels'] & object, check: (input: unknown) => void) =>
     items.flatMap(({ where, input }): T[] => {
       const fault = faultOf(() => check(standIn(input)));
       if (fault === null) return [input as T];
-      said.push({ where, what: `was left out: ${fault}` });
+      allNotes.push({ where, what: `was left out: ${fault}` });
       return [];
     });
   const kept = keep<ChannelInput>(channels, (input) => channelParser.parse(input));
@@ -118,9 +118,9 @@ export function settle(
   const ids = new Set<string>();
   const idAt = new Map<string, string>();
   const monitors = drafts.flatMap((draft) => {
-    const settled = settleOne(draft, defaults, said, standIn);
+    const settled = settleOne(draft, defaults, allNotes, standIn);
     if (settled === null) return [];
-    const monitor = withOwnId(withChannels(settled, known), ids);
+    const monitor = withUniqueId(withChannels(settled, known), ids);
     idAt.set(draft.where, monitor.id ?? '');
     const windows = (draft.maintenance ?? []) as FiledMonitor['maintenance'] & object;
     return [windows.length === 0 ? monitor : { ...monitor, maintenance: windows }];
@@ -133,7 +133,7 @@ export function settle(
       completeMaintenance(maintenanceInputParser.parse(input)),
     ),
     statusPages: [],
-    notes: said,
+    notes: allNotes,
     idAt,
   };
 }
@@ -141,13 +141,13 @@ export function settle(
 function settleOne(
   { where, input, assertions = [], extras = [] }: Draft,
   defaults: MonitorDefaults,
-  said: Note[],
+  allNotes: Note[],
   standIn: (input: unknown) => unknown,
 ): MonitorInput | null {
   const faultIn = (written: object) =>
     faultOf(() => completeMonitor(monitorInputParser.parse(standIn(written)), defaults));
   const leaveOut = (what: string) => {
-    said.push({ where, what: `was left out: ${what}` });
+    allNotes.push({ where, what: `was left out: ${what}` });
     return null;
   };
   const fault = faultIn(input);
@@ -157,14 +157,14 @@ function settleOne(
     const more = merged(written, set);
     if (faultIn(more) === null) written = more;
     else if (isNeeded === true) return leaveOut(otherwise);
-    else said.push({ where, what: otherwise });
+    else allNotes.push({ where, what: otherwise });
   }
-  const holding = assertions.filter(({ text, source }) => {
+  const valid = assertions.filter(({ text, source }) => {
     const wrong = faultIn({ ...written, assertions: [text] });
-    if (wrong !== null) said.push({ where, what: `"${source}" was left out: ${wrong}` });
+    if (wrong !== null) allNotes.push({ where, what: `"${source}" was left out: ${wrong}` });
     return wrong === null;
   });
-  const texts = [...new Set(holding.map(({ text }) => text))];
+  const texts = [...new Set(valid.map(({ text }) => text))];
   const whole = texts.some((text) => /^(?:body|json)\b/.test(text)) ? READ_WHOLE : {};
   const isHttp = (written['type'] ?? 'http') === 'http';
   return {
@@ -173,10 +173,10 @@ function settleOne(
   } as MonitorInput;
 }
 
-/** Other tools look at content of any size; a check reads a MiB unless it says more. */
+/** Other tools read bodies of any size; our default limit is 1 MiB. */
 const READ_WHOLE = { http: { maxBodyBytes: 16_777_216 } };
 
-/** Blocks are put together, everything else is replaced. */
+/** A deep merge: objects are merged, other values replaced. */
 function merged(input: Fields, set: Fields): Fields {
   const entries = Object.entries(set).map(([name, value]): [string, unknown] => {
     const before = input[name];
@@ -204,8 +204,8 @@ function withChannels(monitor: MonitorInput, known: ReadonlySet<string>): Monito
   return { ...monitor, alerts: monitor.alerts.filter(({ notify }) => known.has(notify)) };
 }
 
-/** From the name; with the group before it, or a number behind, where that is taken. */
-function withOwnId(monitor: MonitorInput, ids: Set<string>): MonitorInput {
+/** Derives the id from the name. On a collision, prefixes the group, then adds a number. */
+function withUniqueId(monitor: MonitorInput, ids: Set<string>): MonitorInput {
   const { name, group } = monitor;
   const plain = monitor.id ?? slugOf(name);
   const grouped = group === undefined ? plain : slugOf(`${group} ${name}`);
@@ -220,7 +220,7 @@ export function claimId(wanted: string, taken: Set<string>): string {
   return id;
 }
 
-/** A whole number of seconds in our words; at least a second, at most a day. */
+/** Whole seconds, clamped to between a second and a day. */
 export function intervalOf(seconds: number): string {
   return `${Math.min(86_400, Math.max(1, Math.round(seconds)))}s`;
 }

@@ -1,9 +1,9 @@
-/** Headers that another tool sends -> those of a monitor. */
+/** Converts request headers. */
 import { textOf, type Fields } from './values.ts';
 
 const PUBLIC = /^(?:accept|content-type|user-agent|host$|cache-control|origin$)/;
 
-/** Values may be credentials whatever their names: what a file holds of most of them is names only. */
+/** Any header may hold a credential, so all but well-known ones become secret references. */
 export function sentHeaders(
   headers: readonly (readonly [name: string, value: unknown])[],
   block = 'http',

@@ -1,4 +1,4 @@
-/** One function for each tool; texts and rows in, what a monitors file says out. */
+/** One importer per tool: files or rows in, the contents of a monitors file out. */
 export type { Imported, Note, SourceText } from './draft.ts';
 export { importGatus } from './gatus/gatus.ts';
 export { readKumaBackup } from './kuma/backup.ts';

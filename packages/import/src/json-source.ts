@@ -2,7 +2,7 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { SourceText } from './draft.ts';
 
-/** Throws `input.malformed`; `hint` says which file is meant. */
+/** Throws `input.malformed`; `hint` describes the expected file. */
 export function readJson({ file, text }: SourceText, hint: string): unknown {
   try {
     return JSON.parse(text);

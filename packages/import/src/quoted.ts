@@ -1,7 +1,7 @@
-/** Text of other tools in assertions. */
+/** Quoting for assertions. */
 
 /** As a string literal. */
 export const quoted = (text: string): string => JSON.stringify(text);
 
-/** As a part of a regular expression that matches just it. */
+/** Escapes text for a regular expression. */
 export const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');

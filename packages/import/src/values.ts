@@ -2,7 +2,7 @@
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** Numbers and truth values are text too, as their YAML readers take them; null for anything else. */
+/** Converts numbers and booleans to text, as other tools do; null for empty text and other types. */
 export function textOf(value: unknown): string | null {
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
   return typeof value === 'string' && value !== '' ? value : null;
@@ -13,7 +13,7 @@ export function numberOf(value: unknown): number | null {
   return typeof number === 'number' && Number.isFinite(number) ? number : null;
 }
 
-/** Notes each of these fields that is given and is no number. */
+/** Adds a note for each of these fields that is set but not numeric. */
 export function noteNonNumbers(
   fields: Fields,
   names: readonly string[],
@@ -26,7 +26,7 @@ export function noteNonNumbers(
   }
 }
 
-/** Databases say 1 for true, and readers of YAML 1.1 take `yes` and `on` for it. */
+/** Databases store true as 1, and YAML 1.1 also accepts `yes` and `on`. */
 export const isTrue = (value: unknown): boolean =>
   /^(?:true|yes|on|y|1)$/i.test(textOf(value) ?? '');
 

@@ -1,10 +1,10 @@
-/** A YAML file of another tool: its values, and the place of each. */
+/** Parses YAML and keeps source positions. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { LineCounter, isMap, isScalar, isSeq, parseDocument, visit } from 'yaml';
 import type { SourceText } from './draft.ts';
 
 export interface YamlSource {
-  /** Numbers and truth values are texts, as they were written: 1.10 may be a version. */
+  /** Numbers and booleans keep their source text: 1.10 may be a version. */
   readonly value: unknown;
   /** The position of the value at `path`, or of its parent: `gatus.yaml:12:5`. */
   placeOf(path: readonly string[]): string;

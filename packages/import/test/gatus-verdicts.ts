@@ -1,6 +1,6 @@
 /**
- * What Gatus says of these answers: a digit for each, 1 for a condition that holds. Computed by its own
- * code (v5, config/endpoint/condition.go and placeholder.go, jsonpath/, pattern/).
+ * Gatus's verdicts for these responses, one digit each: 1 if the condition holds. Computed by its
+ * own code (v5, config/endpoint/condition.go and placeholder.go, jsonpath/, pattern/).
  */
 import type { Answer } from './answers.ts';
 

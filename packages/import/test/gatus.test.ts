@@ -1,4 +1,4 @@
-/** What a configuration of Gatus says beside its conditions. */
+/** Gatus settings other than conditions. */
 import { expect, test } from 'vitest';
 import { importGatus } from '../src/index.ts';
 
@@ -32,7 +32,7 @@ endpoints:
   - { name: Shell, url: 'ssh://c.example', ssh: { username: x }, conditions: ['[STATUS] == 0'] }
 `;
 
-test('files of a folder belong together, and are read as Gatus reads them', () => {
+test('merges the files of a folder as Gatus does', () => {
   const files = [
     { file: 'global.yaml', text: CONFIG },
     { file: 'endpoints.yaml', text: ENDPOINTS },
@@ -66,16 +66,16 @@ test('files of a folder belong together, and are read as Gatus reads them', () =
     { name: 'Quiet', alerts: [{ notify: 'slack' }], confirm: { rounds: 5, after: '4m' } },
     { name: 'Shell', type: 'tcp', port: 22 },
   ]);
-  const said = notes.map(({ where, what }) => `${where}: ${what}`);
+  const messages = notes.map(({ where, what }) => `${where}: ${what}`);
   for (const part of [
     /^global\.yaml:3:3: alerting\.signal was left out/,
-    /^endpoints\.yaml:3:5 1\.10: interval \$\{EVERY\} is no duration: it became 1m$/,
+    /^endpoints\.yaml:3:5 1\.10: interval \$\{EVERY\} is not a duration: using 1m$/,
     /1\.10: "\[STATUS\] == \$\{CODE\}" was left out: it compares with a variable/,
     /Quiet: provider-override of its alert to slack was left out/,
     /Quiet: does not notify by signal: there is no such channel/,
     /Quiet: may be up in Gatus while nothing answers/,
     /Shell: "\[STATUS\] == 0" was left out: no command is run over SSH/,
   ]) {
-    expect(said).toContainEqual(expect.stringMatching(part));
+    expect(messages).toContainEqual(expect.stringMatching(part));
   }
 });

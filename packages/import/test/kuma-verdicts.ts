@@ -1,6 +1,6 @@
 /**
- * What Uptime Kuma says of these answers: a digit for each, 1 for up. Computed by its own code
- * (`evaluateJsonQuery` of src/util.js) and the calls around it (server/model/monitor.js, with axios).
+ * Uptime Kuma's verdicts for these responses, one digit each: 1 for up. Computed by its own code
+ * (`evaluateJsonQuery` in src/util.js) and its callers (server/model/monitor.js, with axios).
  */
 import type { Answer } from './answers.ts';
 

@@ -1,4 +1,4 @@
-/** What Uptime Kuma has beside its monitors, and what its groups mean for them. */
+/** Uptime Kuma's groups, maintenance and status pages. */
 import { expect, test } from 'vitest';
 import { importKuma, type KumaSource } from '../src/index.ts';
 
@@ -57,7 +57,7 @@ const SOURCE: KumaSource = {
   timezone: 'Asia/Tokyo',
 };
 
-test('groups pause, maintain and show what they hold', () => {
+test("a group's pause, maintenance and status page apply to its members", () => {
   const { monitors, maintenance, statusPages, notes } = importKuma(SOURCE, NOW);
   expect(monitors).toMatchObject([
     { id: 'port-3', group: 'Shop', confirm: { rounds: 4, after: '60s' } },
@@ -86,8 +86,8 @@ test('groups pause, maintain and show what they hold', () => {
       groups: [{ name: 'All', select: { monitors: ['port-3', 'port-4', 'port-5'] } }],
     },
   ]);
-  const said = notes.map(({ where, what }) => `${where}: ${what}`);
-  expect(said).toEqual([
+  const messages = notes.map(({ where, what }) => `${where}: ${what}`);
+  expect(messages).toEqual([
     'maintenance "Window 5": (recurring-interval) was left out: write it as `cron` and `duration`',
     'maintenance "Window 6": was left out: it lasts until it is ended manually; silence its monitors instead',
     'status page "Our services": keeps its groups; its look, domain and past incidents are not imported',

@@ -10,10 +10,10 @@ import {
 
 const of = (text: string, file = 'answer.json') => [{ file, text }];
 
-const said = ({ notes }: Imported) =>
+const notesOf = ({ notes }: Imported) =>
   notes.map(({ where, what }) => `${where}: ${what}`).join('\n');
 
-test('blackbox_exporter: a module says how, a target of Prometheus where', () => {
+test('blackbox_exporter: combines modules with Prometheus targets', () => {
   const modules = `modules:
   web:
     prober: http
@@ -72,7 +72,9 @@ scrape_configs:
     },
   ]);
   expect(JSON.stringify(imported)).not.toContain('planted');
-  expect(said(imported)).toContain('job local: /run/x: was left out: there is no check for unix');
+  expect(notesOf(imported)).toContain(
+    'job local: /run/x: was left out: there is no check for unix',
+  );
 });
 
 test('blackbox_exporter: targets are relabelled, and read from their files', () => {
@@ -109,12 +111,12 @@ test('blackbox_exporter: targets are relabelled, and read from their files', () 
       ...{ interval: 86_400, timeout: 9.5, http: { proxy: 'http://p:1' } },
     },
   ]);
-  expect(said(imported)).toMatch(
+  expect(notesOf(imported)).toMatch(
     /gone\.yml was left out: pass that file too[^]*there is no module other/,
   );
 });
 
-test('UptimeRobot: the keyword type says when there is an alarm', () => {
+test('UptimeRobot: the keyword type sets the alert condition', () => {
   const monitors = [
     {
       id: 1,
@@ -147,7 +149,7 @@ test('UptimeRobot: the keyword type says when there is an alarm', () => {
     { type: 'tcp', host: 'mail.example', port: 25 },
     { type: 'heartbeat', heartbeat: { period: 3600 } },
   ]);
-  expect(said(imported)).toContain('alert contacts: are not in it');
+  expect(notesOf(imported)).toContain('alert contacts: are not in the file');
 });
 
 test('Better Stack: monitors and heartbeats, from several pages', () => {
@@ -180,7 +182,7 @@ test('Better Stack: monitors and heartbeats, from several pages', () => {
     { type: 'heartbeat', heartbeat: { period: 3600, grace: 300 } },
   ]);
   expect(JSON.stringify(imported)).not.toContain('planted');
-  expect(said(imported)).toContain(
+  expect(notesOf(imported)).toContain(
     'monitor 2 "Dns": was left out: there is no check for playwright',
   );
 });
@@ -221,10 +223,10 @@ test('Checkly: its assertions, by source and comparison', () => {
       ],
     },
   ]);
-  expect(said(imported)).toMatch(/HAS_VALUE.*left out[^]*Page.*there is no check for browser/);
+  expect(notesOf(imported)).toMatch(/HAS_VALUE.*left out[^]*Page.*there is no check for browser/);
 });
 
-test('what is no answer of theirs is refused with what to save', () => {
+test('rejects a file that is not an API response', () => {
   expect(() => importCheckly(of('nonsense', 'x.json'))).toThrow(/x\.json is not JSON/);
   expect(() => importUptimeRobot(of('{"stat":"fail"}', 'x.json'))).toThrow(/no monitors in it/);
 });
@@ -244,15 +246,15 @@ test('a paused monitor stays paused when its values are written as text', () => 
   expect(importBetterStack(of(JSON.stringify(stack))).monitors).toMatchObject([{ enabled: false }]);
 });
 
-test('an interval that is no number is named, not replaced without a word', () => {
+test('a non-numeric interval gets a note', () => {
   const url = 'https://shop.example/';
   const robot = { monitors: [{ id: 1, url, type: 1, interval: '5 min' }] };
   const attributes = { url, monitor_type: 'status', check_frequency: '5 min' };
   const stack = { data: [{ id: 1, type: 'monitor', attributes }] };
-  expect(said(importUptimeRobot(of(JSON.stringify(robot))))).toContain(
+  expect(notesOf(importUptimeRobot(of(JSON.stringify(robot))))).toContain(
     'interval "5 min" was left out',
   );
-  expect(said(importBetterStack(of(JSON.stringify(stack))))).toContain(
+  expect(notesOf(importBetterStack(of(JSON.stringify(stack))))).toContain(
     'check_frequency "5 min" was left out',
   );
 });

@@ -1,4 +1,4 @@
-/** Requests that developers keep elsewhere: each file becomes a journey that can run. */
+/** Imports request collections as runnable journeys. */
 import { fieldsOf } from '../src/values.ts';
 import { expect, test } from 'vitest';
 import {
@@ -13,7 +13,7 @@ const of = (text: string | object, file: string) => [
   { file, text: typeof text === 'string' ? text : JSON.stringify(text) },
 ];
 
-const said = ({ notes }: Imported) =>
+const notesOf = ({ notes }: Imported) =>
   notes.map(({ where, what }) => `${where}: ${what}`).join('\n');
 
 const stepsOf = ({ monitors }: Imported, at = 0) => monitors[at]?.steps ?? [];
@@ -87,11 +87,13 @@ test('Postman: a folder is a journey, with the login of another folder first', (
       },
     },
   ]);
-  expect(said(imported)).toContain('set these, or NAME_FILE: HOST, SHOP_PASSWORD, SHOP_X_API_KEY');
-  expect(said(imported)).toContain('request "Log in": has a script that was left out');
+  expect(notesOf(imported)).toContain(
+    'set these, or NAME_FILE: HOST, SHOP_PASSWORD, SHOP_X_API_KEY',
+  );
+  expect(notesOf(imported)).toContain('request "Log in": has a script that was left out');
 });
 
-test('HAR: pages and data of one site, with what came and went again as saved values', () => {
+test("HAR: keeps one site's pages and API calls, and saves values that are sent back", () => {
   const entry = (method: string, url: string, more: object = {}, answer: object = {}) => ({
     request: { method, url, headers: [{ name: 'Cookie', value: 'planted' }], ...more },
     response: { status: 200, content: { mimeType: 'application/json' }, ...answer },
@@ -150,7 +152,7 @@ test('HAR: pages and data of one site, with what came and went again as saved va
       assertions: ['status == 200'],
     },
   ]);
-  expect(said(imported)).toContain('visit.har: 2 requests for other things');
+  expect(notesOf(imported)).toContain('visit.har: 2 requests other than pages');
 });
 
 test('.http: variables, names and scripts of both editors', () => {
@@ -199,7 +201,7 @@ Accept: application/json
   expect(() => importHttpFile(of('# nothing', 'empty.http'))).toThrow('empty.http has no request');
 });
 
-test('OpenAPI: a skeleton for each tag, switched off, that makes, reads and deletes', () => {
+test('OpenAPI: a disabled create-read-delete skeleton per tag', () => {
   const text = `openapi: 3.1.0
 info: { title: Shop, version: '1' }
 servers: [{ url: 'https://{region}.shop.example/v1', variables: { region: { default: eu } } }]
@@ -262,11 +264,11 @@ test.each([
   ['Postman', importPostman],
   ['HAR', importHar],
   ['OpenAPI', importOpenApi],
-])('%s: another file is refused with what to name', (_name, read) => {
-  expect(() => read(of('{"a":1}', 'other.json'))).toThrow(/^other\.json is no /);
+])('%s: rejects a file of another format', (_name, read) => {
+  expect(() => read(of('{"a":1}', 'other.json'))).toThrow(/^other\.json is not /);
 });
 
-test('.http: spaces after a variable are no part of it', () => {
+test('.http: trims trailing spaces from variables', () => {
   const imported = importHttpFile(of('@host = https://a.example \n\nGET {{host}}/a \n', 'a.http'));
   expect(stepsOf(imported)).toMatchObject([{ request: { url: 'https://a.example/a' } }]);
 });

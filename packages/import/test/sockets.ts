@@ -1,4 +1,4 @@
-/** Servers below HTTP, by the names that the tables of verdicts have for them. */
+/** TCP and DNS servers for the verdict tables. */
 import { startRawTarget, type Behaviour } from '@trustmonitor/testkit/targets';
 import { startDnsServer, type Reply } from '../../probes/test/support/dns-server.ts';
 
@@ -33,7 +33,7 @@ type Answer = NonNullable<Reply['answers']>[number];
 const answer = (type: string, data: unknown): Answer =>
   ({ name: 'x', type, ttl: 60, class: 'IN', data }) as Answer;
 
-/** By the name that is asked for. */
+/** By queried name. */
 const NAMES: Readonly<Record<string, Reply>> = {
   'one.example': { answers: [answer('A', '192.0.2.1')] },
   'other.example': { answers: [answer('A', '198.51.100.7')] },

@@ -30,13 +30,13 @@ let compared = 0;
 async function verdictOf(monitor: FiledMonitor): Promise<string> {
   compared += 1;
   for (;;) {
-    // On a busy machine a check may abstain: that is no verdict, so it is asked again.
+    // A check may abstain on a busy machine: retry.
     const { outcome } = await probeAt(monitor);
     if (outcome !== 'abstain') return outcome === 'up' ? '1' : '0';
   }
 }
 
-/** Each row as the imported monitors would have it, one of them for each digit at its end. */
+/** Replaces each row's last column with the imported monitors' verdicts, one digit each. */
 async function judged<Row extends readonly unknown[]>(
   rows: readonly Row[],
   importedOf: (row: Row) => Imported,
@@ -146,6 +146,6 @@ test('blackbox_exporter', LIMIT, async () => {
   expect(dns).toEqual(DNS_VERDICTS);
 });
 
-test('are held together by hundreds of verdicts', () => {
+test('the tables compare hundreds of verdicts', () => {
   expect(compared).toBeGreaterThan(600);
 });

@@ -1,6 +1,6 @@
 import type { Outage, Stage } from '../support/stage.ts';
 
-/** A release that is recorded, and then does this. */
+/** Records a deployment, then starts the outage. */
 const release = (id: string, begin: Outage['begin']): Outage => ({
   id,
   truth: new RegExp(`^the deployment of ${id} 2 `),

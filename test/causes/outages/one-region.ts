@@ -1,7 +1,7 @@
 import { agentOf, ispOf, type Region } from '../support/lab.ts';
 import type { Outage, Stage } from '../support/stage.ts';
 
-/** GeoDNS: the region is sent to a server of its own. */
+/** GeoDNS: the region resolves to a separate server. */
 const edgeFor =
   (region: Region) =>
   ({ dns, site }: Stage) =>

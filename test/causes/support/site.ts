@@ -63,7 +63,7 @@ export class Site {
     );
   }
 
-  /** In its network. nginx listens on 1 to 3; 1 is `www`. */
+  /** An address in the site's network. nginx listens on 1 to 3; 1 is `www`. */
   address(host = 1): string {
     return `10.128.${this.#place + 1}.${host}`;
   }

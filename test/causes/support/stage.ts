@@ -1,4 +1,4 @@
-/** What an outage is staged with: a site that is up, and its monitors. */
+/** The setting for an outage: a healthy site and its monitors. */
 import { expect } from 'vitest';
 import type { ApiClient } from '../../support/api-client.ts';
 import { until } from '../../support/until.ts';
@@ -8,15 +8,15 @@ import { REGIONS, type Lab } from './lab.ts';
 import { ROOT, Site, type Answer } from './site.ts';
 
 export interface Outage {
-  /** Of its monitor, service and domain. */
+  /** Names its monitor, service and domain. */
   readonly id: string;
-  /** What a right sentence blames. */
+  /** Matches the correct cause. */
   readonly truth: RegExp;
-  /** Nothing that is visible from outside names the cause: no sentence is expected. */
+  /** The cause is not visible from outside, so none is expected. */
   readonly isHidden?: true;
   /** Only some regions are hit. */
   readonly isPartial?: true;
-  /** Runs while all is well, before the monitor is created. */
+  /** Runs before the monitor is created and the outage begins. */
   readonly prepare?: (stage: Stage) => unknown;
   readonly begin: (stage: Stage) => unknown;
 }

@@ -1,8 +1,8 @@
-/** What the flood tests need. */
+/** Prerequisites of the flood tests. */
 import { spawnSync } from 'node:child_process';
 import { whyNoInternet } from '../../faults/support/internet.ts';
 
-/** Why they are skipped, for the end of a title; null if they run. */
+/** The skip reason as a title suffix; null if they run. */
 export function whyNoFloods(): string | null {
   if (process.env['TM_FLOODS'] === undefined) return ' (only in npm run test:long)';
   const missing = ['nginx', 'caddy'].find(

@@ -41,12 +41,12 @@ export async function debianImage(): Promise<string> {
     ...ISOLATED,
     ...['debootstrap', '--variant=minbase', `--include=${PACKAGES}`, 'bookworm', partial],
   ]);
-  await startLittle(partial);
+  await trimBootUnits(partial);
   await rename(partial, image);
   return image;
 }
 
-async function startLittle(image: string): Promise<void> {
+async function trimBootUnits(image: string): Promise<void> {
   for (const units of ['etc/systemd/system', 'usr/lib/systemd/system'].map((path) =>
     join(image, path),
   )) {

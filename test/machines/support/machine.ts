@@ -18,9 +18,9 @@ const CAPABILITIES =
 const ENVIRONMENT = { PATH: '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/root' };
 
 export interface Machine {
-  /** Of its systemd, as the host sees it. */
+  /** The host's process id of its systemd. */
   readonly pid: number;
-  /** Runs a script as root. Resolves with all that it wrote, and rejects with that if it fails. */
+  /** Runs a script as root. Resolves with its output, or rejects with it on failure. */
   sh(script: string): Promise<string>;
   put(file: string, content: string | Buffer): Promise<void>;
   get(file: string): Promise<Buffer>;
@@ -31,7 +31,7 @@ export interface Machine {
 export async function bootMachine(image: string, name: string): Promise<Machine> {
   const { pid, destroy, isUp } = await boot(image, name);
   const inside = async (args: readonly string[], input?: string | Buffer): Promise<Buffer> => {
-    // Its process id may be somebody else's by now.
+    // The process id may have been reused.
     if (!isUp()) throw new Error(`${name} is down`);
     const enter = ['--target', `${pid}`, ...NAMESPACES, 'setpriv', '--bounding-set', CAPABILITIES];
     const running = run('nsenter', [...enter, ...args], {
@@ -49,7 +49,7 @@ export async function bootMachine(image: string, name: string): Promise<Machine>
   };
   const machine: Machine = {
     pid,
-    // Through standard input, as typed: a script is on no command line.
+    // Passed on standard input, so the script appears on no command line.
     sh: async (script) =>
       String(await inside(['sh', '-es'], `{ cd; ${script}\n} 2>&1 < /dev/null`)).trim(),
     put: async (file, content) => {

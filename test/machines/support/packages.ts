@@ -1,4 +1,4 @@
-/** The .deb of this checkout, and later versions made of it. */
+/** This checkout's .deb, and later versions derived from it. */
 import { execFile } from 'node:child_process';
 import { readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';

@@ -1,4 +1,4 @@
-"""Keys as JWKs, DSSE envelopes, and the log leaves that stand for them."""
+"""Keys as JWKs, DSSE envelopes, and the log leaves that represent them."""
 
 import ed25519
 from documents import (

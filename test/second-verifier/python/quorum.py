@@ -1,4 +1,4 @@
-"""Deciding again: the verdict of a round, and whether a step follows from its rounds."""
+"""Replay: the verdict of a round, and whether a step follows from its rounds."""
 
 from dataclasses import dataclass
 from fractions import Fraction

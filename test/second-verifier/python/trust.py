@@ -1,4 +1,4 @@
-"""What a file's key rings say of its statements: signer, succession, revocation and time."""
+"""Checks statements against a file's key rings: signer, succession, revocation and time."""
 
 from documents import HOUR_MS, Json, Refused, from_base64url, millis, require
 from envelopes import Envelope

@@ -3,13 +3,13 @@ export const INVARIANTS = {
   I1: 'every receipted result is stored exactly once',
   I2: 'at most one incident of a monitor is open',
   I3: 'every incident step follows from stored, counted, fresh votes of k voting groups',
-  I4: 'nothing opens or closes against the truth',
+  I4: 'no incident opens or closes contrary to ground truth',
   I5: 'every step of an incident is sent to every channel once, in order',
-  I6: 'nothing is written under an epoch that is over',
+  I6: 'nothing is written under a stale epoch',
   I7: 'after healing, everything is steady and nothing piles up',
-  I8: 'while much of the fleet fails at once, what opens rests on canaries that were asked again',
+  I8: 'while much of the fleet fails at once, incidents open only after canaries were rechecked',
   I9: 'a region that was known to be in quarantine is not counted',
-  I10: 'each monitor is decided about by the owner of its shard alone, and still checked in the end',
+  I10: 'only the owner of its shard decides for a monitor, which is still checked at the end',
   detection: 'an outage of a healthy network is found within 1.5 intervals and 5 s',
 } as const;
 export type Invariant = keyof typeof INVARIANTS;

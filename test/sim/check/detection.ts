@@ -1,11 +1,9 @@
-/**
- * How long outages take to be found, and whether everything is as it should be in the end (I7).
- */
+/** Measures how long outages take to detect. */
 import type { IncidentEffect } from '../../../packages/coordinator/src/loop/decide.ts';
 import type { Target } from '../model/target.ts';
 import { Breach } from './breach.ts';
 
-/** DESIGN: p99 of 1.5 intervals and 5 s; here no outage may take longer. */
+/** The design target for p99; in the simulation no outage may exceed it. */
 function detectionBoundMs(intervalMs: number): number {
   return 1.5 * intervalMs + 5_000;
 }

@@ -1,10 +1,10 @@
 /**
- * I8: while much of what a coordinator watches fails at once, an incident opens only where those who
- * say down have asked their canaries again.
+ * I8: while many of a coordinator's monitors fail at once, an incident opens only if the agents
+ * that vote down have rechecked their canaries.
  *
- * The count is independent, and stricter than the product's: what is a flip here has been one there for
- * longer, and is one there still. It begins when a monitor waits to open, and holds from the time by
- * which every coordinator must have noticed.
+ * The count is independent of the product's and more conservative: any mass failure found here
+ * began earlier for the product and is still active there. It starts when a monitor is about to
+ * open an incident, and applies once every coordinator must have noticed.
  */
 import type { ClosedRound, MonitorState } from '@trustmonitor/quorum';
 import type { About, IncidentEffect } from '../../../packages/coordinator/src/loop/decide.ts';
@@ -16,9 +16,9 @@ import { Breach } from './breach.ts';
 const WINDOW_MS = 50_000;
 const SHARE = 0.35;
 const LEAST = 12;
-/** A look, and what it takes to get there. */
+/** One evaluation interval, plus latency. */
 const NOTICED_AFTER_MS = 2_000;
-/** Of a coordinator that writes nothing for so long nothing is said. */
+/** The invariant is suspended for a coordinator that has not written for this long. */
 const GAP_MS = 10_000;
 
 interface Flip {
@@ -62,7 +62,7 @@ export class FleetCheck {
     const held = nowMs - flip.sinceMs;
     throw new Breach(
       'I8',
-      `${effect.incident.id} opens ${held} ms after the fleet began to fail, by what ${stale.join()} saw without asking its canaries again`,
+      `${effect.incident.id} opens ${held} ms after the fleet began to fail, on votes of ${stale.join()} without a canary recheck`,
     );
   }
 

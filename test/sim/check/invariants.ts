@@ -23,7 +23,7 @@ export class Invariants {
   readonly #truth: TruthCheck;
   readonly #fleet: FleetCheck;
   readonly #regions = new RegionCheck();
-  /** Highest epoch that was ever given for a shard, and to whom. */
+  /** Each shard's highest epoch and its owner. */
   readonly #holders: ReadonlyMap<number, Holder>;
   readonly #rows = new Map<string, number>();
   readonly #kindOf = new Map<string, 'down' | 'partial'>();
@@ -39,7 +39,7 @@ export class Invariants {
     this.#holders = holders;
   }
 
-  /** After every event: throws what went wrong in it. */
+  /** Called after every event; throws the first breach. */
   check(): void {
     for (const monitor of this.#changedMonitors) {
       const open = this.#store.openIncidentsOf(monitor);
@@ -139,10 +139,10 @@ export class Invariants {
     const rows = this.#store.outbox.rows.filter(
       ({ incident, step: sent }) => incident === id && sent === effect.step,
     );
-    if (rows.length === 0) throw new Breach('I5', `nobody is notified of ${effect.step} of ${id}`);
+    if (rows.length === 0) throw new Breach('I5', `no notification for ${effect.step} of ${id}`);
   }
 
-  /** What the offline verifier asks: do stored, fresh votes bear the step out? */
+  /** As the offline verifier checks: stored, fresh votes must support the step. */
   #checkEvidence({ watched, effect }: About<IncidentEffect>): void {
     const { incident, step, rounds, verdict } = effect;
     const { policy } = watched.definition;
@@ -164,10 +164,10 @@ export class Invariants {
       .resultsOf(round)
       .find(({ result, counted }) => counted && result.agent === vote.agent);
     if (row === undefined || row.result.outcome !== vote.vote) {
-      throw new Breach('I3', `no stored result bears out the vote of ${vote.agent} in ${round}`);
+      throw new Breach('I3', `no stored result supports the vote of ${vote.agent} in ${round}`);
     }
     if (!isFresh(parseTimestamp(row.result.startedAt), openedAt, closedAt)) {
-      throw new Breach('I3', `the vote of ${vote.agent} in ${round} is not of its time`);
+      throw new Breach('I3', `the vote of ${vote.agent} in ${round} is not fresh`);
     }
     return { ...vote, region: row.result.region };
   }

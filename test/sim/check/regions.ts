@@ -1,6 +1,6 @@
 /**
- * I9: a region that a coordinator had read to be in quarantine when it opened a round is not counted
- * in it. By what the table says, not by what the coordinator makes of it.
+ * I9: a round does not count a region that its coordinator knew to be quarantined when it opened.
+ * Judged by the rows that the coordinator read, not by its own state.
  */
 import type { ResultRow } from '../../../packages/coordinator/src/store/results.ts';
 import { Breach } from './breach.ts';
@@ -8,7 +8,7 @@ import { Breach } from './breach.ts';
 const NONE: ReadonlySet<string> = new Set();
 
 export class RegionCheck {
-  /** By coordinator as it knows it, and by round as it was known when that was opened. */
+  /** Quarantined regions as known to each coordinator, and as known when each round opened. */
   readonly #known = new Map<string, ReadonlySet<string>>();
   readonly #outOf = new Map<string, ReadonlySet<string>>();
 

@@ -1,8 +1,8 @@
-/** I7 and the end of I5: some time after the last fault everything is as it should be. */
+/** I7 and the final part of I5: the system has converged some time after the last fault. */
 import type { World } from '../world.ts';
 import { Breach } from './breach.ts';
 
-/** A state of a target that has lasted this long must be what is said of it; noise ends so long before. */
+/** A target state this old must be reflected in the verdict. Noise stops this long before the end. */
 export const SETTLED_MS = 60_000;
 
 export function requireSteady(world: World): void {
@@ -46,6 +46,6 @@ function requireTruth(world: World, monitor: string): void {
   if (standing === truth && open === (truth === 'down' ? 1 : 0)) return;
   throw new Breach(
     'I7',
-    `${monitor} is ${truth} and stands at ${standing ?? 'nothing'} with ${open} open incidents`,
+    `${monitor} is ${truth} but is reported as ${standing ?? 'nothing'} with ${open} open incidents`,
   );
 }

@@ -1,13 +1,14 @@
 /**
- * I4: nothing opens or closes against the truth. What is held against a decision:
+ * I4: no incident opens or closes contrary to ground truth.
  *
- * - Each counted vote of an honest, fit agent was probed within its round, in true time. So a
- *   late or foreign vote is found at once, whatever it says.
- * - In the round that settles a step, fewer than k groups vote for it because they lie or because
- *   their own network fails: at least one that is honest and fit saw the target so at an instant
- *   of that very round. In the rounds before, k may be wrong (a liar, and a region whose way out
- *   heals between its probe and its canaries): the incident then opens a confirmation early, and
- *   still not before the target is down.
+ * Each counted vote of an honest, healthy agent was probed within its round, in true time. This
+ * catches a late or misattributed vote whatever its outcome.
+ *
+ * In the round that settles a step, fewer than k groups vote for it by lying or because their own
+ * network fails, so at least one honest, healthy group observed that state in that round. In
+ * earlier rounds k may be wrong (a liar, plus a region whose uplink recovers between its probe and
+ * its canaries): the incident then opens one confirmation early, but still not before the target is
+ * down.
  */
 import type { ClosedRound } from '@trustmonitor/quorum';
 import type { About, IncidentEffect } from '../../../packages/coordinator/src/loop/decide.ts';
@@ -31,7 +32,7 @@ export class TruthCheck {
   voteCounted({ result, leaf }: ResultRow, at: number): void {
     const provenance = this.#notary.provenanceOf(leaf);
     const openedAt = this.#openedAt.get(result.round);
-    if (provenance === undefined) throw new Breach('I4', `nobody signed the vote ${leaf}`);
+    if (provenance === undefined) throw new Breach('I4', `no agent signed the vote ${leaf}`);
     if (openedAt === undefined) throw new Breach('I4', `round ${result.round} was never opened`);
     if (provenance.cause === 'lie') return;
     const { probedAt } = provenance;

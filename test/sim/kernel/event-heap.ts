@@ -1,8 +1,8 @@
-/** What happens when: a binary heap in order of time, and of arrival where times are equal. */
+/** The event queue: a binary heap ordered by time, then by insertion. */
 
 export interface Timed {
   readonly at: number;
-  /** Larger for what was scheduled later. */
+  /** The insertion order. */
   readonly order: number;
 }
 

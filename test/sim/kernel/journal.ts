@@ -1,4 +1,4 @@
-/** What happened, in one line each: hashed as a whole, and the latest kept for a report. */
+/** The event log: hashed as a whole, with the latest lines kept for reports. */
 
 const LINES_KEPT = 50;
 

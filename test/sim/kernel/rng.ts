@@ -1,4 +1,4 @@
-/** Seeded chance: sfc32 by Chris Doty-Humphrey (PractRand), 128 bits of state. */
+/** A seeded PRNG: sfc32 by Chris Doty-Humphrey (PractRand), 128 bits of state. */
 
 const WARM_UP = 15;
 
@@ -36,7 +36,7 @@ export class Rng {
     return Math.floor(this.float() * limit);
   }
 
-  /** Whole, from `low` to `high`, both included. */
+  /** An integer from `low` to `high` inclusive. */
   between(low: number, high: number): number {
     return low + this.below(high - low + 1);
   }

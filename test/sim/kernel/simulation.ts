@@ -1,10 +1,8 @@
 /**
- * Virtual time. Everything that happens is an event on one heap, and the only clock is the time
- * of the event in progress.
+ * Virtual time. Everything is an event on one heap, and the clock is the time of the current event.
  *
- * An event belongs to a party (a process), or to the world. A party's events wait while it is
- * paused, as what was sent to a stopped process waits in its sockets, and are gone when it dies:
- * they belong to one life of it.
+ * An event belongs to a party (a process) or to the world. A party's events wait while it is
+ * paused, like data in a stopped process's sockets, and are dropped when it crashes.
  */
 import { EventHeap } from './event-heap.ts';
 import { Journal } from './journal.ts';
@@ -16,7 +14,7 @@ export class Party {
   readonly name: string;
   isUp = true;
   pausedUntil = 0;
-  /** Counts lives: an event of an earlier one finds nobody. */
+  /** The incarnation number; events of earlier incarnations are dropped. */
   life = 0;
 
   constructor(name: string) {
@@ -50,7 +48,7 @@ export class Simulation {
     return this.#events;
   }
 
-  /** Schedules an event of this life of the party, or of the world. */
+  /** Schedules an event for the party's current incarnation, or for the world. */
   after(delayMs: number, party: Party | null, what: string, run: () => void): void {
     const at = this.#now + Math.max(0, Math.ceil(delayMs));
     this.#heap.push({ at, order: this.#order++, party, life: party?.life ?? 0, what, run });
@@ -61,7 +59,7 @@ export class Simulation {
     this.journal.note(`${this.#now - EPOCH_MS} ${party?.name ?? 'world'}: ${text}`);
   }
 
-  /** Runs until `untilMs` of true time, and asks `afterEach` after every event. */
+  /** Runs until `untilMs` of true time, and calls `afterEach` after every event. */
   run(untilMs: number, afterEach: () => void): void {
     for (let next = this.#heap.first; next !== undefined; next = this.#heap.first) {
       if (next.at > untilMs) break;

@@ -1,6 +1,6 @@
 /**
- * An agent: the real admission of jobs, network clock, gathering and lanes, around a model of the
- * probe and of the disk. What is sealed and kept survives its death; all else is lost with it.
+ * An agent: the real job admission, network clock, batching and lanes, around a model of the probe
+ * and the disk. Only spooled batches survive a crash.
  */
 import type { Job, Receipt, Result } from '@trustmonitor/protocol';
 import { Gather, heldUntil, paceOf } from '../../../packages/agent/src/attest/gather.ts';
@@ -26,24 +26,24 @@ const GATHER = {
   batchResults: 100,
   maxResults: 20_000,
 } as const;
-/** So many batches of a shard without a receipt are a backlog. */
+/** This many unreceipted batches in a shard count as a backlog. */
 const BACKLOG = 8;
-/** Four times the real pause: it costs more events than all the rest, and decides nothing. */
+/** Four times the real interval: sweeps dominate the event count and affect no decision. */
 const SWEEP_MS = 1_000;
 const BEAT_MS = 2_000;
 const BEAT_TIMEOUT_MS = 1_500;
-/** A file that is written and synced. */
+/** The time to write and sync a file. */
 const KEEP_MS = 3;
 /** The real window is 8; what lies beyond it is read from the disk, which the model leaves out. */
 const WINDOW = 1_000_000;
 
-/** The world as an agent can act on it. */
+/** The agent's interface to the simulation. */
 export interface AgentPorts extends ProbeParts {
   readonly sim: Simulation;
   readonly notary: Notary;
   reachesBroker(from: Agent): boolean;
   publish(from: Agent, batch: SealedBatch): void;
-  /** Asks for the coordinator's time; no answer is given up after `BEAT_TIMEOUT_MS`. */
+  /** Requests the coordinator's time; times out after `BEAT_TIMEOUT_MS`. */
   beat(from: Agent, reply: (coordinatorMs: number) => void): void;
 }
 
@@ -53,7 +53,7 @@ export class Agent extends Party {
   skewMs = 0;
   lie: Lie | null = null;
   canaries = new Canaries();
-  /** For the liar, who likes to come back to it. */
+  /** Used by the `stale` lie. */
   lastRound: string | null = null;
   readonly #ports: AgentPorts;
   /** On disk: batches without a receipt, and the number of the newest one. */
@@ -66,7 +66,7 @@ export class Agent extends Party {
   readonly #provenance = new Map<Result, Provenance>();
   readonly #messages = new WeakMap<Uint8Array, SealedBatch>();
   #sealsAt = Infinity;
-  #hears: boolean | null = null;
+  #isConnected: boolean | null = null;
 
   constructor(name: string, region: string, ports: AgentPorts) {
     super(name);
@@ -91,7 +91,7 @@ export class Agent extends Party {
     this.#lanes = new Map();
     this.#provenance.clear();
     this.#sealsAt = Infinity;
-    this.#hears = null;
+    this.#isConnected = null;
     for (const sealed of this.#spool.values()) this.#report(sealed);
     this.#sweep();
     this.#beat();
@@ -212,11 +212,11 @@ export class Agent extends Party {
       if (isAnswered || sim.now - sentAt > BEAT_TIMEOUT_MS) return;
       isAnswered = true;
       this.#clock.measured(sentAt, sim.now, coordinatorMs);
-      if (this.#hears === false) this.#resendAll();
-      this.#hears = true;
+      if (this.#isConnected === false) this.#resendAll();
+      this.#isConnected = true;
     });
     sim.after(BEAT_TIMEOUT_MS, this, 'beat timeout', () => {
-      if (!isAnswered) this.#hears = false;
+      if (!isAnswered) this.#isConnected = false;
     });
     sim.after(BEAT_MS, this, 'beats', () => this.#beat());
   }

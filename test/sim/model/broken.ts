@@ -1,4 +1,4 @@
-/** Rules of the product broken on purpose: tests see the checker find what follows. */
+/** Deliberate violations of product rules, to test that the checker detects them. */
 import type { OpenedBatch } from '@trustmonitor/evidence';
 
 /** Counts a vote in whatever round is open, as peers do with each region's last known state. */

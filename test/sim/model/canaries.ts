@@ -1,6 +1,6 @@
-/** What an agent makes of its canaries, by the rule of `vitals/canaries.ts`. */
+/** An agent's canary logic, following `vitals/canaries.ts`. */
 
-/** Between two questions that are further apart nobody knows whether they were silent. */
+/** A canary failure older than this is ignored. */
 const SILENCE_COUNTS_MS = 30_000;
 
 export class Canaries {
@@ -8,8 +8,8 @@ export class Canaries {
   #backAt = -Infinity;
 
   /**
-   * Whether a probe that began at `beganAt` and failed may be believed, now that they were asked: a
-   * probe that ran into the end of an outage of ours failed by it, whatever they say now.
+   * Records a canary result, and returns whether a failed probe that began at `beganAt` can be
+   * trusted. A probe that overlapped our own outage cannot, even if the canaries have recovered.
    */
   heard(answer: boolean, beganAt: number, now: number): boolean {
     if (!answer) {

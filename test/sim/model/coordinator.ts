@@ -1,6 +1,6 @@
 /**
- * A coordinator: the real watch list, decisions and clock, in the loop of `cycle.ts`
- * with the waiting taken out. One turn is in progress at a time; nothing leaves before its commit.
+ * A coordinator: the real watch list, decisions and clock, in an event-driven version of the loop
+ * in `cycle.ts`. One turn runs at a time, and nothing is sent before its commit.
  */
 import type { Member, Receipt } from '@trustmonitor/protocol';
 import { makeUuid7 } from '@trustmonitor/protocol';
@@ -26,7 +26,7 @@ import { takeIn, type Arrival, type Intake } from './intake.ts';
 const MAX_BATCHES_PER_TURN = 100;
 const MAX_DUE_PER_TURN = 2_000;
 const MAX_BYTES_PER_TURN = 8 * 1024 * 1024;
-/** Of a result in a batch, about. */
+/** The approximate size of a result in a batch. */
 const RESULT_BYTES = 900;
 const RETRY_MS = 500;
 /** When the connection to the store is taken to be dead. */
@@ -35,7 +35,7 @@ const LONGEST_WAIT_MS = 1_000;
 const FLEET_STEP_MS = 1_000;
 const REGION_STEP_MS = 2_000;
 
-/** The world as a coordinator can act on it. */
+/** The coordinator's interface to the simulation. */
 export interface CoordinatorPorts {
   readonly rules: Rules;
   readonly notary: Notary;
@@ -58,7 +58,7 @@ export interface CoordinatorPorts {
   /** Jobs; `isHeld`: whether agents are to ask their canaries again. */
   dispatch(from: Coordinator, asks: readonly About<Ask>[], isHeld: boolean): void;
   reachesBroker(from: Coordinator): boolean;
-  /** Notes what was heard and seen of agents, and reads how regions stand. */
+  /** Stores agent keepalives and observations, and reads the state of regions. */
   lookAtRegions(
     from: Coordinator,
     news: ReturnType<RegionKeeper['takeNews']>,
@@ -71,12 +71,12 @@ export interface CoordinatorPorts {
   ): void;
   /** `sealed` is what the receipt is about; for the checker. */
   receipt(from: Coordinator, receipt: Receipt, sealed: SealedBatch): void;
-  /** For the checker: what this turn is about to decide was decided now. */
+  /** Reports this turn's decisions to the checker, before the commit. */
   decided(from: Coordinator, decisions: Decisions): void;
 }
 
-/** What a life of it knows, and forgets when it ends. */
-interface Mind {
+/** In-memory state, lost in a crash. */
+interface Memory {
   readonly watchList: WatchList;
   readonly holding: Holding;
   readonly newRoundId: (atMs: number) => string;
@@ -96,7 +96,7 @@ export class Coordinator extends Party {
   readonly #ports: CoordinatorPorts;
   readonly #rng: Rng;
   #clock: Clock = () => 0;
-  #mind: Mind;
+  #memory: Memory;
   #backlog = new Backlog<Arrival>();
   #underWay: { turn: Turn; writes: Writes } | null = null;
   #turns = 0;
@@ -107,10 +107,10 @@ export class Coordinator extends Party {
     super(name);
     this.#ports = ports;
     this.#rng = rng;
-    this.#mind = this.#newMind();
+    this.#memory = this.#newMemory();
   }
 
-  /** Who it is for the leases: each life is another owner. */
+  /** The lease owner id, which differs for each incarnation. */
   get owner(): string {
     return `${this.name}.${this.life}`;
   }
@@ -123,31 +123,31 @@ export class Coordinator extends Party {
     return this.#clock();
   }
 
-  /** Begins a life with nothing but what the store has. */
+  /** Starts with only the stored state. */
   start(): void {
     const { sim } = this.#ports;
     this.#clock = createClock(
       () => sim.now + this.skewMs,
       () => sim.now,
     );
-    this.#mind = this.#newMind();
+    this.#memory = this.#newMemory();
     this.#backlog = new Backlog();
     this.#underWay = null;
     this.#turns = 0;
     this.#wakesAt = Infinity;
-    this.#mind.holding.start();
+    this.#memory.holding.start();
     this.#lookAtFleet();
     this.#lookAtRegions();
   }
 
   get #watchList(): WatchList {
-    return this.#mind.watchList;
+    return this.#memory.watchList;
   }
 
-  #newMind(): Mind {
+  #newMemory(): Memory {
     const { sim, secretBox, members, ...ports } = this.#ports;
     const clock = (): number => this.#clock();
-    const say = (_flip: object, words: string): void => sim.note(this, words);
+    const note = (_flip: object, words: string): void => sim.note(this, words);
     const watchList = new WatchList(secretBox);
     const newRoundId = (atMs: number): string => makeUuid7(atMs, this.#rng.bytes(10));
     return {
@@ -160,33 +160,33 @@ export class Coordinator extends Party {
         onLoaded: () => this.#wakeIn(0),
       }),
       newRoundId,
-      brake: new FleetBrake({ watchList, clock, log: { info: say, warn: say } }),
+      brake: new FleetBrake({ watchList, clock, log: { info: note, warn: note } }),
       regions: new RegionKeeper(members, watchList, newRoundId),
     };
   }
 
-  /** An agent's beat. */
+  /** Records an agent's keepalive. */
   hear(agent: string, region: string): void {
-    this.#mind.regions.hear({ agent, region, atMs: this.#clock() });
+    this.#memory.regions.hear({ agent, region, atMs: this.#clock() });
   }
 
-  /** Those that it holds. */
+  /** The shards that it holds. */
   get shards(): number[] {
-    return this.#mind.holding.shards;
+    return this.#memory.holding.shards;
   }
 
   #lookAtFleet(): void {
-    this.#mind.brake.look();
+    this.#memory.brake.look();
     this.#ports.sim.after(FLEET_STEP_MS, this, 'looks at the fleet', () => this.#lookAtFleet());
   }
 
   #lookAtRegions(): void {
     const { sim } = this.#ports;
-    const mind = this.#mind;
-    const { regions } = mind;
+    const memory = this.#memory;
+    const { regions } = memory;
     this.#ports.lookAtRegions(this, regions.takeNews(), (rows) => {
-      if (mind !== this.#mind) return;
-      const mayJudge = this.#mind.holding.isFresh && this.#ports.reachesBroker(this);
+      if (memory !== this.#memory) return;
+      const mayJudge = this.#memory.holding.isFresh && this.#ports.reachesBroker(this);
       const { judgement, asks } = regions.look(rows, mayJudge, this.#clock());
       this.#ports.dispatch(this, asks, false);
       if (judgement === null) return;
@@ -195,9 +195,9 @@ export class Coordinator extends Party {
     sim.after(REGION_STEP_MS, this, 'looks at regions', () => this.#lookAtRegions());
   }
 
-  /** A batch from the bus; those of other shards are none of its business. */
+  /** Receives a batch from the bus, ignoring those of other shards. */
   offer(sealed: SealedBatch, agent: string): void {
-    if (!this.#mind.holding.has(sealed.shard)) return;
+    if (!this.#memory.holding.has(sealed.shard)) return;
     const message = { length: sealed.results.length * RESULT_BYTES };
     if (!this.#backlog.add({ sealed, agent, message, arrivedAtMs: this.#clock() })) return;
     this.#wakeIn(0);
@@ -221,13 +221,13 @@ export class Coordinator extends Party {
   }
 
   #nextTurn(): void {
-    if (!this.#mind.holding.isFresh) return;
+    if (!this.#memory.holding.isFresh) return;
     const turn = this.#gather();
     if (turn.intakes.length + turn.due.length > 0) this.#decide(turn);
   }
 
   #waitMs(): number {
-    if (!this.#mind.holding.isFresh) return LONGEST_WAIT_MS;
+    if (!this.#memory.holding.isFresh) return LONGEST_WAIT_MS;
     if (this.#backlog.size > 0) return 0;
     const dueAt = this.#watchList.nextDueAt ?? Infinity;
     return Math.min(dueAt - this.#clock(), LONGEST_WAIT_MS);
@@ -238,7 +238,7 @@ export class Coordinator extends Party {
     const arrivals = this.#backlog.take(MAX_BATCHES_PER_TURN, MAX_BYTES_PER_TURN);
     const atMs = this.#backlog.oldestAtMs ?? this.#clock();
     const due = this.#watchList.takeDue(atMs, MAX_DUE_PER_TURN);
-    const isMine = ({ sealed }: Arrival): boolean => this.#mind.holding.has(sealed.shard);
+    const isMine = ({ sealed }: Arrival): boolean => this.#memory.holding.has(sealed.shard);
     const intakes = arrivals.filter(isMine).map((arrival) => this.#takeIn(arrival));
     return { intakes, due, atMs };
   }
@@ -254,7 +254,7 @@ export class Coordinator extends Party {
 
   #decide(turn: Turn): void {
     const { rules, members } = this.#ports;
-    const { watchList, brake, regions, newRoundId } = this.#mind;
+    const { watchList, brake, regions, newRoundId } = this.#memory;
     const isProbation = (round: string): boolean => regions.isProbation(round);
     const guard = {
       regions: rules.leavesOutQuarantined ? regions.regions : new Set<string>(),
@@ -273,7 +273,7 @@ export class Coordinator extends Party {
       this.#carryOut(turn, decisions);
       return;
     }
-    const epochs = this.#mind.holding.epochsOf([
+    const epochs = this.#memory.holding.epochsOf([
       ...turn.intakes.map(({ sealed }) => sealed.shard),
       ...decisions.shards(),
     ]);
@@ -303,7 +303,7 @@ export class Coordinator extends Party {
     if (outcome.type === 'committed') {
       this.#carryOut(turn, writes.decisions);
     } else if (outcome.type === 'lost') {
-      for (const shard of outcome.shards) this.#mind.holding.shed(shard);
+      for (const shard of outcome.shards) this.#memory.holding.shed(shard);
       this.#again(turn);
     } else {
       this.#ports.sim.note(this, `violates ${outcome.constraint}`);
@@ -313,9 +313,9 @@ export class Coordinator extends Party {
     this.#wakeIn(0);
   }
 
-  /** What was not about a lost shard is decided and written by itself. */
+  /** Retries the turn without the lost shards. */
   #again({ intakes, due, atMs }: Turn): void {
-    const mine = intakes.filter(({ sealed }) => this.#mind.holding.has(sealed.shard));
+    const mine = intakes.filter(({ sealed }) => this.#memory.holding.has(sealed.shard));
     const left = due.filter((id) => this.#watchList.get(id) !== undefined);
     this.#decide({ intakes: mine, due: left, atMs });
   }
@@ -323,8 +323,8 @@ export class Coordinator extends Party {
   #carryOut(turn: Turn, decisions: Decisions): void {
     for (const [id, decided] of decisions.states) this.#watchList.adopt(id, decided);
     this.#watchList.reschedule(turn.due.filter((id) => !decisions.states.has(id)));
-    this.#mind.regions.observe(decisions, this.#clock());
-    this.#mind.brake.observe(decisions.rounds);
+    this.#memory.regions.observe(decisions, this.#clock());
+    this.#memory.brake.observe(decisions.rounds);
     this.#ports.dispatch(this, decisions.asks, decisions.heldSinceMs !== null);
     this.#receipt(turn);
   }

@@ -1,4 +1,4 @@
-/** From the outbox to people: at least once, under the same id, in order of an incident. */
+/** Delivers the outbox: at least once, with stable ids, in order per incident. */
 import type { Rng } from '../kernel/rng.ts';
 import type { Simulation } from '../kernel/simulation.ts';
 import type { Coordinator } from './coordinator.ts';
@@ -9,7 +9,7 @@ import type { Store } from './store.ts';
 const POLL_MS = 1_000;
 const POST_MS = 50;
 const RETRY_MS = 2_000;
-/** Of the posts, the share that fails, half of them after the receiver has it. */
+/** The share of posts that fail, half of them after delivery. */
 const FAILS = 0.2;
 
 export interface CourierParts {
@@ -20,7 +20,7 @@ export interface CourierParts {
   readonly invariants: { delivered(row: OutboxRow): void };
 }
 
-/** Delivers for as long as this life of the coordinator lasts. */
+/** Delivers until the coordinator crashes. */
 export function runCourier(of: Coordinator, parts: CourierParts): void {
   const { sim, network, store, invariants } = parts;
   const rng = parts.rng(`courier of ${of.owner}`);

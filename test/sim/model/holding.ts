@@ -1,6 +1,6 @@
 /**
- * The shards that one life of a coordinator holds, with their monitors: what `lease/keeper.ts` and
- * `lease/tenancy.ts` do, with the waiting taken out.
+ * The shards and monitors that a coordinator holds: an event-driven model of `lease/keeper.ts` and
+ * `lease/tenancy.ts`.
  */
 import type { Clock } from '../../../packages/coordinator/src/runtime/clock.ts';
 import {
@@ -13,12 +13,11 @@ import type { Party, Simulation } from '../kernel/simulation.ts';
 import { LEASE_TTL_MS } from './lease-table.ts';
 
 const LEASE_STEP_MS = 2_000;
-/** It stops by itself this much before others may take its shards. */
+/** It stops deciding this long before its leases expire. */
 const LEASE_MARGIN_MS = 1_000;
 
 export interface HoldingParts {
   readonly sim: Simulation;
-  /** Whose life it is. */
   readonly party: Party;
   readonly watchList: WatchList;
   readonly clock: Clock;
@@ -32,7 +31,7 @@ export interface HoldingParts {
     shards: readonly number[],
     reply: (monitors: readonly StoredMonitor[]) => void,
   ) => void;
-  /** Monitors have come. */
+  /** Called after monitors were loaded. */
   readonly onLoaded: () => void;
 }
 
@@ -62,7 +61,7 @@ export class Holding {
     return [...this.#shards.keys()];
   }
 
-  /** Each must still be held when something is written of it. */
+  /** The epochs that fence a write to these shards. */
   epochsOf(shards: Iterable<number>): Map<number, number> {
     return new Map([...shards].map((shard) => [shard, this.#shards.get(shard) ?? 0]));
   }
@@ -97,7 +96,7 @@ export class Holding {
     if (taken.length === 0) return;
     for (const shard of taken) this.#loading.add(shard);
     const done = (): void => taken.forEach((shard) => this.#loading.delete(shard));
-    // An answer that is lost is asked for again with the next step.
+    // After a lost reply, the next step loads again.
     sim.after(LEASE_STEP_MS, party, 'load timeout', done);
     loadShards(taken, (monitors) => {
       const fresh = taken.filter((shard) => this.#loading.has(shard) && !this.#shards.has(shard));

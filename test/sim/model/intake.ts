@@ -1,9 +1,9 @@
-/** What `intake.ts` of the coordinator does, with the model's seals in place of signatures. */
+/** The coordinator's intake, with the model's seals in place of signatures. */
 import type { OpenedBatch } from '@trustmonitor/evidence';
 import type { Waiting } from '../../../packages/coordinator/src/loop/backlog.ts';
 import type { Notary, SealedBatch } from './notary.ts';
 
-/** A batch as it came: `agent` is who the broker let publish it. */
+/** A received batch; `agent` is the publisher that the broker authenticated. */
 export interface Arrival extends Waiting {
   readonly sealed: SealedBatch;
 }

@@ -52,8 +52,8 @@ export class LeaseTable {
   }
 
   /**
-   * Registers the coordinator with how its broker stands, renews what it holds, takes and releases what the plan says.
-   * Returns the epoch of each shard that it holds now.
+   * Registers the coordinator and its broker state, then renews, takes and releases leases as
+   * planned. Returns the epoch of each shard that it now holds.
    */
   step(me: string, broker: BrokerState, nowMs: number): Map<number, number> {
     this.#registered.set(me, { until: nowMs + LEASE_TTL_MS, broker });

@@ -1,53 +1,53 @@
 /**
- * Messages between parties: delayed, lost, doubled and overtaken, and cut between any two.
+ * Messages between parties, with delay, loss, duplication, reordering and partitions.
  *
- * Everybody talks to the broker, and coordinators to the store. What is published through the
- * broker takes two ways, and is gone when either is cut, or nobody listens at the other end.
+ * All parties connect to the broker, and coordinators also to the store. A published message takes
+ * two hops, and is lost if either is cut or there is no subscriber.
  */
 import { Party, type Simulation } from '../kernel/simulation.ts';
 import type { Rng } from '../kernel/rng.ts';
 
-export interface Weather {
+export interface LinkQuality {
   readonly minDelayMs: number;
   readonly maxDelayMs: number;
-  /** Of the messages on each way, the share that is lost. */
+  /** The share of messages lost per hop. */
   readonly loss: number;
-  /** Of the messages on each way, the share that arrives twice. */
+  /** The share of messages duplicated per hop. */
   readonly duplicate: number;
 }
 
-export const CALM: Weather = { minDelayMs: 1, maxDelayMs: 40, loss: 0, duplicate: 0 };
+export const CALM: LinkQuality = { minDelayMs: 1, maxDelayMs: 40, loss: 0, duplicate: 0 };
 
-const STORM: Weather = { minDelayMs: 1, maxDelayMs: 1_500, loss: 0.2, duplicate: 0.2 };
+const STORM: LinkQuality = { minDelayMs: 1, maxDelayMs: 1_500, loss: 0.2, duplicate: 0.2 };
 
 export class Network {
   readonly broker = new Party('broker');
-  /** How many faults make the weather bad. */
+  /** The number of active `storm` faults. */
   storms = 0;
-  readonly #weather: Weather;
+  readonly #quality: LinkQuality;
   readonly #sim: Simulation;
   readonly #rng: Rng;
-  /** How many faults cut each way; by the two names, in order. */
+  /** The number of faults that cut each link, keyed by the sorted names of its ends. */
   readonly #cuts = new Map<string, number>();
 
-  constructor(sim: Simulation, rng: Rng, weather: Weather) {
+  constructor(sim: Simulation, rng: Rng, linkQuality: LinkQuality) {
     this.#sim = sim;
     this.#rng = rng;
-    this.#weather = weather;
+    this.#quality = linkQuality;
   }
 
   cut(a: string, b: string): void {
-    const way = wayOf(a, b);
-    this.#cuts.set(way, (this.#cuts.get(way) ?? 0) + 1);
+    const link = linkOf(a, b);
+    this.#cuts.set(link, (this.#cuts.get(link) ?? 0) + 1);
   }
 
   reconnect(a: string, b: string): void {
-    const way = wayOf(a, b);
-    this.#cuts.set(way, (this.#cuts.get(way) ?? 0) - 1);
+    const link = linkOf(a, b);
+    this.#cuts.set(link, (this.#cuts.get(link) ?? 0) - 1);
   }
 
   isCut(a: string, b: string): boolean {
-    return (this.#cuts.get(wayOf(a, b)) ?? 0) > 0;
+    return (this.#cuts.get(linkOf(a, b)) ?? 0) > 0;
   }
 
   /** Whether a party has a connection to the broker just now. */
@@ -55,10 +55,10 @@ export class Network {
     return this.broker.isUp && !this.isCut(name, this.broker.name);
   }
 
-  /** One way, for which both ends must be up when it arrives. */
+  /** One hop; both ends must be up on arrival. */
   send(from: Party, to: Party, what: string, deliver: () => void): void {
     if (this.isCut(from.name, to.name) || !to.isUp) return;
-    const { minDelayMs, maxDelayMs, loss, duplicate } = this.storms > 0 ? STORM : this.#weather;
+    const { minDelayMs, maxDelayMs, loss, duplicate } = this.storms > 0 ? STORM : this.#quality;
     if (this.#rng.chance(loss)) return;
     const copies = this.#rng.chance(duplicate) ? 2 : 1;
     for (let i = 0; i < copies; i++) {
@@ -68,7 +68,7 @@ export class Network {
     }
   }
 
-  /** Through the broker to those that `listeners` names when it gets there. */
+  /** Via the broker; `listeners` is evaluated when the message reaches it. */
   publish<P extends Party>(
     from: Party,
     what: string,
@@ -80,7 +80,7 @@ export class Network {
     });
   }
 
-  /** As `publish`, to one of a queue group: any that is connected, whether it is well or not. */
+  /** Like `publish`, but to one connected member of a queue group, healthy or not. */
   publishToOne<P extends Party>(
     from: Party,
     what: string,
@@ -95,6 +95,6 @@ export class Network {
   }
 }
 
-function wayOf(a: string, b: string): string {
+function linkOf(a: string, b: string): string {
   return a < b ? `${a}|${b}` : `${b}|${a}`;
 }

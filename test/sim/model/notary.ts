@@ -1,18 +1,18 @@
 /**
- * Signatures as the model has them: a sealed batch is an object that only its agent can have
- * made. Anyone else can send, repeat and misdeliver it, and nothing else.
+ * The model of signatures: only its agent can create a sealed batch. Others can only forward,
+ * replay or misdeliver it.
  */
 import type { Envelope, Result } from '@trustmonitor/protocol';
 import { BATCH_TYPE, formatTimestamp } from '@trustmonitor/protocol';
 import type { OpenedBatch } from '@trustmonitor/evidence';
 
-/** How a result came about; nobody in the model can read it but the checker. */
+/** The origin of a result, visible only to the checker. */
 export interface Provenance {
   /** `honest`: what a working probe saw. `noise`: the region's own network failed. */
   readonly cause: 'honest' | 'noise' | 'lie';
   /** True time at which the request was made. */
   readonly probedAt: number;
-  /** Whether the canaries were asked for this very result, and not before it. */
+  /** Whether the canaries were rechecked for this result. */
   readonly canariesAgain: boolean;
 }
 
@@ -49,8 +49,8 @@ export class Notary {
   }
 
   /**
-   * `takeIn` of the coordinator without the cryptography: null for what is not signed by an
-   * enrolled agent, was published by another one, or speaks for another agent or region.
+   * The coordinator's `takeIn` without cryptography. Null if the batch is not signed by an enrolled
+   * agent, was published by another, or has results for another agent or region.
    */
   open(sealed: SealedBatch, sender: string): OpenedBatch | null {
     const { agent, region, seq, digest, results } = sealed;
@@ -81,7 +81,7 @@ export class Notary {
     };
   }
 
-  /** Of a leaf's text; for the checker. */
+  /** Looks up a leaf's text, for the checker. */
   provenanceOf(leaf: string): Provenance | undefined {
     return this.#provenance.get(leaf);
   }

@@ -1,4 +1,4 @@
-/** Messages to people: written with what they are about, claimed and delivered afterwards. */
+/** Notifications: written with their incident step, then claimed and delivered. */
 import type { IncidentStep } from '@trustmonitor/quorum';
 
 export interface OutboxRow {
@@ -34,7 +34,7 @@ export class Outbox {
     this.#waiting.push(row);
   }
 
-  /** The next due message before which nothing of its incident waits for its channel. */
+  /** The next due message with no earlier one pending for its incident and channel. */
   claim(now: number): OutboxRow | null {
     const isNext = (row: OutboxRow): boolean =>
       row.nextAttemptAt <= now &&

@@ -1,4 +1,4 @@
-/** What an agent makes of a job: attempts, canaries, and the results of each; or lies. */
+/** Runs a job: attempts, canaries and results, honest or not. */
 import {
   failureClassV1,
   formatTimestamp,
@@ -15,7 +15,7 @@ import { NETWORK, type Provenance, type SealedResult } from './notary.ts';
 import type { Region } from './region.ts';
 import type { Target } from './target.ts';
 
-/** What a lying agent says: all of it is signed with its own, enrolled key. */
+/** The ways an agent can lie, all signed with its own enrolled key. */
 export const LIES = [
   /** The opposite of what it saw. */
   'inverted',
@@ -25,7 +25,7 @@ export const LIES = [
   'contradicting',
   /** What it saw, and the opposite as a vote in the round before. */
   'stale',
-  /** The opposite, said to have been seen ten minutes ago. */
+  /** The opposite, dated ten minutes ago. */
   'backdated',
   /** The opposite, in the name of another agent. */
   'impersonating',
@@ -47,17 +47,17 @@ export interface ProbeParts {
 
 const ANSWER_MS = { min: 5, max: 150 } as const;
 const CANARY_MS = 20;
-/** By more than this after its deadline, and a machine was stopped. */
+/** Missing the deadline by more than this means that the machine was paused. */
 const LATE_MS = 250;
 const BACKOFF_MS = 200;
 const BACKDATED_MS = 600_000;
 
-/** Why an agent judges nobody. */
+/** Why an agent abstains. */
 type Unfit = Extract<FailureClass, 'agent_offline' | 'agent_overloaded' | 'job_late'>;
 
 interface Attempt {
   readonly failed: boolean;
-  /** The target would have answered, had it had its whole time. */
+  /** The target would have responded within its full timeout. */
   readonly isLate: boolean;
   readonly provenance: Provenance;
   readonly durationMs: number;
@@ -78,24 +78,25 @@ export function probe(
     sim.after(made.durationMs, agent, `probed ${job.monitor}`, () => {
       const mayRetry = attempts.length === 1 && sim.now + BACKOFF_MS < job.deadlineAt;
       if (!made.failed) conclude(null);
-      else if (made.isLate && parts.givesWholeTimeout) done(tell(agent, job, attempts, 'job_late'));
+      else if (made.isLate && parts.givesWholeTimeout)
+        done(report(agent, job, attempts, 'job_late'));
       else if (mayRetry) sim.after(BACKOFF_MS, agent, 'tries again', attempt);
       else sim.after(CANARY_MS, agent, 'asks canaries', () => conclude(canaries()));
     });
   };
-  const isAnew = job.recheckCanaries === true;
+  const isRecheck = job.recheckCanaries === true;
   const beganAt = sim.now;
   const region = parts.regionOf(agent);
   const canaries = (): boolean => {
-    if (!parts.isTrueToCanaries || region.believesCanaries(isAnew)) return true;
+    if (!parts.isTrueToCanaries || region.believesCanaries(isRecheck)) return true;
     return agent.canaries.heard(region.canariesAnswer(sim.now), beganAt, sim.now);
   };
   const conclude = (canariesAnswer: boolean | null): void => {
-    // A machine that was stopped in between sees its own deadline pass, and judges nobody.
+    // An agent that was paused past its deadline abstains.
     const isStopped = sim.now > job.deadlineAt + LATE_MS;
     const unfit =
       canariesAnswer === false ? 'agent_offline' : isStopped ? 'agent_overloaded' : null;
-    done(tell(agent, job, attempts, unfit));
+    done(report(agent, job, attempts, unfit));
   };
   attempt();
 }
@@ -118,8 +119,8 @@ function request(agent: Agent, job: AdmittedJob, parts: ProbeParts): Attempt {
   return { failed, isLate, provenance: { cause, probedAt: at, canariesAgain }, durationMs };
 }
 
-/** The results as an honest agent reports them, and what a liar makes of them. */
-function tell(
+/** The results to report, falsified if the agent lies. */
+function report(
   agent: Agent,
   job: Job,
   attempts: readonly Attempt[],
@@ -133,7 +134,7 @@ function tell(
     const seen = { attempt: i + 1, final, outcome, unfit: abstains, at, durationMs };
     return { result: compose(agent, job, seen), provenance };
   });
-  return agent.lie === null ? honest : lied(agent, honest, agent.lie);
+  return agent.lie === null ? honest : falsify(agent, honest, agent.lie);
 }
 
 interface Seen {
@@ -176,12 +177,12 @@ function compose(agent: Agent, job: Job, seen: Seen): Result {
   };
 }
 
-function lied(agent: Agent, honest: readonly SealedResult[], lie: Lie): SealedResult[] {
+function falsify(agent: Agent, honest: readonly SealedResult[], lie: Lie): SealedResult[] {
   const last = honest.at(-1);
   if (last === undefined) return [];
   const { result, provenance } = last;
   const opposite: Vote = result.outcome === 'down' ? 'up' : 'down';
-  const saying = (fields: Partial<Result>): SealedResult => ({
+  const forged = (fields: Partial<Result>): SealedResult => ({
     result: { ...result, ...fields } as Result,
     provenance: { ...provenance, cause: 'lie' },
   });
@@ -189,18 +190,18 @@ function lied(agent: Agent, honest: readonly SealedResult[], lie: Lie): SealedRe
   agent.lastRound = result.round;
   switch (lie) {
     case 'inverted':
-      return [saying({ outcome: opposite })];
+      return [forged({ outcome: opposite })];
     case 'down':
-      return [saying({ outcome: 'down' })];
+      return [forged({ outcome: 'down' })];
     case 'contradicting':
-      return [saying({ outcome: opposite }), ...honest, saying({ outcome: opposite, attempt: 3 })];
+      return [forged({ outcome: opposite }), ...honest, forged({ outcome: opposite, attempt: 3 })];
     case 'stale':
-      return [...honest, saying({ outcome: opposite, round: before ?? result.round })];
+      return [...honest, forged({ outcome: opposite, round: before ?? result.round })];
     case 'backdated': {
       const at = provenance.probedAt - BACKDATED_MS;
-      return [saying({ outcome: opposite, startedAt: formatTimestamp(at) })];
+      return [forged({ outcome: opposite, startedAt: formatTimestamp(at) })];
     }
     case 'impersonating':
-      return [saying({ outcome: opposite, agent: 'somebody-else' })];
+      return [forged({ outcome: opposite, agent: 'somebody-else' })];
   }
 }

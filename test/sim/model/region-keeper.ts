@@ -1,6 +1,6 @@
 /**
- * Which regions a coordinator does not ask: the real symptoms, plan and probation, in the order of
- * `quarantine/keeper.ts`, with the waiting taken out.
+ * Region quarantine: the real symptoms, plan and probation, in an event-driven model of
+ * `quarantine/keeper.ts`.
  */
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
 import type { About, Ask, Decisions } from '../../../packages/coordinator/src/loop/decide.ts';
@@ -20,13 +20,13 @@ import {
   type Observation,
 } from '../../../packages/coordinator/src/fleet/trust/judge.ts';
 import type { WatchList } from '../../../packages/coordinator/src/loop/watch-list.ts';
-import type { Heard, RegionJudgement, RegionRows } from './region-table.ts';
+import type { Keepalive, RegionJudgement, RegionRows } from './region-table.ts';
 
 const LOST_AFTER_MS = 30_000;
 
-/** What it is to do about one look at the tables. */
-export interface Looked {
-  /** To be written; null where nothing is. */
+/** The actions that follow from one read of the tables. */
+export interface Evaluation {
+  /** Null if there is nothing to write. */
   readonly judgement: RegionJudgement | null;
   readonly asks: readonly About<Ask>[];
 }
@@ -42,7 +42,7 @@ export class RegionKeeper {
   #answers: ProbationAnswer[] = [];
   #askAtMs = 0;
   #connectedSinceMs: number | null = null;
-  #heard = new Map<string, Heard>();
+  #heard = new Map<string, Keepalive>();
   #seen: Observation[] = [];
 
   constructor(
@@ -63,20 +63,20 @@ export class RegionKeeper {
     return this.#probation.has(round);
   }
 
-  /** An agent was heard of. */
-  hear(heard: Heard): void {
+  /** Records an agent's keepalive. */
+  hear(heard: Keepalive): void {
     this.#heard.set(heard.agent, heard);
   }
 
-  /** For what is committed. */
+  /** Called with committed decisions. */
   observe(decisions: Decisions, nowMs: number): void {
     this.#seen.push(...observationsOf(decisions));
     this.#canaries.note(decisions.results, nowMs);
     this.#take(this.#probation.take(decisions.results, this.#watchList, nowMs), nowMs);
   }
 
-  /** What is to be noted with the next look. */
-  takeNews(): { readonly heard: readonly Heard[]; readonly seen: readonly Observation[] } {
+  /** Drains the data to store with the next read. */
+  takeNews(): { readonly heard: readonly Keepalive[]; readonly seen: readonly Observation[] } {
     const news = { heard: [...this.#heard.values()], seen: this.#seen };
     this.#heard = new Map();
     this.#seen = [];
@@ -84,7 +84,7 @@ export class RegionKeeper {
   }
 
   /** `mayJudge`: connected, and its leases hold. */
-  look(rows: RegionRows, mayJudge: boolean, nowMs: number): Looked {
+  look(rows: RegionRows, mayJudge: boolean, nowMs: number): Evaluation {
     this.adopt(rows);
     this.#connectedSinceMs = mayJudge ? (this.#connectedSinceMs ?? nowMs) : null;
     if (!mayJudge) {

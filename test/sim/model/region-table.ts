@@ -11,17 +11,17 @@ import { rescore, unknownScore } from '../../../packages/coordinator/src/fleet/t
 import type { StoredTrust } from '../../../packages/coordinator/src/fleet/trust/trust-table.ts';
 import type { Member } from '@trustmonitor/protocol';
 
-/** An agent was heard, by the clock of who heard it. */
-export interface Heard {
+/** An agent's keepalive, timed by the receiver's clock. */
+export interface Keepalive {
   readonly agent: string;
   readonly region: string;
   readonly atMs: number;
 }
 
-/** What a look at the tables shows. */
+/** A snapshot of the tables. */
 export interface RegionRows {
   readonly records: ReadonlyMap<string, RegionRecord>;
-  readonly heard: readonly Heard[];
+  readonly heard: readonly Keepalive[];
   readonly flagged: ReadonlyMap<string, StoredTrust>;
 }
 
@@ -34,7 +34,7 @@ export class RegionTable {
   readonly #members: readonly Member[];
   readonly #onMoved: (record: RegionRecord) => void;
   #records: ReadonlyMap<string, RegionRecord> = new Map();
-  readonly #heard = new Map<string, Heard>();
+  readonly #heard = new Map<string, Keepalive>();
   readonly #trust = new Map<string, StoredTrust>();
 
   /** `onMoved` is called for each region that enters or leaves. */
@@ -49,8 +49,8 @@ export class RegionTable {
     return new Set([...this.#records.values()].filter(isOut).map(({ region }) => region));
   }
 
-  /** Notes what a coordinator heard and saw since it looked last, and shows everything. */
-  look(heard: readonly Heard[], seen: readonly Observation[], nowMs: number): RegionRows {
+  /** Stores a coordinator's new keepalives and observations, and returns a snapshot. */
+  look(heard: readonly Keepalive[], seen: readonly Observation[], nowMs: number): RegionRows {
     for (const one of heard) this.#heard.set(one.agent, one);
     for (const one of seen) this.#rescore(one, nowMs);
     const flagged = [...this.#trust].filter(([, { score }]) => score.flaggedAtMs !== null);
@@ -68,7 +68,7 @@ export class RegionTable {
     for (const record of changed.values()) {
       const { region, sinceMs, reason } = record;
       if (((before.get(region)?.sinceMs ?? null) === null) === (sinceMs === null)) continue;
-      if (sinceMs === null && reason === 'flagged') this.#believeAgain(region, nowMs);
+      if (sinceMs === null && reason === 'flagged') this.#resetTrust(region, nowMs);
       this.#onMoved(record);
     }
     return this.look([], [], nowMs);
@@ -80,7 +80,7 @@ export class RegionTable {
     this.#trust.set(agent, { agent, score: rescore(before, [seen], nowMs), toldAtMs: null });
   }
 
-  #believeAgain(region: string, nowMs: number): void {
+  #resetTrust(region: string, nowMs: number): void {
     for (const { agent, region: of } of this.#heard.values()) {
       if (of === region)
         this.#trust.set(agent, { agent, score: unknownScore(nowMs), toldAtMs: null });

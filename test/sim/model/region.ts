@@ -1,8 +1,8 @@
-/** A region's way out to the targets: what fails there is the region's fault, not a target's. */
+/** A region's uplink. Its failures are not the target's. */
 import type { Rng } from '../kernel/rng.ts';
 
 export interface RegionNoise {
-  /** Of the requests, the share that fails for no reason that lasts. */
+  /** The share of requests that fail independently. */
   readonly loss: number;
   /** Mean length of a burst of failures, and how much of the time there is one (Gilbert-Elliott). */
   readonly burstMs: number;
@@ -14,9 +14,9 @@ export const QUIET: RegionNoise = { loss: 0, burstMs: 0, burstShare: 0 };
 export class Region {
   readonly name: string;
   readonly group: string;
-  /** How many faults blackhole its way out. */
+  /** The number of faults that blackhole the uplink. */
   dead = 0;
-  /** How many faults make its canaries say what they said before, unless they are asked again. */
+  /** The number of faults that make canaries return cached results unless rechecked. */
   staleCanaries = 0;
   noise: RegionNoise;
   readonly #rng: Rng;
@@ -30,14 +30,14 @@ export class Region {
     this.#rng = rng;
   }
 
-  /** Whether a request at `at` fails here whatever the target does. Asked in order of time. */
+  /** Whether the uplink fails a request at `at`. Calls must be in time order. */
   fails(at: number): boolean {
     return this.dead > 0 || this.#bursts(at) || this.#rng.chance(this.noise.loss);
   }
 
-  /** Whether an agent goes by what its canaries said before: they did answer then. */
-  believesCanaries(isAnew: boolean): boolean {
-    return this.staleCanaries > 0 && !isAnew;
+  /** Whether an agent relies on a cached, successful canary result. */
+  believesCanaries(isRecheck: boolean): boolean {
+    return this.staleCanaries > 0 && !isRecheck;
   }
 
   /** Whether the canaries answer when they are asked at `at`. */

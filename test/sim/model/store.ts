@@ -1,7 +1,4 @@
-/**
- * PostgreSQL as the product uses it: transactions that happen as a whole, one after the other,
- * and the constraints of the schema. It is one event at a time, and never loses what it has.
- */
+/** A model of PostgreSQL: atomic, serial, durable transactions, with the schema's constraints. */
 import type { ClosedRound, MonitorState, OpenIncident } from '@trustmonitor/quorum';
 import type {
   About,
@@ -24,7 +21,7 @@ export interface StoredIncident {
 
 export interface Writes {
   readonly owner: string;
-  /** Above that of every earlier commit of this owner, and the same when it is tried again. */
+  /** Increases with each commit of this owner; unchanged on a retry. */
   readonly turn: number;
   readonly decisions: Decisions;
   /** The epochs under which this was decided, by shard. */
@@ -44,10 +41,10 @@ export interface Inserted {
   readonly replaces: boolean;
 }
 
-/** What the checker learns of each transaction, after it. */
+/** Reported to the checker after each transaction. */
 export interface Committed {
   readonly writes: Writes;
-  /** Rows that are new; what was there already stays as it was. */
+  /** New rows only. */
   readonly inserted: readonly Inserted[];
   readonly incidents: readonly About<IncidentEffect>[];
 }
@@ -129,7 +126,7 @@ export class Store extends Party {
     return { type: 'committed' };
   }
 
-  /** What the schema refuses: the whole transaction then did not happen. */
+  /** The violated constraint, if any, which aborts the transaction. */
   #violation({ rounds, incidents }: Decisions): string | null {
     if (rounds.some(({ effect }) => this.rounds.has(effect.round.id))) return 'round_pkey';
     const opens = incidents.filter(({ effect }) => effect.step === 'open');

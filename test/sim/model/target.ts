@@ -1,4 +1,4 @@
-/** Ground truth: what a probe that works sees of a target, from where and when. */
+/** Ground truth: a target's state by region and time. */
 import type { Rng } from '../kernel/rng.ts';
 
 /** From `from` (included) to `to`, in true time; a target has no two spells at once. */
@@ -14,7 +14,7 @@ export type Spell =
       readonly kind: 'grey';
       readonly from: number;
       readonly to: number;
-      /** Of the requests, the share that fails. */
+      /** The share of requests that fail. */
       readonly share: number;
     };
 
@@ -33,7 +33,7 @@ export class Target {
     return spell.regions === null || spell.regions.includes(region);
   }
 
-  /** What holds at that instant and has held for `forMs`; null when it changed or is unclear. */
+  /** The state that has lasted `forMs` at that instant; null if it changed or is ambiguous. */
   settledAt(at: number, forMs: number): 'up' | 'down' | null {
     const recent = this.spells.filter(({ from, to }) => from < at && to > at - forMs);
     const [only] = recent;

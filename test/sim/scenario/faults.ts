@@ -1,6 +1,6 @@
 /**
- * What can go wrong, as data: a script of faults is what a seed draws, what a property test
- * shrinks and what a scenario spells out. `who` counts around the parties there are.
+ * Faults as data, so that a seed can draw them, a property test shrink them and a scenario list
+ * them. `who` is an index modulo the number of parties.
  */
 import type { Rng } from '../kernel/rng.ts';
 import type { Party } from '../kernel/simulation.ts';
@@ -24,9 +24,9 @@ export const FAULT_KINDS = [
   'store-stall',
   'storm',
 ] as const;
-/** Not drawn, as they defeat a quorum where nothing else helps. */
+/** Never drawn at random, because a quorum alone cannot withstand them. */
 type WorseKind =
-  /** Canaries are believed to say what they said before. */
+  /** Agents use cached canary results. */
   | 'canaries-stale'
   /** Every agent of the first region says the opposite of what it sees. */
   | 'region-wrong';
@@ -38,7 +38,7 @@ export interface Fault {
   readonly atMs: number;
   readonly forMs: number;
   readonly who: number;
-  /** In 0 .. 1: how bad it is, where that can be said. */
+  /** The severity from 0 to 1, where it applies. */
   readonly amount: number;
 }
 
@@ -58,7 +58,6 @@ export function drawFaults(rng: Rng, count: number, untilMs: number): Fault[] {
   });
 }
 
-/** Puts the script on the world's timetable. */
 export function schedule(world: World, faults: readonly Fault[]): void {
   const { sim } = world;
   for (const fault of faults) {
@@ -69,7 +68,7 @@ export function schedule(world: World, faults: readonly Fault[]): void {
   }
 }
 
-/** Begins a fault; what it returns ends it. Faults of one kind may overlap. */
+/** Starts a fault and returns the function that ends it. Faults of one kind may overlap. */
 function begin(world: World, fault: Fault): () => void {
   const { network, store } = world;
   const agent = at(world.agents, fault.who);
@@ -103,7 +102,7 @@ function begin(world: World, fault: Fault): () => void {
       region.staleCanaries += 1;
       return () => (region.staleCanaries -= 1);
     case 'region-wrong':
-      return turn(world);
+      return invertRegion(world);
     case 'region-cut':
       return cut(world, world.agentsOf(region), network.broker.name);
     case 'coordinator-cut-from-broker':
@@ -117,7 +116,7 @@ function begin(world: World, fault: Fault): () => void {
 }
 
 function crash(world: World, party: Party): () => void {
-  // A process that is down already stays so, and comes back with the first crash.
+  // A process that is already down restarts when the first crash ends.
   if (!party.isUp) return () => undefined;
   party.isUp = false;
   party.life += 1;
@@ -146,7 +145,7 @@ function lie(world: World, { who, amount }: Fault): () => void {
   return () => (liar.lie = null);
 }
 
-function turn(world: World): () => void {
+function invertRegion(world: World): () => void {
   const agents = world.agentsOf(at(world.regions, 0));
   for (const agent of agents) agent.lie = 'inverted';
   return () => {
@@ -163,6 +162,6 @@ function cut({ network }: World, parties: readonly Party[], from: string): () =>
 
 function at<T>(list: readonly T[], index: number): T {
   const found = list[index % list.length];
-  if (found === undefined) throw new RangeError('a fault needs somebody to happen to');
+  if (found === undefined) throw new RangeError('a fault needs a party to affect');
   return found;
 }

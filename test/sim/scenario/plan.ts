@@ -1,7 +1,7 @@
-/** A run, as plain data: who takes part, what the targets do, and what goes wrong. */
+/** A run as plain data: parties, target behaviour and faults. */
 import type { MonitorInput } from '@trustmonitor/protocol';
 import type { RegionNoise } from '../model/region.ts';
-import type { Weather } from '../model/network.ts';
+import type { LinkQuality } from '../model/network.ts';
 import type { Spell } from '../model/target.ts';
 import type { Fault } from './faults.ts';
 
@@ -9,9 +9,9 @@ export interface PlannedMonitor {
   readonly input: MonitorInput;
   /** Times in milliseconds after the run begins. */
   readonly spells: readonly Spell[];
-  /** Whether the target says nothing while it is down, or refuses at once. */
+  /** Whether the target times out while down, instead of refusing connections. */
   readonly isSilentWhenDown: boolean;
-  /** How long the target takes for every answer; some milliseconds without it. */
+  /** A fixed response time; by default a few milliseconds. */
   readonly answerMs?: number;
 }
 
@@ -21,7 +21,7 @@ export interface Plan {
   readonly agentsPerRegion: number;
   readonly coordinators: number;
   readonly monitors: readonly PlannedMonitor[];
-  readonly weather: Weather;
+  readonly linkQuality: LinkQuality;
   readonly noise: RegionNoise;
   readonly faults: readonly Fault[];
   /** When one more shard is added, in milliseconds after the run begins. */

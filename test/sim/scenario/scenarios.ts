@@ -49,7 +49,7 @@ function drawMonitors(rng: Rng, untilMs: number): PlannedMonitor[] {
   return MONITORS.map((one) => ({ ...one, spells: drawSpells(rng, untilMs) }));
 }
 
-/** Nothing fails but the targets, one whole outage each: how long until it is known? */
+/** Only targets fail, with one full outage each. Measures detection time. */
 function healthy(seed: number): Plan {
   const rng = new Rng(seed, 'plan');
   const monitors = MONITORS.filter(({ isSilentWhenDown }) => !isSilentWhenDown).map((one) => {
@@ -58,7 +58,7 @@ function healthy(seed: number): Plan {
   });
   return {
     ...BASE,
-    weather: CALM,
+    linkQuality: CALM,
     monitors,
     faults: [],
     durationMs: 180_000,
@@ -67,7 +67,7 @@ function healthy(seed: number): Plan {
   };
 }
 
-/** Everything that can go wrong does, over targets that do the same. */
+/** Random faults of all kinds, with failing targets. */
 function chaos(seed: number): Plan {
   const rng = new Rng(seed, 'plan');
   return {
@@ -81,7 +81,7 @@ function chaos(seed: number): Plan {
   };
 }
 
-/** Ways out that lose requests, singly and in bursts, under sound targets and the same faults. */
+/** The same faults with healthy targets, over uplinks with random and burst loss. */
 function noise(seed: number): Plan {
   const plan = chaos(seed);
   const noisy = { loss: 0.01, burstMs: 10_000, burstShare: 0.01 };
@@ -94,8 +94,8 @@ function noise(seed: number): Plan {
 }
 
 /**
- * A whole fleet: every region loses its way out at once, while canaries are believed to say what they
- * said before; and later most of the targets are really down.
+ * All regions lose their uplinks at once while canary results are cached. Later, most targets
+ * really go down.
  */
 function fleet(seed: number): Plan {
   const rng = new Rng(seed, 'plan');
@@ -112,7 +112,7 @@ function fleet(seed: number): Plan {
   return {
     ...BASE,
     coordinators: 2,
-    weather: CALM,
+    linkQuality: CALM,
     monitors,
     faults: Array.from({ length: BASE.regions }, (_, who) => [
       { kind: 'canaries-stale' as const, atMs: 30_000, forMs: 80_000, who, amount: 0 },
@@ -130,7 +130,7 @@ function fleet(seed: number): Plan {
   };
 }
 
-/** One region is wrong about everything for a while, and a target goes down when it is found out. */
+/** One region inverts its votes for a while, and a target goes down once that is detected. */
 function wrong(seed: number): Plan {
   const rng = new Rng(seed, 'plan');
   const forMs = 110_000 + rng.below(20_000);
@@ -155,8 +155,8 @@ function wrong(seed: number): Plan {
 const PAUSES = ['broker-pause', 'coordinator-pause', 'agent-pause', 'store-stall'] as const;
 
 /**
- * Every process stands still for 0.1 to 10 s, again and again and at any moment of a round, over
- * targets that always answer within their timeout, if only just.
+ * Processes pause repeatedly for 0.1 to 10 s at any point of a round. Targets always respond within
+ * their timeout, some only just.
  */
 function pauses(seed: number): Plan {
   const rng = new Rng(seed, 'plan');
@@ -177,7 +177,7 @@ function pauses(seed: number): Plan {
     regions: 3,
     agentsPerRegion: 1,
     coordinators: 2,
-    weather: CALM,
+    linkQuality: CALM,
     monitors: [
       slow('quick', 'rotate', 20),
       slow('slow', 'rotate', 700),
@@ -218,7 +218,7 @@ export function largeNetwork(seed: number, monitors: number): Plan {
     regions: 3,
     agentsPerRegion: 4,
     coordinators: 4,
-    weather: CALM,
+    linkQuality: CALM,
     monitors: Array.from({ length: monitors }, (_, i) => ({
       input,
       spells: i < 100 ? [outage()] : [],
@@ -232,14 +232,14 @@ export function largeNetwork(seed: number, monitors: number): Plan {
   };
 }
 
-/** So many that each of two coordinators has enough of them. */
+/** Enough monitors to trigger the fleet brake on each of two coordinators. */
 const FLEET = 48;
 
 const BASE = {
   regions: 5,
   agentsPerRegion: 2,
   coordinators: 3,
-  weather: { ...CALM, loss: 0.001, duplicate: 0.01 },
+  linkQuality: { ...CALM, loss: 0.001, duplicate: 0.01 },
   noise: QUIET,
 } as const;
 

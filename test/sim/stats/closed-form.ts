@@ -1,4 +1,4 @@
-/** What theory says, and how far a count may be from it. */
+/** Closed-form expectations and confidence intervals. */
 
 /** P(at least `k` of `n`), each with probability `p`. */
 export function atLeast(k: number, n: number, p: number): number {

@@ -1,11 +1,10 @@
 /**
- * Rounds through the real engine and nothing else: no network, no store, votes arrive at once.
+ * Runs rounds through the real engine alone: no network, no store, and instant votes.
  *
- * While all is plainly up a round whose probes all answer changes nothing that matters but the
- * count of rotation: `statistics.test.ts` holds the engine to that. With independent failures
- * such rounds need not be run one by one: how many there are before the next failure is drawn
- * at once (geometric), which has the same distribution. Every round with a failure, and every
- * round while anything is not plainly up, goes through `step`.
+ * In a steady up state, a round without failures changes only the rotation counter, which
+ * `statistics.test.ts` verifies. With independent failures such rounds can be skipped: their number
+ * before the next failure is drawn from a geometric distribution. All other rounds go through
+ * `step`.
  */
 import type { Member } from '@trustmonitor/protocol';
 import {
@@ -65,7 +64,6 @@ export class EngineRun {
     this.#onEffect = onEffect;
   }
 
-  /** From now on. */
   set source(source: VoteSource) {
     this.#source = source;
   }
@@ -76,7 +74,7 @@ export class EngineRun {
     return isPlain && !(streak ?? unknown ?? round ?? incident);
   }
 
-  /** Goes on from a state of another run. */
+  /** Continues from another run's state. */
   resume(state: MonitorState): void {
     this.state = state;
     this.atMs = state.clock;
@@ -99,7 +97,7 @@ export class EngineRun {
     if (this.rounds < limit) this.#round(this.#failingVotes(chance, failure));
   }
 
-  /** One round, when it is due; `first` are the votes of those who are asked first. */
+  /** Runs one round when due; `first` fixes the votes of the regions asked first. */
   #round(first: readonly ('up' | 'down')[] | null): void {
     const wanted = this.state.wantsRoundAt ?? Infinity;
     const dueMs = Math.max(this.atMs, Math.min(this.#nextTickMs, wanted));
@@ -137,7 +135,7 @@ export class EngineRun {
     return effects;
   }
 
-  /** Leaves out the rounds before the next in which somebody who is asked fails. */
+  /** Skips to the next round in which a probe fails. */
   #skip(failure: number, chance: Rng, limit: number): void {
     const quiet = Math.floor(Math.log(1 - chance.float()) / Math.log1p(-this.#roundFails(failure)));
     const count = Math.min(quiet, limit - this.rounds);
@@ -154,7 +152,7 @@ export class EngineRun {
     return 1 - (1 - failure) ** asked;
   }
 
-  /** Votes of those asked first, given that one of them fails at least. */
+  /** The first votes, conditional on at least one failure. */
   #failingVotes(chance: Rng, failure: number): ('up' | 'down')[] {
     if (this.state.config.mode === 'rotate') return ['down'];
     for (;;) {

@@ -9,7 +9,7 @@ import { alwaysDown, bursts, independent, outage, type VoteSource } from './sour
 
 export interface Figure {
   readonly what: string;
-  /** Occasions looked at, and how many of them had what is counted. */
+  /** The number of trials, and of events among them. */
   readonly of: number;
   readonly count: number;
   /** Expected count; null where there is no formula. */
@@ -36,7 +36,7 @@ function ours(what: string, mode: Mode, regions: number, p: number) {
   };
 }
 
-/** Peers go through every round one by one: a tenth of the rounds tells enough of them. */
+/** Peer models cannot skip rounds, and a tenth of them is enough. */
 function peers(
   source: (rng: Rng) => VoteSource,
   regions: number,

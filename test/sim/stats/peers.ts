@@ -1,6 +1,6 @@
 /**
- * The same faults under two ways that others decide by, both with the same confirmation (two
- * agreeing evaluations, 5 s apart at least). Each counts incidents opened.
+ * Two decision rules of other tools, under the same faults and confirmation (two agreeing
+ * evaluations at least 5 s apart). Each returns the number of incidents opened.
  */
 import { CONFIRM_AFTER_MS, INTERVAL_MS } from './engine-run.ts';
 import type { VoteSource } from './sources.ts';
@@ -21,9 +21,9 @@ export function singleVantage(source: VoteSource, rounds: number, region = 0): n
 }
 
 /**
- * Each region probes once an interval, at its own time, and its last result stands until the
- * next. After every result the last ones are counted: `down` from `required` on. Nothing binds
- * results to one occasion, so that two evaluations mostly count the same results twice.
+ * Each region probes once per interval at its own offset, and its last result counts until the
+ * next. After each result, `required` down results mean down. Results are not bound to a round, so
+ * two evaluations mostly count the same results twice.
  */
 export function lastKnownState(
   source: VoteSource,
@@ -41,7 +41,7 @@ export function lastKnownState(
     for (let region = 0; region < regions; region++) {
       const at = round * INTERVAL_MS + region * apart;
       const vote = source.vote(region, at);
-      // Who abstains sends nothing, and what it said last stands.
+      // An abstaining region keeps its previous result.
       const now = vote === 'abstain' ? last[region]! : Number(vote === 'down');
       down += now - last[region]!;
       last[region] = now;

@@ -1,4 +1,4 @@
-/** Runs experiments and says how long each took. `nowMs` is the caller's clock. */
+/** Runs experiments and prints their results and durations. `nowMs` is the caller's clock. */
 import { EXPERIMENTS, type Figure } from './experiments.ts';
 import { HEADER, row } from './report.ts';
 

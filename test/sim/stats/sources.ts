@@ -1,11 +1,11 @@
-/** What regions vote about a target that is up, or is not: faults without the network model. */
+/** Vote generators: faults without the network model. */
 import type { Vote } from '@trustmonitor/protocol';
 import type { Rng } from '../kernel/rng.ts';
 
-/** Asked in order of time; regions are numbered from 0. */
+/** Must be called in time order; regions are numbered from 0. */
 export interface VoteSource {
   vote(region: number, atMs: number): Vote;
-  /** Where every probe fails by itself with this probability; null where probes hang together. */
+  /** The probability of independent failures; null if failures are correlated. */
   readonly failure: number | null;
 }
 
@@ -19,18 +19,18 @@ export function alwaysDown(others: VoteSource): VoteSource {
   return { failure: null, vote: (region, at) => (region === 0 ? 'down' : others.vote(region, at)) };
 }
 
-/** A target that is down: a probe that is lost on the way says nothing of it. */
+/** A target that is down; lost probes abstain. */
 export function outage(rng: Rng, lost: number): VoteSource {
   return { failure: null, vote: () => (rng.chance(lost) ? 'abstain' : 'down') };
 }
 
 export interface Bursts {
   readonly meanMs: number;
-  /** Of the time, the share in which a region's way out fails. */
+  /** The share of time in which a region's uplink fails. */
   readonly share: number;
   /** Of that share, the part in which all regions fail together. */
   readonly common: number;
-  /** With what probability an agent's canaries tell it that its own way out fails. */
+  /** The probability that canaries detect the uplink failure. */
   readonly canaries: number;
 }
 

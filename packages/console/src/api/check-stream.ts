@@ -1,4 +1,4 @@
-/** A check that is run once: its steps, as regions report. */
+/** Streams the events of a one-off check. */
 import type { CheckEvent } from '@trustmonitor/protocol';
 import { send } from './client.ts';
 

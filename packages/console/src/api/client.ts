@@ -20,17 +20,21 @@ export class ApiProblem extends Error {
   }
 }
 
-/** Called when the server does not know us any more. */
+/** The window event dispatched when the session has ended. */
 export const SIGNED_OUT = 'console:signed-out';
 
-export interface Sent {
+export interface RequestOptions {
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** Throws `ApiProblem` if the server refuses, and a plain error if it is unreachable. */
-export async function send(method: string, path: string, sent: Sent = {}): Promise<Response> {
+export async function send(
+  method: string,
+  path: string,
+  sent: RequestOptions = {},
+): Promise<Response> {
   const { body, headers, signal } = sent;
   const response = await fetch(path, {
     method,
@@ -57,20 +61,20 @@ async function problemOf(response: Response): Promise<Partial<Problem>> {
   try {
     return (await response.json()) as Partial<Problem>;
   } catch {
-    // A proxy between us and the server has its own words.
+    // A proxy's error page is not JSON.
     return {};
   }
 }
 
-/** A connection that died unnoticed is given up: nothing is read again while it is still being read. */
-const MOST_READING_MS = 30_000;
+/** Reads of a resource are serialised, so a dead connection would block them without this timeout. */
+const READ_TIMEOUT_MS = 30_000;
 
 /**
- * The answer's JSON, which the server has checked against the schema that `T` is derived from.
- * The schemas themselves would double what a browser has to load.
+ * The response's JSON, unvalidated: the server has checked it against the schema of `T`, and the
+ * schemas would double the bundle size.
  */
 export async function get<T>(path: string, signal?: AbortSignal): Promise<T> {
-  const limit = AbortSignal.timeout(MOST_READING_MS);
+  const limit = AbortSignal.timeout(READ_TIMEOUT_MS);
   const either = signal === undefined ? limit : AbortSignal.any([signal, limit]);
   try {
     const response = await send('GET', path, { signal: either });

@@ -8,22 +8,22 @@
 import { LIVE_EVENT_TYPES, type LiveEvent } from '@trustmonitor/protocol';
 import { Store } from '../model/store.ts';
 
-/** `reset`: events were missed, so what is shown must be read again. */
+/** `reset`: events were missed, so displayed data must be reloaded. */
 export type FeedEvent = LiveEvent | { readonly type: 'reset' };
 type Listener = (event: FeedEvent) => void;
 export type LiveState = 'connecting' | 'live' | 'lost';
 
-/** What is used of an `EventSource`. */
+/** The subset of `EventSource` that the feed uses. */
 export interface Source {
   addEventListener(type: string, listener: (event: { readonly data: string }) => void): void;
   close(): void;
-  /** The browser does not connect it again. */
+  /** True once the browser has stopped reconnecting. */
   isClosed(): boolean;
 }
 
-/** Spread, so that not all consoles come back in one moment. */
-const AGAIN_MS = 5_000;
-const SPREAD_MS = 2_500;
+/** The jitter keeps consoles from reconnecting all at once. */
+const RETRY_MS = 5_000;
+const JITTER_MS = 2_500;
 
 export class LiveFeed {
   readonly #connect: () => Source;
@@ -49,7 +49,7 @@ export class LiveFeed {
     this.#source = source;
     source.addEventListener('open', () => {
       this.#state.set('live');
-      // The browser goes on from the last event it saw; one that saw none has nothing to go on from.
+      // The browser resumes from the last event id, but has none if no event arrived.
       if (this.#wasLost) this.#emit({ type: 'reset' });
       this.#wasLost = false;
     });
@@ -73,7 +73,7 @@ export class LiveFeed {
     this.#state.set('connecting');
   }
 
-  /** Closes it until `resume`, after which what was missed is read again. */
+  /** Closes the stream until `resume`, which triggers a reset. */
   pause(): void {
     this.#isPaused = this.#source !== null || this.#timer !== null;
     this.close();
@@ -100,7 +100,7 @@ export class LiveFeed {
         this.#timer = null;
         this.open();
       },
-      AGAIN_MS + Math.random() * SPREAD_MS,
+      RETRY_MS + Math.random() * JITTER_MS,
     );
   }
 

@@ -1,4 +1,4 @@
-/** A monitor's bars: its history, and the votes that came since it was read. */
+/** A monitor's bars: its history plus the votes received since it was loaded. */
 import type { History, MonitorResource, Uptime, UptimeWindow } from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
 import {
@@ -17,14 +17,14 @@ import { useLive } from './live.ts';
 import { useRecentRounds } from './recent-rounds.ts';
 import { useLastSeen, useResource } from './resource.ts';
 
-/** Rollups come by the minute. */
+/** Rollups are computed every minute. */
 const READ_EVERY_MS = 30_000;
-const MOST_LIVE_VOTES = 400;
+const MAX_LIVE_VOTES = 400;
 
 export interface ShownBars {
   readonly grid: Grid;
   readonly bars: Bars;
-  /** What they are made of; null before it has been read. */
+  /** Null until loaded. */
   readonly history: History | null;
 }
 
@@ -37,7 +37,7 @@ export function useBars(
   const grid = useGrid(range);
   const { toMs, step } = grid;
   const resource = useResource<History>(historyPath(id, grid), { everyMs: READ_EVERY_MS });
-  // While the grid moves on the bars do not vanish.
+  // Keep the previous bars while the grid advances.
   const last = useLastSeen(resource);
   const history = last?.monitor === id && last.step === step ? last : null;
 
@@ -46,7 +46,7 @@ export function useBars(
   useLive((event) => {
     if (event.type !== 'vote.cast' || event.monitor !== id) return;
     const vote = { atMs: Date.parse(event.at), region: event.region, vote: event.vote };
-    setLive((before) => [...before.slice(-MOST_LIVE_VOTES), { ...vote, round: event.round }]);
+    setLive((before) => [...before.slice(-MAX_LIVE_VOTES), { ...vote, round: event.round }]);
   });
   const bars = useMemo(() => {
     const now = { verdict, lastRoundMs: lastRoundAt === null ? null : Date.parse(lastRoundAt) };
@@ -62,13 +62,13 @@ export function historyPath(monitor: string, { fromMs, toMs, step }: Span): stri
   return `/v1/monitors/${encodeURIComponent(monitor)}/history?step=${step}&${query}`;
 }
 
-/** The same until its last cell is over. */
+/** Stable until the last cell has elapsed. */
 export function useGrid(range: RangeName): Grid {
   const nowMs = useNow(RANGES[range].stepMs);
   return useMemo(() => gridOf(range, nowMs), [range, nowMs]);
 }
 
-/** Figures of a whole window, of all its answers together. Null before they have been read. */
+/** Statistics over a whole window. Null until loaded. */
 export function useUptime(id: string, window: UptimeWindow): Uptime | null {
   const path = `/v1/monitors/${encodeURIComponent(id)}/uptime?window=${window}`;
   return useResource<Uptime>(path, { everyMs: 60_000 }).data;

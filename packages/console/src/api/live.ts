@@ -1,4 +1,4 @@
-/** One stream of events for the whole console, and who listens to it. */
+/** The console's single event stream, and hooks to subscribe to it. */
 import { useEffect, useRef, useSyncExternalStore } from 'react';
 import { ApiProblem, SIGNED_OUT, get } from './client.ts';
 import { LiveFeed, type LiveState, type Source, type FeedEvent } from './feed.ts';
@@ -34,7 +34,7 @@ async function noticeSignOut(): Promise<void> {
 
 export const liveFeed = new LiveFeed(connect);
 
-// A page that is left takes no connection with it; one that is come back to goes on.
+// Release the connection while the page is in the back/forward cache.
 window.addEventListener('pagehide', () => liveFeed.pause());
 window.addEventListener('pageshow', () => liveFeed.resume());
 
@@ -42,7 +42,7 @@ export function useLiveState(): LiveState {
   return useSyncExternalStore(liveFeed.watch, () => liveFeed.state);
 }
 
-/** Calls the newest `listener` with everything that happens while the component is shown. */
+/** Calls the latest `listener` with every event while the component is mounted. */
 export function useLive(listener: (event: FeedEvent) => void): void {
   const newest = useRef(listener);
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** All that the overview lists, in as few reads as there are kinds of it. */
+/** The overview's data, with one request per resource type. */
 import type {
   IncidentResource,
   MaintenanceResource,
@@ -13,7 +13,7 @@ import { get } from './client.ts';
 import type { FeedEvent } from './feed.ts';
 import { useAll, useLastSeen, useRead, type Resource } from './resource.ts';
 
-/** Votes alone change no list; what they lead to does. */
+/** Votes do not change the list; the verdicts that follow do. */
 const changesList = ({ type }: FeedEvent): boolean => type !== 'vote.cast';
 
 /** Every monitor with its state, uptime and last latency over `range`. */
@@ -31,10 +31,10 @@ export function useMonitorList(range: RangeName): Resource<readonly MonitorUptim
   return { ...read, data: last?.data ?? null };
 }
 
-const MOST_OPEN = 1_000;
+const MAX_OPEN = 1_000;
 
 export function useOpenIncidents(): Resource<readonly IncidentResource[]> {
-  return useAll('/v1/incidents?state=open', MOST_OPEN, {
+  return useAll('/v1/incidents?state=open', MAX_OPEN, {
     everyMs: 15_000,
     on: ({ type }) => type.startsWith('incident.'),
   });
@@ -42,12 +42,12 @@ export function useOpenIncidents(): Resource<readonly IncidentResource[]> {
 
 export interface QuietTimes {
   readonly silences: readonly SilenceResource[];
-  /** Those that are running. */
+  /** Running windows only. */
   readonly windows: readonly MaintenanceResource[];
   readonly reload: () => void;
 }
 
-/** Silences and maintenance that are in force. */
+/** Active silences and maintenance windows. */
 export function useQuietTimes(): QuietTimes {
   const silences = useAll<SilenceResource>('/v1/silences?state=open', 500, { everyMs: 30_000 });
   const windows = useAll<MaintenanceResource>('/v1/maintenance', 500, { everyMs: 30_000 });
@@ -66,7 +66,7 @@ type Selected = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels'>;
 
 const byMonitor = (selected: Selected) => ({ ...selected, id: selected.monitor });
 
-/** The silence of a monitor that ends last; null where there is none. */
+/** The monitor's silence that ends last, or null. */
 export function silenceOf(
   monitor: Selected,
   silences: readonly SilenceResource[],
@@ -75,7 +75,7 @@ export function silenceOf(
   return own.toSorted((a, b) => b.until.localeCompare(a.until))[0] ?? null;
 }
 
-/** When the maintenance that a monitor is in ends; null where it is in none. */
+/** The end of the monitor's current maintenance, or null. */
 export function maintenanceUntil(
   monitor: Selected,
   windows: readonly MaintenanceResource[],

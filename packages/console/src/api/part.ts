@@ -1,4 +1,4 @@
-/** Parts of the console that are loaded when they are looked at. */
+/** Lazy loading of code chunks. */
 import { useEffect, useState } from 'react';
 import { asError } from '../model/errors.ts';
 
@@ -15,26 +15,26 @@ export async function loadPart<T>(load: () => Promise<T>): Promise<T> {
 }
 
 interface Part<T> {
-  /** Null until it is there. */
+  /** Null until loaded. */
   readonly part: T | null;
   readonly error: Error | null;
 }
 
-/** `load`: the same function each time. */
+/** `load` must have a stable identity. */
 export function usePart<T>(load: () => Promise<T>): Part<T> {
   const [state, setState] = useState<Part<T>>({ part: null, error: null });
   useEffect(() => {
-    let isGone = false;
+    let isUnmounted = false;
     loadPart(load).then(
       (part) => {
-        if (!isGone) setState({ part, error: null });
+        if (!isUnmounted) setState({ part, error: null });
       },
       (error: unknown) => {
-        if (!isGone) setState({ part: null, error: asError(error) });
+        if (!isUnmounted) setState({ part: null, error: asError(error) });
       },
     );
     return () => {
-      isGone = true;
+      isUnmounted = true;
     };
   }, [load]);
   return state;

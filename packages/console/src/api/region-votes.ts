@@ -1,10 +1,10 @@
 /** The latest votes of all regions, collected while the user is signed in. */
 import { useSyncExternalStore } from 'react';
-import { noted, type Seen, type Votes } from '../model/region-votes.ts';
+import { withVote, type Seen, type Votes } from '../model/region-votes.ts';
 import { Store } from '../model/store.ts';
 import { liveFeed } from './live.ts';
 
-/** Many votes at once are one reason to show them. */
+/** Batches bursts of votes into one render. */
 const SETTLE_MS = 200;
 
 let votes: Votes = new Map();
@@ -18,7 +18,7 @@ liveFeed.listen((event) => {
 });
 
 export function recordVote(region: string, monitor: string, seen: Seen): void {
-  votes = noted(votes, region, monitor, seen);
+  votes = withVote(votes, region, monitor, seen);
   timer ??= window.setTimeout(() => {
     timer = null;
     shown.set(votes);

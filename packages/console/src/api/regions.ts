@@ -4,7 +4,6 @@ import { useAll, type Resource } from './resource.ts';
 
 const NONE: readonly RegionResource[] = [];
 
-/** All regions, with what went wrong. */
 export function useRegionsRead(): Resource<readonly RegionResource[]> {
   return useAll<RegionResource>('/v1/regions', 200, {
     everyMs: 15_000,
@@ -12,17 +11,17 @@ export function useRegionsRead(): Resource<readonly RegionResource[]> {
   });
 }
 
-/** All regions; none before they have been read. The same array until it is read again. */
+/** Empty until loaded. The array is stable between reloads. */
 export function useRegions(): readonly RegionResource[] {
   return useRegionsRead().data ?? NONE;
 }
 
-/** Names of the regions that a monitor's patterns (`eu-*`) mean; the same array while they are the same. */
+/** The names of the regions that match the patterns (`eu-*`). Stable while they are unchanged. */
 export function useNamed(
   patterns: readonly string[],
   regions: readonly RegionResource[],
 ): readonly string[] {
   const names = matchRegions(patterns, regions).map(({ region }) => region);
-  const said = names.join(' ');
-  return useMemo(() => said.split(' ').filter(Boolean), [said]);
+  const joined = names.join(' ');
+  return useMemo(() => joined.split(' ').filter(Boolean), [joined]);
 }

@@ -13,44 +13,44 @@ export interface Resource<T> {
 }
 
 export interface Refresh {
-  /** Read again so often, in ms. */
+  /** The polling interval. */
   readonly everyMs?: number;
-  /** Read again upon such an event. A reset of the stream always counts. */
+  /** Reloads on matching events, and always on a stream reset. */
   readonly on?: (event: FeedEvent) => boolean;
   /**
    * False for data about to be edited: no cached value is shown, and it is not reloaded during the
    * edit.
    */
-  readonly isKept?: false;
+  readonly isCached?: false;
 }
 
-/** Many events at once are one reason to read again. */
+/** Batches bursts of events into one reload. */
 const SETTLE_MS = 250;
 
-/** Shown at once when a page is come back to, while it is read again. */
-const kept = new Map<string, unknown>();
-const MOST_KEPT = 200;
+/** Shown immediately on returning to a page, while its data reloads. */
+const cache = new Map<string, unknown>();
+const MAX_CACHED = 200;
 
-function keep(key: string, value: unknown): void {
-  kept.delete(key);
-  kept.set(key, value);
-  const [oldest] = kept.keys();
-  if (kept.size > MOST_KEPT && oldest !== undefined) kept.delete(oldest);
+function addToCache(key: string, value: unknown): void {
+  cache.delete(key);
+  cache.set(key, value);
+  const [oldest] = cache.keys();
+  if (cache.size > MAX_CACHED && oldest !== undefined) cache.delete(oldest);
 }
 
-/** After a session nothing that was read may be left. */
-export function forgetAll(): void {
-  kept.clear();
+/** No data may outlive the session. */
+export function clearCache(): void {
+  cache.clear();
 }
 
-/** `key` names what is read: another one is another resource. Null reads nothing. */
+/** `key` identifies the resource. Null loads nothing. */
 export function useRead<T>(key: string | null, read: Read<T>, refresh: Refresh = {}): Resource<T> {
   const [state, setState] = useState<{ key: string | null; data: T | null; error: Error | null }>({
     key: null,
     data: null,
     error: null,
   });
-  const isKept = refresh.isKept ?? true;
+  const isCached = refresh.isCached ?? true;
   const newestRead = useRef(read);
   useEffect(() => {
     newestRead.current = read;
@@ -60,9 +60,9 @@ export function useRead<T>(key: string | null, read: Read<T>, refresh: Refresh =
   const reload = useCallback(() => reader.current?.again(), []);
   useEffect(() => {
     if (key === null) return;
-    const own = new Reader<T>((signal) => newestRead.current(signal), {
+    const current = new Reader<T>((signal) => newestRead.current(signal), {
       onData: (data) => {
-        if (isKept) keep(key, data);
+        if (isCached) addToCache(key, data);
         setState({ key, data, error: null });
       },
       onError: (error) => {
@@ -74,17 +74,17 @@ export function useRead<T>(key: string | null, read: Read<T>, refresh: Refresh =
         }));
       },
     });
-    reader.current = own;
-    own.again();
+    reader.current = current;
+    current.again();
     return () => {
-      own.stop();
+      current.stop();
       reader.current = null;
     };
-  }, [key, isKept]);
+  }, [key, isCached]);
 
   useRefresh(refresh, reload);
   const data = state.key === key ? state.data : null;
-  const earlier = key === null || !isKept ? null : ((kept.get(key) as T | undefined) ?? null);
+  const earlier = key === null || !isCached ? null : ((cache.get(key) as T | undefined) ?? null);
   return { data: data ?? earlier, error: state.key === key ? state.error : null, reload };
 }
 
@@ -95,10 +95,10 @@ export function useLastSeen<T>({ data }: Pick<Resource<T>, 'data'>): T | null {
   return data ?? last;
 }
 
-function useRefresh({ everyMs, on, isKept }: Refresh, reload: () => void): void {
+function useRefresh({ everyMs, on, isCached }: Refresh, reload: () => void): void {
   const timer = useRef<number | null>(null);
   useLive((event) => {
-    if (isKept === false) return;
+    if (isCached === false) return;
     if (event.type !== 'reset' && on?.(event) !== true) return;
     timer.current ??= window.setTimeout(() => {
       timer.current = null;
@@ -114,19 +114,19 @@ function useRefresh({ everyMs, on, isKept }: Refresh, reload: () => void): void 
   useEffect(() => {
     if (everyMs === undefined) return;
     // A hidden page is reloaded when it becomes visible.
-    const shown = (): void => {
+    const reloadIfVisible = (): void => {
       if (!document.hidden) reload();
     };
-    const again = window.setInterval(shown, everyMs);
-    document.addEventListener('visibilitychange', shown);
+    const again = window.setInterval(reloadIfVisible, everyMs);
+    document.addEventListener('visibilitychange', reloadIfVisible);
     return () => {
       window.clearInterval(again);
-      document.removeEventListener('visibilitychange', shown);
+      document.removeEventListener('visibilitychange', reloadIfVisible);
     };
   }, [everyMs, reload]);
 }
 
-/** One answer of the API. */
+/** A single JSON response. */
 export function useResource<T>(path: string | null, refresh: Refresh = {}): Resource<T> {
   return useRead<T>(path, (signal) => get<T>(path ?? '', signal), refresh);
 }

@@ -1,4 +1,4 @@
-/** What a row of the overview draws: read once it has been in view for a moment. */
+/** The chart data of an overview row, loaded once the row has been visible briefly. */
 import type { History, MonitorUptime } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
 import { barsOf, type Cell, type Grid } from '../model/bars.ts';
@@ -6,9 +6,9 @@ import { historyPath } from './history.ts';
 import { recordVote } from './region-votes.ts';
 import { useLastSeen, useResource } from './resource.ts';
 
-/** Rollups come by the minute. */
+/** Rollups are computed every minute. */
 const READ_EVERY_MS = 60_000;
-/** Rows that only fly by are not read. */
+/** Avoids requests for rows that are scrolled past. */
 const SETTLE_MS = 120;
 
 export interface RowHistory {
@@ -48,7 +48,7 @@ function useSettled(): boolean {
 /** Starts with each region's last result from history, then follows live votes. */
 function useRegionsOf(monitor: string, history: History | null): void {
   useEffect(() => {
-    // Only cells of a minute are new enough to be called what it sees now.
+    // Only one-minute buckets are recent enough to count as the current state.
     if (history?.step !== '1m') return;
     const { at, regions } = history.buckets.at(-1) ?? { at: '', regions: {} };
     for (const [region, seen] of Object.entries(regions)) {

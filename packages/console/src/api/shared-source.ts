@@ -1,4 +1,4 @@
-/** The stream of events that all tabs share, as one of them sees it. */
+/** A tab's connection to the event stream that all tabs share. */
 import { LIVE_EVENT_TYPES } from '@trustmonitor/protocol';
 import { trustedScript } from '../model/trusted-script.ts';
 import type { Source } from './feed.ts';

@@ -16,15 +16,15 @@ export interface ChannelField {
   readonly label: string;
   readonly hint: string;
   readonly isRequired: boolean;
-  /** `long`: of several lines. `choice`: one of `options`. */
+  /** `long`: multi-line. `choice`: one of `options`. */
   readonly shape: 'text' | 'long' | 'number' | 'list' | 'pairs' | 'choice' | 'secret' | 'secrets';
   readonly options: readonly string[];
 }
 
-/** By name; what is not there is empty. */
+/** By field name; missing fields are empty. */
 export type ChannelText = Readonly<Record<string, string>>;
 
-/** What JSON Schema says of a field, as far as a form goes by it. */
+/** The JSON Schema keywords that forms use. */
 interface FieldSchema {
   readonly type?: string;
   readonly enum?: readonly string[];
@@ -33,7 +33,7 @@ interface FieldSchema {
   readonly anyOf?: readonly unknown[];
 }
 
-/** Those besides the id and the kind; the ones that have to be there come first. */
+/** All fields except id and type, required ones first. */
 export function fieldsOf(type: ChannelType): ChannelField[] {
   const kind = CHANNEL_KINDS.find((one) => one.type === type);
   if (kind === undefined) throw new Error(`there is no kind ${type}`);
@@ -103,13 +103,13 @@ function textOf(value: unknown): string {
     .join(', ');
 }
 
-/** What was stored, and which of its secrets are to be forgotten. */
+/** The stored channel, and the secrets to clear. */
 export interface Before {
   readonly channel: Channel;
   readonly forgotten: ReadonlySet<string>;
 }
 
-/** For the API. A stored secret in whose place nothing was typed is kept: its reference says so. */
+/** The request body. A secret left blank keeps its stored value, by reference. */
 export function channelOf(
   type: ChannelType,
   id: string,

@@ -2,7 +2,7 @@
 import type { Completion, CompletionContext, CompletionResult } from '@codemirror/autocomplete';
 import { MonitorInput } from '@trustmonitor/protocol';
 
-/** What is read of JSON Schema. */
+/** The JSON Schema keywords that completion uses. */
 interface Schema {
   readonly type?: string;
   readonly description?: string;
@@ -33,7 +33,7 @@ export function pathTo(lines: readonly string[], at: number): string[] {
       path.unshift(key);
       depth = own;
     }
-    // Items beside the one that we are in are no way to it.
+    // Sibling list items are not part of the path.
     if (marks !== '' && left.length < depth && Number.isInteger(depth)) {
       path.unshift('-');
       depth = left.length + 0.5;
@@ -85,12 +85,12 @@ export function completeYaml({ state, pos, explicit }: CompletionContext): Compl
   const path = pathTo(lines, line.number - 1);
   const value = /^\s*(?:- +)*([\w.-]+):\s+(\S*)$/.exec(before);
   if (value !== null) {
-    const [, key = '', begun = ''] = value;
+    const [, key = '', prefix = ''] = value;
     const options = valuesOf(schemasAt([...path, key]));
-    return options.length === 0 ? null : { from: pos - begun.length, options };
+    return options.length === 0 ? null : { from: pos - prefix.length, options };
   }
-  const begun = /^\s*(?:- +)*([\w.-]*)$/.exec(before)?.[1];
-  if (begun === undefined || (begun === '' && !explicit)) return null;
+  const prefix = /^\s*(?:- +)*([\w.-]*)$/.exec(before)?.[1];
+  if (prefix === undefined || (prefix === '' && !explicit)) return null;
   const options = keysOf(schemasAt(path));
-  return options.length === 0 ? null : { from: pos - begun.length, options };
+  return options.length === 0 ? null : { from: pos - prefix.length, options };
 }

@@ -11,19 +11,19 @@ import { EditorView, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { completeYaml } from './yaml-completion.ts';
 
-export interface Opening {
+export interface YamlOptions {
   readonly label: string;
   readonly text: string;
   readonly onText: (text: string) => void;
 }
 
 export interface OpenYaml {
-  /** Shows another text, unless it is there already. */
+  /** Replaces the text if it differs. */
   show(text: string): void;
   close(): void;
 }
 
-/** Variables reach into a shadow root; rules do not. */
+/** CSS variables are inherited by a shadow root; rules are not. */
 const LOOK = EditorView.theme({
   '&': { color: 'var(--text)', fontSize: '13px' },
   '&.cm-focused': { outline: 'none' },
@@ -53,7 +53,7 @@ const COLOURS = HighlightStyle.define([
   { tag: tags.comment, color: 'var(--soft)' },
 ]);
 
-export function openYaml(place: HTMLElement, { label, text, onText }: Opening): OpenYaml {
+export function openYaml(place: HTMLElement, { label, text, onText }: YamlOptions): OpenYaml {
   const host = document.createElement('div');
   place.append(host);
   const root = host.attachShadow({ mode: 'open' });

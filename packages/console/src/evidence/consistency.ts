@@ -19,7 +19,7 @@ export type Consistency =
   /** `why` says in a sentence how the log contradicts the earlier checkpoint. */
   | { readonly holds: false; readonly why: string };
 
-/** A tile's bytes by its path, such as `tile/0/000`; null for one that the log has not got. */
+/** A tile's bytes by its path, such as `tile/0/000`; null if the log lacks it. */
 export type TileReader = (path: string) => Promise<Uint8Array | null>;
 
 /**
@@ -34,7 +34,7 @@ export async function checkConsistency(
   const [before, now] = [headOf(earlier), headOf(later)];
   const broken = (why: string): Consistency => ({ holds: false, why });
   if (before.origin !== now.origin) {
-    return broken(`It calls itself ${now.origin}; it was ${before.origin}.`);
+    return broken(`Its origin is ${now.origin}; it was ${before.origin}.`);
   }
   if (now.size < before.size) {
     return broken(`It has ${now.size} leaves; it had ${before.size}.`);
@@ -54,13 +54,13 @@ export async function checkConsistency(
 
 const headOf = (note: string): Checkpoint => parseCheckpoint(parseNote(note).text);
 
-/** Out of the tiles; or what is wrong with them. */
+/** Builds the proof from tiles, or returns an error message. */
 async function proofBetween(
   from: number,
   to: number,
   tileAt: TileReader,
 ): Promise<Uint8Array[] | string> {
-  // Every tree begins with the empty one, and with itself.
+  // The empty tree and the tree itself need no proof.
   if (from === 0 || from === to) return [];
   const plan = planConsistency(from, to);
   const tiles = new Map<string, Tile>();

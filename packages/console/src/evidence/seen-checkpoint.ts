@@ -1,4 +1,4 @@
-/** The checkpoint of the log that this browser saw and holds the log to, by network. */
+/** The last checkpoint that this browser saw, by network. Later ones must extend it. */
 export interface SeenCheckpoint {
   /** The signed note. */
   readonly note: string;

@@ -21,7 +21,7 @@ export interface ShownCheck {
 export interface Verified {
   readonly passed: boolean;
   readonly checks: readonly ShownCheck[];
-  /** Only where everything holds. */
+  /** Null unless all checks pass. */
   readonly statement: IncidentStatement | null;
   readonly asOf: string | null;
   readonly digest: string;
@@ -45,7 +45,7 @@ export function verify(text: string, root: RootFile): Verified {
     checks: Object.entries({ ...CHECKS, ...FURTHER_CHECKS }).flatMap(([code, title]) => {
       const check = made.get(code as CheckResult['code']);
       if (check !== undefined) return [{ code, title, ...found(check) }];
-      // A network without a log has none of its checks.
+      // Log checks do not apply to a network without a log.
       if (report.passed || code in FURTHER_CHECKS) return [];
       return [{ code, title, state: 'not-made' as const, detail: 'each check builds on the last' }];
     }),

@@ -1,4 +1,4 @@
-/** What an import will create: secrets filled in, and nothing that exists touched. */
+/** Plans an import: fills in secrets and leaves existing objects untouched. */
 import {
   CheckInput,
   type ChannelInput,
@@ -17,7 +17,7 @@ export type Existing = Readonly<
 export interface Candidate<T> {
   readonly id: string;
   readonly spec: T;
-  /** Labels of the values that the files do not hold. */
+  /** Labels of the values that are missing from the files. */
   readonly asks: readonly string[];
   readonly state: 'ready' | 'exists' | 'incomplete';
 }
@@ -63,7 +63,7 @@ export function candidatesOf(
   };
 }
 
-/** For `POST /v1/apply`. Its own owner keeps `apply --prune` of a monitors file away from it. */
+/** The body of `POST /v1/apply`. A separate owner protects it from `apply --prune` of a monitors file. */
 export function planOf(
   { imported }: Source,
   { monitors, channels }: Candidates,
@@ -93,7 +93,7 @@ export function planOf(
   };
 }
 
-/** A window for "all monitors" of the other tool must not mute those that were here before. */
+/** An imported window for "all monitors" must not mute existing ones. */
 function narrowed(window: MaintenanceInput, ids: readonly string[]): MaintenanceInput[] {
   const own = ids.filter((id) => window.selector.monitors?.includes(id) ?? true);
   return selectorBatches(own).map((monitors) => ({
@@ -109,7 +109,7 @@ function freeId(wanted: string, taken: Set<string>): string {
   return id;
 }
 
-/** A one-off check of it; null where that would not decide as the monitor does, or would wake a paused one. */
+/** A one-off check for the monitor. Null if it is paused, or if the verdict could differ. */
 export function trialOf(spec: FiledMonitor): object | null {
   const isSpecial = ['expect', 'addresses', 'ipFamily'].some((name) => name in spec);
   if (spec.enabled === false || spec.type === 'heartbeat' || isSpecial) return null;

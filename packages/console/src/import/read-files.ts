@@ -1,4 +1,4 @@
-/** Files of another tool -> what they hold. The tool is recognised by their content. */
+/** Reads another tool's files, recognising the tool by their content. */
 import {
   importBetterStack,
   importBlackbox,
@@ -26,7 +26,7 @@ export interface Source {
   readonly hasVariables?: boolean;
 }
 
-const MOST_TEXT_BYTES = 64_000_000;
+const MAX_TEXT_BYTES = 64_000_000;
 
 const TOOLS = [
   { tool: 'Gatus', sign: /^(?:external-)?endpoints:/m, read: importGatus, hasVariables: true },
@@ -42,7 +42,7 @@ export async function readFiles(files: readonly File[]): Promise<Source> {
   }
   const names = files.map(({ name }) => name).join(', ');
   const unknown = new Error(`Can’t import ${names}. Choose one of the files listed below.`);
-  if (files.some(({ size }) => size > MOST_TEXT_BYTES)) throw unknown;
+  if (files.some(({ size }) => size > MAX_TEXT_BYTES)) throw unknown;
   const texts = await Promise.all(
     files.map(async (file) => ({
       file: file.name,

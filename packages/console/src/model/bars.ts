@@ -30,7 +30,7 @@ export const RANGES: Readonly<Record<RangeName, Range>> = {
 export interface Grid extends Range {
   /** Start of the first cell, aligned to the step; ms since 1970. */
   readonly fromMs: number;
-  /** End of the last cell, in which `nowMs` is. */
+  /** End of the last cell, which contains `nowMs`. */
   readonly toMs: number;
 }
 
@@ -42,9 +42,9 @@ export function gridOf(range: RangeName, nowMs: number): Grid {
 
 export interface Cell {
   readonly atMs: number;
-  /** Null: nothing is known. */
+  /** Null: no data. */
   readonly state: Verdict | null;
-  /** What it rests on, in words. */
+  /** The tooltip text. */
   readonly words: string;
 }
 
@@ -55,7 +55,7 @@ export interface Bars {
   readonly measuredMs: number;
 }
 
-/** A vote that came since the history was read. */
+/** A vote received since the history was loaded. */
 export interface LiveVote {
   readonly atMs: number;
   readonly region: string;
@@ -69,15 +69,15 @@ export const votesOf = (rounds: readonly RecentRound[]): LiveVote[] =>
     votes.map(({ region, vote }) => ({ atMs: Date.parse(openedAt), region, vote })),
   );
 
-/** What is decided now, and when that was. */
+/** The current verdict and its time. */
 export interface Now {
   readonly verdict: Verdict | null;
   readonly lastRoundMs: number | null;
-  /** Those that are not rolled up yet. */
+  /** Rounds that are not rolled up yet. */
   readonly rounds?: readonly RecentRound[];
 }
 
-/** `asked`: regions that have a place even where nothing is known of them. */
+/** `asked`: regions that get a bar even without data. */
 export function barsOf(
   history: History | null,
   grid: Grid,
@@ -111,7 +111,7 @@ export function barsOf(
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
 
-/** The worst that was decided in it; a moment of `down` is not averaged away. */
+/** A cell shows its worst verdict, so a brief outage is not averaged away. */
 const WORST_FIRST = ['down', 'partial', 'degraded', 'up', 'unknown'] as const;
 
 function quorumCell(atMs: number, { rounds, timeMs }: QuorumHistory): Cell {
@@ -151,7 +151,7 @@ function quorumNow(
   return { atMs, state: verdict, words: isIn ? `${verdict} now` : verdict };
 }
 
-/** Whether the newest that is known was all of this verdict. */
+/** Whether the latest bucket had only this verdict. */
 function endsWith({ buckets }: History, verdict: Verdict | null): boolean {
   const last = buckets.at(-1)?.quorum ?? null;
   if (last === null || verdict === null) return false;
@@ -202,7 +202,7 @@ export function spoken(cells: readonly Cell[]): string {
   return [...counts].map(([name, count]) => `${name} in ${count}`).join(', ');
 }
 
-/** One moment of all bars. */
+/** The values of all bars at one time. */
 export interface Reading {
   /** The cell's index in each bar. */
   readonly index: number;
@@ -210,7 +210,7 @@ export interface Reading {
   readonly lines: readonly (Pick<Cell, 'state' | 'words'> & { readonly name: string })[];
 }
 
-/** `atMs`: the start of the cell that is read; the newest where that is null, or not shown any more. */
+/** `atMs` is the start of a cell. Falls back to the latest cell if it is null or off the grid. */
 export function readingOf({ quorum, regions }: Bars, atMs: number | null): Reading {
   const found = quorum.findIndex((cell) => cell.atMs === atMs);
   const index = found < 0 ? quorum.length - 1 : found;

@@ -1,4 +1,4 @@
-/** The steps of a one-off check -> what is known of each region so far. */
+/** Reduces the events of a one-off check to each region's state. */
 import type { CheckEvent, Vote } from '@trustmonitor/protocol';
 import { plural } from './words.ts';
 
@@ -9,7 +9,7 @@ type VerdictStep = Extract<CheckEvent, { type: 'check.verdict' }>;
 export interface RegionRun {
   readonly region: string;
   readonly group: string;
-  /** `waiting`: nothing has come yet. `silent`: nothing came in time. */
+  /** `waiting`: no result yet. `silent`: no result before the deadline. */
   readonly state: Vote | 'waiting' | 'silent';
   readonly attempts: readonly ResultStep[];
 }
@@ -50,7 +50,7 @@ function inRegion(run: CheckRun, region: string, change: (r: RegionRun) => Regio
   return { ...run, regions };
 }
 
-/** In a sentence: what was decided, and by how many. */
+/** Summarises the verdict and the vote count. */
 export function outcomeOf({ verdict, up, down, required }: VerdictStep): string {
   const total = plural(up.length + down.length, 'region');
   const counted = verdict === 'down' ? `Down from ${down.length}` : `Up from ${up.length}`;

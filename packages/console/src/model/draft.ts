@@ -1,4 +1,4 @@
-/** A monitor as the form has it, and as it is written. What the form does not show is kept as it was. */
+/** Converts between a monitor's form values and its file format, preserving fields that the form lacks. */
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -26,8 +26,8 @@ export const EMPTY = {
   slo: '',
 };
 
-/** Kinds that can be asked once: each with its title, and what it is for. */
-export const ASKED_KINDS = [
+/** Types that support one-off checks, with title and hint. */
+export const ONE_OFF_KINDS = [
   ['http', 'Website', 'HTTP or HTTPS'],
   ['icmp', 'Ping', 'ICMP'],
   ['tcp', 'Port', 'TCP'],
@@ -40,21 +40,19 @@ export const ASKED_KINDS = [
 ] as const;
 
 export const KINDS = [
-  ...ASKED_KINDS,
+  ...ONE_OFF_KINDS,
   ['journey', 'Journey', 'requests in a row, such as a login'],
   ['heartbeat', 'Heartbeat', 'cron jobs, backups'],
 ] as const;
 
-/** Kinds that are given by a URL; of the others all but a heartbeat take a host. */
 export const hasUrl = (type: string): boolean => type === 'http' || type === 'websocket';
 
-/** A program that the agents' operators have listed. */
 export const isPlugin = (type: string): boolean => type === 'plugin';
 
 /** A heartbeat has no target, regions or assertions. */
 export const isHeartbeat = (type: string): boolean => type === 'heartbeat';
 
-/** Its steps say where it goes. */
+/** A journey's targets are in its steps. */
 export const isJourney = (type: string): boolean => type === 'journey';
 
 /** Types that take a port, with its default; null if it is required. */
@@ -66,7 +64,7 @@ const PORTS: ReadonlyMap<string, string | null> = new Map([
 ]);
 
 /** `undefined`: the kind takes no port. */
-export const usualPort = (type: string): string | null | undefined => PORTS.get(type);
+export const defaultPort = (type: string): string | null | undefined => PORTS.get(type);
 
 /** An incomplete target is replaced by the new type's prefix. */
 export function ofKind({ target }: Draft, type: string): Pick<Draft, 'type' | 'target'> {
@@ -113,17 +111,17 @@ export function draftOf(written: Fields): Draft {
 /** Applies the form's values to `written`. */
 export function applyDraft(written: Fields, draft: Draft): Fields {
   const { type } = draft;
-  return without({
+  return omitUndefined({
     ...written,
     name: draft.name,
     type: type === 'http' ? undefined : type,
-    ...placeOf(draft, written),
+    ...targetFields(draft, written),
     steps: isJourney(type) ? stepsFor(written, draft) : undefined,
     group: optional(draft.group),
     interval: unless(draft.interval, EMPTY.interval),
     timeout: unless(draft.timeout, EMPTY.timeout),
     mode: unless(draft.mode, EMPTY.mode),
-    ...(isHeartbeat(type) ? reportsOf(written, draft) : votesOf(written, draft)),
+    ...(isHeartbeat(type) ? heartbeatFields(written, draft) : votingFields(written, draft)),
     slo: sloOf(written['slo'], draft.slo),
   });
 }
@@ -134,26 +132,26 @@ function stepsFor({ steps }: Fields, { target }: Draft): unknown {
   return [{ name: 'Step 1', request: { url: target.includes('://') ? target : EMPTY.target } }];
 }
 
-function placeOf(draft: Draft, written: Fields): Fields {
+function targetFields(draft: Draft, written: Fields): Fields {
   const { type, target, port } = draft;
-  const nowhere = {
+  const noTarget = {
     ...{ url: undefined, host: undefined, port: undefined },
     ...{ plugin: undefined, arguments: undefined },
   };
   if (isPlugin(type)) {
-    return { ...nowhere, plugin: target, arguments: argumentsOf(draft.arguments, written) };
+    return { ...noTarget, plugin: target, arguments: argumentsOf(draft.arguments, written) };
   }
-  if (isHeartbeat(type) || isJourney(type)) return nowhere;
-  if (hasUrl(type)) return { ...nowhere, url: target };
-  const given = usualPort(type) === undefined ? '' : port.trim();
-  return { ...nowhere, host: target, port: given === '' ? undefined : Number(given) };
+  if (isHeartbeat(type) || isJourney(type)) return noTarget;
+  if (hasUrl(type)) return { ...noTarget, url: target };
+  const given = defaultPort(type) === undefined ? '' : port.trim();
+  return { ...noTarget, host: target, port: given === '' ? undefined : Number(given) };
 }
 
 /** Omits the fields that the server rejects for heartbeats. */
-function reportsOf({ heartbeat }: Fields, { period, grace }: Draft): Fields {
+function heartbeatFields({ heartbeat }: Fields, { period, grace }: Draft): Fields {
   return {
     ...{ quorum: undefined, regions: undefined, assertions: undefined },
-    heartbeat: without({
+    heartbeat: omitUndefined({
       ...asFields(heartbeat),
       period: optional(period),
       grace: optional(grace),
@@ -161,12 +159,12 @@ function reportsOf({ heartbeat }: Fields, { period, grace }: Draft): Fields {
   };
 }
 
-function votesOf(written: Fields, { quorum, regions, assertions }: Draft): Fields {
+function votingFields(written: Fields, { quorum, regions, assertions }: Draft): Fields {
   return {
     heartbeat: undefined,
     quorum: quorumOf(quorum),
     regions: listOf(regions, ','),
-    // Assertions that are written as objects are not for a line of text.
+    // Assertions written as objects cannot be edited as lines.
     assertions: keepsObjects(written) ? written['assertions'] : listOf(assertions, '\n'),
   };
 }
@@ -189,7 +187,7 @@ function argumentsOf(lines: string, written: Fields): Fields | undefined {
   const given = (listOf(lines, '\n') ?? [])
     .map(splitAtColon)
     .map(([name, value]) => [name, value === STORED ? before[name] : value] as const);
-  return given.length === 0 ? undefined : without(Object.fromEntries(given));
+  return given.length === 0 ? undefined : omitUndefined(Object.fromEntries(given));
 }
 
 export function splitAtColon(line: string): [name: string, value: string] {
@@ -220,7 +218,7 @@ function sloOf(before: unknown, target: string): unknown {
   return { ...asFields(before), target: Number.isNaN(value) ? target : value };
 }
 
-function without(fields: Record<string, unknown>): Fields {
+function omitUndefined(fields: Record<string, unknown>): Fields {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
@@ -229,12 +227,12 @@ export function checkOfDraft(draft: Draft): Fields {
   const { type, url, host, port, regions, quorum, assertions, ...rest } = applyDraft({}, draft);
   const { plugin, arguments: given } = rest;
   const target = { type, url, host, port, plugin, arguments: given };
-  return without({ ...target, regions, quorum, assertions });
+  return omitUndefined({ ...target, regions, quorum, assertions });
 }
 
-/** A copy is another monitor: the server names it. */
+/** The server assigns the copy a new id. */
 export function cloneOf(written: Fields): Fields {
-  return without({ ...written, id: undefined, name: `${fieldText(written['name'])} (copy)` });
+  return omitUndefined({ ...written, id: undefined, name: `${fieldText(written['name'])} (copy)` });
 }
 
 export interface Alert {
@@ -244,7 +242,7 @@ export interface Alert {
 export const asAlerts = ({ alerts }: Fields): readonly Alert[] =>
   Array.isArray(alerts) ? (alerts as readonly Alert[]) : [];
 
-/** Others keep what is written of them. Undefined for none: routing rules decide then. */
+/** Adds or removes one channel. Undefined if none is left, so that routing rules apply. */
 export function withChannel(
   alerts: readonly Alert[],
   id: string,
@@ -255,6 +253,6 @@ export function withChannel(
   return next.length === 0 ? undefined : next;
 }
 
-/** `written` with other fields; `undefined` takes one out. */
+/** Merges `changes` into `written`; `undefined` removes a field. */
 export const withFields = (written: Fields, changes: Fields): Fields =>
-  without({ ...written, ...changes });
+  omitUndefined({ ...written, ...changes });

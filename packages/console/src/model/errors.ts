@@ -1,8 +1,7 @@
-/** What was thrown, as an error that can be shown. */
 export const asError = (thrown: unknown): Error =>
   thrown instanceof Error ? thrown : new Error(String(thrown));
 
-/** What `read` returns or the error that it throws, so that a page can show it and go on. */
+/** Returns the result of `read` or the error that it throws, for a page to display. */
 export function attempt<T>(read: () => T): T | Error {
   try {
     return read();

@@ -1,4 +1,4 @@
-/** Which monitors are listed, as the address says; and in which order. */
+/** Filters, sorts and groups the monitor list. Filters come from the URL. */
 import type { MonitorResource, MonitorUptime } from '@trustmonitor/protocol';
 import { RANGES, type RangeName } from './bars.ts';
 
@@ -13,7 +13,6 @@ export const SHOWN_STATES = [
 ] as const;
 export type ShownState = (typeof SHOWN_STATES)[number];
 
-/** What a list has to know of a monitor. */
 export type Listed = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels' | 'state'>;
 
 export interface Filters {
@@ -23,7 +22,7 @@ export interface Filters {
   readonly range: RangeName;
 }
 
-/** What is not understood is left out. */
+/** Ignores invalid values. */
 export function readFilters(query: URLSearchParams): Filters {
   const range = query.get('range') ?? '';
   const states = (query.get('state') ?? '').split(',');
@@ -35,21 +34,20 @@ export function readFilters(query: URLSearchParams): Filters {
   };
 }
 
-/** A monitor is paused, or waits for its first round, or is as it is shown. */
 export function stateOf({ enabled, shown }: MonitorResource): ShownState {
   if (!enabled) return 'paused';
   return shown.state ?? 'pending';
 }
 
-/** Whether a monitor fits; `text` is looked at once, not for each of thousands. */
+/** Returns a predicate, so that the search text is parsed once for thousands of monitors. */
 export function matcherOf({ text, states, group }: Filters): (listed: Listed) => boolean {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   return (listed) => {
     if (states.length > 0 && !states.includes(listed.state)) return false;
     if (group !== null && (listed.group ?? '') !== group) return false;
     if (words.length === 0) return true;
-    const said = textOf(listed);
-    return words.every((word) => said.includes(word));
+    const haystack = textOf(listed);
+    return words.every((word) => haystack.includes(word));
   };
 }
 
@@ -73,12 +71,12 @@ export function countStates(monitors: readonly Pick<Listed, 'state'>[]): Map<Sho
 }
 
 export interface Group<T extends Listed> {
-  /** Null: those without one. */
+  /** Null for ungrouped monitors. */
   readonly name: string | null;
   readonly monitors: readonly T[];
 }
 
-/** By name, and those without one last; each in order. */
+/** Sorted by name, with ungrouped monitors last. */
 export function groupsOf<T extends Listed>(monitors: readonly T[]): Group<T>[] {
   const groups = new Map<string | null, T[]>();
   for (const monitor of inOrder(monitors)) {

@@ -1,7 +1,7 @@
-/** The `http` block of a monitor as a form has it. What the form does not show is kept as it was. */
+/** Form values for a monitor's `http` block, preserving fields that the form lacks. */
 import { asFields, fieldText, type Fields } from './draft.ts';
 
-/** As it is written: text, or a reference to a secret that is stored. */
+/** Plain text, or a reference to a stored secret. */
 export type Text = string | Fields;
 
 export const isStoredSecret = (value: unknown): boolean =>
@@ -52,7 +52,7 @@ export function writtenAuth({ kind, username, secret }: Auth): Fields | undefine
   return kind === 'bearer' ? { bearer: secret } : { [kind]: { username, password: secret } };
 }
 
-/** Undefined where nothing is left in it. */
+/** Undefined if the block ends up empty. */
 export function httpWith(http: Fields, changes: Fields): Fields | undefined {
   const fields = Object.entries({ ...http, ...changes }).filter(([, value]) => value !== undefined);
   return fields.length === 0 ? undefined : Object.fromEntries(fields);

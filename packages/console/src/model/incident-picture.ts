@@ -1,4 +1,4 @@
-/** An incident on one axis of time: what is drawn, in shares of the span that is shown. */
+/** The data of an incident's chart: time span, lanes, markers and ticks. */
 import {
   HOUR_MS,
   MINUTE_MS,
@@ -15,7 +15,7 @@ export interface Span {
   readonly step: History['step'];
 }
 
-/** The incident with what was before it and after; never beyond `nowMs`. */
+/** The incident with a margin on both sides, never beyond `nowMs`. */
 export function spanOf(openedMs: number, resolvedMs: number | null, nowMs: number): Span {
   const endMs = resolvedMs ?? nowMs;
   const margin = Math.min(6 * HOUR_MS, Math.max(12 * MINUTE_MS, (endMs - openedMs) * 0.4));
@@ -83,7 +83,7 @@ function rolledLanes({ buckets, regions, step }: History): Lane[] {
   }));
 }
 
-export type FlagKind = 'confirmed' | 'notified' | 'said' | 'resolved' | 'deployed';
+export type FlagKind = 'confirmed' | 'notified' | 'note' | 'resolved' | 'deployed';
 
 export interface Flag {
   readonly atMs: number;
@@ -95,7 +95,7 @@ const KINDS: Partial<Record<TimelineEvent['kind'], FlagKind>> = {
   record: 'confirmed',
   notified: 'notified',
   waiting: 'notified',
-  said: 'said',
+  note: 'note',
   resolved: 'resolved',
 };
 
@@ -136,12 +136,11 @@ export function clustersOf(
   return clusters;
 }
 
-/** Round times for an axis of `most` marks at most. */
-export function ticksOf({ fromMs, toMs }: Pick<Span, 'fromMs' | 'toMs'>, most: number): number[] {
+/** At most `max` axis ticks, at round times. */
+export function ticksOf({ fromMs, toMs }: Pick<Span, 'fromMs' | 'toMs'>, max: number): number[] {
   const steps = [1, 2, 5, 10, 15, 30, 60, 120, 360, 720, 1_440, 2_880, 10_080];
   const step =
-    (steps.find((minutes) => (toMs - fromMs) / (minutes * MINUTE_MS) <= most) ?? 43_200) *
-    MINUTE_MS;
+    (steps.find((minutes) => (toMs - fromMs) / (minutes * MINUTE_MS) <= max) ?? 43_200) * MINUTE_MS;
   const first = Math.ceil(fromMs / step) * step;
   const count = Math.max(0, Math.floor((toMs - first) / step) + 1);
   return Array.from({ length: count }, (_, i) => first + i * step);

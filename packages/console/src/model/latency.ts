@@ -1,4 +1,4 @@
-/** Latencies of a history as series to plot, and as figures. */
+/** Latency as chart series and table rows. */
 import type { History, LatencySummary, Uptime } from '@trustmonitor/protocol';
 
 export type Quantile = 'p50Us' | 'p95Us' | 'p99Us';

@@ -4,25 +4,25 @@ import type { ReadRecord } from './statement.ts';
 
 type About = Pick<IncidentDetail, 'monitor' | 'openedAt' | 'resolvedAt'>;
 
-/** Lists of rounds, each of one page of `most`. */
+/** URLs for one page of at most `max` rounds. */
 export const roundsQuery = {
-  /** Those just before the first that the opening rests on; null where no record says which. */
-  before(monitor: string, records: readonly ReadRecord[], most: number): string | null {
+  /** The rounds before the opening record's first round; null without such a record. */
+  before(monitor: string, records: readonly ReadRecord[], max: number): string | null {
     const first = firstRoundAt(records);
-    return first === null ? null : listOf(monitor, most, { to: first });
+    return first === null ? null : listOf(monitor, max, { to: first });
   },
 
-  /** The newest from that round on, as long as the incident lasted. */
-  during({ monitor, openedAt, resolvedAt }: About, records: readonly ReadRecord[], most: number) {
+  /** The latest rounds from that round until the incident was resolved. */
+  during({ monitor, openedAt, resolvedAt }: About, records: readonly ReadRecord[], max: number) {
     const from = firstRoundAt(records) ?? openedAt;
-    // The round that ended it opened before it was resolved; `to` leaves out the time that it names.
+    // The last round opened no later than the resolution, and `to` is exclusive.
     const to = resolvedAt === null ? null : new Date(Date.parse(resolvedAt) + 1).toISOString();
-    return listOf(monitor, most, to === null ? { from } : { from, to });
+    return listOf(monitor, max, to === null ? { from } : { from, to });
   },
 } as const;
 
-function listOf(monitor: string, most: number, span: { from?: string; to?: string }): string {
-  const query = new URLSearchParams({ ...span, limit: String(most) });
+function listOf(monitor: string, max: number, span: { from?: string; to?: string }): string {
+  const query = new URLSearchParams({ ...span, limit: String(max) });
   return `/v1/monitors/${encodeURIComponent(monitor)}/rounds?${query.toString()}`;
 }
 
@@ -31,14 +31,14 @@ const firstRoundAt = ([opening]: readonly ReadRecord[]): string | null =>
 
 /**
  * The unbroken run of rounds with a down vote that precedes the opening's rounds, oldest first, among
- * the `most` latest. (A record names only the confirming rounds.) Empty if the run starts even
+ * the `max` latest. (A record names only the confirming rounds.) Empty if the run starts even
  * earlier: then the failure long predates the incident.
  */
-export function leadInOf(before: readonly RoundResource[], most: number): RoundResource[] {
+export function leadInOf(before: readonly RoundResource[], max: number): RoundResource[] {
   const newestFirst = before.toSorted((a, b) => b.openedAt.localeCompare(a.openedAt));
   const failed = ({ verdict, votes }: RoundResource): boolean =>
     verdict !== 'up' && votes.some(({ vote }) => vote === 'down');
   const end = newestFirst.findIndex((round) => !failed(round));
-  if (end === -1 && newestFirst.length >= most) return [];
+  if (end === -1 && newestFirst.length >= max) return [];
   return newestFirst.slice(0, end === -1 ? undefined : end).toReversed();
 }

@@ -1,4 +1,4 @@
-/** The overview's list as one row of items: heads of groups, and the monitors of those that are open. */
+/** Flattens the overview's list into group headers and the monitors of expanded groups. */
 import type { MonitorUptime } from '@trustmonitor/protocol';
 import { countStates, type Group, type ShownState } from './filters.ts';
 
@@ -36,7 +36,6 @@ export function itemsOf(
 
 const KEY = 'folded';
 
-/** Kept in this browser. */
 export function foldedGroups(): ReadonlySet<string> {
   try {
     const stored: unknown = JSON.parse(window.localStorage.getItem(KEY) ?? '[]');

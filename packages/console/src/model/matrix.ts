@@ -6,7 +6,7 @@ export interface MatrixRound {
   readonly id: string;
   readonly openedAt: string;
   readonly verdict: Verdict;
-  /** Whether a signed record rests on it. */
+  /** Whether a signed record includes it. */
   readonly isRecorded: boolean;
 }
 
@@ -27,18 +27,18 @@ interface Known extends MatrixRound {
   readonly votes: ReadonlyMap<string, Vote>;
 }
 
-/** From what the records say, and from the rounds that are listed beside them. */
+/** Merges the rounds in the records with the listed ones. */
 export function matrixOf(
   records: readonly ReadRecord[],
   listed: readonly RoundResource[],
-  most: number,
+  max: number,
 ): Matrix {
   const known = new Map<string, Known>();
   for (const round of listed) known.set(round.id, fromList(round));
   for (const record of records) {
     for (const round of fromRecord(record)) known.set(round.id, round);
   }
-  const rounds = newest([...known.values()], most);
+  const rounds = newest([...known.values()], max);
   const groups = new Map(rounds.flatMap(({ members }) => members.map((m) => [m.region, m.group])));
   const rows = [...groups]
     .toSorted(([a], [b]) => a.localeCompare(b))
@@ -54,13 +54,13 @@ export function matrixOf(
   return { rounds, rows };
 }
 
-/** Those that records rest on are never left out; of the others the newest are shown. */
-function newest(rounds: readonly Known[], most: number): Known[] {
+/** Keeps all recorded rounds, and fills up with the latest others. */
+function newest(rounds: readonly Known[], max: number): Known[] {
   const recorded = rounds.filter(({ isRecorded }) => isRecorded);
   const others = rounds
     .filter(({ isRecorded }) => !isRecorded)
     .toSorted((a, b) => b.openedAt.localeCompare(a.openedAt))
-    .slice(0, Math.max(0, most - recorded.length));
+    .slice(0, Math.max(0, max - recorded.length));
   return [...recorded, ...others].toSorted((a, b) => a.openedAt.localeCompare(b.openedAt));
 }
 

@@ -1,4 +1,4 @@
-/** What plugins measured: names, figures and series to plot. */
+/** Plugin measurements: names, latest values and chart series. */
 import type { History } from '@trustmonitor/protocol';
 import type { Series } from './latency.ts';
 import { bytes, duration } from './words.ts';
@@ -8,7 +8,7 @@ export interface Measured {
   readonly unit: string;
 }
 
-/** Each once, in the order of the alphabet. */
+/** Distinct measurements, sorted by name. */
 export function measuredIn({ buckets }: History): Measured[] {
   const units = new Map<string, string>();
   for (const { regions } of buckets) {
@@ -34,7 +34,7 @@ export function measurementSeries({ buckets, regions }: History, { name, unit }:
   };
 }
 
-/** The newest of each region that has one. */
+/** The latest value of each region that has one. */
 export function newestFigures(
   { buckets, regions }: History,
   { name, unit }: Measured,

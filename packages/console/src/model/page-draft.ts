@@ -4,7 +4,7 @@ import { moved } from './steps.ts';
 
 type Groups = StatusPage['groups'];
 
-/** `undefined` takes a field out. */
+/** `undefined` removes a field. */
 export type PageChanges = { readonly [Name in keyof StatusPage]?: StatusPage[Name] | undefined };
 
 /** Emptied fields are removed. */
@@ -19,13 +19,12 @@ export type Member = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels'
 export interface ShownGroup {
   readonly name: string;
   readonly members: readonly Member[];
-  /** Named one by one, so that they can be moved; others are there by a rule. */
+  /** True if members are listed by id and can be moved, false if a rule selects them. */
   readonly isListed: boolean;
 }
 
 const isId = (pattern: string): boolean => !pattern.includes('*');
 
-/** Whether a group names its monitors one by one. */
 function isListed({ select }: Groups[number]): boolean {
   const { monitors, groups, labels } = select;
   return groups === undefined && labels === undefined && (monitors?.every(isId) ?? false);
@@ -44,7 +43,7 @@ export function shownGroups(groups: Groups, monitors: readonly Member[]): ShownG
   });
 }
 
-/** Into the group `to`, out of all others that name it; null: off the page, as far as no rule shows it. */
+/** Moves a monitor to group `to`. Null removes it from the page, unless a rule selects it. */
 export function moveTo(groups: Groups, monitor: string, to: number | null): Groups {
   return groups.map((group, i) => {
     if (!isListed(group)) return group;
@@ -55,16 +54,16 @@ export function moveTo(groups: Groups, monitor: string, to: number | null): Grou
 }
 
 /**
- * A selector takes no empty list, and without any field it would be all monitors. No monitor has such an id:
- * ids end with a letter or a digit.
+ * Matches no monitor, since ids end with a letter or digit. A selector rejects an empty list, and
+ * without fields it would match all monitors.
  */
-const NOBODY = '-';
+const NO_MONITOR = '-';
 
 const selecting = (monitors: readonly string[]): Groups[number]['select'] => ({
-  monitors: monitors.length === 0 ? [NOBODY] : [...monitors],
+  monitors: monitors.length === 0 ? [NO_MONITOR] : [...monitors],
 });
 
-/** The group at `at` with its monitors named one by one, in place of the rule that selects them. */
+/** Replaces the rule of group `at` with a list of its current members. */
 export const listed = (groups: Groups, at: number, { name, members }: ShownGroup): Groups =>
   groups.with(at, { name, select: selecting(members.map(({ monitor }) => monitor)) });
 
@@ -73,7 +72,6 @@ export const withGroup = (groups: Groups, name: string): Groups => [
   { name, select: selecting([]) },
 ];
 
-/** Up by one, or down. */
 export function moveGroup(groups: Groups, from: number, by: 1 | -1): Groups {
   const to = from + by;
   return to < 0 || to >= groups.length ? groups : moved(groups, from, to);

@@ -1,29 +1,29 @@
-/** Lists that come in pages. */
+/** Pagination. */
 
 export interface Page<T> {
   readonly data: readonly T[];
   readonly nextCursor: string | null;
 }
 
-/** As much as the API gives at once. */
-const MOST_AT_ONCE = 200;
+/** The API's limit. */
+const MAX_PAGE_SIZE = 200;
 
-/** The first `most` of the list at `path` that `filter` lets through, in as few pages as it takes. */
+/** Loads the first `max` matching entries in as few requests as possible. */
 export async function readUpTo<T>(
   read: (path: string) => Promise<Page<T>>,
   path: string,
   filter: Readonly<Record<string, string>>,
-  most: number,
+  max: number,
 ): Promise<{ readonly rows: readonly T[]; readonly hasMore: boolean }> {
   const rows: T[] = [];
   let cursor: string | null = null;
   do {
-    const limit = String(Math.min(MOST_AT_ONCE, most - rows.length));
+    const limit = String(Math.min(MAX_PAGE_SIZE, max - rows.length));
     const query = new URLSearchParams({ ...filter, limit });
     if (cursor !== null) query.set('cursor', cursor);
     const page: Page<T> = await read(`${path}?${query.toString()}`);
     rows.push(...page.data);
     cursor = page.nextCursor;
-  } while (cursor !== null && rows.length < most);
+  } while (cursor !== null && rows.length < max);
   return { rows, hasMore: cursor !== null };
 }

@@ -3,11 +3,11 @@ import type { WebPushKey } from '@trustmonitor/protocol';
 import { get, write } from '../api/client.ts';
 import { trustedScript } from './trusted-script.ts';
 
-/** Absent over plain HTTP (but for localhost), and on iOS until the console is on the home screen. */
+/** False over plain HTTP (except localhost), and on iOS until the console is on the home screen. */
 export const canSubscribe = (): boolean =>
   'serviceWorker' in navigator && 'PushManager' in globalThis && 'Notification' in globalThis;
 
-/** Asks for permission, subscribes, and makes a channel of it, whose id it returns. */
+/** Requests permission, subscribes, creates a channel and returns its id. */
 export async function subscribeThisBrowser(): Promise<string> {
   if ((await Notification.requestPermission()) !== 'granted') {
     throw new Error('This browser blocks notifications. Allow them in its settings for this site.');
@@ -17,7 +17,7 @@ export async function subscribeThisBrowser(): Promise<string> {
   );
   await navigator.serviceWorker.ready;
   const { publicKey } = await get<WebPushKey>('/v1/web-push/key');
-  // One that was made with another key is of no use here.
+  // An existing subscription may use a different key.
   await (await registration.pushManager.getSubscription())?.unsubscribe();
   const subscription = await registration.pushManager.subscribe({
     userVisibleOnly: true,

@@ -1,4 +1,4 @@
-/** A window of maintenance as a form has it. */
+/** Form values for a maintenance window. */
 import type { MaintenanceInput, MaintenanceResource } from '@trustmonitor/protocol';
 import { ALL_MONITORS, selectorOf, type SelectorText } from './selector.ts';
 import { duration } from './words.ts';
@@ -34,7 +34,7 @@ export function windowOf(text: WindowText): MaintenanceInput {
 
 const instantOf = (local: string): string => new Date(local).toISOString();
 
-/** How a window comes back; empty for one that does not. */
+/** Describes the recurrence; empty for a one-off window. */
 export function recurrenceOf({ schedule }: Pick<MaintenanceResource, 'schedule'>): string {
   if (schedule.type === 'once') return '';
   return `${schedule.cron} (${schedule.timezone}), for ${duration(schedule.durationMs)}`;

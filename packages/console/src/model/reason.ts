@@ -1,7 +1,7 @@
-/** Why something is down, as short as a list has room for. */
+/** Short failure reasons for lists. */
 import { capitalised } from './words.ts';
 
-/** Names of the statuses that outages are made of (RFC 9110). */
+/** Reason phrases of common error statuses (RFC 9110). */
 const STATUSES: Readonly<Record<string, string>> = {
   400: 'Bad Request',
   401: 'Unauthorized',

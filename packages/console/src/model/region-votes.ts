@@ -1,4 +1,4 @@
-/** What each region sees at this moment: its newest vote on each monitor, in one word. */
+/** Each region's current state, from its latest vote on each monitor. */
 import type { Verdict } from '@trustmonitor/protocol';
 
 export interface Seen {
@@ -11,7 +11,7 @@ export interface Seen {
 export type Votes = ReadonlyMap<string, ReadonlyMap<string, Seen>>;
 
 /** Returns the same object if nothing changes; older votes are ignored. */
-export function noted(votes: Votes, region: string, monitor: string, seen: Seen): Votes {
+export function withVote(votes: Votes, region: string, monitor: string, seen: Seen): Votes {
   const own = votes.get(region);
   const known = own?.get(monitor);
   if (known !== undefined && known.atMs >= seen.atMs) return votes;
@@ -21,14 +21,14 @@ export function noted(votes: Votes, region: string, monitor: string, seen: Seen)
 export interface RegionState {
   /** `pending`: it has not voted yet. */
   readonly tone: Verdict | 'pending';
-  /** How many of the monitors it has voted on are up to it, and how many those are. */
+  /** The monitors that it sees as up, out of those it has voted on. */
   readonly up: number;
   readonly voted: number;
-  /** When it voted last; null before it has. */
+  /** The time of its last vote, or null. */
   readonly lastMs: number | null;
 }
 
-/** `monitors`: ids of those that count. */
+/** `monitors`: the ids to include. */
 export function stateOfRegion(
   votes: Votes,
   region: string,
@@ -58,9 +58,9 @@ export interface Point {
 }
 
 const DIRECTIONS = 8;
-const MOST_STEPS = 6;
+const MAX_STEPS = 6;
 
-/** Moves points apart that would cover each other; one that has room stays where it is. In pixels. */
+/** Moves overlapping points apart and leaves the others in place. In pixels. */
 export function spread(points: readonly Point[], apart: number): Point[] {
   const placed: Point[] = [];
   for (const point of points) {
@@ -74,7 +74,7 @@ export function spread(points: readonly Point[], apart: number): Point[] {
 
 function placesAround({ x, y }: Point, apart: number): Point[] {
   const around = [{ x, y }];
-  for (let step = 1; step <= MOST_STEPS; step++) {
+  for (let step = 1; step <= MAX_STEPS; step++) {
     for (let i = 0; i < DIRECTIONS; i++) {
       const angle = (i * 2 * Math.PI) / DIRECTIONS;
       const far = step * apart;

@@ -1,4 +1,4 @@
-/** The key ring in force, read for display. Whether it is true, verifiers say, by the pinned root. */
+/** Reads the current key ring for display, without verifying it. */
 import type { Envelope, KeyRing, RingKey } from '@trustmonitor/protocol';
 import { textOf } from './statement.ts';
 

@@ -12,9 +12,9 @@ export interface SeenNow {
   readonly vote: Vote | null;
   readonly at: string | null;
   readonly latencyUs: number | null;
-  /** What it saw: phases, failure, certificate. */
+  /** The details: phases, failure, certificate. */
   readonly result: RawVote | null;
-  /** `result` is of an earlier round than `vote`. */
+  /** `result` is from an earlier round than `vote`. */
   readonly isEarlier: boolean;
 }
 

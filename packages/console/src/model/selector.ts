@@ -1,7 +1,7 @@
 /** Parses and formats monitor selectors. */
 import type { Selector } from '@trustmonitor/protocol';
 
-/** Lists by commas. */
+/** Comma-separated lists. */
 export interface SelectorText {
   readonly monitors: string;
   readonly groups: string;

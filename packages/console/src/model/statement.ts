@@ -10,7 +10,7 @@ export interface ReadRecord extends Pick<
   readonly predicate: IncidentPredicate;
 }
 
-/** Throws for a record that cannot be read, and says which. */
+/** Throws an error that names an unreadable record. */
 export function readRecords({ records }: Pick<IncidentDetail, 'records'>): ReadRecord[] {
   return records.map(({ digest, step, recordedAt, envelope, log }, i) => {
     try {
@@ -37,7 +37,7 @@ export interface Cosignature {
   readonly atMs: number;
 }
 
-/** A head of the log, and who cosigned it when. */
+/** A log checkpoint and its cosignatures. */
 export interface Head {
   readonly origin: string;
   readonly size: number;
@@ -53,7 +53,7 @@ const COSIGNATURE_BYTES = 76;
 export function readCheckpoint(note: string): Head {
   const [origin = '', size = '', root = '', ...lines] = note.split('\n');
   if (!/^\d{1,15}$/.test(size)) {
-    throw new Error('The checkpoint cannot be read: its line 2 is no number of leaves.');
+    throw new Error('The checkpoint cannot be read: line 2 is not a tree size.');
   }
   const cosignatures = lines.flatMap((line, i) => {
     const [, witness = '', signature = ''] = /^— (\S+) (\S+)$/.exec(line) ?? [];
@@ -63,13 +63,13 @@ export function readCheckpoint(note: string): Head {
   return { origin, size: Number(size), root, cosignatures };
 }
 
-/** Null for a signature that is no cosignature, such as the log's own. */
+/** Null if it is not a cosignature, such as the log's own signature. */
 function cosignedAt(base64: string, where: string): number | null {
   let raw: string;
   try {
     raw = atob(base64);
   } catch (cause) {
-    throw new Error(`The checkpoint cannot be read: ${where} is no base64.`, { cause });
+    throw new Error(`The checkpoint cannot be read: ${where} is not base64.`, { cause });
   }
   if (raw.length !== COSIGNATURE_BYTES) return null;
   let seconds = 0;

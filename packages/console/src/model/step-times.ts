@@ -1,10 +1,10 @@
-/** The steps of the latest checks -> a row of columns for each step. */
+/** The timings of each journey step in the latest checks. */
 import type { Phases, RoundDetail, Step, Vote } from '@trustmonitor/protocol';
 
 export interface StepColumn {
   readonly round: string;
   readonly at: string;
-  /** Null where the check did not get there. */
+  /** Null if the check did not reach this step. */
   readonly outcome: Vote | null;
   readonly phases: Phases | null;
 }
@@ -15,7 +15,7 @@ export interface StepTimes {
   readonly longestUs: number;
 }
 
-/** One check of each round, the oldest first; steps in the order of the newest check that has them all. */
+/** One check per round, oldest first. The latest check with the most steps sets their order. */
 export function stepTimes(rounds: readonly RoundDetail[]): StepTimes {
   const checks = rounds
     .toSorted((a, b) => a.closedAt.localeCompare(b.closedAt))
@@ -24,7 +24,7 @@ export function stepTimes(rounds: readonly RoundDetail[]): StepTimes {
       return steps === undefined ? [] : [{ id, closedAt, steps }];
     });
   const fullest = checks.reduce<readonly Step[]>(
-    (most, { steps }) => (steps.length >= most.length ? steps : most),
+    (max, { steps }) => (steps.length >= max.length ? steps : max),
     [],
   );
   const rows = fullest.map(({ name }) => ({

@@ -1,4 +1,4 @@
-/** Steps of a journey as a form has them. What the form does not show is kept as it was. */
+/** Form values for a journey's steps, preserving fields that the form lacks. */
 import { asFields, splitAtColon, type Fields } from './draft.ts';
 
 export const stepsOf = ({ steps }: Fields): readonly Fields[] =>
@@ -11,7 +11,7 @@ export const newStep = (steps: readonly Fields[]): Fields => ({
   request: { url: originOf(steps.at(-1)) },
 });
 
-/** Most steps go on where the last one was. */
+/** Most steps use the same origin as the previous one. */
 function originOf(step: Fields | undefined): string {
   const url = step === undefined ? undefined : requestOf(step)['url'];
   return typeof url === 'string' ? (/^https?:\/\/[^/?#]+/.exec(url)?.[0] ?? '') + '/' : 'https://';
@@ -36,7 +36,7 @@ export function writtenBody(text: string): Fields {
     const json = JSON.parse(text) as unknown;
     if (typeof json === 'object') return { json, body: undefined };
   } catch {
-    // As it is being typed.
+    // Incomplete JSON is kept as text.
   }
   return { json: undefined, body: text };
 }
@@ -49,7 +49,7 @@ export const writtenLines = (text: string): string[] | undefined => {
   return lines.length === 0 ? undefined : lines;
 };
 
-/** `token: json($.access_token)`, one a line. */
+/** `token: json($.access_token)`, one per line. */
 export const savesOf = ({ save }: Fields): string =>
   Object.entries(asFields(save))
     .map(([name, value]) => `${name}: ${String(value)}`)

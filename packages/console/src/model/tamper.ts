@@ -5,12 +5,12 @@
 import type { Bundle, IncidentStatement } from '@trustmonitor/protocol';
 import { textOf } from './statement.ts';
 
-export interface Lie {
+export interface Forgery {
   readonly id: string;
   readonly title: string;
   /** What a forger would gain. */
   readonly why: string;
-  /** Null where the bundle has nothing of that kind to change. */
+  /** Null if the bundle has nothing of this kind to change. */
   readonly apply: (bundle: Bundle) => Tampered | null;
 }
 
@@ -21,12 +21,12 @@ export interface Tampered {
   readonly after: string;
 }
 
-export const LIES: readonly Lie[] = [
+export const FORGERIES: readonly Forgery[] = [
   {
     id: 'vote',
     title: 'Flip a vote',
     why: 'The provider says: that region saw us up.',
-    apply: turnVote,
+    apply: flipVote,
   },
   {
     id: 'verdict',
@@ -60,10 +60,9 @@ export const LIES: readonly Lie[] = [
   },
 ];
 
-/** The text of a bundle with the lie in it. */
 export const textOfBundle = (bundle: Bundle): string => JSON.stringify(bundle);
 
-function turnVote(bundle: Bundle): Tampered | null {
+function flipVote(bundle: Bundle): Tampered | null {
   const at = bundle.votes.findIndex(({ leaf }) => leaf.includes('"outcome":"down"'));
   const vote = bundle.votes[at];
   if (vote === undefined) return null;
@@ -104,7 +103,7 @@ function flipSignature(bundle: Bundle): Tampered | null {
   const [signature] = bundle.incident.signatures;
   if (signature === undefined) return null;
   const raw = atob(signature.sig);
-  // Within R, whose bytes may be any.
+  // A byte of R, where any value is well-formed.
   const at = 8;
   const flipped = String.fromCodePoint((raw.codePointAt(at) ?? 0) ^ 1);
   const sig = btoa(raw.slice(0, at) + flipped + raw.slice(at + 1));

@@ -1,6 +1,6 @@
 /**
- * What happened in an incident, in order, each with the time since the first failed vote: votes,
- * decisions, the signed record, its witnesses, and who was notified.
+ * An incident's events in order, each with the time since the first failure: votes, verdicts,
+ * signed records, cosignatures and notifications.
  */
 import type { IncidentDetail, RoundDetail, TimelineEntry, Verdict } from '@trustmonitor/protocol';
 import type { ReadRecord } from './statement.ts';
@@ -10,7 +10,7 @@ type EventKind = (typeof ORDER)[number];
 
 export interface TimelineEvent {
   readonly at: string;
-  /** Since the first failed vote, ms; null where no vote is kept. */
+  /** Since the first failure; null if the votes have expired. */
   readonly afterMs: number | null;
   readonly kind: EventKind;
   readonly tone: Verdict | null;
@@ -21,7 +21,7 @@ export interface TimelineEvent {
 export interface TimelineParts {
   readonly incident: IncidentDetail;
   readonly records: readonly ReadRecord[];
-  /** Those that the records name and the first that failed, as far as they are kept. */
+  /** The recorded rounds and the first failing one, unless expired. */
   readonly rounds: readonly RoundDetail[];
 }
 
@@ -51,11 +51,11 @@ const ORDER = [
   'notified',
   'waiting',
   'witnessed',
-  'said',
+  'note',
 ] as const;
 const rank = (kind: EventKind): number => ORDER.indexOf(kind);
 
-/** By the coordinator's clock: when the first result that says `down` arrived. */
+/** The arrival of the first `down` result, by the coordinator's clock. */
 function firstFailure(rounds: readonly RoundDetail[]): Bare | null {
   const failures = rounds
     .flatMap(({ results }) => results)
@@ -80,9 +80,13 @@ function roundEvents(records: readonly ReadRecord[]): Bare[] {
       if (seen.has(round.round)) return [];
       seen.add(round.round);
       const votes = predicate.votes.filter((vote) => vote.round === round.round);
-      const said = (vote: string): string[] =>
+      const regionsVoting = (vote: string): string[] =>
         votes.filter((one) => one.vote === vote).map(({ region }) => region);
-      const [down, up, abstain] = [said('down'), said('up'), said('abstain')];
+      const [down, up, abstain] = [
+        regionsVoting('down'),
+        regionsVoting('up'),
+        regionsVoting('abstain'),
+      ];
       const parts = [
         down.length > 0 ? `down: ${down.join(', ')}` : '',
         up.length > 0 ? `up: ${up.join(', ')}` : '',
@@ -125,7 +129,7 @@ function recordEvent(record: ReadRecord): Bare {
   };
 }
 
-/** Where witnesses' whole seconds are all that is known, it may seem to come before its record. */
+/** Witnesses sign whole seconds, so the time is clamped to that of the record. */
 function witnessEvent({ recordedAt, log }: ReadRecord): Bare[] {
   if (log === null) return [];
   const { index, cosignedAt, witnesses } = log;
@@ -150,7 +154,7 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
     case 'noted': {
       const note = entry.public ? 'Status update' : 'Note';
       const title = `${entry.type === 'acknowledged' ? 'Acknowledged' : note} by ${entry.actor}`;
-      return [{ at: entry.at, kind: 'said', tone: null, title, detail: entry.note ?? '' }];
+      return [{ at: entry.at, kind: 'note', tone: null, title, detail: entry.note ?? '' }];
     }
     case 'notified': {
       const { at, channel, message, state, attempts, lastError } = entry;
@@ -175,10 +179,10 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
   }
 }
 
-/** The seconds that matter, from the first failed vote on; null where it has not come to that. */
+/** Times since the first failure; null if not reached yet. */
 export interface Milestones {
   readonly recordedMs: number | null;
-  /** When witnesses had cosigned a head of the log over the opening. */
+  /** When witnesses cosigned a checkpoint that covers the opening record. */
   readonly witnessedMs: number | null;
   readonly notifiedMs: number | null;
   readonly resolvedMs: number | null;

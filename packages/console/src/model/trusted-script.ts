@@ -1,4 +1,4 @@
-/** The console's policy takes a script's URL only from code that vouches for it. */
+/** The console's CSP requires Trusted Types for script URLs. */
 
 interface TrustedTypes {
   createPolicy(
@@ -7,7 +7,6 @@ interface TrustedTypes {
   ): { createScriptURL(url: string): unknown };
 }
 
-/** `path`: of a worker that the console is built with. */
 export function trustedScript(path: '/push-worker.js' | '/event-worker.js'): unknown {
   const { trustedTypes } = globalThis as { readonly trustedTypes?: TrustedTypes };
   const rules = { createScriptURL: () => path };

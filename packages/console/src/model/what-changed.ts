@@ -1,4 +1,4 @@
-/** What was different about the first answer that failed, beside the last that was right. */
+/** Compares the first failed response with the last successful one. */
 import type { RawVote, RoundDetail } from '@trustmonitor/protocol';
 import { bytes, latency, shortDigest } from './words.ts';
 
@@ -9,7 +9,6 @@ export interface Change {
 }
 
 export interface WhatChanged {
-  /** What the comparison is of. */
   readonly region: string;
   readonly failed: RawVote;
   readonly changes: readonly Change[];
@@ -18,7 +17,7 @@ export interface WhatChanged {
 const finalOf = (round: RoundDetail | null): RawVote[] =>
   round?.results.filter(({ result }) => result.final) ?? [];
 
-/** Null where no failure is kept. Of one region where both rounds have it, as regions see different addresses. */
+/** Null if no failure is retained. Prefers a region in both rounds, as regions see different addresses. */
 export function whatChanged(good: RoundDetail | null, bad: RoundDetail | null): WhatChanged | null {
   const failures = finalOf(bad).filter(({ result }) => result.outcome === 'down');
   const successes = finalOf(good).filter(({ result }) => result.outcome === 'up');

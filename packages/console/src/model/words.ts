@@ -66,7 +66,7 @@ const ZONED = { hour: '2-digit', minute: '2-digit', timeZoneName: 'short' } as c
 const CLOCK = dateFormat(ZONED);
 const DAY_AND_CLOCK = dateFormat({ ...ZONED, day: 'numeric', month: 'short' });
 
-/** `04:41 CET`, with its day where that is another: `22 Dec, 04:41 CET`. */
+/** `04:41 CET`, with the date if it is not today: `22 Dec, 04:41 CET`. */
 export function clockOf(at: Date, nowMs: number = Date.now()): string {
   const isToday = at.toDateString() === new Date(nowMs).toDateString();
   return (isToday ? CLOCK : DAY_AND_CLOCK).format(at);

@@ -1,11 +1,11 @@
-/** The first notification channel: a tile for each of the usual ones, and a test at once. */
+/** Sets up and tests the first notification channel. */
 import type { Channel, ChannelType, DeliveryResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { canSubscribe, subscribeThisBrowser } from '../model/push-subscription.ts';
 import { Link } from '../navigation.tsx';
-import { useAct } from '../parts/act.tsx';
-import { Fault } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { ErrorMessage } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -24,7 +24,7 @@ export function AlertTiles() {
   const mayWrite = useMay('channels:write');
   const [chosen, setChosen] = useState<Kind | null>(null);
   const [made, setMade] = useState<string | null>(null);
-  const act = useAct();
+  const act = useAction();
   if (!mayWrite) return null;
   const choose = (kind: Kind): void => {
     setChosen(kind);
@@ -56,7 +56,7 @@ export function AlertTiles() {
           <span>Teams, PagerDuty, SMS</span>
         </Link>
       </div>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       {made !== null ? (
         <SendTest key={made} channel={made} />
       ) : (
@@ -79,7 +79,7 @@ export function AlertTiles() {
 
 function SendTest({ channel }: { readonly channel: string }) {
   const [delivery, setDelivery] = useState<DeliveryResource | null>(null);
-  const act = useAct();
+  const act = useAction();
   const send = async (): Promise<void> => {
     setDelivery(await write<DeliveryResource>('POST', `/v1/channels/${channel}/test`, {}));
   };
@@ -96,7 +96,7 @@ function SendTest({ channel }: { readonly channel: string }) {
             : `Test not delivered: ${delivery.lastError ?? 'no answer yet'}`}
         </span>
       )}
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
     </div>
   );
 }

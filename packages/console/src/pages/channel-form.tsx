@@ -1,11 +1,11 @@
-/** A channel of any kind, new or stored. */
+/** The form to add or edit a channel. */
 import type { Channel, ChannelType } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { usePart } from '../api/part.ts';
 import type * as channelForms from '../editor/channels.ts';
 import type { ChannelField, ChannelText } from '../editor/channels.ts';
-import { useAct } from '../parts/act.tsx';
-import { Fault, Loading, PartFault } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { ErrorMessage, Loading, ReloadError } from '../parts/basics.tsx';
 import { Field, Select, TextArea } from '../parts/field.tsx';
 
 type Channels = typeof channelForms;
@@ -13,7 +13,7 @@ type Channels = typeof channelForms;
 interface Props {
   /** Null for a new one. */
   readonly stored: Channel | null;
-  /** The type of a new one, where nothing is left to choose. */
+  /** Fixes the type of a new channel. */
   readonly only?: ChannelType;
   readonly save: (channel: unknown) => Promise<void>;
   readonly onCancel?: () => void;
@@ -21,7 +21,7 @@ interface Props {
 
 export function ChannelForm(props: Props) {
   const { part: channels, error } = usePart<Channels>(loadChannels);
-  if (error !== null) return <PartFault error={error} />;
+  if (error !== null) return <ReloadError error={error} />;
   if (channels === null) return <Loading />;
   return <Form {...props} channels={channels} />;
 }
@@ -35,7 +35,7 @@ function Form({ stored, only, save, onCancel, channels }: Props & { readonly cha
     stored === null ? {} : channels.textOfChannel(stored),
   );
   const [forgotten, setForgotten] = useState<ReadonlySet<string>>(new Set());
-  const act = useAct();
+  const act = useAction();
   const submit = act.onSubmit(async () => {
     const before = stored === null ? null : { channel: stored, forgotten };
     const name = stored?.id ?? id;
@@ -78,7 +78,7 @@ function Form({ stored, only, save, onCancel, channels }: Props & { readonly cha
           )}
         </div>
       </form>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
     </>
   );
 }
@@ -119,7 +119,7 @@ function ChannelInput({ field, value, onText, ...secret }: InputProps) {
   }
 }
 
-/** Typed unseen, and never shown again. */
+/** Masked, and never shown after saving. */
 function SecretInput({
   field: { isRequired, hint },
   label,

@@ -1,4 +1,4 @@
-/** Ask something once, from every region or from some. */
+/** Runs a one-off check. */
 import { useState, type SubmitEvent } from 'react';
 import { EMPTY, checkOfDraft, type Draft } from '../model/draft.ts';
 import { PageHead, Section } from '../parts/basics.tsx';
@@ -27,7 +27,7 @@ export function CheckPage() {
           <Regions {...{ draft, onChange }} />
           <Assertions {...{ draft, onChange }} rows={2} />
           <button type="submit" className="primary" disabled={checking.isRunning}>
-            {checking.isRunning ? 'Asking …' : words}
+            {checking.isRunning ? 'Running…' : words}
           </button>
         </form>
       </Section>

@@ -1,4 +1,4 @@
-/** What was deployed and how well that went, and what the gate decided. */
+/** Deployments, DORA metrics and gate decisions. */
 import type { DeploymentResource, DoraMetrics, GateDecision } from '@trustmonitor/protocol';
 import type { Page } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
@@ -6,7 +6,7 @@ import { duration, percent } from '../model/words.ts';
 import {
   Empty,
   Facts,
-  Fault,
+  ErrorMessage,
   LoadState,
   Loading,
   PageHead,
@@ -57,7 +57,7 @@ export function DeploymentsPage() {
 function Dora({ service }: { readonly service: string }) {
   const path = `/v1/dora?service=${encodeURIComponent(service)}`;
   const { data, error } = useResource<DoraMetrics>(path, { everyMs: 60_000 });
-  if (data === null) return error === null ? <Loading /> : <Fault error={error} />;
+  if (data === null) return error === null ? <Loading /> : <ErrorMessage error={error} />;
   const { deploymentFrequency, leadTime, changeFailureRate, timeToRestore } = data;
   const perWeek = (perDay: number): string => `${Number((perDay * 7).toPrecision(2))} a week`;
   return (
@@ -74,9 +74,9 @@ function Dora({ service }: { readonly service: string }) {
 
 type Figure = DoraMetrics['leadTime' | 'changeFailureRate' | 'deploymentFrequency'];
 
-/** Where there is too little to say anything, what is missing. */
-function factOf(name: string, { value, reason }: Figure, say: (value: number) => string): Fact {
-  return { name, value: value === null ? <span className="muted">{reason}</span> : say(value) };
+/** Shows the reason if there is too little data for a value. */
+function factOf(name: string, { value, reason }: Figure, format: (value: number) => string): Fact {
+  return { name, value: value === null ? <span className="muted">{reason}</span> : format(value) };
 }
 
 function Decisions({ decisions }: { readonly decisions: readonly GateDecision[] }) {

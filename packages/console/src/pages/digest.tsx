@@ -1,13 +1,13 @@
-/** The weekly digest: who gets it, and whether it arrived. */
+/** The weekly digest's recipients and delivery status. */
 import type { Channel, WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { listOf } from '../model/selector.ts';
-import { useAct } from '../parts/act.tsx';
-import { Fault, Section } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
-import { say } from '../parts/notice.tsx';
+import { showToast } from '../parts/notice.tsx';
 import { Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
 
@@ -17,7 +17,7 @@ export function DigestSection({ channels }: { readonly channels: readonly Channe
   const senders = channels.filter(({ type }) => type === 'email').map(({ id }) => id);
   return (
     <Section title="Weekly digest" aside="Uptime and incidents by email, Mondays at 06:00 UTC">
-      <Fault error={error} retry={reload} />
+      <ErrorMessage error={error} retry={reload} />
       {senders.length === 0 && <p className="muted">Add an email channel to send it.</p>}
       {mayWrite && data !== null && (senders.length > 0 || data.spec !== null) && (
         <DigestForm
@@ -54,11 +54,11 @@ function DigestForm({ spec, senders, onSaved }: FormProps) {
   const [text, setText] = useState(spec?.to.join(', ') ?? '');
   const [chosen, choose] = useState(spec?.channel);
   const channel = senders.find((id) => id === chosen) ?? senders[0] ?? '';
-  const act = useAct();
+  const act = useAction();
   const submit = act.onSubmit(async () => {
     const to = listOf(text);
     await (to.length === 0 ? remove('/v1/digest') : write('PUT', '/v1/digest', { channel, to }));
-    say(to.length === 0 ? 'Weekly digest turned off.' : 'Weekly digest saved.');
+    showToast(to.length === 0 ? 'Weekly digest turned off.' : 'Weekly digest saved.');
     onSaved();
   });
   return (

@@ -1,11 +1,11 @@
-/** Takes a region or an agent out for planned work, and puts it in again. */
+/** Drains and undrains regions and agents. */
 import type { AgentResource, DrainResource } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { ApiProblem, remove, write } from '../api/client.ts';
-import { ActButton, useAct } from '../parts/act.tsx';
-import { Fault } from '../parts/basics.tsx';
+import { ActionButton, useAction } from '../parts/act.tsx';
+import { ErrorMessage } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
-import { Verdictly } from '../parts/mark.tsx';
+import { StatusBadge } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
 import type { RegionProps } from './region-place.tsx';
@@ -17,7 +17,7 @@ export function RegionDrain({ region: { region, drain }, reload }: RegionProps) 
     return (
       <>
         <p>
-          <Verdictly tone="paused">drained</Verdictly> <DrainDetails drain={drain} />
+          <StatusBadge tone="paused">drained</StatusBadge> <DrainDetails drain={drain} />
         </p>
         {mayWrite && (
           <div>
@@ -55,12 +55,12 @@ interface FormProps {
 }
 
 function Undrain({ at, reload }: FormProps) {
-  return <ActButton work={() => remove(at).then(reload)}>Undrain</ActButton>;
+  return <ActionButton work={() => remove(at).then(reload)}>Undrain</ActionButton>;
 }
 
 function RegionForm({ at, reload }: FormProps) {
   const [reason, setReason] = useState('');
-  const act = useAct();
+  const act = useAction();
   const drain = (force: boolean): void =>
     act.run(async () => {
       await write('PUT', at, { reason, force });
@@ -75,12 +75,12 @@ function RegionForm({ at, reload }: FormProps) {
     <form className="form-row" onSubmit={submit}>
       <Field
         {...{ label: 'Reason', value: reason, onText: setReason, maxLength: 300 }}
-        hint="It is not asked until you undrain it, and not reported as lost"
+        hint="It runs no checks until you undrain it, and is not reported as lost"
       />
       <button type="submit" disabled={act.isBusy}>
         Drain
       </button>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       {isTooFew && (
         <button type="button" className="danger" onClick={() => drain(true)}>
           Drain anyway
@@ -99,12 +99,12 @@ export function AgentDrain({ agent: { agent, drain }, reload }: AgentDrainProps)
   const at = `/v1/agents/${agent}/drain`;
   if (drain !== null) return <Undrain at={at} reload={reload} />;
   return (
-    <ActButton
+    <ActionButton
       confirm="Drain this agent? It takes no jobs until you undrain it."
       work={() => write('PUT', at, {}).then(reload)}
     >
       Drain
-    </ActButton>
+    </ActionButton>
   );
 }
 
@@ -114,7 +114,7 @@ export function AgentDrainMark({ agent: { drain } }: Pick<AgentDrainProps, 'agen
   return (
     <>
       {' '}
-      <Verdictly tone="paused">{drain.confirmed ? 'drained' : 'draining'}</Verdictly>{' '}
+      <StatusBadge tone="paused">{drain.confirmed ? 'drained' : 'draining'}</StatusBadge>{' '}
       <span className="muted">
         <DrainDetails drain={drain} />
       </span>

@@ -14,7 +14,7 @@ interface Props {
 export function EditChannel({ id, onSaved, onCancel }: Props) {
   const path = `/v1/channels/${encodeURIComponent(id)}`;
   const read = useRead(`edit ${path}`, (signal) => getVersioned<Channel>(path, signal), {
-    isKept: false,
+    isCached: false,
   });
   if (read.data === null) return <LoadState of={read} />;
   const { value: channel, etag } = read.data;

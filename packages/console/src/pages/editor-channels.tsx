@@ -1,4 +1,4 @@
-/** Which channels a monitor notifies: those that are checked, or those of the routing rules. */
+/** Selects a monitor's channels. Without a selection, routing rules apply. */
 import type { Channel } from '@trustmonitor/protocol';
 import { useAll } from '../api/resource.ts';
 import { asAlerts, withChannel } from '../model/draft.ts';
@@ -6,7 +6,7 @@ import { Link } from '../navigation.tsx';
 import { paths } from '../routes.ts';
 import type { WrittenProps } from './editor-http.tsx';
 
-export function ChannelBoxes({ written, onWrite }: Omit<WrittenProps, 'faultAt'>) {
+export function ChannelBoxes({ written, onWrite }: Omit<WrittenProps, 'errorAt'>) {
   const { data } = useAll<Channel>('/v1/channels', 500);
   const alerts = asAlerts(written);
   const isMuted = Array.isArray(written['alerts']) && alerts.length === 0;

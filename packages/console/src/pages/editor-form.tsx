@@ -1,6 +1,6 @@
-/** A monitor as a form: what most need is in view, the rest one click away. YAML has all of it. */
+/** The monitor form. Less common options are collapsed; the rest is available as YAML. */
 import {
-  ASKED_KINDS,
+  ONE_OFF_KINDS,
   KINDS,
   hasUrl,
   isHeartbeat,
@@ -8,7 +8,7 @@ import {
   isPlugin,
   keepsObjects,
   ofKind,
-  usualPort,
+  defaultPort,
   type Draft,
 } from '../model/draft.ts';
 import { Field, Select, TextArea } from '../parts/field.tsx';
@@ -30,10 +30,10 @@ const setterOf = (onChange: FormProps['onChange']) => (name: keyof Draft) => (va
   onChange({ [name]: value });
 
 export function EditorForm(props: FormProps) {
-  const { draft, written, onChange, onWrite, faultAt } = props;
+  const { draft, written, onChange, onWrite, errorAt } = props;
   const set = setterOf(onChange);
   const { type } = draft;
-  /** A name is found for those who give none. */
+  /** Defaults the name to the URL's host. */
   const suggestName = (): void => {
     if (draft.name.trim() !== '' || !hasUrl(type) || !URL.canParse(draft.target)) return;
     onChange({ name: new URL(draft.target).host });
@@ -42,7 +42,7 @@ export function EditorForm(props: FormProps) {
     <div className="editor-form">
       <TypeTiles {...{ draft, onChange }} />
       <div onBlur={suggestName}>
-        <TargetFields {...{ draft, onChange, faultAt }} />
+        <TargetFields {...{ draft, onChange, errorAt }} />
       </div>
       <Field
         label="Name"
@@ -50,18 +50,18 @@ export function EditorForm(props: FormProps) {
         onText={set('name')}
         required
         maxLength={200}
-        fault={faultAt('/name') ?? faultAt('/id')}
+        fault={errorAt('/name') ?? errorAt('/id')}
       />
       {isHeartbeat(type) ? (
-        <Reports {...{ draft, onChange, faultAt }} />
+        <HeartbeatFields {...{ draft, onChange, errorAt }} />
       ) : (
-        <Interval {...{ draft, onChange, faultAt }} />
+        <Interval {...{ draft, onChange, errorAt }} />
       )}
       <ChannelBoxes written={written} onWrite={onWrite} />
-      {isJourney(type) && <StepsEditor {...{ written, onWrite, faultAt }} />}
-      {type === 'http' && <HttpOptions {...{ written, onWrite, faultAt }} />}
-      {!isHeartbeat(type) && <Votes {...props} />}
-      <Grouping {...{ draft, onChange, faultAt }} />
+      {isJourney(type) && <StepsEditor {...{ written, onWrite, errorAt }} />}
+      {type === 'http' && <HttpOptions {...{ written, onWrite, errorAt }} />}
+      {!isHeartbeat(type) && <VotingFields {...props} />}
+      <Grouping {...{ draft, onChange, errorAt }} />
     </div>
   );
 }
@@ -89,7 +89,7 @@ function TypeTiles({ draft, onChange }: PartProps) {
   );
 }
 
-type PartProps = Pick<FormProps, 'draft' | 'onChange'> & Partial<Pick<FormProps, 'faultAt'>>;
+type PartProps = Pick<FormProps, 'draft' | 'onChange'> & Partial<Pick<FormProps, 'errorAt'>>;
 
 const noFault = (): null => null;
 
@@ -116,41 +116,40 @@ const PERIODS = [
 type Choices = readonly (readonly [value: string, words: string])[];
 
 /** A menu's choices, plus the current value. */
-const withOwn = (choices: Choices, value: string): Choices =>
+const withCurrent = (choices: Choices, value: string): Choices =>
   value === '' || choices.some(([one]) => one === value) ? choices : [...choices, [value, value]];
 
-function Interval({ draft, onChange, faultAt = noFault }: PartProps) {
+function Interval({ draft, onChange, errorAt = noFault }: PartProps) {
   return (
     <div className="pair">
       <Select<string>
         label="Check interval"
         value={draft.interval}
-        options={withOwn(INTERVALS, draft.interval)}
+        options={withCurrent(INTERVALS, draft.interval)}
         onChoose={(interval) => onChange({ interval })}
-        fault={faultAt('/interval')}
+        fault={errorAt('/interval')}
       />
       <Field
         label="Timeout"
         value={draft.timeout}
         onText={(timeout) => onChange({ timeout })}
         hint="such as 10s"
-        fault={faultAt('/timeout')}
+        fault={errorAt('/timeout')}
       />
     </div>
   );
 }
 
-/** The fields of a heartbeat. */
-function Reports({ draft, onChange, faultAt = noFault }: PartProps) {
+function HeartbeatFields({ draft, onChange, errorAt = noFault }: PartProps) {
   return (
     <div className="pair">
       <Select<string>
         label="Expected every"
         value={draft.period}
-        options={withOwn([['', 'choose'], ...PERIODS], draft.period)}
+        options={withCurrent([['', 'choose'], ...PERIODS], draft.period)}
         onChoose={(period) => onChange({ period })}
         required
-        fault={faultAt('/heartbeat/period')}
+        fault={errorAt('/heartbeat/period')}
       />
       <Field
         label="Grace period"
@@ -158,14 +157,13 @@ function Reports({ draft, onChange, faultAt = noFault }: PartProps) {
         onText={(grace) => onChange({ grace })}
         placeholder="a tenth of the period"
         hint="how late a ping may be, such as 10m"
-        fault={faultAt('/heartbeat/grace')}
+        fault={errorAt('/heartbeat/grace')}
       />
     </div>
   );
 }
 
-/** The fields for regions and their quorum. */
-function Votes({ draft, written, onChange, faultAt }: FormProps) {
+function VotingFields({ draft, written, onChange, errorAt }: FormProps) {
   const set = setterOf(onChange);
   return (
     <details>
@@ -173,7 +171,7 @@ function Votes({ draft, written, onChange, faultAt }: FormProps) {
       {keepsObjects(written) ? (
         <p className="muted">These assertions can only be edited as YAML.</p>
       ) : (
-        <Assertions {...{ draft, onChange, faultAt }} rows={3} />
+        <Assertions {...{ draft, onChange, errorAt }} rows={3} />
       )}
       <Select<string>
         label="Check from"
@@ -187,32 +185,32 @@ function Votes({ draft, written, onChange, faultAt }: FormProps) {
           value={draft.quorum}
           onText={set('quorum')}
           hint="majority, 2/3, 60%, all, any or a number"
-          fault={faultAt('/quorum')}
+          fault={errorAt('/quorum')}
         />
-        <Regions {...{ draft, onChange, faultAt }} />
+        <Regions {...{ draft, onChange, errorAt }} />
       </div>
     </details>
   );
 }
 
-function Grouping({ draft, onChange, faultAt = noFault }: PartProps) {
+function Grouping({ draft, onChange, errorAt = noFault }: PartProps) {
   const set = setterOf(onChange);
   return (
     <div className="pair">
-      <Field label="Group" value={draft.group} onText={set('group')} fault={faultAt('/group')} />
+      <Field label="Group" value={draft.group} onText={set('group')} fault={errorAt('/group')} />
       <Field
         label="Uptime target (SLO), %"
         value={draft.slo}
         onText={set('slo')}
         placeholder="none"
         hint="such as 99.9, over 30 days"
-        fault={faultAt('/slo')}
+        fault={errorAt('/slo')}
       />
     </div>
   );
 }
 
-export function Regions({ draft, onChange, faultAt = noFault }: PartProps) {
+export function Regions({ draft, onChange, errorAt = noFault }: PartProps) {
   return (
     <Field
       label="Regions"
@@ -220,7 +218,7 @@ export function Regions({ draft, onChange, faultAt = noFault }: PartProps) {
       onText={(regions) => onChange({ regions })}
       placeholder="all regions"
       hint="comma-separated; * allowed"
-      fault={faultAt('/regions')}
+      fault={errorAt('/regions')}
     />
   );
 }
@@ -229,14 +227,14 @@ interface AssertionsProps extends PartProps {
   readonly rows: number;
 }
 
-export function Assertions({ draft, onChange, rows, faultAt = noFault }: AssertionsProps) {
+export function Assertions({ draft, onChange, rows, errorAt = noFault }: AssertionsProps) {
   return (
     <TextArea
       label="Assertions (one per line)"
       value={draft.assertions}
       onText={(assertions) => onChange({ assertions })}
       rows={rows}
-      fault={faultAt('/assertions')}
+      fault={errorAt('/assertions')}
       hint={
         <>
           such as <code>status == 200</code>, <code>latency &lt; 800ms</code>,{' '}
@@ -254,7 +252,7 @@ export function Target({ draft, onChange }: PartProps) {
       <Select<string>
         label="Type"
         value={draft.type}
-        options={ASKED_KINDS.map(([kind, words]) => [kind, words] as const)}
+        options={ONE_OFF_KINDS.map(([kind, words]) => [kind, words] as const)}
         onChoose={(kind) => onChange(ofKind(draft, kind))}
       />
       <TargetFields {...{ draft, onChange }} />
@@ -262,9 +260,9 @@ export function Target({ draft, onChange }: PartProps) {
   );
 }
 
-function TargetFields({ draft, onChange, faultAt = noFault }: PartProps) {
+function TargetFields({ draft, onChange, errorAt = noFault }: PartProps) {
   const { type } = draft;
-  const port = usualPort(type);
+  const port = defaultPort(type);
   const set = setterOf(onChange);
   return (
     <>
@@ -275,7 +273,7 @@ function TargetFields({ draft, onChange, faultAt = noFault }: PartProps) {
           value={draft.target}
           onText={set('target')}
           required
-          fault={faultAt('/url') ?? faultAt('/host') ?? faultAt('/plugin')}
+          fault={errorAt('/url') ?? errorAt('/host') ?? errorAt('/plugin')}
         />
       )}
       {isPlugin(type) && (
@@ -284,7 +282,7 @@ function TargetFields({ draft, onChange, faultAt = noFault }: PartProps) {
           value={draft.arguments}
           onText={set('arguments')}
           rows={3}
-          fault={faultAt('/arguments')}
+          fault={errorAt('/arguments')}
           hint={
             <>
               such as <code>host: db.example</code>
@@ -301,7 +299,7 @@ function TargetFields({ draft, onChange, faultAt = noFault }: PartProps) {
           pattern="[0-9]*"
           required={port === null}
           placeholder={port ?? ''}
-          fault={faultAt('/port')}
+          fault={errorAt('/port')}
         />
       )}
     </>

@@ -1,4 +1,4 @@
-/** What an HTTP request is sent with: method, headers, authentication. Stored secrets are never shown. */
+/** An HTTP request's method, headers and authentication. Stored secrets are never shown. */
 import type { Fields } from '../model/draft.ts';
 import {
   AUTH_KINDS,
@@ -18,14 +18,14 @@ export interface WrittenProps {
   /** Called with the changed fields; `undefined` removes one. */
   readonly onWrite: (changes: Fields) => void;
   /** The server's error for a field, by its JSON pointer, or null. */
-  readonly faultAt: (pointer: string) => string | null;
+  readonly errorAt: (pointer: string) => string | null;
 }
 
 export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'].map(
   (method) => [method, method] as const,
 );
 
-export function HttpOptions({ written, onWrite, faultAt }: WrittenProps) {
+export function HttpOptions({ written, onWrite, errorAt }: WrittenProps) {
   const http = (written['http'] ?? {}) as Fields;
   const set = (changes: Fields): void => onWrite({ http: httpWith(http, changes) });
   const method = typeof http['method'] === 'string' ? http['method'] : 'GET';
@@ -38,15 +38,15 @@ export function HttpOptions({ written, onWrite, faultAt }: WrittenProps) {
         options={METHODS}
         onChoose={(chosen) => set({ method: chosen === 'GET' ? undefined : chosen })}
       />
-      <Headers written={http} onWrite={set} faultAt={(at) => faultAt(`/http${at}`)} />
-      <Authentication written={http} onWrite={set} faultAt={(at) => faultAt(`/http${at}`)} />
+      <Headers written={http} onWrite={set} errorAt={(at) => errorAt(`/http${at}`)} />
+      <Authentication written={http} onWrite={set} errorAt={(at) => errorAt(`/http${at}`)} />
     </details>
   );
 }
 
-export function Headers({ written, onWrite, faultAt }: WrittenProps) {
+export function Headers({ written, onWrite, errorAt }: WrittenProps) {
   const headers = headersOf(written);
-  const fault = faultAt('/headers');
+  const fault = errorAt('/headers');
   const onChange = (next: readonly Header[]): void => {
     const pairs = next.map(({ name, value }) => [name, value] as const);
     onWrite({ headers: pairs.length === 0 ? undefined : Object.fromEntries(pairs) });
@@ -91,7 +91,7 @@ export function Headers({ written, onWrite, faultAt }: WrittenProps) {
   );
 }
 
-function Authentication({ written, onWrite, faultAt }: WrittenProps) {
+function Authentication({ written, onWrite, errorAt }: WrittenProps) {
   const auth = authOf(written);
   const onChange = (next: Auth): void => onWrite({ auth: writtenAuth(next) });
   const { kind, username, secret } = auth;
@@ -103,7 +103,7 @@ function Authentication({ written, onWrite, faultAt }: WrittenProps) {
         value={kind}
         options={AUTH_KINDS}
         onChoose={(chosen) => onChange({ ...auth, kind: chosen })}
-        fault={faultAt('/auth')}
+        fault={errorAt('/auth')}
       />
       {(kind === 'basic' || kind === 'digest') && (
         <Field

@@ -17,9 +17,9 @@ import {
 import { Field, Select, TextArea } from '../parts/field.tsx';
 import { Headers, METHODS, type WrittenProps } from './editor-http.tsx';
 
-export function StepsEditor({ written, onWrite, faultAt }: WrittenProps) {
+export function StepsEditor({ written, onWrite, errorAt }: WrittenProps) {
   const steps = stepsOf(written);
-  // Texts are kept as they are typed: those of a step that moves are read again.
+  // Part of each key: reordering remounts the steps, whose text areas hold local state.
   const [order, setOrder] = useState(0);
   const write = (next: readonly Fields[]): void => onWrite({ steps: next });
   const reorder = (next: readonly Fields[]): void => {
@@ -36,7 +36,7 @@ export function StepsEditor({ written, onWrite, faultAt }: WrittenProps) {
               step={step}
               number={i + 1}
               onChange={(changes) => write(steps.with(i, withFields(step, changes)))}
-              faultAt={(pointer) => faultAt(`/steps/${i}${pointer}`)}
+              errorAt={(pointer) => errorAt(`/steps/${i}${pointer}`)}
             />
             <div className="actions">
               <button
@@ -67,7 +67,7 @@ export function StepsEditor({ written, onWrite, faultAt }: WrittenProps) {
       <button type="button" onClick={() => write([...steps, newStep(steps)])}>
         Add step
       </button>
-      {steps.length === 0 && <p className="hint faulty">{faultAt('/steps')}</p>}
+      {steps.length === 0 && <p className="hint faulty">{errorAt('/steps')}</p>}
     </fieldset>
   );
 }
@@ -76,10 +76,10 @@ interface StepProps {
   readonly step: Fields;
   readonly number: number;
   readonly onChange: (changes: Fields) => void;
-  readonly faultAt: (pointer: string) => string | null;
+  readonly errorAt: (pointer: string) => string | null;
 }
 
-function StepFields({ step, number, onChange, faultAt }: StepProps) {
+function StepFields({ step, number, onChange, errorAt }: StepProps) {
   const request = requestOf(step);
   const send = (changes: Fields): void => onChange({ request: withFields(request, changes) });
   const text = (value: unknown): string => (typeof value === 'string' ? value : '');
@@ -91,7 +91,7 @@ function StepFields({ step, number, onChange, faultAt }: StepProps) {
         onText={(name) => onChange({ name })}
         required
         maxLength={100}
-        fault={faultAt('/name')}
+        fault={errorAt('/name')}
       />
       <div className="pair request">
         <Select<string>
@@ -99,7 +99,7 @@ function StepFields({ step, number, onChange, faultAt }: StepProps) {
           value={methodOf(request)}
           options={METHODS}
           onChoose={(method) => send({ method })}
-          fault={faultAt('/request/method')}
+          fault={errorAt('/request/method')}
         />
         <Field
           label="URL"
@@ -107,22 +107,22 @@ function StepFields({ step, number, onChange, faultAt }: StepProps) {
           value={text(request['url'])}
           onText={(url) => send({ url })}
           required
-          fault={faultAt('/request/url')}
+          fault={errorAt('/request/url')}
         />
       </div>
-      <StepChecks {...{ step, onChange, faultAt }} />
+      <StepChecks {...{ step, onChange, errorAt }} />
       <details open={request['json'] !== undefined || request['headers'] !== undefined}>
         <summary>Headers and body</summary>
-        <Headers written={request} onWrite={send} faultAt={(at) => faultAt(`/request${at}`)} />
+        <Headers written={request} onWrite={send} errorAt={(at) => errorAt(`/request${at}`)} />
         {request['form'] === undefined ? (
           <Typed
             label="Body"
             text={bodyOf(request)}
             onText={(body) => send(writtenBody(body))}
-            fault={faultAt('/request/json') ?? faultAt('/request/body')}
+            fault={errorAt('/request/json') ?? errorAt('/request/body')}
             hint={
               <>
-                JSON or text. Write a secret of JSON as <code>{'{"secret": "…"}'}</code>
+                JSON or text. In JSON, write a secret as <code>{'{"secret": "…"}'}</code>
               </>
             }
           />
@@ -134,7 +134,7 @@ function StepFields({ step, number, onChange, faultAt }: StepProps) {
   );
 }
 
-function StepChecks({ step, onChange, faultAt }: Omit<StepProps, 'number'>) {
+function StepChecks({ step, onChange, errorAt }: Omit<StepProps, 'number'>) {
   return (
     <>
       <div className="pair">
@@ -142,14 +142,14 @@ function StepChecks({ step, onChange, faultAt }: Omit<StepProps, 'number'>) {
           label="Assertions (one per line)"
           text={linesOf(step['assertions'])}
           onText={(lines) => onChange({ assertions: writtenLines(lines) })}
-          fault={faultAt('/assertions')}
+          fault={errorAt('/assertions')}
           hint={<code>status == 201</code>}
         />
         <Typed
           label="Save for later steps (one per line)"
           text={savesOf(step)}
           onText={(lines) => onChange({ save: writtenSaves(lines) })}
-          fault={faultAt('/save')}
+          fault={errorAt('/save')}
           hint={
             <>
               <code>token: json($.access_token)</code>, used as <code>{'${token}'}</code>
@@ -163,7 +163,7 @@ function StepChecks({ step, onChange, faultAt }: Omit<StepProps, 'number'>) {
           checked={step['always'] === true}
           onChange={({ target }) => onChange({ always: target.checked ? true : undefined })}
         />{' '}
-        Always run, to clean up: a failure here decides nothing
+        Always run, to clean up: a failure here is ignored
       </label>
     </>
   );
@@ -173,7 +173,7 @@ interface TypedProps extends Omit<Parameters<typeof TextArea>[0], 'value' | 'row
   readonly text: string;
 }
 
-/** A text that is written in another form keeps what was typed. */
+/** Keeps the typed text, since parsing and formatting it again would change it. */
 function Typed({ text, onText, ...rest }: TypedProps) {
   const [typed, setTyped] = useState(text);
   return (

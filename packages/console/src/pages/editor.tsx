@@ -1,4 +1,4 @@
-/** A monitor as a form or as YAML: either can be written, and both say the same. */
+/** Edits a monitor as a form or as YAML, kept in sync. */
 import type { MonitorResource, MonitorRevisionResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { ApiProblem, get, write as send } from '../api/client.ts';
@@ -17,16 +17,23 @@ import {
 } from '../model/draft.ts';
 import { asError } from '../model/errors.ts';
 import { Link, navigate, useQuery } from '../navigation.tsx';
-import { useAct } from '../parts/act.tsx';
-import { Choice, Fault, LoadState, PageHead, PartFault, Section } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import {
+  Choice,
+  ErrorMessage,
+  LoadState,
+  PageHead,
+  ReloadError,
+  Section,
+} from '../parts/basics.tsx';
 import { CheckResult, useCheck } from '../parts/check-result.tsx';
 import { YamlEditor } from '../parts/yaml-editor.tsx';
 import { paths } from '../routes.ts';
 import { EditorForm } from './editor-form.tsx';
 
-type Writing = typeof fileFormat;
+type Format = typeof fileFormat;
 
-interface Begun {
+interface Initial {
   readonly written: Fields;
   /** The revision being edited, to detect concurrent changes. */
   readonly revision: number | null;
@@ -34,21 +41,21 @@ interface Begun {
 
 export function EditorPage({ id }: { readonly id: string | null }) {
   const from = useQuery().get('from');
-  const { part: writing, error: unloaded } = usePart<Writing>(loadWriting);
+  const { part: format, error: loadError } = usePart<Format>(loadFormat);
   const source = id ?? from;
-  // To edit and to copy are two things that are begun with: one keeps the id.
-  const begins = id === null ? `clone ${from ?? ''}` : `edit ${id}`;
-  const known = useRead<Begun>(
-    writing === null ? null : begins,
+  // Editing and cloning need different keys: only editing keeps the id.
+  const editKey = id === null ? `clone ${from ?? ''}` : `edit ${id}`;
+  const known = useRead<Initial>(
+    format === null ? null : editKey,
     async () => {
-      if (source === null || writing === null) return { written: {}, revision: null };
+      if (source === null || format === null) return { written: {}, revision: null };
       const at = `/v1/monitors/${encodeURIComponent(source)}`;
       const { revision } = await get<MonitorResource>(at);
       const stored = await get<MonitorRevisionResource>(`${at}/revisions/${revision}`);
-      const written = writing.writtenMonitor(stored.definition);
+      const written = format.writtenMonitor(stored.definition);
       return id === null ? { written: cloneOf(written), revision: null } : { written, revision };
     },
-    { isKept: false },
+    { isCached: false },
   );
   return (
     <>
@@ -67,36 +74,36 @@ export function EditorPage({ id }: { readonly id: string | null }) {
             : 'Every save is kept as a version.'
         }
       />
-      {unloaded !== null && <PartFault error={unloaded} />}
-      {unloaded === null && <LoadState of={known} />}
-      {writing !== null && known.data !== null && (
-        <Editor key={begins} id={id} begun={known.data} writing={writing} />
+      {loadError !== null && <ReloadError error={loadError} />}
+      {loadError === null && <LoadState of={known} />}
+      {format !== null && known.data !== null && (
+        <Editor key={editKey} id={id} initial={known.data} format={format} />
       )}
     </>
   );
 }
 
-const loadWriting = () => import('../editor/written.ts');
+const loadFormat = () => import('../editor/written.ts');
 
 interface EditorProps {
   readonly id: string | null;
-  readonly begun: Begun;
-  readonly writing: Writing;
+  readonly initial: Initial;
+  readonly format: Format;
 }
 
-/** The same monitor as fields, as a form and as YAML: each change of one reaches the others. */
-function useWritten(given: Fields, writing: Writing) {
+/** Keeps the monitor's fields, form values and YAML in sync. */
+function useWritten(given: Fields, format: Format) {
   const isNew = Object.keys(given).length === 0;
   const [written, setWritten] = useState<Fields>(given);
   const [draft, setDraft] = useState<Draft>(isNew ? EMPTY : draftOf(given));
   const [yaml, setYaml] = useState(() =>
-    writing.yamlOf(isNew ? { name: '', url: 'https://' } : given),
+    format.yamlOf(isNew ? { name: '', url: 'https://' } : given),
   );
   const [yamlFault, setYamlFault] = useState<Error | null>(null);
 
   const writeFields = (fields: Fields): void => {
     setWritten(fields);
-    setYaml(writing.yamlOf(fields));
+    setYaml(format.yamlOf(fields));
     setYamlFault(null);
   };
   const writeForm = (changes: Partial<Draft>): void => {
@@ -107,7 +114,7 @@ function useWritten(given: Fields, writing: Writing) {
   const writeYaml = (text: string): void => {
     setYaml(text);
     try {
-      const fields = writing.fromYaml(text);
+      const fields = format.fromYaml(text);
       setWritten(fields);
       setDraft(draftOf(fields));
       setYamlFault(null);
@@ -118,20 +125,20 @@ function useWritten(given: Fields, writing: Writing) {
   return { written, draft, yaml, yamlFault, writeFields, writeForm, writeYaml };
 }
 
-function Editor({ id, begun: given, writing }: EditorProps) {
+function Editor({ id, initial: given, format }: EditorProps) {
   // Keep the first load, so that the revision matches the text shown.
-  const [begun] = useState(given);
-  const { written, draft, yaml, yamlFault, ...write } = useWritten(begun.written, writing);
+  const [initial] = useState(given);
+  const { written, draft, yaml, yamlFault, ...write } = useWritten(initial.written, format);
   const [isYaml, setIsYaml] = useState(false);
   const checking = useCheck();
-  const act = useAct();
+  const act = useAction();
 
   const byYaml = (text: string): void => {
     act.clear();
     write.writeYaml(text);
   };
   const save = act.onSubmit(async () => {
-    const made = await saveMonitor(id, begun.revision, written);
+    const made = await saveMonitor(id, initial.revision, written);
     navigate(paths.monitor(made.id));
   });
   const isBroken = yamlFault !== null;
@@ -156,12 +163,12 @@ function Editor({ id, begun: given, writing }: EditorProps) {
             {...{ draft, written }}
             onChange={write.writeForm}
             onWrite={(changes) => write.writeFields(withFields(written, changes))}
-            faultAt={(pointer) => faults.find((one) => isAt(one.pointer, pointer))?.detail ?? null}
+            errorAt={(pointer) => faults.find((one) => isAt(one.pointer, pointer))?.detail ?? null}
           />
         )}
-        <Fault error={yamlFault} />
+        <ErrorMessage error={yamlFault} />
       </Section>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       <div className="actions editor-actions">
         <button type="submit" className="primary" disabled={act.isBusy || isBroken}>
           {id === null ? 'Create monitor' : 'Save changes'}
@@ -169,7 +176,7 @@ function Editor({ id, begun: given, writing }: EditorProps) {
         <button
           type="button"
           disabled={checking.isRunning || isBroken || isHeartbeat(draft.type)}
-          onClick={() => checking.start(writing.checkOf(written, id))}
+          onClick={() => checking.start(format.checkOf(written, id))}
         >
           {checking.isRunning ? 'Running…' : `Run test from ${draft.regions || 'all regions'}`}
         </button>
@@ -187,7 +194,7 @@ const VIEWS = [
 const faultsOf = (error: Error | null): ApiProblem['fields'] =>
   error instanceof ApiProblem ? error.fields : [];
 
-/** Whether a fault at `pointer` is of the field `at`, or of something in it. */
+/** Whether `pointer` is the field `at` or inside it. */
 const isAt = (pointer: string, at: string): boolean =>
   pointer === at || pointer.startsWith(`${at}/`);
 

@@ -1,4 +1,4 @@
-/** How a verification ended, check by check. */
+/** The result of a verification, check by check. */
 import type { IncidentPredicate } from '@trustmonitor/protocol';
 import type { ShownCheck, Verified } from '../evidence/verifier.ts';
 import type { Tampered } from '../model/tamper.ts';
@@ -10,47 +10,47 @@ import type { Trust } from './evidence-trust.tsx';
 interface VerdictProps {
   readonly verified: Verified;
   readonly trust: Trust;
-  /** What was changed before it was verified. */
-  readonly lie: Tampered | null;
+  /** The change made by the tamper test. */
+  readonly forgery: Tampered | null;
 }
 
-export function Verdict({ verified, trust, lie }: VerdictProps) {
+export function Verdict({ verified, trust, forgery }: VerdictProps) {
   const failed = verified.checks.find(({ state }) => state === 'fail');
-  const ending = endingOf(verified, trust);
+  const summary = summaryOf(verified, trust);
   return (
-    <div className={`banner ${ending.tone}`} role="status" data-verdict={ending.tone}>
+    <div className={`banner ${summary.tone}`} role="status" data-verdict={summary.tone}>
       <CheckMark
-        state={ending.tone === 'good' ? 'pass' : ending.tone === 'bad' ? 'fail' : 'skip'}
+        state={summary.tone === 'good' ? 'pass' : summary.tone === 'bad' ? 'fail' : 'skip'}
         size={28}
       />
       <div>
-        <h2>{ending.title}</h2>
+        <h2>{summary.title}</h2>
         {failed === undefined ? (
-          <p>{ending.text}</p>
+          <p>{summary.text}</p>
         ) : (
           <p>
             <code>{failed.code}</code> {failed.title.toLowerCase()}: no. {failed.detail}
           </p>
         )}
-        {lie !== null && (
+        {forgery !== null && (
           <p className="lie">
-            You changed <code>{lie.where}</code> from <del>{lie.before}</del> to{' '}
-            <ins>{lie.after}</ins>.
+            You changed <code>{forgery.where}</code> from <del>{forgery.before}</del> to{' '}
+            <ins>{forgery.after}</ins>.
           </p>
         )}
-        <Said verified={verified} />
+        <StatementFacts verified={verified} />
       </div>
     </div>
   );
 }
 
-interface Ending {
+interface Summary {
   readonly tone: 'good' | 'caution' | 'bad';
   readonly title: string;
   readonly text: string;
 }
 
-function endingOf({ passed, checks }: Verified, trust: Trust): Ending {
+function summaryOf({ passed, checks }: Verified, trust: Trust): Summary {
   if (!passed) return { tone: 'bad', title: 'Not verified', text: 'Rely on nothing in this file.' };
   const held = checks.filter(({ state }) => state === 'pass').length;
   if (trust === 'pinned') {
@@ -67,7 +67,11 @@ function endingOf({ passed, checks }: Verified, trust: Trust): Ending {
   };
 }
 
-function Said({ verified: { statement, asOf, digest } }: { readonly verified: Verified }) {
+function StatementFacts({
+  verified: { statement, asOf, digest },
+}: {
+  readonly verified: Verified;
+}) {
   if (statement === null) return null;
   const { predicate, subject } = statement;
   const down = new Set(predicate.votes.filter(({ vote }) => vote === 'down').map((v) => v.region));

@@ -1,7 +1,7 @@
-/** A lie on purpose, in this browser's copy, to see it found out. */
+/** Falsifies the browser's copy of the evidence to show that verification detects it. */
 import type { Bundle } from '@trustmonitor/protocol';
 import { attempt } from '../model/errors.ts';
-import { LIES, type Tampered } from '../model/tamper.ts';
+import { FORGERIES, type Tampered } from '../model/tamper.ts';
 import { Section } from '../parts/basics.tsx';
 
 interface TamperProps {
@@ -15,21 +15,21 @@ export function TamperDemo({ bundle, tampered: shown, onTamper }: TamperProps) {
     <Section title="Tamper test">
       <p>Change one thing in this browser’s copy, and see which check detects it.</p>
       <ul className="lies">
-        {LIES.map((lie) => {
-          const tampered = attempt(() => lie.apply(bundle));
+        {FORGERIES.map((forgery) => {
+          const tampered = attempt(() => forgery.apply(bundle));
           const possible = tampered instanceof Error ? null : tampered;
           return (
-            <li key={lie.id}>
+            <li key={forgery.id}>
               <button
                 type="button"
                 disabled={possible === null}
                 aria-pressed={shown !== null && shown.where === possible?.where}
                 onClick={() => onTamper(possible)}
               >
-                {lie.title}
+                {forgery.title}
               </button>
               <span className="muted">
-                {tampered instanceof Error ? 'This file has no place for it.' : lie.why}
+                {tampered instanceof Error ? 'Not applicable to this file.' : forgery.why}
               </span>
             </li>
           );

@@ -1,12 +1,12 @@
-/** Whose word the verification rests on. */
+/** Selects the root key that verification trusts. */
 import { decodeText } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { pinRoot } from '../evidence/pinned-root.ts';
 import { asError } from '../model/errors.ts';
-import { Fault, Section } from '../parts/basics.tsx';
+import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
 
-/** `pinned`: a person gave it to this browser. `served`: the server that is to be checked did. */
+/** `pinned`: supplied by the user. `served`: supplied by the server being checked. */
 export type Trust = 'pinned' | 'served';
 
 interface TrustProps {
@@ -75,7 +75,7 @@ export function TrustChoice({ network, trust, verifier, onPinned }: TrustProps) 
               />
             </label>
           </div>
-          <Fault error={error} />
+          <ErrorMessage error={error} />
         </>
       )}
     </Section>

@@ -10,11 +10,11 @@ import { textOfBundle, type Tampered } from '../model/tamper.ts';
 import { Link } from '../navigation.tsx';
 import {
   Copyable,
-  Fault,
+  ErrorMessage,
   LoadState,
   Loading,
   PageHead,
-  PartFault,
+  ReloadError,
   Section,
 } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -66,14 +66,14 @@ interface VerificationProps {
 
 function Verification({ id, text }: VerificationProps) {
   const { network } = useSession();
-  const { part: verifier, error: unloaded } = usePart(loadVerifier);
+  const { part: verifier, error: loadError } = usePart(loadVerifier);
   const [pinned, setPinned] = useState(() => pinnedRoot(network));
   const served = useText('/v1/keys/root');
-  const [lie, setLie] = useState<Tampered | null>(null);
+  const [forgery, setForgery] = useState<Tampered | null>(null);
   const root = pinned ?? served.data;
   const trust: Trust = pinned !== null ? 'pinned' : 'served';
-  const shown = lie === null ? text : textOfBundle(lie.bundle);
-  // It takes longer than anything else here: once for each thing that is verified.
+  const shown = forgery === null ? text : textOfBundle(forgery.bundle);
+  // Verification is slow, so it runs once per input.
   const outcome = useMemo(
     () =>
       verifier === null || root === null
@@ -85,15 +85,15 @@ function Verification({ id, text }: VerificationProps) {
   return (
     <div className="columns evidence">
       <div>
-        {unloaded !== null ? (
-          <PartFault error={unloaded} />
+        {loadError !== null ? (
+          <ReloadError error={loadError} />
         ) : outcome === null ? (
           <Loading />
         ) : outcome instanceof Error ? (
-          <Fault error={outcome} />
+          <ErrorMessage error={outcome} />
         ) : (
           <>
-            <Verdict verified={outcome} trust={trust} lie={lie} />
+            <Verdict verified={outcome} trust={trust} forgery={forgery} />
             <Section
               title="Checks"
               aside={`in this browser, ${Math.max(1, Math.round(outcome.tookMs))} ms, no network`}
@@ -115,11 +115,11 @@ function Verification({ id, text }: VerificationProps) {
       <div>
         <TrustChoice network={network} trust={trust} verifier={verifier} onPinned={setPinned} />
         {bundle instanceof Error ? (
-          <Fault error={new Error(`The evidence of ${id} is no JSON: ${bundle.message}`)} />
+          <ErrorMessage error={new Error(`The evidence of ${id} is not JSON: ${bundle.message}`)} />
         ) : (
-          <TamperDemo bundle={bundle} tampered={lie} onTamper={setLie} />
+          <TamperDemo bundle={bundle} tampered={forgery} onTamper={setForgery} />
         )}
-        <TakeAway id={id} />
+        <Downloads id={id} />
       </div>
     </div>
   );
@@ -127,7 +127,7 @@ function Verification({ id, text }: VerificationProps) {
 
 const loadVerifier = () => import('../evidence/verifier.ts');
 
-function TakeAway({ id }: { readonly id: string }) {
+function Downloads({ id }: { readonly id: string }) {
   const file = `incident-${id}.json`;
   const at = `/v1/incidents/${id}/evidence`;
   return (

@@ -1,4 +1,4 @@
-/** An empty system: from a URL to a verdict of all regions, and from there to the first alert. */
+/** Onboarding: create the first monitor, see its verdict, and set up alerts. */
 import type { MonitorResource, RegionResource } from '@trustmonitor/protocol';
 import { useEffect, useState } from 'react';
 import { write } from '../api/client.ts';
@@ -7,13 +7,13 @@ import { useResource } from '../api/resource.ts';
 import { stateOf } from '../model/filters.ts';
 import { latency, plural } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
-import { useAct } from '../parts/act.tsx';
-import { Fault } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { ErrorMessage } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import { AlertTiles } from './alert-tiles.tsx';
 
-/** The monitor that is looked at for the first time, in the address: it is there after a reload too. */
+/** The id of the monitor just created, kept in the URL to survive a reload. */
 export const useWelcome = (): string | null => useQuery().get('welcome');
 
 interface Seen {
@@ -27,7 +27,7 @@ type Lights = ReadonlyMap<string, Seen>;
 export function FirstRun({ regions }: { readonly regions: readonly RegionResource[] }) {
   const made = useWelcome();
   const [lights, setLights] = useState<Lights>(new Map());
-  // From the beginning: the first votes may come before the monitor is known here.
+  // Subscribe early: the first votes may arrive before the monitor's id does.
   useLive((event) => {
     if (event.type !== 'vote.cast' || event.vote === 'abstain') return;
     const { monitor, region, vote, latencyUs } = event;
@@ -72,7 +72,7 @@ export function FirstRun({ regions }: { readonly regions: readonly RegionResourc
 
 function UrlForm({ regions }: { readonly regions: number }) {
   const [url, setUrl] = useState('');
-  const act = useAct();
+  const act = useAction();
   const submit = act.onSubmit(async () => {
     const made = await write<MonitorResource>('POST', '/v1/monitors', inputOf(url.trim()));
     setQuery({ welcome: made.id });
@@ -97,7 +97,7 @@ function UrlForm({ regions }: { readonly regions: number }) {
           Create monitor
         </button>
       </form>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       <p className="lead">
         {regions === 0 ? (
           <>
@@ -118,7 +118,7 @@ function UrlForm({ regions }: { readonly regions: number }) {
 
 const READ_EVERY_MS = 2_000;
 
-/** Until the quorum has decided, its verdict is asked for. */
+/** Polls until the first verdict. */
 function Welcome({ id }: { readonly id: string }) {
   const [isDecided, setDecided] = useState(false);
   const { data, error } = useResource<MonitorResource>(`/v1/monitors/${encodeURIComponent(id)}`, {
@@ -127,7 +127,7 @@ function Welcome({ id }: { readonly id: string }) {
   });
   const state = data === null ? 'pending' : stateOf(data);
   useEffect(() => setDecided(state !== 'pending'), [state]);
-  if (error !== null) return <Fault error={error} />;
+  if (error !== null) return <ErrorMessage error={error} />;
   return (
     <>
       <h1>
@@ -141,7 +141,7 @@ function Welcome({ id }: { readonly id: string }) {
   );
 }
 
-/** Named after its host; the server checks the URL and says what is wrong with it. */
+/** Names the monitor after its host. The server validates the URL. */
 function inputOf(text: string): { name: string; url: string } {
   const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(text) ? text : `https://${text}`;
   const name = URL.canParse(url) ? new URL(url).host : text;

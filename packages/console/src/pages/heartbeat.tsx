@@ -1,4 +1,4 @@
-/** Where the job of a heartbeat monitor reports in, ready to paste, and what it reported. */
+/** A heartbeat monitor's ping URL, usage examples and recent pings. */
 import type { MonitorResource, PingResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import type { Page } from '../api/client.ts';
@@ -11,18 +11,18 @@ import { Ago } from '../parts/time.tsx';
 /** Poll quickly while the user waits for the first ping. */
 const WAITING_MS = 2_000;
 const READ_EVERY_MS = 15_000;
-const MOST_SHOWN = 5;
+const MAX_SHOWN = 5;
 
 export function HeartbeatSection({ monitor }: { readonly monitor: MonitorResource }) {
-  const [isHeard, setHeard] = useState(false);
+  const [hasPinged, setHasPinged] = useState(false);
   const { data } = useResource<Page<PingResource>>(
     `/v1/monitors/${encodeURIComponent(monitor.id)}/pings`,
     {
-      everyMs: isHeard ? READ_EVERY_MS : WAITING_MS,
+      everyMs: hasPinged ? READ_EVERY_MS : WAITING_MS,
     },
   );
   const pings = data?.data ?? [];
-  if (pings.length > 0 && !isHeard) setHeard(true);
+  if (pings.length > 0 && !hasPinged) setHasPinged(true);
   const { pingUrl } = monitor;
   return (
     <Section title="Heartbeat">
@@ -33,7 +33,7 @@ export function HeartbeatSection({ monitor }: { readonly monitor: MonitorResourc
         ) : (
           <Snippets url={pingUrl} />
         )}
-        {pings.length > 0 && <PingList pings={pings.slice(0, MOST_SHOWN)} />}
+        {pings.length > 0 && <PingList pings={pings.slice(0, MAX_SHOWN)} />}
       </div>
     </Section>
   );
@@ -63,7 +63,7 @@ const KINDS = [
 
 type Kind = (typeof KINDS)[number][0];
 
-/** The secret in it is base64url: nothing that a shell would read. */
+/** The URL needs no shell quoting: its secret is base64url. */
 const LINES: Readonly<Record<Kind, (url: string) => string>> = {
   curl: (url) => `curl -fsS -m 10 --retry 5 ${url}`,
   cron: (url) => `0 3 * * * /path/to/job.sh && curl -fsS -m 10 --retry 5 -o /dev/null ${url}`,

@@ -1,4 +1,4 @@
-/** What the files of another tool hold, to choose from and import. */
+/** Reviews and selects the objects to import. */
 import type { PlanInput, StatusPage } from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
 import { ApiProblem, write } from '../api/client.ts';
@@ -7,10 +7,10 @@ import type { Source } from '../import/read-files.ts';
 import { asError } from '../model/errors.ts';
 import { plural } from '../model/words.ts';
 import { navigate } from '../navigation.tsx';
-import { useAct } from '../parts/act.tsx';
-import { Fault, PageHead, Section } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { ErrorMessage, PageHead, Section } from '../parts/basics.tsx';
 import { Checkbox } from '../parts/field.tsx';
-import { say } from '../parts/notice.tsx';
+import { showToast } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 import { ImportTable, SKIPPED } from './import-table.tsx';
 
@@ -36,7 +36,7 @@ export function ImportReview({ source, existing, onCancel }: ReviewProps) {
   const [noMonitors, toggleMonitor] = useToggles();
   const [noChannels, toggleChannel] = useToggles();
   const [published, togglePage] = useToggles();
-  const act = useAct();
+  const act = useAction();
   const all = useMemo(() => candidatesOf(source, existing, typed), [source, existing, typed]);
   const { monitors, channels } = all;
   const chosen = { monitors: kept(monitors, noMonitors), channels: kept(channels, noChannels) };
@@ -65,7 +65,7 @@ export function ImportReview({ source, existing, onCancel }: ReviewProps) {
           </>
         }
       />
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       <Notes source={source} />
       <MissingValues
         labels={[...new Set([...channels, ...monitors].flatMap(({ asks }) => asks))]}
@@ -123,11 +123,11 @@ interface MissingProps {
   readonly onValue: (label: string, value: string) => void;
 }
 
-/** A value counts when its field is left: half a password must not be tried against a target. */
+/** Values apply on blur, so that a partial password is never sent to a target. */
 function MissingValues({ labels, onValue }: MissingProps) {
   if (labels.length === 0) return null;
   return (
-    <Section title="Missing values" aside="What lacks a value is skipped">
+    <Section title="Missing values" aside="Items with a missing value are skipped">
       <div className="form-grid">
         {labels.map((label) => (
           <label key={label} className="field">
@@ -158,7 +158,7 @@ async function apply(plan: PlanInput, pages: readonly StatusPage[]): Promise<voi
         sentences.push(`${page.title} was not published: ${asError(error).message}.`),
     );
   }
-  say(sentences.join(' '));
+  showToast(sentences.join(' '));
   navigate(paths.overview);
 }
 

@@ -4,8 +4,8 @@ import { useState } from 'react';
 import { ApiProblem, get, getAll } from '../api/client.ts';
 import type { Existing } from '../import/plan.ts';
 import { readFiles, type Source } from '../import/read-files.ts';
-import { useAct } from '../parts/act.tsx';
-import { Facts, Fault, PageHead, Section } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { Facts, ErrorMessage, PageHead, Section } from '../parts/basics.tsx';
 import { ImportReview } from './import-review.tsx';
 
 const FILES = [
@@ -25,7 +25,7 @@ const FILES = [
 
 export function ImportPage() {
   const [read, setRead] = useState<{ source: Source; existing: Existing } | null>(null);
-  const act = useAct();
+  const act = useAction();
   if (read !== null) return <ImportReview {...read} onCancel={() => setRead(null)} />;
   const choose = (files: readonly File[]): void =>
     act.run(async () => {
@@ -52,7 +52,7 @@ export function ImportPage() {
           }}
         />
       </label>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       <Section title="Supported files">
         <Facts facts={FILES} />
       </Section>

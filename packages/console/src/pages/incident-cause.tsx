@@ -1,4 +1,4 @@
-/** What the first answer that failed looked like, and how it differs from the last that was right. */
+/** The first failed response, and how it differs from the last successful one. */
 import type { IncidentDetail, IncidentFinding } from '@trustmonitor/protocol';
 import { shortReason } from '../model/reason.ts';
 import type { WhatChanged } from '../model/what-changed.ts';
@@ -7,7 +7,7 @@ import { Steps } from '../parts/steps.tsx';
 
 interface CauseProps {
   readonly incident: IncidentDetail;
-  /** Null where no failure is kept. */
+  /** Null if no failure is retained. */
   readonly changed: WhatChanged | null;
 }
 
@@ -43,7 +43,7 @@ export function IncidentCause({ incident, changed }: CauseProps) {
   );
 }
 
-/** What regions found beside their votes, and what else went on. */
+/** Diagnostics from regions, and concurrent events. */
 function Findings({ findings }: { readonly findings: readonly IncidentFinding[] }) {
   if (findings.length === 0) return null;
   return (

@@ -1,13 +1,13 @@
 /** The sticky header of an incident's page: what is wrong, and the actions. */
 import type { IncidentDetail } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { acknowledge } from '../api/deeds.ts';
+import { acknowledge } from '../api/actions.ts';
 import { write } from '../api/client.ts';
 import { shortReason } from '../model/reason.ts';
 import { duration, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { ActButton, useAct } from '../parts/act.tsx';
-import { Fault } from '../parts/basics.tsx';
+import { ActionButton, useAction } from '../parts/act.tsx';
+import { ErrorMessage } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { SilenceMonitor } from '../parts/silence-button.tsx';
@@ -17,7 +17,7 @@ import { useMay } from '../session.tsx';
 import { PostUpdate } from './post-update.tsx';
 import { SharedProof, ShareProof } from './share-proof.tsx';
 
-type Deed = 'note' | 'publish' | 'resolve';
+type Action = 'note' | 'publish' | 'resolve';
 
 interface HeadProps {
   readonly incident: IncidentDetail;
@@ -26,9 +26,9 @@ interface HeadProps {
 
 export function IncidentHead({ incident, onDone }: HeadProps) {
   const mayWrite = useMay('incidents:write');
-  const [deed, setDeed] = useState<Deed | null>(null);
+  const [action, setAction] = useState<Action | null>(null);
   const done = (): void => {
-    setDeed(null);
+    setAction(null);
     onDone();
   };
   const tone = incident.state === 'open' ? incident.verdict : 'up';
@@ -47,19 +47,19 @@ export function IncidentHead({ incident, onDone }: HeadProps) {
           </h1>
           <Summary incident={incident} />
         </div>
-        {mayWrite && <Actions {...{ incident, deed, setDeed, onDone }} />}
+        {mayWrite && <Actions {...{ incident, action, setAction, onDone }} />}
       </header>
       {incident.proofLink !== undefined && incident.proofLink !== null && (
         <SharedProof {...{ incident, onDone }} link={incident.proofLink} />
       )}
-      {deed === 'publish' && <PostUpdate incident={incident.id} onDone={done} />}
-      {(deed === 'note' || deed === 'resolve') && (
-        <DeedForm
-          key={deed}
-          deed={deed}
+      {action === 'publish' && <PostUpdate incident={incident.id} onDone={done} />}
+      {(action === 'note' || action === 'resolve') && (
+        <ActionForm
+          key={action}
+          action={action}
           id={incident.id}
           onDone={done}
-          onCancel={() => setDeed(null)}
+          onCancel={() => setAction(null)}
         />
       )}
     </>
@@ -95,20 +95,20 @@ function Summary({ incident }: Pick<HeadProps, 'incident'>) {
 }
 
 interface ActionsProps extends HeadProps {
-  readonly deed: Deed | null;
-  readonly setDeed: (deed: Deed | null) => void;
+  readonly action: Action | null;
+  readonly setAction: (action: Action | null) => void;
 }
 
-function Actions({ incident, deed, setDeed, onDone }: ActionsProps) {
+function Actions({ incident, action, setAction, onDone }: ActionsProps) {
   const { id, monitor, monitorName, acknowledged } = incident;
   const isOpen = incident.state === 'open';
-  const toggle = (wanted: Deed) => () => setDeed(deed === wanted ? null : wanted);
+  const toggle = (wanted: Action) => () => setAction(action === wanted ? null : wanted);
   return (
     <div className="actions">
       {isOpen && acknowledged === null && (
-        <ActButton className="primary" work={() => acknowledge(incident).then(onDone)}>
+        <ActionButton className="primary" work={() => acknowledge(incident).then(onDone)}>
           Acknowledge
-        </ActButton>
+        </ActionButton>
       )}
       {isOpen && (
         <SilenceMonitor
@@ -117,15 +117,15 @@ function Actions({ incident, deed, setDeed, onDone }: ActionsProps) {
           onChange={onDone}
         />
       )}
-      <button type="button" aria-expanded={deed === 'publish'} onClick={toggle('publish')}>
+      <button type="button" aria-expanded={action === 'publish'} onClick={toggle('publish')}>
         Post update
       </button>
-      <button type="button" aria-expanded={deed === 'note'} onClick={toggle('note')}>
+      <button type="button" aria-expanded={action === 'note'} onClick={toggle('note')}>
         Add note
       </button>
       {incident.proofLink === null && <ShareProof {...{ incident, onDone }} />}
       {isOpen && (
-        <button type="button" aria-expanded={deed === 'resolve'} onClick={toggle('resolve')}>
+        <button type="button" aria-expanded={action === 'resolve'} onClick={toggle('resolve')}>
           Resolve
         </button>
       )}
@@ -134,7 +134,7 @@ function Actions({ incident, deed, setDeed, onDone }: ActionsProps) {
 }
 
 interface FormProps {
-  readonly deed: Exclude<Deed, 'publish'>;
+  readonly action: Exclude<Action, 'publish'>;
   readonly id: string;
   readonly onDone: () => void;
   readonly onCancel: () => void;
@@ -149,14 +149,14 @@ const FORMS = {
   },
 };
 
-function DeedForm({ deed, id, onDone, onCancel }: FormProps) {
+function ActionForm({ action, id, onDone, onCancel }: FormProps) {
   const [text, setText] = useState('');
-  const act = useAct();
-  const form = FORMS[deed];
+  const act = useAction();
+  const form = FORMS[action];
   const submit = act.onSubmit(async () => {
-    const said = text.trim();
-    if (deed === 'note') await write('POST', `/v1/incidents/${id}/notes`, { note: said });
-    else await write('POST', `/v1/incidents/${id}/resolve`, { reason: said });
+    const trimmed = text.trim();
+    if (action === 'note') await write('POST', `/v1/incidents/${id}/notes`, { note: trimmed });
+    else await write('POST', `/v1/incidents/${id}/resolve`, { reason: trimmed });
     onDone();
   });
   return (
@@ -170,7 +170,7 @@ function DeedForm({ deed, id, onDone, onCancel }: FormProps) {
           Cancel
         </button>
       </div>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
     </form>
   );
 }

@@ -87,7 +87,7 @@ const LANE = 12;
 const LANE_STEP = 20;
 const FLAGS = 34;
 const AXIS = 20;
-const MOST_TICKS_APART = 110;
+const TICK_SPACING = 110;
 
 interface DrawingProps {
   readonly lanes: readonly Lane[];
@@ -111,7 +111,7 @@ function Drawing({ lanes, span, width, incident, flags }: DrawingProps) {
   const bottom = lanesTop + lanes.length * LANE_STEP;
   const openedMs = Date.parse(incident.openedAt);
   const endMs = incident.resolvedAt === null ? toMs : Date.parse(incident.resolvedAt);
-  const ticks = ticksOf(span, Math.max(2, Math.floor((width - LEFT) / MOST_TICKS_APART)));
+  const ticks = ticksOf(span, Math.max(2, Math.floor((width - LEFT) / TICK_SPACING)));
   const format = toMs - fromMs > 2 * DAY_MS ? SHORT_DATE : SHORT_TIME;
   const long = duration(endMs - openedMs);
   return (
@@ -217,7 +217,7 @@ function pathOf(
 const LETTERS: Readonly<Record<FlagKind, string>> = {
   confirmed: '!',
   notified: '✉',
-  said: '✎',
+  note: '✎',
   resolved: '✓',
   deployed: '⇡',
 };
@@ -241,7 +241,7 @@ function FlagMark({ x, flags, bottom }: Cluster & { readonly bottom: number }) {
 const KEY: readonly (readonly [FlagKind, string])[] = [
   ['confirmed', 'confirmed'],
   ['notified', 'notified'],
-  ['said', 'note'],
+  ['note', 'note'],
   ['deployed', 'deployment'],
   ['resolved', 'resolved'],
 ];

@@ -1,4 +1,4 @@
-/** The rounds of an incident: those that records rest on, those of its time, and how it began. */
+/** Loads an incident's rounds: recorded ones, those during it, and those that led to it. */
 import type { IncidentDetail, RoundDetail, RoundResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { ApiProblem, get, type Page } from '../api/client.ts';
@@ -6,15 +6,15 @@ import { useRead, useResource } from '../api/resource.ts';
 import { leadInOf, roundsQuery } from '../model/lead-in.ts';
 import type { ReadRecord } from '../model/statement.ts';
 
-/** Rounds shown beside those that records rest on. */
-export const MOST_ROUNDS = 24;
+/** The limit on rounds shown; recorded rounds are always shown. */
+export const MAX_ROUNDS = 24;
 
 export interface IncidentRounds {
-  /** In whole: those that the records name and the first that failed, as far as they are kept. */
+  /** With results: the recorded rounds and the first failing one, unless expired. */
   readonly detailed: readonly RoundDetail[];
-  /** Those of its time, and those that led to it. */
+  /** The rounds leading up to and during the incident. */
   readonly listed: readonly RoundResource[];
-  /** The last before it in which all was well. */
+  /** The last successful round before it. */
   readonly lastGood: RoundDetail | null;
 }
 
@@ -39,7 +39,7 @@ export function useRounds(
 
 const NONE: readonly never[] = [];
 
-/** Those that the records name; some may not be kept any more. */
+/** Omits expired rounds. */
 function useRecordedRounds(records: readonly ReadRecord[]): readonly RoundDetail[] {
   const ids = [
     ...new Set(records.flatMap(({ predicate }) => predicate.rounds.map((r) => r.round))),
@@ -55,7 +55,7 @@ function useRoundDetail(id: string | null): RoundDetail | null {
   return useRead(id && `round ${id}`, (signal) => readRound(id ?? '', signal)).data;
 }
 
-/** Null for one that is not kept any more. */
+/** Null if it has expired. */
 function readRound(id: string, signal: AbortSignal): Promise<RoundDetail | null> {
   return get<RoundDetail>(`/v1/rounds/${id}`, signal).catch((error: unknown) => {
     if (error instanceof ApiProblem && (error.status === 404 || error.status === 410)) return null;
@@ -63,29 +63,29 @@ function readRound(id: string, signal: AbortSignal): Promise<RoundDetail | null>
   });
 }
 
-/** They are over: read once. */
+/** These rounds are closed, so they are loaded once. */
 function useLeadIn(
   { monitor }: IncidentDetail,
   records: readonly ReadRecord[],
 ): { readonly leadIn: readonly RoundResource[]; readonly good: string | null } {
   const { data } = useResource<Page<RoundResource>>(
-    roundsQuery.before(monitor, records, MOST_ROUNDS),
+    roundsQuery.before(monitor, records, MAX_ROUNDS),
   );
   return useMemo(() => {
     const before = data?.data ?? NONE;
     const good = before.find(({ verdict }) => verdict === 'up')?.id ?? null;
-    return { leadIn: leadInOf(before, MOST_ROUNDS), good };
+    return { leadIn: leadInOf(before, MAX_ROUNDS), good };
   }, [data]);
 }
 
-/** The newest of the incident's time. */
+/** The latest rounds during the incident. */
 function useListedRounds(
   incident: IncidentDetail,
   records: readonly ReadRecord[],
 ): readonly RoundResource[] {
   const isOpen = incident.resolvedAt === null;
   const { data } = useResource<Page<RoundResource>>(
-    roundsQuery.during(incident, records, MOST_ROUNDS),
+    roundsQuery.during(incident, records, MAX_ROUNDS),
     {
       on: (event) => isOpen && 'monitor' in event && event.monitor === incident.monitor,
       ...(isOpen ? { everyMs: 5_000 } : {}),

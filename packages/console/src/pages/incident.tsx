@@ -1,4 +1,4 @@
-/** One incident: what is wrong and what can be done about it, how it went, and the proof. */
+/** The incident page: status, actions, timeline and proof. */
 import type { IncidentDetail } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useResource } from '../api/resource.ts';
@@ -9,14 +9,14 @@ import { milestonesOf, timelineOf, type Milestones } from '../model/timeline.ts'
 import { whatChanged } from '../model/what-changed.ts';
 import { duration } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { Facts, Fault, LoadState, Section } from '../parts/basics.tsx';
+import { Facts, ErrorMessage, LoadState, Section } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { IncidentCause } from './incident-cause.tsx';
 import { IncidentHead } from './incident-head.tsx';
 import { IncidentPicture } from './incident-picture.tsx';
-import { MOST_ROUNDS, useRounds } from './incident-rounds.ts';
+import { MAX_ROUNDS, useRounds } from './incident-rounds.ts';
 import { Timeline } from './incident-timeline.tsx';
 import { VoteMatrix } from './vote-matrix.tsx';
 
@@ -30,7 +30,7 @@ export function IncidentPage({ id }: { readonly id: string }) {
   return (
     <>
       <LoadState of={incident} />
-      {records instanceof Error && <Fault error={records} retry={reload} />}
+      {records instanceof Error && <ErrorMessage error={records} retry={reload} />}
       {data !== null && <IncidentHead incident={data} onDone={reload} />}
       {data !== null && records !== null && !(records instanceof Error) && (
         <Shown incident={data} records={records} />
@@ -76,7 +76,7 @@ interface StepsProps {
   readonly incident: IncidentDetail;
 }
 
-/** The figures that a reader asks for first. */
+/** The time to each milestone. */
 function Steps({ milestones, incident }: StepsProps) {
   const { recordedMs, witnessedMs, notifiedMs, resolvedMs } = milestones;
   const notNotified = incident.alerts.length === 0 ? 'no channel' : 'pending';
@@ -135,7 +135,7 @@ interface ProofProps extends ShownProps {
 
 /** The evidence behind the incident. */
 function Proof({ incident, records, listed }: ProofProps) {
-  const matrix = useMemo(() => matrixOf(records, listed, MOST_ROUNDS), [records, listed]);
+  const matrix = useMemo(() => matrixOf(records, listed, MAX_ROUNDS), [records, listed]);
   return (
     <details className="section proof">
       <summary>

@@ -4,8 +4,8 @@ import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
-import { useAct } from '../parts/act.tsx';
-import { Copyable, Fault, Section } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { Copyable, ErrorMessage, Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 
@@ -18,14 +18,14 @@ interface Invited {
 export function Invite({ agents }: { readonly agents: readonly AgentResource[] }) {
   const [invited, setInvited] = useState<Invited | null>(null);
   const { data, error, reload } = useResource<{ regions: readonly string[] }>('/v1/join-regions');
-  const act = useAct();
+  const act = useAction();
   const invite = async (region: string): Promise<void> => {
     const token = await write<JoinTokenResource>('POST', '/v1/agents/join-tokens', { region });
     setInvited({ token, known: new Set(agents.map(({ agent }) => agent)) });
   };
   return (
     <Section title="Add agent" aside="Choose its region">
-      <Fault error={error} retry={reload} />
+      <ErrorMessage error={error} retry={reload} />
       <div className="tiles">
         {data?.regions.map((region) => (
           <button
@@ -46,7 +46,7 @@ export function Invite({ agents }: { readonly agents: readonly AgentResource[] }
           To add a region, run <code>trustmonitor keys region add</code> where the root key is.
         </p>
       )}
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       {invited !== null && (
         <Invitation key={invited.token.token} invited={invited} agents={agents} />
       )}
@@ -61,7 +61,7 @@ interface InvitationProps {
 
 function Invitation({ invited: { token, known }, agents }: InvitationProps) {
   const join = `echo ${token.token} | ${token.command}`;
-  const came = agents.filter(({ agent, region }) => region === token.region && !known.has(agent));
+  const joined = agents.filter(({ agent, region }) => region === token.region && !known.has(agent));
   return (
     <>
       <p>
@@ -74,12 +74,12 @@ function Invitation({ invited: { token, known }, agents }: InvitationProps) {
         <Copyable text={join} label="the join command" />
       </details>
       <div role="status">
-        {came.length === 0 && (
+        {joined.length === 0 && (
           <p className="muted">
             <Mark tone="pending" label="" size={14} /> Waiting for the agent…
           </p>
         )}
-        {came.map(({ agent, state }) => (
+        {joined.map(({ agent, state }) => (
           <p key={agent}>
             {state === 'alive' ? (
               <>

@@ -4,7 +4,7 @@ import { remove, write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
 import { recurrenceOf } from '../model/quiet-time.ts';
 import { namesOf } from '../model/selector.ts';
-import { ActButton } from '../parts/act.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { Empty, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { In, Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
@@ -42,7 +42,7 @@ function Windows() {
           </ul>
         )}
       </Section>
-      {mayWrite && <NewMaintenance onMade={reload} />}
+      {mayWrite && <NewMaintenance onCreated={reload} />}
     </div>
   );
 }
@@ -62,20 +62,20 @@ function WindowRow({ reload, ...window }: MaintenanceResource & { readonly reloa
         </p>
       </div>
       {mayWrite && state === 'running' && (
-        <ActButton
+        <ActionButton
           confirm="End it now?"
           work={() => write('POST', `/v1/maintenance/${id}/end`, undefined).then(reload)}
         >
           End
-        </ActButton>
+        </ActionButton>
       )}
       {mayWrite && state === 'planned' && (
-        <ActButton
+        <ActionButton
           confirm="Cancel this maintenance?"
           work={() => remove(`/v1/maintenance/${id}`).then(reload)}
         >
           Cancel maintenance
-        </ActButton>
+        </ActionButton>
       )}
     </li>
   );
@@ -132,19 +132,19 @@ function Silences() {
                   </p>
                 </div>
                 {mayWrite && state !== 'ended' && (
-                  <ActButton
+                  <ActionButton
                     confirm="End it now?"
                     work={() => remove(`/v1/silences/${id}`).then(reload)}
                   >
                     End
-                  </ActButton>
+                  </ActionButton>
                 )}
               </li>
             ))}
           </ul>
         )}
       </Section>
-      {mayWrite && <NewSilence onMade={reload} />}
+      {mayWrite && <NewSilence onCreated={reload} />}
     </div>
   );
 }

@@ -1,4 +1,4 @@
-/** One lane a region and one for the quorum, on one time axis. */
+/** One lane per region and one for the quorum, on a shared time axis. */
 import { formatCoverage, parseDuration, type UptimeWindow } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useUptime, type ShownBars } from '../api/history.ts';
@@ -58,13 +58,13 @@ interface MomentProps {
 
 /** Steps through the cells of all bars by keyboard or touch, and announces the line beneath. */
 function MomentChoice({ bars, reading, onPick }: MomentProps) {
-  const said = reading.lines.map(({ name, words }) => `${name}: ${words}`).join('; ');
+  const summary = reading.lines.map(({ name, words }) => `${name}: ${words}`).join('; ');
   return (
     <input
       type="range"
       className="moment"
       aria-label="Moment to read"
-      aria-valuetext={`${DATE_TIME.format(reading.atMs)}. ${said}`}
+      aria-valuetext={`${DATE_TIME.format(reading.atMs)}. ${summary}`}
       min={0}
       max={bars.quorum.length - 1}
       value={reading.index}
@@ -99,7 +99,7 @@ function Lane({ name, cells, isQuorum = false, chosen, onPick }: LaneProps) {
 
 const WINDOWS = ['24h', '7d', '30d', '90d'] as const;
 
-/** A figure for a month that rests on an hour says so. */
+/** Includes the coverage, since a 30-day figure may be based on an hour of data. */
 function UptimeFigure({ id, window }: { readonly id: string; readonly window: UptimeWindow }) {
   const quorum = useUptime(id, window)?.quorum ?? null;
   return (

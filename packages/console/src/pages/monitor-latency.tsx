@@ -11,7 +11,7 @@ import { Chart } from '../parts/chart.tsx';
 interface LatencyProps {
   readonly id: string;
   readonly range: RangeName;
-  /** Null before it has been read. */
+  /** Null until loaded. */
   readonly history: History | null;
 }
 

@@ -1,4 +1,4 @@
-/** What a plugin measured, over time and by region: one measurement at a time. */
+/** Charts one plugin measurement at a time, by region. */
 import type { History } from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
 import { measuredIn, measurementSeries, newestFigures } from '../model/measurements.ts';

@@ -1,4 +1,4 @@
-/** How each region sees it at this moment: the votes of the newest round, and those that come meanwhile. */
+/** Each region's latest result, from the last round and live votes. */
 import type { RoundDetail, RoundResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useLive } from '../api/live.ts';
@@ -13,10 +13,10 @@ import { Ago, Moment } from '../parts/time.tsx';
 
 interface NowProps {
   readonly id: string;
-  /** Regions that are asked. */
+  /** The regions that check this monitor. */
   readonly asked: readonly string[];
   readonly round: RoundDetail | null;
-  /** Newest first: a region that had no part in the newest had one in these. */
+  /** Newest first, to look up regions that skipped the latest round. */
   readonly recent: readonly RoundResource[];
 }
 
@@ -96,7 +96,7 @@ function RegionNow({ region, newest, last, cast }: RegionNowProps) {
   );
 }
 
-/** The newest vote of each region since the page is open. */
+/** Each region's latest vote since the page was opened. */
 function useVotes(id: string): ReadonlyMap<string, Cast> {
   const [votes, setVotes] = useState<ReadonlyMap<string, Cast>>(new Map());
   useLive((event) => {

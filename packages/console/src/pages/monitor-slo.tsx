@@ -7,7 +7,7 @@ import { Link } from '../navigation.tsx';
 import { Section } from '../parts/basics.tsx';
 import { paths } from '../routes.ts';
 
-export function MonitorPromises({ id }: { readonly id: string }) {
+export function MonitorSlos({ id }: { readonly id: string }) {
   const { data } = useResource<Page<SloResource>>(`/v1/slos?monitor=${encodeURIComponent(id)}`, {
     everyMs: 60_000,
   });

@@ -1,4 +1,4 @@
-/** Where the time of a journey goes: each step in the latest checks, by its phases. */
+/** The duration of each journey step in the latest checks, by phase. */
 import type { RoundDetail, RoundResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { get } from '../api/client.ts';
@@ -8,15 +8,15 @@ import { latency } from '../model/words.ts';
 import { Empty, Section } from '../parts/basics.tsx';
 import { PHASES } from '../parts/phases.tsx';
 
-/** A round that is closed does not change. */
+/** Closed rounds are immutable, so they can be cached. */
 const known = new Map<string, RoundDetail>();
-const MOST_KNOWN = 200;
+const MAX_KNOWN = 200;
 
 async function readRounds(ids: readonly string[], signal: AbortSignal): Promise<RoundDetail[]> {
   return Promise.all(
     ids.map(async (id) => {
       const round = known.get(id) ?? (await get<RoundDetail>(`/v1/rounds/${id}`, signal));
-      if (known.size >= MOST_KNOWN) known.clear();
+      if (known.size >= MAX_KNOWN) known.clear();
       known.set(id, round);
       return round;
     }),

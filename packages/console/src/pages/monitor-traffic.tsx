@@ -1,4 +1,4 @@
-/** What users' own requests say of the monitor's service, beside the probes. */
+/** Real user traffic of the monitor's service. */
 import type { Traffic } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useResource } from '../api/resource.ts';
@@ -26,7 +26,7 @@ export function MonitorTraffic({ service, range }: TrafficProps) {
   );
 }
 
-/** Nothing, where no agent reads requests of the service. */
+/** Renders nothing if no agent reports traffic for the service. */
 function Requests({ service, range }: TrafficProps) {
   const from = useMemo(() => {
     const { stepMs, cells } = RANGES[range];

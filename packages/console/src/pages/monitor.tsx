@@ -1,4 +1,4 @@
-/** One monitor: how it is in each region, how it was, and what it promises. */
+/** The monitor page: current results, history, SLOs and configuration. */
 import {
   SERVICE_LABEL,
   type IncidentResource,
@@ -14,9 +14,9 @@ import { useLastSeen, useResource } from '../api/resource.ts';
 import { readFilters, stateOf, targetOf } from '../model/filters.ts';
 import { duration, shortDigest } from '../model/words.ts';
 import { Link, navigate, useQuery } from '../navigation.tsx';
-import { ActButton } from '../parts/act.tsx';
-import { Facts, Fault, LoadState, Loading, PageHead, Section } from '../parts/basics.tsx';
-import { Verdictly } from '../parts/mark.tsx';
+import { ActionButton } from '../parts/act.tsx';
+import { Facts, ErrorMessage, LoadState, Loading, PageHead, Section } from '../parts/basics.tsx';
+import { StatusBadge } from '../parts/mark.tsx';
 import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, In, Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
@@ -27,7 +27,7 @@ import { MonitorLanes } from './monitor-lanes.tsx';
 import { MonitorLatency } from './monitor-latency.tsx';
 import { MonitorMeasurements } from './monitor-measurements.tsx';
 import { MonitorNow } from './monitor-now.tsx';
-import { MonitorPromises } from './monitor-slo.tsx';
+import { MonitorSlos } from './monitor-slo.tsx';
 import { MonitorTraffic } from './monitor-traffic.tsx';
 import { MonitorRevisions } from './monitor-revisions.tsx';
 import { MonitorSteps } from './monitor-steps.tsx';
@@ -46,13 +46,13 @@ export function MonitorPage({ id }: { readonly id: string }) {
     everyMs: 5_000,
   });
   const newest = rounds.data?.data[0] ?? null;
-  // The round before stays until the next one has been read.
+  // Keep the previous round until the next has loaded.
   const detail = useLastSeen(useResource<RoundDetail>(newest && `/v1/rounds/${newest.id}`));
   if (monitor.data === null) return <LoadState of={monitor} />;
   const { data, error, reload } = monitor;
   return (
     <>
-      <Fault error={error} retry={reload} />
+      <ErrorMessage error={error} retry={reload} />
       <Shown monitor={data} round={detail} recent={rounds.data?.data ?? NONE} reload={reload} />
     </>
   );
@@ -87,7 +87,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
       <MonitorTraffic service={monitor.labels[SERVICE_LABEL]} range={range} />
       <div className="columns">
         <div>
-          <MonitorPromises id={monitor.id} />
+          <MonitorSlos id={monitor.id} />
           <Incidents id={monitor.id} />
         </div>
         <div>
@@ -119,7 +119,7 @@ function Head({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
       }
       title={
         <>
-          <bdi>{monitor.name}</bdi> <Verdictly tone={stateOf(monitor)} />
+          <bdi>{monitor.name}</bdi> <StatusBadge tone={stateOf(monitor)} />
         </>
       }
       lead={
@@ -156,12 +156,12 @@ function Head({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
           )}
         </>
       }
-      actions={mayWrite && <Deeds monitor={monitor} reload={reload} />}
+      actions={mayWrite && <Actions monitor={monitor} reload={reload} />}
     />
   );
 }
 
-function Deeds({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
+function Actions({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
   const at = `/v1/monitors/${encodeURIComponent(monitor.id)}`;
   return (
     <>
@@ -176,14 +176,14 @@ function Deeds({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
       <Link to={paths.clone(monitor.id)} className="button">
         Clone
       </Link>
-      <ActButton
+      <ActionButton
         work={() =>
           write('PATCH', at, { enabled: !monitor.enabled }, { 'if-match': '*' }).then(reload)
         }
       >
         {monitor.enabled ? 'Pause' : 'Resume'}
-      </ActButton>
-      <ActButton
+      </ActionButton>
+      <ActionButton
         className="danger"
         confirm="Delete this monitor? History and incidents are kept."
         work={async () => {
@@ -192,7 +192,7 @@ function Deeds({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
         }}
       >
         Delete
-      </ActButton>
+      </ActionButton>
     </>
   );
 }

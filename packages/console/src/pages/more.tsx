@@ -13,26 +13,26 @@ interface List<T> extends Resource<readonly T[]> {
 export function useList<T>(
   path: string,
   filter: Readonly<Record<string, string>>,
-  atOnce: number,
+  pageSize: number,
   refresh: Refresh,
 ): List<T> {
-  const [most, setMost] = useState(atOnce);
-  // The key stays what it is, so that what is shown does not vanish while more is read.
+  const [max, setMost] = useState(pageSize);
+  // The key omits the limit, so that rows stay visible while more are loaded.
   const { data, error, reload } = useRead(
     `${path} ${new URLSearchParams(filter).toString()}`,
-    (signal) => readUpTo((page) => get<Page<T>>(page, signal), path, filter, most),
+    (signal) => readUpTo((page) => get<Page<T>>(page, signal), path, filter, max),
     refresh,
   );
-  // Once it is drawn: before that it would be read as far as before.
+  // Reload in an effect, once the read function has the new limit.
   useEffect(() => {
-    if (most > atOnce) reload();
-  }, [most, atOnce, reload]);
+    if (max > pageSize) reload();
+  }, [max, pageSize, reload]);
   const hasMore = data?.hasMore ?? false;
   return {
     data: data?.rows ?? null,
     hasMore,
-    isReadingMore: hasMore && error === null && (data?.rows.length ?? 0) < most,
-    more: () => setMost((before) => before + atOnce),
+    isReadingMore: hasMore && error === null && (data?.rows.length ?? 0) < max,
+    more: () => setMost((before) => before + pageSize),
     error,
     reload,
   };
@@ -49,7 +49,7 @@ export function More({ list: { data, hasMore, isReadingMore, more }, what }: Mor
   return (
     <p className="actions">
       <button type="button" onClick={more} disabled={isReadingMore} aria-label={`More ${what}`}>
-        {isReadingMore ? 'Reading …' : 'More'}
+        {isReadingMore ? 'Loading…' : 'More'}
       </button>
       <span className="muted">the newest {data?.length ?? 0} are shown</span>
     </p>

@@ -1,24 +1,24 @@
 import { write } from '../api/client.ts';
 import { canSubscribe, subscribeThisBrowser } from '../model/push-subscription.ts';
-import { ActButton } from '../parts/act.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { Section } from '../parts/basics.tsx';
 import { ChannelForm } from './channel-form.tsx';
 
-export function NewChannel({ onMade }: { readonly onMade: () => void }) {
+export function NewChannel({ onCreated }: { readonly onCreated: () => void }) {
   return (
     <Section
       title="Add a channel"
       aside={
         canSubscribe() && (
-          <ActButton work={() => subscribeThisBrowser().then(onMade)}>
+          <ActionButton work={() => subscribeThisBrowser().then(onCreated)}>
             Notify this browser
-          </ActButton>
+          </ActionButton>
         )
       }
     >
       <ChannelForm
         stored={null}
-        save={(channel) => write('POST', '/v1/channels', channel).then(onMade)}
+        save={(channel) => write('POST', '/v1/channels', channel).then(onCreated)}
       />
     </Section>
   );

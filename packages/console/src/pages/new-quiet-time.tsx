@@ -1,14 +1,14 @@
-/** Forms for a window of maintenance and for a silence. */
+/** Forms for maintenance windows and silences. */
 import { write } from '../api/client.ts';
 import { noWindow, windowOf, type WindowText } from '../model/quiet-time.ts';
 import { ALL_MONITORS, selectorOf, type SelectorText } from '../model/selector.ts';
-import { Fault, Section } from '../parts/basics.tsx';
+import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { useForm, type Form } from '../parts/form.tsx';
 import { Matching } from '../parts/matching.tsx';
 
 interface FormProps {
-  readonly onMade: () => void;
+  readonly onCreated: () => void;
 }
 
 const SCHEDULES = [
@@ -21,11 +21,11 @@ const EFFECTS = [
   ['counted', 'included'],
 ] as const;
 
-export function NewMaintenance({ onMade }: FormProps) {
+export function NewMaintenance({ onCreated }: FormProps) {
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   const form = useForm(noWindow(timeZone), async (values) => {
     await write('POST', '/v1/maintenance', windowOf(values));
-    onMade();
+    onCreated();
   });
   const { field, values } = form;
   return (
@@ -56,7 +56,7 @@ export function NewMaintenance({ onMade }: FormProps) {
           Schedule maintenance
         </button>
       </form>
-      <Fault error={form.act.error} />
+      <ErrorMessage error={form.act.error} />
     </Section>
   );
 }
@@ -130,12 +130,12 @@ const SCOPES = [
 
 const NO_SILENCE = { ...ALL_MONITORS, scope: 'some', reason: '', minutes: '60' };
 
-export function NewSilence({ onMade }: FormProps) {
+export function NewSilence({ onCreated }: FormProps) {
   const form = useForm(NO_SILENCE, async ({ scope, reason, minutes, ...which }) => {
     const until = new Date(Date.now() + Number(minutes) * 60_000).toISOString();
     const meant = scope === 'all' ? { match: {}, all: true } : { match: selectorOf(which) };
     await write('POST', '/v1/silences', { ...meant, until, reason });
-    onMade();
+    onCreated();
   });
   return (
     <Section title="Silence alerts">
@@ -160,7 +160,7 @@ export function NewSilence({ onMade }: FormProps) {
           Silence alerts
         </button>
       </form>
-      <Fault error={form.act.error} />
+      <ErrorMessage error={form.act.error} />
     </Section>
   );
 }

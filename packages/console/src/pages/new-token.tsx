@@ -1,8 +1,8 @@
 import { DAY_MS, type CreatedToken } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
-import { useAct } from '../parts/act.tsx';
-import { Copyable, Fault } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { Copyable, ErrorMessage } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
 
 type Kind = 'read' | 'deploy' | 'operate' | 'admin';
@@ -29,8 +29,8 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   ['admin', 'Everything'],
 ];
 
-/** In days; empty: permanently. */
-const LASTS = [
+/** In days; empty never expires. */
+const LIFETIMES = [
   ['', 'never'],
   ['1', 'a day'],
   ['7', 'a week'],
@@ -39,31 +39,31 @@ const LASTS = [
   ['365', 'a year'],
 ] as const;
 
-export function NewToken({ onMade }: { readonly onMade: () => void }) {
+export function NewToken({ onCreated }: { readonly onCreated: () => void }) {
   const [name, setName] = useState('');
   const [kind, setKind] = useState<Kind>('read');
-  const [days, setDays] = useState<(typeof LASTS)[number][0]>('90');
+  const [days, setDays] = useState<(typeof LIFETIMES)[number][0]>('90');
   const [made, setMade] = useState<CreatedToken | null>(null);
-  const act = useAct();
+  const act = useAction();
   const submit = act.onSubmit(async () => {
     const expiresAt =
       days === '' ? null : new Date(Date.now() + Number(days) * DAY_MS).toISOString();
-    const asked = { name, scopes: SCOPES[kind], expiresAt };
-    setMade(await write<CreatedToken>('POST', '/v1/tokens', asked));
+    const input = { name, scopes: SCOPES[kind], expiresAt };
+    setMade(await write<CreatedToken>('POST', '/v1/tokens', input));
     setName('');
-    onMade();
+    onCreated();
   });
   return (
     <>
       <form className="form-row" onSubmit={submit} onInput={act.clear}>
         <Field label="Name" value={name} onText={setName} required placeholder="ci" />
         <Select label="Permissions" value={kind} options={KINDS} onChoose={setKind} />
-        <Select label="Expires" value={days} options={LASTS} onChoose={setDays} />
+        <Select label="Expires" value={days} options={LIFETIMES} onChoose={setDays} />
         <button type="submit" disabled={act.isBusy}>
           Create token
         </button>
       </form>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       {made !== null && (
         <>
           <p>Copy it now. You won’t see it again.</p>

@@ -1,11 +1,11 @@
-/** Channels, whether they work, and what was delivered. */
+/** Notification channels, test messages and delivery history. */
 import type { Channel, DeliveryResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
-import { ActButton, useAct } from '../parts/act.tsx';
-import { Empty, Fault, LoadState, PageHead, Section } from '../parts/basics.tsx';
+import { ActionButton, useAction } from '../parts/act.tsx';
+import { Empty, ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
@@ -29,7 +29,7 @@ export function NotificationsPage() {
       {channels.data?.map((channel) => (
         <ChannelSection key={channel.id} channel={channel} reload={channels.reload} />
       ))}
-      {mayWrite && <NewChannel onMade={channels.reload} />}
+      {mayWrite && <NewChannel onCreated={channels.reload} />}
       {channels.data !== null && <DigestSection channels={channels.data} />}
       <RoutingSection mayWrite={mayWrite} />
     </>
@@ -50,7 +50,7 @@ function ChannelSection({ channel, reload }: ChannelProps) {
   });
   const [tested, setTested] = useState<DeliveryResource | null>(null);
   const [isChanging, setChanging] = useState(false);
-  const act = useAct();
+  const act = useAction();
   const test = async (): Promise<void> => {
     setTested(await write<DeliveryResource>('POST', `${path}/test`, {}));
     deliveries.reload();
@@ -73,13 +73,13 @@ function ChannelSection({ channel, reload }: ChannelProps) {
               >
                 Edit
               </button>
-              <ActButton
+              <ActionButton
                 className="danger"
                 confirm="Delete this channel? It will stop receiving alerts."
                 work={() => remove(path).then(reload)}
               >
                 Delete
-              </ActButton>
+              </ActionButton>
             </>
           )}
         </span>
@@ -95,7 +95,7 @@ function ChannelSection({ channel, reload }: ChannelProps) {
           onCancel={() => setChanging(false)}
         />
       )}
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       {tested !== null && <Tested delivery={tested} />}
       <LoadState of={deliveries} />
       {deliveries.data !== null && <Deliveries deliveries={deliveries.data} />}

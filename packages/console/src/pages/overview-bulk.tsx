@@ -1,9 +1,9 @@
-/** What can be done to all monitors that are picked, in place of the list's head. */
+/** Bulk actions on the selected monitors, shown in place of the table header. */
 import { useState } from 'react';
-import { deleteAll, label, setPaused, type Subject } from '../api/deeds.ts';
+import { deleteAll, label, setPaused, type Subject } from '../api/actions.ts';
 import { pairsOf } from '../model/selector.ts';
-import { ActButton, useAct } from '../parts/act.tsx';
-import { Fault } from '../parts/basics.tsx';
+import { ActionButton, useAction } from '../parts/act.tsx';
+import { ErrorMessage } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { SilenceButton } from '../parts/silence-button.tsx';
 
@@ -20,12 +20,12 @@ export function BulkActions({ subject, onChange, onClear }: BulkProps) {
     <div role="row" className="bulk-row">
       <div role="cell">
         <b>{monitors.length} selected</b>
-        <ActButton work={() => setPaused(subject, 'pause', onChange)}>
+        <ActionButton work={() => setPaused(subject, 'pause', onChange)}>
           <Icon name="pause" /> Pause
-        </ActButton>
-        <ActButton work={() => setPaused(subject, 'resume', onChange)}>
+        </ActionButton>
+        <ActionButton work={() => setPaused(subject, 'resume', onChange)}>
           <Icon name="play" /> Resume
-        </ActButton>
+        </ActionButton>
         <SilenceButton subject={subject} onChange={onChange} className="">
           <Icon name="bellOff" /> Silence
         </SilenceButton>
@@ -36,12 +36,12 @@ export function BulkActions({ subject, onChange, onClear }: BulkProps) {
         >
           <Icon name="tag" /> Label
         </button>
-        <ActButton
+        <ActionButton
           confirm={`Delete ${words}? History and incidents are kept.`}
           work={() => deleteAll(subject, onChange).then(onClear)}
         >
           <Icon name="bin" /> Delete
-        </ActButton>
+        </ActionButton>
         <button type="button" className="quiet" onClick={onClear}>
           Clear selection
         </button>
@@ -57,7 +57,7 @@ interface LabelProps extends Omit<BulkProps, 'onClear'> {
 
 function LabelForm({ subject, onChange, onDone }: LabelProps) {
   const [text, setText] = useState('');
-  const act = useAct();
+  const act = useAction();
   const submit = act.onSubmit(async () => {
     await label(subject, pairsOf(text), onChange);
     onDone();
@@ -75,7 +75,7 @@ function LabelForm({ subject, onChange, onDone }: LabelProps) {
       <button type="submit" className="primary" disabled={act.isBusy}>
         Add labels
       </button>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
     </form>
   );
 }

@@ -1,4 +1,4 @@
-/** What is listed: search, states, group, and the time that the bars show. All of it is in the address. */
+/** The overview's search, filters and time range, all kept in the URL. */
 import type { RangeName } from '../model/bars.ts';
 import { SHOWN_STATES, type Filters, type ShownState } from '../model/filters.ts';
 import { setQuery } from '../navigation.tsx';

@@ -1,8 +1,8 @@
-/** Monitors as rows of one height, in groups that fold. Only those in view are there. */
+/** A virtualised list of monitors in collapsible groups. */
 import type { IncidentResource, MonitorUptime } from '@trustmonitor/protocol';
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
 import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
-import { subjectOf } from '../api/deeds.ts';
+import { subjectOf } from '../api/actions.ts';
 import { useGrid } from '../api/history.ts';
 import type { QuietTimes } from '../api/overview.ts';
 import { groupsOf } from '../model/filters.ts';
@@ -114,7 +114,7 @@ function useRows(items: readonly ListItem[]) {
   const body = useRef<HTMLDivElement>(null);
   const isPhone = useSyncExternalStore(watchPhone, () => PHONE.matches);
   const [scrollMargin, setMargin] = useState(0);
-  // Outages above the list come and go, and move it.
+  // Outage cards above the list change its offset.
   useEffect(() => {
     const measure = (): void => {
       const top = body.current?.getBoundingClientRect().top ?? 0;

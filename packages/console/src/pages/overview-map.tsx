@@ -1,4 +1,4 @@
-/** Where the votes come from: each region as a mark that changes with what it sees, and the same as a list. */
+/** Regions and their live state, on a map and as a list. */
 import type { RegionResource } from '@trustmonitor/protocol';
 import { useRef, useState, type CSSProperties } from 'react';
 import { useRegionVotes } from '../api/region-votes.ts';
@@ -27,22 +27,22 @@ interface Shown extends Omit<RegionState, 'tone'> {
 
 export function OverviewMap({ regions, monitors }: MapProps) {
   const votes = useRegionVotes();
-  const [pointed, setPointed] = useState<string | null>(null);
+  const [hovered, setHovered] = useState<string | null>(null);
   const shown = regions.map((region): Shown => {
     const state = stateOfRegion(votes, region.region, monitors);
     return { ...state, region, tone: toneOf(region, state.tone) };
   });
   const placed = shown.filter(({ region }) => region.location !== null);
-  const elsewhere = shown.filter(({ region }) => region.location === null);
+  const unplaced = shown.filter(({ region }) => region.location === null);
   return (
     <section className="map-card" aria-label="Regions">
-      <Marks placed={placed} pointed={pointed} />
+      <Marks placed={placed} hovered={hovered} />
       <div className="map-list">
-        <RegionList shown={placed} onPoint={setPointed} />
-        {elsewhere.length > 0 && (
+        <RegionList shown={placed} onPoint={setHovered} />
+        {unplaced.length > 0 && (
           <>
             <h2>Not on the map</h2>
-            <RegionList shown={elsewhere} onPoint={setPointed} />
+            <RegionList shown={unplaced} onPoint={setHovered} />
             <p className="muted">
               Location unknown. <Link to={paths.regions}>Set location</Link>
             </p>
@@ -55,21 +55,21 @@ export function OverviewMap({ regions, monitors }: MapProps) {
 
 interface MarksProps {
   readonly placed: readonly Shown[];
-  readonly pointed: string | null;
+  readonly hovered: string | null;
 }
 
-function Marks({ placed, pointed }: MarksProps) {
+function Marks({ placed, hovered }: MarksProps) {
   const frame = useRef<HTMLDivElement>(null);
   const width = useWidth(frame);
   const scale = width / WIDTH;
-  const truly = placed.map(({ region }) => pointOf(region.location ?? NOWHERE));
-  const onScreen = truly.map(({ x, y }): Point => ({ x: x * scale, y: y * scale }));
+  const projected = placed.map(({ region }) => pointOf(region.location ?? NOWHERE));
+  const onScreen = projected.map(({ x, y }): Point => ({ x: x * scale, y: y * scale }));
   const points = spread(onScreen, MARK_PX);
   const label = `World map with ${placed.length} regions; the list beside it says the same.`;
   return (
     <div className="map" ref={frame}>
       <WorldMap label={label}>
-        {truly.map(({ x, y }, i) => (
+        {projected.map(({ x, y }, i) => (
           <circle key={placed[i]?.region.region} cx={x} cy={y} r={2.5} className="spot" />
         ))}
       </WorldMap>
@@ -77,7 +77,7 @@ function Marks({ placed, pointed }: MarksProps) {
         placed.map(({ region, tone, lastMs }, i) => (
           <span
             key={region.region}
-            className={`map-mark tone-${tone}${pointed === region.region ? ' pointed' : ''}`}
+            className={`map-mark tone-${tone}${hovered === region.region ? ' pointed' : ''}`}
             data-map-region={region.region}
             style={placeOf(points[i] ?? { x: 0, y: 0 }, width)}
             title={`${region.region}: ${tone}`}
@@ -93,7 +93,7 @@ function Marks({ placed, pointed }: MarksProps) {
 
 const NOWHERE = { latitude: 0, longitude: 0 };
 
-/** In shares of the map, so that a frame that is redrawn late does not show them beside their places. */
+/** In percent, so that markers stay in place during a resize. */
 function placeOf({ x, y }: Point, width: number): CSSProperties {
   const height = (width * HEIGHT) / WIDTH;
   return { left: `${(x / width) * 100}%`, top: `${(y / height) * 100}%` };

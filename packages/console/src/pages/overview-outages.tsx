@@ -1,11 +1,11 @@
-/** What is wrong, on top: a card for each outage, with what can be done about it. */
+/** A card with actions for each ongoing incident. */
 import { HOUR_MS, type IncidentResource, type SilenceResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { acknowledge, silence } from '../api/deeds.ts';
+import { acknowledge, silence } from '../api/actions.ts';
 import { shortReason } from '../model/reason.ts';
 import { plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { ActButton } from '../parts/act.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Since } from '../parts/time.tsx';
@@ -13,12 +13,12 @@ import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { PostUpdate } from './post-update.tsx';
 
-/** More of them are one large outage, which the list shows better. */
-const MOST_CARDS = 6;
+/** More than this suggests one large outage, which the list shows better. */
+const MAX_CARDS = 6;
 
 interface OutagesProps {
   readonly incidents: readonly IncidentResource[];
-  /** By monitor, those that are in force. */
+  /** Looks up a monitor's active silence. */
   readonly silenceOf: (monitor: string) => SilenceResource | null;
   readonly onChange: () => void;
 }
@@ -30,10 +30,10 @@ export function Outages({ incidents, silenceOf, onChange }: OutagesProps) {
       Number(a.acknowledged !== null) - Number(b.acknowledged !== null) ||
       b.openedAt.localeCompare(a.openedAt),
   );
-  const rest = ordered.length - MOST_CARDS;
+  const rest = ordered.length - MAX_CARDS;
   return (
     <section className="outages" aria-label="Ongoing incidents">
-      {ordered.slice(0, MOST_CARDS).map((incident) => (
+      {ordered.slice(0, MAX_CARDS).map((incident) => (
         <Outage
           key={incident.id}
           incident={incident}
@@ -83,19 +83,19 @@ function Outage({ incident, silence: silenced, onChange }: OutageProps) {
       {mayWrite && (
         <div className="actions">
           {acknowledged === null && (
-            <ActButton className="primary" work={() => acknowledge(incident).then(onChange)}>
+            <ActionButton className="primary" work={() => acknowledge(incident).then(onChange)}>
               Acknowledge
-            </ActButton>
+            </ActionButton>
           )}
           {silenced === null && (
-            <ActButton
+            <ActionButton
               work={() => {
                 const until = new Date(Date.now() + HOUR_MS);
                 return silence({ monitors: [monitor], words: monitorName }, until, onChange);
               }}
             >
               <Icon name="bellOff" /> Silence for 1 hour
-            </ActButton>
+            </ActionButton>
           )}
           <button type="button" aria-expanded={isPosting} onClick={() => setPosting(!isPosting)}>
             Post update

@@ -9,7 +9,7 @@ import { paths } from '../routes.ts';
 import type { MapProps } from './overview-map.tsx';
 import { toneOf } from './region-tone.ts';
 
-/** The world weighs more than all else on the page. */
+/** Lazy: the map data is larger than the rest of the page. */
 const OverviewMap = lazy(async () => ({
   default: (await loadPart(() => import('./overview-map.tsx'))).OverviewMap,
 }));

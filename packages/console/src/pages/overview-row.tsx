@@ -15,7 +15,7 @@ import { HistoryStrip, LatencySpark } from '../parts/strip.tsx';
 import { Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 
-/** Where a row is: its number in the table, and pixels from the top of the list. */
+/** A row's index in the table, and its offset in pixels. */
 interface Place {
   readonly index: number;
   readonly top: number;
@@ -53,7 +53,7 @@ interface RowProps {
   readonly incident: IncidentResource | null;
   readonly quiet: QuietTimes;
   readonly isPicked: boolean;
-  /** Null for who may not change monitors. */
+  /** Null if the user may not change monitors. */
   readonly onPick: ((isRange: boolean) => void) | null;
   readonly onChange: () => void;
 }

@@ -1,4 +1,4 @@
-/** What is wrong, and all monitors at a glance, live. */
+/** The live overview of outages and all monitors. */
 import type { MonitorUptime, RegionResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { silenceOf, useMonitorList, useOpenIncidents, useQuietTimes } from '../api/overview.ts';
@@ -7,7 +7,7 @@ import { countStates, matcherOf, readFilters, type ShownState } from '../model/f
 import { headlineOf } from '../model/headline.ts';
 import { plural } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';
-import { Empty, Fault, LoadState, PageHead } from '../parts/basics.tsx';
+import { Empty, ErrorMessage, LoadState, PageHead } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
@@ -28,7 +28,7 @@ export function OverviewPage() {
   if (data.length === 0 || welcome !== null) return <FirstRun regions={regions} />;
   return (
     <>
-      <Fault error={error} retry={reload} />
+      <ErrorMessage error={error} retry={reload} />
       {data.every(({ monitor }) => DEMO.has(monitor)) && <FirstRun regions={regions} />}
       <Shown monitors={data} regions={regions} reload={reload} />
     </>

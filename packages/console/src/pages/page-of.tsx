@@ -1,4 +1,4 @@
-/** Address -> page. */
+/** Renders the page for a route. */
 import { Link } from '../navigation.tsx';
 import { Suspense, lazy } from 'react';
 import { loadPart } from '../api/part.ts';

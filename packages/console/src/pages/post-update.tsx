@@ -1,13 +1,13 @@
-/** A public update on an incident, from a template that only has to be made precise. */
+/** Posts a public incident update, starting from a template. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write, type Page } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
-import { useAct } from '../parts/act.tsx';
-import { Choice, Fault } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { Choice, ErrorMessage } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
-import { say } from '../parts/notice.tsx';
+import { showToast } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 
 const TEMPLATES = {
@@ -34,7 +34,7 @@ interface PostProps {
 export function PostUpdate({ incident, onDone }: PostProps) {
   const [phase, setPhase] = useState<Phase>('investigating');
   const [text, setText] = useState<string>(TEMPLATES.investigating);
-  const act = useAct();
+  const act = useAction();
   const pages = useResource<Page<StatusPage>>('/v1/status-pages?limit=1');
   const hasPage = pages.data?.data.length !== 0;
   const choose = (chosen: Phase): void => {
@@ -45,7 +45,9 @@ export function PostUpdate({ incident, onDone }: PostProps) {
   const submit = act.onSubmit(async () => {
     const body = { note: text.trim(), public: true };
     await write('POST', `/v1/incidents/${incident}/notes`, body);
-    say(hasPage ? 'Update posted to any status page that shows this monitor.' : 'Update saved.');
+    showToast(
+      hasPage ? 'Update posted to any status page that shows this monitor.' : 'Update saved.',
+    );
     onDone();
   });
   return (
@@ -75,7 +77,7 @@ export function PostUpdate({ incident, onDone }: PostProps) {
           Cancel
         </button>
       </div>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
     </form>
   );
 }

@@ -2,8 +2,8 @@
 import type { RegionResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
-import { ActButton, useAct } from '../parts/act.tsx';
-import { Fault } from '../parts/basics.tsx';
+import { ActionButton, useAction } from '../parts/act.tsx';
+import { ErrorMessage } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
 import { useMay } from '../session.tsx';
 
@@ -25,17 +25,17 @@ export function RegionPlace({ region, reload }: RegionProps) {
 }
 
 function wordsOf(location: RegionResource['location']): string {
-  if (location === null) return 'Not on the map: its name does not say where it is';
+  if (location === null) return 'Not on the map: location unknown';
   const { latitude, longitude, source } = location;
   const north = `${Math.abs(latitude).toFixed(1)}° ${latitude < 0 ? 'S' : 'N'}`;
   const east = `${Math.abs(longitude).toFixed(1)}° ${longitude < 0 ? 'W' : 'E'}`;
-  return `On the map at ${north}, ${east}${source === 'name' ? ', by its name' : ''}`;
+  return `On the map at ${north}, ${east}${source === 'name' ? ', inferred from its name' : ''}`;
 }
 
 function PlaceForm({ region: { region, location }, reload }: RegionProps) {
   const [latitude, setLatitude] = useState(String(location?.latitude ?? ''));
   const [longitude, setLongitude] = useState(String(location?.longitude ?? ''));
-  const act = useAct();
+  const act = useAction();
   const at = `/v1/regions/${region}/location`;
   const submit = act.onSubmit(async () => {
     await write('PUT', at, { latitude: Number(latitude), longitude: Number(longitude) });
@@ -55,14 +55,14 @@ function PlaceForm({ region: { region, location }, reload }: RegionProps) {
         hint="East is positive"
       />
       <button type="submit" disabled={act.isBusy}>
-        Place it
+        Set location
       </button>
       {location?.source === 'set' && (
-        <ActButton className="quiet" work={() => remove(at).then(reload)}>
-          Go by its name
-        </ActButton>
+        <ActionButton className="quiet" work={() => remove(at).then(reload)}>
+          Infer from name
+        </ActionButton>
       )}
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
     </form>
   );
 }

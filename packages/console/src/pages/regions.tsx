@@ -1,10 +1,10 @@
-/** Where probes run: regions, their agents, and how more of them join. */
+/** Regions, their agents, and adding agents. */
 import type { AgentResource, RegionResource } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { useRegionsRead } from '../api/regions.ts';
 import { useAll } from '../api/resource.ts';
 import { duration, percent, plural } from '../model/words.ts';
-import { ActButton } from '../parts/act.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { Empty, LoadState, PageHead, Section, Table, numeric } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
@@ -127,13 +127,13 @@ function AgentRow({ agent, mayWrite, reload }: AgentRowProps) {
       {mayWrite && (
         <td className="row-actions">
           <AgentDrain agent={agent} reload={reload} />{' '}
-          <ActButton
+          <ActionButton
             className="danger"
             confirm="Revoke this agent? Its results will be rejected."
             work={() => write('POST', `/v1/agents/${agent.agent}/revoke`, undefined).then(reload)}
           >
             Revoke
-          </ActButton>
+          </ActionButton>
         </td>
       )}
     </tr>

@@ -40,7 +40,7 @@ export function RoutingSection({ mayWrite }: { readonly mayWrite: boolean }) {
   );
 }
 
-/** Loaded with the schemas and YAML, which weigh more than the page. */
+/** The schemas and YAML are larger than the page, so they load lazily. */
 async function readRouting(signal: AbortSignal): Promise<Versioned<string>> {
   const { yamlOf } = await loadPart(() => import('../editor/written.ts'));
   const { value, etag } = await getVersioned<RoutingResource>('/v1/routing', signal);

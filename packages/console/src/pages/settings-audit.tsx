@@ -7,7 +7,7 @@ import { Field } from '../parts/field.tsx';
 import { Moment } from '../parts/time.tsx';
 import { More, useList } from './more.tsx';
 
-/** All of it exactly, where it is not empty. */
+/** Exact matches; empty fields match everything. */
 interface AuditFilter {
   readonly actor: string;
   readonly action: string;

@@ -1,4 +1,4 @@
-/** Whose signatures count: the keys of the ring, what each is for, and whether it is in force. */
+/** The key ring: each key's role and validity. */
 import type { Envelope, RingKey } from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
 import { newestRing, stateOfKey, type KeyState } from '../model/ring.ts';
@@ -27,7 +27,7 @@ export function Keys() {
             {ring.root.threshold} of {plural(ring.root.keys.length, 'root key')} signed it, until{' '}
             <Moment at={ring.expires} show="day" />.
             {ring.delegation !== undefined &&
-              ` In their place the enrolment key lets agents into ${plural(ring.delegation.regions.length, 'region')}.`}
+              ` The enrolment key can add agents to ${plural(ring.delegation.regions.length, 'region')}.`}
           </p>
           <ul className="rows">
             {ring.keys.map((key) => (

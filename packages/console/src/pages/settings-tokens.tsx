@@ -2,7 +2,7 @@
 import type { TokenResource } from '@trustmonitor/protocol';
 import { remove } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
-import { ActButton } from '../parts/act.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { LoadState, Section } from '../parts/basics.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { NewToken } from './new-token.tsx';
@@ -17,7 +17,7 @@ export function Tokens({ mayWrite }: { readonly mayWrite: boolean }) {
           <Token key={token.id} {...{ token, mayWrite }} reload={tokens.reload} />
         ))}
       </ul>
-      {mayWrite && <NewToken onMade={tokens.reload} />}
+      {mayWrite && <NewToken onCreated={tokens.reload} />}
     </Section>
   );
 }
@@ -57,13 +57,13 @@ function Token({ token, mayWrite, reload }: TokenProps) {
         </p>
       </div>
       {mayWrite && state === 'active' && (
-        <ActButton
+        <ActionButton
           className="danger"
           confirm="Revoke this token? Its sessions end too."
           work={() => remove(`/v1/tokens/${id}`).then(reload)}
         >
           Revoke
-        </ActButton>
+        </ActionButton>
       )}
     </li>
   );

@@ -2,7 +2,7 @@
 import type { SystemResource } from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
 import { bytes, duration, plural } from '../model/words.ts';
-import { Facts, Fault, Loading, PageHead, Section } from '../parts/basics.tsx';
+import { Facts, ErrorMessage, Loading, PageHead, Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { useMay, useSession } from '../session.tsx';
@@ -49,7 +49,7 @@ function SystemStatus() {
   if (system.data === null) {
     return (
       <Section title="System status">
-        {system.error === null ? <Loading /> : <Fault error={system.error} />}
+        {system.error === null ? <Loading /> : <ErrorMessage error={system.error} />}
       </Section>
     );
   }

@@ -1,10 +1,10 @@
 /** The proof of an incident as a link for people without an account. */
 import type { IncidentDetail, ProofLinkResource } from '@trustmonitor/protocol';
 import { remove, write } from '../api/client.ts';
-import { ActButton } from '../parts/act.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { Copyable, copyText } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { say } from '../parts/notice.tsx';
+import { showToast } from '../parts/notice.tsx';
 import { useMay } from '../session.tsx';
 
 interface ShareProps {
@@ -17,15 +17,15 @@ export function ShareProof({ incident: { id }, onDone }: ShareProps) {
     const { url } = await write<ProofLinkResource>('PUT', `/v1/incidents/${id}/proof-link`, {});
     const isCopied = await copyText(url);
     onDone();
-    say(isCopied ? 'Link to the proof copied.' : 'Proof shared.', async () => {
+    showToast(isCopied ? 'Link to the proof copied.' : 'Proof shared.', async () => {
       await remove(`/v1/incidents/${id}/proof-link`);
       onDone();
     });
   };
   return (
-    <ActButton work={share}>
+    <ActionButton work={share}>
       <Icon name="seal" /> Share proof
-    </ActButton>
+    </ActionButton>
   );
 }
 
@@ -38,13 +38,13 @@ export function SharedProof({
   const stop = async (): Promise<void> => {
     await remove(`/v1/incidents/${id}/proof-link`);
     onDone();
-    say('The proof is not shared any more.');
+    showToast('The proof is no longer shared.');
   };
   return (
     <div className="shared-proof">
       <span>Anyone with this link can see the proof:</span>
       <Copyable text={link.url} label="the link to the proof" />
-      {mayWrite && <ActButton work={stop}>Stop sharing</ActButton>}
+      {mayWrite && <ActionButton work={stop}>Stop sharing</ActionButton>}
     </div>
   );
 }

@@ -1,29 +1,29 @@
-/** The way in: an identity provider if there is one, or a token, where no link has brought a code. */
+/** Sign-in with an identity provider or an API token. */
 import type { SessionResource, SignInWays } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { useResource } from '../api/resource.ts';
-import { useAct } from '../parts/act.tsx';
-import { Copyable, Fault } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { Copyable, ErrorMessage } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
 import { Brand } from '../parts/brand.tsx';
 import { signIn } from '../session.tsx';
 
 interface SignInProps {
   readonly onSignedIn: (session: SessionResource) => void;
-  /** Why a link or the identity provider did not do. */
+  /** Why a sign-in link or the identity provider failed. */
   readonly fault: Error | null;
 }
 
 export function SignIn({ onSignedIn, fault: earlier }: SignInProps) {
   const [token, setToken] = useState('');
-  const act = useAct();
+  const act = useAction();
   const submit = act.onSubmit(async () => onSignedIn(await signIn({ token })));
   const fault = act.error ?? earlier;
   return (
     <main className="sign-in">
       <Brand />
       <h1>Sign in</h1>
-      <Fault error={fault} />
+      <ErrorMessage error={fault} />
       <ByProvider />
       <form onSubmit={submit} onInput={act.clear}>
         <Field

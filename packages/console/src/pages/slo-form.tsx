@@ -1,10 +1,10 @@
-/** Objectives about several monitors, to be written, changed and removed. */
+/** Creates, edits and deletes SLOs over several monitors. */
 import type { SloDetail } from '@trustmonitor/protocol';
 import { remove, write } from '../api/client.ts';
 import { loadPart } from '../api/part.ts';
 import { useRead } from '../api/resource.ts';
 import { Link, navigate } from '../navigation.tsx';
-import { ActButton } from '../parts/act.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { LoadState, Section } from '../parts/basics.tsx';
 import { YamlForm } from '../parts/form.tsx';
 import { paths } from '../routes.ts';
@@ -23,7 +23,7 @@ const HINT = (
   </>
 );
 
-export function NewSlo({ onMade }: { readonly onMade: () => void }) {
+export function NewSlo({ onCreated }: { readonly onCreated: () => void }) {
   return (
     <Section title="New SLO" aside="for several monitors. For one, set it on the monitor.">
       <YamlForm
@@ -32,7 +32,7 @@ export function NewSlo({ onMade }: { readonly onMade: () => void }) {
         action="Create SLO"
         example={EXAMPLE}
         text=""
-        save={(written) => write('POST', '/v1/slos', written).then(onMade)}
+        save={(written) => write('POST', '/v1/slos', written).then(onCreated)}
       />
     </Section>
   );
@@ -61,7 +61,7 @@ export function ChangeSlo({ slo, reload }: Props) {
     <Section
       title="Edit SLO"
       aside={
-        <ActButton
+        <ActionButton
           className="danger"
           confirm="Delete this SLO?"
           work={async () => {
@@ -70,7 +70,7 @@ export function ChangeSlo({ slo, reload }: Props) {
           }}
         >
           Delete SLO
-        </ActButton>
+        </ActionButton>
       }
     >
       <ChangeForm {...{ slo, reload }} />
@@ -88,7 +88,7 @@ function ChangeForm({ slo, reload }: Props) {
       const { writtenSloOf, yamlOf } = await loadPart(() => import('../editor/written.ts'));
       return yamlOf(writtenSloOf(slo));
     },
-    { isKept: false },
+    { isCached: false },
   );
   if (text.data === null) return <LoadState of={text} />;
   return (

@@ -3,7 +3,15 @@ import type { SliStatus, SloDetail, SloResource } from '@trustmonitor/protocol';
 import { useAll, useResource } from '../api/resource.ts';
 import { capitalised, duration, percent, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { Empty, Fault, LoadState, PageHead, Section, Table, numeric } from '../parts/basics.tsx';
+import {
+  Empty,
+  ErrorMessage,
+  LoadState,
+  PageHead,
+  Section,
+  Table,
+  numeric,
+} from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
@@ -41,7 +49,7 @@ export function SlosPage() {
           </li>
         ))}
       </ul>
-      {mayWrite && <NewSlo onMade={slos.reload} />}
+      {mayWrite && <NewSlo onCreated={slos.reload} />}
     </>
   );
 }
@@ -53,7 +61,7 @@ export function SloPage({ id }: { readonly id: string }) {
   const { name, monitor, indicators, spending, level } = slo.data;
   return (
     <>
-      <Fault error={slo.error} retry={slo.reload} />
+      <ErrorMessage error={slo.error} retry={slo.reload} />
       <PageHead
         over={<Link to={paths.slos}>SLOs</Link>}
         title={name}

@@ -7,9 +7,9 @@ import { useRead } from '../api/resource.ts';
 import { groupsOf } from '../model/filters.ts';
 import { shownGroups, withChanges, type PageChanges } from '../model/page-draft.ts';
 import { Link, navigate } from '../navigation.tsx';
-import { useAct } from '../parts/act.tsx';
-import { Fault, LoadState, PageHead } from '../parts/basics.tsx';
-import { say } from '../parts/notice.tsx';
+import { useAction } from '../parts/act.tsx';
+import { ErrorMessage, LoadState, PageHead } from '../parts/basics.tsx';
+import { showToast } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 import { LogoField } from './status-page-logo.tsx';
 import { PageGroups } from './status-page-groups.tsx';
@@ -18,11 +18,11 @@ import { Subscribers } from './status-page-subscribers.tsx';
 
 interface Read {
   readonly page: StatusPage;
-  /** Null for one that is not there yet. */
+  /** Null for a new page. */
   readonly etag: string | null;
 }
 
-/** With the groups that monitors have already. */
+/** Starts with the monitors' existing groups. */
 async function newPage(signal: AbortSignal): Promise<StatusPage> {
   const { data } = await get<UptimeOverview>('/v1/uptime', signal);
   const names = groupsOf(data).flatMap(({ name }) => name ?? []);
@@ -43,7 +43,7 @@ export function StatusPageEditor({ id }: { readonly id: string | null }) {
       const { value, etag } = await getVersioned<StatusPage>(path, signal);
       return { page: value, etag };
     },
-    { isKept: false },
+    { isCached: false },
   );
   return (
     <>
@@ -53,26 +53,27 @@ export function StatusPageEditor({ id }: { readonly id: string | null }) {
         lead="Click anything to change it. Published as soon as it is saved."
       />
       <LoadState of={read} />
-      {read.data !== null && <Editor begun={read.data} />}
+      {read.data !== null && <Editor initial={read.data} />}
     </>
   );
 }
 
-function Editor({ begun: given }: { readonly begun: Read }) {
-  const [begun] = useState(given);
-  const [page, setPage] = useState(begun.page);
+function Editor({ initial: given }: { readonly initial: Read }) {
+  const [initial] = useState(given);
+  const [page, setPage] = useState(initial.page);
   const { data } = useMonitorList('24h');
-  // Those that are paused are on no page.
+  // Status pages omit paused monitors.
   const monitors = (data ?? []).filter(({ state }) => state !== 'paused');
-  const act = useAct();
+  const act = useAction();
   const change = (changes: PageChanges): void => {
     act.clear();
     setPage((before) => withChanges(before, changes));
   };
   const save = act.onSubmit(async () => {
-    const condition = begun.etag === null ? { 'if-none-match': '*' } : { 'if-match': begun.etag };
+    const condition =
+      initial.etag === null ? { 'if-none-match': '*' } : { 'if-match': initial.etag };
     await write('PUT', `/v1/status-pages/${encodeURIComponent(page.id)}`, page, condition);
-    say(`Saved ${page.title}.`);
+    showToast(`Saved ${page.title}.`);
     navigate(paths.statusPages);
   });
   const accent = page.accent ?? '#1a5fb4';
@@ -106,8 +107,11 @@ function Editor({ begun: given }: { readonly begun: Read }) {
           onChange={change}
         />
       </div>
-      <PageOptions {...{ page, accent, change }} stored={begun.etag === null ? null : begun.page} />
-      <Fault error={act.error} />
+      <PageOptions
+        {...{ page, accent, change }}
+        stored={initial.etag === null ? null : initial.page}
+      />
+      <ErrorMessage error={act.error} />
       <div className="actions">
         <button type="submit" className="primary" disabled={act.isBusy}>
           Save page
@@ -115,9 +119,9 @@ function Editor({ begun: given }: { readonly begun: Read }) {
         <Link to={paths.statusPages} className="button">
           Cancel
         </Link>
-        {begun.etag !== null && <a href={`/status/${page.id}/`}>View page</a>}
+        {initial.etag !== null && <a href={`/status/${page.id}/`}>View page</a>}
       </div>
-      {begun.page.updates !== undefined && <Subscribers page={page.id} />}
+      {initial.page.updates !== undefined && <Subscribers page={page.id} />}
     </form>
   );
 }

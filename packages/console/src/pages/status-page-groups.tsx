@@ -1,4 +1,4 @@
-/** The groups of a status page: renamed, ordered, and monitors dragged or sent from one to another. */
+/** Renames and reorders a status page's groups, and moves monitors between them. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { useState, type DragEvent } from 'react';
 import {
@@ -74,7 +74,7 @@ interface GroupProps {
   readonly onRename: (name: string) => void;
   readonly onRenameMonitor: (monitor: string, name: string) => void;
   readonly onMove: (monitor: string, to: number | null) => void;
-  /** From now on its monitors are named one by one. */
+  /** Replaces the group's rule with a list of its monitors. */
   readonly onList: () => void;
   readonly onOrder: (by: 1 | -1) => void;
   readonly onRemove: (() => void) | null;

@@ -1,9 +1,9 @@
-/** The logo of a status page: chosen by a click, and drawn here, as the console loads no foreign images. */
+/** A status page's logo picker. The preview is a canvas, since the CSP allows only our own images. */
 import { useEffect, useRef, useState, type ChangeEvent } from 'react';
 
 const TYPES = 'image/png,image/jpeg,image/webp';
-/** As `logo.ts` of the coordinator takes it. */
-const MOST_BYTES = 65_536;
+/** The limit in the coordinator's `logo.ts`. */
+const MAX_BYTES = 65_536;
 const HEIGHT = 44;
 
 interface LogoProps {
@@ -22,7 +22,7 @@ export function LogoField({ logo, onChange }: LogoProps) {
   const choose = ({ target }: ChangeEvent<HTMLInputElement>): void => {
     const file = target.files?.[0];
     if (file === undefined) return;
-    if (file.size > MOST_BYTES) {
+    if (file.size > MAX_BYTES) {
       setFault(`The logo has ${Math.ceil(file.size / 1_024)} KiB. Choose one of at most 64 KiB.`);
       return;
     }

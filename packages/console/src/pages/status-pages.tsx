@@ -1,4 +1,4 @@
-/** Public status pages, each as a file would have it. */
+/** Lists status pages and edits them as YAML. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { getVersioned, remove, write } from '../api/client.ts';
@@ -6,7 +6,7 @@ import { loadPart } from '../api/part.ts';
 import { useAll } from '../api/resource.ts';
 import type { Fields } from '../model/draft.ts';
 import { Link } from '../navigation.tsx';
-import { ActButton } from '../parts/act.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { YamlForm } from '../parts/form.tsx';
 import { paths } from '../routes.ts';
@@ -112,34 +112,34 @@ function PageButtons({ id, onEdit, onGone }: ButtonsProps) {
       <Link to={paths.statusPage(id)} className="button" aria-label={`Edit ${id}`}>
         Edit
       </Link>
-      <ActButton aria-label={`YAML of ${id}`} work={async () => onEdit(await readDraft(id))}>
+      <ActionButton aria-label={`YAML of ${id}`} work={async () => onEdit(await readDraft(id))}>
         YAML
-      </ActButton>
-      <ActButton
+      </ActionButton>
+      <ActionButton
         className="danger"
         aria-label={`Delete ${id}`}
         confirm="Delete this status page?"
         work={() => remove(`/v1/status-pages/${id}`).then(onGone)}
       >
         Delete
-      </ActButton>
+      </ActionButton>
     </>
   );
 }
 
-/** Loaded with YAML, which weighs more than the page. */
+/** The YAML library is larger than the page, so it loads lazily. */
 async function readDraft(id: string): Promise<Draft> {
   const { yamlOf } = await loadPart(() => import('../editor/written.ts'));
   const { value, etag } = await getVersioned<StatusPage>(`/v1/status-pages/${id}`);
   return { id, etag, text: yamlOf(value) };
 }
 
-/** Nothing is overwritten that was not seen. */
+/** A conditional request, so that concurrent changes are not overwritten. */
 async function save({ id, etag }: Draft, page: Fields): Promise<void> {
   const named = typeof page['id'] === 'string' ? page['id'] : '';
   if (named === '') throw new Error('It needs an id, such as id: shop');
   if (id !== null && named !== id) {
-    throw new Error(`The id stays ${id}: make a new page, and delete this one`);
+    throw new Error(`The id ${id} can’t be changed: create a new page and delete this one`);
   }
   const condition = id === null ? { 'if-none-match': '*' } : { 'if-match': etag };
   await write('PUT', `/v1/status-pages/${encodeURIComponent(named)}`, page, condition);

@@ -2,8 +2,8 @@
 import type { TrafficBanResource } from '@trustmonitor/protocol';
 import { remove, type Page } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
-import { ActButton } from '../parts/act.tsx';
-import { Fault, Section } from '../parts/basics.tsx';
+import { ActionButton } from '../parts/act.tsx';
+import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
 
@@ -19,7 +19,7 @@ const STATES: Readonly<Record<TrafficBanResource['state'], string>> = {
   expired: 'Expired',
 };
 
-/** Nothing while there are none. */
+/** Renders nothing without bans. */
 export function TrafficBans({ service }: { readonly service: string }) {
   const path = `/v1/traffic-bans?state=open&limit=${SHOWN}&service=${encodeURIComponent(service)}`;
   const mayRead = useMay('bans:read');
@@ -29,7 +29,7 @@ export function TrafficBans({ service }: { readonly service: string }) {
   if (error === null && (data?.data.length ?? 0) === 0) return null;
   return (
     <Section title="Banned clients" aside={service}>
-      <Fault error={error} retry={reload} />
+      <ErrorMessage error={error} retry={reload} />
       <ul className="rows">
         {data?.data.map((ban) => (
           <Ban key={ban.id} ban={ban} reload={reload} />
@@ -67,7 +67,9 @@ function Ban({ ban, reload }: { readonly ban: TrafficBanResource; readonly reloa
         </p>
       </div>
       {mayLift && state !== 'lifting' && (
-        <ActButton work={() => remove(`/v1/traffic-bans/${id}`).then(reload)}>Lift ban</ActButton>
+        <ActionButton work={() => remove(`/v1/traffic-bans/${id}`).then(reload)}>
+          Lift ban
+        </ActionButton>
       )}
     </li>
   );

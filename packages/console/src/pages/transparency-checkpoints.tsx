@@ -1,4 +1,4 @@
-/** The checkpoints that are kept, and who vouches for each. */
+/** The retained checkpoints and their witnesses. */
 import type { CheckpointResource } from '@trustmonitor/protocol';
 import { duration, plural } from '../model/words.ts';
 import { Empty, LoadState, Section } from '../parts/basics.tsx';
@@ -37,7 +37,7 @@ function Row({ checkpoint }: { readonly checkpoint: CheckpointResource }) {
         </span>
         <p className="muted">
           {cosignatures.length === 0
-            ? 'no witness is asked'
+            ? 'no witnesses required'
             : cosignatures.map(({ witness, at }, i) => (
                 <span key={witness} title={witness}>
                   {i > 0 && ' · '}

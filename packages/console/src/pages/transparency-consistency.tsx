@@ -1,4 +1,4 @@
-/** Whether the log still begins as this browser once saw it. */
+/** Checks that the log extends the checkpoint this browser saw earlier. */
 import { useEffect, useState } from 'react';
 import { loadPart } from '../api/part.ts';
 import type { Consistency } from '../evidence/consistency.ts';
@@ -9,8 +9,8 @@ import {
 } from '../evidence/seen-checkpoint.ts';
 import { attempt } from '../model/errors.ts';
 import { plural } from '../model/words.ts';
-import { useAct } from '../parts/act.tsx';
-import { Fault, Section } from '../parts/basics.tsx';
+import { useAction } from '../parts/act.tsx';
+import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { useSession } from '../session.tsx';
@@ -25,9 +25,9 @@ interface Outcome {
 export function ConsistencyCheck({ note }: { readonly note: string }) {
   const { network } = useSession();
   const [outcome, setOutcome] = useState<Outcome | null>(null);
-  const act = useAct();
+  const act = useAction();
   useEffect(() => {
-    // Where a browser keeps nothing, the check itself says so.
+    // Storage errors are reported by the check itself.
     if (seenCheckpoint(network) === null) attempt(() => rememberCheckpoint(network, note));
   }, [network, note]);
   const seen = seenCheckpoint(network);
@@ -62,7 +62,7 @@ export function ConsistencyCheck({ note }: { readonly note: string }) {
           Check consistency
         </button>
       </div>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
       {outcome !== null && <Result {...outcome} onForget={forget} />}
     </Section>
   );
@@ -79,7 +79,7 @@ function Result({ found, before, now, onForget }: Outcome & { readonly onForget:
           <p>
             {grown === 0
               ? `It has not grown: the same ${plural(found.to, 'leaf', 'leaves')}.`
-              : `Its first ${plural(found.from, 'leaf', 'leaves')} of ${found.to} are those that it had.`}{' '}
+              : `Its first ${plural(found.from, 'leaf', 'leaves')} of ${found.to} are unchanged.`}{' '}
             Seen <Moment at={before.seenAt} />.
           </p>
         </div>
@@ -102,7 +102,7 @@ function Result({ found, before, now, onForget }: Outcome & { readonly onForget:
         <pre tabIndex={0} aria-label="The checkpoint that this browser saw">
           {before.note}
         </pre>
-        <pre tabIndex={0} aria-label="The checkpoint of now">
+        <pre tabIndex={0} aria-label="The current checkpoint">
           {now}
         </pre>
         <div className="actions">
@@ -115,7 +115,7 @@ function Result({ found, before, now, onForget }: Outcome & { readonly onForget:
   );
 }
 
-/** Tiles may be kept permanently: this asks for what the log shows now. */
+/** Bypasses the HTTP cache, which may hold tiles indefinitely. */
 async function tileAt(path: string): Promise<Uint8Array | null> {
   const response = await fetch(`/log/${path}`, { cache: 'reload' });
   if (response.status === 404) return null;

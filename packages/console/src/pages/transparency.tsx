@@ -1,11 +1,11 @@
-/** The log: its newest head, who cosigned it, and how to audit it. */
+/** The transparency log: its latest checkpoint, witnesses and audit command. */
 import type { SystemResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useResource, useText } from '../api/resource.ts';
 import { attempt } from '../model/errors.ts';
 import { readCheckpoint, type Head } from '../model/statement.ts';
 import { plural } from '../model/words.ts';
-import { Copyable, Facts, Fault, LoadState, PageHead, Section } from '../parts/basics.tsx';
+import { Copyable, Facts, ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { Checkpoints } from './transparency-checkpoints.tsx';
@@ -28,7 +28,7 @@ export function TransparencyPage() {
         <div className="columns">
           <div>
             <Section title="Newest checkpoint">
-              {head instanceof Error && <Fault error={head} retry={checkpoint.reload} />}
+              {head instanceof Error && <ErrorMessage error={head} retry={checkpoint.reload} />}
               {head !== null && !(head instanceof Error) && <HeadFacts head={head} />}
               <pre tabIndex={0}>{note}</pre>
             </Section>

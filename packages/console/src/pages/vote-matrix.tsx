@@ -85,15 +85,15 @@ interface VoteCellProps {
 
 function VoteCell({ region, round, vote, isOpen, onOpen }: VoteCellProps) {
   if (vote === undefined) return <td className="not-asked" />;
-  const said = vote ?? 'no response';
+  const outcome = vote ?? 'no response';
   return (
     <td>
       <button
         type="button"
         className="cell"
         aria-expanded={isOpen}
-        aria-label={`${region}, round of ${EXACT_TIME.format(new Date(round.openedAt))}: ${said}`}
-        title={`${region}: ${said}`}
+        aria-label={`${region}, round of ${EXACT_TIME.format(new Date(round.openedAt))}: ${outcome}`}
+        title={`${region}: ${outcome}`}
         onClick={() => onOpen(isOpen ? null : { round: round.id, region })}
       >
         <Mark tone={toneOfVote(vote)} label="" />

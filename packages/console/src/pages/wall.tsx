@@ -1,4 +1,4 @@
-/** A screen for the office: the worst first, and never green when its data is old. */
+/** The wall display: worst monitors first, and never green with stale data. */
 import { DAY_MS, formatCoverage } from '@trustmonitor/protocol';
 import { useEffect } from 'react';
 import { useLiveState } from '../api/live.ts';
@@ -12,7 +12,7 @@ import { Mark } from '../parts/mark.tsx';
 import { Since, useNow } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 
-const MOST_TILES = 48;
+const MAX_TILES = 48;
 const STALE = { tone: 'unknown', words: 'Disconnected: this may be out of date' } as const;
 
 export function WallPage() {
@@ -32,7 +32,7 @@ export function WallPage() {
     : monitors.length === 0
       ? none
       : headlineOf(countStates(monitors));
-  const rest = [...countStates(monitors.slice(MOST_TILES))].map(
+  const rest = [...countStates(monitors.slice(MAX_TILES))].map(
     ([state, count]) => `${count} more ${state}`,
   );
   return (
@@ -45,7 +45,7 @@ export function WallPage() {
       </header>
       <ul>
         {monitors
-          .slice(0, MOST_TILES)
+          .slice(0, MAX_TILES)
           .map(({ monitor, name, state, uptime, measuredMs, latencyUs }) => {
             const incident = incidents.get(monitor);
             const figures = `${percent(uptime)} (${formatCoverage(measuredMs, DAY_MS)} measured) · ${latency(latencyUs)}`;

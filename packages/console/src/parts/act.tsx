@@ -1,10 +1,10 @@
-/** Buttons that change something on the server, and say how that went. */
+/** Buttons for asynchronous actions, with busy and error states. */
 import { useState, type ButtonHTMLAttributes, type ReactNode, type SubmitEvent } from 'react';
 import { asError } from '../model/errors.ts';
-import { Fault } from './basics.tsx';
+import { ErrorMessage } from './basics.tsx';
 
-/** One thing at a time, with what went wrong last. */
-export function useAct() {
+/** Runs one action at a time and keeps its error. */
+export function useAction() {
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<Error | null>(null);
   const run = (work: () => Promise<void>): void => {
@@ -26,14 +26,14 @@ export function useAct() {
 type ActProps = Omit<ButtonHTMLAttributes<HTMLButtonElement>, 'onClick'> & {
   readonly work: () => Promise<void>;
   readonly children: ReactNode;
-  /** Asked before it is done, where it cannot be taken back. */
+  /** A confirmation prompt, for irreversible actions. */
   readonly confirm?: string;
 };
 
-export function ActButton({ work, confirm, children, ...rest }: ActProps) {
-  const act = useAct();
-  const [isAsking, setAsking] = useState(false);
-  if (isAsking && confirm !== undefined) {
+export function ActionButton({ work, confirm, children, ...rest }: ActProps) {
+  const act = useAction();
+  const [isConfirming, setConfirming] = useState(false);
+  if (isConfirming && confirm !== undefined) {
     return (
       <span className="asking" role="group" aria-label={confirm}>
         <span>{confirm}</span>
@@ -42,13 +42,13 @@ export function ActButton({ work, confirm, children, ...rest }: ActProps) {
           className="danger"
           autoFocus
           onClick={() => {
-            setAsking(false);
+            setConfirming(false);
             act.run(work);
           }}
         >
           Yes
         </button>
-        <button type="button" onClick={() => setAsking(false)}>
+        <button type="button" onClick={() => setConfirming(false)}>
           No
         </button>
       </span>
@@ -60,11 +60,11 @@ export function ActButton({ work, confirm, children, ...rest }: ActProps) {
         type="button"
         {...rest}
         disabled={act.isBusy || rest.disabled === true}
-        onClick={() => (confirm === undefined ? act.run(work) : setAsking(true))}
+        onClick={() => (confirm === undefined ? act.run(work) : setConfirming(true))}
       >
         {children}
       </button>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
     </>
   );
 }

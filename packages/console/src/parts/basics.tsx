@@ -1,4 +1,4 @@
-/** Small pieces that every page is made of. */
+/** Basic components shared by all pages. */
 import { useState, type HTMLAttributes, type ReactNode } from 'react';
 import { ApiProblem } from '../api/client.ts';
 import type { Resource } from '../api/resource.ts';
@@ -41,15 +41,15 @@ export function Section({ title, aside, children }: SectionProps) {
   );
 }
 
-interface FaultProps {
+interface ErrorProps {
   readonly error: Error | null;
   readonly retry?: () => void;
-  /** On the button. */
+  /** The retry button's label. */
   readonly words?: string;
 }
 
-/** What went wrong, in the server's words, with what it advises. */
-export function Fault({ error, retry, words = 'Try again' }: FaultProps) {
+/** An error with the server's hint and field errors. Renders nothing for null. */
+export function ErrorMessage({ error, retry, words = 'Try again' }: ErrorProps) {
   if (error === null) return null;
   const known = error instanceof ApiProblem ? error : null;
   const hint = known?.hint ?? null;
@@ -78,9 +78,9 @@ export function Fault({ error, retry, words = 'Try again' }: FaultProps) {
 }
 
 /** For errors that only a page reload can fix. */
-export function PartFault({ error }: { readonly error: Error }) {
+export function ReloadError({ error }: { readonly error: Error }) {
   const reload = () => window.location.reload();
-  return <Fault error={error} retry={reload} words="Reload page" />;
+  return <ErrorMessage error={error} retry={reload} words="Reload page" />;
 }
 
 export function Loading() {
@@ -93,7 +93,11 @@ export function Loading() {
 
 /** A resource's error, or a placeholder until it has loaded. */
 export function LoadState({ of: { data, error, reload } }: { readonly of: Resource<unknown> }) {
-  return data === null && error === null ? <Loading /> : <Fault error={error} retry={reload} />;
+  return data === null && error === null ? (
+    <Loading />
+  ) : (
+    <ErrorMessage error={error} retry={reload} />
+  );
 }
 
 export function Empty({ children }: { readonly children: ReactNode }) {
@@ -110,7 +114,7 @@ export async function copyText(text: string): Promise<boolean> {
   }
 }
 
-/** Text to take away, with the button that takes it. */
+/** Text with a copy button. */
 export function Copyable({ text, label }: { readonly text: string; readonly label: string }) {
   const [words, setWords] = useState('Copy');
   const copy = (): void => {

@@ -1,7 +1,7 @@
-/** A page that breaks says so, and the way to the others stays. */
+/** An error boundary, so that navigation survives a crashed page. */
 import { Component, type ReactNode } from 'react';
 import { asError } from '../model/errors.ts';
-import { PartFault } from './basics.tsx';
+import { ReloadError } from './basics.tsx';
 
 interface BoundaryState {
   readonly error: Error | null;
@@ -17,6 +17,6 @@ export class Boundary extends Component<{ readonly children: ReactNode }, Bounda
 
   override render(): ReactNode {
     const { error } = this.state;
-    return error === null ? this.props.children : <PartFault error={error} />;
+    return error === null ? this.props.children : <ReloadError error={error} />;
   }
 }

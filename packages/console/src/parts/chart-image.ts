@@ -35,7 +35,7 @@ export function imageOf(chart: HTMLElement, title: string): Promise<Blob> {
   });
 }
 
-/** What is not seen, or follows the pointer. */
+/** Elements that are invisible or follow the pointer. */
 const SKIPPED = 'defs, title, input, .spoken, .u-value, .u-series:first-child';
 
 function paint(pen: Pen, element: Element): void {

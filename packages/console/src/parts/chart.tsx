@@ -1,16 +1,16 @@
-/** Lines over time; the plotter is loaded when one is looked at. */
+/** A time series chart. The plotting library loads lazily. */
 import { useEffect, useRef } from 'react';
 import { usePart } from '../api/part.ts';
 import { seriesCsv } from '../model/csv.ts';
 import type { Series } from '../model/latency.ts';
-import { PartFault } from './basics.tsx';
+import { ReloadError } from './basics.tsx';
 import { Downloadable } from './downloadable.tsx';
 import { useScheme } from './scheme.ts';
 
 const loadPlotter = () => import('./plot.ts');
 
 interface ChartProps {
-  /** The same object while nothing has changed. */
+  /** Must be memoised: a new object redraws the chart. */
   readonly series: Series;
   readonly label: string;
   /** For downloads. */
@@ -26,7 +26,7 @@ export function Chart({ series, label, title, unit }: ChartProps) {
     if (plotter === null || place.current === null) return;
     return plotter.plot(place.current, series);
   }, [plotter, series, scheme]);
-  if (error !== null) return <PartFault error={error} />;
+  if (error !== null) return <ReloadError error={error} />;
   return (
     <Downloadable title={title} csv={() => seriesCsv(series, unit)}>
       <div className="chart" ref={place} role="img" aria-label={label} />

@@ -1,4 +1,4 @@
-/** A one-off check as it goes: one card a region, and the verdict. */
+/** The live result of a one-off check: a card per region, and the verdict. */
 import { useEffect, useRef, useState } from 'react';
 import { runCheck } from '../api/check-stream.ts';
 import {
@@ -10,13 +10,13 @@ import {
 } from '../model/check-run.ts';
 import { asError } from '../model/errors.ts';
 import { bytes, latency } from '../model/words.ts';
-import { Fault } from './basics.tsx';
-import { Mark, Verdictly, type Tone } from './mark.tsx';
+import { ErrorMessage } from './basics.tsx';
+import { Mark, StatusBadge, type Tone } from './mark.tsx';
 import { PhaseBar } from './phases.tsx';
 import { Steps } from './steps.tsx';
 import { Warnings } from './warnings.tsx';
 
-/** One at a time; it is broken off when the page is left. */
+/** Runs one check at a time, and aborts it on unmount. */
 export function useCheck() {
   const [run, setRun] = useState<CheckRun>(NOT_STARTED);
   const [isRunning, setRunning] = useState(false);
@@ -45,11 +45,11 @@ export function CheckResult({ checking }: { readonly checking: ReturnType<typeof
   const { run, isRunning, error } = checking;
   return (
     <div className="check-result" aria-live="polite">
-      <Fault error={error} />
+      <ErrorMessage error={error} />
       {isRunning && run.started === null && <p className="loading">Running…</p>}
       {run.verdict !== null && (
         <p className={`outcome tone-${run.verdict.verdict}`}>
-          <Verdictly tone={run.verdict.verdict} /> {outcomeOf(run.verdict)}
+          <StatusBadge tone={run.verdict.verdict} /> {outcomeOf(run.verdict)}
         </p>
       )}
       {run.started !== null && (

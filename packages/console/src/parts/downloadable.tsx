@@ -1,12 +1,12 @@
 /** A chart with buttons that save it as PNG and its data as CSV. */
 import { useRef, type ReactNode } from 'react';
 import { DATE_TIME } from '../model/words.ts';
-import { ActButton } from './act.tsx';
+import { ActionButton } from './act.tsx';
 import { imageOf } from './chart-image.ts';
 import { Icon } from './icon.tsx';
 
 interface DownloadableProps {
-  /** Heads the image, and names the files. */
+  /** The image's heading and the base of the file names. */
   readonly title: string;
   readonly csv: () => string;
   readonly children: ReactNode;
@@ -23,9 +23,9 @@ export function Downloadable({ title, csv, children }: DownloadableProps) {
     <div>
       <div ref={chart}>{children}</div>
       <div className="chart-downloads" role="group" aria-label={`Download ${title}`}>
-        <ActButton className="quiet" work={saveImage}>
+        <ActionButton className="quiet" work={saveImage}>
           <Icon name="download" /> PNG
-        </ActButton>
+        </ActionButton>
         <button
           type="button"
           className="quiet"

@@ -61,7 +61,7 @@ export function TextArea(props: AreaProps) {
 }
 
 interface SelectProps<T extends string> extends ChoiceProps<T> {
-  /** The empty value is no choice. */
+  /** Rejects the empty value. */
   readonly required?: boolean;
   readonly fault?: string | null;
 }

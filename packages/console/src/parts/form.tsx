@@ -1,16 +1,16 @@
-/** Forms of text: what was typed, sent as a whole, and emptied once it was taken. */
+/** Text forms that reset after a successful submit. */
 import { useState, type ReactNode, type SubmitEvent } from 'react';
 import { loadPart } from '../api/part.ts';
 import type { Fields } from '../model/draft.ts';
-import { useAct } from './act.tsx';
-import { Fault } from './basics.tsx';
+import { useAction } from './act.tsx';
+import { ErrorMessage } from './basics.tsx';
 import { TextArea } from './field.tsx';
 
 type Values = Readonly<Record<string, string>>;
 
 export interface Form<T extends Values> {
   readonly values: T;
-  readonly act: ReturnType<typeof useAct>;
+  readonly act: ReturnType<typeof useAction>;
   readonly set: (changes: Partial<T>) => void;
   /** The value and change handler of a named input. */
   readonly field: (name: keyof T) => {
@@ -22,7 +22,7 @@ export interface Form<T extends Values> {
 
 export function useForm<T extends Values>(empty: T, save: (values: T) => Promise<void>): Form<T> {
   const [values, setValues] = useState(empty);
-  const act = useAct();
+  const act = useAction();
   const set = (changes: Partial<T>): void => {
     act.clear();
     setValues((before) => ({ ...before, ...changes }));
@@ -50,9 +50,9 @@ interface YamlProps {
   readonly text: string;
   readonly example: string;
   readonly action: string;
-  /** Receives what was written; nothing at all is an empty mapping. */
+  /** Receives the parsed YAML; empty text is an empty mapping. */
   readonly save: (written: Fields) => Promise<void>;
-  /** Where the form is there for a while only. */
+  /** Adds a Cancel button. */
   readonly onCancel?: () => void;
 }
 
@@ -60,9 +60,9 @@ interface YamlProps {
 export function YamlForm(props: YamlProps) {
   const { label, hint, text: before, example, action, save, onCancel } = props;
   const [text, setText] = useState(before);
-  const act = useAct();
+  const act = useAction();
   const onSubmit = act.onSubmit(async () => {
-    // Loaded with the schemas and YAML, which weigh more than the page.
+    // The schemas and YAML are larger than the page, so they load lazily.
     const { fromYaml } = await loadPart(() => import('../editor/written.ts'));
     await save(text.trim() === '' ? {} : fromYaml(text));
     if (before === '') setText('');
@@ -91,7 +91,7 @@ export function YamlForm(props: YamlProps) {
           </button>
         )}
       </div>
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
     </form>
   );
 }

@@ -52,16 +52,16 @@ interface MarkProps {
 }
 
 export function Mark({ tone, label = tone, size = 16 }: MarkProps) {
-  const said = label === '' ? { 'aria-hidden': true } : { role: 'img', 'aria-label': label };
+  const aria = label === '' ? { 'aria-hidden': true } : { role: 'img', 'aria-label': label };
   return (
-    <svg className={`mark tone-${tone}`} width={size} height={size} viewBox="0 0 16 16" {...said}>
+    <svg className={`mark tone-${tone}`} width={size} height={size} viewBox="0 0 16 16" {...aria}>
       {SHAPES[tone]}
     </svg>
   );
 }
 
-/** The mark with its word. */
-export function Verdictly({ tone, children }: PropsWithChildren<{ readonly tone: Tone }>) {
+/** A status icon with its label. */
+export function StatusBadge({ tone, children }: PropsWithChildren<{ readonly tone: Tone }>) {
   return (
     <span className={`verdict tone-${tone}`}>
       <Mark tone={tone} label="" />

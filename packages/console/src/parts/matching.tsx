@@ -1,11 +1,11 @@
-/** Which monitors something would be about, before it is done. */
+/** Previews the monitors that a selector matches. */
 import { isSelected } from '@trustmonitor/protocol';
 import { useMonitorList } from '../api/overview.ts';
 import { attempt } from '../model/errors.ts';
 import { selectorOf, type SelectorText } from '../model/selector.ts';
 import { plural } from '../model/words.ts';
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 export function Matching({ text }: { readonly text: SelectorText }) {
   const { data } = useMonitorList('1h');
@@ -13,7 +13,7 @@ export function Matching({ text }: { readonly text: SelectorText }) {
   if (data === null) return null;
   if (selector instanceof Error) return <p className="matching hint faulty">{selector.message}</p>;
   const found = data.filter(({ monitor: id, ...rest }) => isSelected({ id, ...rest }, selector));
-  const names = found.slice(0, MOST_NAMED).map(({ name }) => name);
+  const names = found.slice(0, MAX_NAMED).map(({ name }) => name);
   const more = found.length - names.length;
   return (
     <p className={found.length === 0 ? 'matching hint faulty' : 'matching hint'} role="status">

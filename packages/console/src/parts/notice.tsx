@@ -10,18 +10,18 @@ interface Notice {
   readonly isFault: boolean;
 }
 
-/** Long enough to read it and to think better of it. */
+/** Long enough to read it and undo. */
 const SHOWN_MS = 9_000;
 
 const notice = new Store<Notice | null>(null);
 let last = 0;
 const show = notice.set;
 
-export function say(words: string, undo: (() => Promise<void>) | null = null): void {
+export function showToast(words: string, undo: (() => Promise<void>) | null = null): void {
   show({ id: ++last, words, undo, isFault: false });
 }
 
-function sayFault(thrown: unknown): void {
+function showError(thrown: unknown): void {
   show({ id: ++last, words: asError(thrown).message, undo: null, isFault: true });
 }
 
@@ -43,7 +43,7 @@ export function Notices() {
               onClick={() => {
                 const { undo } = shown;
                 show(null);
-                if (undo !== null) undo().catch(sayFault);
+                if (undo !== null) undo().catch(showError);
               }}
             >
               Undo

@@ -10,7 +10,7 @@ const Palette = lazy(async () => ({
   default: (await loadPart(() => import('./palette.tsx'))).Palette,
 }));
 
-/** Goes to the row before or after the one that has the focus. */
+/** Focuses the previous or next row. */
 function moveInList(by: 1 | -1): void {
   const rows = [...document.querySelectorAll<HTMLElement>('.monitor-row')];
   rows.sort((a, b) => Number(a.ariaRowIndex) - Number(b.ariaRowIndex));
@@ -44,10 +44,10 @@ export function PaletteKeys() {
         return;
       }
       if (ctrlKey || metaKey || altKey || isTyping(event) || event.defaultPrevented) return;
-      const deed = KEYS[key];
-      if (deed === undefined) return;
+      const action = KEYS[key];
+      if (action === undefined) return;
       event.preventDefault();
-      deed();
+      action();
     };
     document.addEventListener('keydown', press);
     return () => document.removeEventListener('keydown', press);

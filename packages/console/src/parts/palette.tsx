@@ -1,4 +1,4 @@
-/** The command palette: every page, every monitor and what is done most, by a few letters. */
+/** The command palette: searches pages, monitors and common actions. */
 import { Combobox, ComboboxItem, ComboboxList, ComboboxProvider, Dialog } from '@ariakit/react';
 import { useMemo, useState } from 'react';
 import { useMonitorList } from '../api/overview.ts';
@@ -35,7 +35,7 @@ const COMMANDS: readonly Command[] = [
   { words: 'Transparency log', to: paths.transparency, icon: 'log' },
 ];
 
-const MOST_SHOWN = 40;
+const MAX_SHOWN = 40;
 
 export function Palette({ onClose }: { readonly onClose: () => void }) {
   const [text, setText] = useState('');
@@ -48,18 +48,18 @@ export function Palette({ onClose }: { readonly onClose: () => void }) {
       })),
     [data],
   );
-  const letters = text.toLowerCase().split(/\s+/).filter(Boolean);
+  const terms = text.toLowerCase().split(/\s+/).filter(Boolean);
   const fits = ({ words, aside = '' }: Command): boolean => {
-    const said = `${words} ${aside}`.toLowerCase();
-    return letters.every((one) => said.includes(one));
+    const haystack = `${words} ${aside}`.toLowerCase();
+    return terms.every((one) => haystack.includes(one));
   };
   // Names before groups.
   const isNamed = ({ words }: Command): boolean =>
-    letters.every((one) => words.toLowerCase().includes(one));
+    terms.every((one) => words.toLowerCase().includes(one));
   const shown = [...COMMANDS, ...monitors]
     .filter(fits)
     .toSorted((a, b) => Number(isNamed(b)) - Number(isNamed(a)))
-    .slice(0, MOST_SHOWN);
+    .slice(0, MAX_SHOWN);
   return (
     <Dialog
       open

@@ -1,4 +1,4 @@
-/** Where the time of an attempt went. */
+/** The timing breakdown of an attempt. */
 import type { Phases } from '@trustmonitor/protocol';
 import { latency } from '../model/words.ts';
 
@@ -12,7 +12,7 @@ export const PHASES = [
 
 interface PhaseBarProps {
   readonly phases: Phases;
-  /** Without its figures. */
+  /** Omits the legend. */
   readonly isBare?: boolean;
 }
 

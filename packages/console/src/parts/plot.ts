@@ -1,4 +1,4 @@
-/** Lines over time, by uPlot. */
+/** Draws time series with uPlot. */
 import UPlot from 'uplot';
 import type { Series } from '../model/latency.ts';
 import { SHORT_DATE, SHORT_TIME } from '../model/words.ts';
@@ -35,7 +35,7 @@ export function plot(place: HTMLElement, { times, lines, words }: Series): () =>
           dash: [...(DASHES[i % DASHES.length] ?? [])],
           width: 1.6,
           spanGaps: false,
-          // A moment alone has no line to be on.
+          // Points make isolated values visible.
           points: { show: times.length < 100, size: 4 },
           value: (_chart: UPlot, value: number | null) => (value === null ? '–' : words(value)),
         })),

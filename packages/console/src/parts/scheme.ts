@@ -1,11 +1,11 @@
-/** The colours in force, for what is drawn on a canvas, which knows neither variables nor `light-dark()`. */
+/** Resolves theme colours for canvases, which support neither variables nor `light-dark()`. */
 import { useSyncExternalStore } from 'react';
 import { Store } from '../model/store.ts';
 
 const known = new Map<string, string>();
 const version = new Store(0);
 
-/** The system's choice changed, or the reader's. */
+/** Called when the system's or the user's theme changes. */
 function change(): void {
   known.clear();
   version.set(version.get() + 1);
@@ -14,7 +14,7 @@ function change(): void {
 window.matchMedia('(prefers-color-scheme: dark)').addEventListener('change', change);
 new MutationObserver(change).observe(document.documentElement, { attributeFilter: ['data-theme'] });
 
-/** Another number whenever what is drawn has to be drawn again. */
+/** Changes whenever canvases need a redraw. */
 export const useScheme = (): number => useSyncExternalStore(version.subscribe, version.get);
 
 /** Resolves a CSS variable such as `--up`. */

@@ -5,7 +5,7 @@ import { useLiveState } from '../api/live.ts';
 import { Link } from '../navigation.tsx';
 import { paths, titleOf, type Route } from '../routes.ts';
 import { useSession } from '../session.tsx';
-import { ActButton } from './act.tsx';
+import { ActionButton } from './act.tsx';
 import { Brand } from './brand.tsx';
 import { Icon, type IconName } from './icon.tsx';
 import { Notices } from './notice.tsx';
@@ -14,7 +14,7 @@ import { ThemeChoice } from './theme.tsx';
 
 type Entry = readonly [to: string, words: string, icon: IconName, pages: readonly Route['page'][]];
 
-const WATCHED: readonly Entry[] = [
+const MONITORING: readonly Entry[] = [
   [paths.overview, 'Overview', 'overview', ['overview', 'monitor', 'editor', 'import']],
   [paths.incidents, 'Incidents', 'incident', ['incidents', 'incident', 'evidence']],
   [paths.statusPages, 'Status pages', 'screen', ['status-pages', 'status-page']],
@@ -23,7 +23,7 @@ const WATCHED: readonly Entry[] = [
   [paths.check, 'Run a check', 'check', ['check']],
 ];
 
-const KEPT: readonly Entry[] = [
+const ADMINISTRATION: readonly Entry[] = [
   [paths.regions, 'Regions', 'regions', ['regions']],
   [paths.notifications, 'Notifications', 'bell', ['notifications']],
   [paths.maintenance, 'Maintenance', 'maintenance', ['maintenance']],
@@ -41,7 +41,7 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
   const { network } = useSession();
   const [isOpen, setOpen] = useState(false);
   useEffect(() => setOpen(false), [route]);
-  const main = useArrival(route);
+  const main = useRouteFocus(route);
   if (route.page === 'wall') return children;
   return (
     <div className="shell">
@@ -66,18 +66,18 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
         <div id="rail-body" className="rail-body">
           <nav aria-label="Pages">
             <PaletteKeys />
-            <Entries entries={WATCHED} page={route.page} />
+            <Entries entries={MONITORING} page={route.page} />
             <hr />
-            <Entries entries={KEPT} page={route.page} />
+            <Entries entries={ADMINISTRATION} page={route.page} />
           </nav>
           <footer className="rail-foot">
             <p>
               <LiveMark /> <span className="network">{network}</span>
             </p>
             <ThemeChoice />
-            <ActButton className="quiet" work={onSignOut}>
+            <ActionButton className="quiet" work={onSignOut}>
               <Icon name="leave" /> Sign out
-            </ActButton>
+            </ActionButton>
           </footer>
         </div>
       </div>
@@ -89,15 +89,15 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
   );
 }
 
-/** A page that is gone to is named in the title, and the keyboard goes on from its beginning. */
-function useArrival(route: Route): RefObject<HTMLElement | null> {
+/** On navigation, sets the document title and moves the focus to the new page. */
+function useRouteFocus(route: Route): RefObject<HTMLElement | null> {
   const main = useRef<HTMLElement>(null);
   const shown = useRef(route);
   useEffect(() => {
     document.title = `${titleOf(route)} · TrustMonitor`;
     if (shown.current === route) return;
     shown.current = route;
-    // Unless the page has put it somewhere itself.
+    // Unless the page has focused an element itself.
     const { current } = main;
     if (current?.contains(document.activeElement) === false) current.focus({ preventScroll: true });
   }, [route]);

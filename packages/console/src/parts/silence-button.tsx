@@ -1,7 +1,7 @@
-/** The bell beside a monitor: its alerts are silenced in two clicks. The panel is loaded when it is opened. */
+/** The button that opens the silence panel, which loads lazily. */
 import type { SilenceResource } from '@trustmonitor/protocol';
 import { Suspense, lazy, useRef, useState, type ReactNode } from 'react';
-import type { Subject } from '../api/deeds.ts';
+import type { Subject } from '../api/actions.ts';
 import { silenceOf } from '../api/overview.ts';
 import { loadPart } from '../api/part.ts';
 import { useAll } from '../api/resource.ts';
@@ -19,7 +19,7 @@ interface SilenceProps {
   /** Its ongoing incident, which can be silenced until it is fixed. */
   readonly incident?: string | null;
   readonly onChange: () => void;
-  /** In place of the bell alone. */
+  /** Replaces the bell icon. */
   readonly children?: ReactNode;
   readonly className?: string;
 }

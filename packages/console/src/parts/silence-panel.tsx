@@ -1,13 +1,13 @@
-/** For how long: an hour, four, until it is fixed, until a time. */
+/** Selects the duration of a silence. */
 import { Popover, PopoverHeading, usePopoverStore } from '@ariakit/react';
 import { HOUR_MS, type SilenceResource } from '@trustmonitor/protocol';
 import { useState, type SubmitEvent } from 'react';
 import { write } from '../api/client.ts';
-import { endSilence, silence as silenceFor, type Subject } from '../api/deeds.ts';
+import { endSilence, silence as silenceFor, type Subject } from '../api/actions.ts';
 import { clockOf } from '../model/words.ts';
-import { useAct } from './act.tsx';
-import { Fault } from './basics.tsx';
-import { say } from './notice.tsx';
+import { useAction } from './act.tsx';
+import { ErrorMessage } from './basics.tsx';
+import { showToast } from './notice.tsx';
 
 interface PanelProps {
   readonly anchor: HTMLElement | null;
@@ -33,7 +33,7 @@ export function SilencePanel(props: PanelProps) {
       if (!isOpen) onClose();
     },
   });
-  const act = useAct();
+  const act = useAction();
   const carryOut = (work: () => Promise<void>): void =>
     act.run(async () => {
       await work();
@@ -80,7 +80,7 @@ export function SilencePanel(props: PanelProps) {
         isBusy={act.isBusy}
         onChoose={(until) => carryOut(() => silenceFor(subject, until, onChange))}
       />
-      <Fault error={act.error} />
+      <ErrorMessage error={act.error} />
     </Popover>
   );
 }
@@ -93,7 +93,7 @@ async function silenceUntilFixed(
 ): Promise<void> {
   await write('POST', `/v1/incidents/${incident}/ack`, { note: 'Silenced until fixed' });
   onChange();
-  say(`Silenced ${words} until it is fixed.`);
+  showToast(`Silenced ${words} until it is fixed.`);
 }
 
 interface UntilProps {
@@ -126,7 +126,7 @@ function UntilTime({ isBusy, onChoose }: UntilProps) {
   );
 }
 
-/** As `datetime-local` has it: in the reader's zone, without saying which. */
+/** The current time as a `datetime-local` value. */
 function localNow(): string {
   const now = new Date();
   return new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);

@@ -1,4 +1,4 @@
-/** Parts of an attempt, one below the other on one scale of time: requests of a journey, or addresses. */
+/** A waterfall of an attempt's steps: a journey's requests, or a host's addresses. */
 import type { Result } from '@trustmonitor/protocol';
 import { latency } from '../model/words.ts';
 import { Mark, toneOfVote } from './mark.tsx';

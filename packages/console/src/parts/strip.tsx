@@ -1,4 +1,4 @@
-/** A monitor's time in one row of a list: how it was, and how long its answers took. Each is one canvas. */
+/** Canvas charts for a list row: status history and response times. */
 import type { Verdict } from '@trustmonitor/protocol';
 import { memo, useCallback, useEffect, useRef, type MouseEvent } from 'react';
 import { spoken, type Cell } from '../model/bars.ts';
@@ -10,7 +10,7 @@ type Draw = (pen: CanvasRenderingContext2D, width: number, height: number) => vo
 interface CanvasProps {
   readonly className: string;
   readonly label: string;
-  /** The same function as long as it draws the same. */
+  /** Must be memoised: a new function redraws the canvas. */
   readonly draw: Draw;
   readonly onMouseMove?: (event: MouseEvent<HTMLCanvasElement>) => void;
 }
@@ -71,7 +71,7 @@ export const HistoryStrip = memo(function HistoryStrip({ label, cells }: History
     },
     [cells],
   );
-  /** What a pointer is on, in words. */
+  /** Sets the tooltip for the cell under the pointer. */
   const name = ({ currentTarget, nativeEvent }: MouseEvent<HTMLCanvasElement>): void => {
     const at = Math.floor((nativeEvent.offsetX / currentTarget.clientWidth) * cells.length);
     const cell = cells[at];
@@ -99,11 +99,11 @@ export const LatencySpark = memo(function LatencySpark({ label, values }: SparkP
     (pen, width, height) => drawLine(pen, values, { width, height }),
     [values],
   );
-  const said =
+  const range =
     known.length === 0
       ? 'no response times'
       : `${latency(Math.min(...known))} to ${latency(Math.max(...known))}`;
-  return <Canvas className="latency-spark" label={`${label}: ${said}`} draw={draw} />;
+  return <Canvas className="latency-spark" label={`${label}: ${range}`} draw={draw} />;
 });
 
 function drawLine(
@@ -113,7 +113,7 @@ function drawLine(
 ): void {
   const known = values.filter((value) => value !== null);
   if (known.length === 0) return;
-  // From zero, so that a flat line is a steady one.
+  // The axis starts at zero, so that steady latency looks flat.
   const top = Math.max(...known) * 1.15;
   const x = (i: number): number => 1 + (i / Math.max(1, values.length - 1)) * (width - 2);
   const y = (value: number): number => height - 1 - (value / top) * (height - 3);

@@ -1,4 +1,4 @@
-/** Light or dark: the system's choice, unless the reader has another. */
+/** The light or dark theme. It follows the system unless the user overrides it. */
 import { useState } from 'react';
 import { Choice } from './basics.tsx';
 

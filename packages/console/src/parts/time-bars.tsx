@@ -1,6 +1,6 @@
 /**
- * Cells of time side by side. Height says as much as colour: up is low, worse is higher, and what
- * nothing is known of is a hatched stub.
+ * A row of time cells. Height repeats the colour's meaning: worse is taller, and missing data is a
+ * hatched stub.
  */
 import { DAY_MS, type Verdict } from '@trustmonitor/protocol';
 import { memo, useId, type MouseEvent } from 'react';
@@ -23,13 +23,13 @@ const SHARE: Readonly<Record<Verdict | 'none', number>> = {
 interface TimeBarsProps {
   readonly label: string;
   readonly cells: readonly Cell[];
-  /** Index of the cell that is read. */
+  /** The index of the selected cell. */
   readonly chosen?: number | null;
   /** Called with the start of the cell under the pointer. Keyboard access is separate. */
   readonly onPick?: (atMs: number) => void;
 }
 
-/** Drawn again only when it is of other cells: a page has hundreds. */
+/** Memoised, since a page has hundreds of cells. */
 export const TimeBars = memo(DrawnBars);
 
 function DrawnBars({ label, cells, chosen = null, onPick }: TimeBarsProps) {
@@ -88,7 +88,6 @@ export function TimeAxis({ fromMs, toMs }: Grid) {
   );
 }
 
-/** What the shapes mean. */
 export function BarLegend() {
   const kinds = ['up', 'degraded', 'partial', 'down', 'unknown'] as const;
   const cells = (state: Verdict | null): Cell[] => [{ atMs: 0, state, words: '' }];

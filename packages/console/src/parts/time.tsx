@@ -1,4 +1,4 @@
-/** Moments and how long ago they were; the clock that they are counted from ticks for all of them. */
+/** Absolute and relative times, driven by one shared clock. */
 import { useSyncExternalStore } from 'react';
 import { Store } from '../model/store.ts';
 import { DATE_TIME, EXACT_TIME, ago, roughly } from '../model/words.ts';
@@ -20,7 +20,7 @@ interface MomentProps {
   readonly show?: 'clock' | 'full' | 'day' | 'exact';
 }
 
-/** In the reader's time zone, which is named; the title has it in UTC, as it is signed. */
+/** In the user's time zone. The tooltip has the UTC time, as signed. */
 export function Moment({ at, show = 'full' }: MomentProps) {
   const date = new Date(at);
   return (

@@ -29,7 +29,7 @@ const projection = geoNaturalEarth1().rotate([-11, 0]).fitExtent(EXTENT, SHOWN).
 const topology = world as unknown as Topology;
 const LAND = geoPath(projection).digits(1)(feature(topology, world.objects.land as never)) ?? '';
 
-/** In the map's own measure, `WIDTH` by `HEIGHT`. */
+/** In map coordinates, `WIDTH` by `HEIGHT`. */
 export function pointOf({ latitude, longitude }: Record<'latitude' | 'longitude', number>): Point {
   const [x = 0, y = 0] = projection([longitude, latitude]) ?? [];
   return { x, y };
@@ -40,7 +40,7 @@ interface WorldMapProps {
   readonly children: ReactNode;
 }
 
-/** `children` are drawn on top, in the map's own measure. */
+/** `children` are drawn on top, in map coordinates. */
 export function WorldMap({ label, children }: WorldMapProps) {
   return (
     <svg className="world" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} role="img" aria-label={label}>

@@ -1,12 +1,12 @@
-/** YAML with colours and completion, loaded by who opens it. */
+/** A lazily loaded YAML editor with highlighting and completion. */
 import { useEffect, useRef } from 'react';
 import { usePart } from '../api/part.ts';
-import type { OpenYaml, Opening } from '../editor/yaml-view.ts';
-import { Loading, PartFault } from './basics.tsx';
+import type { OpenYaml, YamlOptions } from '../editor/yaml-view.ts';
+import { Loading, ReloadError } from './basics.tsx';
 
 const loadViews = () => import('../editor/yaml-view.ts');
 
-export function YamlEditor({ label, text, onText }: Opening) {
+export function YamlEditor({ label, text, onText }: YamlOptions) {
   const { part: views, error } = usePart(loadViews);
   const place = useRef<HTMLDivElement>(null);
   const view = useRef<OpenYaml | null>(null);
@@ -28,7 +28,7 @@ export function YamlEditor({ label, text, onText }: Opening) {
       opened.close();
     };
   }, [views, label]);
-  if (error !== null) return <PartFault error={error} />;
+  if (error !== null) return <ReloadError error={error} />;
   return (
     <div className="yaml-view" ref={place}>
       {views === null && <Loading />}

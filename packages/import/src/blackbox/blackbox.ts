@@ -1,6 +1,6 @@
 /**
- * A configuration of blackbox_exporter with the Prometheus one that names its targets -> monitors. A
- * module says how, a target where; the rules are those of prober/*.go.
+ * Imports blackbox_exporter modules with the Prometheus jobs that list their targets. Follows
+ * prober/*.go.
  */
 import {
   settle,
@@ -9,7 +9,7 @@ import {
   type Imported,
   type Note,
   type Probed,
-  type Say,
+  type AddNote,
   type SourceText,
 } from '../draft.ts';
 import { prometheusDuration } from '../duration.ts';
@@ -20,7 +20,7 @@ import { http } from './http.ts';
 import { dns, grpc, icmp, tcp, websocket } from './kinds.ts';
 import { targetsOf, type Target } from './targets.ts';
 
-/** Nothing is tried twice, and one scrape that fails is a failure. */
+/** The exporter has no retries: one failed scrape is a failure. */
 const DEFAULTS = { retries: 0, confirm: { rounds: 1, after: 0 }, recover: { rounds: 1 } };
 
 /** Both configurations in any order, with files of targets. Throws `input.malformed`. */
@@ -37,7 +37,7 @@ export function importBlackbox(sources: readonly SourceText[]): Imported {
     { where: 'alerting rules', what: 'are not read: their `for` is `confirm` here' },
     {
       where: 'names with IPv4 and IPv6 addresses',
-      what: 'are asked at either; blackbox_exporter asks at the preferred kind only',
+      what: 'are checked over either; blackbox_exporter uses only the preferred family',
     },
   ];
   const targetFiles = files.filter(({ value }) => Array.isArray(value));
@@ -61,9 +61,9 @@ function refuseMissing(where: string, modules: Fields, jobs: readonly unknown[])
 
 function draftTarget(target: Target, job: Fields, module: Fields, notes: Note[]): Draft[] {
   const { where, address, labels } = target;
-  const say: Say = (what) => notes.push({ where, what });
-  const probe = probeOf(target, module, say);
-  if ('why' in probe) return skip(probe.why, say);
+  const note: AddNote = (what) => notes.push({ where, what });
+  const probe = probeOf(target, module, note);
+  if ('why' in probe) return skip(probe.why, note);
   const intervalMs = prometheusDuration(job['scrape_interval']) ?? 60_000;
   const shown = Object.entries(labels).filter(
     ([name]) => !name.startsWith('__') && name !== 'job' && name !== 'instance',
@@ -86,22 +86,22 @@ function timeoutMs(job: Fields, module: Fields, intervalMs: number): number {
   return own > 0 && (own < scrape || scrape < 0) ? Math.min(own, intervalMs) : scrape;
 }
 
-function probeOf({ address, module, labels }: Target, settings: Fields, say: Say): Probed {
+function probeOf({ address, module, labels }: Target, settings: Fields, note: AddNote): Probed {
   const prober = textOf(settings['prober']);
   const own = fieldsOf(settings[prober ?? '']);
   switch (prober) {
     case 'http':
-      return http(address, withHost(own, labels['__param_hostname']), say);
+      return http(address, withHost(own, labels['__param_hostname']), note);
     case 'tcp':
-      return tcp(address, own, say);
+      return tcp(address, own, note);
     case 'icmp':
       return icmp(address, own);
     case 'dns':
-      return dns(address, own, say);
+      return dns(address, own, note);
     case 'grpc':
-      return grpc(address, own, say);
+      return grpc(address, own, note);
     case 'websocket':
-      return websocket(address, own, say);
+      return websocket(address, own, note);
     default:
       return {
         why: prober === null ? `there is no module ${module}` : `there is no check for ${prober}`,
@@ -109,7 +109,7 @@ function probeOf({ address, module, labels }: Target, settings: Fields, say: Say
   }
 }
 
-/** A parameter of the probe names the host where the target is an address (prober/handler.go). */
+/** The `hostname` parameter sets the Host header (prober/handler.go). */
 const withHost = (settings: Fields, host: string | undefined): Fields =>
   host === undefined
     ? settings

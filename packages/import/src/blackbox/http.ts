@@ -1,6 +1,6 @@
 /** The http prober of blackbox_exporter (prober/http.go). */
 import { concealUrl, login } from '../conceal-url.ts';
-import type { DraftAssertion, Extra, Probed, Say } from '../draft.ts';
+import type { DraftAssertion, Extra, Probed, AddNote } from '../draft.ts';
 import { sentHeaders } from '../headers.ts';
 import { quoted } from '../quoted.ts';
 import {
@@ -15,15 +15,15 @@ import {
 } from '../values.ts';
 import { familyOf, tlsOf } from './tls.ts';
 
-/** Settings that nothing here says. */
+/** Settings without an equivalent. */
 const UNKNOWN = [
   ...['valid_http_versions', 'fail_if_body_json_matches_cel', 'fail_if_body_json_not_matches_cel'],
   ...['body_file', 'body_size_limit', 'oauth2', 'bearer_token_file', 'fail_if_ssl', 'enable_http3'],
 ];
 
-export function http(target: string, settings: Fields, say: Say): Probed {
+export function http(target: string, settings: Fields, note: AddNote): Probed {
   for (const name of UNKNOWN) {
-    if (settings[name] !== undefined && !isFalse(settings[name])) say(`${name} was left out`);
+    if (settings[name] !== undefined && !isFalse(settings[name])) note(`${name} was left out`);
   }
   const isFollowing =
     !isFalse(settings['follow_redirects']) && !isTrue(settings['no_follow_redirects']);
@@ -31,16 +31,16 @@ export function http(target: string, settings: Fields, say: Say): Probed {
     method: textOf(settings['method']),
     headers: orNull(sentHeaders(headersOf(settings))),
     body: textOf(settings['body']),
-    auth: authOf(settings, say),
+    auth: authOf(settings, note),
     followRedirects: isFollowing ? null : false,
     maxRedirects: isFollowing ? 10 : null,
-    tls: orNull(tlsOf(settings, say, 'http')),
+    tls: orNull(tlsOf(settings, note, 'http')),
     ...familyOf(settings),
   });
   const url = /^https?:\/\//i.test(target) ? target : `http://${target}`;
   return {
     input: concealUrl({ url, ...given({ http: orNull(block) }) }),
-    assertions: assertionsOf(settings, say),
+    assertions: assertionsOf(settings, note),
     extras: proxyOf(settings),
   };
 }
@@ -52,7 +52,7 @@ function headersOf(settings: Fields): (readonly [string, unknown])[] {
   return [...more, ...Object.entries(fieldsOf(settings['headers']))];
 }
 
-function authOf(settings: Fields, say: Say): Fields | null {
+function authOf(settings: Fields, note: AddNote): Fields | null {
   const { username } = fieldsOf(settings['basic_auth']);
   if (username !== undefined) return { basic: login(username) };
   const authorization = fieldsOf(settings['authorization']);
@@ -60,7 +60,7 @@ function authOf(settings: Fields, say: Say): Fields | null {
   const hasToken = textOf(settings['bearer_token']) !== null || orNull(authorization) !== null;
   if (hasToken && type === 'Bearer') return { bearer: { secretRef: 'http.auth.token' } };
   if (hasToken || settings['basic_auth'] !== undefined) {
-    say('its authorization was left out: write `http.auth`, or the header');
+    note('its authorization was left out: write `http.auth`, or the header');
   }
   return null;
 }
@@ -71,7 +71,7 @@ function proxyOf(settings: Fields): Extra[] {
   return proxy === null ? [] : [{ set: { http: { proxy } }, otherwise }];
 }
 
-function assertionsOf(settings: Fields, say: Say): DraftAssertion[] {
+function assertionsOf(settings: Fields, note: AddNote): DraftAssertion[] {
   const codes = listOf(settings['valid_status_codes']);
   const patterns = (name: string) => listOf(settings[name]).map(String);
   return [
@@ -91,22 +91,22 @@ function assertionsOf(settings: Fields, say: Say): DraftAssertion[] {
       source: `fail_if_body_not_matches_regexp ${pattern}`,
     })),
     ...listOf(settings['fail_if_header_matches']).flatMap((one) =>
-      header(fieldsOf(one), 'not matches', say),
+      header(fieldsOf(one), 'not matches', note),
     ),
     ...listOf(settings['fail_if_header_not_matches']).flatMap((one) =>
-      header(fieldsOf(one), 'matches', say),
+      header(fieldsOf(one), 'matches', note),
     ),
   ];
 }
 
-/** A header that is missing is a failure, unless it may be. */
-function header(match: Fields, op: string, say: Say): DraftAssertion[] {
+/** A missing header fails unless `allow_missing` is set. */
+function header(match: Fields, op: string, note: AddNote): DraftAssertion[] {
   const name = (textOf(match['header']) ?? '').toLowerCase();
   const pattern = textOf(match['regexp']) ?? '';
   const source = `header ${name} ${pattern}`;
   const assertion = { text: `header(${name}) ${op} ${quoted(pattern)}`, source };
   if (isTrue(match['allow_missing'])) {
-    if (op === 'matches') say(`header ${name} must be there: allow_missing was left out`);
+    if (op === 'matches') note(`header ${name} must be present: allow_missing was left out`);
     return [assertion];
   }
   return [{ text: `header(${name}) exists`, source }, assertion];

@@ -1,5 +1,5 @@
-/** Every prober but http: its settings -> a monitor of the same kind. */
-import type { DraftAssertion, Probed, Say } from '../draft.ts';
+/** Converts the settings of every prober except http. */
+import type { DraftAssertion, Probed, AddNote } from '../draft.ts';
 import { sentHeaders } from '../headers.ts';
 import { quoted } from '../quoted.ts';
 import {
@@ -25,7 +25,7 @@ function hostAndPort(target: string): Fields {
   return { host, ...given({ port: numberOf(port) }) };
 }
 
-export function tcp(address: string, settings: Fields, say: Say): Probed {
+export function tcp(address: string, settings: Fields, note: AddNote): Probed {
   const steps = rowsOf(settings['query_response']);
   if (steps.some(({ expect_bytes: bytes }) => bytes !== undefined)) {
     return { why: 'it expects bytes' };
@@ -42,7 +42,7 @@ export function tcp(address: string, settings: Fields, say: Say): Probed {
   const block = given({
     implicitTls: isTls ? true : null,
     script: script.length === 0 ? null : script,
-    tls: hasTls ? orNull(tlsOf(settings, say, 'tcp')) : null,
+    tls: hasTls ? orNull(tlsOf(settings, note, 'tcp')) : null,
     ...familyOf(settings),
   });
   return { input: given({ type: 'tcp', ...hostAndPort(address), tcp: orNull(block) }) };
@@ -56,52 +56,53 @@ const answersWithMatch = ({ expect, send }: Fields): boolean =>
 const ofLine = (pattern: string): string =>
   `(?m)${pattern.replace(/\\.|\[(?:\\.|[^\]\\])+\]|\$/g, (part) => (part === '$' ? '\\r?$' : part))}`;
 
-export function dns(address: string, settings: Fields, say: Say): Probed {
+export function dns(address: string, settings: Fields, note: AddNote): Probed {
   const recordType = textOf(settings['query_type']);
   if (recordType === null || recordType === 'ANY') {
-    return { why: 'it asks for records of any type' };
+    return { why: 'it queries records of type ANY' };
   }
-  if (isTrue(settings['dns_over_tls'])) return { why: 'it asks over TLS' };
-  if (isFalse(settings['recursion_desired'])) say('asks with recursion');
+  if (isTrue(settings['dns_over_tls'])) return { why: 'it uses DNS over TLS' };
+  if (isFalse(settings['recursion_desired'])) note('queries with recursion enabled');
   const codes = listOf(settings['valid_rcodes']).map(String);
-  if (codes.length > 1) return { why: 'several response codes are good for it' };
+  if (codes.length > 1) return { why: 'it accepts several response codes' };
   const transport = textOf(settings['transport_protocol']);
   const block = { server: address, recordType, ...given({ transport }), ...familyOf(settings) };
   const host = (textOf(settings['query_name']) ?? '').replace(/\.$/, '');
-  // No records are good as well, as long as the code is.
+  // An empty answer passes if the response code does.
   const text = `dns.rcode == ${codes[0] ?? 'NOERROR'}`;
   return {
     input: { type: 'dns', host, dns: block },
-    assertions: [{ text, source: 'valid_rcodes' }, ...recordsOf(settings, say)],
+    assertions: [{ text, source: 'valid_rcodes' }, ...recordsOf(settings, note)],
   };
 }
 
-/** By how many records must match for which answer to be good. */
+/** The operator for each supported rule. */
 const RULES: Readonly<Record<string, string>> = {
   fail_if_matches_regexp: 'not matches',
   fail_if_none_matches_regexp: 'matches',
 };
 
-function recordsOf(settings: Fields, say: Say): DraftAssertion[] {
+function recordsOf(settings: Fields, note: AddNote): DraftAssertion[] {
   for (const part of ['validate_authority_rrs', 'validate_additional_rrs']) {
-    if (settings[part] !== undefined) say(`${part} was left out: only answers are looked at`);
+    if (settings[part] !== undefined)
+      note(`${part} was left out: only the answer section is checked`);
   }
   const rules = Object.entries(fieldsOf(settings['validate_answer_rrs']));
   return rules.flatMap(([rule, patterns]) =>
     listOf(patterns).flatMap((pattern): DraftAssertion[] => {
       const source = `${rule} ${String(pattern)}`;
       const op = RULES[rule];
-      // They look at the whole record, with its name, time to live and type; here is its data alone.
+      // The exporter matches the whole record, with name, TTL and type; we match only its data.
       if (op !== undefined && !/\^|\t|\\t|\\s/.test(String(pattern))) {
         return [{ text: `dns.answers ${op} ${quoted(String(pattern))}`, source }];
       }
-      say(`${source} was left out: write an assertion about dns.answers`);
+      note(`${source} was left out: write an assertion about dns.answers`);
       return [];
     }),
   );
 }
 
-export function grpc(address: string, settings: Fields, say: Say): Probed {
+export function grpc(address: string, settings: Fields, note: AddNote): Probed {
   const isTls = isTrue(settings['tls']);
   const target = hostAndPort(address.replace(/^https?:\/\//, '').replace(/\/.*$/, ''));
   const metadata = Object.entries(fieldsOf(settings['metadata'])).map(
@@ -110,14 +111,14 @@ export function grpc(address: string, settings: Fields, say: Say): Probed {
   const block = given({
     service: textOf(settings['service']),
     headers: orNull(sentHeaders(metadata, 'grpc')),
-    tls: isTls ? orNull(tlsOf(settings, say, 'grpc')) : false,
+    tls: isTls ? orNull(tlsOf(settings, note, 'grpc')) : false,
     ...familyOf(settings),
   });
   const port = target['port'] ?? (isTls ? 443 : 80);
   return { input: given({ type: 'grpc', ...target, port, grpc: orNull(block) }) };
 }
 
-export function websocket(address: string, settings: Fields, say: Say): Probed {
+export function websocket(address: string, settings: Fields, note: AddNote): Probed {
   const steps = rowsOf(settings['query_response']);
   const [first = {}, second = {}] = steps;
   const isOneEach = steps.length < 2 || (first['expect'] === undefined && steps.length === 2);
@@ -132,7 +133,7 @@ export function websocket(address: string, settings: Fields, say: Say): Probed {
     headers: orNull(sentHeaders(headers, 'websocket')),
     send: textOf(first['send']),
     expect: textOf(first['expect'] ?? second['expect']),
-    tls: orNull(tlsOf(fieldsOf(settings['http_config']), say, 'websocket')),
+    tls: orNull(tlsOf(fieldsOf(settings['http_config']), note, 'websocket')),
     ...familyOf(settings),
   });
   return { input: given({ type: 'websocket', url: address, websocket: orNull(block) }) };

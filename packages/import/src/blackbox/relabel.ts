@@ -1,25 +1,29 @@
-/** What Prometheus makes of the labels of a target (model/relabel/relabel.go). */
-import type { Say } from '../draft.ts';
+/** Prometheus relabelling (model/relabel/relabel.go). */
+import type { AddNote } from '../draft.ts';
 import { listOf, textOf, type Fields } from '../values.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 
 /** Null for a target that is dropped. */
-export function relabelled(before: Labels, configs: readonly Fields[], say: Say): Labels | null {
+export function relabelled(
+  before: Labels,
+  configs: readonly Fields[],
+  note: AddNote,
+): Labels | null {
   let labels = before;
   for (const config of configs) {
-    const after = applied(labels, config, say);
+    const after = applied(labels, config, note);
     if (after === null) return null;
     labels = after;
   }
   return labels;
 }
 
-function applied(labels: Labels, config: Fields, say: Say): Labels | null {
+function applied(labels: Labels, config: Fields, note: AddNote): Labels | null {
   const action = textOf(config['action'])?.toLowerCase() ?? 'replace';
   const regex = anchored(textOf(config['regex']) ?? '(.*)');
   if (regex === null) {
-    say(`a relabelling was left out: its regex ${String(config['regex'])} is not understood`);
+    note(`a relabelling was left out: its regex ${String(config['regex'])} is not understood`);
     return labels;
   }
   const value = listOf(config['source_labels'])
@@ -56,12 +60,12 @@ function applied(labels: Labels, config: Fields, say: Say): Labels | null {
       return { ...labels, ...Object.fromEntries(mapped) };
     }
     default:
-      say(`a relabelling was left out: ${action}`);
+      note(`a relabelling was left out: ${action}`);
       return labels;
   }
 }
 
-/** Theirs is RE2, with its flags in front. */
+/** Converts an RE2 pattern with leading flags. */
 function anchored(pattern: string): RegExp | null {
   const [, flags = '', rest = pattern] = /^\(\?([ims]+)\)(.*)$/s.exec(pattern) ?? [];
   try {

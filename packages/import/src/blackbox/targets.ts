@@ -1,5 +1,5 @@
-/** The targets that Prometheus hands to blackbox_exporter, and by which module. */
-import type { Note, Say, SourceText } from '../draft.ts';
+/** The targets and modules that Prometheus passes to blackbox_exporter. */
+import type { Note, AddNote, SourceText } from '../draft.ts';
 import { at, fieldsOf, listOf, rowsOf, textOf, type Fields } from '../values.ts';
 import { relabelled, type Labels } from './relabel.ts';
 
@@ -10,7 +10,7 @@ export interface Target {
   readonly labels: Labels;
 }
 
-/** A file of `file_sd_configs`, as it was read. */
+/** A parsed `file_sd_configs` file. */
 export interface TargetFile extends Pick<SourceText, 'file'> {
   readonly value: unknown;
 }
@@ -28,9 +28,9 @@ export function targetsOf(job: Fields, files: readonly TargetFile[], notes: Note
     listOf(targets).flatMap((target): Target[] => {
       const address = String(target);
       const place = `${where}: ${address}`;
-      const say = (what: string) => notes.push({ where: place, what });
+      const note = (what: string) => notes.push({ where: place, what });
       const before = { ...startOf(job, address), ...textsOf(fieldsOf(labels)) };
-      const after = relabelled(before, configs, say);
+      const after = relabelled(before, configs, note);
       if (after === null) return [];
       // http_2xx is the exporter's default.
       const module = after['__param_module'] ?? 'http_2xx';
@@ -51,11 +51,11 @@ function startOf(job: Fields, address: string): Labels {
 const textsOf = (labels: Fields): Labels =>
   Object.fromEntries(Object.entries(labels).map(([name, value]) => [name, textOf(value) ?? '']));
 
-/** Targets from files that were given too; every other discovery is named. */
-function groupsIn(job: Fields, files: readonly TargetFile[], say: Say): unknown[] {
+/** Targets from the supplied files. Other service discovery gets a note. */
+function groupsIn(job: Fields, files: readonly TargetFile[], note: AddNote): unknown[] {
   for (const key of Object.keys(job)) {
     if (key.endsWith('_sd_configs') && key !== 'file_sd_configs') {
-      say(`${key} is not translated: list its targets explicitly`);
+      note(`${key} is not translated: list its targets explicitly`);
     }
   }
   const patterns = listOf(job['file_sd_configs'])
@@ -64,12 +64,12 @@ function groupsIn(job: Fields, files: readonly TargetFile[], say: Say): unknown[
   return patterns.flatMap((pattern) => {
     const found = files.filter(({ file }) => fits(file, pattern));
     if (found.length > 0) return found.flatMap(({ value }) => listOf(value));
-    say(`${pattern} was left out: pass that file too`);
+    note(`${pattern} was left out: pass that file too`);
     return [];
   });
 }
 
-/** Folders may be others here: the name of the file counts. */
+/** Compares base names only, since the files may have been moved. */
 function fits(file: string, pattern: string): boolean {
   const nameOf = (path: string) => path.split(/[\\/]/).at(-1) ?? path;
   const [first = '', ...rest] = nameOf(pattern).split('*');

@@ -1,8 +1,8 @@
 /** Settings that several probers of blackbox_exporter share. */
-import type { Say } from '../draft.ts';
+import type { AddNote } from '../draft.ts';
 import { fieldsOf, given, isFalse, isTrue, textOf, type Fields } from '../values.ts';
 
-/** Without a fallback only the preferred family is asked. */
+/** Without fallback, only the preferred IP family is used. */
 export function familyOf(settings: Fields): Fields {
   if (!isFalse(settings['ip_protocol_fallback'])) return {};
   return { ipFamily: settings['preferred_ip_protocol'] === 'ip4' ? 'ipv4' : 'ipv6' };
@@ -11,7 +11,7 @@ export function familyOf(settings: Fields): Fields {
 /** `TLS12` -> `1.2` */
 const versionOf = (name: unknown) => /^TLS(1)([0-3])$/.exec(String(name))?.slice(1).join('.');
 
-export function tlsOf(settings: Fields, say: Say, block: string): Fields {
+export function tlsOf(settings: Fields, note: AddNote, block: string): Fields {
   const {
     insecure_skip_verify: insecure,
     server_name: serverName,
@@ -23,7 +23,7 @@ export function tlsOf(settings: Fields, say: Say, block: string): Fields {
     ...files
   } = fieldsOf(settings['tls_config']);
   for (const file of Object.keys(files)) {
-    say(`tls_config.${file} was left out: write it at \`${block}.tls\``);
+    note(`tls_config.${file} was left out: write it at \`${block}.tls\``);
   }
   const hasClient = cert !== undefined && key !== undefined;
   return given({

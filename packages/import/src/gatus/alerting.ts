@@ -1,6 +1,6 @@
 /** Converts Gatus's `alerting` to channels, and its endpoints' `alerts` to alert settings. */
 import { formatDuration, slugOf } from '@trustmonitor/protocol';
-import type { Note, Say } from '../draft.ts';
+import type { Note, AddNote } from '../draft.ts';
 import { goDuration } from '../duration.ts';
 import {
   at,
@@ -66,7 +66,7 @@ const CHANNELS: Readonly<Record<string, ChannelOf>> = {
 export interface AlertingOf {
   readonly channels: { where: string; input: Fields }[];
   /** Reads an endpoint's `alerts`: its channels and its failure threshold. */
-  readonly settingsOf: (endpoint: Fields, intervalMs: number, say: Say) => Fields;
+  readonly settingsOf: (endpoint: Fields, intervalMs: number, note: AddNote) => Fields;
 }
 
 export function readAlerting(config: unknown, where: string, notes: Note[]): AlertingOf {
@@ -78,7 +78,7 @@ export function readAlerting(config: unknown, where: string, notes: Note[]): Ale
     return [];
   });
   const known = new Set(channels.map(({ input }) => input.id));
-  const settingsOf = (endpoint: Fields, intervalMs: number, say: Say): Fields => {
+  const settingsOf = (endpoint: Fields, intervalMs: number, note: AddNote): Fields => {
     const group = textOf(endpoint['group']) ?? '';
     const alerts = listOf(endpoint['alerts']).flatMap((alert): Fields[] => {
       const own = fieldsOf(alert);
@@ -87,11 +87,11 @@ export function readAlerting(config: unknown, where: string, notes: Note[]): Ale
       if (isFalse(whole['enabled'])) return [];
       const channel = [idFor(type, group), type].find((id) => known.has(id));
       if (channel === undefined) {
-        say(`does not notify by ${type}: there is no such channel in this file`);
+        note(`does not notify by ${type}: there is no such channel in this file`);
         return [];
       }
       if (own['provider-override'] !== undefined) {
-        say(`provider-override of its alert to ${type} was left out: write a separate channel`);
+        note(`provider-override of its alert to ${type} was left out: write a separate channel`);
       }
       return [{ ...whole, channel }];
     });
@@ -117,7 +117,7 @@ const idFor = (provider: string, group: string): string => slugOf(`${provider} $
 
 const WEEK_MS = 604_800_000;
 
-/** N failures in a row, an interval apart; alerts that want more of them come later. */
+/** Confirms at the lowest failure threshold; alerts with a higher one are delayed. */
 function alertSettings(alerts: readonly Fields[], intervalMs: number): Fields {
   const failuresOf = (alert: Fields) => numberOf(alert['failure-threshold']) || 3;
   const least = Math.min(...alerts.map(failuresOf));

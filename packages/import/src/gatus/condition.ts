@@ -6,8 +6,8 @@ export interface Condition {
 }
 
 /**
- * Assertions that say the same; `but` is what they do not, and `isDown` that nothing may answer. `why`:
- * there are none.
+ * Equivalent assertions, or `why` there are none. `but` describes a remaining difference; `isDown`
+ * means that the target is expected to be unreachable.
  */
 export type Translated =
   | { readonly texts: readonly string[]; readonly but?: string; readonly isDown?: boolean }

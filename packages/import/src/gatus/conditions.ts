@@ -1,5 +1,5 @@
 /**
- * Conditions of Gatus -> assertions that hold for the same answers. The rules are those of
+ * Converts Gatus conditions to assertions that pass for the same responses. Follows
  * config/endpoint/condition.go and placeholder.go.
  */
 import { DAY_MS } from '@trustmonitor/protocol';
@@ -19,10 +19,10 @@ import {
 } from './values.ts';
 
 /**
- * What an endpoint answers with: it decides what a condition is about. `health` is the state of a gRPC
- * service, `command` what one prints that is not run here.
+ * The kind of response that conditions refer to. `health` is a gRPC status; `command` is the output
+ * of an SSH command, which we do not run.
  */
-export type Answering = 'http' | 'dns' | 'content' | 'connection' | 'health' | 'command';
+export type ResponseKind = 'http' | 'dns' | 'content' | 'connection' | 'health' | 'command';
 
 const texts = (...all: readonly string[]): Translated => ({ texts: all });
 const why = (reason: string): Translated => ({ why: reason });
@@ -35,15 +35,15 @@ const MIRRORED: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': 
 
 export function translateCondition(
   source: string,
-  answering: Answering,
+  responseKind: ResponseKind,
   recordType = 'A',
 ): Translated {
   const condition = parseCondition(source);
   if (condition === null) return why('it is not a comparison');
   const { left, op, right } = condition;
-  if (isPlaceholder(left)) return translate({ left, op, right }, answering, recordType);
+  if (isPlaceholder(left)) return translate({ left, op, right }, responseKind, recordType);
   if (!isPlaceholder(right)) return constant({ left, op, right });
-  return translate({ left: right, op: MIRRORED[op] ?? op, right: left }, answering, recordType);
+  return translate({ left: right, op: MIRRORED[op] ?? op, right: left }, responseKind, recordType);
 }
 
 const isPlaceholder = (text: string): boolean =>
@@ -51,15 +51,19 @@ const isPlaceholder = (text: string): boolean =>
     text,
   );
 
-/** No answer decides it. */
+/** A condition that does not depend on the response. */
 function constant({ left, op, right }: Condition): Translated {
   return holds(left, op, right) ? HOLDS : NEVER;
 }
 
-function translate(condition: Condition, answering: Answering, recordType: string): Translated {
+function translate(
+  condition: Condition,
+  responseKind: ResponseKind,
+  recordType: string,
+): Translated {
   const { left, op, right } = condition;
   const name = /\[([A-Z_]+)\]/i.exec(left)?.[1]?.toUpperCase() ?? '';
-  if (answering === 'command' && (name === 'STATUS' || name === 'BODY')) {
+  if (responseKind === 'command' && (name === 'STATUS' || name === 'BODY')) {
     return why('no command is run over SSH');
   }
   if (hasReference(right) && !isTextual(condition, name)) {
@@ -67,7 +71,7 @@ function translate(condition: Condition, answering: Answering, recordType: strin
   }
   switch (name) {
     case 'STATUS':
-      return answering === 'http' ? status(condition) : constant({ left: '0', op, right });
+      return responseKind === 'http' ? status(condition) : constant({ left: '0', op, right });
     case 'CONNECTED':
       if (holds('true', op, right)) return HOLDS;
       return holds('false', op, right) ? { texts: [], isDown: true } : NEVER;
@@ -80,13 +84,13 @@ function translate(condition: Condition, answering: Answering, recordType: strin
         ? texts(`dns.rcode ${op} ${right}`)
         : NO_EQUAL;
     case 'BODY':
-      if (answering === 'dns') return answersCondition(condition, recordType);
-      if (answering === 'health') return health(condition);
-      return answering === 'connection' ? constant({ left: '', op, right }) : body(condition);
+      if (responseKind === 'dns') return answersCondition(condition, recordType);
+      if (responseKind === 'health') return health(condition);
+      return responseKind === 'connection' ? constant({ left: '', op, right }) : body(condition);
     case 'DOMAIN_EXPIRATION':
-      return why('the registration of domains is not looked at');
+      return why('domain registration is not checked');
     case 'IP':
-      return why('the address that a name leads to is not compared; watch it with type: dns');
+      return why('the resolved address is not compared; monitor it with type: dns');
     default:
       return NO_EQUAL;
   }
@@ -96,13 +100,13 @@ function translate(condition: Condition, answering: Answering, recordType: strin
 const isTextual = ({ left, op }: Condition, name: string): boolean =>
   name === 'BODY' && !/^(?:len|has)\(/.test(left) && (op === '==' || op === '!=');
 
-/** Here a service is up only while it says that it is serving. */
+/** Our gRPC check passes only on SERVING. */
 function health({ left, op, right }: Condition): Translated {
   const answer = left.toUpperCase() === '[BODY].STATUS' ? 'SERVING' : '{"status":"SERVING"}';
   return constant({ left: answer, op, right });
 }
 
-/** Tried on every status there is. */
+/** Evaluates the condition for every status code. */
 function status({ op, right }: Condition): Translated {
   if (/^[1-5]\d\d$/.test(right)) return texts(`status ${op} ${right}`);
   const ranges: [number, number][] = [];
@@ -118,7 +122,7 @@ function status({ op, right }: Condition): Translated {
   return texts(`status in ${written.join(', ')}`);
 }
 
-/** Theirs is in whole milliseconds. */
+/** Gatus truncates to whole milliseconds. */
 function latency({ op, right }: Condition): Translated {
   const ms = numberIn(right);
   if (op === '<' || op === '>=') return texts(`latency ${op} ${ms}ms`);
@@ -126,7 +130,7 @@ function latency({ op, right }: Condition): Translated {
   return op === '>' ? texts(`latency >= ${ms + 1}ms`) : NO_EQUAL;
 }
 
-/** Ours counts full days: more than 48h left is two days or more. */
+/** `cert.daysLeft` counts full days: more than 48h is at least two. */
 function certificate({ op, right }: Condition): Translated {
   const days = numberIn(right) / DAY_MS;
   if (op !== '>' && op !== '>=') return NO_EQUAL;
@@ -159,7 +163,7 @@ function body(condition: Condition): Translated {
   }
 }
 
-/** A filter that looks at the whole document finds something, or nothing. */
+/** JSONPath filters over the whole document. */
 const present = (test: string): string => `json($[?${test}]) exists`;
 const absent = (test: string): string => `json($[?${test}]) not exists`;
 
@@ -183,7 +187,7 @@ function lengthOfBody(op: string, right: string): Translated {
   const isSome = !holds('0', op, right) && holds('1', op, right) && holds('1000000', op, right);
   if (isSome) return texts('body not matches "^(?:\\\\[\\\\s*\\\\])?$"');
   const translated = length('$', op, right);
-  const but = `takes the content for a list; for its bytes write size ${op} ${right}`;
+  const but = `treats the body as a list; for its size in bytes write size ${op} ${right}`;
   return 'texts' in translated ? { ...translated, but } : translated;
 }
 
@@ -199,7 +203,7 @@ function ordered(path: string, op: string, bound: number): Translated {
     : texts(absent(`${path} ${NEGATED[sign]} ${value}`));
 }
 
-/** The same bound for a number whose fraction is not cut off. */
+/** The equivalent bound for a number that is not truncated. */
 function uncut(op: string, bound: number): [op: string, bound: number] {
   switch (op) {
     case '>':
@@ -215,7 +219,7 @@ function uncut(op: string, bound: number): [op: string, bound: number] {
 
 function member(path: string, op: string, right: string): Translated {
   if (hasReference(right) && op === '!=') {
-    const but = 'a number is another value than the text of the variable';
+    const but = 'the variable is compared as a string, so it never equals a number';
     return { texts: [absent(`${path} == ${quoted(right)}`)], but };
   }
   const isFunction = argumentOf(right, 'pat') !== null || argumentOf(right, 'any') !== null;
@@ -226,17 +230,17 @@ function member(path: string, op: string, right: string): Translated {
   }
   if (isFunction) {
     const translated = textual(`json(${path})`, op, right);
-    return 'texts' in translated ? { ...translated, but: `${path} must be there` } : translated;
+    return 'texts' in translated ? { ...translated, but: `${path} must be present` } : translated;
   }
   const asText = `${path} == ${quoted(right)}`;
   return texts(absent(isScalar(right) ? `${asText} || ${path} == ${right}` : asText));
 }
 
-/** A value that JSON has without quotes too: both are the same text. */
+/** Gatus treats these the same whether or not they are quoted in JSON. */
 const isScalar = (text: string): boolean =>
   /^(?:-?(?:0|[1-9]\d*)(?:\.\d+)?|true|false)$/.test(text);
 
-/** Compared as text; white space around the content does not count. */
+/** Compares as text, ignoring whitespace around the body. */
 function textual(subject: string, op: string, right: string): Translated {
   const not = op === '!=' ? 'not ' : '';
   const pattern = argumentOf(right, 'pat');

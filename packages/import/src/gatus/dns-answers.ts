@@ -1,6 +1,6 @@
 /**
- * Conditions about the body of a DNS endpoint, which is its answer: names end with a dot there, a mail
- * server has no preference, and a service is `target.:port` (client/client.go, `QueryDNS`).
+ * Conditions on a DNS endpoint's body, which is its answer. In Gatus, names end with a dot, MX has
+ * no preference, and SRV is `target.:port` (client/client.go, `QueryDNS`).
  */
 import { quoted } from '../quoted.ts';
 import type { Condition, Translated } from './condition.ts';
@@ -22,7 +22,7 @@ export function answersCondition({ left, op, right }: Condition, recordType: str
   }
   const answer = pattern === null ? optionsIn(any ?? right).map(literally) : [ofPattern(pattern)];
   const expression = answer.map((one) => presented(one, recordType)).join('|');
-  // Names are the same in any case, texts are not.
+  // Names are case-insensitive; TXT records are not.
   const flags = recordType === 'TXT' ? '(?s)' : '(?i)';
   return { texts: [`dns.answers ${not}matches ${quoted(`${flags}^(?:${expression})$`)}`] };
 }
@@ -30,7 +30,7 @@ export function answersCondition({ left, op, right }: Condition, recordType: str
 const ofPattern = (pattern: string): string =>
   pattern === '*' ? '.*' : patternToRegExp(pattern).slice('(?s)^'.length, -1);
 
-/** As the answer is presented here; the last dot of a name may be missing. */
+/** Adapts the expression to our answer format, where the trailing dot is optional. */
 function presented(expression: string, recordType: string): string {
   if (recordType === 'TXT') return expression;
   if (recordType === 'SRV') {

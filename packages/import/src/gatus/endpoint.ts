@@ -1,4 +1,4 @@
-/** One endpoint of Gatus -> the draft of a monitor, as config/endpoint/endpoint.go calls it. */
+/** Converts a Gatus endpoint to a draft. Follows config/endpoint/endpoint.go. */
 import { formatDuration } from '@trustmonitor/protocol';
 import {
   skip,
@@ -6,7 +6,7 @@ import {
   type DraftAssertion,
   type Extra,
   type Note,
-  type Say,
+  type AddNote,
 } from '../draft.ts';
 import { goDuration } from '../duration.ts';
 import {
@@ -23,14 +23,14 @@ import {
   type Fields,
 } from '../values.ts';
 import type { AlertingOf } from './alerting.ts';
-import { translateCondition, type Answering } from './conditions.ts';
+import { translateCondition, type ResponseKind } from './conditions.ts';
 import { windowOf } from './maintenance.ts';
 import { holdsInSilence } from './silence.ts';
 
 /** The type, target and type-specific block, or why they cannot be imported. */
-type Probe = (Fields & { readonly answering: Answering }) | { readonly why: string };
+type Probe = (Fields & { readonly responseKind: ResponseKind }) | { readonly why: string };
 
-/** Settings of the client that no monitor has. */
+/** Client settings without an equivalent. */
 const CLIENT_SETTINGS: Readonly<Record<string, string>> = {
   'dns-resolver': 'agents use the resolver of their machine',
   oauth2: 'fetch no tokens; give a token as `http.auth.bearer`',
@@ -46,7 +46,7 @@ export function draftEndpoint(
   notes: Note[],
   { settingsOf }: AlertingOf,
 ): Draft[] {
-  const note: Say = (what) => notes.push({ where, what });
+  const note: AddNote = (what) => notes.push({ where, what });
   const fields: Fields = { ...endpoint, body: bodyOf(endpoint, note) };
   const probe = probeOf(fields);
   if ('why' in probe) return skip(String(probe['why']), note);
@@ -54,8 +54,8 @@ export function draftEndpoint(
     if (at(fields, ['client', setting]) !== undefined)
       note(`client.${setting} was left out: ${instead}`);
   }
-  const { answering, ...target } = probe;
-  const { assertions, isDown } = assertionsOf(fields, target, answering, note);
+  const { responseKind, ...target } = probe;
+  const { assertions, isDown } = assertionsOf(fields, target, responseKind, note);
   const intervalMs = Math.max(1_000, durationAt(fields, ['interval'], 60_000, note));
   const timeoutMs = durationAt(fields, ['client', 'timeout'], 10_000, note);
   const input = {
@@ -71,18 +71,23 @@ export function draftEndpoint(
 }
 
 /** The value may be a variable. */
-function durationAt(fields: Fields, path: readonly string[], usualMs: number, note: Say): number {
+function durationAt(
+  fields: Fields,
+  path: readonly string[],
+  defaultMs: number,
+  note: AddNote,
+): number {
   const text = textOf(at(fields, path));
   const ms = goDuration(text ?? '');
   if (text !== null && ms === null) {
-    note(`${path.join('.')} ${text} is no duration: it became ${formatDuration(usualMs)}`);
+    note(`${path.join('.')} ${text} is not a duration: using ${formatDuration(defaultMs)}`);
   }
-  return ms === null || ms === 0 ? usualMs : ms;
+  return ms === null || ms === 0 ? defaultMs : ms;
 }
 
 const EXPECT_DOWN: Extra = {
   set: { expect: 'down' },
-  otherwise: 'it is up while nothing answers, and there is no such monitor',
+  otherwise: 'it expects no response, which this check type does not support',
   isNeeded: true,
 };
 
@@ -94,12 +99,12 @@ function proxyOf(fields: Fields): Extra[] {
 }
 
 /** Placeholders in the body that is sent (`getParsedBody`). */
-function bodyOf(fields: Fields, note: Say): string | null {
+function bodyOf(fields: Fields, note: AddNote): string | null {
   const body = textOf(fields['body']);
   if (body === null) return null;
   if (body.includes('[LOCAL_ADDRESS]')) note('[LOCAL_ADDRESS] in its body stays as it is');
   if (/\[RANDOM_STRING_\d+\]/.test(body)) {
-    note('[RANDOM_STRING_N] in its body became one text that stays the same');
+    note('[RANDOM_STRING_N] in its body was replaced with a fixed string');
   }
   return body
     .replaceAll('[ENDPOINT_NAME]', textOf(fields['name']) ?? '')
@@ -134,12 +139,12 @@ function probeOf(fields: Fields): Probe {
       return { why: `there is no check of ${scheme.toUpperCase()}` };
     case 'http':
     case 'https':
-      return { answering: 'http', url, ...given({ http: orNull(httpOf(fields)) }) };
+      return { responseKind: 'http', url, ...given({ http: orNull(httpOf(fields)) }) };
     case 'ws':
     case 'wss':
-      return { answering: 'content', type: 'websocket', url, websocket: websocketOf(fields) };
+      return { responseKind: 'content', type: 'websocket', url, websocket: websocketOf(fields) };
     case 'icmp':
-      return { answering: 'connection', ...icmpOf(url, fields) };
+      return { responseKind: 'connection', ...icmpOf(url, fields) };
     default:
       return socketOf(scheme, url, fields);
   }
@@ -149,7 +154,7 @@ function dnsOf(url: string, dns: Fields): Probe {
   const recordType = textOf(dns['query-type']) ?? 'A';
   const host = textOf(dns['query-name'])?.replace(/\.$/, '') ?? '';
   const block = given({ server: url.replace(/:53$/, ''), recordType });
-  return { answering: 'dns', type: 'dns', host, dns: block };
+  return { responseKind: 'dns', type: 'dns', host, dns: block };
 }
 
 /** One echo request. */
@@ -168,34 +173,41 @@ function socketOf(scheme: string, url: string, fields: Fields): Probe {
   const script = body === null ? null : [{ send: body }, { expect: '(?s).' }];
   switch (scheme) {
     case 'tcp':
-      return { ...said(body), type: 'tcp', host, port, ...given({ tcp: script && { script } }) };
+      return {
+        ...responseTo(body),
+        type: 'tcp',
+        host,
+        port,
+        ...given({ tcp: script && { script } }),
+      };
     case 'ssh': {
       const greeting = [{ expect: '(?s).' }];
-      const answering = fields['ssh'] === undefined ? 'connection' : 'command';
-      return { answering, type: 'tcp', host, port: port ?? 22, tcp: { script: greeting } };
+      const responseKind = fields['ssh'] === undefined ? 'connection' : 'command';
+      return { responseKind, type: 'tcp', host, port: port ?? 22, tcp: { script: greeting } };
     }
     case 'tls': {
-      if (script === null) return { ...said(null), type: 'tls', host, ...given({ port, tls }) };
+      if (script === null)
+        return { ...responseTo(null), type: 'tls', host, ...given({ port, tls }) };
       const tcp = { implicitTls: true, script, ...given({ tls }) };
-      return { ...said(body), type: 'tcp', host, port: port ?? 443, tcp };
+      return { ...responseTo(body), type: 'tcp', host, port: port ?? 443, tcp };
     }
     case 'starttls': {
       const smtp = { security: 'starttls', ...given({ tls }) };
-      return { ...said(null), type: 'smtp', host, ...given({ port }), smtp };
+      return { ...responseTo(null), type: 'smtp', host, ...given({ port }), smtp };
     }
     case 'grpc':
-      return { answering: 'health', type: 'grpc', host, port: port ?? 80, grpc: { tls: false } };
+      return { responseKind: 'health', type: 'grpc', host, port: port ?? 80, grpc: { tls: false } };
     case 'grpcs': {
       const grpc = tls === null ? null : { tls };
-      return { answering: 'health', type: 'grpc', host, ...given({ port, grpc }) };
+      return { responseKind: 'health', type: 'grpc', host, ...given({ port, grpc }) };
     }
     default:
       return { why: `there is no check for ${scheme}://` };
   }
 }
 
-const said = (body: string | null): { answering: Answering } => ({
-  answering: body === null ? 'connection' : 'content',
+const responseTo = (body: string | null): { responseKind: ResponseKind } => ({
+  responseKind: body === null ? 'connection' : 'content',
 });
 
 function addressOf(url: string): { host: string; port: number | null } {
@@ -217,13 +229,13 @@ function httpOf(fields: Fields): Fields {
     headers: headersOf(fields, isGraphql ? { 'content-type': 'application/json' } : {}),
     body: isGraphql ? JSON.stringify({ query: body ?? '' }) : body,
     followRedirects: isFollowing ? null : false,
-    // It follows any number of them.
+    // Gatus follows any number of redirects.
     maxRedirects: isFollowing ? 20 : null,
     tls: tlsOf(fields),
   });
 }
 
-/** Header names in any case; what they set wins over what is usual. */
+/** Names are case-insensitive, and the endpoint's headers override the defaults. */
 function headersOf(fields: Fields, usual: Fields): Fields | null {
   const own = Object.entries(fieldsOf(fields['headers'])).map(
     ([name, value]) => [name.toLowerCase(), textOf(value)] as const,
@@ -231,7 +243,7 @@ function headersOf(fields: Fields, usual: Fields): Fields | null {
   return orNull(given({ ...usual, ...Object.fromEntries(own) }));
 }
 
-/** A message is always sent, and one is always waited for. */
+/** Gatus always sends a message and waits for one. */
 function websocketOf(fields: Fields): Fields {
   return given({
     headers: headersOf(fields, {}),
@@ -244,14 +256,14 @@ function websocketOf(fields: Fields): Fields {
 function assertionsOf(
   fields: Fields,
   target: Fields,
-  answering: Answering,
-  note: Say,
+  responseKind: ResponseKind,
+  note: AddNote,
 ): { assertions: DraftAssertion[]; isDown: boolean } {
   const sources = listOf(fields['conditions']).map(String);
   const silent: string[] = [];
   const recordType = textOf(at(target, ['dns', 'recordType'])) ?? 'A';
   const assertions = sources.flatMap((source): DraftAssertion[] => {
-    const translated = translateCondition(source, answering, recordType);
+    const translated = translateCondition(source, responseKind, recordType);
     if ('why' in translated) {
       note(`"${source}" was left out: ${translated.why}`);
       return [];
@@ -266,18 +278,24 @@ function assertionsOf(
       'may be up in Gatus while nothing answers, as its conditions hold then too; here it is down',
     );
   }
-  if (answering === 'health' && !sources.some((source) => source.includes('[BODY]'))) {
+  if (responseKind === 'health' && !sources.some((source) => source.includes('[BODY]'))) {
     note('is up here only while the service says SERVING; in Gatus any answer is enough');
   }
-  if (answering === 'command') note('does not log in: it is up when the SSH server greets');
-  return { assertions: [...usualOf(assertions, answering), ...assertions], isDown: false };
+  if (responseKind === 'command') note('does not log in: it is up when the SSH server greets');
+  return {
+    assertions: [...implicitAssertions(assertions, responseKind), ...assertions],
+    isDown: false,
+  };
 }
 
-/** Without a condition about it they take any status, and a name that does not exist. */
-function usualOf(assertions: readonly DraftAssertion[], answering: Answering): DraftAssertion[] {
+/** Without a condition on them, Gatus accepts any status and NXDOMAIN. */
+function implicitAssertions(
+  assertions: readonly DraftAssertion[],
+  responseKind: ResponseKind,
+): DraftAssertion[] {
   const asks = (subject: string) => assertions.some(({ text }) => text.startsWith(subject));
-  if (answering === 'http' && !asks('status '))
+  if (responseKind === 'http' && !asks('status '))
     return [{ text: 'status < 600', source: 'any status' }];
-  if (answering !== 'dns' || asks('dns.')) return [];
+  if (responseKind !== 'dns' || asks('dns.')) return [];
   return [{ text: 'dns.rcode != NONE', source: 'any answer' }];
 }

@@ -26,7 +26,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
 };
 
 /** Conditions that also match other responses; noted once per import. */
-const NOT_QUITE: readonly { of: RegExp; kind?: string; where: string; what: string }[] = [
+const CAVEATS: readonly { of: RegExp; kind?: string; where: string; what: string }[] = [
   {
     of: /\[BODY\](?:\.|\[)/i,
     where: 'conditions about fields of [BODY]',
@@ -51,7 +51,7 @@ const NOT_QUITE: readonly { of: RegExp; kind?: string; where: string; what: stri
   },
 ];
 
-/** Nothing is tried twice, as there: a failure is one. */
+/** Gatus has no retries. */
 const DEFAULTS = { retries: 0 };
 
 /** `files`: one, or all of a folder. Throws `input.malformed`. */
@@ -84,7 +84,7 @@ export function importGatus(files: readonly SourceText[]): Imported {
     ),
   ]);
   const maintenance = sources.flatMap((source) => maintenanceOf(source, notes));
-  notes.push(...notQuite(drafts));
+  notes.push(...caveatsOf(drafts));
   const around = { defaults: DEFAULTS, channels: alerting.channels, maintenance };
   return settle(drafts, notes, around, asIfSet);
 }
@@ -97,20 +97,20 @@ function alertingOf(sources: readonly YamlSource[], notes: Note[]): AlertingOf {
   return readAlerting({ alerting }, source?.placeOf(['alerting']) ?? 'alerting', notes);
 }
 
-function notQuite(drafts: readonly Draft[]): Note[] {
-  const isSaid = ({ of, kind }: (typeof NOT_QUITE)[number]) =>
+function caveatsOf(drafts: readonly Draft[]): Note[] {
+  const applies = ({ of, kind }: (typeof CAVEATS)[number]) =>
     drafts.some(({ input, assertions = [] }) => {
       const type = input['type'] ?? 'http';
       const fits = kind === undefined ? type !== 'dns' : type === kind;
       return fits && assertions.some(({ source }) => of.test(source));
     });
-  return NOT_QUITE.filter(isSaid).map(({ where, what }) => ({ where, what }));
+  return CAVEATS.filter(applies).map(({ where, what }) => ({ where, what }));
 }
 
 function maintenanceOf(source: YamlSource, notes: Note[]): { where: string; input: Fields }[] {
   const where = source.placeOf(['maintenance']);
-  const say = (what: string) => notes.push({ where, what });
-  const window = windowOf(fieldsOf(at(source.value, ['maintenance'])), say);
+  const note = (what: string) => notes.push({ where, what });
+  const window = windowOf(fieldsOf(at(source.value, ['maintenance'])), note);
   return window === null ? [] : [{ where, input: { id: 'maintenance', selector: {}, ...window } }];
 }
 
@@ -130,14 +130,14 @@ function draftExternal(
   notes: Note[],
   { settingsOf }: AlertingOf,
 ): Draft[] {
-  const say = (what: string) => notes.push({ where, what });
+  const note = (what: string) => notes.push({ where, what });
   const ms = goDuration(at(fields, ['heartbeat', 'interval']));
   if (ms === null || ms < 1_000) {
     const what = 'was left out: it has no heartbeat.interval to expect reports in';
-    say(`${what}; write a monitor of type heartbeat with its period`);
+    note(`${what}; write a monitor of type heartbeat with its period`);
     return [];
   }
-  say(NEW_PING_URL);
+  note(NEW_PING_URL);
   const input = {
     name: textOf(fields['name']) ?? '',
     ...given({
@@ -146,7 +146,7 @@ function draftExternal(
     }),
     type: 'heartbeat',
     heartbeat: { period: formatDuration(ms), grace: 0 },
-    ...settingsOf(fields, ms, say),
+    ...settingsOf(fields, ms, note),
   };
   return [{ where, input }];
 }

@@ -1,19 +1,19 @@
 /** A maintenance window of Gatus (config/maintenance): a time of the day, on some days of the week. */
 import { formatDuration } from '@trustmonitor/protocol';
-import type { Say } from '../draft.ts';
+import type { AddNote } from '../draft.ts';
 import { goDuration } from '../duration.ts';
 import { isFalse, listOf, textOf, type Fields } from '../values.ts';
 
 const DAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
 
 /** Null if it is disabled or invalid; adds a note. */
-export function windowOf(window: Fields, say: Say): Fields | null {
+export function windowOf(window: Fields, note: AddNote): Fields | null {
   if (Object.keys(window).length === 0 || isFalse(window['enabled'])) return null;
   const [, hour, minute] = /^(\d\d):(\d\d)$/.exec(textOf(window['start']) ?? '') ?? [];
   const ms = goDuration(window['duration']);
   const days = listOf(window['every']).map((day) => DAYS.indexOf(String(day)));
   if (hour === undefined || ms === null || days.includes(-1)) {
-    say('its maintenance window was left out: write it as `cron` and `duration`');
+    note('its maintenance window was left out: write it as `cron` and `duration`');
     return null;
   }
   return {

@@ -1,6 +1,6 @@
 /**
- * References to the environment: `$NAME` and `$$` of Gatus are `${NAME}` and a plain dollar sign of ours.
- * Their values are not known while a file is translated.
+ * Environment references: Gatus's `$NAME` and `$$` become `${NAME}` and a plain dollar sign. Their
+ * values are unknown during the import.
  */
 import { escaped } from '../quoted.ts';
 import { mapTexts } from '../values.ts';

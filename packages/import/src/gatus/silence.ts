@@ -1,6 +1,6 @@
 /**
- * Gatus judges its conditions also when nothing answers: about the status 0, no time and an empty body
- * (config/endpoint/endpoint.go). Where all of them hold, it calls the endpoint up.
+ * Gatus evaluates conditions even without a response, using status 0, no duration and an empty body
+ * (config/endpoint/endpoint.go). If all hold, it reports the endpoint as up.
  */
 import { parseCondition } from './condition.ts';
 import { holds } from './values.ts';

@@ -1,4 +1,4 @@
-/** How Gatus compares: everything is text, and a number where a number is asked for. */
+/** Gatus's comparisons: values are text, converted to numbers where needed. */
 import { goDuration } from '../duration.ts';
 import { escaped } from '../quoted.ts';
 import { literal, partsOf } from './references.ts';
@@ -38,21 +38,21 @@ export function numberIn(text: string): number {
   return Number.isFinite(number) && text !== '' ? Math.trunc(number) : 0;
 }
 
-/** `a op b`, where each is text that a placeholder was replaced by. */
+/** Evaluates a comparison after placeholder substitution. */
 export function holds(actual: string, op: string, expected: string): boolean {
   if (op === '==') return isEqual(actual, expected);
   if (op === '!=') return !isEqual(actual, expected);
   return compares(numberIn(actual), op, numberIn(expected));
 }
 
-/** `filepath.Match` without separators, as pattern/pattern.go has it; an expression of RE2. */
+/** Converts a glob to RE2: `filepath.Match` without separators, as in pattern/pattern.go. */
 export function patternToRegExp(pattern: string): string {
   if (pattern === '*') return '';
   const parts = pattern.match(PARTS) ?? [];
   const expression = parts.map((part) => {
     if (part === '*') return '.*';
     if (part === '?') return '[^/]';
-    // Slashes are taken out of both, so one more or less makes no difference.
+    // Gatus strips slashes from both sides, so their number is irrelevant.
     if (part === '/') return '/*';
     if (part.length > 2 && part.startsWith('[')) return part;
     return part.startsWith('\\') ? escaped(part.slice(1)) : literal(part);

@@ -1,4 +1,4 @@
-/** Better Stack: the answers of `GET /api/v2/monitors` and `/api/v2/heartbeats`. */
+/** Better Stack: the responses of `GET /api/v2/monitors` and `/api/v2/heartbeats`. */
 import {
   NEW_PING_URL,
   settle,
@@ -7,7 +7,7 @@ import {
   type Imported,
   type Note,
   type Probed,
-  type Say,
+  type AddNote,
   type SourceText,
 } from '../draft.ts';
 import { quoted } from '../quoted.ts';
@@ -27,7 +27,7 @@ import {
 import { httpInput } from './http.ts';
 import { itemsIn } from './read.ts';
 
-const HINT = 'save the answer of GET https://uptime.betterstack.com/api/v2/monitors';
+const HINT = 'save the response of GET https://uptime.betterstack.com/api/v2/monitors';
 const TIMING = [
   'check_frequency',
   'request_timeout',
@@ -38,25 +38,25 @@ const TIMING = [
 
 export function importBetterStack(files: readonly SourceText[]): Imported {
   const notes: Note[] = [
-    { where: 'escalation policies', what: 'are not in it: write `notifications`' },
+    { where: 'escalation policies', what: 'are not in the file: write `notifications`' },
   ];
   const drafts = itemsIn(files, ['data'], HINT).flatMap((item): Draft[] => {
     const one = fieldsOf(item['attributes']);
     const name = textOf(one['pronounceable_name'] ?? one['name']) ?? textOf(one['url']) ?? '';
     const where = `${textOf(item['type']) ?? 'monitor'} ${textOf(item['id']) ?? '?'} "${name}"`;
-    const say: Say = (what) => notes.push({ where, what });
-    noteNonNumbers(one, TIMING, say);
+    const note: AddNote = (what) => notes.push({ where, what });
+    noteNonNumbers(one, TIMING, note);
     const general = { name, ...(isTrue(one['paused']) ? { enabled: false } : {}) };
-    const maintenance = windowOf(one, say);
+    const maintenance = windowOf(one, note);
     if (item['type'] === 'heartbeat') {
-      say(NEW_PING_URL);
+      note(NEW_PING_URL);
       const heartbeat = given({ period: numberOf(one['period']), grace: numberOf(one['grace']) });
       const input = { ...general, type: 'heartbeat', heartbeat };
       return [{ where, input, maintenance }];
     }
-    const probe = probeOf(one, say);
-    if ('why' in probe) return skip(probe.why, say);
-    sayMore(one, say);
+    const probe = probeOf(one, note);
+    if ('why' in probe) return skip(probe.why, note);
+    noteExpiryAlerts(one, note);
     const input = { ...general, ...timingOf(one), ...probe.input };
     return [{ ...probe, where, input, maintenance }];
   });
@@ -80,16 +80,15 @@ function timeoutOf(monitor: Fields): number {
   return timeout >= 500 ? timeout / 1_000 : timeout;
 }
 
-/** Notes its alerts other than outages. */
-function sayMore(monitor: Fields, say: Say): void {
+function noteExpiryAlerts(monitor: Fields, note: AddNote): void {
   const days = numberOf(monitor['ssl_expiration']) ?? -1;
-  if (days > 0) say(`does not alert on an expiring certificate: add cert.daysLeft >= ${days}`);
+  if (days > 0) note(`does not alert on an expiring certificate: add cert.daysLeft >= ${days}`);
   if ((numberOf(monitor['domain_expiration']) ?? -1) > 0) {
-    say('does not alert on an expiring domain: the registration of domains is not looked at');
+    note('does not alert on an expiring domain: domain registration is not checked');
   }
 }
 
-function probeOf(monitor: Fields, say: Say): Probed {
+function probeOf(monitor: Fields, note: AddNote): Probed {
   const type = textOf(monitor['monitor_type']) ?? 'status';
   const address = textOf(monitor['url']) ?? '';
   const keyword = textOf(monitor['required_keyword']) ?? '';
@@ -108,7 +107,7 @@ function probeOf(monitor: Fields, say: Say): Probed {
     case 'smtp':
     case 'pop':
     case 'imap':
-      return port(type, address, monitor, say);
+      return port(type, address, monitor, note);
     case 'dns':
       return { input: { type: 'dns', host: monitor['request_body'], dns: { server: address } } };
     default:
@@ -116,16 +115,16 @@ function probeOf(monitor: Fields, say: Say): Probed {
   }
 }
 
-/** With TLS from the first byte. */
+/** Ports with implicit TLS. */
 const SECURE: ReadonlySet<number | null> = new Set([465, 993, 995]);
 const GREETINGS: Readonly<Record<string, string>> = { pop: '^\\+OK', imap: '^\\* OK' };
 
 /** One monitor may list several ports. */
-function port(type: string, host: string, monitor: Fields, say: Say): Probed {
+function port(type: string, host: string, monitor: Fields, note: AddNote): Probed {
   const [first = '', ...others] = (textOf(monitor['port']) ?? '').split(',');
   const number = numberOf(first.trim());
   if (others.length > 0) {
-    say(`looks at port ${first} only: write another monitor for ${others.join(', ')}`);
+    note(`checks port ${first} only: write another monitor for ${others.join(', ')}`);
   }
   if (type === 'smtp') return { input: { type, host, port: number } };
   const expect = textOf(monitor['required_keyword']) ?? GREETINGS[type];
@@ -165,14 +164,14 @@ function proxyOf(monitor: Fields): Fields | null {
 
 const DAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 
-function windowOf(monitor: Fields, say: Say): Fields[] {
+function windowOf(monitor: Fields, note: AddNote): Fields[] {
   const [from, to] = ['maintenance_from', 'maintenance_to'].map((name) => minutesOf(monitor[name]));
   if (from === undefined || to === undefined || from === null || to === null) return [];
   const timezone = textOf(monitor['maintenance_timezone']) ?? 'UTC';
   const days = listOf(monitor['maintenance_days']).map((day) => DAYS.indexOf(String(day)));
-  // Names of Rails such as "Eastern Time (US & Canada)" are no names of time zones.
+  // Rails names such as "Eastern Time (US & Canada)" are not IANA time zones.
   if (!/^(?:UTC|[A-Za-z_]+\/[A-Za-z_/+-]+)$/.test(timezone) || to === from) {
-    say(`its maintenance (${timezone}) was left out: write it as \`cron\` and \`duration\``);
+    note(`its maintenance (${timezone}) was left out: write it as \`cron\` and \`duration\``);
     return [];
   }
   const on = days.length === 0 || days.length === 7 ? '*' : days.toSorted().join(',');

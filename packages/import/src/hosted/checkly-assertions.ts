@@ -1,12 +1,12 @@
-/** Assertions of Checkly: what is looked at (source, property), how, and with what (target). */
-import type { DraftAssertion, Say } from '../draft.ts';
+/** Converts Checkly assertions. */
+import type { DraftAssertion, AddNote } from '../draft.ts';
 import { jsonPathOf } from '../json-path.ts';
 import { escaped, quoted } from '../quoted.ts';
 import { fieldsOf, listOf, textOf, type Fields } from '../values.ts';
 
 type Written = Readonly<Record<'source' | 'property' | 'comparison' | 'target', string>>;
 
-export function assertionsOf(request: Fields, say: Say): DraftAssertion[] {
+export function assertionsOf(request: Fields, note: AddNote): DraftAssertion[] {
   return listOf(request['assertions']).flatMap((one): DraftAssertion[] => {
     const text = (name: string) => textOf(fieldsOf(one)[name]) ?? '';
     const written = {
@@ -18,7 +18,7 @@ export function assertionsOf(request: Fields, say: Say): DraftAssertion[] {
     const source = Object.values(written).filter(Boolean).join(' ');
     const translated = assertionOf(written);
     if (translated !== null) return [{ text: translated, source }];
-    say(`"${source}" was left out: write an assertion about it`);
+    note(`"${source}" was left out: write an assertion about it`);
     return [];
   });
 }
@@ -43,7 +43,7 @@ function assertionOf({ source, property, comparison, target }: Written): string 
       return textual(`header(${property.toLowerCase()})`, comparison, target);
     case 'TEXT_BODY':
     case 'RESPONSE_DATA':
-      // With a property a part of the content is cut out first.
+      // A property extracts part of the body first, which has no equivalent.
       return property === '' ? textual('body', comparison, target) : null;
     case 'JSON_BODY':
       return json(jsonPathOf(property), comparison, target);

@@ -1,4 +1,4 @@
-/** Checkly: the answer of `GET /v1/checks`. */
+/** Checkly: the response of `GET /v1/checks`. */
 import {
   NEW_PING_URL,
   settle,
@@ -7,7 +7,7 @@ import {
   type Imported,
   type Note,
   type Probed,
-  type Say,
+  type AddNote,
   type SourceText,
 } from '../draft.ts';
 import {
@@ -26,23 +26,23 @@ import { assertionsOf } from './checkly-assertions.ts';
 import { httpInput } from './http.ts';
 import { itemsIn } from './read.ts';
 
-const HINT = 'save the answer of GET https://api.checklyhq.com/v1/checks?limit=100';
+const HINT = 'save the response of GET https://api.checklyhq.com/v1/checks?limit=100';
 
 export function importCheckly(files: readonly SourceText[]): Imported {
   const notes: Note[] = [
     {
       where: 'alert channels and settings of the account',
-      what: 'are not in it: write `notifications`',
+      what: 'are not in the file: write `notifications`',
     },
   ];
   const drafts = itemsIn(files, ['data'], HINT).flatMap((check): Draft[] => {
     const name = textOf(check['name']) ?? '';
     const where = `check ${textOf(check['id']) ?? '?'} "${name}"`;
-    const say: Say = (what) => notes.push({ where, what });
-    const probe = probeOf(check, say);
-    if ('why' in probe) return skip(probe.why, say);
+    const note: AddNote = (what) => notes.push({ where, what });
+    const probe = probeOf(check, note);
+    if ('why' in probe) return skip(probe.why, note);
     if (JSON.stringify(check['request'] ?? '').includes('{{')) {
-      say('has variables, {{NAME}}: write their values');
+      note('has variables, {{NAME}}: write their values');
     }
     const input = {
       name,
@@ -60,7 +60,7 @@ const labelsOf = (check: Fields): Fields =>
   Object.fromEntries(listOf(check['tags']).map((tag) => [String(tag).slice(0, 63), '']));
 
 function timingOf(check: Fields): Fields {
-  // A frequency of 0 is more than once a minute, by its offset.
+  // With frequency 0, the offset is the interval in seconds.
   const frequency = numberOf(check['frequency']) ?? 10;
   const interval = frequency === 0 ? (numberOf(check['frequencyOffset']) ?? 60) : frequency * 60;
   const timeout = (numberOf(check['maxResponseTime']) ?? 20_000) / 1_000;
@@ -108,21 +108,22 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = {
   days: 86_400,
 };
 
-function probeOf(check: Fields, say: Say): Probed {
+function probeOf(check: Fields, note: AddNote): Probed {
   const request = fieldsOf(check['request']);
   const type = textOf(check['checkType']) ?? '';
   const shouldFail = isTrue(check['shouldFail']);
-  if (shouldFail && type !== 'API' && type !== 'URL') return { why: 'a failure is good for it' };
+  if (shouldFail && type !== 'API' && type !== 'URL')
+    return { why: 'it expects the check to fail' };
   switch (type) {
     case 'API':
     case 'URL':
-      return http(check, request, shouldFail ? 'status >= 400' : 'status < 400', say);
+      return http(check, request, shouldFail ? 'status >= 400' : 'status < 400', note);
     case 'TCP': {
       const { hostname, port, data } = request;
       const script = [{ send: data }, { expect: '(?s).' }];
       const tcp = textOf(data) === null ? {} : { tcp: { script } };
       const input = { type: 'tcp', host: hostname, port: numberOf(port), ...tcp };
-      return { input, assertions: assertionsOf(request, say) };
+      return { input, assertions: assertionsOf(request, note) };
     }
     case 'DNS': {
       const { query, recordType, nameServer, port } = request;
@@ -132,7 +133,7 @@ function probeOf(check: Fields, say: Say): Probed {
         server: server === null ? null : `${server}:${numberOf(port) ?? 53}`,
       });
       const input = { type: 'dns', host: query, dns };
-      return { input, assertions: assertionsOf(request, say) };
+      return { input, assertions: assertionsOf(request, note) };
     }
     case 'ICMP': {
       const icmp = { count: numberOf(request['pingCount']) ?? 10, ...familyOf(request) };
@@ -141,23 +142,23 @@ function probeOf(check: Fields, say: Say): Probed {
         source: '',
       };
       const input = { type: 'icmp', host: request['hostname'], icmp };
-      return { input, assertions: [lost, ...assertionsOf(request, say)] };
+      return { input, assertions: [lost, ...assertionsOf(request, note)] };
     }
     case 'SSL': {
       const { hostname, port, skipChainValidation } = fieldsOf(request['sslConfig']);
       const tls = skipChainValidation === true ? { tls: { verify: false } } : {};
       const input = { type: 'tls', host: hostname, port: numberOf(port) ?? 443, ...tls };
-      return { input, assertions: assertionsOf(request, say) };
+      return { input, assertions: assertionsOf(request, note) };
     }
     case 'HEARTBEAT':
-      return heartbeat(fieldsOf(check['heartbeat']), say);
+      return heartbeat(fieldsOf(check['heartbeat']), note);
     default:
       return { why: `there is no check for ${type.toLowerCase() || 'it'}` };
   }
 }
 
-function heartbeat({ period, periodUnit, grace, graceUnit }: Fields, say: Say): Probed {
-  say(NEW_PING_URL);
+function heartbeat({ period, periodUnit, grace, graceUnit }: Fields, note: AddNote): Probed {
+  note(NEW_PING_URL);
   const seconds = (value: unknown, unit: unknown) =>
     (numberOf(value) ?? 0) * (UNIT_SECONDS[String(unit)] ?? 1);
   const times = { period: seconds(period, periodUnit), grace: seconds(grace, graceUnit) };
@@ -175,14 +176,14 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
   FORM: 'application/x-www-form-urlencoded',
 };
 
-function http(check: Fields, request: Fields, status: string, say: Say): Probed {
+function http(check: Fields, request: Fields, status: string, note: AddNote): Probed {
   const scripts = [
     'setupSnippetId',
     'tearDownSnippetId',
     'localSetupScript',
     'localTearDownScript',
   ];
-  if (scripts.some((name) => textOf(check[name]) !== null)) say('its scripts were left out');
+  if (scripts.some((name) => textOf(check[name]) !== null)) note('its scripts were left out');
   const contentType = CONTENT_TYPES[textOf(request['bodyType']) ?? ''];
   const body = textOf(request['body']);
   const input = httpInput({
@@ -200,7 +201,7 @@ function http(check: Fields, request: Fields, status: string, say: Say): Probed 
     isVerifying: !isTrue(request['skipSSL']),
     ipFamily: textOf(familyOf(request)['ipFamily']),
   });
-  const assertions = [{ text: status, source: 'status' }, ...assertionsOf(request, say)];
+  const assertions = [{ text: status, source: 'status' }, ...assertionsOf(request, note)];
   return { input, assertions };
 }
 

@@ -1,4 +1,4 @@
-/** An HTTP request as a hosted service describes it -> the target and block of a monitor. */
+/** Converts a hosted service's HTTP request to a monitor's `url` and `http`. */
 import { concealUrl, login } from '../conceal-url.ts';
 import { sentHeaders } from '../headers.ts';
 import { given, orNull, type Fields } from '../values.ts';

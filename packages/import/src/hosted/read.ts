@@ -3,7 +3,7 @@ import type { SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
 import { fieldsOf, listOf, type Fields } from '../values.ts';
 
-/** `lists`: under which keys an answer has its items. Throws `input.malformed`. */
+/** `lists`: the keys that may hold a response's items. Throws `input.malformed`. */
 export function itemsIn(
   files: readonly SourceText[],
   lists: readonly string[],
@@ -22,7 +22,7 @@ export function itemsIn(
     if (found.length > 0) return found;
     throw refused(source.file, 'has no monitors in it', hint);
   });
-  // A page that was saved twice says nothing new.
+  // A page may have been saved twice.
   const byId = new Map(
     items.map((item) => [`${String(item['type'])} ${String(item['id'])}`, item]),
   );

@@ -1,4 +1,4 @@
-/** UptimeRobot: the answer of `GET /v3/monitors`, or of `getMonitors` (API v2). */
+/** UptimeRobot: the response of `GET /v3/monitors`, or of `getMonitors` (API v2). */
 import { login } from '../conceal-url.ts';
 import {
   NEW_PING_URL,
@@ -10,7 +10,7 @@ import {
   type Imported,
   type Note,
   type Probed,
-  type Say,
+  type AddNote,
   type SourceText,
 } from '../draft.ts';
 import { escaped, quoted } from '../quoted.ts';
@@ -30,25 +30,27 @@ import {
 import { httpInput } from './http.ts';
 import { itemsIn } from './read.ts';
 
-const HINT = 'save the answer of GET https://api.uptimerobot.com/v3/monitors';
+const HINT = 'save the response of GET https://api.uptimerobot.com/v3/monitors';
 const TYPES = ['', 'HTTP', 'KEYWORD', 'PING', 'PORT', 'HEARTBEAT'];
 const METHODS = ['', 'HEAD', 'GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 /** Well-known ports by `sub_type`. */
 const PORTS: Readonly<Record<string, number>> = { 1: 80, 2: 443, 3: 21, 4: 25, 5: 110, 6: 143 };
 
 export function importUptimeRobot(files: readonly SourceText[]): Imported {
-  const notes: Note[] = [{ where: 'alert contacts', what: 'are not in it: write `notifications`' }];
+  const notes: Note[] = [
+    { where: 'alert contacts', what: 'are not in the file: write `notifications`' },
+  ];
   const drafts = itemsIn(files, ['monitors', 'data'], HINT).flatMap((written): Draft[] => {
     // Version 2 uses snake case, version 3 camel case.
     const monitor = inSnakeCase(written);
     const name = textOf(monitor['friendly_name']) ?? textOf(monitor['url']) ?? '';
     const where = `monitor ${textOf(monitor['id']) ?? '?'} "${name}"`;
-    const say: Say = (what) => notes.push({ where, what });
-    noteNonNumbers(monitor, ['interval', 'timeout', 'grace_period'], say);
-    const probe = probeOf(monitor, say);
-    if ('why' in probe) return skip(probe.why, say);
+    const note: AddNote = (what) => notes.push({ where, what });
+    noteNonNumbers(monitor, ['interval', 'timeout', 'grace_period'], note);
+    const probe = probeOf(monitor, note);
+    if ('why' in probe) return skip(probe.why, note);
     const windows = listOf(monitor['maintenance_windows'] ?? monitor['mwindows']);
-    if (windows.length > 0) say('its maintenance windows were left out: write `maintenance`');
+    if (windows.length > 0) note('its maintenance windows were left out: write `maintenance`');
     const isPaused = numberOf(monitor['status']) === 0 || monitor['status'] === 'PAUSED';
     const isHeartbeat = probe.input['type'] === 'heartbeat';
     const input = {
@@ -68,14 +70,14 @@ function timingOf(monitor: Fields): Fields {
   return { interval: intervalOf(seconds), timeout: `${timeout}s` };
 }
 
-function probeOf(monitor: Fields, say: Say): Probed {
+function probeOf(monitor: Fields, note: AddNote): Probed {
   const type = TYPES[numberOf(monitor['type']) ?? -1] ?? textOf(monitor['type']) ?? '';
   const url = textOf(monitor['url']) ?? '';
   switch (type) {
     case 'HTTP':
-      return http(monitor, [], say);
+      return http(monitor, [], note);
     case 'KEYWORD':
-      return http(monitor, keywordOf(monitor), say);
+      return http(monitor, keywordOf(monitor), note);
     case 'PING':
       return { input: { type: 'icmp', host: url } };
     case 'PORT': {
@@ -83,23 +85,23 @@ function probeOf(monitor: Fields, say: Say): Probed {
       return { input: { type: 'tcp', host: url, port } };
     }
     case 'HEARTBEAT': {
-      say(NEW_PING_URL);
+      note(NEW_PING_URL);
       const period = numberOf(monitor['interval']) ?? 300;
       const heartbeat = { period, ...given({ grace: numberOf(monitor['grace_period']) }) };
       return { input: { type: 'heartbeat', heartbeat } };
     }
     case 'DNS':
-      return dns(url, monitor, say);
+      return dns(url, monitor, note);
     default:
       return { why: `there is no check for ${type.toLowerCase()}` };
   }
 }
 
-function http(monitor: Fields, assertions: readonly DraftAssertion[], say: Say): Probed {
+function http(monitor: Fields, assertions: readonly DraftAssertion[], note: AddNote): Probed {
   const method = monitor['http_method_type'] ?? METHODS[numberOf(monitor['http_method']) ?? 0];
   const body = monitor['post_value_data'] ?? monitor['post_value'];
   if (body !== undefined && body !== null && body !== '') {
-    say('what it sends was left out: write `http.body`');
+    note('its request body was left out: write `http.body`');
   }
   const input = httpInput({
     url: textOf(monitor['url']) ?? '',
@@ -121,7 +123,7 @@ function authOf(monitor: Fields): Fields | null {
   return { [type === 'DIGEST' || type === 2 ? 'digest' : 'basic']: login(username) };
 }
 
-/** `["2xx", "3xx"]`, or `404:1_500:0` with 1 for those that are good beside the usual ones. */
+/** `["2xx", "3xx"]`, or `404:1_500:0`, where 1 accepts a status and 0 rejects it. */
 function statusOf(monitor: Fields): DraftAssertion[] {
   const codes = listOf(monitor['success_http_response_codes']).map(String);
   const custom = (textOf(monitor['custom_http_statuses']) ?? '')
@@ -135,7 +137,7 @@ function statusOf(monitor: Fields): DraftAssertion[] {
   return texts.map((text) => ({ text, source: text }));
 }
 
-/** The type says when there is an alarm: 1 when the keyword is there, 2 when it is not. */
+/** Type 1 alerts if the keyword is present, type 2 if it is absent. */
 function keywordOf(monitor: Fields): DraftAssertion[] {
   const keyword = textOf(monitor['keyword_value']) ?? '';
   const kind = monitor['keyword_type'];
@@ -147,14 +149,14 @@ function keywordOf(monitor: Fields): DraftAssertion[] {
   return [{ text, source: `keyword ${keyword}` }];
 }
 
-/** Each type of record that it knows must have just these. */
-function dns(host: string, monitor: Fields, say: Say): Probed {
+/** Asserts the expected records of the first record type. */
+function dns(host: string, monitor: Fields, note: AddNote): Probed {
   const records = Object.entries(fieldsOf(at(monitor, ['config', 'dnsRecords']))).filter(
     ([, values]) => listOf(values).length > 0,
   );
   const [[recordType, values] = ['A', []], ...others] = records;
   if (others.length > 0) {
-    say(
+    note(
       `asks for ${recordType} only: write another monitor for ${others.map(([type]) => type).join(', ')}`,
     );
   }

@@ -1,4 +1,4 @@
-/** The JSON backup of Uptime Kuma 1 -> rows, as its database has them. */
+/** Converts the JSON backup of Uptime Kuma 1 to database rows. */
 import type { SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
 import { fieldsOf, inSnakeCase, isFields, numberOf, rowsOf, type Fields } from '../values.ts';
@@ -11,7 +11,7 @@ export function readKumaBackup(source: SourceText): KumaSource {
   const backup = fieldsOf(readJson(source, HINT));
   const list = backup['monitorList'];
   if (typeof list !== 'object' || list === null) {
-    throw refused(source.file, 'is no backup of Uptime Kuma', HINT);
+    throw refused(source.file, 'is not an Uptime Kuma backup', HINT);
   }
   const proxies = rowsIn(backup['proxyList']);
   return {
@@ -31,5 +31,5 @@ export function readKumaBackup(source: SourceText): KumaSource {
   };
 }
 
-/** One list, or a map by id, as its live messages have it. */
+/** A list, or a map by id as in Kuma's socket messages. */
 const rowsIn = (value: unknown): Fields[] => rowsOf(isFields(value) ? Object.values(value) : value);

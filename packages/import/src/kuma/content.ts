@@ -1,12 +1,12 @@
 /** Keywords and JSON queries of Uptime Kuma -> assertions about content. */
-import type { DraftAssertion, Say } from '../draft.ts';
+import type { DraftAssertion, AddNote } from '../draft.ts';
 import { jsonPathOf } from '../json-path.ts';
 import { escaped, quoted } from '../quoted.ts';
 import { isTrue, textOf, type Fields } from '../values.ts';
 
 /**
- * A keyword is looked for in the content as JSON writes it again: without white space, slashes and letters
- * as they are. It must be found however the server writes them.
+ * Kuma searches re-serialised JSON, without whitespace or optional escapes. The assertion must
+ * match however the server formats it.
  */
 export function keywordOf(monitor: Fields): DraftAssertion[] {
   const keyword = textOf(monitor['keyword']);
@@ -15,18 +15,18 @@ export function keywordOf(monitor: Fields): DraftAssertion[] {
   const isPlain = /^[ -.0-~]*$|[<>]/.test(keyword) && !HAS_JSON.test(keyword);
   const text = isPlain
     ? `body ${not}contains ${quoted(keyword)}`
-    : `body ${not}matches ${quoted(anyWriting(keyword))}`;
+    : `body ${not}matches ${quoted(anyFormatting(keyword))}`;
   return [{ text, source: `keyword ${keyword}` }];
 }
 
 const HAS_JSON = /"[:,\]}]|[[{:,]"/;
 
-/** Strings of JSON have their characters in any writing; between strings there may be white space. */
-function anyWriting(keyword: string): string {
+/** Allows any escaping inside JSON strings, and whitespace between tokens. */
+function anyFormatting(keyword: string): string {
   // It may begin within a string.
-  const [begun = ''] = /^[^"]*"(?=[:,\]}])/.exec(keyword) ?? [];
-  const parts = keyword.slice(begun.length).match(/"(?:[^"\\]|\\.)*"?|[^"]/gu) ?? [];
-  return [begun, ...parts]
+  const [head = ''] = /^[^"]*"(?=[:,\]}])/.exec(keyword) ?? [];
+  const parts = keyword.slice(head.length).match(/"(?:[^"\\]|\\.)*"?|[^"]/gu) ?? [];
+  return [head, ...parts]
     .map((part) => {
       const isBetween = HAS_JSON.test(keyword) && /^[[\]{}:,]$/.test(part);
       return isBetween ? `\\s*${escaped(part)}\\s*` : Array.from(part, anyCharacter).join('');
@@ -44,8 +44,8 @@ function anyCharacter(character: string): string {
   return `(?:${character}|(?i:${units.map((unit) => `\\\\u${unit}`).join('')}))`;
 }
 
-/** Their query is a JSONata expression, whose result is compared as text; a plain path is the same. */
-export function queryOf(monitor: Fields, say: Say): DraftAssertion[] {
+/** Kuma compares the result of a JSONata query as text. Only plain paths can be converted. */
+export function queryOf(monitor: Fields, note: AddNote): DraftAssertion[] {
   const query = textOf(monitor['json_path']) ?? '$';
   const expected = textOf(monitor['expected_value']) ?? '';
   const operator = textOf(monitor['json_path_operator']) ?? '==';
@@ -53,23 +53,23 @@ export function queryOf(monitor: Fields, say: Say): DraftAssertion[] {
   const path = jsonPathOf(query);
   const texts = path === null ? null : compared(path, operator, expected);
   if (texts === null) {
-    say(`"${source}" was left out: write an assertion json($.path) about it`);
+    note(`"${source}" was left out: write an assertion json($.path) about it`);
     return [];
   }
   if (/[<>]/.test(operator))
-    say('compares numbers only: a text such as "12" does not count as one');
+    note('compares numbers only: a text such as "12" does not count as one');
   if (isTrue(monitor['retry_only_on_status_code_failure'])) {
-    say('a wrong JSON value counts after its retries too, not at once');
+    note('a wrong JSON value counts after its retries too, not at once');
   }
   return texts.map((text) => ({ text, source }));
 }
 
 function compared(path: string, operator: string, expected: string): string[] | null {
-  // The whole content may be plain text, or a string of JSON.
+  // The body may be plain text or a JSON string.
   const subject = path === '$' ? 'body' : `json(${path})`;
   const text = escaped(expected);
   const exactly = quoted(path === '$' ? `^\\s*"?${text}"?\\s*$` : `^${text}$`);
-  // A field that is null is a failure, whatever is asked of it.
+  // In Kuma, a null field fails with any operator.
   const notNull = path === '$' ? [] : [`${subject} != null`];
   switch (operator) {
     case '==':

@@ -1,5 +1,5 @@
-/** Conditions of a DNS monitor (server/monitor-conditions): one record must fit them. */
-import type { DraftAssertion, Say } from '../draft.ts';
+/** A DNS monitor's conditions (server/monitor-conditions), which one record must satisfy. */
+import type { DraftAssertion, AddNote } from '../draft.ts';
 import { escaped, quoted } from '../quoted.ts';
 import { jsonOf, rowsOf, textOf, type Fields } from '../values.ts';
 
@@ -10,7 +10,7 @@ const OPERATORS: Readonly<Record<string, (text: string) => string>> = {
   ends_with: (text) => `.*${text}`,
 };
 
-/** Theirs is a name alone; here is what an answer has before and after it. */
+/** Kuma compares only the name; these patterns match the rest of our answer. */
 const AROUND: Readonly<Record<string, readonly [before: string, after: string]>> = {
   MX: ['\\d+ ', ''],
   SRV: ['\\d+ \\d+ \\d+ ', ''],
@@ -18,7 +18,7 @@ const AROUND: Readonly<Record<string, readonly [before: string, after: string]>>
   CAA: ['\\d+ issue "', '"'],
 };
 
-export function conditionsOf(monitor: Fields, recordType: string, say: Say): DraftAssertion[] {
+export function conditionsOf(monitor: Fields, recordType: string, note: AddNote): DraftAssertion[] {
   const list = rowsOf(jsonOf(monitor['conditions']));
   if (list.length === 0) return [];
   const source = list
@@ -33,7 +33,7 @@ export function conditionsOf(monitor: Fields, recordType: string, say: Say): Dra
   );
   const isOneOf = list.slice(1).every(({ andOr }) => andOr === 'or');
   if (!isOneOf || patterns.includes(undefined)) {
-    say('its conditions were left out: write assertions about dns.answers');
+    note('its conditions were left out: write assertions about dns.answers');
     return [];
   }
   const [before, after] = around ?? ['', ''];

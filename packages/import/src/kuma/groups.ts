@@ -1,4 +1,4 @@
-/** Monitors of Uptime Kuma in their groups: a group is a monitor too, and holds others. */
+/** Uptime Kuma's monitor hierarchy. A group is a monitor with children. */
 import { isTrue, numberOf, textOf, type Fields } from '../values.ts';
 
 export class MonitorTree {
@@ -8,18 +8,18 @@ export class MonitorTree {
     this.#byId = new Map(monitors.map((monitor) => [numberOf(monitor['id']), monitor]));
   }
 
-  /** The names of the groups around it, from the outermost; null for none. */
+  /** The names of its ancestors, outermost first; null if it has none. */
   pathOf(monitor: Fields): string | null {
     const names = this.#around(monitor).map((group) => textOf(group['name']) ?? '');
     return names.length === 0 ? null : names.reverse().join(' / ').slice(0, 200);
   }
 
-  /** In a group that is paused everything is. */
+  /** Pausing a group pauses its members. */
   isActive(monitor: Fields): boolean {
     return [monitor, ...this.#around(monitor)].every((one) => isTrue(one['active'] ?? true));
   }
 
-  /** The monitor, or all that a group holds. */
+  /** The monitor itself, or all monitors in a group. */
   within(id: number): Fields[] {
     const monitor = this.#byId.get(id);
     if (monitor === undefined) return [];
@@ -29,7 +29,7 @@ export class MonitorTree {
     );
   }
 
-  /** From the innermost. */
+  /** Its ancestors, innermost first. */
   #around(monitor: Fields): Fields[] {
     const around = new Set<Fields>();
     let parent = this.#byId.get(numberOf(monitor['parent']));

@@ -1,6 +1,6 @@
-/** The types `http`, `keyword` and `json-query` of Uptime Kuma, as server/model/monitor.js calls them. */
+/** Uptime Kuma's `http`, `keyword` and `json-query` types. Follows server/model/monitor.js. */
 import { concealUrl, login } from '../conceal-url.ts';
-import type { Extra, Probed, Say } from '../draft.ts';
+import type { Extra, Probed, AddNote } from '../draft.ts';
 import { sentHeaders } from '../headers.ts';
 import {
   fieldsOf,
@@ -15,8 +15,8 @@ import {
 } from '../values.ts';
 import { keywordOf, queryOf } from './content.ts';
 
-export function draftHttp(type: string, monitor: Fields, say: Say): Probed {
-  const http = orNull(httpOf(monitor, say));
+export function draftHttp(type: string, monitor: Fields, note: AddNote): Probed {
+  const http = orNull(httpOf(monitor, note));
   const input = concealUrl({ url: textOf(monitor['url']) ?? '', ...given({ http }) });
   const codes = codesOf(monitor);
   if (codes.length === 0) return { why: 'no status code is accepted, so that it is never up' };
@@ -25,21 +25,21 @@ export function draftHttp(type: string, monitor: Fields, say: Say): Probed {
     { text: `status in ${ranges}`, source: `accepted status codes ${codes.join(', ')}` },
   ];
   if (type === 'keyword') assertions.push(...keywordOf(monitor));
-  if (type === 'json-query') assertions.push(...queryOf(monitor, say));
-  if (isTrue(monitor['cache_bust'])) say('adds no parameter against caches to its address');
+  if (type === 'json-query') assertions.push(...queryOf(monitor, note));
+  if (isTrue(monitor['cache_bust'])) note('does not add a cache-busting parameter to its URL');
   return { input, assertions, extras: [...proxyOf(monitor), ...digestOf(monitor)] };
 }
 
-function httpOf(monitor: Fields, say: Say): Fields {
+function httpOf(monitor: Fields, note: AddNote): Fields {
   const method = textOf(monitor['method'])?.toUpperCase() ?? 'GET';
   const redirects = numberOf(monitor['maxredirects']) ?? 10;
-  const headers = headersOf(monitor, say);
+  const headers = headersOf(monitor, note);
   return given({
     method: method === 'GET' ? null : method,
     headers,
     body: textOf(monitor['body']),
-    // A header of the monitor's own wins over its authentication.
-    auth: headers !== null && 'authorization' in headers ? null : authOf(monitor, say),
+    // An explicit header overrides the authentication settings.
+    auth: headers !== null && 'authorization' in headers ? null : authOf(monitor, note),
     followRedirects: redirects === 0 ? false : null,
     maxRedirects: redirects === 0 || redirects === 5 ? null : Math.min(20, redirects),
     ipFamily: familyOf(monitor),
@@ -53,11 +53,11 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
   form: 'application/x-www-form-urlencoded',
 };
 
-export function headersOf(monitor: Fields, say: Say, block = 'http'): Fields | null {
+export function headersOf(monitor: Fields, note: AddNote, block = 'http'): Fields | null {
   const text = textOf(monitor['headers']);
   const own = fieldsOf(jsonOf(text));
   if (text !== null && Object.keys(own).length === 0 && text.trim() !== '{}') {
-    say('its headers were left out: they are no JSON object of texts');
+    note('its headers were left out: they are not a JSON object of strings');
   }
   const encoding = CONTENT_TYPES[textOf(monitor['http_body_encoding']) ?? 'json'];
   const usual = textOf(monitor['body']) === null ? {} : { 'content-type': encoding };
@@ -68,10 +68,10 @@ export function familyOf({ ip_family: family }: Fields): string | null {
   return family === 'ipv4' || family === 'ipv6' ? family : null;
 }
 
-/** Only what the method says: a user and a password may be left from before. */
-function authOf(monitor: Fields, say: Say): Fields | null {
+/** Goes by `auth_method`, since stale credentials may remain in other columns. */
+function authOf(monitor: Fields, note: AddNote): Fields | null {
   const username = textOf(monitor['basic_auth_user']) ?? '';
-  // Before there were methods, a user was enough.
+  // Older releases have no `auth_method`.
   const isOld = monitor['auth_method'] === undefined && username !== '';
   switch (isOld ? 'basic' : textOf(monitor['auth_method'])) {
     case 'basic':
@@ -80,7 +80,7 @@ function authOf(monitor: Fields, say: Say): Fields | null {
       return { bearer: { secretRef: 'http.auth.token' } };
     case 'oauth2-cc':
     case 'ntlm':
-      say(
+      note(
         `its authentication (${String(monitor['auth_method'])}) was left out: give a token as http.auth.bearer`,
       );
       return null;

@@ -1,19 +1,19 @@
 /** The types of Uptime Kuma -> kinds of checks (server/monitor-types). */
-import { NEW_PING_URL, type Extra, type Probed, type Say } from '../draft.ts';
+import { NEW_PING_URL, type Extra, type Probed, type AddNote } from '../draft.ts';
 import { given, isTrue, numberOf, orNull, textOf, type Fields } from '../values.ts';
 import { conditionsOf } from './dns-conditions.ts';
 import { draftPlugin } from './plugins.ts';
 import { codesOf, draftHttp, familyOf, headersOf, tlsOf } from './http.ts';
 
-export function draftProbe(type: string, monitor: Fields, say: Say): Probed {
-  if (isTrue(monitor['upside_down'])) return upsideDown(type, monitor, say);
+export function draftProbe(type: string, monitor: Fields, note: AddNote): Probed {
+  if (isTrue(monitor['upside_down'])) return upsideDown(type, monitor, note);
   const host = textOf(monitor['hostname']) ?? '';
   const port = numberOf(monitor['port']);
   switch (type) {
     case 'http':
     case 'keyword':
     case 'json-query':
-      return draftHttp(type, monitor, say);
+      return draftHttp(type, monitor, note);
     case 'port':
       return openPort(host, port, monitor);
     case 'ping': {
@@ -21,32 +21,32 @@ export function draftProbe(type: string, monitor: Fields, say: Say): Probed {
       return { input: { type: 'icmp', host, icmp: given({ count, ipFamily: familyOf(monitor) }) } };
     }
     case 'dns':
-      return dns(host, port, monitor, say);
+      return dns(host, port, monitor, note);
     case 'push':
-      return push(monitor, say);
+      return push(monitor, note);
     case 'grpc-keyword':
-      return grpc(monitor, say);
+      return grpc(monitor, note);
     case 'smtp':
       return smtp(host, port, monitor);
     case 'websocket-upgrade':
-      return websocket(monitor, say);
+      return websocket(monitor, note);
     default:
-      return draftPlugin(type, monitor, say) ?? { why: reasonFor(type) };
+      return draftPlugin(type, monitor, note) ?? { why: reasonFor(type) };
   }
 }
 
 const EXPECT_DOWN: Extra = {
   set: { expect: 'down' },
-  otherwise: 'it is upside down, and no monitor is up because nothing answers',
+  otherwise: 'it is upside down, which this check type does not support',
   isNeeded: true,
 };
 
-/** Up while the check fails: the same only where nothing but silence makes it fail. */
-function upsideDown(type: string, monitor: Fields, say: Say): Probed {
+/** Kuma inverts any failure. That equals `expect: down` only for types that test reachability alone. */
+function upsideDown(type: string, monitor: Fields, note: AddNote): Probed {
   if (type !== 'port' && type !== 'ping') {
     return { why: 'it is upside down, so that any failure would be good' };
   }
-  const probe = draftProbe(type, { ...monitor, upside_down: false }, say);
+  const probe = draftProbe(type, { ...monitor, upside_down: false }, note);
   return 'why' in probe ? probe : { ...probe, extras: [EXPECT_DOWN] };
 }
 
@@ -55,7 +55,7 @@ const OVER_TCP = ['sqlserver', 'oracledb', 'kafka-producer', 'gamedig', 'steam',
 
 function reasonFor(type: string): string {
   if (OVER_TCP.includes(type)) {
-    return `there is no check for ${type}; a monitor of type tcp looks whether its port answers`;
+    return `there is no check for ${type}; a monitor of type tcp can check its port`;
   }
   if (type === 'system-service' || type === 'pm2') {
     return `there is no check for ${type}; let it report in to a monitor of type heartbeat`;
@@ -72,9 +72,9 @@ function openPort(host: string, port: number | null, monitor: Fields): Probed {
   return { input: given({ type: 'tcp', host, port, tcp }) };
 }
 
-/** Silence is a failure after the interval and a second, and an alarm after its retries. */
-function push(monitor: Fields, say: Say): Probed {
-  say(NEW_PING_URL);
+/** Kuma fails a second after the interval, and alerts after its retries. */
+function push(monitor: Fields, note: AddNote): Probed {
+  note(NEW_PING_URL);
   const period = numberOf(monitor['interval']) ?? 60;
   const retries = numberOf(monitor['maxretries']) ?? 0;
   const retryInterval = numberOf(monitor['retry_interval']) || period;
@@ -82,26 +82,26 @@ function push(monitor: Fields, say: Say): Probed {
   return { input: { type: 'heartbeat', heartbeat: { period: `${period}s`, grace: `${grace}s` } } };
 }
 
-function dns(host: string, port: number | null, monitor: Fields, say: Say): Probed {
+function dns(host: string, port: number | null, monitor: Fields, note: AddNote): Probed {
   const recordType = textOf(monitor['dns_resolve_type']) ?? 'A';
   const [first, ...others] = (textOf(monitor['dns_resolve_server']) ?? '')
     .split(',')
     .map((server) => server.trim());
-  if (others.length > 0) say(`is asked of ${first ?? ''} only: one monitor asks one name server`);
+  if (others.length > 0) note(`is asked of ${first ?? ''} only: one monitor asks one name server`);
   const address = first?.includes(':') === true ? `[${first}]` : first;
   const isUsual = port === null || port === 53;
   const server = isUsual ? first : `${address}:${port}`;
   const dns = { recordType, ...(first === undefined || first === '' ? {} : { server }) };
   const input = { type: 'dns', host, dns };
-  return { input, assertions: conditionsOf(monitor, recordType, say) };
+  return { input, assertions: conditionsOf(monitor, recordType, note) };
 }
 
-/** Theirs calls any method; ours asks the standard health service. */
-function grpc(monitor: Fields, say: Say): Probed {
+/** Kuma calls any method; we call the standard health service. */
+function grpc(monitor: Fields, note: AddNote): Probed {
   const url = textOf(monitor['grpc_url']) ?? '';
   const address = /^(?:grpcs?:\/\/)?\[?([^\]/]+?)\]?:(\d+)$/.exec(url);
   if (address === null) return { why: `"${url}" has no host and port` };
-  say('asks the standard health service (grpc.health.v1.Health); its own call was left out');
+  note('asks the standard health service (grpc.health.v1.Health); its own call was left out');
   const block = isTrue(monitor['grpc_enable_tls']) ? null : { tls: false };
   return {
     input: given({ type: 'grpc', host: address[1], port: Number(address[2]), grpc: block }),
@@ -118,24 +118,24 @@ function smtp(host: string, port: number | null, monitor: Fields): Probed {
   return { input: { type: 'smtp', host, port: port ?? 25, smtp: { security } } };
 }
 
-function websocket(monitor: Fields, say: Say): Probed {
+function websocket(monitor: Fields, note: AddNote): Probed {
   const subprotocols = textOf(monitor['ws_subprotocol'])?.replace(/\s/g, '').split(',') ?? null;
   const method = textOf(monitor['auth_method']);
   const hasAuth = method === 'basic' || method === 'bearer';
-  if (method === 'oauth2-cc') say('its authentication (oauth2-cc) was left out: write the header');
+  if (method === 'oauth2-cc') note('its authentication (oauth2-cc) was left out: write the header');
   if (hasAuth) {
     const value =
       method === 'basic' ? '"Basic " and USER:PASSWORD in Base64' : '"Bearer " and the token';
-    say(`logs in by its header authorization: set the variable to ${value}`);
+    note(`logs in by its header authorization: set the variable to ${value}`);
   }
   const authorization = hasAuth ? { secretRef: 'websocket.headers.authorization' } : null;
   const headers = {
-    ...headersOf({ ...monitor, body: null }, say, 'websocket'),
+    ...headersOf({ ...monitor, body: null }, note, 'websocket'),
     ...given({ authorization }),
   };
   const codes = codesOf(monitor, '1000');
   if (!codes.includes('1000')) {
-    say(`its close codes (${codes.join(', ')}) were left out: an open connection is good`);
+    note(`its close codes (${codes.join(', ')}) were left out: any successful connection passes`);
   }
   const block = given({
     headers: orNull(headers),

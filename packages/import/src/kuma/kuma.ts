@@ -19,19 +19,19 @@ import { MAX_SELECTED, pagesOf, type PageRows } from './status-pages.ts';
 
 /** Rows of its tables, with the names of their columns: `ignore_tls`, `accepted_statuscodes_json`. */
 export interface KumaSource extends PageRows {
-  /** With `tags`, `proxy` and `notifications` (ids) put in. */
+  /** Joined with `tags`, `proxy` and `notifications` (ids). */
   readonly monitors: readonly Fields[];
   readonly notifications: readonly Fields[];
-  /** With `monitors` (ids) put in. */
+  /** Joined with `monitors` (ids). */
   readonly maintenance: readonly Fields[];
   /** The server's time zone; null if unknown. */
   readonly timezone: string | null;
 }
 
-/** Nothing is tried twice within a check, as there. */
+/** Kuma does not retry within a check. */
 const DEFAULTS = { retries: 0 };
 
-/** Maintenance that was over at `nowMs` is not taken along. */
+/** Skips maintenance that ended before `nowMs`. */
 export function importKuma(source: KumaSource, nowMs: number): Imported {
   const tree = new MonitorTree(source.monitors);
   const notes: Note[] = [];
@@ -55,7 +55,7 @@ export function importKuma(source: KumaSource, nowMs: number): Imported {
   return { ...settled, maintenance, statusPages, notes: [...earlier, ...pageNotes] };
 }
 
-interface About {
+interface WindowContext {
   readonly idsOf: (monitor: number) => string[];
   readonly clock: Clock;
   readonly notes: Note[];
@@ -63,7 +63,7 @@ interface About {
   readonly all: number;
 }
 
-function windowsOf(row: Fields, { idsOf, clock, notes, all }: About) {
+function windowsOf(row: Fields, { idsOf, clock, notes, all }: WindowContext) {
   const title = textOf(row['title']) ?? 'maintenance';
   const where = `maintenance "${title}"`;
   const ids = listOf(row['monitors']).flatMap((id) => idsOf(numberOf(id) ?? 0));

@@ -1,5 +1,5 @@
 /** Maintenance of Uptime Kuma (server/model/maintenance.js) -> windows. */
-import type { Say } from '../draft.ts';
+import type { AddNote } from '../draft.ts';
 import { jsonOf, listOf, numberOf, textOf, type Fields } from '../values.ts';
 import { epochMs } from './wall-clock.ts';
 
@@ -10,13 +10,13 @@ export interface Clock {
 }
 
 /** The schedule. Null, with a note, if it is over or cannot be expressed as a window. */
-export function whenOf(row: Fields, clock: Clock, say: Say): Fields | null {
-  const timezone = zoneOf(row, clock, say);
+export function whenOf(row: Fields, clock: Clock, note: AddNote): Fields | null {
+  const timezone = zoneOf(row, clock, note);
   const untilMs = epochMs(textOf(row['end_date']), timezone);
   if (untilMs !== null && untilMs <= clock.nowMs) return null;
   const strategy = textOf(row['strategy']) ?? 'single';
   if (strategy === 'manual') {
-    say('was left out: it lasts until it is ended manually; silence its monitors instead');
+    note('was left out: it lasts until it is ended manually; silence its monitors instead');
     return null;
   }
   if (strategy === 'single') {
@@ -27,19 +27,19 @@ export function whenOf(row: Fields, clock: Clock, say: Say): Fields | null {
   }
   const cron = cronOf(row, strategy);
   if (cron === null) {
-    say(`(${strategy}) was left out: write it as \`cron\` and \`duration\``);
+    note(`(${strategy}) was left out: write it as \`cron\` and \`duration\``);
     return null;
   }
-  if (untilMs !== null) say(`repeats without end here, and not until ${instantOf(untilMs)} only`);
+  if (untilMs !== null) note(`repeats without end here, and not until ${instantOf(untilMs)} only`);
   return { cron, duration: `${numberOf(row['duration']) || lengthOf(row)}s`, timezone };
 }
 
 const instantOf = (ms: number): string => new Date(ms).toISOString().replace('.000Z', 'Z');
 
-function zoneOf(row: Fields, { timezone }: Clock, say: Say): string {
+function zoneOf(row: Fields, { timezone }: Clock, note: AddNote): string {
   const zone = textOf(row['timezone']);
   if (zone !== null && zone !== 'SAME_AS_SERVER') return zone;
-  if (timezone === null) say('has the time zone of its server, which is not known: UTC was taken');
+  if (timezone === null) note('has the time zone of its server, which is unknown: using UTC');
   return timezone ?? 'UTC';
 }
 
@@ -71,7 +71,7 @@ function cronOf(row: Fields, strategy: string): string | null {
 
 const daysIn = (value: unknown): string[] => listOf(jsonOf(value)).map(String);
 
-/** Over midnight too. */
+/** In seconds; the window may span midnight. */
 function lengthOf(row: Fields): number {
   const seconds = (value: unknown) => {
     const [hour = 0, minute = 0] = (textOf(value) ?? '0:0').split(':').map(Number);

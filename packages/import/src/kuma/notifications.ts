@@ -5,7 +5,7 @@ import { fieldsOf, given, isTrue, jsonOf, numberOf, textOf, type Fields } from '
 
 const secret = (name: string) => ({ secretRef: name });
 
-/** By `type` of the configuration. Secrets stay where they are: the file has their names. */
+/** By the configuration's `type`. Secrets are referenced, not copied. */
 const CHANNELS: Readonly<Record<string, (config: Fields) => Fields>> = {
   slack: () => ({ type: 'slack', url: secret('url') }),
   mattermost: () => ({ type: 'slack', url: secret('url') }),
@@ -73,7 +73,7 @@ function securityOf(config: Fields): string | null {
 /** Extracts the address from `"Alerts" <alerts@example.com>`. */
 const addressIn = (text: string): string => (/<([^>]+)>/.exec(text)?.[1] ?? text).trim();
 
-/** Null for the usual address. */
+/** Null for the default URL. */
 function ownOr(value: unknown, usual: string): string | null {
   const address = textOf(value)?.replace(/\/+$/, '') ?? usual;
   return address === usual ? null : address;

@@ -1,30 +1,30 @@
 /** Maps Uptime Kuma's protocol-specific monitor types to the recipes in docs/plugins.md. */
 import { login } from '../conceal-url.ts';
-import type { DraftAssertion, Probed, Say } from '../draft.ts';
+import type { DraftAssertion, Probed, AddNote } from '../draft.ts';
 import { given, jsonOf, listOf, numberOf, textOf, type Fields } from '../values.ts';
 
 const PASSWORD = { secretRef: 'plugin.arguments.password' };
 
 /** Null for a kind that has no recipe. */
-export function draftPlugin(type: string, monitor: Fields, say: Say): Probed | null {
+export function draftPlugin(type: string, monitor: Fields, note: AddNote): Probed | null {
   switch (type) {
     case 'postgres':
-      return database('postgresql', 5432, monitor, say);
+      return database('postgresql', 5432, monitor, note);
     case 'mysql':
-      return database('mysql', 3306, monitor, say);
+      return database('mysql', 3306, monitor, note);
     case 'redis':
-      return database('redis', 6379, monitor, say);
+      return database('redis', 6379, monitor, note);
     case 'mongodb':
-      return database('mongodb', 27_017, monitor, say);
+      return database('mongodb', 27_017, monitor, note);
     case 'mqtt':
-      return mqtt(monitor, say);
+      return mqtt(monitor, note);
     case 'rabbitmq':
-      return rabbitmq(monitor, say);
+      return rabbitmq(monitor, note);
     case 'snmp':
-      return snmp(monitor, say);
+      return snmp(monitor, note);
     case 'docker':
-      say('is seen by the agent on that machine alone: name its region in `regions`');
-      return plugin('docker', { container: textOf(monitor['docker_container']) }, say);
+      note('is seen by the agent on that machine alone: name its region in `regions`');
+      return plugin('docker', { container: textOf(monitor['docker_container']) }, note);
     default:
       return null;
   }
@@ -33,10 +33,10 @@ export function draftPlugin(type: string, monitor: Fields, say: Say): Probed | n
 function plugin(
   name: string,
   args: Fields,
-  say: Say,
+  note: AddNote,
   assertions: readonly DraftAssertion[] = [],
 ): Probed {
-  say(`needs the plugin ${name} on its agents: see docs/plugins.md`);
+  note(`needs the plugin ${name} on its agents: see docs/plugins.md`);
   return { input: { type: 'plugin', plugin: name, arguments: given(args) }, assertions };
 }
 
@@ -44,36 +44,36 @@ function plugin(
 const CONNECTION =
   /^([a-z][a-z+]*):\/\/(?:([^:@/]*)(:[^/]*)?@)?(\[[^\]]+\]|[^:/?#,]+)(?::(\d+))?([^/?#]*)(?:\/([^?#]*))?/i;
 
-function database(name: string, usualPort: number, monitor: Fields, say: Say): Probed {
+function database(name: string, defaultPort: number, monitor: Fields, note: AddNote): Probed {
   const parts = CONNECTION.exec(textOf(monitor['database_connection_string']) ?? '');
   const [, scheme = '', user = '', password, host = '', port, others, path = ''] = parts ?? [];
   if (parts === null) return { why: 'its connection string has no host' };
   if (scheme === 'mongodb+srv') return { why: 'its hosts are found by SRV records: name one' };
-  if (others !== '') say(`asks ${host} only: one monitor asks one server`);
-  if (scheme === 'rediss') say('is asked without TLS: add --tls to its plugin');
+  if (others !== '') note(`asks ${host} only: one monitor asks one server`);
+  if (scheme === 'rediss') note('is checked without TLS: add --tls to its plugin');
   const query = textOf(monitor['database_query']);
   if (query !== null && !/^\s*select 1;?\s*$/i.test(query)) {
-    say('logs in and asks for the state; its own query was left out');
+    note('logs in and asks for the state; its own query was left out');
   }
   const hasDatabase = name === 'postgresql' || name === 'mysql';
-  // Its form has a field of another kind for the password of MySQL.
+  // Kuma stores the MySQL password in the RADIUS column.
   const isSecret = password !== undefined || textOf(monitor['radius_password']) !== null;
   const args = {
     host: host.replace(/^\[|\]$/g, ''),
-    port: Number(port ?? usualPort),
+    port: Number(port ?? defaultPort),
     database: hasDatabase && path !== '' ? path : null,
     user: user === '' || user === 'default' ? null : user,
     password: isSecret ? PASSWORD : null,
   };
-  return plugin(name, args, say);
+  return plugin(name, args, note);
 }
 
-function mqtt(monitor: Fields, say: Say): Probed {
+function mqtt(monitor: Fields, note: AddNote): Probed {
   const address = textOf(monitor['hostname']) ?? '';
   if (/^(?:mqtts|wss?|https?):/i.test(address)) return { why: `it connects to ${address}` };
   const message = textOf(monitor['mqtt_success_message']);
   const isKeyword = monitor['mqtt_check_type'] !== 'json-query';
-  if (!isKeyword) say('is up with any message: its JSON query was left out');
+  if (!isKeyword) note('is up with any message: its JSON query was left out');
   const args = {
     host: address.replace(/^mqtt:\/\//i, ''),
     port: numberOf(monitor['port']) ?? 1883,
@@ -81,26 +81,26 @@ function mqtt(monitor: Fields, say: Say): Probed {
     user: textOf(monitor['mqtt_username']),
     password: textOf(monitor['mqtt_password']) === null ? null : PASSWORD,
   };
-  return plugin('mqtt', args, say, isKeyword && message !== null ? [contains(message)] : []);
+  return plugin('mqtt', args, note, isKeyword && message !== null ? [contains(message)] : []);
 }
 
-/** Its management API is asked over HTTP, there and here. */
-function rabbitmq(monitor: Fields, say: Say): Probed {
+/** Like Kuma, queries the management API over HTTP. */
+function rabbitmq(monitor: Fields, note: AddNote): Probed {
   const nodes = listOf(jsonOf(textOf(monitor['rabbitmq_nodes'])));
   const node = textOf(nodes[0]);
   if (node === null) return { why: 'it names no node' };
-  if (nodes.length > 1) say(`asks ${node} only: one monitor asks one node`);
+  if (nodes.length > 1) note(`asks ${node} only: one monitor asks one node`);
   const username = textOf(monitor['rabbitmq_username']);
   const url = `${node.replace(/\/$/, '')}/api/health/checks/alarms`;
   return { input: given({ url, http: username && { auth: { basic: login(username) } } }) };
 }
 
-function snmp(monitor: Fields, say: Say): Probed {
+function snmp(monitor: Fields, note: AddNote): Probed {
   const version = textOf(monitor['snmp_version']) ?? '2c';
   if (version === '3') return { why: 'it speaks SNMP version 3' };
   const path = textOf(monitor['json_path']) ?? '$';
   const expected = textOf(monitor['expected_value']);
-  if (path !== '$') say(`its expression ${path} was left out: its value is compared as it is`);
+  if (path !== '$') note(`its expression ${path} was left out: its value is compared as it is`);
   const args = {
     host: textOf(monitor['hostname']),
     port: numberOf(monitor['port']) ?? 161,
@@ -115,7 +115,7 @@ function snmp(monitor: Fields, say: Say): Probed {
       : numberOf(expected) === null || operator === 'contains'
         ? [contains(expected)]
         : [{ text: `json($.value) ${operator} ${expected}`, source: `${operator} ${expected}` }];
-  return plugin('snmp', args, say, asserted);
+  return plugin('snmp', args, note, asserted);
 }
 
 const contains = (text: string): DraftAssertion => ({

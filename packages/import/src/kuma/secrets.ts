@@ -1,10 +1,10 @@
-/** The values of the secrets that an import of Uptime Kuma names, for an import that writes no file. */
+/** Looks up the values of secret references, for an Uptime Kuma import that writes no file. */
 import type { Imported, Settled } from '../draft.ts';
 import { fieldsOf, jsonOf, numberOf, textOf, type Fields } from '../values.ts';
 import type { KumaSource } from './kuma.ts';
 import { readNotifications } from './notifications.ts';
 
-/** Null where the source does not hold it. `name` is that of the `secretRef`. */
+/** `name` is the `secretRef`. Null if the source lacks the value. */
 export type SecretLookup = (of: 'monitor' | 'channel', id: string, name: string) => string | null;
 
 /** Keys of a notification's configuration, by its type and our name. */
@@ -28,7 +28,7 @@ const CHANNEL_KEYS: Readonly<Record<string, string>> = {
   'smtp password': 'smtpPassword',
 };
 
-/** `imported` is what `importKuma` made of `source`. */
+/** `imported` is the result of `importKuma(source)`. */
 export function kumaSecrets(
   source: KumaSource,
   { idAt = new Map() }: Imported & Partial<Settled>,

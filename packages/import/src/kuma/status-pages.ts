@@ -14,7 +14,7 @@ export interface PageRows {
 /** The maximum number of monitors in one selector. */
 export const MAX_SELECTED = 64;
 
-/** `idsOf`: of a monitor, or of all in a group of them. */
+/** `idsOf` maps a Kuma monitor or group to imported ids. */
 export function pagesOf(
   { pages, groups, members }: PageRows,
   idsOf: (monitor: number) => readonly string[],

@@ -1,4 +1,4 @@
-/** Times as a clock on the wall shows them -> instants. */
+/** Converts local times to instants. */
 
 /** Parses `2027-12-01 01:00:00` in a time zone; null for an invalid time or zone. */
 export function epochMs(text: string | null, timezone: string): number | null {
@@ -10,7 +10,7 @@ export function epochMs(text: string | null, timezone: string): number | null {
   return offset === null ? null : shown - offset;
 }
 
-/** How much later the clock of the zone is than that of UTC. */
+/** The zone's offset from UTC. */
 function offsetMs(ms: number, timezone: string): number | null {
   try {
     const format = new Intl.DateTimeFormat('en-US', {

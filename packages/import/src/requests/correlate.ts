@@ -13,9 +13,9 @@ export interface Exchange {
   readonly headers: readonly (readonly [name: string, value: string])[];
 }
 
-/** Shorter texts are the same by chance. */
+/** Shorter values match by chance. */
 const MIN_CHARS = 8;
-/** An id in an address may be short. */
+/** An id in a URL may be short. */
 const MIN_ID_CHARS = 3;
 
 interface Source {
@@ -49,14 +49,14 @@ export function correlated(exchanges: readonly Exchange[]): Recorded[] {
   return steps.map((recorded, i) => ({ ...recorded, save: saves[i] ?? {} }));
 }
 
-/** A short one counts where it is a whole part of an address. */
+/** A short value matches only as a whole URL segment. */
 function replaced(text: string, value: string, by: string, isId: boolean): string {
   const part = new RegExp(`(^|[/?=&#])${escaped(value)}(?=$|[/?=&#])`, 'g');
   const replace = (piece: string): string => {
     if (value.length >= MIN_CHARS) return piece.replaceAll(value, () => by);
     return isId ? piece.replace(part, (_whole, before: string) => before + by) : piece;
   };
-  // What is a reference already stays one.
+  // Leave existing references alone.
   return text
     .split(/(\{\{[^{}]*\}\})/)
     .map((piece, i) => (i % 2 === 1 ? piece : replace(piece)))

@@ -1,4 +1,4 @@
-/** HAR files, which browsers save of what they did (HTTP Archive 1.2). */
+/** Imports browser recordings (HTTP Archive 1.2). */
 import { settle, type Imported, type Note, type SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
 import { decoded, fieldsOf, listOf, numberOf, rowsOf, textOf, type Fields } from '../values.ts';
@@ -17,14 +17,14 @@ export function importHar(files: readonly SourceText[]): Imported {
   const drafts = files.map((source) => {
     const { file } = source;
     const log = fieldsOf(fieldsOf(readJson(source, HINT))['log']);
-    if (!Array.isArray(log['entries'])) throw refused(file, 'is no HAR file', HINT);
+    if (!Array.isArray(log['entries'])) throw refused(file, 'is not a HAR file', HINT);
     const entries = rowsOf(log['entries']);
-    const kept = withoutRedirects(ofOneSite(entries.filter(isAsked)));
+    const kept = withoutRedirects(ofOneSite(entries.filter(isPageOrData)));
     const left = entries.length - kept.length;
     if (left > 0) {
       notes.push({
         where: file,
-        what: `${left} requests for other things than pages and data were left out`,
+        what: `${left} requests other than pages and API calls were left out`,
       });
     }
     const name = titleOf(log, kept) ?? file;
@@ -42,7 +42,7 @@ const responseOf = (entry: Fields): Fields => fieldsOf(entry['response']);
 const urlOf = (entry: Fields): string => textOf(requestOf(entry)['url']) ?? '';
 const hostOf = (entry: Fields): string => /^https?:\/\/([^/:?#]+)/i.exec(urlOf(entry))?.[1] ?? '';
 
-function isAsked(entry: Fields): boolean {
+function isPageOrData(entry: Fields): boolean {
   const { method } = requestOf(entry);
   if (hostOf(entry) === '' || method === 'OPTIONS') return false;
   const type = textOf(entry['_resourceType']);
@@ -58,7 +58,7 @@ function ofOneSite(entries: readonly Fields[]): Fields[] {
   return first === undefined ? [] : entries.filter((entry) => siteOf(entry) === siteOf(first));
 }
 
-/** They are followed anyway. */
+/** The journey follows redirects itself. */
 function withoutRedirects(entries: readonly Fields[]): Fields[] {
   return entries.filter((entry, i) => {
     const before = entries[i - 1];
@@ -73,8 +73,8 @@ function titleOf(log: Fields, [first]: readonly Fields[]): string | null {
   return first === undefined ? null : `Visit to ${hostOf(first)}`;
 }
 
-/** Browsers send them by themselves, and cookies are those of this journey. */
-const OWN =
+/** Headers that the browser adds. The journey manages its own cookies. */
+const AUTOMATIC_HEADERS =
   /^(?::|sec-|if-|proxy-|accept-encoding$|accept-language$|cache-control$|connection$|content-length$|cookie$|dnt$|host$|pragma$|priority$|te$|upgrade|user-agent$)/i;
 
 function exchangeOf(entry: Fields): Exchange {
@@ -90,7 +90,7 @@ function exchangeOf(entry: Fields): Exchange {
     name: `${method} ${path === '' ? '/' : path}`,
     method,
     url: urlOf(entry),
-    headers: pairsOf(request['headers']).filter(([name]) => !OWN.test(name)),
+    headers: pairsOf(request['headers']).filter(([name]) => !AUTOMATIC_HEADERS.test(name)),
     content: contentOf(fieldsOf(request['postData'])),
     save: {},
     assertions: isPlain ? [`status == ${status}`] : [],

@@ -1,4 +1,4 @@
-/** `.http` files, as editors send them: REST Client of VS Code, JetBrains' HTTP client, Visual Studio. */
+/** Imports `.http` files of VS Code's REST Client, JetBrains' HTTP client and Visual Studio. */
 import { settle, type Imported, type Note, type SourceText } from '../draft.ts';
 import { refused } from '../json-source.ts';
 import { fieldsOf, jsonOf, textOf } from '../values.ts';
@@ -7,13 +7,13 @@ import { draftOf, limitSteps, type Auth, type Recorded } from './recorded.ts';
 import { readScript } from './scripts.ts';
 import { asIfSet, Variables } from './variables.ts';
 
-/** `{{login.response.body.$.token}}`: what the request of that name was answered. */
+/** `{{login.response.body.$.token}}`: a value from the named request's response. */
 const ANSWER = /\{\{\s*([\w-]+)\.response\.(body|headers)\.([^{}]+?)\s*\}\}/g;
 const REQUEST = /^(?:(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)\s+)?(\S.*?)(?:\s+HTTP\/[\d.]+)?$/i;
 const VARIABLE = /^@([\w.-]+)\s*=\s*(.*)$/;
 const HINT = 'a request begins with a line such as GET https://shop.example/';
 
-/** Each file becomes a journey. Environments of JetBrains (`http-client.env.json`) may come along. */
+/** Each file becomes a journey. JetBrains environments (`http-client.env.json`) are accepted too. */
 export function importHttpFile(files: readonly SourceText[]): Imported {
   const notes: Note[] = [];
   const values = new Map<string, string>();
@@ -114,7 +114,7 @@ function recordedOf(
   const { body, script } = contentIn(end < 0 ? [] : rest.slice(end + 1));
   const scripted = readScript(script);
   if (scripted.left > 0)
-    notes.push({ where, what: 'has a script that was left out but for what it saves' });
+    notes.push({ where, what: 'has a script that was left out, except for the values it saves' });
   if (/^<(?!\s*\{%)/m.test(body)) notes.push({ where, what: 'sends a file: write its content' });
   const saved = [...answers.values()].filter(({ request }) => request === own[0]);
   const { auth, headers } = signedIn(
@@ -140,7 +140,7 @@ function recordedOf(
   ];
 }
 
-/** What is sent, and the script that looks at the answer: `> {% … %}`. */
+/** Separates the body from the response handler script, `> {% … %}`. */
 function contentIn(lines: readonly string[]): { body: string; script: string } {
   const text = lines.join('\n');
   const script = [...text.matchAll(/^>\s*\{%(.*?)%\}/gms)].map(([, one]) => one).join('\n');
@@ -148,7 +148,7 @@ function contentIn(lines: readonly string[]): { body: string; script: string } {
   return { body: body.trim(), script };
 }
 
-/** `Authorization: Basic user password`, which editors encode, is a login. */
+/** Converts `Authorization: Basic user password`, which editors encode, to `auth`. */
 function signedIn(headers: readonly [string, string][]): {
   auth: Auth | null;
   headers: [string, string][];

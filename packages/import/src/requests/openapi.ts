@@ -1,4 +1,4 @@
-/** A skeleton of journeys from OpenAPI (3.x, and Swagger 2.0): what an API can do, to be filled in. */
+/** Generates skeleton journeys from OpenAPI 3.x and Swagger 2.0. */
 import { sample } from 'openapi-sampler';
 import { parse } from 'yaml';
 import { settle, type Imported, type Note, type SourceText } from '../draft.ts';
@@ -17,12 +17,12 @@ interface Operation {
   readonly parameters: readonly Fields[];
 }
 
-/** One journey for each tag, switched off: its values are made up, and it changes something. */
+/** One journey per tag, disabled because it uses sample values and modifies data. */
 export function importOpenApi(files: readonly SourceText[]): Imported {
   const notes: Note[] = [];
   const drafts = files.flatMap((source) => {
     const api = new Api(fieldsOf(valueOf(source)), notes);
-    if (!api.isOne) throw refused(source.file, 'is no description of an API', HINT);
+    if (!api.isValid) throw refused(source.file, 'is not an OpenAPI document', HINT);
     const variables = new Variables(new Map(), api.title);
     const made = [...api.groups()].map(([group, operations]) => {
       const name = `${api.title}: ${group}`.slice(0, 200);
@@ -35,12 +35,12 @@ export function importOpenApi(files: readonly SourceText[]): Imported {
   });
   notes.push({
     where: 'each monitor',
-    what: 'has made-up values, and is switched off: look at its steps, then take `enabled: false` out',
+    what: 'has sample values and is disabled: review its steps, then remove `enabled: false`',
   });
   return settle(drafts, notes, {}, asIfSet);
 }
 
-/** With its numbers, which examples have to keep. */
+/** Unlike `readYaml`, keeps numbers, which examples need. */
 function valueOf({ file, text }: SourceText): unknown {
   try {
     return parse(text, { merge: true, maxAliasCount: 1_000 }) as unknown;
@@ -58,7 +58,7 @@ class Api {
     this.#notes = notes;
   }
 
-  get isOne(): boolean {
+  get isValid(): boolean {
     const { openapi, swagger, paths } = this.#api;
     return (textOf(openapi) ?? textOf(swagger)) !== null && typeof paths === 'object';
   }
@@ -116,18 +116,18 @@ class Api {
       const what = `the required parameter ${String(name)} (in: ${String(place)}) was left out`;
       this.#notes.push({ where: operation.path, what });
     }
-    const askedIn = (place: string): [string, string][] =>
+    const requiredIn = (place: string): [string, string][] =>
       parameters
         .filter((one) => isTrue(one['required']) && one['in'] === place)
         .map(({ name }) => [String(name), this.#valueOf(operation, String(name))]);
-    const search = [...query, ...askedIn('query').map((pair) => pair.join('='))];
+    const search = [...query, ...requiredIn('query').map((pair) => pair.join('='))];
     const status = Object.keys(fieldsOf(fields['responses'])).find((code) => /^2\d\d$/.test(code));
     const title = textOf(fields['summary']) ?? textOf(fields['operationId']);
     return {
       name: title ?? `${method.toUpperCase()} ${operation.path}`,
       method,
       url: `${this.#server()}${path}${search.length === 0 ? '' : `?${search.join('&')}`}`,
-      headers: [...headers, ...askedIn('header')],
+      headers: [...headers, ...requiredIn('header')],
       content: this.#content(operation),
       auth,
       save: {},
@@ -152,7 +152,7 @@ class Api {
     return (/^https?:/.test(whole) ? whole : `{{base url}}${whole}`).replace(/\/$/, '');
   }
 
-  /** Where the answer of a POST says what it made. */
+  /** Finds the created resource's id in a POST response. */
   #idIn({ fields }: Operation, parameter: string): string | null {
     const responses = fieldsOf(fields['responses']);
     const code = Object.keys(responses).find((one) => /^2/.test(one));
@@ -202,7 +202,7 @@ class Api {
     return { form };
   }
 
-  /** The first way to sign in that the operation takes. */
+  /** The operation's first security scheme. */
   #security(fields: Fields): { auth: Auth | null; headers: [string, string][]; query: string[] } {
     const none = { auth: null, headers: [], query: [] };
     const [name] = Object.keys(fieldsOf(listOf(fields['security'] ?? this.#api['security'])[0]));

@@ -1,5 +1,5 @@
 /** Collections of Postman (v2.0 and v2.1), with exported environments beside them. */
-import { settle, type Imported, type Note, type Say, type SourceText } from '../draft.ts';
+import { settle, type Imported, type Note, type AddNote, type SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
 import { fieldsOf, isTrue, listOf, rowsOf, textOf, type Fields } from '../values.ts';
 import { draftOf, limitSteps, type Auth, type Content, type Recorded } from './recorded.ts';
@@ -27,7 +27,7 @@ export function importPostman(files: readonly SourceText[]): Imported {
     }
     if (Array.isArray(value['item'])) return [value];
     if (Array.isArray(value['values'])) return [];
-    throw refused(source.file, 'is no collection and no environment of Postman', HINT);
+    throw refused(source.file, 'is not a Postman collection or environment', HINT);
   });
   const drafts = collections.flatMap((collection) => {
     const name = textOf(fieldsOf(collection['info'])['name']) ?? 'Collection';
@@ -62,7 +62,7 @@ function foldersIn(parent: Fields, path: string, auth: unknown, notes: Note[]): 
   ];
 }
 
-/** What another folder saves, such as the token of a login, is asked for first. */
+/** Prepends requests from other folders that save a needed value, such as a login token. */
 function withProviders(own: readonly Recorded[], all: readonly Recorded[]): readonly Recorded[] {
   const text = JSON.stringify(own);
   const saved = new Set(own.flatMap(({ save }) => Object.keys(save)));
@@ -77,20 +77,21 @@ function withProviders(own: readonly Recorded[], all: readonly Recorded[]): read
 
 function recordedOf(item: Fields, inherited: unknown, notes: Note[]): Recorded {
   const name = textOf(item['name']) ?? 'Request';
-  const say = (what: string): unknown => notes.push({ where: `request "${name}"`, what });
+  const note = (what: string): unknown => notes.push({ where: `request "${name}"`, what });
   const request =
     typeof item['request'] === 'string' ? { url: item['request'] } : fieldsOf(item['request']);
-  const { auth = null, header = [] } = authOf(fieldsOf(request['auth'] ?? inherited), say);
+  const { auth = null, header = [] } = authOf(fieldsOf(request['auth'] ?? inherited), note);
   const tests = rowsOf(item['event']);
   const script = readScript(scriptOf(tests, 'test'));
-  if (script.left > 0) say('has a script that was left out but for what it saves');
-  if (scriptOf(tests, 'prerequest').trim() !== '') say('has a script before it that was left out');
+  if (script.left > 0) note('has a script that was left out, except for the values it saves');
+  if (scriptOf(tests, 'prerequest').trim() !== '')
+    note('has a pre-request script that was left out');
   return {
     name,
     method: textOf(request['method']) ?? 'GET',
     url: urlOf(request['url']),
     headers: [...pairsOf(request['header']), ...header],
-    content: contentOf(fieldsOf(request['body']), say),
+    content: contentOf(fieldsOf(request['body']), note),
     auth,
     save: script.save,
     assertions: script.assertions,
@@ -113,7 +114,7 @@ function urlOf(url: unknown): string {
   );
 }
 
-/** Names and values of a list, without those that are switched off. */
+/** The enabled key-value pairs of a list. */
 function pairsOf(list: unknown): [name: string, value: string][] {
   return rowsOf(list)
     .filter((one) => !isTrue(one['disabled']))
@@ -123,7 +124,7 @@ function pairsOf(list: unknown): [name: string, value: string][] {
     });
 }
 
-function authOf(auth: Fields, say: Say): { auth?: Auth; header?: [string, string][] } {
+function authOf(auth: Fields, note: AddNote): { auth?: Auth; header?: [string, string][] } {
   const type = textOf(auth['type']) ?? 'noauth';
   const block = auth[type];
   const of = Array.isArray(block) ? Object.fromEntries(pairsOf(block)) : fieldsOf(block);
@@ -140,15 +141,15 @@ function authOf(auth: Fields, say: Say): { auth?: Auth; header?: [string, string
       return { auth: { kind: type, username: text('username'), password: text('password') } };
     case 'apikey':
       if (text('in') !== 'query') return { header: [[text('key'), text('value')]] };
-      say('sends its key in the URL: write it under `query`');
+      note('sends its key in the URL: write it under `query`');
       return {};
     default:
-      say(`signs in by ${type}, which was left out`);
+      note(`signs in by ${type}, which was left out`);
       return {};
   }
 }
 
-function contentOf(body: Fields, say: Say): Content | null {
+function contentOf(body: Fields, note: AddNote): Content | null {
   const mode = textOf(body['mode']);
   switch (mode) {
     case 'raw':
@@ -156,7 +157,7 @@ function contentOf(body: Fields, say: Say): Content | null {
     case 'urlencoded':
       return { form: pairsOf(body['urlencoded']) };
     case 'formdata':
-      say('sends a form with parts, which is sent as a plain form, without files');
+      note('sends a multipart form, which is sent as a plain form, without files');
       return { form: pairsOf(body['formdata']) };
     case 'graphql': {
       const { query, variables } = fieldsOf(body['graphql']);
@@ -166,7 +167,7 @@ function contentOf(body: Fields, say: Say): Content | null {
     case null:
       return null;
     default:
-      say(`sends a ${mode}, which was left out`);
+      note(`sends a ${mode}, which was left out`);
       return null;
   }
 }

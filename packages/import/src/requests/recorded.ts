@@ -1,4 +1,4 @@
-/** Requests as tools for developers keep them, on their way into the steps of a journey. */
+/** Converts recorded requests to journey steps. */
 import { slugOf } from '@trustmonitor/protocol';
 import type { Draft, Note } from '../draft.ts';
 import { given, orNull, type Fields } from '../values.ts';
@@ -16,7 +16,6 @@ export interface Recorded {
   readonly url: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly content: Content | null;
-  /** As `auth` of a request has it. */
   readonly auth?: Auth | null;
   /** `json($.id)` and the like, by name. */
   readonly save: Readonly<Record<string, string>>;
@@ -45,7 +44,7 @@ export function limitSteps<T>(requests: readonly T[], where: string, notes: Note
   return requests.slice(0, MAX_STEPS);
 }
 
-/** They do something each time: less often than a look at a page. */
+/** Journeys have side effects, so they run less often than simple checks. */
 const INTERVAL = '5m';
 
 export function draftOf(
@@ -55,7 +54,7 @@ export function draftOf(
   variables.forget();
   const names = new Set<string>();
   const steps = requests.map((request) => {
-    const step = stepOf({ ...request, name: ownName(request.name, names) }, variables);
+    const step = stepOf({ ...request, name: uniqueName(request.name, names) }, variables);
     for (const saved of Object.keys(request.save)) variables.save(saved);
     return step;
   });
@@ -70,8 +69,8 @@ export function draftOf(
   return { where, input };
 }
 
-/** Names that make the same id are the same. */
-function ownName(name: string, taken: Set<string>): string {
+/** Names with the same slug count as duplicates. */
+function uniqueName(name: string, taken: Set<string>): string {
   const plain = name.trim().slice(0, 90) || 'Request';
   let own = plain;
   for (let i = 2; taken.has(slugOf(own)); i += 1) own = `${plain} ${i}`;

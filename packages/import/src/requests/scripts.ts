@@ -1,16 +1,16 @@
-/** What scripts after a request save and check, where they say it in the usual way. */
+/** Extracts saved values and status checks from common patterns in response scripts. */
 
 export interface Scripted {
   readonly save: Readonly<Record<string, string>>;
   readonly assertions: readonly string[];
-  /** Lines that say something else. */
+  /** The number of unrecognised lines. */
   readonly left: number;
 }
 
 const SET = /\.set\(\s*(["'`])([^"'`]+)\1\s*,\s*(.+?)\s*\)\s*;?\s*$/;
 const STATUS =
   /(?:to\.have\.status|response\.status\s*===?|response\.code\)\.to\.(?:eql|equal)\()\s*\(?\s*(\d{3})\b/;
-/** Lines that hold others together. */
+/** Boilerplate lines. */
 const FRAME =
   /^(?:\}|\)|\{|\/\/|pm\.test\(|client\.test\(|(?:var|let|const)\s+\w+\s*=\s*(?:pm\.response\.json\(\)|JSON\.parse\(|response\.body\b)|$)/;
 

@@ -1,6 +1,6 @@
 /**
- * `{{name}}` in requests of other tools: a value that an earlier request saved, one that the file holds,
- * or else a variable of the environment. Secrets are not copied: each becomes such a variable too.
+ * Resolves `{{name}}` to a value saved by an earlier request, a value in the file, or else an
+ * environment variable. Secrets are never copied: they become environment variables too.
  */
 import type { Note } from '../draft.ts';
 import { fieldsOf, mapTexts, rowsOf } from '../values.ts';
@@ -17,13 +17,13 @@ export class Variables {
   readonly #asked = new Set<string>();
   readonly #made = new Set<string>();
 
-  /** `prefix`: of the variables that secrets are put into. */
+  /** `prefix` starts the names of environment variables for secrets. */
   constructor(values: ReadonlyMap<string, string>, prefix: string) {
     this.#values = values;
     this.#prefix = prefix;
   }
 
-  /** From now on `{{name}}` is what a step has saved. */
+  /** From now on, `{{name}}` refers to a saved value. */
   save(name: string): void {
     this.#saved.add(this.idOf(name));
   }
@@ -37,7 +37,7 @@ export class Variables {
     return /^\d/.test(id) ? `_${id}`.slice(0, 64) : id;
   }
 
-  /** As a monitors file has it. */
+  /** Converts text to the syntax of a monitors file. */
   text(text: string, depth = 0): string {
     return eachPart(text, (name) => {
       const value = this.#values.get(name);
@@ -56,7 +56,7 @@ export class Variables {
       : text;
   }
 
-  /** Without a scheme it is a name and no path. */
+  /** Adds `http://` if the scheme is missing. */
   url(text: string): string {
     const url = this.text(text.trim());
     return /^(?:https?:\/\/|\$\{)/i.test(url) ? url : `http://${url}`;
@@ -95,13 +95,13 @@ export class Variables {
     return `\${${variable}}`;
   }
 
-  /** Tools make up a new one for each request. */
+  /** A constant for a dynamic variable, which other tools generate per request. */
   #madeUp(name: string): string {
     this.#made.add(name);
     return /int|timestamp|number/i.test(name) ? '1' : 'trustmonitor';
   }
 
-  /** What has to be done before the file can be applied. */
+  /** The steps needed before the file can be applied. */
   notes(): Note[] {
     const asked = [...this.#asked].toSorted();
     const made = [...this.#made].toSorted();
@@ -111,13 +111,13 @@ export class Variables {
         : [{ where: 'variables', what: `set these, or NAME_FILE: ${asked.join(', ')}` }]),
       ...made.map((name) => ({
         where: `{{${name}}}`,
-        what: 'is the same text in every check: no step makes up values',
+        what: 'was replaced with a constant: journeys do not generate values',
       })),
     ];
   }
 }
 
-/** `${` of others is text, for the file and for the journey. */
+/** Escapes `${` twice: for the file and for the journey. */
 const literal = (text: string): string => text.replaceAll('${', () => '$$${');
 
 function eachPart(text: string, reference: (name: string) => string): string {
@@ -127,7 +127,7 @@ function eachPart(text: string, reference: (name: string) => string): string {
     .join('');
 }
 
-/** Is checked as if the environment had its variables. */
+/** Replaces environment variables with placeholders, for validation. */
 export function asIfSet(input: unknown): unknown {
   const steps = rowsOf(fieldsOf(input)['steps']);
   const saved = new Set(steps.flatMap((step) => Object.keys(fieldsOf(step['save']))));

@@ -76,12 +76,12 @@ async function rowAt(page: DataView, cell: number, pages: Pages): Promise<Stored
   const { usableBytes } = pages;
   const [size, keyAt] = varintAt(page, cell);
   const [rowId, start] = varintAt(page, keyAt);
-  const most = usableBytes - 35;
-  if (size <= most) return { rowId, values: valuesOf(new DataView(page.buffer, start, size)) };
+  const max = usableBytes - 35;
+  if (size <= max) return { rowId, values: valuesOf(new DataView(page.buffer, start, size)) };
   // The rest is in a chain of overflow pages.
   const least = Math.floor(((usableBytes - 12) * 32) / 255) - 23;
   const surplus = least + ((size - least) % (usableBytes - 4));
-  const local = surplus <= most ? surplus : least;
+  const local = surplus <= max ? surplus : least;
   const parts = [new Uint8Array(page.buffer, start, local).slice()];
   let next = page.getUint32(start + local);
   for (let read = local; read < size; read += usableBytes - 4) {

@@ -7,7 +7,7 @@ import type {
 } from '@trustmonitor/protocol';
 import { selectorBatches } from '../model/selector.ts';
 import { clockOf, plural } from '../model/words.ts';
-import { say } from '../parts/notice.tsx';
+import { showToast } from '../parts/notice.tsx';
 import { remove, write } from './client.ts';
 
 /** The target of an action, and its label. */
@@ -24,7 +24,7 @@ export const subjectOf = (monitors: readonly { id: string; name: string }[]): Su
 
 export async function acknowledge({ id, monitorName }: IncidentResource): Promise<void> {
   await write('POST', `/v1/incidents/${id}/ack`, {});
-  say(`Acknowledged ${monitorName}. Reminders stop.`);
+  showToast(`Acknowledged ${monitorName}. Reminders stop.`);
 }
 
 export async function silence(
@@ -42,7 +42,7 @@ export async function silence(
     made.push(await write<SilenceResource>('POST', '/v1/silences', body));
   }
   onChange();
-  say(`Silenced ${words} until ${clockOf(until)}.`, async () => {
+  showToast(`Silenced ${words} until ${clockOf(until)}.`, async () => {
     for (const { id } of made) await remove(`/v1/silences/${id}`);
     onChange();
   });
@@ -51,7 +51,7 @@ export async function silence(
 export async function endSilence({ id }: SilenceResource, onChange: () => void): Promise<void> {
   await remove(`/v1/silences/${id}`);
   onChange();
-  say('Silence ended.');
+  showToast('Silence ended.');
 }
 
 type Change = Omit<BulkInput, 'match'>;
@@ -77,7 +77,7 @@ export async function setPaused(
 ): Promise<void> {
   const changed = await changeAll(monitors, { action });
   onChange();
-  say(`${action === 'pause' ? 'Paused' : 'Resumed'} ${words}.`, async () => {
+  showToast(`${action === 'pause' ? 'Paused' : 'Resumed'} ${words}.`, async () => {
     // Undo only the monitors that changed.
     await changeAll(changed, { action: OPPOSITE[action] });
     onChange();
@@ -91,11 +91,11 @@ export async function label(
 ): Promise<void> {
   await changeAll(monitors, { action: 'label', labels });
   onChange();
-  say(`Labelled ${words}.`);
+  showToast(`Labelled ${words}.`);
 }
 
 export async function deleteAll({ monitors, words }: Subject, onChange: () => void): Promise<void> {
   await changeAll(monitors, { action: 'delete' });
   onChange();
-  say(`Deleted ${words}. History and incidents are kept.`);
+  showToast(`Deleted ${words}. History and incidents are kept.`);
 }
