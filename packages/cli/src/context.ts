@@ -1,5 +1,5 @@
 /** What every command is given, and how a command's handler becomes an exit code. */
-import { EXIT, type ExitCode } from './exit.ts';
+import type { ExitCode } from './exit.ts';
 import type { Terminal } from './output/terminal.ts';
 import type { Settings } from './settings.ts';
 
@@ -10,12 +10,12 @@ export interface Context {
   exitCode: ExitCode;
 }
 
-/** Wraps a handler for commander: what it returns is the exit code, and nothing is `ok`. */
+/** Wraps a commander action that returns an exit code. */
 export function action<Args extends unknown[]>(
   context: Context,
-  handler: (...args: Args) => Promise<ExitCode | undefined> | ExitCode | undefined,
+  handler: (...args: Args) => Promise<ExitCode>,
 ): (...args: Args) => Promise<void> {
   return async (...args) => {
-    context.exitCode = (await handler(...args)) ?? EXIT.ok;
+    context.exitCode = await handler(...args);
   };
 }

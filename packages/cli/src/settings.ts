@@ -70,7 +70,7 @@ function cacheDirectoryOf(env: NodeJS.ProcessEnv): string {
 
 /** An empty variable is one that is not set. */
 function given(value: string | undefined): string | null {
-  return value === undefined || value === '' ? null : value;
+  return value || null;
 }
 
 /** `script` is what Node was started with: a link on PATH, or a file in a checkout. */

@@ -62,9 +62,9 @@ test('deployments are recorded, listed and counted', async () => {
   );
   const dora = await tm(['dora', '-s', 'checkout', '--window', '2h'], { env });
   expect(dora.stdout).toMatch(/Deployment frequency +1\.25 a day +37 {2}what per_day is/);
-  expect(dora.stdout).toMatch(/Lead time for changes +1d 2h +30/);
+  expect(dora.stdout).toMatch(/Lead time for changes +1 d 2 h +30/);
   expect(dora.stdout).toMatch(/Change failure rate +5\.4 % +37/);
-  expect(dora.stdout).toMatch(/recovery +42s +2/);
+  expect(dora.stdout).toMatch(/recovery +42 s +2/);
   expect(dora.stdout).toMatch(/restore service +- +0 {2}nothing is known/);
   expect(dora.stdout).toContain(`rolled back, followed by incident ${ID}`);
   expect(asked.map(({ method, url: path }) => `${method} ${path}`)).toEqual([

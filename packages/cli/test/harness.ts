@@ -3,9 +3,10 @@ import { onTestFinished } from 'vitest';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runCli } from '../src/commands/index.ts';
+import { programOf } from '../src/commands/index.ts';
 import type { Context } from '../src/context.ts';
 import { terminalOn, type Sink } from '../src/output/terminal.ts';
+import { runProgram } from '../src/run.ts';
 import { readSettings } from '../src/settings.ts';
 
 export interface Ran {
@@ -46,7 +47,7 @@ export async function tm(args: readonly string[], options: RunOptions = {}): Pro
     settings: readSettings(env, '0.0.0-test', '/usr/local/bin/trustmonitor'),
     exitCode: 0,
   };
-  const code = await runCli(args, context);
+  const code = await runProgram(await programOf(context, args), args, context);
   return { code, stdout: stdout.text, stderr: stderr.text };
 }
 

@@ -24,7 +24,7 @@ test('an overlong log is set aside, and the process goes on in an empty one', as
     logFile,
     recordFile: join(folder, 'record'),
   });
-  onTestFinished(() => child.kill());
+  onTestFinished(() => child.stop(0));
   await child.exited;
   expect((await stat(`${logFile}.1`)).size).toBe(BYTES);
   expect(await readFile(logFile, 'utf8')).toBe('after');

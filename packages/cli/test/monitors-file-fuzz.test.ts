@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { SourceDocument } from '../src/monitors-file/document.ts';
-import { duplicateMonitors } from '../src/monitors-file/duplicates.ts';
+import { duplicates } from '../src/monitors-file/duplicates.ts';
 import type { Fault } from '../src/monitors-file/fault.ts';
 import { parseSource } from '../src/monitors-file/parse-source.ts';
 import {
@@ -21,8 +21,7 @@ function read(text: string): readonly Fault[] {
   const defaults = readDefaults(source, faults) ?? {};
   readChannels(source, faults);
   const monitors = readMonitors(source, defaults, faults);
-  const placed = monitors.map((item, i) => ({ source, path: ['monitors', String(i)], item }));
-  return [...faults, ...duplicateMonitors(placed)];
+  return [...faults, ...duplicates('monitors', monitors)];
 }
 
 const lines = (text: string) => text.split('\n').length;

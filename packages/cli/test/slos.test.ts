@@ -79,9 +79,9 @@ test('objectives are listed and shown with what is left of their budgets', async
   expect(list).toMatchObject({ code: EXIT.ok, stderr: '' });
   expect(list.stdout).toBe(
     [
-      'OBJECTIVE         SLI           TARGET  WINDOW  MEASURED     OVER   BUDGET             LEFT  ALERT',
-      'monitor:checkout  availability  99.5 %     30d  99.760 %  700.0 h  216 min  64.8 min (30 %)  burns at 14.4x',
-      'monitor:checkout  latency         99 %     30d  98.765 %  700.0 h    1 min  -1 min (-100 %)  quiet',
+      'OBJECTIVE         SLI           TARGET  WINDOW  MEASURED      OVER      BUDGET              LEFT  ALERT',
+      'monitor:checkout  availability  99.5 %     30d  99.760 %  29 d 4 h  3 h 36 min  1 h 4 min (30 %)  burns at 14.4x',
+      'monitor:checkout  latency         99 %     30d  98.765 %  29 d 4 h       1 min   -1 min (-100 %)  quiet',
       '',
     ].join('\n'),
   );
@@ -90,12 +90,12 @@ test('objectives are listed and shown with what is left of their budgets', async
     'Promised       99.5 % of the time',
     'Promised       99 % of answers within 500ms',
     'Measured       98.765 % since 2026-01-01 00:00:00Z, 1000 of 81000 answers slow',
-    'Measured over  700.0 h; 20.5 h unknown, which count for nothing',
-    'Budget         64.8 min left of 216 min, 151.2 min spent',
+    'Measured over  29 d 4 h; 20 h 30 min unknown, which count for nothing',
+    'Budget         1 h 4 min left of 3 h 36 min, 2 h 31 min spent',
     '14.4x        16.0x in 1h  200.0x in 5m  firing',
     '1x           0.0x in 3d   - in 6h',
-    '150 min     69.4 %  connection refused',
-    'In no incident: 1.2 min, never confirmed.',
+    '2 h 30 min     69.4 %  connection refused',
+    'In no incident: 1 min 12 s, never confirmed.',
   ]) {
     expect(stdout).toContain(part);
   }

@@ -4,17 +4,17 @@
  * X.509 (RFC 5280) in DER by hand, for one key type and two extensions: less than what a library
  * for it would bring in.
  */
+import { DAY_MS } from '@trustmonitor/protocol';
 import {
   createPrivateKey,
   createPublicKey,
   generateKeyPairSync,
-  type KeyObject,
   randomBytes,
   sign,
+  X509Certificate,
+  type KeyObject,
 } from 'node:crypto';
 import { isIP } from 'node:net';
-
-const DAY_MS = 86_400_000;
 
 export interface Identity {
   /** PEM; a leaf's is followed by nothing, since its issuer is its authority. */
@@ -68,7 +68,7 @@ export function makeCertificate(options: CertificateOptions): Identity {
   const signature = sign('sha256', toSign, options.issuer?.privateKey ?? privateKey);
   const certificate = sequence(toSign, ECDSA_WITH_SHA256, bitString(signature));
   return {
-    certificate: pem('CERTIFICATE', certificate),
+    certificate: new X509Certificate(certificate).toString(),
     key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
     privateKey,
     commonName: options.commonName,
@@ -133,8 +133,3 @@ const integer = (bytes: Buffer): Buffer => der(0x02, bytes);
 const objectId = (hex: string): Buffer => der(0x06, Buffer.from(hex, 'hex'));
 const bitString = (bytes: Buffer): Buffer => der(0x03, Buffer.from([0]), bytes);
 const ECDSA_WITH_SHA256 = sequence(objectId('2a8648ce3d040302'));
-
-function pem(label: string, data: Buffer): string {
-  const lines = data.toString('base64').match(/.{1,64}/g) ?? [];
-  return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
-}

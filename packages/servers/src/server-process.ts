@@ -1,10 +1,8 @@
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { LogFile } from './log-file.ts';
-import { forgetPid, recordPid } from './pid-record.ts';
-import type { RecordedServer } from './pid-record.ts';
+import { forgetPid, recordPid, type RecordedServer } from './pid-record.ts';
 import { lastLines } from './run-command.ts';
 import type { ServerExit } from './running-server.ts';
 
@@ -12,7 +10,6 @@ export interface ServerCommand extends RecordedServer {
   readonly command: string;
   readonly args: readonly string[];
   readonly logFile: string;
-  readonly env?: NodeJS.ProcessEnv | undefined;
   readonly uid?: number | undefined;
   readonly gid?: number | undefined;
 }
@@ -38,12 +35,11 @@ export async function spawnServer(server: ServerCommand): Promise<ServerProcess>
   try {
     const child = spawn(server.command, server.args, {
       cwd: '/',
-      env: server.env ?? process.env,
       detached: true,
       // A file, not a pipe: the server must be able to log after we have been killed.
       stdio: ['ignore', handle.fd, handle.fd],
-      ...(server.uid === undefined ? {} : { uid: server.uid }),
-      ...(server.gid === undefined ? {} : { gid: server.gid }),
+      uid: server.uid,
+      gid: server.gid,
     });
     await once(child, 'spawn');
     return await supervise(child, server, log);

@@ -1,232 +1,178 @@
-/** The HTTP API, method by method; every answer is parsed with the protocol's schema. */
-import type {
-  AuditResource,
-  Channel,
+/** The client of the HTTP API. Routes that only one command uses are written in that command. */
+import {
+  AgentResource,
   CheckEvent,
-  CheckInput,
-  DeliveryResource,
   HealthResource,
   IncidentDetail,
-  IncidentNoteResource,
   IncidentResource,
+  isTrustMonitorError,
+  JoinTokenResource,
   MonitorResource,
-  NoticeResource,
-  PlanInput,
+  PageOf,
+  parserOf,
   PlanResult,
+  RegionResource,
   RoundResource,
-  Routing,
-  ProofLinkResource,
-  SloDetail,
-  SloResource,
+  SignInCode,
   SystemResource,
+  TrustMonitorError,
+  type CheckInput,
+  type Envelope,
+  type JoinTokenInput,
+  type PlanInput,
 } from '@trustmonitor/protocol';
+import { LogClient } from '../log/client.ts';
 import type { Settings } from '../settings.ts';
-import { answers, parseChanges } from './answers.ts';
 import { locateApi, type ApiLocation, type ApiOptions } from './locate.ts';
-import { NetworkApi } from './network.ts';
-import { QuietApi } from './quiet.ts';
-import { BansApi } from './bans.ts';
-import { ReleasesApi } from './releases.ts';
-import { Requests, segment, textOf, type ListOptions } from './requests.ts';
-import { StatusPagesApi } from './status-pages.ts';
-import { streamFrom, type LineStream } from './stream.ts';
-import { transportTo } from './transport.ts';
+import { streamLines } from './stream.ts';
+import { transportTo, type ApiRequest, type Query, type Transport } from './transport.ts';
 
-/** Connects to the API that the options, the environment or the local stack name. */
+/** The API's largest page size. */
+const PAGE_SIZE = 200;
+
+type Schema = Parameters<typeof parserOf>[0];
+type Parsed<S extends Schema> = ReturnType<ReturnType<typeof parserOf<S>>['parse']>;
+
+/** A request body. Undefined fields are not sent. */
+export type RequestBody<T> = { [Field in keyof T]: T[Field] | undefined };
+
+/** Ids come from the command line: each must stay a single path segment. */
+export const segment = encodeURIComponent;
+
+/** Connects to the API given by the flags, the environment or the local stack. */
 export async function connectApi(options: ApiOptions, settings: Settings): Promise<ApiClient> {
   return new ApiClient(await locateApi(options, settings));
 }
 
-/** The project's own bundle, or a form that the tools of others read. */
-export type EvidenceFormat = 'bundle' | 'pdf' | 'cosign' | 'sigstore' | 'tlog-proof';
-
-/** Each method throws the API's own coded error, or `api.unreachable`. */
+/** Methods throw the API's coded error, `api.unreachable`, or `message.malformed`. */
 export class ApiClient {
-  readonly network: NetworkApi;
-  readonly quiet: QuietApi;
-  readonly releases: ReleasesApi;
-  readonly bans: BansApi;
-  readonly statusPages: StatusPagesApi;
-  readonly #url: URL;
-  readonly #requests: Requests;
-  readonly #stream: LineStream;
+  readonly #location: ApiLocation;
+  readonly #send: Transport;
 
   constructor(location: ApiLocation) {
-    this.#url = location.url;
-    this.#requests = new Requests(transportTo(location));
-    this.#stream = streamFrom(location);
-    this.network = new NetworkApi(this.#requests);
-    this.quiet = new QuietApi(this.#requests);
-    this.bans = new BansApi(this.#requests);
-    this.releases = new ReleasesApi(this.#requests);
-    this.statusPages = new StatusPagesApi(this.#requests);
+    this.#location = location;
+    this.#send = transportTo(location);
   }
 
-  /** Runs a check once; its steps, as they happen. */
+  bytes(path: string, query?: Query): Promise<Uint8Array> {
+    return this.#send({ method: 'GET', path, query });
+  }
+
+  get<S extends Schema>(path: string, schema: S, query?: Query): Promise<Parsed<S>> {
+    return this.#request({ method: 'GET', path, query }, schema);
+  }
+
+  post<S extends Schema>(path: string, schema: S, body?: object): Promise<Parsed<S>> {
+    return this.#request({ method: 'POST', path, body }, schema);
+  }
+
+  put<S extends Schema>(path: string, schema: S, body: object): Promise<Parsed<S>> {
+    return this.#request({ method: 'PUT', path, body }, schema);
+  }
+
+  async delete(path: string): Promise<void> {
+    await this.#send({ method: 'DELETE', path });
+  }
+
+  /** Follows the cursor until the last page, or until it has `limit` entries. */
+  async list<S extends Schema>(
+    path: string,
+    schema: S,
+    { limit = Infinity, ...filter }: Query & { readonly limit?: number } = {},
+  ): Promise<Parsed<S>[]> {
+    const entries: unknown[] = [];
+    let cursor: string | undefined;
+    do {
+      const query = { ...filter, limit: Math.min(PAGE_SIZE, limit - entries.length), cursor };
+      const page = await this.get(path, PageOf<Schema>(schema), query);
+      entries.push(...page.data);
+      cursor = page.nextCursor ?? undefined;
+    } while (cursor !== undefined && entries.length < limit);
+    return entries as Parsed<S>[];
+  }
+
+  /** Runs a check once and streams its events. */
   async *check(body: CheckInput): AsyncGenerator<CheckEvent> {
+    const parser = parserOf(CheckEvent, 'message.malformed');
     const accept = 'application/x-ndjson';
-    const lines = this.#stream({ method: 'POST', path: '/v1/checks', body, accept });
-    for await (const line of lines)
-      yield answers.checkEventParser.parseJson(line, 'a step of the check');
+    const lines = streamLines(this.#location, { method: 'POST', path: '/v1/checks', body, accept });
+    for await (const line of lines) yield parser.parseJson(line, 'a step of the check');
   }
 
   monitors(): Promise<MonitorResource[]> {
-    return this.#requests.list('/v1/monitors', answers.monitorPages);
+    return this.list('/v1/monitors', MonitorResource);
   }
 
-  monitor(id: string): Promise<MonitorResource> {
-    return this.#requests.get(`/v1/monitors/${segment(id)}`, answers.monitorParser);
-  }
-
-  rounds(monitor: string, options: ListOptions): Promise<RoundResource[]> {
-    return this.#requests.list(
-      `/v1/monitors/${segment(monitor)}/rounds`,
-      answers.roundPages,
-      {},
-      options,
-    );
+  rounds(monitor: string, query: { readonly limit: number }): Promise<RoundResource[]> {
+    return this.list(`/v1/monitors/${segment(monitor)}/rounds`, RoundResource, query);
   }
 
   /** Newest first. */
-  incidents(
-    filter: { readonly state?: 'open' | undefined },
-    options: ListOptions,
-  ): Promise<IncidentResource[]> {
-    const query = filter.state === undefined ? {} : { state: filter.state };
-    return this.#requests.list('/v1/incidents', answers.incidentPages, query, options);
+  incidents(query: Query): Promise<IncidentResource[]> {
+    return this.list('/v1/incidents', IncidentResource, query);
   }
 
   incident(id: string): Promise<IncidentDetail> {
-    return this.#requests.get(`/v1/incidents/${segment(id)}`, answers.incidentParser);
+    return this.get(`/v1/incidents/${segment(id)}`, IncidentDetail);
   }
 
-  /** Returns who acknowledged it; the first acknowledgement wins. */
-  acknowledge(id: string, body: { readonly note?: string }): Promise<IncidentNoteResource> {
-    return this.#requests.post(
-      `/v1/incidents/${segment(id)}/ack`,
-      body,
-      answers.incidentNoteParser,
-    );
+  evidence(id: string, format: string): Promise<Uint8Array> {
+    return this.bytes(`/v1/incidents/${segment(id)}/evidence`, { format });
   }
 
-  /** A public one is shown on status pages. */
-  addNote(
-    id: string,
-    body: { readonly note: string; readonly public: boolean },
-  ): Promise<IncidentNoteResource> {
-    return this.#requests.post(
-      `/v1/incidents/${segment(id)}/notes`,
-      body,
-      answers.incidentNoteParser,
-    );
+  agents(): Promise<AgentResource[]> {
+    return this.list('/v1/agents', AgentResource);
   }
 
-  /** Resolves manually. The reason becomes part of the signed record. */
-  resolve(id: string, reason: string): Promise<IncidentResource> {
-    return this.#requests.post(
-      `/v1/incidents/${segment(id)}/resolve`,
-      { reason },
-      answers.resolvedParser,
-    );
+  regions(): Promise<RegionResource[]> {
+    return this.list('/v1/regions', RegionResource);
   }
 
-  /** Anyone who has the link sees the proof, verified; the same link for who asks again. */
-  shareProof(id: string): Promise<ProofLinkResource> {
-    const path = `/v1/incidents/${segment(id)}/proof-link`;
-    return this.#requests.put(path, {}, answers.proofLinkParser);
+  invite(body: RequestBody<JoinTokenInput>): Promise<JoinTokenResource> {
+    return this.post('/v1/agents/join-tokens', JoinTokenResource, body);
   }
 
-  withdrawProof(id: string): Promise<void> {
-    return this.#requests.remove(`/v1/incidents/${segment(id)}/proof-link`);
+  keyRings(): Promise<Envelope[]> {
+    return new LogClient(this.#send).keyRings();
   }
 
-  /** The bundle's bytes, exactly as the API gave them. */
-  async evidence(id: string, format: EvidenceFormat): Promise<Uint8Array> {
-    const path = `/v1/incidents/${segment(id)}/evidence?format=${format}`;
-    return this.#requests.bytes(path);
+  plan(body: PlanInput): Promise<PlanResult> {
+    return this.post('/v1/plan', PlanResult, body);
   }
 
-  /** The report file's bytes, exactly as the API gave them; times are RFC 3339. */
-  async report(
-    monitor: string,
-    from: string,
-    to: string,
-    format: 'json' | 'pdf' | 'cosign',
-  ): Promise<Uint8Array> {
-    const path = `/v1/monitors/${segment(monitor)}/report`;
-    return this.#requests.bytes(path, format === 'json' ? { from, to } : { from, to, format });
+  apply(body: PlanInput): Promise<PlanResult> {
+    return this.post('/v1/apply', PlanResult, body);
   }
 
-  /** What fails in the monitoring itself just now. */
-  openNotices(): Promise<NoticeResource[]> {
-    return this.#requests.list('/v1/notices', answers.noticePages, { state: 'open' }, {});
-  }
-
-  /** In order of id; of one monitor, also those about several that it is one of. */
-  slos(filter: { readonly monitor?: string | undefined }): Promise<SloResource[]> {
-    const query = filter.monitor === undefined ? {} : { monitor: filter.monitor };
-    return this.#requests.list('/v1/slos', answers.sloPages, query, {});
-  }
-
-  slo(id: string): Promise<SloDetail> {
-    return this.#requests.get(`/v1/slos/${segment(id)}`, answers.sloParser);
-  }
-
-  /** The alert routing. */
-  async routing(): Promise<Routing> {
-    const read = await this.#requests.get('/v1/routing', answers.routingParser);
-    return Object.fromEntries(Object.entries(read).filter(([name]) => name !== 'spec'));
-  }
-
-  channels(): Promise<Channel[]> {
-    return this.#requests.list('/v1/channels', answers.channelPages);
-  }
-
-  /** Sends a test message; the answer says whether the receiver took it. */
-  testChannel(id: string): Promise<DeliveryResource> {
-    return this.#requests.post(`/v1/channels/${segment(id)}/test`, {}, answers.deliveryParser);
-  }
-
-  /** Newest first. */
-  deliveries(channel: string, options: ListOptions): Promise<DeliveryResource[]> {
-    return this.#requests.list(
-      `/v1/channels/${segment(channel)}/deliveries`,
-      answers.deliveryPages,
-      {},
-      options,
-    );
-  }
-
-  /** Newest first. */
-  auditLog(filter: Readonly<Record<string, string>>): Promise<AuditResource[]> {
-    return this.#requests.list('/v1/audit', answers.auditPages, filter, {});
-  }
-
-  /** What applying these monitors would change. Changes nothing. */
-  async plan(body: PlanInput): Promise<PlanResult> {
-    return parseChanges(await this.#requests.send({ method: 'POST', path: '/v1/plan', body }));
-  }
-
-  /** Applies all of them or, when one is refused, none. */
-  async apply(body: PlanInput): Promise<PlanResult> {
-    return parseChanges(await this.#requests.send({ method: 'POST', path: '/v1/apply', body }));
-  }
-
-  /** An address of the console that signs a browser in, once and soon, as the token that asks. */
+  /** A short-lived, one-time console link that signs in with this token's permissions. */
   async signInLink(): Promise<string> {
-    const path = '/v1/session/codes';
-    const { code } = await this.#requests.post(path, undefined, answers.signInCodeParser);
-    return new URL(`/#sign-in=${code}`, this.#url).href;
+    const { code } = await this.post('/v1/session/codes', SignInCode);
+    return new URL(`/#sign-in=${code}`, this.#location.url).href;
   }
 
-  /** How the machinery is, as the coordinator that answers sees it. */
   system(): Promise<SystemResource> {
-    return this.#requests.get('/v1/system', answers.systemParser);
+    return this.get('/v1/system', SystemResource);
   }
 
-  /** Whether the coordinator can do its job, and what keeps it from it. */
-  async readiness(): Promise<HealthResource> {
-    const answer = await this.#requests.send({ method: 'GET', path: '/readyz', expect: [503] });
-    return answers.healthParser.parseJson(textOf(answer.bytes), 'the answer of /readyz');
+  readiness(): Promise<HealthResource> {
+    return this.#request({ method: 'GET', path: '/readyz', expect: [503] }, HealthResource);
   }
+
+  async #request<S extends Schema>(request: ApiRequest, schema: S): Promise<Parsed<S>> {
+    const { path } = request;
+    const text = new TextDecoder().decode(await this.#send(request));
+    try {
+      return parserOf(schema, 'message.malformed').parseJson(text, `the answer of ${path}`);
+    } catch (cause) {
+      if (!isTrustMonitorError(cause, 'message.malformed')) throw cause;
+      const hint = 'The server may be older than this command: upgrade the coordinator first.';
+      const { code, message, where = path, fields } = cause;
+      throw new TrustMonitorError(code, message, { where, fields, hint, cause });
+    }
+  }
+}
+
+/** Null if the coordinator does not respond. Health checks need no token. */
+export function readinessAt(url: string): Promise<HealthResource | null> {
+  return new ApiClient({ url: new URL(url), token: null }).readiness().catch(() => null);
 }

@@ -3,7 +3,7 @@ import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
 import { request } from 'undici';
 import { readFile } from 'node:fs/promises';
 import type { Settings } from '../settings.ts';
-import { pathsOf } from '../stack/paths.ts';
+import { pathsOf, type StackPaths } from '../stack/paths.ts';
 import { readStackFile, type StackDescription } from '../stack/stack-file.ts';
 
 /** Flags that say where the API is; each wins over its variable. */
@@ -19,13 +19,18 @@ export interface ApiLocation {
   readonly token: string | null;
 }
 
+/** The data folder given by `--data` or the settings. */
+export function localPaths({ data }: ApiOptions, settings: Settings): StackPaths {
+  return pathsOf(data ?? settings.dataDirectory);
+}
+
 /**
  * Throws `stack.not_running`, `config.invalid` or `auth.missing`.
  *
  * The local admin token goes to the local stack only, never to an address that was given.
  */
 export async function locateApi(options: ApiOptions, settings: Settings): Promise<ApiLocation> {
-  const paths = pathsOf(options.data ?? settings.dataDirectory);
+  const paths = localPaths(options, settings);
   const given = options.url ?? settings.apiUrl;
   const stack = await readStackFile(paths);
   if (given === null && stack === null) {
@@ -55,7 +60,7 @@ export async function locatePublicApi(
   settings: Settings,
 ): Promise<ApiLocation | null> {
   const given = options.url ?? settings.apiUrl;
-  const stack = await readStackFile(pathsOf(options.data ?? settings.dataDirectory));
+  const stack = await readStackFile(localPaths(options, settings));
   const text = given ?? (stack === null ? null : await answeringUrl(stack));
   return text === null ? null : { url: parseUrl(text), token: null };
 }

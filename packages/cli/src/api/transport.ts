@@ -7,53 +7,45 @@ import {
   type ErrorCode,
   type Problem,
 } from '@trustmonitor/protocol';
-import { Agent, request } from 'undici';
+import { Agent, request, type Dispatcher } from 'undici';
 import type { ApiLocation } from './locate.ts';
 
 const CONNECT_LIMIT_MS = 5_000;
 const ANSWER_LIMIT_MS = 30_000;
 const ANSWER_LIMIT_BYTES = 128 * 1024 * 1024;
 
+/** Undefined parameters are not sent. */
+export type Query = Readonly<Record<string, string | number | undefined>>;
+
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** From the API's root, such as `/v1/monitors`. */
   readonly path: string;
-  readonly query?: Readonly<Record<string, string | number>> | undefined;
+  readonly query?: Query | undefined;
   readonly body?: unknown;
   /** Answers of 400 and above that are no errors: `/readyz` explains itself in a 503. */
   readonly expect?: readonly number[];
+  readonly accept?: string;
+  readonly lastEventId?: string | undefined;
+  readonly signal?: AbortSignal;
 }
 
-export interface ApiAnswer {
-  readonly status: number;
-  readonly bytes: Uint8Array;
-}
+/** Returns the response body. */
+export type Transport = (what: ApiRequest) => Promise<Uint8Array>;
 
-export type Transport = (what: ApiRequest) => Promise<ApiAnswer>;
-
-/** Throws the API's own error, or `api.unreachable` when there is no answer. */
+/** Throws the API's error, or `api.unreachable` if there is no response. */
 export function transportTo(location: ApiLocation): Transport {
-  const { url } = location;
   const dispatcher = dispatcherWith({
     bodyTimeout: ANSWER_LIMIT_MS,
     maxResponseSize: ANSWER_LIMIT_BYTES,
   });
-
   return async (what) => {
-    const { method, body, expect = [] } = what;
-    const target = targetOf(location, what);
-    const answer = await request(target, {
-      dispatcher,
-      method,
-      headers: headersFor(location, what),
-      body: body === undefined ? null : JSON.stringify(body),
-    }).catch((cause: unknown) => Promise.reject(unreachable(url, cause)));
-    const bytes = await answer.body
-      .bytes()
-      .catch((cause: unknown) => Promise.reject(unreachable(url, cause)));
-    const status = answer.statusCode;
-    if (status < 300 || expect.includes(status)) return { status, bytes };
-    throw errorOfAnswer(status, new TextDecoder().decode(bytes), target.origin + target.pathname);
+    try {
+      const body = await open(location, what, dispatcher);
+      return await body.bytes();
+    } catch (error) {
+      throw asApiError(location.url, error);
+    }
   };
 }
 
@@ -65,24 +57,39 @@ export function dispatcherWith(limits: Agent.Options): Agent {
   });
 }
 
-/** The URL of a resource, keeping any path prefix of a reverse proxy. */
-export function targetOf({ url }: ApiLocation, { path, query = {} }: ApiRequest): URL {
+/** Sends the request and returns the body of a successful response. */
+export async function open(
+  { url, token }: ApiLocation,
+  what: ApiRequest,
+  dispatcher: Dispatcher,
+): Promise<Dispatcher.ResponseData['body']> {
+  const { method, path, query = {}, body, expect = [], accept = 'application/json' } = what;
+  // Keep the path prefix of a reverse proxy.
   const target = new URL(url.pathname.replace(/\/$/, '') + path, url);
-  for (const [name, value] of Object.entries(query)) target.searchParams.set(name, `${value}`);
-  return target;
+  for (const [name, value] of Object.entries(query)) {
+    if (value !== undefined) target.searchParams.set(name, `${value}`);
+  }
+  const response = await request(target, {
+    dispatcher,
+    method,
+    headers: {
+      accept: `${accept}, application/problem+json`,
+      // Without one a server takes it for the release that knows the fewest fields.
+      'user-agent': 'trustmonitor',
+      ...(token === null ? {} : { authorization: `Bearer ${token}` }),
+      ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+      ...(what.lastEventId === undefined ? {} : { 'last-event-id': what.lastEventId }),
+    },
+    body: body === undefined ? null : JSON.stringify(body),
+    signal: what.signal,
+  });
+  const status = response.statusCode;
+  if (status < 300 || expect.includes(status)) return response.body;
+  throw errorOfResponse(status, await response.body.text(), target.origin + target.pathname);
 }
 
-export function headersFor({ token }: ApiLocation, { body }: ApiRequest): Record<string, string> {
-  return {
-    accept: 'application/json, application/problem+json',
-    // Without one a server takes it for the release that knows the fewest fields.
-    'user-agent': 'trustmonitor',
-    ...(token === null ? {} : { authorization: `Bearer ${token}` }),
-    ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-  };
-}
-
-export function unreachable(url: URL, cause: unknown): TrustMonitorError {
+export function asApiError(url: URL, cause: unknown): TrustMonitorError {
+  if (cause instanceof TrustMonitorError) return cause;
   return new TrustMonitorError(
     'api.unreachable',
     `the API at ${url.origin} does not answer: ${reasonOf(cause)}`,
@@ -119,7 +126,7 @@ function reasonOf(cause: unknown): string {
 }
 
 /** What an answer of 400 or above means. Every such answer of ours is problem+json. */
-export function errorOfAnswer(status: number, body: string, where: string): TrustMonitorError {
+function errorOfResponse(status: number, body: string, where: string): TrustMonitorError {
   const problem = parseProblem(body);
   if (problem === null) {
     return new TrustMonitorError(
@@ -148,25 +155,19 @@ function isKnown(code: string): code is ErrorCode {
   return Object.hasOwn(ERROR_CATALOGUE, code);
 }
 
+const CODE_OF_STATUS: Readonly<Record<number, ErrorCode>> = {
+  401: 'auth.refused',
+  403: 'auth.forbidden',
+  404: 'not_found',
+  409: 'conflict',
+  412: 'conflict',
+  422: 'input.invalid',
+  429: 'rate.limited',
+};
+
 /** For a code that this build does not know (the API may be newer), or for no code at all. */
 function codeOfStatus(status: number): ErrorCode {
-  switch (status) {
-    case 401:
-      return 'auth.refused';
-    case 403:
-      return 'auth.forbidden';
-    case 404:
-      return 'not_found';
-    case 409:
-    case 412:
-      return 'conflict';
-    case 422:
-      return 'input.invalid';
-    case 429:
-      return 'rate.limited';
-    default:
-      return status >= 500 ? 'api.unreachable' : 'input.malformed';
-  }
+  return CODE_OF_STATUS[status] ?? (status >= 500 ? 'api.unreachable' : 'input.malformed');
 }
 
 function hintFor(code: ErrorCode): string | undefined {

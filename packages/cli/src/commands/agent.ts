@@ -36,8 +36,7 @@ export function command(context: Context): Command {
       return runProcess(agentScript(), { ...environment, TM_DATA_DIR });
     }),
   );
-  command.addCommand(joinCommand(context));
-  return command;
+  return command.addCommand(joinCommand(context));
 }
 
 function joinCommand(context: Context): Command {
@@ -47,29 +46,26 @@ function joinCommand(context: Context): Command {
     .option('--url <url>', 'the coordinator’s API (TM_URL, or the address in the token)')
     .option('--name <name>', 'name of the agent (that of this machine)')
     .option(...agentData)
-    .action(
-      action(context, async (_own: unknown, command: Command) => {
-        // The parent has --data too, and would keep it.
-        const options = command.optsWithGlobals<JoinOptions>();
-        const { terminal, settings } = context;
-        const dataDirectory = folderOf(options.data, context);
-        const joined = await joinNetwork({
-          apiUrl: urlOf(options.url ?? settings.apiUrl),
-          token: await tokenOf(options),
-          agent: options.name ?? nameOfMachine(),
-          dataDirectory,
-        });
-        const { agent, region, group, network } = joined;
-        terminal.say(`${agent} has joined ${network} in region ${region} (voting group ${group}).`);
-        terminal.say(`Its keys are in ${dataDirectory}. Run it with:`);
-        terminal.print(
-          dataDirectory === SERVICE_DATA
-            ? 'systemctl enable --now trustmonitor-agent'
-            : `${settings.commandName} agent --data ${dataDirectory}`,
-        );
-        return undefined;
-      }),
-    );
+    .action(async (_own: unknown, command: Command) => {
+      // The parent has --data too, and would keep it.
+      const options = command.optsWithGlobals<JoinOptions>();
+      const { terminal, settings } = context;
+      const dataDirectory = folderOf(options.data, context);
+      const joined = await joinNetwork({
+        apiUrl: urlOf(options.url ?? settings.apiUrl),
+        token: await tokenOf(options),
+        agent: options.name ?? nameOfMachine(),
+        dataDirectory,
+      });
+      const { agent, region, group, network } = joined;
+      terminal.say(`${agent} has joined ${network} in region ${region} (voting group ${group}).`);
+      terminal.say(`Its keys are in ${dataDirectory}. Run it with:`);
+      terminal.print(
+        dataDirectory === SERVICE_DATA
+          ? 'systemctl enable --now trustmonitor-agent'
+          : `${settings.commandName} agent --data ${dataDirectory}`,
+      );
+    });
 }
 
 /** As `agents invite` prints it. */

@@ -1,23 +1,20 @@
 /** `trustmonitor agents`, and its `invite`, `revoke`, `drain` and `undrain` */
-import type { AgentResource } from '@trustmonitor/protocol';
+import { KeyRingResource, type AgentResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../api/client.ts';
+import { connectApi, segment } from '../api/client.ts';
 import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
-import { positiveInteger, withApi, withApiData, type JsonOption } from '../input/options.ts';
-import { renderTable, type Cell, type Column } from '../output/table.ts';
+import type { Context } from '../context.ts';
+import { positiveInteger, withApi, withApiData, type ApiDataOptions } from '../input/options.ts';
+import type { Cell } from '../output/table.ts';
 import { ago, percent } from '../output/words.ts';
 import { drainCommand, undrainCommand } from './drains.ts';
 
 export function command(context: Context): Command {
-  const command = withApiData(new Command('agents')).action(
-    action(context, async (options: ApiOptions & JsonOption) => {
-      const agents = await (await connectApi(options, context.settings)).network.agents();
-      if (options.json === true) context.terminal.json(agents);
-      else printAgents(agents, context);
-      return undefined;
-    }),
-  );
+  const command = withApiData(new Command('agents')).action(async (options: ApiDataOptions) => {
+    const agents = await (await connectApi(options, context.settings)).agents();
+    if (options.json === true) context.terminal.json(agents);
+    else printAgents(agents, context);
+  });
   command.addCommand(inviteCommand(context));
   command.addCommand(revokeCommand(context));
   command.addCommand(drainCommand(context, 'agent'));
@@ -25,7 +22,7 @@ export function command(context: Context): Command {
   return command;
 }
 
-interface InviteOptions extends ApiOptions, JsonOption {
+interface InviteOptions extends ApiDataOptions {
   readonly region: string;
   readonly agent?: string;
   readonly ttlMinutes?: number;
@@ -37,44 +34,34 @@ function inviteCommand(context: Context): Command {
     .requiredOption('--region <name>', 'region that it joins')
     .option('--agent <name>', 'the agent’s name; replaces an existing agent of that name')
     .option('--ttl-minutes <n>', 'how long the token is valid (60)', positiveInteger)
-    .action(
-      action(context, async (_own: unknown, command: Command) => {
-        const options = command.optsWithGlobals<InviteOptions>();
-        const { region, agent, ttlMinutes } = options;
-        const api = await connectApi(options, context.settings);
-        const token = await api.network.invite({
-          region,
-          ...(agent === undefined ? {} : { agent }),
-          ...(ttlMinutes === undefined ? {} : { ttlSeconds: ttlMinutes * 60 }),
-        });
-        if (options.json === true) context.terminal.json(token);
-        else {
-          context.terminal.say(`Good once, until ${token.expiresAt}:`);
-          context.terminal.print(token.token);
-          context.terminal.say('On the agent’s machine, which asks for it:');
-          context.terminal.print(token.command);
-          if (token.install !== undefined) {
-            context.terminal.say('Or, where nothing is installed yet:');
-            context.terminal.print(token.install);
-          }
+    .action(async (_own: unknown, command: Command) => {
+      const options = command.optsWithGlobals<InviteOptions>();
+      const { region, agent, ttlMinutes } = options;
+      const api = await connectApi(options, context.settings);
+      const token = await api.invite({ region, agent, ttlSeconds: ttlMinutes && ttlMinutes * 60 });
+      if (options.json === true) context.terminal.json(token);
+      else {
+        context.terminal.say(`Good once, until ${token.expiresAt}:`);
+        context.terminal.print(token.token);
+        context.terminal.say('On the agent’s machine, which asks for it:');
+        context.terminal.print(token.command);
+        if (token.install !== undefined) {
+          context.terminal.say('Or, where nothing is installed yet:');
+          context.terminal.print(token.install);
         }
-        return undefined;
-      }),
-    );
+      }
+    });
 }
 
 function revokeCommand(context: Context): Command {
   return withApi(new Command('revoke'))
     .description('revoke an agent')
     .argument('<agent>', 'its name')
-    .action(
-      action(context, async (agent: string, _own: unknown, command: Command) => {
-        const api = await connectApi(command.optsWithGlobals<ApiOptions>(), context.settings);
-        const { version } = await api.network.revokeAgent(agent);
-        context.terminal.say(`${agent} is revoked: key ring version ${version}.`);
-        return undefined;
-      }),
-    );
+    .action(async (agent: string, _own: unknown, command: Command) => {
+      const api = await connectApi(command.optsWithGlobals<ApiOptions>(), context.settings);
+      const { version } = await api.post(`/v1/agents/${segment(agent)}/revoke`, KeyRingResource);
+      context.terminal.say(`${agent} is revoked: key ring version ${version}.`);
+    });
 }
 
 const STATES = {
@@ -105,7 +92,7 @@ function agreementCell(agent: AgentResource): Cell | string {
 
 function printAgents(agents: readonly AgentResource[], { terminal }: Context): void {
   const nowMs = Date.now();
-  const columns: Column<AgentResource>[] = [
+  terminal.table(agents, [
     { title: 'AGENT', cell: ({ agent }) => agent },
     { title: 'REGION', cell: ({ region }) => region },
     { title: 'VOTING GROUP', cell: ({ group }) => group },
@@ -123,6 +110,5 @@ function printAgents(agents: readonly AgentResource[], { terminal }: Context): v
       align: 'right',
     },
     { title: 'VERSION', cell: ({ version }) => version ?? '-' },
-  ];
-  terminal.print(renderTable(agents, columns, terminal.paint));
+  ]);
 }

@@ -1,9 +1,9 @@
 /** `trustmonitor completion bash|zsh|fish` */
 import { Argument, Command } from 'commander';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 
-const SHELLS = ['bash', 'zsh', 'fish'] as const;
-type Shell = (typeof SHELLS)[number];
+const SCRIPTS = { bash, zsh, fish };
+type Shell = keyof typeof SCRIPTS;
 
 const HELP = `
 Examples:
@@ -14,27 +14,18 @@ Examples:
 
 export function command(context: Context): Command {
   return new Command('completion')
-    .addArgument(new Argument('<shell>', 'the shell').choices(SHELLS))
+    .addArgument(new Argument('<shell>', 'the shell').choices(Object.keys(SCRIPTS)))
     .addHelpText('after', HELP)
-    .action(
-      action(context, (shell: Shell, _options: object, command: Command) => {
-        const root = command.parent;
-        if (root !== null) context.terminal.print(completionFor(shell, root));
-        return undefined;
-      }),
-    );
+    .action((shell: Shell, _options: object, command: Command) => {
+      const root = command.parent;
+      if (root !== null) context.terminal.print(SCRIPTS[shell](placesOf(root, '')));
+    });
 }
 
 /** The words that may follow `path`, such as `demo break`; an empty path is the command alone. */
 interface Place {
   readonly path: string;
   readonly words: readonly string[];
-}
-
-export function completionFor(shell: 'bash' | 'zsh' | 'fish', root: Command): string {
-  const places = placesOf(root, '');
-  if (shell === 'fish') return fish(places);
-  return shell === 'bash' ? bash(places) : zsh(places);
 }
 
 function placesOf(command: Command, path: string): Place[] {

@@ -5,8 +5,6 @@ import { coordinatorScript, runProcess } from '../stack/scripts.ts';
 
 export function command(context: Context): Command {
   return new Command('coordinator').action(
-    action(context, async () => {
-      return runProcess(coordinatorScript(), { ...context.settings.environment });
-    }),
+    action(context, () => runProcess(coordinatorScript(), context.settings.environment)),
   );
 }

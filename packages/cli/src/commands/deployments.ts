@@ -1,24 +1,22 @@
 /** `trustmonitor deployments [list|add]` */
-import type { DeploymentInput, DeploymentResource } from '@trustmonitor/protocol';
+import { type DeploymentInput, DeploymentResource } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../api/client.ts';
-import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
-import { positiveInteger, withApiData, type JsonOption } from '../input/options.ts';
+import { connectApi, type RequestBody } from '../api/client.ts';
+import type { Context } from '../context.ts';
+import { positiveInteger, withApiData, type ApiDataOptions } from '../input/options.ts';
 import { periodQuery } from '../input/times.ts';
-import { renderTable, type Column } from '../output/table.ts';
+import type { Column } from '../output/table.ts';
 import { instant, lasted } from '../output/words.ts';
 
 const OUTCOMES = ['succeeded', 'failed', 'rolled_back'] as const;
 
 export function command(context: Context): Command {
-  const deployments = new Command('deployments');
-  deployments.addCommand(listCommand(context), { isDefault: true });
-  deployments.addCommand(addCommand(context));
-  return deployments;
+  return new Command('deployments')
+    .addCommand(listCommand(context), { isDefault: true })
+    .addCommand(addCommand(context));
 }
 
-interface AddOptions extends ApiOptions, JsonOption {
+interface AddOptions extends ApiDataOptions {
   readonly service: string;
   readonly release: string;
   readonly committed?: string;
@@ -36,25 +34,22 @@ function addCommand(context: Context): Command {
     .addOption(
       new Option('--outcome <outcome>', 'how it ended').choices(OUTCOMES).default('succeeded'),
     )
-    .action(
-      action(context, async (options: AddOptions) => {
-        const { service, release, committed, deployed, outcome } = options;
-        const body: DeploymentInput = {
-          ...{ service, version: release, outcome },
-          ...(committed === undefined ? {} : { committedAt: committed }),
-          ...(deployed === undefined ? {} : { deployedAt: deployed }),
-        };
-        const added = await (
-          await connectApi(options, context.settings)
-        ).releases.addDeployment(body);
-        if (options.json === true) context.terminal.json(added);
-        else context.terminal.print(`${added.service} ${added.version} ${words(added.outcome)}.`);
-        return undefined;
-      }),
-    );
+    .action(async (options: AddOptions) => {
+      const { service, release, committed, deployed, outcome } = options;
+      const api = await connectApi(options, context.settings);
+      const added = await api.post('/v1/deployments', DeploymentResource, {
+        service,
+        version: release,
+        outcome,
+        committedAt: committed,
+        deployedAt: deployed,
+      } satisfies RequestBody<DeploymentInput>);
+      if (options.json === true) context.terminal.json(added);
+      else context.terminal.print(`${added.service} ${added.version} ${words(added.outcome)}.`);
+    });
 }
 
-interface ListOptions extends ApiOptions, JsonOption {
+interface ListOptions extends ApiDataOptions {
   readonly service?: string;
   readonly from?: string;
   readonly to?: string;
@@ -68,37 +63,31 @@ function listCommand(context: Context): Command {
     .option('--from <time>', 'deployed at this time or later: a day, or a time in UTC')
     .option('--to <time>', 'deployed before it')
     .option('-n, --limit <count>', 'maximum number', positiveInteger, 20)
-    .action(
-      action(context, async (options: ListOptions) => {
-        const { service } = options;
-        const filter = { ...(service === undefined ? {} : { service }), ...periodQuery(options) };
-        const api = await connectApi(options, context.settings);
-        const deployments = await api.releases.deployments(filter, options);
-        if (options.json === true) context.terminal.json(deployments);
-        else printDeployments(deployments, context);
-        return undefined;
-      }),
-    );
+    .action(async (options: ListOptions) => {
+      const { service, limit } = options;
+      const query = { service, ...periodQuery(options), limit };
+      const api = await connectApi(options, context.settings);
+      const deployments = await api.list('/v1/deployments', DeploymentResource, query);
+      if (options.json === true) context.terminal.json(deployments);
+      else context.terminal.table(deployments, COLUMNS);
+    });
 }
 
 const COLOURS = { succeeded: 'green', failed: 'red', rolled_back: 'yellow' } as const;
 const words = (outcome: DeploymentResource['outcome']): string => outcome.replace('_', ' ');
 
-function printDeployments(deployments: readonly DeploymentResource[], { terminal }: Context): void {
-  const columns: Column<DeploymentResource>[] = [
-    { title: 'DEPLOYED', cell: ({ deployedAt }) => instant(deployedAt) },
-    { title: 'SERVICE', cell: ({ service }) => service },
-    { title: 'VERSION', cell: ({ version }) => version },
-    {
-      title: 'OUTCOME',
-      cell: ({ outcome }) => ({ text: words(outcome), colour: COLOURS[outcome] }),
-    },
-    {
-      title: 'LEAD TIME',
-      align: 'right',
-      cell: ({ committedAt, deployedAt }) =>
-        committedAt === null ? '-' : lasted(committedAt, deployedAt, 0),
-    },
-  ];
-  terminal.print(renderTable(deployments, columns, terminal.paint));
-}
+const COLUMNS: Column<DeploymentResource>[] = [
+  { title: 'DEPLOYED', cell: ({ deployedAt }) => instant(deployedAt) },
+  { title: 'SERVICE', cell: ({ service }) => service },
+  { title: 'VERSION', cell: ({ version }) => version },
+  {
+    title: 'OUTCOME',
+    cell: ({ outcome }) => ({ text: words(outcome), colour: COLOURS[outcome] }),
+  },
+  {
+    title: 'LEAD TIME',
+    align: 'right',
+    cell: ({ committedAt, deployedAt }) =>
+      committedAt === null ? '-' : lasted(committedAt, deployedAt, 0),
+  },
+];

@@ -1,12 +1,16 @@
 /** `drain` and `undrain`, of `trustmonitor regions` and `trustmonitor agents` */
+import { DrainResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectApi, type ApiClient } from '../api/client.ts';
+import { connectApi, segment, type ApiClient } from '../api/client.ts';
 import type { ApiOptions } from '../api/locate.ts';
-import type { DrainKind } from '../api/network.ts';
 import { action, type Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
 import { withApi } from '../input/options.ts';
+
+type DrainKind = 'region' | 'agent';
+
+const drainPath = (kind: DrainKind, name: string): string => `/v1/${kind}s/${segment(name)}/drain`;
 
 interface DrainOptions extends ApiOptions {
   readonly reason?: string;
@@ -33,10 +37,7 @@ export function drainCommand(context: Context, kind: DrainKind): Command {
         const options = command.optsWithGlobals<DrainOptions>();
         const { reason, force } = options;
         const api = await connectApi(options, context.settings);
-        await api.network.drain(kind, name, {
-          ...(reason === undefined ? {} : { reason }),
-          ...(force === undefined ? {} : { force }),
-        });
+        await api.put(drainPath(kind, name), DrainResource, { reason, force });
         const back = `When the work is done: trustmonitor ${kind}s undrain ${name}`;
         if (kind === 'agent' && !(await isConfirmed(api, name))) {
           context.terminal.say(
@@ -46,7 +47,7 @@ export function drainCommand(context: Context, kind: DrainKind): Command {
           return EXIT.failed;
         }
         context.terminal.say(`${name} is drained. ${back}`);
-        return undefined;
+        return EXIT.ok;
       }),
     );
 }
@@ -55,20 +56,17 @@ export function undrainCommand(context: Context, kind: DrainKind): Command {
   return withApi(new Command('undrain'))
     .description(kind === 'region' ? 'let a region vote again' : 'let an agent take jobs again')
     .argument(`<${kind}>`, 'its name')
-    .action(
-      action(context, async (name: string, _own: unknown, command: Command) => {
-        const api = await connectApi(command.optsWithGlobals<ApiOptions>(), context.settings);
-        await api.network.undrain(kind, name);
-        context.terminal.say(`${name} is not drained any more.`);
-        return undefined;
-      }),
-    );
+    .action(async (name: string, _own: unknown, command: Command) => {
+      const api = await connectApi(command.optsWithGlobals<ApiOptions>(), context.settings);
+      await api.delete(drainPath(kind, name));
+      context.terminal.say(`${name} is not drained any more.`);
+    });
 }
 
 async function isConfirmed(api: ApiClient, name: string): Promise<boolean> {
   const untilMs = performance.now() + CONFIRMED_WITHIN_MS;
   for (;;) {
-    const agent = (await api.network.agents()).find((one) => one.agent === name);
+    const agent = (await api.agents()).find((one) => one.agent === name);
     if (agent?.drain?.confirmed === true) return true;
     // Nothing is connected it: there is nothing to wait for.
     if (agent?.state !== 'alive' || performance.now() > untilMs) return false;

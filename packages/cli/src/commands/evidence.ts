@@ -1,9 +1,9 @@
 /** `trustmonitor evidence ID` */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi, type EvidenceFormat } from '../api/client.ts';
+import { connectApi } from '../api/client.ts';
 import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { withApi } from '../input/options.ts';
 import { refuseTerminal, writeOutput } from '../output/write-output.ts';
 import { until } from '../stack/until.ts';
@@ -11,7 +11,7 @@ import { resolveIncident } from './incidents.ts';
 
 interface Options extends ApiOptions {
   readonly output?: string;
-  readonly format: EvidenceFormat;
+  readonly format: string;
 }
 
 export function command(context: Context): Command {
@@ -26,19 +26,16 @@ export function command(context: Context): Command {
         .default('bundle'),
     )
     .option('-o, --output <file>', 'write to a file ("-" is stdout, a terminal too)')
-    .action(
-      action(context, async (id: string, options: Options) => {
-        refuseTerminal(options.output, `${context.settings.commandName} evidence ${id}`, context);
-        const api = await connectApi(options, context.settings);
-        const incident = await resolveIncident(api, id);
-        await writeOutput(
-          options.output,
-          await whenWitnessed(() => api.evidence(incident, options.format), context),
-          context,
-        );
-        return undefined;
-      }),
-    );
+    .action(async (id: string, options: Options) => {
+      refuseTerminal(options.output, `${context.settings.commandName} evidence ${id}`, context);
+      const api = await connectApi(options, context.settings);
+      const incident = await resolveIncident(api, id);
+      await writeOutput(
+        options.output,
+        await whenWitnessed(() => api.evidence(incident, options.format), context),
+        context,
+      );
+    });
 }
 
 /** Witnesses cosign within a second or two, so wait for them instead of failing. */

@@ -1,15 +1,17 @@
 /** `trustmonitor export [ID...]` */
 import {
+  Channel,
+  MaintenanceResource,
+  RoutingResource,
+  SloResource,
   TrustMonitorError,
-  type MaintenanceResource,
   type MonitorResource,
-  type SloResource,
+  type Routing,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../api/client.ts';
-import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
-import { ownerName, withApiData, type JsonOption } from '../input/options.ts';
+import type { Context } from '../context.ts';
+import { ownerName, withApiData, type ApiDataOptions } from '../input/options.ts';
 import { exportMonitors, yamlOf, type Exported } from '../monitors-file/write.ts';
 import { plural } from '../output/words.ts';
 import { writeOutput } from '../output/write-output.ts';
@@ -25,7 +27,7 @@ on stderr. Set them, or NAME_FILE, to plan or apply the file. With --keep-secret
 instead that the stored value stays: only the server that it came from can apply such a file.
 `;
 
-interface ExportCommandOptions extends ApiOptions, JsonOption {
+interface ExportCommandOptions extends ApiDataOptions {
   readonly owner?: string;
   readonly notifications?: boolean;
   readonly maintenance?: boolean;
@@ -42,31 +44,32 @@ export function command(context: Context): Command {
     .option('--keep-secrets', 'refer to the stored secrets instead of variables')
     .option('-o, --output <file>', 'write to a file')
     .addHelpText('after', HELP)
-    .action(
-      action(context, async (ids: readonly string[], options: ExportCommandOptions) => {
-        const api = await connectApi(options, context.settings);
-        const monitors = chosen(await api.monitors(), ids, options.owner);
-        const exported = exportMonitors(monitors, {
-          owner: options.owner ?? null,
-          ...(options.notifications === true
-            ? { channels: await api.channels(), routing: await api.routing() }
-            : { channels: [], routing: {} }),
-          maintenance: options.maintenance === true ? await windowsOf(api, options) : [],
-          slos: ids.length === 0 ? await objectives(api, options.owner) : [],
-          keepsSecrets: options.keepSecrets === true,
-        });
-        const { document } = exported;
-        const text = options.json === true ? JSON.stringify(document, null, 2) : yamlOf(document);
-        await writeOutput(options.output, Buffer.from(`${text.trimEnd()}\n`), context);
-        sayWhatIsLeft(exported, monitors, options, context);
-        return undefined;
-      }),
-    );
+    .action(async (ids: readonly string[], options: ExportCommandOptions) => {
+      const api = await connectApi(options, context.settings);
+      const monitors = chosen(await api.monitors(), ids, options.owner);
+      const exported = exportMonitors(monitors, {
+        owner: options.owner ?? null,
+        channels: options.notifications === true ? await api.list('/v1/channels', Channel) : [],
+        routing: options.notifications === true ? await routingOf(api) : {},
+        maintenance: options.maintenance === true ? await windowsOf(api, options) : [],
+        slos: ids.length === 0 ? await objectives(api, options.owner) : [],
+        keepsSecrets: options.keepSecrets === true,
+      });
+      const { document } = exported;
+      const text = options.json === true ? JSON.stringify(document, null, 2) : yamlOf(document);
+      await writeOutput(options.output, Buffer.from(`${text.trimEnd()}\n`), context);
+      sayWhatIsLeft(exported, monitors, options, context);
+    });
+}
+
+async function routingOf(api: ApiClient): Promise<Routing> {
+  const resource = await api.get('/v1/routing', RoutingResource);
+  return Object.fromEntries(Object.entries(resource).filter(([name]) => name !== 'spec'));
 }
 
 /** Those about several monitors. */
 async function objectives(api: ApiClient, owner: string | undefined): Promise<SloResource[]> {
-  const all = (await api.slos({})).filter(({ monitor }) => monitor === null);
+  const all = (await api.list('/v1/slos', SloResource)).filter(({ monitor }) => monitor === null);
   return all.filter((slo) => owner === undefined || slo.owner === owner);
 }
 
@@ -74,7 +77,7 @@ async function windowsOf(
   api: ApiClient,
   { owner }: ExportCommandOptions,
 ): Promise<MaintenanceResource[]> {
-  return (await api.quiet.maintenance()).filter(
+  return (await api.list('/v1/maintenance', MaintenanceResource)).filter(
     (window) => window.state !== 'over' && (owner === undefined || window.owner === owner),
   );
 }
@@ -95,12 +98,12 @@ function chosen(
 }
 
 function sayWhatIsLeft(
-  { secrets, monitors: count }: Exported,
+  { secrets }: Exported,
   monitors: readonly MonitorResource[],
   options: ExportCommandOptions,
   { terminal }: Context,
 ): void {
-  terminal.say(`Exported ${plural(count, 'monitor')}.`);
+  terminal.say(`Exported ${plural(monitors.length, 'monitor')}.`);
   if (secrets.length > 0) {
     terminal.say('Set these (or NAME_FILE) to plan or apply the file:');
     for (const { variable, monitor, secret } of secrets) {

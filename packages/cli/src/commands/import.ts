@@ -13,15 +13,14 @@ import {
   type Imported,
   type SourceText,
 } from '@trustmonitor/import';
-import { decodeText } from '@trustmonitor/protocol';
+import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { action, type Context } from '../context.ts';
 import { EXIT, type ExitCode } from '../exit.ts';
 import { fileOf } from '../import/file-of.ts';
 import { readKuma } from '../import/kuma-source.ts';
-import { readInput } from '../import/read-input.ts';
 import { readTexts } from '../import/read-texts.ts';
 import { jsonOption, ownerName, type JsonOption } from '../input/options.ts';
 import { yamlOf } from '../monitors-file/write.ts';
@@ -160,6 +159,20 @@ function toolCommand(tool: Tool, context: Context): Command {
         return write(await tool.read(files, context), tool.isLiteral, options, context);
       }),
     );
+}
+
+/** Throws `not_found` or `input.malformed`. */
+async function readInput(file: string): Promise<Uint8Array> {
+  return readFile(file).catch((cause: unknown) => {
+    const isGone = (cause as NodeJS.ErrnoException).code === 'ENOENT';
+    throw isGone
+      ? new TrustMonitorError('not_found', `there is no file ${file}`, { where: file, cause })
+      : new TrustMonitorError('input.malformed', `${file} cannot be read`, {
+          where: file,
+          hint: 'check that it is a file and that this user may read it',
+          cause,
+        });
+  });
 }
 
 async function write(

@@ -1,21 +1,22 @@
 /** `trustmonitor incidents`, and `show`, `ack`, `note`, `share` and `resolve` of one of them. */
 import {
+  IncidentNoteResource,
+  IncidentResource,
   parserOf,
+  ProofLinkResource,
   TrustMonitorError,
   Uuid7,
   type IncidentAlert,
   type IncidentDetail,
-  type IncidentResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../api/client.ts';
-import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
-import { positiveInteger, withApiData, type JsonOption } from '../input/options.ts';
-import { renderFacts, renderTable, type Column, type Fact } from '../output/table.ts';
+import type { Context } from '../context.ts';
+import { positiveInteger, withApiData, type ApiDataOptions } from '../input/options.ts';
+import type { Fact } from '../output/table.ts';
 import { instant, lasted, regions, warningText } from '../output/words.ts';
 
-interface ListOptions extends ApiOptions, JsonOption {
+interface ListOptions extends ApiDataOptions {
   readonly open?: boolean;
   readonly limit: number;
 }
@@ -24,18 +25,15 @@ export function command(context: Context): Command {
   return withApiData(new Command('incidents'))
     .option('--open', 'only those that are open')
     .option('-n, --limit <count>', 'how many', positiveInteger, 50)
-    .action(
-      action(context, async (options: ListOptions) => {
-        const api = await connectApi(options, context.settings);
-        const filter = { state: options.open === true ? ('open' as const) : undefined };
-        const incidents = await api.incidents(filter, { limit: options.limit });
-        const { terminal } = context;
-        if (options.json === true) terminal.json(incidents);
-        else if (incidents.length > 0) printIncidents(incidents, context);
-        else terminal.say(options.open === true ? 'No incident is open.' : 'No incidents so far.');
-        return undefined;
-      }),
-    )
+    .action(async (options: ListOptions) => {
+      const api = await connectApi(options, context.settings);
+      const state = options.open === true ? 'open' : undefined;
+      const incidents = await api.incidents({ state, limit: options.limit });
+      const { terminal } = context;
+      if (options.json === true) terminal.json(incidents);
+      else if (incidents.length > 0) printIncidents(incidents, context);
+      else terminal.say(options.open === true ? 'No incident is open.' : 'No incidents so far.');
+    })
     .addCommand(showCommand(context))
     .addCommand(ackCommand(context))
     .addCommand(noteCommand(context))
@@ -43,92 +41,88 @@ export function command(context: Context): Command {
     .addCommand(resolveCommand(context));
 }
 
+interface IncidentOptions extends ApiDataOptions {
+  readonly note?: string;
+  readonly public?: boolean;
+  readonly stop?: boolean;
+  readonly reason?: string;
+}
+
+/** A subcommand whose first argument is an incident. */
+function incidentCommand(
+  name: string,
+  { settings }: Context,
+  run: (api: ApiClient, id: string, options: IncidentOptions, text?: string) => Promise<void>,
+): Command {
+  const command = withApiData(new Command(name));
+  return command.argument('<id>', 'id of the incident, or "latest"').action(async (id: string) => {
+    // The parent has options of the same names, and consumes them.
+    const options = command.optsWithGlobals<IncidentOptions>();
+    const api = await connectApi(options, settings);
+    await run(api, await resolveIncident(api, id), options, command.args[1]);
+  });
+}
+
 function showCommand(context: Context): Command {
-  return withApiData(new Command('show'))
-    .description('show one incident and its signed records')
-    .argument('<id>', 'id of the incident, or "latest"')
-    .action(
-      // The options of the parent command are understood after `show` too.
-      action(context, async (id: string, _options: unknown, command: Command) => {
-        const options = command.optsWithGlobals<ApiOptions & JsonOption>();
-        const { api, incident: known } = await named(id, options, context);
-        const incident = await api.incident(known);
-        if (options.json === true) context.terminal.json(incident);
-        else printIncident(incident, context);
-        return undefined;
-      }),
-    );
+  return incidentCommand('show', context, async (api, id, { json }) => {
+    const incident = await api.incident(id);
+    if (json === true) context.terminal.json(incident);
+    else printIncident(incident, context);
+  }).description('show one incident and its signed records');
 }
 
 function ackCommand(context: Context): Command {
-  return withApiData(new Command('ack'))
+  return incidentCommand('ack', context, async (api, id, { json, note }) => {
+    const ack = await api.post(`/v1/incidents/${id}/ack`, IncidentNoteResource, { note });
+    if (json === true) context.terminal.json(ack);
+    else context.terminal.say(`Incident ${id} is acknowledged by ${ack.actor}.`);
+  })
     .description('acknowledge an incident')
-    .argument('<id>', 'id of the incident, or "latest"')
-    .option('--note <text>', 'what the others should know')
-    .action(
-      action(context, async (id: string, _options: unknown, command: Command) => {
-        const options = command.optsWithGlobals<ApiOptions & JsonOption & { note?: string }>();
-        const { api, incident } = await named(id, options, context);
-        const { note } = options;
-        const ack = await api.acknowledge(incident, note === undefined ? {} : { note });
-        if (options.json === true) context.terminal.json(ack);
-        else context.terminal.say(`Incident ${incident} is acknowledged by ${ack.actor}.`);
-        return undefined;
-      }),
-    );
+    .option('--note <text>', 'what the others should know');
 }
 
 function noteCommand(context: Context): Command {
-  return withApiData(new Command('note'))
+  return incidentCommand('note', context, async (api, id, options, note) => {
+    const body = { note, public: options.public === true };
+    const added = await api.post(`/v1/incidents/${id}/notes`, IncidentNoteResource, body);
+    const where = added.public ? 'and on its public status pages' : 'for those signed in';
+    if (options.json === true) context.terminal.json(added);
+    else context.terminal.say(`The note is in the timeline of ${id}, ${where}.`);
+  })
     .description('add a note to an incident, for colleagues or for the public')
-    .argument('<id>', 'id of the incident, or "latest"')
     .argument('<text>', 'the note')
-    .option('--public', 'show it on the status pages of the monitor; it cannot be taken back')
-    .action(
-      action(context, async (id: string, note: string, _options: unknown, command: Command) => {
-        const options = command.optsWithGlobals<ApiOptions & JsonOption & { public?: boolean }>();
-        const { api, incident } = await named(id, options, context);
-        const added = await api.addNote(incident, { note, public: options.public === true });
-        const where = added.public ? 'and on its public status pages' : 'for those signed in';
-        if (options.json === true) context.terminal.json(added);
-        else context.terminal.say(`The note is in the timeline of ${incident}, ${where}.`);
-        return undefined;
-      }),
-    );
+    .option('--public', 'show it on the status pages of the monitor; it cannot be taken back');
 }
 
 function shareCommand(context: Context): Command {
-  return withApiData(new Command('share'))
+  return incidentCommand('share', context, async (api, id, { json, stop }) => {
+    const path = `/v1/incidents/${id}/proof-link`;
+    if (stop === true) {
+      await api.delete(path);
+      context.terminal.say(`The proof of ${id} is not shared any more.`);
+      return;
+    }
+    const link = await api.put(path, ProofLinkResource, {});
+    if (json === true) context.terminal.json(link);
+    else context.terminal.print(link.url);
+  })
     .description('share the proof of an incident as a link')
-    .argument('<id>', 'id of the incident, or "latest"')
     .option('--stop', 'stop sharing it and disable the link')
     .addHelpText(
       'after',
       `
 Anyone with the link sees the target, the regions and their votes. The page
 verifies the evidence in the visitor's browser.`,
-    )
-    .action(
-      action(context, async (id: string, _options: unknown, command: Command) => {
-        const options = command.optsWithGlobals<ApiOptions & JsonOption & { stop?: boolean }>();
-        const { api, incident } = await named(id, options, context);
-        if (options.stop === true) {
-          await api.withdrawProof(incident);
-          context.terminal.say(`The proof of ${incident} is not shared any more.`);
-          return undefined;
-        }
-        const link = await api.shareProof(incident);
-        if (options.json === true) context.terminal.json(link);
-        else context.terminal.print(link.url);
-        return undefined;
-      }),
     );
 }
 
 function resolveCommand(context: Context): Command {
-  return withApiData(new Command('resolve'))
+  return incidentCommand('resolve', context, async (api, id, { json, reason }) => {
+    const resolved = await api.post(`/v1/incidents/${id}/resolve`, IncidentResource, { reason });
+    if (json === true) context.terminal.json(resolved);
+    else context.terminal.say(`Incident ${id} of ${resolved.monitor} is resolved.`);
+  })
     .description('resolve an incident manually, with a signed reason')
-    .argument('<id>', 'id of the incident, or "latest"')
     .requiredOption('--reason <text>', 'reason; part of the public, signed record')
     .addHelpText(
       'after',
@@ -139,31 +133,12 @@ and still fails opens another incident as soon as that is confirmed.
 
 Example:
   $ trustmonitor incidents resolve latest --reason "service retired on 1 May"`,
-    )
-    .action(
-      action(context, async (id: string, _options: unknown, command: Command) => {
-        const options = command.optsWithGlobals<ApiOptions & JsonOption & { reason: string }>();
-        const { api, incident } = await named(id, options, context);
-        const resolved = await api.resolve(incident, options.reason);
-        if (options.json === true) context.terminal.json(resolved);
-        else context.terminal.say(`Incident ${incident} of ${resolved.monitor} is resolved.`);
-        return undefined;
-      }),
     );
-}
-
-async function named(
-  id: string,
-  options: ApiOptions,
-  { settings }: Context,
-): Promise<{ api: ApiClient; incident: string }> {
-  const api = await connectApi(options, settings);
-  return { api, incident: await resolveIncident(api, id) };
 }
 
 function printIncidents(incidents: readonly IncidentResource[], { terminal }: Context): void {
   const nowMs = Date.now();
-  const columns: Column<IncidentResource>[] = [
+  terminal.table(incidents, [
     { title: 'INCIDENT', cell: ({ id }) => id },
     { title: 'MONITOR', cell: ({ monitor }) => monitor },
     {
@@ -184,8 +159,7 @@ function printIncidents(incidents: readonly IncidentResource[], { terminal }: Co
       cell: ({ regionsDown, regions }) => `${regionsDown.length} of ${regions.length}`,
     },
     { title: 'REASON', cell: ({ reason }) => reason },
-  ];
-  terminal.print(renderTable(incidents, columns, terminal.paint));
+  ]);
 }
 
 function printIncident(incident: IncidentDetail, context: Context): void {
@@ -211,16 +185,16 @@ function printIncident(incident: IncidentDetail, context: Context): void {
       text: isOpen ? `not yet, for ${span}` : `${instant(resolvedAt)}, ${span} later`,
     },
   ];
-  const records: Column<IncidentDetail['records'][number]>[] = [
+  terminal.facts(facts);
+  terminal.print('');
+  terminal.table(incident.records, [
     { title: 'SIGNED RECORD', cell: ({ step }) => step },
     { title: 'AT', cell: ({ recordedAt }) => instant(recordedAt) },
     { title: 'SHA-256', cell: ({ digest }) => digest },
-  ];
-  terminal.print(renderFacts(facts, terminal.paint));
-  terminal.print('');
-  terminal.print(renderTable(incident.records, records, terminal.paint));
+  ]);
   if (incident.alerts.length > 0) {
-    const alerts: Column<IncidentAlert>[] = [
+    terminal.print('');
+    terminal.table(incident.alerts, [
       { title: 'CHANNEL', cell: ({ channel }) => channel },
       {
         title: 'FIRST',
@@ -228,9 +202,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
       },
       { title: 'LAST', cell: ({ lastToldAt }) => (lastToldAt === null ? '' : instant(lastToldAt)) },
       { title: 'HELD BY', cell: ({ held }) => (held === null ? '' : heldWords(held)) },
-    ];
-    terminal.print('');
-    terminal.print(renderTable(incident.alerts, alerts, terminal.paint));
+    ]);
   }
   const { warnings = [], findings = [] } = incident;
   if (findings.length > 0) {
@@ -239,19 +211,19 @@ function printIncident(incident: IncidentDetail, context: Context): void {
       text: detail,
     }));
     terminal.print('\nFound beside the votes:');
-    terminal.print(renderFacts(lines, terminal.paint));
+    terminal.facts(lines);
   }
   if (warnings.length > 0) {
     const lines = warnings.map((one) => ({ name: one.region, text: warningText(one) }));
     terminal.print('');
-    terminal.print(renderFacts(lines, terminal.paint));
+    terminal.facts(lines);
   }
   terminal.say(`\nTake the proof with: ${settings.commandName} evidence ${id} > bundle.json`);
 }
 
 /** `silence until 2026-01-31 12:00:00Z: we are moving` */
 function heldWords({ kind, why, until }: NonNullable<IncidentAlert['held']>): string {
-  const end = until === null ? '' : ` until ${until.slice(0, 19).replace('T', ' ')}Z`;
+  const end = until === null ? '' : ` until ${instant(until)}`;
   return `${kind.replace('_', ' ')}${end}: ${why}`;
 }
 
@@ -267,7 +239,7 @@ export async function resolveIncident(api: ApiClient, id: string): Promise<strin
       hint: '`trustmonitor incidents` lists their ids; "latest" is the newest',
     });
   }
-  const [newest] = await api.incidents({}, { limit: 1 });
+  const [newest] = await api.incidents({ limit: 1 });
   if (newest !== undefined) return newest.id;
   throw new TrustMonitorError('not_found', 'there is no incident yet', {
     hint: 'break something first: `trustmonitor demo break`',

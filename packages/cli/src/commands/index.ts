@@ -1,8 +1,6 @@
 /** The command line: every command there is, in the order in which `--help` shows them. */
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
-import type { ExitCode } from '../exit.ts';
-import { runProgram } from '../run.ts';
 
 /** How help shows it, what it does, and its module: only that of the command that runs is loaded. */
 type Registered = readonly [usage: string, description: string, load: () => Promise<CommandModule>];
@@ -153,7 +151,3 @@ Exit codes:
   0 ok   1 a check or verification failed   2 usage or malformed input   3 not found
   4 not allowed   5 unreachable   6 indeterminate
 `;
-
-/** Runs one command line (without `node` and the script). Never throws. */
-export const runCli = async (args: readonly string[], context: Context): Promise<ExitCode> =>
-  runProgram(await programOf(context, args), args, context);

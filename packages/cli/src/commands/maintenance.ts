@@ -6,19 +6,15 @@ import {
   parseInstant,
   TrustMonitorError,
   type MaintenanceInput,
-  type MaintenanceResource,
+  MaintenanceResource,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../api/client.ts';
-import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
-import { withApiData, type JsonOption } from '../input/options.ts';
+import { connectApi, segment } from '../api/client.ts';
+import type { Context } from '../context.ts';
+import { withApiData, type ApiDataOptions } from '../input/options.ts';
 import { selectorOf, withSelector, type SelectorOptions } from '../input/selector.ts';
-import type { Colour } from '../output/paint.ts';
-import { renderTable, type Column } from '../output/table.ts';
+import type { Column } from '../output/table.ts';
 import { instant } from '../output/words.ts';
-
-type Options = ApiOptions & JsonOption;
 
 const HELP = `
 Examples:
@@ -34,28 +30,25 @@ signed; only notifications are held until it ends.
 `;
 
 export function command(context: Context): Command {
-  const maintenance = new Command('maintenance');
-  maintenance.addCommand(listCommand(context), { isDefault: true });
-  maintenance.addCommand(addCommand(context));
-  maintenance.addCommand(endCommand(context));
-  return maintenance;
+  return new Command('maintenance')
+    .addCommand(listCommand(context), { isDefault: true })
+    .addCommand(addCommand(context))
+    .addCommand(endCommand(context));
 }
 
 function listCommand(context: Context): Command {
   return withApiData(new Command('list'))
     .description('list maintenance windows')
-    .action(
-      action(context, async (options: Options) => {
-        const windows = await (await connectApi(options, context.settings)).quiet.maintenance();
-        if (options.json === true) context.terminal.json(windows);
-        else if (windows.length === 0) context.terminal.say('No maintenance is planned.');
-        else printWindows(windows, context);
-        return undefined;
-      }),
-    );
+    .action(async (options: ApiDataOptions) => {
+      const api = await connectApi(options, context.settings);
+      const windows = await api.list('/v1/maintenance', MaintenanceResource);
+      if (options.json === true) context.terminal.json(windows);
+      else if (windows.length === 0) context.terminal.say('No maintenance is planned.');
+      else context.terminal.table(windows, COLUMNS);
+    });
 }
 
-interface AddOptions extends Options, SelectorOptions {
+interface AddOptions extends ApiDataOptions, SelectorOptions {
   readonly all?: boolean;
   readonly from?: string;
   readonly until?: string;
@@ -81,20 +74,18 @@ function addCommand(context: Context): Command {
     .requiredOption('--reason <text>', 'why; it is announced in public')
     .option('--counted', 'its time counts in uptime figures')
     .addHelpText('after', HELP)
-    .action(
-      action(context, async (id: string, options: AddOptions) => {
-        const { terminal, settings } = context;
-        const window = windowOf(id, options, Date.now());
-        completeMaintenance(window);
-        const planned = await (await connectApi(options, settings)).quiet.planMaintenance(window);
-        if (options.json === true) terminal.json(planned);
-        else printWindows([planned], context);
-        if (planned.occurrences.some(({ monitors }) => monitors === 0)) {
-          terminal.say(`Warning: ${id} matches no monitor. Check --monitor, --group and --label.`);
-        }
-        return undefined;
-      }),
-    );
+    .action(async (id: string, options: AddOptions) => {
+      const { terminal, settings } = context;
+      const window = windowOf(id, options, Date.now());
+      completeMaintenance(window);
+      const api = await connectApi(options, settings);
+      const planned = await api.post('/v1/maintenance', MaintenanceResource, window);
+      if (options.json === true) terminal.json(planned);
+      else terminal.table([planned], COLUMNS);
+      if (planned.occurrences.some(({ monitors }) => monitors === 0)) {
+        terminal.say(`Warning: ${id} matches no monitor. Check --monitor, --group and --label.`);
+      }
+    });
 }
 
 /** Throws `config.invalid` if the monitors or the duration are missing. */
@@ -132,49 +123,35 @@ function missing(where: string, what: string): TrustMonitorError {
   return new TrustMonitorError('config.invalid', `${where} must say ${what}`, { where });
 }
 
-interface EndOptions extends Options {
-  readonly remove?: boolean;
-}
-
 function endCommand(context: Context): Command {
   return withApiData(new Command('end'))
     .description('end running maintenance now')
     .argument('<id>', 'the window')
     .option('--remove', 'also cancel future occurrences and delete the window')
-    .action(
-      action(context, async (id: string, options: EndOptions) => {
-        const { terminal, settings } = context;
-        const api = await connectApi(options, settings);
-        if (options.remove === true) {
-          await api.quiet.removeMaintenance(id);
-          terminal.say(`${id} is removed.`);
-          return undefined;
-        }
-        const window = await api.quiet.endMaintenance(id);
-        if (options.json === true) terminal.json(window);
-        else terminal.say(`${id} has ended; alerts of its monitors are sent again.`);
-        return undefined;
-      }),
-    );
+    .action(async (id: string, options: ApiDataOptions & { remove?: boolean }) => {
+      const { terminal, settings } = context;
+      const api = await connectApi(options, settings);
+      if (options.remove === true) {
+        await api.delete(`/v1/maintenance/${segment(id)}`);
+        terminal.say(`${id} is removed.`);
+        return;
+      }
+      const window = await api.post(`/v1/maintenance/${segment(id)}/end`, MaintenanceResource);
+      if (options.json === true) terminal.json(window);
+      else terminal.say(`${id} has ended; alerts of its monitors are sent again.`);
+    });
 }
 
-const COLOURS: Readonly<Record<MaintenanceResource['state'], Colour>> = {
-  running: 'yellow',
-  planned: 'green',
-  over: 'dim',
-};
+const COLOURS = { running: 'yellow', planned: 'green', over: 'dim' } as const;
 
-function printWindows(windows: readonly MaintenanceResource[], { terminal }: Context): void {
-  const columns: Column<MaintenanceResource>[] = [
-    { title: 'WINDOW', cell: ({ id }) => id },
-    { title: 'STATE', cell: ({ state }) => ({ text: state, colour: COLOURS[state] }) },
-    { title: 'NEXT', cell: ({ nextAt }) => instant(nextAt) },
-    {
-      title: 'ANNOUNCED',
-      cell: ({ occurrences }) => instant(occurrences.at(-1)?.startsAt ?? null),
-    },
-    { title: 'UPTIME', cell: ({ uptime }) => uptime },
-    { title: 'REASON', cell: ({ reason }) => reason },
-  ];
-  terminal.print(renderTable(windows, columns, terminal.paint));
-}
+const COLUMNS: Column<MaintenanceResource>[] = [
+  { title: 'WINDOW', cell: ({ id }) => id },
+  { title: 'STATE', cell: ({ state }) => ({ text: state, colour: COLOURS[state] }) },
+  { title: 'NEXT', cell: ({ nextAt }) => instant(nextAt) },
+  {
+    title: 'ANNOUNCED',
+    cell: ({ occurrences }) => instant(occurrences.at(-1)?.startsAt ?? null),
+  },
+  { title: 'UPTIME', cell: ({ uptime }) => uptime },
+  { title: 'REASON', cell: ({ reason }) => reason },
+];

@@ -2,29 +2,25 @@
 import {
   formatDuration,
   targetOf,
-  type MonitorResource,
+  MonitorResource,
   type RoundResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../api/client.ts';
-import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
-import { withApiData, type JsonOption } from '../input/options.ts';
-import { renderFacts, renderTable, type Cell, type Column, type Fact } from '../output/table.ts';
+import { connectApi, segment } from '../api/client.ts';
+import type { Context } from '../context.ts';
+import { withApiData, type ApiDataOptions } from '../input/options.ts';
+import type { Cell, Fact } from '../output/table.ts';
 import { ago, verdictCell, warningText } from '../output/words.ts';
 
 export function command(context: Context): Command {
   return withApiData(new Command('monitors'))
-    .action(
-      action(context, async (options: ApiOptions & JsonOption) => {
-        const monitors = await (await connectApi(options, context.settings)).monitors();
-        const { terminal, settings } = context;
-        if (options.json === true) terminal.json(monitors);
-        else if (monitors.length > 0) printMonitors(monitors, context);
-        else terminal.say(`No monitors yet. Write one, then: ${settings.commandName} apply FILE`);
-        return undefined;
-      }),
-    )
+    .action(async (options: ApiDataOptions) => {
+      const monitors = await (await connectApi(options, context.settings)).monitors();
+      const { terminal, settings } = context;
+      if (options.json === true) terminal.json(monitors);
+      else if (monitors.length > 0) printMonitors(monitors, context);
+      else terminal.say(`No monitors yet. Write one, then: ${settings.commandName} apply FILE`);
+    })
     .addCommand(showCommand(context));
 }
 
@@ -32,18 +28,15 @@ function showCommand(context: Context): Command {
   return withApiData(new Command('show'))
     .description('show a monitor with its last check and warnings')
     .argument('<monitor>', 'id of the monitor')
-    .action(
-      // The options of the parent command are understood after `show` too.
-      action(context, async (id: string, _options: unknown, command: Command) => {
-        const options = command.optsWithGlobals<ApiOptions & JsonOption>();
-        const api = await connectApi(options, context.settings);
-        const monitor = await api.monitor(id);
-        const [lastRound = null] = await api.rounds(id, { limit: 1 });
-        if (options.json === true) context.terminal.json({ ...monitor, lastRound });
-        else printMonitor(monitor, lastRound, context);
-        return undefined;
-      }),
-    );
+    .action(async (id: string, _options: unknown, command: Command) => {
+      // The parent has options of the same names, and consumes them.
+      const options = command.optsWithGlobals<ApiDataOptions>();
+      const api = await connectApi(options, context.settings);
+      const monitor = await api.get(`/v1/monitors/${segment(id)}`, MonitorResource);
+      const [lastRound = null] = await api.rounds(id, { limit: 1 });
+      if (options.json === true) context.terminal.json({ ...monitor, lastRound });
+      else printMonitor(monitor, lastRound, context);
+    });
 }
 
 function printMonitor(
@@ -63,7 +56,7 @@ function printMonitor(
       ? []
       : [{ name: 'Incident', text: openIncident, colour: 'red' as const }]),
   ];
-  terminal.print(renderFacts(facts, terminal.paint));
+  terminal.facts(facts);
   if (lastRound === null) return;
   const votes = lastRound.votes.flatMap(({ region, vote, slow, warnings = [] }): Fact[] => [
     { name: region, text: slow ? `${vote}, slow` : vote },
@@ -71,7 +64,7 @@ function printMonitor(
   ]);
   if (votes.length === 0) return;
   terminal.print('');
-  terminal.print(renderFacts(votes, terminal.paint));
+  terminal.facts(votes);
 }
 
 function stateCell({ shown, enabled, verdict, flapping }: MonitorResource): Cell {
@@ -83,7 +76,7 @@ function stateCell({ shown, enabled, verdict, flapping }: MonitorResource): Cell
 
 function printMonitors(monitors: readonly MonitorResource[], { terminal }: Context): void {
   const nowMs = Date.now();
-  const columns: Column<MonitorResource>[] = [
+  terminal.table(monitors, [
     { title: 'MONITOR', cell: ({ id }) => id },
     {
       title: 'VERDICT',
@@ -97,8 +90,7 @@ function printMonitors(monitors: readonly MonitorResource[], { terminal }: Conte
     { title: 'EVERY', cell: ({ intervalMs }) => formatDuration(intervalMs), align: 'right' },
     { title: 'LAST ROUND', cell: ({ lastRoundAt }) => ago(lastRoundAt, nowMs) },
     { title: 'TARGET', cell: ({ check }) => targetOf(check) },
-  ];
-  terminal.print(renderTable(monitors, columns, terminal.paint));
+  ]);
   for (const { id, openAnomalies } of monitors) {
     for (const { summary, since } of openAnomalies) {
       terminal.print(terminal.paint('yellow', `${id}: ${summary} (since ${since})`));

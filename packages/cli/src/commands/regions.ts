@@ -2,21 +2,17 @@
 import type { RegionResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../api/client.ts';
-import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
-import { withApiData, type JsonOption } from '../input/options.ts';
-import { renderTable, type Cell, type Column } from '../output/table.ts';
+import type { Context } from '../context.ts';
+import { withApiData, type ApiDataOptions } from '../input/options.ts';
+import type { Cell, Column } from '../output/table.ts';
 import { drainCommand, undrainCommand } from './drains.ts';
 
 export function command(context: Context): Command {
-  const command = withApiData(new Command('regions')).action(
-    action(context, async (options: ApiOptions & JsonOption) => {
-      const regions = await (await connectApi(options, context.settings)).network.regions();
-      if (options.json === true) context.terminal.json(regions);
-      else printRegions(regions, context);
-      return undefined;
-    }),
-  );
+  const command = withApiData(new Command('regions')).action(async (options: ApiDataOptions) => {
+    const regions = await (await connectApi(options, context.settings)).regions();
+    if (options.json === true) context.terminal.json(regions);
+    else context.terminal.table(regions, COLUMNS);
+  });
   command.addCommand(drainCommand(context, 'region'));
   command.addCommand(undrainCommand(context, 'region'));
   return command;
@@ -39,18 +35,15 @@ function votesCell({ quarantine, drain }: RegionResource): Cell {
   return { text, colour: 'red' };
 }
 
-function printRegions(regions: readonly RegionResource[], { terminal }: Context): void {
-  const columns: Column<RegionResource>[] = [
-    { title: 'REGION', cell: ({ region }) => region },
-    { title: 'VOTING GROUP', cell: ({ group }) => group },
-    {
-      title: 'AGENTS ALIVE',
-      cell: ({ alive, agents }) => ({
-        text: `${alive} of ${agents}`,
-        colour: alive === agents ? 'green' : 'red',
-      }),
-    },
-    { title: 'VOTES', cell: votesCell },
-  ];
-  terminal.print(renderTable(regions, columns, terminal.paint));
-}
+const COLUMNS: Column<RegionResource>[] = [
+  { title: 'REGION', cell: ({ region }) => region },
+  { title: 'VOTING GROUP', cell: ({ group }) => group },
+  {
+    title: 'AGENTS ALIVE',
+    cell: ({ alive, agents }) => ({
+      text: `${alive} of ${agents}`,
+      colour: alive === agents ? 'green' : 'red',
+    }),
+  },
+  { title: 'VOTES', cell: votesCell },
+];

@@ -1,8 +1,8 @@
 /** `trustmonitor report --monitor M --from D --to D` */
 import { Command, Option } from 'commander';
-import { connectApi } from '../api/client.ts';
+import { connectApi, segment } from '../api/client.ts';
 import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { withApi } from '../input/options.ts';
 import { timeOf } from '../input/times.ts';
 import { refuseTerminal, writeOutput } from '../output/write-output.ts';
@@ -34,16 +34,14 @@ export function command(context: Context): Command {
       'after',
       '\nThe file is checked offline by `verify`, like the proof of an incident.\n',
     )
-    .action(
-      action(context, async (options: Options) => {
-        const { monitor, from, to, out } = options;
-        const command = `${context.settings.commandName} report --monitor ${monitor} --from ${from} --to ${to}`;
-        refuseTerminal(out, command, context);
-        const period = { from: timeOf(from, '--from'), to: timeOf(to, '--to') };
-        const api = await connectApi(options, context.settings);
-        const fetchReport = () => api.report(monitor, period.from, period.to, options.format);
-        await writeOutput(out, await whenWitnessed(fetchReport, context), context);
-        return undefined;
-      }),
-    );
+    .action(async (options: Options) => {
+      const { monitor, from, to, out } = options;
+      const command = `${context.settings.commandName} report --monitor ${monitor} --from ${from} --to ${to}`;
+      refuseTerminal(out, command, context);
+      const period = { from: timeOf(from, '--from'), to: timeOf(to, '--to') };
+      const api = await connectApi(options, context.settings);
+      const query = { ...period, format: options.format === 'json' ? undefined : options.format };
+      const fetchReport = () => api.bytes(`/v1/monitors/${segment(monitor)}/report`, query);
+      await writeOutput(out, await whenWitnessed(fetchReport, context), context);
+    });
 }

@@ -2,13 +2,12 @@
 import type { RoundResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../api/client.ts';
-import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
-import { positiveInteger, withApiData, type JsonOption } from '../input/options.ts';
-import { renderTable, type Column } from '../output/table.ts';
+import type { Context } from '../context.ts';
+import { positiveInteger, withApiData, type ApiDataOptions } from '../input/options.ts';
+import type { Cell, Column } from '../output/table.ts';
 import { agreement, instant, verdictCell } from '../output/words.ts';
 
-interface Options extends ApiOptions, JsonOption {
+interface Options extends ApiDataOptions {
   readonly limit: number;
 }
 
@@ -16,22 +15,19 @@ export function command(context: Context): Command {
   return withApiData(new Command('rounds'))
     .argument('<monitor>', 'id of the monitor')
     .option('-n, --limit <count>', 'how many rounds', positiveInteger, 20)
-    .action(
-      action(context, async (monitor: string, options: Options) => {
-        const api = await connectApi(options, context.settings);
-        const rounds = await api.rounds(monitor, { limit: options.limit });
-        const { terminal } = context;
-        if (options.json === true) terminal.json(rounds);
-        else if (rounds.length > 0) printRounds(rounds, context);
-        else terminal.say(`No round of ${monitor} has closed yet.`);
-        return undefined;
-      }),
-    );
+    .action(async (monitor: string, options: Options) => {
+      const api = await connectApi(options, context.settings);
+      const rounds = await api.rounds(monitor, { limit: options.limit });
+      const { terminal } = context;
+      if (options.json === true) terminal.json(rounds);
+      else if (rounds.length > 0) printRounds(rounds, context);
+      else terminal.say(`No round of ${monitor} has closed yet.`);
+    });
 }
 
 function printRounds(rounds: readonly RoundResource[], { terminal }: Context): void {
   const regions = [...new Set(rounds.flatMap(({ members }) => members.map((m) => m.region)))];
-  const columns: Column<RoundResource>[] = [
+  terminal.table(rounds, [
     { title: 'CLOSED', cell: ({ closedAt }) => instant(closedAt) },
     { title: 'VERDICT', cell: ({ verdict }) => verdictCell(verdict) },
     ...regions.toSorted().map((region): Column<RoundResource> => ({
@@ -46,15 +42,11 @@ function printRounds(rounds: readonly RoundResource[], { terminal }: Context): v
           members.length,
         ),
     },
-  ];
-  terminal.print(renderTable(rounds, columns, terminal.paint));
+  ]);
 }
 
 /** Distinguishes a region that was not asked, or did not respond, from one that abstained. */
-function voteCell(
-  { votes, members }: RoundResource,
-  region: string,
-): ReturnType<Column<RoundResource>['cell']> {
+function voteCell({ votes, members }: RoundResource, region: string): Cell {
   const cast = votes.find((vote) => vote.region === region);
   if (cast === undefined) {
     const isMember = members.some((member) => member.region === region);

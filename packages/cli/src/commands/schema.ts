@@ -1,6 +1,6 @@
 /** `trustmonitor schema` */
 import { Command } from 'commander';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { publishedSchema } from '../monitors-file/published-schema.ts';
 
 const HELP = `
@@ -12,10 +12,7 @@ a monitors file then complete and check it while you write.
 `;
 
 export function command(context: Context): Command {
-  return new Command('schema').addHelpText('after', HELP).action(
-    action(context, () => {
-      context.terminal.json(publishedSchema);
-      return undefined;
-    }),
-  );
+  return new Command('schema').addHelpText('after', HELP).action(() => {
+    context.terminal.json(publishedSchema);
+  });
 }

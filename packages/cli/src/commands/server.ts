@@ -1,6 +1,6 @@
 /** `trustmonitor server`: install and run a server */
 import { Command, InvalidArgumentError } from 'commander';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { rootOption, type RootOption } from '../input/options.ts';
 import { databaseUrlOf, POSTGRES_PORT } from '../server/database-url.ts';
 import type { InstallOptions } from '../server/install.ts';
@@ -34,12 +34,10 @@ export function command(context: Context): Command {
   command
     .command('run')
     .description('run the server in the foreground, with server.env as its environment')
-    .action(
-      action(context, async () => {
-        const { runServer } = await import('../server/run.ts');
-        return runServer(context);
-      }),
-    );
+    .action(async () => {
+      const { runServer } = await import('../server/run.ts');
+      await runServer(context);
+    });
   return command;
 }
 

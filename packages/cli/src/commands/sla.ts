@@ -1,59 +1,46 @@
 /** `trustmonitor sla set|show|remove`: a signed report for each month, with the credit that is due. */
-import { parserOf, SlaResource, TrustMonitorError, type Sla } from '@trustmonitor/protocol';
+import { SlaResource, TrustMonitorError, type Sla } from '@trustmonitor/protocol';
 import { Command, InvalidArgumentError } from 'commander';
-import { locateApi, type ApiOptions } from '../api/locate.ts';
-import { Requests, segment } from '../api/requests.ts';
-import { transportTo } from '../api/transport.ts';
-import { action, type Context } from '../context.ts';
-import { withApi, withApiData, type JsonOption } from '../input/options.ts';
-import { printable } from '../output/printable.ts';
-import { renderFacts } from '../output/table.ts';
+import { connectApi, segment } from '../api/client.ts';
+import type { ApiOptions } from '../api/locate.ts';
+import type { Context } from '../context.ts';
+import { withApi, withApiData, type ApiDataOptions, type JsonOption } from '../input/options.ts';
 import { instant } from '../output/words.ts';
 
-interface SetOptions extends ApiOptions, JsonOption {
+interface SetOptions extends ApiDataOptions {
   readonly credit?: Sla['credits'];
   readonly channel?: string;
   readonly to?: string[];
 }
 
-const parser = parserOf(SlaResource, 'message.malformed');
 const pathOf = (monitor: string): string => `/v1/monitors/${segment(monitor)}/sla`;
 
 export function command(context: Context): Command {
-  const connect = async (options: ApiOptions) =>
-    new Requests(transportTo(await locateApi(options, context.settings)));
   const set = withApiData(new Command('set'))
     .description("sign a report each month; replaces the monitor's credits and recipients")
     .argument('<monitor>', 'id of the monitor')
     .option('--credit <uptime=credit...>', 'in per cent: 99.9=10 gives 10 below 99.9', addCredit)
     .option('--to <address...>', 'email the report to these addresses')
     .option('--channel <id>', 'email channel whose server sends it')
-    .action(
-      action(context, async (monitor: string, options: SetOptions) => {
-        const sla = slaOf(options);
-        print(await (await connect(options)).put(pathOf(monitor), sla, parser), options, context);
-        return undefined;
-      }),
-    );
+    .action(async (monitor: string, options: SetOptions) => {
+      const sla = slaOf(options);
+      const api = await connectApi(options, context.settings);
+      print(await api.put(pathOf(monitor), SlaResource, sla), options, context);
+    });
   const show = withApiData(new Command('show'))
     .description('show the credits, the next report and what was sent')
     .argument('<monitor>', 'id of the monitor')
-    .action(
-      action(context, async (monitor: string, options: ApiOptions & JsonOption) => {
-        print(await (await connect(options)).get(pathOf(monitor), parser), options, context);
-        return undefined;
-      }),
-    );
+    .action(async (monitor: string, options: ApiDataOptions) => {
+      const api = await connectApi(options, context.settings);
+      print(await api.get(pathOf(monitor), SlaResource), options, context);
+    });
   const remove = withApi(new Command('remove'))
     .description('stop the monthly reports; signed ones are kept')
     .argument('<monitor>', 'id of the monitor')
-    .action(
-      action(context, async (monitor: string, options: ApiOptions) => {
-        await (await connect(options)).remove(pathOf(monitor));
-        context.terminal.say(`${monitor} gets no more monthly reports.`);
-        return undefined;
-      }),
-    );
+    .action(async (monitor: string, options: ApiOptions) => {
+      await (await connectApi(options, context.settings)).delete(pathOf(monitor));
+      context.terminal.say(`${monitor} gets no more monthly reports.`);
+    });
   return new Command('sla').addCommand(set).addCommand(show).addCommand(remove);
 }
 
@@ -83,11 +70,11 @@ function print(sla: SlaResource, { json }: JsonOption, { terminal }: Context): v
     { name: 'Credits', text: credits.join(', ') || 'none' },
     { name: 'Recipients', text: spec.email?.to.join(', ') ?? 'none' },
     { name: 'Next report', text: `${instant(next.from)} to ${instant(next.to)}` },
-    ...(next.error === null ? [] : [{ name: 'Error', text: printable(next.error) }]),
+    ...(next.error === null ? [] : [{ name: 'Error', text: next.error }]),
     ...deliveries.map(({ from, recipient, sentAt, error }) => ({
       name: from.slice(0, 7),
-      text: `${recipient}: ${sentAt === null ? `not sent (${printable(error ?? 'queued')})` : `sent ${instant(sentAt)}`}`,
+      text: `${recipient}: ${sentAt === null ? `not sent (${error ?? 'queued'})` : `sent ${instant(sentAt)}`}`,
     })),
   ];
-  terminal.print(renderFacts(facts, terminal.paint));
+  terminal.facts(facts);
 }

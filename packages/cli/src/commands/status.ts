@@ -1,17 +1,17 @@
 /** `trustmonitor status` */
-import type { HealthResource, NoticeResource } from '@trustmonitor/protocol';
+import { type HealthResource, NoticeResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../api/client.ts';
-import type { ApiOptions } from '../api/locate.ts';
 import { askReplicas, type Replica } from '../api/replicas.ts';
 import { action, type Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
-import { withApiData, type JsonOption } from '../input/options.ts';
-import { renderFacts, type Fact } from '../output/table.ts';
+import { withApiData, type ApiDataOptions } from '../input/options.ts';
+import type { Fact } from '../output/table.ts';
+import { plural } from '../output/words.ts';
 
 export function command(context: Context): Command {
   return withApiData(new Command('status')).action(
-    action(context, async (options: ApiOptions & JsonOption) => {
+    action(context, async (options: ApiDataOptions) => {
       const api = await connectApi(options, context.settings);
       const health = await api.readiness();
       const isReady = health.status === 'ok';
@@ -37,31 +37,18 @@ async function registered(api: ApiClient): Promise<Registered[]> {
   return (system?.stored?.replicas ?? []).map(({ name, connected, shards }) => ({
     name,
     ready: connected,
-    detail: connected
-      ? `decides about ${shards} ${shards === 1 ? 'shard' : 'shards'}`
-      : 'does not reach the broker',
+    detail: connected ? `decides about ${plural(shards, 'shard')}` : 'does not reach the broker',
   }));
 }
 
-interface Overview {
-  readonly monitors: Readonly<Record<string, number>>;
-  /** Monitors that do not answer as usual. */
-  readonly anomalous: number;
-  readonly openIncidents: number;
-  readonly agentsAlive: number;
-  readonly agents: number;
-  /** Drained individually or with their region. */
-  readonly agentsDrained: number;
-  /** What fails in the monitoring itself. */
-  readonly notices: readonly NoticeResource[];
-}
+type Overview = Awaited<ReturnType<typeof overviewOf>>;
 
-async function overviewOf(api: ApiClient): Promise<Overview> {
+async function overviewOf(api: ApiClient) {
   const [monitors, incidents, agents, notices] = await Promise.all([
     api.monitors(),
-    api.incidents({ state: 'open' }, {}),
-    api.network.agents(),
-    api.openNotices(),
+    api.incidents({ state: 'open' }),
+    api.agents(),
+    api.list('/v1/notices', NoticeResource, { state: 'open' }),
   ]);
   const verdicts: Record<string, number> = {};
   for (const { enabled, verdict } of monitors) {
@@ -91,12 +78,9 @@ function printStatus(
     text: detail === '' ? (ok ? 'ok' : 'failing') : `${ok ? 'ok' : 'failing'}: ${detail}`,
     colour: ok ? 'green' : 'red',
   }));
-  terminal.print(
-    renderFacts(
-      [...facts, ...replicaFacts(coordinators), ...(overview === null ? [] : going(overview))],
-      terminal.paint,
-    ),
-  );
+  facts.push(...replicaFacts(coordinators));
+  if (overview !== null) facts.push(...overviewFacts(overview));
+  terminal.facts(facts);
 }
 
 /** A single coordinator needs no extra lines. */
@@ -109,7 +93,7 @@ function replicaFacts(coordinators: readonly (Replica | Registered)[]): Fact[] {
   }));
 }
 
-function going({
+function overviewFacts({
   monitors,
   anomalous,
   openIncidents,

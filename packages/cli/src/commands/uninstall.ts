@@ -1,9 +1,13 @@
-/** `trustmonitor uninstall` */
+/** `trustmonitor uninstall`. An agent on the same machine keeps its files. */
 import { Command } from 'commander';
+import { rm, rmdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import type { Context } from '../context.ts';
 import { rootOption, type RootOption } from '../input/options.ts';
-import { placesOf } from '../server/places.ts';
-import { uninstallServer } from '../server/uninstall.ts';
+import { removeCommand } from '../server/command-file.ts';
+import { placesOf, type Places } from '../server/places.ts';
+import { serviceOf } from '../server/service/choose.ts';
+import { readSettingsFile } from '../server/settings-file.ts';
 
 export function command(context: Context): Command {
   return new Command('uninstall')
@@ -12,4 +16,27 @@ export function command(context: Context): Command {
     .action(({ root, purge = false }: RootOption & { purge?: boolean }) =>
       uninstallServer(placesOf(root), purge, context),
     );
+}
+
+async function uninstallServer(
+  places: Places,
+  purge: boolean,
+  { settings, terminal }: Context,
+): Promise<void> {
+  await readSettingsFile(places);
+  const service = serviceOf(places, settings);
+  await service.stop();
+  await service.remove();
+  await removeCommand(places);
+  const data = [places.data, dirname(places.rootKey), places.authorities, places.settings];
+  for (const place of [dirname(places.current), places.cache, ...(purge ? data : [])]) {
+    await rm(place, { recursive: true, force: true });
+  }
+  // Succeeds only where nothing else is in it.
+  await rmdir(dirname(places.settings)).catch(() => undefined);
+  terminal.say(
+    purge
+      ? 'Removed the server with its keys and data.'
+      : `Removed the server. Kept ${places.data} and ${dirname(places.settings)}; --purge deletes them.`,
+  );
 }

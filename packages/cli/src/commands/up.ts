@@ -1,19 +1,16 @@
 /** `trustmonitor up` */
 import { Command, InvalidArgumentError } from 'commander';
 import type { ApiClient } from '../api/client.ts';
+import { localPaths } from '../api/locate.ts';
 import { action, type Context } from '../context.ts';
 import { EXIT, type ExitCode } from '../exit.ts';
 import { dataOption } from '../input/options.ts';
 import type { LoadedMonitors } from '../monitors-file/load.ts';
 import { demoMonitors } from '../stack/demo.ts';
 import { DEFAULT_HTTP_ADDRESS, parseHttpAddress } from '../stack/http-address.ts';
-import { pathsOf } from '../stack/paths.ts';
-import { PublishedStack } from '../stack/published-stack.ts';
-import { Cleanup, type Runtime } from '../stack/runtime.ts';
+import { runStack } from '../stack/runtime.ts';
 import type { DemoDescription } from '../stack/stack-file.ts';
-import { startStack } from '../stack/start.ts';
-import { stepsOn } from '../stack/steps.ts';
-import { listenForStop, StopAsked, type StopRequest } from '../stack/stop-request.ts';
+import { startStack, type StartOptions } from '../stack/start.ts';
 import { renderTour } from '../stack/tour.ts';
 import { summarise } from './apply/print.ts';
 import { loadOrReport, sendOrReport } from './apply/send.ts';
@@ -29,11 +26,7 @@ export function command(context: Context): Command {
       fewCoordinators,
       1,
     )
-    .action(
-      action(context, async (options: UpOptions) => {
-        return up(options, context);
-      }),
-    );
+    .action(action(context, (options: UpOptions) => up(options, context)));
 }
 
 /** Each needs a PostgreSQL pool and a Node process; more are useless on one machine. */
@@ -45,7 +38,7 @@ function fewCoordinators(text: string): number {
   throw new InvalidArgumentError(`It must be a whole number from 1 to ${MOST_COORDINATORS}.`);
 }
 
-export interface UpOptions {
+interface UpOptions {
   readonly monitors?: string;
   readonly data?: string;
   readonly httpAddr?: string;
@@ -56,69 +49,30 @@ export interface UpOptions {
 /** The API has refused the user's monitors, and the reader knows why. */
 class MonitorsRefused extends Error {}
 
-export async function up(options: UpOptions, context: Context): Promise<ExitCode> {
+async function up(options: UpOptions, context: Context): Promise<ExitCode> {
   const { terminal, settings } = context;
   // Validate the input before starting anything.
   const http = parseHttpAddress(options.httpAddr ?? settings.httpAddress ?? DEFAULT_HTTP_ADDRESS);
   const own = options.monitors === undefined ? null : await loadOrReport(options.monitors, context);
   if (options.monitors !== undefined && own === null) return EXIT.usage;
 
-  const stop = listenForStop(() => {
-    terminal.say('Leaving at once.');
-    process.exit(EXIT.failed);
-  });
-  const { runtime, published } = prepare(options, stop, context);
-  const steps = stepsOn(terminal, stop.signal);
-  terminal.say(`TrustMonitor ${settings.version}: everything on this machine\n`);
+  const start: StartOptions = {
+    http,
+    coordinators: options.coordinators,
+    wantsDemo: own === null,
+    applyMonitors: (api, demo) => applyMonitors(api, own, demo, context),
+  };
   try {
-    const stack = await startStack(
-      {
-        http,
-        coordinators: options.coordinators,
-        wantsDemo: own === null,
-        applyMonitors: (api, demo) => applyMonitors(api, own, demo, context),
-      },
-      runtime,
-      published,
-      steps,
-    );
-    terminal.say(renderTour(stack, runtime.paths, settings, terminal.paintChatter));
-    await stop.wait();
+    await runStack(localPaths(options, settings), context, async (runtime, steps) => {
+      terminal.say(`TrustMonitor ${settings.version}: everything on this machine\n`);
+      const stack = await startStack(start, runtime, steps);
+      terminal.say(renderTour(stack, runtime.paths, settings, terminal.paintChatter));
+    });
     return EXIT.ok;
   } catch (error) {
     if (error instanceof MonitorsRefused) return EXIT.usage;
-    if (error instanceof StopAsked) return EXIT.ok;
     throw error;
-  } finally {
-    // From here on, child exits are expected.
-    stop.fail(new StopAsked('stopping'));
-    await stopEverything(runtime, published, context);
-    stop.dispose();
   }
-}
-
-export function prepare(
-  options: UpOptions,
-  stop: StopRequest,
-  { settings, terminal }: Context,
-): { runtime: Runtime; published: PublishedStack } {
-  const paths = pathsOf(options.data ?? settings.dataDirectory);
-  const pids = new Map([['stack', process.pid]]);
-  const published = new PublishedStack(paths, pids);
-  const runtime: Runtime = {
-    paths,
-    settings,
-    cleanup: new Cleanup(),
-    signal: stop.signal,
-    say(line, details = []) {
-      terminal.say(`  ${terminal.paintChatter('yellow', '!')} ${line}`);
-      for (const detail of details) terminal.say(terminal.paintChatter('dim', `      ${detail}`));
-    },
-    fail: (error) => stop.fail(error),
-    pids,
-    onPidsChanged: () => void published.refresh(),
-  };
-  return { runtime, published };
 }
 
 /** The user's monitors, and the demo's where its target runs. */
@@ -139,19 +93,4 @@ async function applyMonitors(
     said.push(`demo: ${summarise(await api.apply(body), true)}`);
   }
   return said.join('; ');
-}
-
-export async function stopEverything(
-  { cleanup }: Runtime,
-  published: PublishedStack,
-  { terminal }: Context,
-): Promise<void> {
-  if (cleanup.isEmpty) return;
-  const paint = terminal.paintChatter;
-  terminal.say(`\n${paint('bold', 'Stopping.')} Everything is kept for the next start.`);
-  await published.withdraw();
-  await cleanup.stopAll((name, error) => {
-    if (error === null) terminal.say(`  ${paint('green', '✓')} ${name} stopped`);
-    else terminal.say(`  ${paint('red', '✗')} ${name}: ${error.message}`);
-  });
 }

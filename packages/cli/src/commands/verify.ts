@@ -11,6 +11,7 @@ import { Command, Option } from 'commander';
 import { action, type Context } from '../context.ts';
 import { EXIT, type ExitCode } from '../exit.ts';
 import { readBounded, readBundle } from '../input/files.ts';
+import { checkLines } from '../output/table.ts';
 import { writeOutput } from '../output/write-output.ts';
 import { askNetwork, type NetworkCheck } from '../verify/online.ts';
 import { presentBundle, presentReport, type Presented } from '../verify/print.ts';
@@ -37,7 +38,7 @@ const MAX_CERTIFICATE_BYTES = 1_048_576;
 /** `readPage` gives the verifier as one HTML page, for `--save-page`. */
 export function command(
   context: Context,
-  readPage: () => Promise<Uint8Array> = builtPage,
+  readPage: () => Promise<Uint8Array> = readVerifyPage,
   name = 'verify',
 ): Command {
   return new Command(name)
@@ -73,7 +74,7 @@ export function command(
     .action(
       action(context, async (file: string | undefined, options: Options) => {
         if (options.savePage !== undefined) {
-          await savePage(options.savePage, readPage, context);
+          await writeOutput(options.savePage, await readPage(), context);
           if (file === undefined) return EXIT.ok;
         }
         const given = requireInputs(file, options);
@@ -146,18 +147,6 @@ function requireInputs(
   });
 }
 
-async function savePage(
-  file: string,
-  readPage: () => Promise<Uint8Array>,
-  context: Context,
-): Promise<void> {
-  await writeOutput(file, await readPage(), context);
-}
-
-async function builtPage(): Promise<Uint8Array> {
-  return readVerifyPage();
-}
-
 function exitCodeOf({ passed, malformed }: Presented['report']): ExitCode {
   if (passed) return EXIT.ok;
   return malformed ? EXIT.usage : EXIT.failed;
@@ -170,22 +159,18 @@ function print(
   { format, quiet, printStatement }: Options,
   { terminal }: Context,
 ): void {
+  const { statement } = found.report;
   if (format === 'json') {
     const asked = network.length === 0 ? {} : { network };
-    terminal.json({ ...found.json(printStatement === true), ...asked });
+    const printed = printStatement === true && statement !== null ? { statement } : {};
+    terminal.json({ ...found.json, ...printed, ...asked });
     return;
   }
   if (quiet !== true) {
     terminal.say(found.checks(terminal.paintChatter));
-    for (const { code, ok, detail } of network) {
-      const mark = ok
-        ? terminal.paintChatter('green', 'ok  ')
-        : terminal.paintChatter('red', 'FAIL');
-      terminal.say(`${mark}  ${code.padEnd(18)}  ${detail}`);
-    }
+    for (const line of checkLines(network, terminal.paintChatter, 18)) terminal.say(line);
   }
-  const { statement } = found.report;
   if (statement === null) return;
   if (printStatement === true) terminal.json(statement);
-  else if (quiet !== true) terminal.print(found.facts(terminal.paint));
+  else if (quiet !== true) terminal.facts(found.facts);
 }

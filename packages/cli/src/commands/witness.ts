@@ -7,7 +7,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import pino from 'pino';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 
 interface Options {
   readonly name?: string;
@@ -18,9 +18,7 @@ interface Options {
 }
 
 export function command(context: Context): Command {
-  const command = new Command('witness');
-  command.addCommand(serveCommand(context));
-  return command;
+  return new Command('witness').addCommand(serveCommand(context));
 }
 
 function serveCommand(context: Context): Command {
@@ -38,30 +36,27 @@ function serveCommand(context: Context): Command {
     )
     .option('--listen <host:port>', 'where it answers', addressOf, addressOf('127.0.0.1:7079'))
     .option('--data <dir>', 'folder for its key and its memory: back it up', 'trustmonitor-witness')
-    .action(
-      action(context, async ({ name, algorithm, log = [], listen, data }: Options) => {
-        if (name === undefined || log.length === 0) throw incomplete(name);
-        const { terminal, settings } = context;
-        const level = settings.environment['TM_LOG_LEVEL'] ?? 'info';
-        const witness = await startStandaloneWitness({
-          dataDirectory: resolve(data),
-          name,
-          algorithm,
-          logs: log.map(parseVkey),
-          address: listen,
-          log: pino({ level }, pino.destination(2)),
-        });
-        terminal.say(
-          `Listening on ${witness.url}: put a TLS proxy in front of it. The other network runs:`,
-        );
-        terminal.print(
-          `trustmonitor keys witness add '${witness.vkey}' --address https://YOUR-PROXY`,
-        );
-        await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
-        await witness.close();
-        return undefined;
-      }),
-    );
+    .action(async ({ name, algorithm, log = [], listen, data }: Options) => {
+      if (name === undefined || log.length === 0) throw incomplete(name);
+      const { terminal, settings } = context;
+      const level = settings.environment['TM_LOG_LEVEL'] ?? 'info';
+      const witness = await startStandaloneWitness({
+        dataDirectory: resolve(data),
+        name,
+        algorithm,
+        logs: log.map(parseVkey),
+        address: listen,
+        log: pino({ level }, pino.destination(2)),
+      });
+      terminal.say(
+        `Listening on ${witness.url}: put a TLS proxy in front of it. The other network runs:`,
+      );
+      terminal.print(
+        `trustmonitor keys witness add '${witness.vkey}' --address https://YOUR-PROXY`,
+      );
+      await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
+      await witness.close();
+    });
 }
 
 function incomplete(name: string | undefined): TrustMonitorError {

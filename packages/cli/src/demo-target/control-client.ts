@@ -8,18 +8,12 @@ import { readSecret } from './target-files.ts';
 
 const ANSWER_LIMIT_MS = 5_000;
 
-export interface DemoControl {
-  /** The demo target's URL. */
-  readonly url: string;
-  get(): Promise<DemoState>;
-  set(state: DemoState): Promise<DemoState>;
-}
-
-/** Throws `stack.not_running` when no stack, or one without a demo target, runs here. */
-export async function controlOf(
+/** Sets the state, or only reads it if `next` is null. Throws `stack.not_running`. */
+export async function controlDemo(
   dataDirectory: string | undefined,
   settings: Settings,
-): Promise<DemoControl> {
+  next: DemoState | null,
+): Promise<{ url: string; state: DemoState }> {
   const paths = pathsOf(dataDirectory ?? settings.dataDirectory);
   const stack = await readStackFile(paths);
   const secret = await readSecret(paths.demoFolder);
@@ -31,11 +25,7 @@ export async function controlOf(
     });
   }
   const { url, controlUrl } = stack.demo;
-  return {
-    url,
-    get: () => exchange(controlUrl, secret, null),
-    set: (state) => exchange(controlUrl, secret, state),
-  };
+  return { url, state: await exchange(controlUrl, secret, next) };
 }
 
 async function exchange(url: string, secret: string, state: DemoState | null): Promise<DemoState> {

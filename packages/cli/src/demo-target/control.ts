@@ -1,10 +1,9 @@
 /** The control endpoint: anyone who knows the secret in the data folder may set the state. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { parseState, type DemoState } from './modes.ts';
-import type { Shop } from './shop.ts';
-
-const MAX_BODY_BYTES = 1_024;
+import { bodyOf } from './orders.ts';
+import { send, type Shop } from './shop.ts';
 
 export interface ControlOptions {
   readonly shop: Shop;
@@ -17,8 +16,8 @@ export interface ControlOptions {
 export function controlServer(options: ControlOptions): Server {
   return createServer((request, response) => {
     answer(request, options).then(
-      ([status, body]) => reply(response, status, body),
-      (error: unknown) => reply(response, 500, { error: String(error) }),
+      ([status, body]) => send(response, { status, body }),
+      (error: unknown) => send(response, { status: 500, body: { error: String(error) } }),
     );
   });
 }
@@ -40,22 +39,8 @@ async function answer(request: IncomingMessage, options: ControlOptions): Promis
   return [200, shop.state];
 }
 
-async function bodyOf(request: IncomingMessage): Promise<string> {
-  let text = '';
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    text += chunk.toString('utf8');
-    if (text.length > MAX_BODY_BYTES) return '';
-  }
-  return text;
-}
-
 /** Hashed first, so that the time taken says nothing about the secret, its length included. */
 function isSame(given: string, expected: string): boolean {
   const digest = (text: string) => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(given), digest(expected));
-}
-
-function reply(response: ServerResponse, status: number, body: object): void {
-  response.writeHead(status, { 'content-type': 'application/json', connection: 'close' });
-  response.end(JSON.stringify(body));
 }

@@ -92,12 +92,18 @@ export class Orders {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-async function contentOf(request: IncomingMessage): Promise<Fields> {
+/** Empty if the body is too large. */
+export async function bodyOf(request: IncomingMessage): Promise<string> {
   let text = '';
   for await (const chunk of request as AsyncIterable<Buffer>) {
     text += chunk.toString('utf8');
-    if (text.length > MAX_BODY_BYTES) return {};
+    if (text.length > MAX_BODY_BYTES) return '';
   }
+  return text;
+}
+
+async function contentOf(request: IncomingMessage): Promise<Fields> {
+  const text = await bodyOf(request);
   try {
     const value = JSON.parse(text) as unknown;
     return typeof value === 'object' && value !== null ? (value as Fields) : {};

@@ -1,5 +1,7 @@
 /** The demo target: a small shop that fails on request. */
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { modeFor, type DemoMode, type DemoState } from './modes.ts';
 import { Orders, type Reply } from './orders.ts';
 
@@ -35,7 +37,7 @@ async function serve(
   }
 }
 
-function send(response: ServerResponse, { status, body, headers }: Reply): void {
+export function send(response: ServerResponse, { status, body, headers }: Reply): void {
   const type = body === undefined ? {} : { 'content-type': 'application/json' };
   response.writeHead(status, { ...type, connection: 'close', ...headers });
   response.end(body === undefined ? undefined : `${JSON.stringify(body)}\n`);
@@ -59,35 +61,27 @@ export async function openShop(port: number, state: DemoState): Promise<Shop> {
     // A client that disconnects mid-request needs no response.
     serve(request, response, mode, orders).catch(() => response.destroy());
   });
-  let own = await listen(server, port);
+  const bound = await listen(server, port);
   if (state.mode === 'closed') await stop(server);
 
   return {
-    get port() {
-      return own;
-    },
+    port: bound,
     get state() {
       return current;
     },
     async setState(next) {
       const isClosed = next.mode === 'closed';
       if (isClosed && server.listening) await stop(server);
-      if (!isClosed && !server.listening) own = await listen(server, own);
+      if (!isClosed && !server.listening) await listen(server, bound);
       current = next;
     },
     close: () => stop(server),
   };
 }
 
-export function listen(server: Server, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(port, '127.0.0.1', () => {
-      server.off('error', reject);
-      const address = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : port);
-    });
-  });
+export async function listen(server: Server, port: number): Promise<number> {
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  return (server.address() as AddressInfo).port;
 }
 
 export function stop(server: Server): Promise<void> {

@@ -1,8 +1,7 @@
 /** What the demo target keeps in its folder, so that it behaves the same after a restart. */
 import { randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeWhole } from '../stack/files.ts';
+import { readIfThere, writeWhole } from '../stack/files.ts';
 import { parseState, WELL, type DemoState } from './modes.ts';
 
 /** Where a running target is, and the port that the next one takes if it can. */
@@ -15,11 +14,6 @@ export interface TargetDescription {
 const secretFile = (folder: string) => join(folder, 'control.secret');
 const stateFile = (folder: string) => join(folder, 'state.json');
 const targetFile = (folder: string) => join(folder, 'target.json');
-
-/** Null if the file does not exist. */
-async function readIfThere(path: string): Promise<string | null> {
-  return readFile(path, 'utf8').catch(() => null);
-}
 
 /** The secret of the control endpoint; null before the target has run. */
 export async function readSecret(folder: string): Promise<string | null> {

@@ -1,20 +1,16 @@
 /** What was imported as a monitors file. */
 import type { Imported } from '@trustmonitor/import';
 import type { OwnerName } from '@trustmonitor/protocol';
-import { escaped, SecretNames, type NamedSecret } from '../monitors-file/secret-names.ts';
+import { escaped, SecretNames } from '../monitors-file/secret-names.ts';
 import { API_VERSION } from '../monitors-file/sections.ts';
-
-export interface ImportedFile {
-  readonly document: Readonly<Record<string, unknown>>;
-  readonly secrets: readonly NamedSecret[];
-}
+import type { Exported } from '../monitors-file/write.ts';
 
 /** With `isLiteral`, `${NAME}` in values is text rather than a variable. */
 export function fileOf(
   { defaults, monitors, channels, maintenance }: Imported,
   owner: OwnerName | null,
   isLiteral: boolean,
-): ImportedFile {
+): Exported {
   const names = new SecretNames();
   const variable = (of: string, secret: string) => `\${${names.nameOf(of, secret)}}`;
   const sections = {

@@ -2,13 +2,12 @@
 import { readKumaBackup, readKumaTables, type KumaSource } from '@trustmonitor/import';
 import { TrustMonitorError, decodeText } from '@trustmonitor/protocol';
 import { execFile } from 'node:child_process';
-import { stat } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
-import type { Settings } from '../settings.ts';
+import type { Environment } from '../monitors-file/environment.ts';
 import { readTexts } from './read-texts.ts';
 
-type Environment = Settings['environment'];
 type Row = Readonly<Record<string, unknown>>;
 
 const SQLITE_MAGIC = 'SQLite format 3\0';
@@ -41,10 +40,7 @@ async function readDatabase(file: string, env: Environment): Promise<KumaSource>
 /** Node 20 reads no SQLite, and a driver would have to be compiled: the usual command does. */
 async function query(file: string, sql: string, env: Environment): Promise<Row[]> {
   const path = resolve(file);
-  const hasJournal = await stat(`${path}-wal`).then(
-    () => true,
-    () => false,
-  );
+  const hasJournal = existsSync(`${path}-wal`);
   // A standalone copy may be in a read-only folder. Nothing changes it, so it needs no lock.
   const uri = `file:${encodeURI(path).replace(/[?#]/g, encodeURIComponent)}`;
   const from = hasJournal ? `${uri}?mode=ro` : `${uri}?immutable=1`;

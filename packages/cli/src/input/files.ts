@@ -7,7 +7,7 @@ import {
   RootFile,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import { open, readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
 
 const MAX_ROOT_FILE_BYTES = 64 * 1024;
 
@@ -38,15 +38,13 @@ export async function readBounded(
   maxBytes: number,
   what: string,
 ): Promise<Uint8Array> {
-  const bytes = await (path === '-' ? readStdin(maxBytes) : readFileUpTo(path, maxBytes)).catch(
-    (cause: unknown) => {
-      throw new TrustMonitorError('input.malformed', `the ${what} ${path} cannot be read`, {
-        where: path,
-        hint: 'check the path and who may read it',
-        cause,
-      });
-    },
-  );
+  const bytes = await readUpTo(path, maxBytes).catch((cause: unknown) => {
+    throw new TrustMonitorError('input.malformed', `the ${what} ${path} cannot be read`, {
+      where: path,
+      hint: 'check the path and who may read it',
+      cause,
+    });
+  });
   if (bytes.length > maxBytes) {
     throw new TrustMonitorError('input.too_large', `${path} is larger than ${maxBytes} bytes`, {
       where: path,
@@ -56,23 +54,12 @@ export async function readBounded(
   return bytes;
 }
 
-/** At most one byte above the limit is kept: enough to know that it is exceeded. */
-async function readFileUpTo(path: string, maxBytes: number): Promise<Uint8Array> {
-  const file = await open(path, 'r');
-  try {
-    const { size } = await file.stat();
-    if (size <= maxBytes) return await readFile(file);
-    const { buffer, bytesRead } = await file.read(new Uint8Array(maxBytes + 1));
-    return buffer.subarray(0, bytesRead);
-  } finally {
-    await file.close();
-  }
-}
-
-async function readStdin(maxBytes: number): Promise<Uint8Array> {
+/** Stops at the first chunk that exceeds the limit. */
+async function readUpTo(path: string, maxBytes: number): Promise<Uint8Array> {
+  const stream = path === '-' ? process.stdin : createReadStream(path);
   const chunks: Uint8Array[] = [];
   let size = 0;
-  for await (const chunk of process.stdin as AsyncIterable<Uint8Array>) {
+  for await (const chunk of stream as AsyncIterable<Uint8Array>) {
     chunks.push(chunk);
     size += chunk.length;
     if (size > maxBytes) break;

@@ -19,8 +19,10 @@ export function withApiData(command: Command): Command {
 }
 
 export interface JsonOption {
-  readonly json?: boolean;
+  readonly json?: boolean | undefined;
 }
+
+export type ApiDataOptions = ApiOptions & JsonOption;
 
 export function positiveInteger(text: string): number {
   if (/^[1-9]\d{0,5}$/.test(text)) return Number(text);
@@ -29,21 +31,6 @@ export function positiveInteger(text: string): number {
 
 /** For an option that may be given several times. */
 export const collect = (text: string, before: readonly string[]): string[] => [...before, text];
-
-export interface PlanOptions extends ApiOptions, JsonOption {
-  readonly owner?: string;
-  readonly prune?: boolean;
-  readonly takeOver?: boolean;
-}
-
-/** The argument and the options of `plan` and `apply`. */
-export function withPlanOptions(command: Command): Command {
-  return withApiData(command)
-    .argument('<path>', 'file, or folder of *.yaml files')
-    .option('--owner <name>', 'whose monitors they are (`owner` in the file)', ownerName)
-    .option('--prune', "delete this owner's monitors that are no longer in the file")
-    .option('--take-over', 'also write monitors that another owner has applied');
-}
 
 /** As the protocol says it, without loading all of that for every `--help`. */
 const OWNER_NAME = /^[a-z0-9](?:[a-z0-9._/-]{0,98}[a-z0-9])?$/;

@@ -11,13 +11,8 @@ export function timeOf(text: string, where: string): string {
   });
 }
 
-interface PeriodOptions {
-  readonly from?: string;
-  readonly to?: string;
-}
-
-/** What was given of a period, as a query asks for it. Throws as `timeOf` does. */
-export function periodQuery({ from, to }: PeriodOptions): Record<string, string> {
+/** Converts `--from` and `--to` to query parameters. Throws `config.invalid`. */
+export function periodQuery({ from, to }: { from?: string; to?: string }): Record<string, string> {
   return {
     ...(from === undefined ? {} : { from: timeOf(from, '--from') }),
     ...(to === undefined ? {} : { to: timeOf(to, '--to') }),

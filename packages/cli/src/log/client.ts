@@ -52,8 +52,8 @@ export class LogClient {
     return parseKeyRings(textOf(await this.#get('/.well-known/trustmonitor/keyring.json')));
   }
 
-  async #get(path: string): Promise<Uint8Array> {
-    return (await this.#send({ method: 'GET', path })).bytes;
+  #get(path: string): Promise<Uint8Array> {
+    return this.#send({ method: 'GET', path });
   }
 }
 

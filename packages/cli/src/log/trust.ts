@@ -2,23 +2,18 @@
 import { verifyKeyRings, type NoteKey, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, type Envelope, type RootFile } from '@trustmonitor/protocol';
+import type { ApiOptions } from '../api/locate.ts';
 import { readRootFile } from '../input/files.ts';
 import type { Settings } from '../settings.ts';
 import { readIfThere } from '../stack/files.ts';
 import { pathsOf } from '../stack/paths.ts';
-
-export interface TrustOptions {
-  readonly root?: string;
-  readonly url?: string | undefined;
-  readonly data?: string | undefined;
-}
 
 /**
  * The root file that was named, or that of the local stack when the local stack is asked about.
  * Never one from the network: who serves the log must not choose who vouches for it.
  */
 export async function pinnedRoot(
-  { root, url, data }: TrustOptions,
+  { root, url, data }: ApiOptions & { readonly root?: string },
   settings: Settings,
 ): Promise<RootFile> {
   if (root !== undefined) return readRootFile(root);

@@ -1,13 +1,8 @@
 /** Ids that are given twice, in one file or in two. */
-import {
-  slugOf,
-  type ChannelInput,
-  type MaintenanceInput,
-  type MonitorInput,
-  type SloInput,
-} from '@trustmonitor/protocol';
+import { slugOf } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
+import { at } from './misfits.ts';
 import type { Path } from './pointer.ts';
 
 /** An item of a section, with its position. */
@@ -17,59 +12,32 @@ export interface Placed<T> {
   readonly item: T;
 }
 
-export function duplicateMonitors(monitors: readonly Placed<MonitorInput>[]): Fault[] {
-  return duplicates(monitors, 'monitor', ({ item: { id, name } }) =>
-    typeof id === 'string' ? { id, key: 'id' } : idFromName(name),
-  );
-}
+/** The noun for each section's items, and whether an item's id defaults to its name. */
+const KINDS = {
+  monitors: { noun: 'monitor', isNamed: true },
+  channels: { noun: 'channel', isNamed: false },
+  slos: { noun: 'objective', isNamed: true },
+  maintenance: { noun: 'window of maintenance', isNamed: false },
+};
 
-export function duplicateChannels(channels: readonly Placed<ChannelInput>[]): Fault[] {
-  return duplicates(channels, 'channel', ({ item: { id } }) =>
-    typeof id === 'string' ? { id, key: 'id' } : null,
-  );
-}
-
-export function duplicateSlos(slos: readonly Placed<SloInput>[]): Fault[] {
-  return duplicates(slos, 'objective', ({ item: { id, name } }) =>
-    typeof id === 'string' ? { id, key: 'id' } : idFromName(name),
-  );
-}
-
-export function duplicateWindows(windows: readonly Placed<MaintenanceInput>[]): Fault[] {
-  return duplicates(windows, 'window of maintenance', ({ item: { id } }) =>
-    typeof id === 'string' ? { id, key: 'id' } : null,
-  );
-}
-
-interface Identity {
-  readonly id: string;
-  /** The key that it comes from. */
-  readonly key: string;
-}
-
-function duplicates<T>(
-  items: readonly Placed<T>[],
-  kind: string,
-  identityOf: (item: Placed<T>) => Identity | null,
-): Fault[] {
+export function duplicates(kind: keyof typeof KINDS, items: readonly Placed<unknown>[]): Fault[] {
+  const { noun, isNamed } = KINDS[kind];
   const faults: Fault[] = [];
-  const firstOf = new Map<string, Placed<T>>();
-  for (const placed of items.filter(({ item }) => typeof item === 'object' && item !== null)) {
-    const identity = identityOf(placed);
-    if (identity === null) continue;
-    const first = firstOf.get(identity.id);
+  const firstOf = new Map<string, Placed<unknown>>();
+  for (const placed of items) {
+    const key = isNamed && typeof at(placed.item, ['id']) !== 'string' ? 'name' : 'id';
+    const value = at(placed.item, [key]);
+    // Invalid ids and names are reported elsewhere.
+    if (typeof value !== 'string') continue;
+    const id = key === 'id' ? value : slugOf(value);
+    const first = firstOf.get(id);
     if (first === undefined) {
-      firstOf.set(identity.id, placed);
+      firstOf.set(id, placed);
       continue;
     }
     const { file, line } = first.source.placeOf(first.path);
-    const what = `makes a second ${kind} "${identity.id}"; the first is at ${file}:${line}`;
-    faults.push(placed.source.fault([...placed.path, identity.key], what));
+    const what = `makes a second ${noun} "${id}"; the first is at ${file}:${line}`;
+    faults.push(placed.source.fault([...placed.path, key], what));
   }
   return faults;
-}
-
-/** Null for an invalid name, which is reported elsewhere. */
-function idFromName(name: unknown): Identity | null {
-  return typeof name === 'string' ? { id: slugOf(name), key: 'name' } : null;
 }

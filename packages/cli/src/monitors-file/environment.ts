@@ -1,7 +1,7 @@
 /** `${NAME}` in values: replaced from the environment after parsing, so that no value can
  * change the structure of the file. */
-import { readFileSync } from 'node:fs';
 import { decodeText, isTrustMonitorError, nearest } from '@trustmonitor/protocol';
+import { readFileSync } from 'node:fs';
 import {
   Scalar,
   isMap,
@@ -13,23 +13,12 @@ import {
   type Document,
   type YAMLSeq,
 } from 'yaml';
+import type { FaultAtOffset } from './fault.ts';
 import { publishedSchema } from './published-schema.ts';
-import { branchesOf, schemaAt } from './schema-node.ts';
+import { mayBeSecret, schemaAt } from './schema-node.ts';
 import { pathOf } from './types-wanted.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
-
-/** A reference that cannot be answered, by the offset of its value. */
-export interface Unanswered {
-  readonly offset: number;
-  readonly what: string;
-}
-
-export interface Substitution {
-  readonly faults: readonly Unanswered[];
-  /** Unset variables that secrets refer to, if those are allowed. */
-  readonly unsetSecrets: readonly string[];
-}
 
 /** `$${` escapes a literal `${`; `${NAME:-text}` gives `text` where NAME is not set or empty. */
 const REFERENCE = /\$\$\{|\$\{([A-Za-z_][A-Za-z0-9_]*)(?::-([^}]*))?\}/g;
@@ -45,8 +34,8 @@ export function substituteEnvironment(
   document: Document,
   env: Environment,
   allowUnset: boolean,
-): Substitution {
-  const faults: Unanswered[] = [];
+): { faults: FaultAtOffset[]; unsetSecrets: string[] } {
+  const faults: FaultAtOffset[] = [];
   const unsetSecrets = new Set<string>();
   visit(document, {
     Scalar(key, node, ancestors) {
@@ -110,11 +99,7 @@ function notSet(name: string, saved: ReadonlySet<string> | null): string {
 /** Whether a channel has a secret there, which is written as plain text. */
 function takesSecret(ancestors: readonly unknown[]): boolean {
   const path = pathOf(ancestors);
-  const place = path[0] === 'notifications' ? schemaAt(publishedSchema, path) : undefined;
-  return (
-    place !== undefined &&
-    branchesOf(place).some(({ properties }) => properties?.['secretRef'] !== undefined)
-  );
+  return path[0] === 'notifications' && mayBeSecret(schemaAt(publishedSchema, path));
 }
 
 function isSecret(parent: unknown): boolean {

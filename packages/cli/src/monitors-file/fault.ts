@@ -14,6 +14,12 @@ export interface Fault extends Place {
   readonly what: string;
 }
 
+/** An error by its character offset, before its line and field are known. */
+export interface FaultAtOffset {
+  readonly offset: number;
+  readonly what: string;
+}
+
 /** `monitors.yaml:4:7 monitors[0].intervall: is not a known field, did you mean "interval"?` */
 export function formatFault({ file, line, column, field, what }: Fault): string {
   return `${file}:${line}:${column} ${field === '' ? '' : `${field}: `}${what}`;

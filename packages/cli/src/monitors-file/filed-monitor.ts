@@ -1,16 +1,18 @@
 /** Separates a monitor from the maintenance windows written inside it. */
 import { requireSchedule } from '@trustmonitor/alerting';
 import {
-  TrustMonitorError,
   completeMaintenance,
   isTrustMonitorError,
   maintenanceInputParser,
+  slugOf,
+  TrustMonitorError,
   type FieldError,
   type FiledMonitor,
   type MaintenanceInput,
   type MonitorInput,
   type MonitorMaintenanceInput,
 } from '@trustmonitor/protocol';
+import type { Placed } from './duplicates.ts';
 
 /** Throws `input.invalid` for a window that never is, as the server would. */
 export function validateWindow(input: MaintenanceInput): void {
@@ -49,4 +51,16 @@ function faultsOfWindow(window: MonitorMaintenanceInput): readonly FieldError[] 
     const { fields, where = '', message } = error;
     return fields.length > 0 ? fields : [{ pointer: where, detail: message }];
   }
+}
+
+/** The windows written inside monitors, each scoped to its monitor, with their positions. */
+export function windowsOf(monitors: readonly Placed<FiledMonitor>[]): Placed<MaintenanceInput>[] {
+  return monitors.flatMap(({ source, path, item }) =>
+    (item.maintenance ?? []).map((window, i) => {
+      const monitor = item.id ?? slugOf(item.name);
+      const id = window.id ?? `${monitor.slice(0, 56)}-m${i + 1}`;
+      const whole = { ...window, id, selector: { monitors: [monitor] } };
+      return { source, path: [...path, 'maintenance', String(i)], item: whole };
+    }),
+  );
 }

@@ -1,17 +1,13 @@
 /** Finds invisible mistakes and reports them as the cause, where YAML would report a symptom. */
 import { NO_BREAK_CAUSE, ODD_SPACES } from '@trustmonitor/protocol';
 import { Scalar, isMap, visit, type Document } from 'yaml';
-
-interface Cause {
-  readonly offset: number;
-  readonly what: string;
-}
+import type { FaultAtOffset } from './fault.ts';
 
 const AFTER_KEY = new RegExp(`^[\\w.-]+:[${ODD_SPACES}]`);
 
 /** Slips that leave a file valid YAML, with another meaning than it seems to have. */
-export function findInvisible(document: Document): Cause[] {
-  const causes: Cause[] = [];
+export function findInvisible(document: Document): FaultAtOffset[] {
+  const causes: FaultAtOffset[] = [];
   const note = (node: Scalar, what: string) => causes.push({ offset: node.range?.[0] ?? 0, what });
   visit(document, {
     Scalar(key, node, ancestors) {

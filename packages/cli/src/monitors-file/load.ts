@@ -10,16 +10,11 @@ import type {
   SloInput,
 } from '@trustmonitor/protocol';
 import { SourceDocument } from './document.ts';
-import {
-  duplicateChannels,
-  duplicateMonitors,
-  duplicateSlos,
-  duplicateWindows,
-  type Placed,
-} from './duplicates.ts';
+import { duplicates, type Placed } from './duplicates.ts';
 import type { Environment } from './environment.ts';
 import { inOrder, type Fault } from './fault.ts';
-import { readMaintenance, windowsOf } from './maintenance.ts';
+import { monitorOf, windowsOf } from './filed-monitor.ts';
+import { at } from './misfits.ts';
 import { parseSource } from './parse-source.ts';
 import { readSources } from './read-sources.ts';
 import { readRegionSets, withRegionsOf } from './region-sets.ts';
@@ -27,12 +22,12 @@ import {
   checkTopLevel,
   readChannels,
   readDefaults,
+  readMaintenance,
   readMonitors,
   readOwner,
   readRouting,
   readSlos,
 } from './sections.ts';
-import { monitorOf } from './filed-monitor.ts';
 
 /** The part of a plan that files say. */
 export type PlanBody = Required<
@@ -62,16 +57,14 @@ export type Loaded =
   | { readonly ok: true; readonly loaded: LoadedMonitors }
   | { readonly ok: false; readonly faults: readonly Fault[] };
 
-export interface LoadOptions {
-  /** Whether a secret may be without its value: enough to check files, not to apply them. */
-  readonly allowUnset?: boolean;
-}
-
-/** Reads and checks a file or a folder. Throws only when there is nothing to read. */
+/**
+ * Reads and validates a file or a folder. Throws only if there is nothing to read. With `allowUnset`,
+ * secrets need no values: enough to validate the files, but not to apply them.
+ */
 export async function loadMonitors(
   path: string,
   env: Environment,
-  { allowUnset = false }: LoadOptions = {},
+  { allowUnset = false } = {},
 ): Promise<Loaded> {
   const texts = await readSources(path);
   const faults: Fault[] = [];
@@ -87,26 +80,20 @@ export async function loadMonitors(
   const sets = readRegionSets(sources, faults);
   const { defaults, origin: defaultsOrigin } = onlyDefaults(sources, faults);
   const { routing, origin: routingOrigin } = onlyRouting(sources, faults);
-  const channels = sources.flatMap((source) =>
-    placed(source, 'notifications', readChannels(source, faults)),
-  );
-  const monitors = sources.flatMap((source) =>
-    placed(source, 'monitors', readMonitors(source, defaults, faults)),
-  );
-  const slos = sources.flatMap((source) => placed(source, 'slos', readSlos(source, faults)));
-  const stated = sources.flatMap((source) =>
-    placed(source, 'maintenance', readMaintenance(source, faults)),
-  );
+  const channels = sources.flatMap((source) => readChannels(source, faults));
+  const monitors = sources.flatMap((source) => readMonitors(source, defaults, faults));
+  const slos = sources.flatMap((source) => readSlos(source, faults));
+  const stated = sources.flatMap((source) => readMaintenance(source, faults));
   faults.push(
-    ...duplicateMonitors(monitors),
-    ...duplicateChannels(channels),
-    ...duplicateSlos(slos),
+    ...duplicates('monitors', monitors),
+    ...duplicates('channels', channels),
+    ...duplicates('slos', slos),
   );
   const sections = [monitors, channels, slos, stated, routing === null ? [] : [routing]];
   if (faults.length === 0) faults.push(...nothingToDo(sources, sections));
   // Windows inside monitors can be read only if the monitors are valid.
   const maintenance = [...stated, ...(faults.length === 0 ? windowsOf(monitors) : [])];
-  faults.push(...duplicateWindows(maintenance));
+  faults.push(...duplicates('maintenance', maintenance));
   if (faults.length > 0) return { ok: false, faults: inOrder(faults) };
 
   const body: PlanBody = {
@@ -119,8 +106,12 @@ export async function loadMonitors(
     ...(routing === null ? {} : { routing }),
   };
   const origin = {
-    ...{ monitors, channels, slos, maintenance },
-    ...{ defaults: defaultsOrigin, routing: routingOrigin },
+    monitors,
+    channels,
+    slos,
+    maintenance,
+    defaults: defaultsOrigin,
+    routing: routingOrigin,
   };
   const files = texts.map(({ file }) => file);
   const unsetSecrets = [...new Set(sources.flatMap((source) => source.unsetSecrets))];
@@ -146,7 +137,7 @@ function onlyDefaults(
   sources: readonly SourceDocument[],
   faults: Fault[],
 ): { defaults: MonitorDefaults; origin: SourceDocument | null } {
-  const [first, ...others] = sources.filter(({ value }) => hasDefaults(value));
+  const [first, ...others] = sources.filter(({ value }) => at(value, ['defaults']) !== undefined);
   if (first === undefined) return { defaults: {}, origin: null };
   for (const other of others) {
     const what = `are in ${first.file} already, and hold for every file of the folder`;
@@ -161,21 +152,13 @@ function onlyRouting(
   faults: Fault[],
 ): { routing: RoutingInput | null; origin: SourceDocument | null } {
   const [first, ...others] = sources.filter(
-    ({ value }) => ((value as { routing?: unknown }).routing ?? null) !== null,
+    ({ value }) => (at(value, ['routing']) ?? null) !== null,
   );
   if (first === undefined) return { routing: null, origin: null };
   for (const other of others) {
     faults.push(other.keyFault(['routing'], `is in ${first.file} already, and there is one`));
   }
   return { routing: readRouting(first, faults), origin: first };
-}
-
-function hasDefaults(value: unknown): boolean {
-  return (value as { defaults?: unknown }).defaults !== undefined;
-}
-
-function placed<T>(source: SourceDocument, section: string, items: readonly T[]): Placed<T>[] {
-  return items.map((item, i) => ({ source, path: [section, String(i)], item }));
 }
 
 function nothingToDo(

@@ -11,7 +11,7 @@ import {
 } from 'yaml';
 import { SourceDocument, offsetOfNode, placeAt } from './document.ts';
 import { substituteEnvironment, type Environment } from './environment.ts';
-import type { Fault } from './fault.ts';
+import type { Fault, FaultAtOffset } from './fault.ts';
 import { findInvisible } from './invisible.ts';
 import { settleTypes, pathOf } from './types-wanted.ts';
 import { fieldName, type Path } from './pointer.ts';
@@ -45,24 +45,19 @@ export function parseSource(
     const place = placeAt(file, lines, second.range[0]);
     return [{ ...place, field: '', what: 'a second YAML document; write one per file' }];
   }
-  const invisible = findInvisible(document).map(({ offset, what }) => ({
+  const locate = ({ offset, what }: FaultAtOffset): Fault => ({
     ...placeAt(file, lines, offset),
     field: fieldName(pathAt(document, offset)),
     what,
-  }));
-  if (invisible.length > 0) return invisible;
+  });
+  const invisible = findInvisible(document);
+  if (invisible.length > 0) return invisible.map(locate);
   const dangling = danglingAliases(file, lines, document);
   if (dangling.length > 0) return dangling;
   const { faults: unset, unsetSecrets } = substituteEnvironment(document, env, allowUnset);
   settleTypes(document, publishedSchema);
   const unanswered = [...unset, ...readSchemaFiles(document, file)];
-  if (unanswered.length > 0) {
-    return unanswered.map(({ offset, what }) => ({
-      ...placeAt(file, lines, offset),
-      field: fieldName(pathAt(document, offset)),
-      what,
-    }));
-  }
+  if (unanswered.length > 0) return unanswered.map(locate);
   try {
     const value: unknown = document.toJS({ maxAliasCount: MAX_ALIASES });
     return new SourceDocument(file, document, lines, value, unsetSecrets);
@@ -74,7 +69,7 @@ export function parseSource(
 function yamlFault(file: string, lines: LineCounter, document: Document, error: YAMLError): Fault {
   const place = placeAt(file, lines, error.pos[0]);
   if (error.code !== 'DUPLICATE_KEY') {
-    return { ...place, field: '', what: `not valid YAML: ${withoutFullStop(error.message)}` };
+    return { ...place, field: '', what: `not valid YAML: ${error.message.replace(/\.$/, '')}` };
   }
   const { path, first } = duplicateAt(document, error.pos[0]);
   const line = lines.linePos(first).line;
@@ -149,8 +144,4 @@ function causesOf(faults: readonly Fault[], text: string): Fault[] | null {
 /** One slip makes the parser stumble several times; the first on each line is the slip. */
 function firstPerLine(faults: readonly Fault[]): Fault[] {
   return faults.filter(({ line }, i) => faults.findIndex((other) => other.line === line) === i);
-}
-
-function withoutFullStop(text: string): string {
-  return text.replace(/\.$/, '');
 }

@@ -3,7 +3,6 @@
 export type Path = readonly string[];
 
 export function parsePointer(pointer: string): string[] {
-  if (pointer === '') return [];
   return pointer
     .split('/')
     .slice(1)

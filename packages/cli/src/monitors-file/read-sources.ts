@@ -1,16 +1,11 @@
 /** A file, or a folder of files, as texts. */
+import type { SourceText } from '@trustmonitor/import';
+import { TrustMonitorError, decodeText } from '@trustmonitor/protocol';
 import { readFile, readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { TrustMonitorError, decodeText } from '@trustmonitor/protocol';
 
 /** Far above any file written by hand; a mistaken path is noticed before it fills memory. */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
-
-export interface SourceText {
-  /** As the reader would type it from here. */
-  readonly file: string;
-  readonly text: string;
-}
 
 /**
  * The file at `path`, or all `*.yaml` and `*.yml` in the folder at `path` by name.

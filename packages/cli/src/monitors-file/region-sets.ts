@@ -53,9 +53,7 @@ function setsOf(source: SourceDocument, faults: Fault[]): PlacedSet[] {
       faults.push(source.keyFault(path, what));
       return [];
     }
-    const isSound = checkValue(source, path, RegionSet, faults, (rest) => {
-      setParser.parse(rest);
-    });
+    const isSound = checkValue(source, path, RegionSet, faults, (rest) => setParser.parse(rest));
     return isSound ? [{ source, name, regions: regions as string[] }] : [];
   });
 }

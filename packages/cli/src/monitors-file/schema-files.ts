@@ -1,16 +1,16 @@
 /** `jsonSchema(order.json)` in assertions: the file beside the monitors file, read in here. */
+import { decodeText, schemaFileOf } from '@trustmonitor/protocol';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { decodeText, schemaFileOf } from '@trustmonitor/protocol';
 import { visit, type Document } from 'yaml';
-import type { Unanswered } from './environment.ts';
+import type { FaultAtOffset } from './fault.ts';
 
 /** What an assertion may hold. */
 const MAX_FILE_BYTES = 65_536;
 
 /** Puts the schemas in the place of their files' names; paths are from the folder of `file`. */
-export function readSchemaFiles(document: Document, file: string): Unanswered[] {
-  const faults: Unanswered[] = [];
+export function readSchemaFiles(document: Document, file: string): FaultAtOffset[] {
+  const faults: FaultAtOffset[] = [];
   visit(document, {
     Scalar(key, node) {
       if (key === 'key' || typeof node.value !== 'string') return;

@@ -43,3 +43,9 @@ export function schemaAt(schema: SchemaNode, path: Path): SchemaNode | undefined
 export function branchesOf(schema: SchemaNode): readonly SchemaNode[] {
   return schema.anyOf === undefined ? [schema] : schema.anyOf.flatMap(branchesOf);
 }
+
+/** Whether the field accepts a reference to a stored secret. */
+export function mayBeSecret(schema: SchemaNode | undefined): boolean {
+  if (schema === undefined) return false;
+  return branchesOf(schema).some(({ properties }) => properties?.['secretRef'] !== undefined);
+}

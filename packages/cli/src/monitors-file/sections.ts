@@ -1,29 +1,32 @@
 /** The top level of a monitors file, section by section. */
 import { requireRuns } from '@trustmonitor/alerting';
+import { validateMonitor } from '@trustmonitor/probes/validate';
 import {
   ChannelInput,
-  FiledMonitor,
-  MonitorDefaults,
-  OwnerName,
-  RoutingInput,
-  SloInput,
   channelParser,
   completeRouting,
   completeSlo,
+  FiledMonitor,
+  MaintenanceInput,
+  maintenanceInputParser,
+  MonitorDefaults,
   monitorInputParser,
+  OwnerName,
   parserOf,
+  RoutingInput,
   routingInputParser,
+  SloInput,
   sloInputParser,
   type CheckDefinition,
 } from '@trustmonitor/protocol';
-import { validateMonitor } from '@trustmonitor/probes/validate';
 import type { SourceDocument } from './document.ts';
+import type { Placed } from './duplicates.ts';
 import type { Fault } from './fault.ts';
+import { checkWindowsOf, monitorOf, validateWindow } from './filed-monitor.ts';
 import { at, findMisfits, type Misfit } from './misfits.ts';
 import type { Path } from './pointer.ts';
 import { branchesOf, type SchemaNode } from './schema-node.ts';
 import { findUnknownKeys, unknown, type UnknownKey } from './unknown-keys.ts';
-import { checkWindowsOf, monitorOf } from './filed-monitor.ts';
 
 export const API_VERSION = 'trustmonitor/v1';
 
@@ -62,52 +65,49 @@ export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean 
   return true;
 }
 
-/** Whose monitors the file holds; null when it does not say, or not well. */
 export function readOwner(source: SourceDocument, faults: Fault[]): OwnerName | null {
-  const path = ['owner'];
-  const owner = at(source.value, path);
-  if (owner === undefined || owner === null) return null;
-  const isSound = checkValue(source, path, OwnerName, faults, (rest) => {
-    ownerParser.parse(rest);
-  });
-  return isSound ? (owner as OwnerName) : null;
+  return readValue(source, 'owner', OwnerName, faults, (value) => ownerParser.parse(value));
 }
 
-/** The defaults of a file; null when it has none or they are at fault. */
 export function readDefaults(source: SourceDocument, faults: Fault[]): MonitorDefaults | null {
-  const path = ['defaults'];
-  const value = at(source.value, path);
-  if (value === undefined || value === null) return null;
-  const isSound = checkValue(source, path, MonitorDefaults, faults, (rest) => {
-    const defaults = defaultsParser.parse(rest);
+  return readValue(source, 'defaults', MonitorDefaults, faults, (value) => {
+    const defaults = defaultsParser.parse(value);
     // A monitor of nothing but the defaults shows what a schema cannot. Its interval is long, so
     // that a timeout is measured only against the interval of a monitor that has it.
     const interval = defaults.interval ?? '1d';
     validateMonitor({ name: 'x', url: 'http://x.invalid/', interval }, defaults);
+    return defaults;
   });
-  return isSound ? value : null;
 }
 
-/** The file's routing; null if it is missing or invalid. */
 export function readRouting(source: SourceDocument, faults: Fault[]): RoutingInput | null {
-  const path = ['routing'];
-  const value = at(source.value, path);
-  if (value === undefined || value === null) return null;
-  const isSound = checkValue(source, path, RoutingInput, faults, (rest) => {
-    completeRouting(routingInputParser.parse(rest));
+  return readValue(source, 'routing', RoutingInput, faults, (value) => {
+    const routing = routingInputParser.parse(value);
+    completeRouting(routing);
+    return routing;
   });
-  return isSound ? value : null;
 }
 
-/** The channels of a file, including invalid ones. */
-export function readChannels(source: SourceDocument, faults: Fault[]): ChannelInput[] {
-  const items = readList(source, 'notifications', faults);
-  for (const [i, item] of items.entries()) {
-    checkValue(source, ['notifications', String(i)], kindOf(item), faults, (rest) => {
-      channelParser.parse(rest);
-    });
+/** The section's value as written; null if it is missing or invalid. */
+function readValue<T>(
+  source: SourceDocument,
+  section: string,
+  schema: object,
+  faults: Fault[],
+  check: (value: unknown) => T,
+): T | null {
+  const value = at(source.value, [section]) ?? null;
+  return value !== null && checkValue(source, [section], schema, faults, check)
+    ? (value as T)
+    : null;
+}
+
+export function readChannels(source: SourceDocument, faults: Fault[]): Placed<ChannelInput>[] {
+  const channels = readList<ChannelInput>(source, 'notifications', faults);
+  for (const { path, item } of channels) {
+    checkValue(source, path, kindOf(item), faults, (value) => channelParser.parse(value));
   }
-  return items as ChannelInput[];
+  return channels;
 }
 
 /** The schema of this kind of channel: keys of the other kinds are not known to it. */
@@ -117,15 +117,21 @@ function kindOf(channel: unknown): SchemaNode {
   return kinds.find(({ properties }) => properties?.['type']?.const === type) ?? ChannelInput;
 }
 
-/** The SLOs of a file, including invalid ones. */
-export function readSlos(source: SourceDocument, faults: Fault[]): SloInput[] {
-  const items = readList(source, 'slos', faults);
-  for (const i of items.keys()) {
-    checkValue(source, ['slos', String(i)], SloInput, faults, (item) => {
-      completeSlo(sloInputParser.parse(item));
-    });
-  }
-  return items as SloInput[];
+export function readSlos(source: SourceDocument, faults: Fault[]): Placed<SloInput>[] {
+  const slos = readList<SloInput>(source, 'slos', faults);
+  const check = (value: unknown) => completeSlo(sloInputParser.parse(value));
+  for (const { path } of slos) checkValue(source, path, SloInput, faults, check);
+  return slos;
+}
+
+export function readMaintenance(
+  source: SourceDocument,
+  faults: Fault[],
+): Placed<MaintenanceInput>[] {
+  const windows = readList<MaintenanceInput>(source, 'maintenance', faults);
+  const check = (value: unknown) => validateWindow(maintenanceInputParser.parse(value));
+  for (const { path } of windows) checkValue(source, path, MaintenanceInput, faults, check);
+  return windows;
 }
 
 function requireSchedule(check: CheckDefinition): void {
@@ -133,36 +139,29 @@ function requireSchedule(check: CheckDefinition): void {
   requireRuns(check.heartbeat, Date.now(), { pointer: '/heartbeat' });
 }
 
-/** The monitors of a file, validated with the defaults, including invalid ones. */
 export function readMonitors(
   source: SourceDocument,
   defaults: MonitorDefaults,
   faults: Fault[],
-): FiledMonitor[] {
-  const items = readList(source, 'monitors', faults);
-  for (const i of items.keys()) {
-    checkValue(
-      source,
-      ['monitors', String(i)],
-      FiledMonitor,
-      faults,
-      (item) => {
-        const written = item as FiledMonitor;
-        const input = monitorInputParser.parse(monitorOf(written));
-        const { monitor } = validateMonitor(input, defaults);
-        requireSchedule(monitor.check);
-        checkWindowsOf(written);
-      },
-      defaults,
-    );
-  }
-  return items as FiledMonitor[];
+): Placed<FiledMonitor>[] {
+  const monitors = readList<FiledMonitor>(source, 'monitors', faults);
+  const check = (item: unknown) => {
+    const written = item as FiledMonitor;
+    const input = monitorInputParser.parse(monitorOf(written));
+    const { monitor } = validateMonitor(input, defaults);
+    requireSchedule(monitor.check);
+    checkWindowsOf(written);
+  };
+  for (const { path } of monitors) checkValue(source, path, FiledMonitor, faults, check, defaults);
+  return monitors;
 }
 
-export function readList(source: SourceDocument, section: string, faults: Fault[]): unknown[] {
-  const value = at(source.value, [section]);
-  if (value === undefined || value === null) return [];
-  if (Array.isArray(value)) return value;
+/** The section's items as written, including invalid ones. */
+function readList<T>(source: SourceDocument, section: string, faults: Fault[]): Placed<T>[] {
+  const value = at(source.value, [section]) ?? [];
+  if (Array.isArray(value)) {
+    return value.map((item: T, i) => ({ source, path: [section, String(i)], item }));
+  }
   faults.push(source.fault([section], 'must be a list, each item after a dash'));
   return [];
 }

@@ -10,10 +10,9 @@ export function faultsOfRefusal(
   error: TrustMonitorError,
   loaded: LoadedMonitors,
 ): readonly Fault[] | null {
-  const faults = error.fields.flatMap(({ pointer, detail }) => {
-    const fault = faultAt(pointer, detail, loaded.origin);
-    return fault === null ? [] : [fault];
-  });
+  const faults = error.fields.flatMap(
+    ({ pointer, detail }) => faultAt(pointer, detail, loaded.origin) ?? [],
+  );
   return faults.length === 0 ? null : inOrder(faults);
 }
 
@@ -22,17 +21,9 @@ function faultAt(pointer: string, what: string, origin: BodyOrigin): Fault | nul
   if (section === 'defaults') return origin.defaults?.fault(['defaults', ...rest], what) ?? null;
   if (section === 'routing') return origin.routing?.fault(['routing', ...rest], what) ?? null;
   const [index, ...inside] = rest;
-  if (section === 'channels') {
-    const channel = origin.channels[Number(index)];
-    return channel?.source.fault([...channel.path, ...inside], what) ?? null;
-  }
-  if (section === 'slos') {
-    const slo = origin.slos[Number(index)];
-    return slo?.source.fault([...slo.path, ...inside], what) ?? null;
-  }
-  if (section === 'maintenance') {
-    const window = origin.maintenance[Number(index)];
-    return window?.source.fault([...window.path, ...inside], what) ?? null;
+  if (section === 'channels' || section === 'slos' || section === 'maintenance') {
+    const item = origin[section][Number(index)];
+    return item?.source.fault([...item.path, ...inside], what) ?? null;
   }
   if (section !== 'monitors') return null;
   const monitor = origin.monitors[Number(index)];

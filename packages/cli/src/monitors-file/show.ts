@@ -1,6 +1,6 @@
 /** A value of a file as a message repeats it: short, and never a credential. */
 import type { Path } from './pointer.ts';
-import { branchesOf, type SchemaNode } from './schema-node.ts';
+import { mayBeSecret, type SchemaNode } from './schema-node.ts';
 
 const SHOWN_CHARACTERS = 60;
 
@@ -22,10 +22,4 @@ export function show(value: unknown, path: Path, schema: SchemaNode | undefined)
   if (isSecret) return TYPES[typeof value] ?? 'this';
   const text = JSON.stringify(value);
   return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}...` : text;
-}
-
-/** Whether the field accepts a reference to a stored secret. */
-function mayBeSecret(schema: SchemaNode | undefined): boolean {
-  if (schema === undefined) return false;
-  return branchesOf(schema).some(({ properties }) => properties?.['secretRef'] !== undefined);
 }

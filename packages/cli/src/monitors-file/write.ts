@@ -31,7 +31,6 @@ export interface ExportOptions {
 export interface Exported {
   /** The file as data. */
   readonly document: Readonly<Record<string, unknown>>;
-  readonly monitors: number;
   readonly secrets: readonly NamedSecret[];
 }
 
@@ -54,7 +53,7 @@ export function exportMonitors(
     ...(maintenance.length === 0 ? {} : { maintenance: maintenance.map(windowOf) }),
     monitors: written,
   };
-  return { document, monitors: written.length, secrets: names.given };
+  return { document, secrets: names.given };
 }
 
 function writtenOf({ selector, ...slo }: SloResource): unknown[] {

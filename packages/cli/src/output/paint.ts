@@ -30,11 +30,7 @@ export interface ColourWishes {
 
 /** Colours are for terminals, unless the reader asked otherwise (no-color.org). */
 export function paintFor(isTerminal: boolean, wishes: ColourWishes): Paint {
-  if (isSet(wishes.NO_COLOR)) return plain;
-  if (isSet(wishes.FORCE_COLOR)) return coloured;
+  if (wishes.NO_COLOR) return plain;
+  if (wishes.FORCE_COLOR) return coloured;
   return isTerminal && wishes.TERM !== 'dumb' ? coloured : plain;
-}
-
-function isSet(value: string | undefined): boolean {
-  return value !== undefined && value !== '';
 }

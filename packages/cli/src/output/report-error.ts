@@ -44,11 +44,6 @@ function restOf(error: TrustMonitorError): TrustMonitorError['fields'] {
   return error.fields.filter(({ detail }) => !error.message.includes(detail));
 }
 
-/** Those whose HTTP status does not say what they mean on a command line. */
-const SPECIAL: Readonly<Partial<Record<ErrorCode, ExitCode>>> = {
-  'data.unwritable': EXIT.notAllowed,
-};
-
 /** The catalogue's HTTP status sorts errors into the same kinds that exit codes do. */
 const EXIT_OF_STATUS: Readonly<Record<number, ExitCode>> = {
   400: EXIT.usage,
@@ -61,5 +56,6 @@ const EXIT_OF_STATUS: Readonly<Record<number, ExitCode>> = {
 };
 
 export function exitCodeOf(code: ErrorCode): ExitCode {
-  return SPECIAL[code] ?? EXIT_OF_STATUS[ERROR_CATALOGUE[code].http] ?? EXIT.failed;
+  if (code === 'data.unwritable') return EXIT.notAllowed;
+  return EXIT_OF_STATUS[ERROR_CATALOGUE[code].http] ?? EXIT.failed;
 }

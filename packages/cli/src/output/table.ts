@@ -51,10 +51,8 @@ function widthOf(text: string): number {
   return Array.from(text).length;
 }
 
-export interface Fact {
+export interface Fact extends Cell {
   readonly name: string;
-  readonly text: string;
-  readonly colour?: Colour | undefined;
 }
 
 export function renderFacts(facts: readonly Fact[], paint: Paint): string {
@@ -66,4 +64,16 @@ export function renderFacts(facts: readonly Fact[], paint: Paint): string {
       return `${paint('dim', name.padEnd(width))}  ${shown}`;
     })
     .join('\n');
+}
+
+/** One line per verification step: `ok    log.root  ...`. */
+export function checkLines(
+  checks: readonly { code: string; ok: boolean; detail: string }[],
+  paint: Paint,
+  width = Math.max(...checks.map(({ code }) => code.length)),
+): string[] {
+  return checks.map(({ code, ok, detail }) => {
+    const mark = ok ? paint('green', 'ok  ') : paint('red', 'FAIL');
+    return `${mark}  ${code.padEnd(width)}  ${printable(detail)}`;
+  });
 }

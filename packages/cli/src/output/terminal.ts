@@ -1,5 +1,6 @@
 /** The one way out: data on stdout, chatter on stderr. */
 import { paintFor, type ColourWishes, type Paint } from './paint.ts';
+import { renderFacts, renderTable, type Column, type Fact } from './table.ts';
 
 /** The part of a stream that we use, as in `process.stdout`. */
 export interface Sink {
@@ -13,6 +14,8 @@ export interface Sink {
 export interface Terminal {
   /** Data for the next program or the reader: one line or more on stdout. */
   print(text: string): void;
+  table<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): void;
+  facts(facts: readonly Fact[]): void;
   /** Data as JSON on stdout. */
   json(value: unknown): void;
   /** Bytes on stdout exactly as they are. */
@@ -24,7 +27,6 @@ export interface Terminal {
   readonly stdoutIsTerminal: boolean;
   /** The current size of stdout, in characters. */
   size(): { readonly columns: number; readonly rows: number };
-  readonly stderrIsTerminal: boolean;
   /** Colours for stdout. */
   readonly paint: Paint;
   /** Colours for stderr. */
@@ -36,6 +38,7 @@ const ERASE_LINE = '\r\u001B[2K';
 
 export function terminalOn(stdout: Sink, stderr: Sink, wishes: ColourWishes): Terminal {
   const stderrIsTerminal = stderr.isTTY === true;
+  const paint = paintFor(stdout.isTTY === true, wishes);
   let hasProgress = false;
 
   function clearProgress(): void {
@@ -51,6 +54,8 @@ export function terminalOn(stdout: Sink, stderr: Sink, wishes: ColourWishes): Te
 
   return {
     print: (text) => data(`${text}\n`),
+    table: (rows, columns) => data(`${renderTable(rows, columns, paint)}\n`),
+    facts: (facts) => data(`${renderFacts(facts, paint)}\n`),
     json: (value) => data(`${JSON.stringify(value, null, 2)}\n`),
     raw: data,
     say(text) {
@@ -66,8 +71,7 @@ export function terminalOn(stdout: Sink, stderr: Sink, wishes: ColourWishes): Te
     stdoutIsTerminal: stdout.isTTY === true,
     // Fall back to the size of a VT100.
     size: () => ({ columns: stdout.columns ?? 80, rows: stdout.rows ?? 24 }),
-    stderrIsTerminal,
-    paint: paintFor(stdout.isTTY === true, wishes),
+    paint,
     paintChatter: paintFor(stderrIsTerminal, wishes),
   };
 }

@@ -1,6 +1,9 @@
 /** How the output says things: times, verdicts, agreement. */
 import {
+  DAY_MS,
   formatDuration,
+  HOUR_MS,
+  MINUTE_MS,
   percentOf,
   type Verdict,
   type Vote,
@@ -9,7 +12,9 @@ import {
 import type { Colour } from './paint.ts';
 import type { Cell } from './table.ts';
 
-const COLOUR_OF_VERDICT: Readonly<Record<Verdict, Colour>> = {
+export const COLOUR_OF_VOTE = { up: 'green', down: 'red', abstain: 'dim' } as const;
+
+export const COLOUR_OF_VERDICT: Readonly<Record<Verdict, Colour>> = {
   up: 'green',
   degraded: 'yellow',
   partial: 'yellow',
@@ -21,10 +26,6 @@ export function verdictCell(verdict: Verdict | null): Cell {
   return verdict === null
     ? { text: 'waiting', colour: 'dim' }
     : { text: verdict, colour: COLOUR_OF_VERDICT[verdict] };
-}
-
-export function colourOfVerdict(verdict: Verdict): Colour {
-  return COLOUR_OF_VERDICT[verdict];
 }
 
 /**
@@ -45,9 +46,7 @@ export function warningText({ code, detail }: Warning): string {
   return `warning ${code}: ${detail}`;
 }
 
-export function regions(count: number): string {
-  return count === 1 ? '1 region' : `${count} regions`;
-}
+export const regions = (count: number): string => plural(count, 'region');
 
 export function plural(count: number, one: string, many = `${one}s`): string {
   return `${count} ${count === 1 ? one : many}`;
@@ -71,7 +70,7 @@ export function lasted(from: string, to: string | null, nowMs: number): string {
   return coarse(Math.max(1_000, endMs - Date.parse(from)));
 }
 
-const UNITS_MS = [86_400_000, 3_600_000, 60_000, 1_000];
+const UNITS_MS = [DAY_MS, HOUR_MS, MINUTE_MS];
 
 function coarse(ms: number): string {
   const unit = UNITS_MS.find((size) => ms >= size) ?? 1_000;
@@ -88,7 +87,5 @@ export function percent(ratio: number | null, digits = 3): string {
   return ratio === null ? '-' : `${percentOf(ratio, digits).toFixed(digits)} %`;
 }
 
-/** `43.2 min`, also below nothing. */
-export function minutes(ms: number): string {
-  return `${Number((ms / 60_000).toFixed(1))} min`;
-}
+/** A latency: `134.2ms`. */
+export const milliseconds = (us: number, digits = 1): string => `${(us / 1_000).toFixed(digits)}ms`;

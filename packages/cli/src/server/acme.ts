@@ -1,13 +1,11 @@
 /** Orders a certificate by ACME (RFC 8555), with the http-01 challenge. */
+import acme from 'acme-client';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import acme from 'acme-client';
 import { readIfThere, writeWhole } from '../stack/files.ts';
+import type { AcmeSettings } from './api-certificate.ts';
 
-export interface Order {
-  readonly directoryUrl: string;
-  /** Where the authority's requests to port 80 arrive. Open only during an order. */
-  readonly port: number;
+interface Order extends AcmeSettings {
   readonly host: string;
   /** PEM of the key to certify. */
   readonly key: string;

@@ -9,6 +9,7 @@ import { isFor, type CertificateFiles } from './certificate.ts';
 
 export interface AcmeSettings {
   readonly directoryUrl: string;
+  /** Receives the CA's requests to port 80. Open only during an order. */
   readonly port: number;
 }
 

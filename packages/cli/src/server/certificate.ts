@@ -1,39 +1,30 @@
 /** The server's own authority and its certificate for the broker and the API: made here, and renewed here. */
+import { DAY_MS } from '@trustmonitor/protocol';
+import { identityOf, makeCertificate, type Identity } from '@trustmonitor/servers';
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
-import { identityOf, makeCertificate, type Identity } from '@trustmonitor/servers';
 import { ensurePrivateFolder, readIfThere, writeWhole } from '../stack/files.ts';
 
 const LIFETIME_DAYS = 397;
 const AUTHORITY_DAYS = 3_650;
 const RENEW_BEFORE_DAYS = 60;
-const DAY_MS = 86_400_000;
 const AUTHORITY = 'TrustMonitor server authority';
 
-export interface CertificateFiles {
-  readonly authority: string;
-  readonly authorityKey: string;
-  readonly certificate: string;
-  readonly key: string;
-  /** What the API serves: a copy of `certificate` or of `acmeCertificate`. */
-  readonly apiCertificate: string;
-  readonly acmeCertificate: string;
-  readonly acmeKey: string;
-  /** Why the last order failed; gone once one succeeds. */
-  readonly acmeFailure: string;
-}
+export type CertificateFiles = ReturnType<typeof certificateFiles>;
 
-export function certificateFiles(dataDirectory: string): CertificateFiles {
+export function certificateFiles(dataDirectory: string) {
   const at = (name: string): string => join(dataDirectory, 'tls', name);
   return {
     authority: at('ca.pem'),
     authorityKey: at('ca.key'),
     certificate: at('server.pem'),
     key: at('server.key'),
+    /** Served by the API: a copy of `certificate` or `acmeCertificate`. */
     apiCertificate: at('api.pem'),
     acmeCertificate: at('acme.pem'),
     acmeKey: at('acme-account.key'),
+    /** The error of the last order; deleted after a successful one. */
     acmeFailure: at('acme-failure.txt'),
   };
 }

@@ -16,11 +16,11 @@ export async function printLines(
   api: ApiClient,
   terminal: Terminal,
 ): Promise<string[]> {
-  const joined = new Set((await api.network.agents()).map(({ region }) => region));
+  const joined = new Set((await api.agents()).map(({ region }) => region));
   const empty = regions.map(({ region }) => region).filter((region) => !joined.has(region));
   if (empty.length > 0) terminal.say('\nRun one line on a machine in each region, within an hour:');
   for (const region of empty) {
-    const { install = '' } = await api.network.invite({ region });
+    const { install = '' } = await api.invite({ region });
     terminal.print(`\n# ${region}\n${install}`);
   }
   return empty;
@@ -39,7 +39,7 @@ export async function waitForRegions(
   const deadline = performance.now() + WAIT_MS;
   while (missing.size > 0 && performance.now() < deadline) {
     await pause(POLL_MS);
-    for (const { region, state } of await api.network.agents()) {
+    for (const { region, state } of await api.agents()) {
       if (state === 'alive' && missing.delete(region)) terminal.say(`${region} has joined`);
     }
   }
@@ -54,10 +54,7 @@ export async function waitForRegions(
   const target = `tcp://${url.hostname}:${ports.https}`;
   const printer = new CheckPrinter(terminal.paintChatter, false);
   for await (const event of api.check(targetFrom(target))) {
-    if (event.type === 'check.started') terminal.say(printer.started(event));
-    if (event.type === 'check.result') terminal.say(printer.result(event));
-    if (event.type === 'check.silent') terminal.say(printer.silent(event.region));
-    if (event.type === 'check.verdict')
-      terminal.say(`First verdict: ${printer.verdict(event).trim()}`);
+    const line = printer.render(event);
+    terminal.say(event.type === 'check.verdict' ? `First verdict: ${line}` : line);
   }
 }

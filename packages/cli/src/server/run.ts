@@ -1,31 +1,29 @@
 /** `trustmonitor server run`: broker, database and coordinator of an installed server, as one service. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { readinessAt } from '../api/client.ts';
 import type { Context } from '../context.ts';
-import { EXIT, type ExitCode } from '../exit.ts';
-import { prepare, stopEverything } from '../commands/up.ts';
 import { placeReplicas, startCoordinators } from '../stack/coordinator.ts';
 import { DEFAULT_HTTP_ADDRESS, parseHttpAddress, urlOf } from '../stack/http-address.ts';
 import { ensureKeys } from '../stack/keys.ts';
 import { startBroker } from '../stack/nats.ts';
+import { pathsOf } from '../stack/paths.ts';
 import { startPostgres } from '../stack/postgres.ts';
-import { openDataFolder } from '../stack/start.ts';
-import { stepsOn } from '../stack/steps.ts';
-import { listenForStop, StopAsked } from '../stack/stop-request.ts';
+import { runStack } from '../stack/runtime.ts';
+import { describe, openDataFolder } from '../stack/start.ts';
+import { until } from '../stack/until.ts';
 import { certificateFiles, ensureCertificate, hostOf } from './certificate.ts';
 import { asLibpqReads, POSTGRES_PORT } from './database-url.ts';
-import { waitUntilAnswering } from './ready.ts';
 import { keepCertificates } from './renewal.ts';
 
-export async function runServer(context: Context): Promise<ExitCode> {
+const READY_LIMIT_MS = 180_000;
+
+export async function runServer(context: Context): Promise<void> {
   const { settings, terminal } = context;
   const host = hostOf(publicUrlOf(settings.publicUrl));
-  const stop = listenForStop(() => process.exit(EXIT.failed));
-  const { runtime, published } = prepare({ coordinators: 1 }, stop, context);
-  const { paths } = runtime;
-  const steps = stepsOn(terminal, stop.signal);
+  const paths = pathsOf(settings.dataDirectory);
   const files = certificateFiles(paths.root);
   const postgresPort = Number(settings.environment['TM_POSTGRES_PORT'] ?? POSTGRES_PORT);
-  try {
+  await runStack(paths, context, async (runtime, steps) => {
     await steps.run('data folder', (note) => openDataFolder(runtime, note));
     const keys = await ensureKeys(paths, settings.network);
     await ensureCertificate(files, host);
@@ -42,30 +40,28 @@ export async function runServer(context: Context): Promise<ExitCode> {
     const replicaUrl = standby === undefined ? undefined : asLibpqReads(standby);
     await startCoordinators(replicas, { natsUrl, databaseUrl, replicaUrl }, runtime);
     const apiUrl = urlOf(replicas[0].http);
-    await waitUntilAnswering(apiUrl, stop.signal);
-    const { version, network } = settings;
-    const startedAt = new Date().toISOString();
+    await waitUntilServing(apiUrl, runtime.signal);
     const coordinators = [{ name: replicas[0].name, url: apiUrl }];
-    await published.publish({
-      version,
-      network,
-      startedAt,
+    await runtime.published.publish({
+      ...describe(runtime),
       apiUrl,
       coordinators,
       natsUrl,
       demo: null,
     });
     terminal.say(`Ready: ${settings.publicUrl ?? apiUrl}`);
-    await stop.wait();
-    return EXIT.ok;
-  } catch (error) {
-    if (error instanceof StopAsked) return EXIT.ok;
-    throw error;
-  } finally {
-    stop.fail(new StopAsked('stopping'));
-    await stopEverything(runtime, published, context);
-    stop.dispose();
-  }
+  });
+}
+
+/** Ignores the key ring check, which fails until the first agent joins. */
+async function waitUntilServing(apiUrl: string, signal: AbortSignal): Promise<void> {
+  const isServing = async () =>
+    (await readinessAt(apiUrl))?.checks.every(({ name, ok }) => ok || name === 'keyring') || null;
+  if (await until(isServing, { withinMs: READY_LIMIT_MS, signal })) return;
+  throw new TrustMonitorError('api.unreachable', 'the server is not ready after 3 minutes', {
+    where: apiUrl,
+    hint: 'see logs/coordinator.log in the data folder',
+  });
 }
 
 function publicUrlOf(url: string | null): URL {

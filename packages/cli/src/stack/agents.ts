@@ -1,19 +1,13 @@
 /** The agents' processes: one for each member. */
 import { writeCredential } from '@trustmonitor/agent';
 import { issueCredential, type BrokerSeeds } from '@trustmonitor/bus';
+import { formatVkey } from '@trustmonitor/evidence';
 import { agentPermissions } from '@trustmonitor/protocol';
 import type { ApiClient } from '../api/client.ts';
 import type { StackKeys } from './keys.ts';
 import type { Member } from './members.ts';
-import {
-  environmentWithout,
-  filesOf,
-  STOP_GRACE_MS,
-  supervisionOf,
-  type Runtime,
-} from './runtime.ts';
+import { environmentWithout, processGroup, type Runtime } from './runtime.ts';
 import { agentScript } from './scripts.ts';
-import { supervise, type Supervised } from './supervise.ts';
 import { until } from './until.ts';
 
 const ALIVE_LIMIT_MS = 30_000;
@@ -29,28 +23,29 @@ const NOT_FOR_AGENTS = [
   'TM_TRAFFIC_FILE',
 ];
 
-export interface AgentServers {
-  readonly natsUrl: string;
-  /** Verifier key of the log that agents witness. */
-  readonly logVkey: string;
-  readonly keys: Pick<StackKeys, 'broker'>;
-}
-
 export async function startAgents(
   members: readonly Member[],
-  servers: AgentServers,
+  keys: StackKeys,
+  natsUrl: string,
   runtime: Runtime,
 ): Promise<void> {
-  const started: Supervised[] = [];
-  runtime.cleanup.add({
-    name: 'agents',
-    stop: async () => {
-      await Promise.all(started.map((agent) => agent.stop(STOP_GRACE_MS)));
-    },
-  });
+  const { settings } = runtime;
+  const start = processGroup('agents', runtime);
   for (const [index, member] of members.entries()) {
-    await letIn(member, servers.keys.broker);
-    started.push(await startAgent(member, servers, runtime, index === 0));
+    const { agent, region, dataDirectory } = member;
+    await letIn(member, keys.broker);
+    await start(`agent ${agent}`, [agentScript()], {
+      ...environmentWithout(NOT_FOR_AGENTS, settings.environment),
+      TM_NATS_URL: natsUrl,
+      TM_LOG_VKEY: formatVkey(keys.logKey),
+      TM_NETWORK: settings.network,
+      TM_REGION: region,
+      TM_AGENT: agent,
+      TM_DATA_DIR: dataDirectory,
+      TM_ALLOW_TARGETS: settings.allowTargets,
+      TM_LOG_LEVEL: settings.logLevel,
+      ...(index === 0 && { TM_TRAFFIC_FILE: settings.environment['TM_TRAFFIC_FILE'] }),
+    });
   }
 }
 
@@ -70,38 +65,6 @@ async function letIn(
   await writeCredential(dataDirectory, credential);
 }
 
-function startAgent(
-  member: Member,
-  { natsUrl, logVkey }: AgentServers,
-  runtime: Runtime,
-  readsTraffic: boolean,
-): Promise<Supervised> {
-  const { agent, region, dataDirectory } = member;
-  const { settings } = runtime;
-  const name = `agent-${agent}`;
-  return supervise(
-    {
-      name: `agent ${agent}`,
-      script: agentScript(),
-      args: [],
-      env: {
-        ...environmentWithout(NOT_FOR_AGENTS, settings.environment),
-        TM_NATS_URL: natsUrl,
-        TM_LOG_VKEY: logVkey,
-        TM_NETWORK: settings.network,
-        TM_REGION: region,
-        TM_AGENT: agent,
-        TM_DATA_DIR: dataDirectory,
-        TM_ALLOW_TARGETS: settings.allowTargets,
-        TM_LOG_LEVEL: settings.logLevel,
-        ...(readsTraffic && { TM_TRAFFIC_FILE: settings.environment['TM_TRAFFIC_FILE'] }),
-      },
-      ...filesOf(name, runtime),
-    },
-    supervisionOf(name, runtime),
-  );
-}
-
 /** How many have reported by now; all of them, unless one takes very long. */
 export async function waitForAgents(
   api: ApiClient,
@@ -111,7 +74,7 @@ export async function waitForAgents(
   let alive = 0;
   await until(
     async () => {
-      const agents = await api.network.agents();
+      const agents = await api.agents();
       alive = agents.filter(({ state }) => state === 'alive').length;
       return alive >= members.length ? true : null;
     },

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { finishesWithin } from '@trustmonitor/timeouts';
-import { LogFile } from '@trustmonitor/servers';
+import { LogFile, type ServerExit } from '@trustmonitor/servers';
 import { writeWhole } from './files.ts';
 import { readTail } from './log-tail.ts';
 import { identityOf } from './process-identity.ts';
@@ -20,18 +20,12 @@ export interface ChildSpec {
   readonly recordFile: string;
 }
 
-export interface ChildExit {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-}
-
 export interface Child {
   readonly pid: number;
   /** Resolves, never rejects, when the process is gone. */
-  readonly exited: Promise<ChildExit>;
+  readonly exited: Promise<ServerExit>;
   /** SIGTERM, and SIGKILL after the grace. Resolves when the process is gone. */
   stop(graceMs: number): Promise<void>;
-  kill(): void;
   /** The end of what this process has written, for an error message. */
   lastWords(): Promise<string[]>;
 }
@@ -62,7 +56,7 @@ async function watch(child: ChildProcess, spec: ChildSpec, log: LogFile): Promis
   // We exit without waiting. A child that was already asked to stop is not asked again.
   const endWithUs = () => child.kill(isStopRequested ? 'SIGKILL' : 'SIGTERM');
   process.once('exit', endWithUs);
-  const exited = new Promise<ChildExit>((resolve) => {
+  const exited = new Promise<ServerExit>((resolve) => {
     const settle = (code: number | null, signal: NodeJS.Signals | null) => {
       process.off('exit', endWithUs);
       resolve({ code, signal });
@@ -89,7 +83,6 @@ async function watch(child: ChildProcess, spec: ChildSpec, log: LogFile): Promis
       if (!(await finishesWithin(graceMs, gone))) child.kill('SIGKILL');
       await gone;
     },
-    kill: () => void child.kill('SIGKILL'),
     lastWords: () => readTail(spec.logFile, log.startsAt),
   };
 }

@@ -1,6 +1,6 @@
 /** The coordinators' processes: one, or several that share the monitors among themselves. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { ApiClient } from '../api/client.ts';
+import { readinessAt } from '../api/client.ts';
 import {
   formatHttpAddress,
   freeAddress,
@@ -9,15 +9,14 @@ import {
   urlOf,
   type HttpAddress,
 } from './http-address.ts';
-import { filesOf, STOP_GRACE_MS, supervisionOf, type Runtime } from './runtime.ts';
+import { processGroup, type Runtime } from './runtime.ts';
 import { coordinatorScript } from './scripts.ts';
 import type { Note } from './steps.ts';
-import { supervise, type Supervised } from './supervise.ts';
 import { until } from './until.ts';
 
 const READY_LIMIT_MS = 60_000;
 
-export interface CoordinatorServers {
+interface CoordinatorServers {
   readonly natsUrl: string;
   readonly databaseUrl: string;
   /** In place of the one in the environment. */
@@ -55,23 +54,34 @@ export async function placeReplicas(
  */
 export async function startCoordinators(
   replicas: readonly [Replica, ...Replica[]],
-  servers: CoordinatorServers,
+  { natsUrl, databaseUrl, replicaUrl }: CoordinatorServers,
   runtime: Runtime,
 ): Promise<void> {
-  const started: Supervised[] = [];
-  runtime.cleanup.add({
-    name: replicas.length === 1 ? 'coordinator' : 'coordinators',
-    stop: async () => {
-      await Promise.all(started.map((coordinator) => coordinator.stop(STOP_GRACE_MS)));
-    },
-  });
-  const publicUrl = runtime.settings.publicUrl ?? outerUrlOf(replicas[0].http);
-  const isShared = !isLocal(replicas[0].http) && runtime.settings.natsUrl === null;
-  const natsAdvertise = isShared ? reachedAt(servers.natsUrl, publicUrl) : servers.natsUrl;
-  for (const replica of replicas) {
-    started.push(
-      await startCoordinator(replica, { ...servers, publicUrl, natsAdvertise }, runtime),
-    );
+  const { paths, settings } = runtime;
+  const start = processGroup(replicas.length === 1 ? 'coordinator' : 'coordinators', runtime);
+  const publicUrl = settings.publicUrl ?? outerUrlOf(replicas[0].http);
+  const isShared = !isLocal(replicas[0].http) && settings.natsUrl === null;
+  for (const { name, http } of replicas) {
+    await start(name, [coordinatorScript()], {
+      TM_NATS_ADVERTISE: isShared ? reachedAt(natsUrl, publicUrl) : natsUrl,
+      ...settings.environment,
+      DATABASE_URL: databaseUrl,
+      ...(replicaUrl !== undefined && { TM_DATABASE_REPLICA_URL: replicaUrl }),
+      TM_NATS_URL: natsUrl,
+      TM_NETWORK: settings.network,
+      TM_NATS_SEED_FILE: paths.coordinatorSeedFile,
+      TM_NATS_ACCOUNT_SEED_FILE: paths.natsAccountSeedFile,
+      TM_REPORT_KEY_FILE: paths.reportKeyFile,
+      TM_LOG_KEY_FILE: paths.logKeyFile,
+      TM_PUSH_KEY_FILE: paths.pushKeyFile,
+      TM_ENROLMENT_KEY_FILE: paths.enrolmentKeyFile,
+      TM_ROOT_FILE: paths.rootFile,
+      TM_KEYRING_FILE: paths.keyringFile,
+      TM_HTTP_ADDR: formatHttpAddress(http),
+      TM_PUBLIC_URL: publicUrl,
+      TM_ADMIN_TOKEN_FILE: paths.adminTokenFile,
+      TM_LOG_LEVEL: settings.logLevel,
+    });
   }
 }
 
@@ -80,56 +90,12 @@ function reachedAt(natsUrl: string, publicUrl: string): string {
   return `nats://${new URL(publicUrl).hostname}:${new URL(natsUrl).port}`;
 }
 
-interface Addresses extends CoordinatorServers {
-  readonly publicUrl: string;
-  readonly natsAdvertise: string;
-}
-
-function startCoordinator(
-  { name, http }: Replica,
-  { natsUrl, databaseUrl, replicaUrl, publicUrl, natsAdvertise }: Addresses,
-  runtime: Runtime,
-): Promise<Supervised> {
-  const { paths, settings } = runtime;
-  return supervise(
-    {
-      name,
-      script: coordinatorScript(),
-      args: [],
-      env: {
-        TM_NATS_ADVERTISE: natsAdvertise,
-        ...settings.environment,
-        DATABASE_URL: databaseUrl,
-        ...(replicaUrl !== undefined && { TM_DATABASE_REPLICA_URL: replicaUrl }),
-        TM_NATS_URL: natsUrl,
-        TM_NETWORK: settings.network,
-        TM_NATS_SEED_FILE: paths.coordinatorSeedFile,
-        TM_NATS_ACCOUNT_SEED_FILE: paths.natsAccountSeedFile,
-        TM_REPORT_KEY_FILE: paths.reportKeyFile,
-        TM_LOG_KEY_FILE: paths.logKeyFile,
-        TM_PUSH_KEY_FILE: paths.pushKeyFile,
-        TM_ENROLMENT_KEY_FILE: paths.enrolmentKeyFile,
-        TM_ROOT_FILE: paths.rootFile,
-        TM_KEYRING_FILE: paths.keyringFile,
-        TM_HTTP_ADDR: formatHttpAddress(http),
-        TM_PUBLIC_URL: publicUrl,
-        TM_ADMIN_TOKEN_FILE: paths.adminTokenFile,
-        TM_LOG_LEVEL: settings.logLevel,
-      },
-      ...filesOf(name, runtime),
-    },
-    supervisionOf(name, runtime),
-  );
-}
-
 /** Waits until `/readyz` says so. Throws `api.unreachable` with what is still missing. */
 export async function waitUntilReady({ name, http }: Replica, signal: AbortSignal): Promise<void> {
-  // Health checks need no token, and it may not exist yet.
-  const api = new ApiClient({ url: new URL(urlOf(http)), token: null });
   let missing = 'it does not listen yet';
   const isReady = await until(
     async () => {
-      const health = await api.readiness().catch(() => null);
+      const health = await readinessAt(urlOf(http));
       if (health === null) return null;
       const failing = health.checks.filter(({ ok }) => !ok);
       missing = failing.map(({ name, detail }) => `${name}: ${detail}`).join('; ');

@@ -3,16 +3,9 @@ import { TrustMonitorError, type MonitorInput } from '@trustmonitor/protocol';
 import { DEMO_LOGIN } from '../demo-target/orders.ts';
 import { readTarget } from '../demo-target/target-files.ts';
 import { ensurePrivateFolder } from './files.ts';
-import {
-  environmentWithout,
-  filesOf,
-  STOP_GRACE_MS,
-  supervisionOf,
-  type Runtime,
-} from './runtime.ts';
+import { environmentWithout, filesOf, processGroup, type Runtime } from './runtime.ts';
 import { demoTargetScript } from './scripts.ts';
 import type { DemoDescription } from './stack-file.ts';
-import { supervise } from './supervise.ts';
 import { until } from './until.ts';
 
 const START_LIMIT_MS = 15_000;
@@ -29,17 +22,12 @@ export async function hasRunDemo({ paths }: Runtime): Promise<boolean> {
 export async function startDemoTarget(runtime: Runtime): Promise<void> {
   const { paths, settings } = runtime;
   await ensurePrivateFolder(paths.demoFolder);
-  const target = await supervise(
-    {
-      name: NAME,
-      script: demoTargetScript(),
-      args: [paths.demoFolder],
-      env: environmentWithout(['DATABASE_URL', 'TM_TOKEN', 'TM_OPA_TOKEN'], settings.environment),
-      ...filesOf(NAME, runtime),
-    },
-    supervisionOf(NAME, runtime),
+  const env = environmentWithout(
+    ['DATABASE_URL', 'TM_TOKEN', 'TM_OPA_TOKEN'],
+    settings.environment,
   );
-  runtime.cleanup.add({ name: 'demo target', stop: () => target.stop(STOP_GRACE_MS) });
+  const start = processGroup('demo target', runtime);
+  await start(NAME, [demoTargetScript(), paths.demoFolder], env);
 }
 
 export async function waitForDemoTarget(runtime: Runtime): Promise<DemoDescription> {

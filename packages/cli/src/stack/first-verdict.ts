@@ -1,6 +1,5 @@
 /** The proof that everything works together: a round that has been decided. */
-import type { MonitorResource } from '@trustmonitor/protocol';
-import { formatDuration } from '@trustmonitor/protocol';
+import { formatDuration, type MonitorResource } from '@trustmonitor/protocol';
 import type { ApiClient } from '../api/client.ts';
 import { agreement } from '../output/words.ts';
 import { until } from './until.ts';

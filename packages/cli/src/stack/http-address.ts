@@ -1,7 +1,8 @@
 /** Where the API of a local stack listens. */
-import { createServer } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import { networkInterfaces } from 'node:os';
 
 export const DEFAULT_HTTP_ADDRESS = '127.0.0.1:7070';
 
@@ -77,19 +78,18 @@ export async function freeAddress(
 }
 
 /** The bound port, or null if it is in use. */
-function tryToBind({ host, port }: HttpAddress): Promise<number | null> {
-  const server = createServer();
-  return new Promise((resolve, reject) => {
-    server.once('error', (cause: NodeJS.ErrnoException) => {
-      if (cause.code === 'EADDRINUSE') resolve(null);
-      else reject(unusable({ host, port }, cause));
-    });
-    server.listen({ host, port, exclusive: true }, () => {
-      const address = server.address();
-      const bound = typeof address === 'object' && address !== null ? address.port : port;
-      server.close(() => resolve(bound));
-    });
-  });
+async function tryToBind(address: HttpAddress): Promise<number | null> {
+  const server = createServer().listen({ ...address, exclusive: true });
+  try {
+    await once(server, 'listening');
+  } catch (error) {
+    const cause = error as NodeJS.ErrnoException;
+    if (cause.code === 'EADDRINUSE') return null;
+    throw unusable(address, cause);
+  }
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
 }
 
 function unusable(address: HttpAddress, cause: NodeJS.ErrnoException): TrustMonitorError {

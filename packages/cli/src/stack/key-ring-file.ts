@@ -1,14 +1,25 @@
 /** The key ring as a data folder holds it. */
-import { Envelope, parserOf, TrustMonitorError } from '@trustmonitor/protocol';
+import { decodeUtf8, payloadOf } from '@trustmonitor/evidence';
+import {
+  Envelope,
+  KeyRing,
+  parserOf,
+  PAYLOAD_TYPES,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
 import { readIfThere } from './files.ts';
 import type { StackPaths } from './paths.ts';
 
 const envelopeParser = parserOf(Envelope, 'keyring.invalid');
+const ringParser = parserOf(KeyRing, 'keyring.invalid');
+
+/** Decodes a version without verifying it. */
+export function ringOf(envelope: Envelope, file: string): KeyRing {
+  return ringParser.parseJson(decodeUtf8(payloadOf(envelope, PAYLOAD_TYPES.keyring)), file);
+}
 
 /** All versions on disk, oldest first; none where there is no file. Throws `keyring.invalid`. */
-export async function readEnvelopes({
-  keyringFile,
-}: Pick<StackPaths, 'keyringFile'>): Promise<Envelope[]> {
+export async function readEnvelopes({ keyringFile }: StackPaths): Promise<Envelope[]> {
   const text = await readIfThere(keyringFile);
   if (text === null) return [];
   try {

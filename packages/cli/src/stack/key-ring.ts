@@ -3,12 +3,11 @@ import {
   agentPolicyOf,
   jwkOf,
   signKeyRing,
-  verifyKeyRings,
   vouchedRing,
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
-import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
+  DAY_MS,
   formatTimestamp,
   KEYRING_TYPE,
   parseTimestamp,
@@ -18,24 +17,18 @@ import {
   type RingKey,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
+import { trustedRing } from '../log/trust.ts';
 import { writeWhole } from './files.ts';
 import { readEnvelopes } from './key-ring-file.ts';
 import type { StackKeys } from './keys.ts';
 import { LOCAL_OPERATOR, type Member } from './members.ts';
 import type { StackPaths } from './paths.ts';
 
-const DAY_MS = 86_400_000;
 const LIFETIME_MS = 365 * DAY_MS;
 /** A ring with less than this left is signed again, so that none ever runs out in use. */
 const RENEW_BEFORE_MS = 60 * DAY_MS;
 
-export interface KeyRingOutcome {
-  readonly version: number;
-  readonly isNew: boolean;
-}
-
-/** How many agents may join one region. */
-const MAX_AGENTS_PER_REGION = 100;
+export const MAX_AGENTS_PER_REGION = 100;
 
 /**
  * Makes sure that the newest version holds these keys, beside those of agents that have joined:
@@ -49,10 +42,9 @@ export async function ensureKeyRing(
   keys: StackKeys,
   members: readonly Member[],
   nowMs: number,
-): Promise<KeyRingOutcome> {
+): Promise<{ version: number; isNew: boolean }> {
   const envelopes = await readEnvelopes(paths);
-  const newest =
-    envelopes.length === 0 ? null : verifyKeyRings(envelopes, keys.rootFile, nodeVerifier);
+  const newest = envelopes.length === 0 ? null : trustedRing(envelopes, keys.rootFile);
   const wanted = wantedOf(newest, keys, members);
   if (newest !== null && isCurrent(newest.ring, wanted, keys, nowMs)) {
     return { version: newest.version, isNew: false };
@@ -60,7 +52,7 @@ export async function ensureKeyRing(
   const signed = nextRing(newest, keys, wanted, nowMs);
   const next = newest?.isWitnessed === true ? vouchedAfter(newest.ring, signed) : signed;
   const all = [...envelopes, signKeyRing(next, [keys.root()])];
-  verifyKeyRings(all, keys.rootFile, nodeVerifier);
+  trustedRing(all, keys.rootFile);
   await writeWhole(paths.keyringFile, `${JSON.stringify(all)}\n`, 0o644);
   return { version: next.version, isNew: true };
 }
@@ -70,7 +62,7 @@ export async function enrolledAmong(
   keys: StackKeys,
   members: readonly Member[],
 ): Promise<Member[]> {
-  const ring = verifyKeyRings(await readEnvelopes(paths), keys.rootFile, nodeVerifier);
+  const ring = trustedRing(await readEnvelopes(paths), keys.rootFile);
   return members.filter(({ agent }) => ring.hasAgent(agent));
 }
 

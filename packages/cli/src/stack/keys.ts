@@ -1,10 +1,18 @@
 /** The stack's own keys: each is made once, on this machine, and stays here (0600). */
 import { createBrokerSeeds, createNkeySeed, type BrokerSeeds } from '@trustmonitor/bus';
-import { jwkOf, noteKeyOf, rootFileOf, type NoteKey, type Signer } from '@trustmonitor/evidence';
+import {
+  digestOf,
+  jwkOf,
+  noteKeyOf,
+  parsePolicy,
+  rootFileOf,
+  type NoteKey,
+  type Signer,
+} from '@trustmonitor/evidence';
 import { loadOrCreateSigner, loadSigner } from '@trustmonitor/evidence/node';
-import { parserOf, RootFile, TrustMonitorError } from '@trustmonitor/protocol';
+import { logOrigin, parserOf, RootFile, TrustMonitorError } from '@trustmonitor/protocol';
 import { readIfThere, writeWhole } from './files.ts';
-import { originOf } from './log-origin.ts';
+import { readEnvelopes, ringOf } from './key-ring-file.ts';
 import type { StackPaths } from './paths.ts';
 
 export interface StackKeys {
@@ -53,6 +61,14 @@ export async function ensureKeys(paths: StackPaths, network: string): Promise<St
     rootFile,
     isNew: pinned === null,
   };
+}
+
+/** Witnesses identify a log by its origin alone, so a new one includes part of its key's digest. */
+async function originOf(paths: StackPaths, network: string, logKey: Uint8Array): Promise<string> {
+  const newest = (await readEnvelopes(paths)).at(-1);
+  const ring = newest && ringOf(newest, paths.keyringFile);
+  const [log] = parsePolicy(ring?.policy.witness ?? 'quorum none').logs;
+  return log?.name ?? `${logOrigin(network)}/${digestOf(logKey).slice(0, 12)}`;
 }
 
 async function readRootFile({ rootFile }: StackPaths): Promise<RootFile | null> {

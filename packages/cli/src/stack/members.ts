@@ -3,17 +3,11 @@ import { ensureIdentity, type AgentIdentity } from '@trustmonitor/agent';
 import { join } from 'node:path';
 import type { StackPaths } from './paths.ts';
 
-export interface LocalAgent {
-  readonly agent: string;
-  readonly region: string;
-  readonly group: string;
-}
-
 /**
  * The groups are asserted, not real: one machine has one provider. They make the quorum work as
  * it would across the world, and `up` says what they are.
  */
-const LOCAL_AGENTS: readonly LocalAgent[] = [
+const LOCAL_AGENTS = [
   { agent: 'eu-west-1', region: 'eu-west', group: 'local-eu' },
   { agent: 'us-east-1', region: 'us-east', group: 'local-us' },
   { agent: 'ap-south-1', region: 'ap-south', group: 'local-ap' },
@@ -22,7 +16,10 @@ const LOCAL_AGENTS: readonly LocalAgent[] = [
 /** One hand runs all of them, and the key ring says so. */
 export const LOCAL_OPERATOR = 'local';
 
-export interface Member extends LocalAgent {
+export interface Member {
+  readonly agent: string;
+  readonly region: string;
+  readonly group: string;
   readonly dataDirectory: string;
   readonly identity: AgentIdentity;
 }

@@ -1,10 +1,6 @@
 /** The broker: the user's own, or a local nats-server that admits users signed by our account. */
 import { brokerTrustOf, connectBus, issueCredential, publicNkey } from '@trustmonitor/bus';
-import {
-  coordinatorPermissions,
-  isTrustMonitorError,
-  TrustMonitorError,
-} from '@trustmonitor/protocol';
+import { coordinatorPermissions, isTrustMonitorError } from '@trustmonitor/protocol';
 import {
   findNatsServer,
   renderTrust,
@@ -18,7 +14,7 @@ import { join } from 'node:path';
 import { writeWhole } from './files.ts';
 import { isLocal, type HttpAddress } from './http-address.ts';
 import type { StackKeys } from './keys.ts';
-import type { Runtime } from './runtime.ts';
+import { adoptServer, type Runtime } from './runtime.ts';
 import type { Note, Outcome } from './steps.ts';
 
 /** The name by which the coordinator connects: the owner of its inbox. */
@@ -43,40 +39,21 @@ export async function startNats(
     await requireAccess(natsUrl, keys, runtime);
     return { value: natsUrl, said: `${withoutPassword(natsUrl)} (TM_NATS_URL)` };
   }
-  const binary = await findNatsServer({
-    env: runtime.settings.environment,
-    cacheDir: join(runtime.settings.cacheDirectory, 'nats-server'),
-    log: note,
-  });
-  const options = {
-    binary: binary.path,
-    directory: runtime.paths.natsFolder,
-    config: { trust },
-    log: note,
-  };
+  const { binary, options } = await prepareServer({ trust }, runtime, note);
   const server = isLocal(http)
     ? await startNatsServer(options)
     : await startShared(options, http.host.includes(':') ? '::' : '0.0.0.0');
-  runtime.cleanup.add({ name: 'NATS', stop: () => server.stop() });
-  runtime.pids.set('nats', server.pid);
-  stopWith(server, runtime);
+  adoptServer('nats', server, runtime);
   return {
     value: server.url,
     said: `nats-server ${binary.version} (${binary.source}) on ${server.url}`,
   };
 }
 
-function stopWith(server: RunningNats, runtime: Runtime): void {
-  void server.exited.then(({ code, signal }) => {
-    if (runtime.signal.aborted) return;
-    const how = signal ?? `exit code ${code ?? '?'}`;
-    runtime.fail(
-      new TrustMonitorError('nats.unavailable', `nats-server exited unexpectedly (${how})`, {
-        where: server.logFile,
-        hint: `read its log, then start again: nothing is lost. ${server.logFile}`,
-      }),
-    );
-  });
+async function prepareServer(config: NatsConfig, { settings, paths }: Runtime, log: Note) {
+  const cacheDir = join(settings.cacheDirectory, 'nats-server');
+  const binary = await findNatsServer({ env: settings.environment, cacheDir, log });
+  return { binary, options: { binary: binary.path, directory: paths.natsFolder, config, log } };
 }
 
 export interface Broker {
@@ -92,25 +69,13 @@ export async function startBroker(
   runtime: Runtime,
   note: Note,
 ): Promise<Outcome<Broker>> {
-  const { settings, paths, cleanup, pids } = runtime;
-  const binary = await findNatsServer({
-    env: settings.environment,
-    cacheDir: join(settings.cacheDirectory, 'nats-server'),
-    log: note,
-  });
+  const { settings } = runtime;
   const config = { trust: await brokerTrustOf(keys.broker, settings.network), tls };
   const advertised = settings.environment['TM_NATS_ADVERTISE'] ?? '';
-  const server = await startNatsServer({
-    binary: binary.path,
-    directory: paths.natsFolder,
-    host: '0.0.0.0',
-    port: Number(/:(\d+)$/.exec(advertised)?.[1] ?? USUAL_PORT),
-    config,
-    log: note,
-  });
-  cleanup.add({ name: 'NATS', stop: () => server.stop() });
-  pids.set('nats', server.pid);
-  stopWith(server, runtime);
+  const port = Number(/:(\d+)$/.exec(advertised)?.[1] ?? USUAL_PORT);
+  const { binary, options } = await prepareServer(config, runtime, note);
+  const server = await startNatsServer({ ...options, host: '0.0.0.0', port });
+  adoptServer('nats', server, runtime);
   const url = `tls://127.0.0.1:${server.port}`;
   const value = { url, reload: () => server.reload(config) };
   return { value, said: `nats-server ${binary.version} on port ${server.port}, with TLS` };

@@ -1,8 +1,7 @@
 /** Processes of a stack that was killed: they have lived on, and are stopped before a new start. */
 import { readFile, readdir, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { isAlive, parseIdentity, type ProcessIdentity } from './process-identity.ts';
-import { until } from './until.ts';
+import { isAlive, parseIdentity, terminate } from './process-identity.ts';
 
 const GRACE_MS = 10_000;
 
@@ -20,21 +19,8 @@ async function settle(recordFile: string, note: (line: string) => void): Promise
   if (identity !== null && (await isAlive(identity))) {
     const name = basename(recordFile, '.json');
     note(`stopping ${name} (process ${identity.pid}), left behind by a stack that was killed`);
-    await end(identity);
+    // Another user's process cannot be signalled.
+    await terminate(identity, GRACE_MS).catch(() => undefined);
   }
   await rm(recordFile, { force: true });
-}
-
-async function end(identity: ProcessIdentity): Promise<void> {
-  for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-    try {
-      process.kill(identity.pid, signal);
-    } catch {
-      return; // It went by itself.
-    }
-    const isGone = await until(async () => ((await isAlive(identity)) ? null : true), {
-      withinMs: GRACE_MS,
-    });
-    if (isGone === true) return;
-  }
 }

@@ -1,8 +1,7 @@
 /** The database: the user's own, or a real PostgreSQL whose data is in the data folder. */
-import { TrustMonitorError } from '@trustmonitor/protocol';
 import { startPostgres as startLocal } from '@trustmonitor/servers';
 import { withoutPassword } from './nats.ts';
-import type { Runtime } from './runtime.ts';
+import { adoptServer, type Runtime } from './runtime.ts';
 import type { Note, Outcome } from './steps.ts';
 
 /** Returns the URL. `port`: 0 for any free one. */
@@ -21,18 +20,7 @@ export async function startPostgres(
     port,
     log: note,
   });
-  runtime.cleanup.add({ name: 'PostgreSQL', stop: () => server.stop() });
-  runtime.pids.set('postgres', server.pid);
-  void server.exited.then(({ code, signal }) => {
-    if (runtime.signal.aborted) return;
-    const how = signal ?? `exit code ${code ?? '?'}`;
-    runtime.fail(
-      new TrustMonitorError('postgres.unavailable', `PostgreSQL exited unexpectedly (${how})`, {
-        where: server.logFile,
-        hint: `read its log, then start again: what was committed is kept. ${server.logFile}`,
-      }),
-    );
-  });
+  adoptServer('postgres', server, runtime);
   return {
     value: server.url,
     said: `on 127.0.0.1:${server.port}, data in ${runtime.paths.postgresFolder}`,

@@ -2,6 +2,7 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
+import { until } from './until.ts';
 
 /** A process by its pid and its time of birth, in the words of the system. */
 export interface ProcessIdentity {
@@ -16,6 +17,19 @@ export async function identityOf(pid: number): Promise<ProcessIdentity | null> {
 
 export async function isAlive({ pid, birth }: ProcessIdentity): Promise<boolean> {
   return (await identityOf(pid))?.birth === birth;
+}
+
+/** Sends SIGTERM, then SIGKILL after `graceMs`, and waits for the process to exit. */
+export async function terminate(identity: ProcessIdentity, graceMs: number): Promise<void> {
+  for (const signal of ['SIGTERM', 'SIGKILL']) {
+    if (!(await isAlive(identity))) return;
+    try {
+      process.kill(identity.pid, signal);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    }
+    await until(async () => !(await isAlive(identity)) || null, { withinMs: graceMs });
+  }
 }
 
 /** Null for a truncated or unrelated file. */

@@ -1,10 +1,16 @@
 /** What every part of a running stack shares. */
-import type { TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import type { RunningServer } from '@trustmonitor/servers';
 import { join } from 'node:path';
+import type { Context } from '../context.ts';
+import { EXIT } from '../exit.ts';
+import type { Terminal } from '../output/terminal.ts';
 import type { Settings } from '../settings.ts';
-import type { ChildSpec } from './child.ts';
 import type { StackPaths } from './paths.ts';
-import type { SupervisionOptions } from './supervise.ts';
+import { PublishedStack } from './published-stack.ts';
+import { stepsOn, type Steps } from './steps.ts';
+import { listenForStop, StopAsked } from './stop-request.ts';
+import { supervise, type Supervised } from './supervise.ts';
 
 export interface Runtime {
   readonly paths: StackPaths;
@@ -18,34 +24,112 @@ export interface Runtime {
   readonly fail: (error: TrustMonitorError) => void;
   /** Current pids by name, for `stack.json`. */
   readonly pids: Map<string, number>;
-  /** Called when one of them has changed. */
-  readonly onPidsChanged: () => void;
+  readonly published: PublishedStack;
 }
 
 /** The time a process gets to stop; its own limit is 10 s. */
-export const STOP_GRACE_MS = 12_000;
+const STOP_GRACE_MS = 12_000;
 
-/** The parts of a child's description that follow from its name. */
-export function filesOf(
-  name: string,
-  { paths }: Runtime,
-): Pick<ChildSpec, 'logFile' | 'recordFile'> {
+/** Calls `start`, runs until a signal or a failure, then stops everything that was started. */
+export async function runStack(
+  paths: StackPaths,
+  { settings, terminal }: Context,
+  start: (runtime: Runtime, steps: Steps) => Promise<void>,
+): Promise<void> {
+  const stop = listenForStop(() => {
+    terminal.say('Leaving at once.');
+    process.exit(EXIT.failed);
+  });
+  const pids = new Map([['stack', process.pid]]);
+  const runtime: Runtime = {
+    paths,
+    settings,
+    cleanup: new Cleanup(),
+    signal: stop.signal,
+    say(line, details = []) {
+      terminal.say(`  ${terminal.paintChatter('yellow', '!')} ${line}`);
+      for (const detail of details) terminal.say(terminal.paintChatter('dim', `      ${detail}`));
+    },
+    fail: (error) => stop.fail(error),
+    pids,
+    published: new PublishedStack(paths, pids),
+  };
+  try {
+    await start(runtime, stepsOn(terminal, stop.signal));
+    await stop.wait();
+  } catch (error) {
+    if (!(error instanceof StopAsked)) throw error;
+  } finally {
+    // From here on, child exits are expected.
+    stop.fail(new StopAsked('stopping'));
+    await stopEverything(runtime, terminal);
+    stop.dispose();
+  }
+}
+
+async function stopEverything({ cleanup, published }: Runtime, terminal: Terminal): Promise<void> {
+  if (cleanup.isEmpty) return;
+  const paint = terminal.paintChatter;
+  terminal.say(`\n${paint('bold', 'Stopping.')} Everything is kept for the next start.`);
+  await published.withdraw();
+  await cleanup.stopAll((name, error) => {
+    if (error === null) terminal.say(`  ${paint('green', '✓')} ${name} stopped`);
+    else terminal.say(`  ${paint('red', '✗')} ${name}: ${error.message}`);
+  });
+}
+
+export function filesOf(name: string, { paths }: Runtime) {
   return {
     logFile: join(paths.logsFolder, `${name}.log`),
     recordFile: join(paths.recordsFolder, `${name}.json`),
   };
 }
 
-/** Supervises a child: reports each exit, and stops the stack once restarts are exhausted. */
-export function supervisionOf(name: string, runtime: Runtime): SupervisionOptions {
-  return {
-    onDeath: runtime.say,
-    onGivenUp: runtime.fail,
-    onPid(pid) {
-      runtime.pids.set(name, pid);
-      runtime.onPidsChanged();
-    },
+/**
+ * Returns a function that starts supervised processes, which are stopped together. The stack fails
+ * when one of them runs out of restarts.
+ */
+export function processGroup(groupName: string, runtime: Runtime) {
+  const started: Supervised[] = [];
+  runtime.cleanup.add({
+    name: groupName,
+    stop: () => Promise.all(started.map((child) => child.stop(STOP_GRACE_MS))),
+  });
+  return async (name: string, [script, ...args]: [string, ...string[]], env: NodeJS.ProcessEnv) => {
+    const id = name.replace(' ', '-');
+    const spec = { name, script, args, env, ...filesOf(id, runtime) };
+    const onPid = (pid: number): void => {
+      runtime.pids.set(id, pid);
+      void runtime.published.refresh();
+    };
+    started.push(await supervise(spec, { onDeath: runtime.say, onGivenUp: runtime.fail, onPid }));
   };
+}
+
+const SERVERS = {
+  nats: { name: 'NATS', program: 'nats-server', data: 'nothing is lost' },
+  postgres: { name: 'PostgreSQL', program: 'PostgreSQL', data: 'committed data is kept' },
+};
+
+/** Stops the server with the stack, and fails the stack if the server exits first. */
+export function adoptServer(
+  id: keyof typeof SERVERS,
+  server: RunningServer,
+  runtime: Runtime,
+): void {
+  const { name, program, data } = SERVERS[id];
+  runtime.cleanup.add({ name, stop: server.stop });
+  runtime.pids.set(id, server.pid);
+  void server.exited.then(({ code, signal }) => {
+    if (runtime.signal.aborted) return;
+    const how = signal ?? `exit code ${code ?? '?'}`;
+    runtime.fail(
+      new TrustMonitorError(`${id}.unavailable`, `${program} exited unexpectedly (${how})`, {
+        where: server.logFile,
+        hint: `read its log, then start again: ${data}. ${server.logFile}`,
+      }),
+    );
+  });
 }
 
 /** The user's environment without what is not for this child: other processes' secrets. */
@@ -59,7 +143,7 @@ export function environmentWithout(
 export interface Stoppable {
   /** As in "coordinator stopped"; null for what the reader never saw start. */
   readonly name: string | null;
-  stop(): Promise<void>;
+  stop(): Promise<unknown>;
 }
 
 export class Cleanup {

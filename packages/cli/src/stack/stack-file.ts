@@ -40,45 +40,24 @@ export async function removeStackFile(paths: StackPaths): Promise<void> {
 export async function readStackFile(paths: StackPaths): Promise<StackDescription | null> {
   const text = await readFile(paths.stackFile, 'utf8').catch(() => null);
   if (text === null) return null;
-  const value = tryJson(text);
-  if (isStackDescription(value)) return value;
+  try {
+    const stack = JSON.parse(text) as StackDescription;
+    if (isUsable(stack)) return stack;
+  } catch {
+    // Not JSON, or a part is missing.
+  }
   throw new TrustMonitorError('input.malformed', `${paths.stackFile} does not describe a stack`, {
     where: paths.stackFile,
     hint: 'it is written again at the next start; until then name the API with --url',
   });
 }
 
-function tryJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
-
-/** The fields that other commands rely on; our own file is not distrusted beyond that. */
-function isStackDescription(value: unknown): value is StackDescription {
-  if (typeof value !== 'object' || value === null) return false;
-  const { apiUrl, coordinators, pids, demo } = value as Record<string, unknown>;
+/** Checks only the fields that other commands rely on. */
+function isUsable({ apiUrl, coordinators, pids, demo }: StackDescription): boolean {
   return (
-    typeof apiUrl === 'string' &&
     URL.canParse(apiUrl) &&
-    Array.isArray(coordinators) &&
-    coordinators.every(isCoordinator) &&
-    typeof pids === 'object' &&
-    pids !== null &&
-    (demo === null || isDemo(demo))
+    coordinators.every(({ url, pid }) => URL.canParse(url) && typeof pid === 'number') &&
+    Object.values(pids).every(Number.isInteger) &&
+    (demo === null || (typeof demo.url === 'string' && URL.canParse(demo.controlUrl)))
   );
-}
-
-function isCoordinator(value: unknown): value is CoordinatorDescription {
-  if (typeof value !== 'object' || value === null) return false;
-  const { url, pid } = value as Record<string, unknown>;
-  return typeof url === 'string' && URL.canParse(url) && typeof pid === 'number';
-}
-
-function isDemo(value: unknown): value is DemoDescription {
-  if (typeof value !== 'object' || value === null) return false;
-  const { url, controlUrl } = value as Record<string, unknown>;
-  return typeof url === 'string' && typeof controlUrl === 'string' && URL.canParse(controlUrl);
 }

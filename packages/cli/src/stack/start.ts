@@ -1,16 +1,9 @@
 /** Everything on this machine, in the order in which it starts. */
-import { formatVkey } from '@trustmonitor/evidence';
 import { ApiClient } from '../api/client.ts';
 import { readToken } from '../api/locate.ts';
 import { regions } from '../output/words.ts';
-import { startAgents, waitForAgents, type AgentServers } from './agents.ts';
-import {
-  placeReplicas,
-  startCoordinators,
-  waitUntilReady,
-  type CoordinatorServers,
-  type Replica,
-} from './coordinator.ts';
+import { startAgents, waitForAgents } from './agents.ts';
+import { placeReplicas, startCoordinators, waitUntilReady, type Replica } from './coordinator.ts';
 import { hasRunDemo, startDemoTarget, waitForDemoTarget } from './demo.ts';
 import { ensurePrivateFolder } from './files.ts';
 import { firstVerdict } from './first-verdict.ts';
@@ -22,7 +15,6 @@ import { ensureMembers, type Member } from './members.ts';
 import { startNats } from './nats.ts';
 import { stopOrphans } from './orphans.ts';
 import { startPostgres } from './postgres.ts';
-import type { PublishedStack } from './published-stack.ts';
 import type { Runtime } from './runtime.ts';
 import type { DemoDescription } from './stack-file.ts';
 import type { Note, Outcome, Steps } from './steps.ts';
@@ -51,10 +43,9 @@ export interface StartedStack {
 export async function startStack(
   options: StartOptions,
   runtime: Runtime,
-  published: PublishedStack,
   steps: Steps,
 ): Promise<StartedStack> {
-  const { signal } = runtime;
+  const { signal, published, paths } = runtime;
   await steps.run('data folder', (note) => openDataFolder(runtime, note));
   const { keys, members: all } = await steps.run('keys', () => openKeys(runtime));
   const members = await steps.run('key ring', () => openKeyRing(keys, all, runtime));
@@ -63,15 +54,19 @@ export async function startStack(
     steps.run('PostgreSQL', (note) => startPostgres(runtime, note)),
   );
   const replicas = await placeReplicas(options.http, options.coordinators, steps.note);
-  const servers = { natsUrl, databaseUrl, logVkey: formatVkey(keys.logKey), keys };
-  const hasDemo = await launch(servers, { members, replicas }, options, runtime);
+  // The demo monitor stays in the database, and would be down without its target.
+  const hasDemo = options.wantsDemo || (await hasRunDemo(runtime));
+  // Start all processes before waiting for any, so that the agents are up for the first rounds.
+  if (hasDemo) await startDemoTarget(runtime);
+  await startCoordinators(replicas, { natsUrl, databaseUrl }, runtime);
+  await startAgents(members, keys, natsUrl, runtime);
   const demo = await steps.run('demo target', () => meetDemoTarget(hasDemo, runtime));
   const coordinators = await steps.run(replicas.length === 1 ? 'coordinator' : 'coordinators', () =>
     meetCoordinators(replicas, signal),
   );
   const apiUrl = urlOf(replicas[0].http);
   await published.publish({ ...describe(runtime), apiUrl, coordinators, natsUrl, demo });
-  const api = await openApi(apiUrl, runtime);
+  const api = new ApiClient({ url: new URL(apiUrl), token: await readToken(paths.adminTokenFile) });
   await steps.run('agents', () => meetAgents(api, members, runtime));
   await steps.run('monitors', async () => done(await options.applyMonitors(api, demo)));
   await steps.run('first verdict', async () => done(await firstVerdict(api, signal)));
@@ -118,29 +113,6 @@ async function openKeyRing(
   return { value, said: `version ${version}, ${what}: one report key, ${value.length} agents` };
 }
 
-interface Processes {
-  readonly members: readonly Member[];
-  readonly replicas: readonly [Replica, ...Replica[]];
-}
-
-/**
- * Starts our own processes side by side: each is busy for a second before it serves, and the
- * agents should be there for the coordinator's first rounds. True with a demo target.
- */
-async function launch(
-  servers: CoordinatorServers & AgentServers,
-  { members, replicas }: Processes,
-  { wantsDemo }: StartOptions,
-  runtime: Runtime,
-): Promise<boolean> {
-  // Once made, the demo monitor is in the database: without its target it would be down.
-  const hasDemo = wantsDemo || (await hasRunDemo(runtime));
-  if (hasDemo) await startDemoTarget(runtime);
-  await startCoordinators(replicas, servers, runtime);
-  await startAgents(members, servers, runtime);
-  return hasDemo;
-}
-
 async function meetDemoTarget(
   hasDemo: boolean,
   runtime: Runtime,
@@ -159,11 +131,6 @@ async function meetCoordinators(
   return { value: met, said: `ready on ${met.map(({ url }) => url).join(', ')}` };
 }
 
-async function openApi(apiUrl: string, { paths }: Runtime): Promise<ApiClient> {
-  const token = await readToken(paths.adminTokenFile);
-  return new ApiClient({ url: new URL(apiUrl), token });
-}
-
 async function meetAgents(
   api: ApiClient,
   members: readonly Member[],
@@ -177,7 +144,7 @@ async function meetAgents(
   );
 }
 
-function describe({ settings }: Runtime): { version: string; network: string; startedAt: string } {
+export function describe({ settings }: Runtime) {
   const { version, network } = settings;
   return { version, network, startedAt: new Date().toISOString() };
 }

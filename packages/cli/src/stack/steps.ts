@@ -40,14 +40,13 @@ export function stepsOn(terminal: Terminal, signal: AbortSignal): Steps {
       showProgress();
       try {
         const { value, said } = await step(note);
-        inProgress.splice(inProgress.indexOf(name), 1);
         terminal.say(`  ${paint('green', '✓')} ${name.padEnd(NAME_WIDTH)} ${printable(said)}`);
         return value;
       } catch (error) {
-        inProgress.splice(inProgress.indexOf(name), 1);
         if (!signal.aborted) terminal.say(`  ${paint('red', '✗')} ${name}`);
         throw error;
       } finally {
+        inProgress.splice(inProgress.indexOf(name), 1);
         showProgress();
       }
     },

@@ -1,4 +1,5 @@
 /** When and why the stack is to stop. */
+import { once } from 'node:events';
 
 /** A requested stop, not a failure. */
 export class StopAsked extends Error {}
@@ -29,9 +30,7 @@ export function listenForStop(onSecond: () => void): StopRequest {
     signal,
     fail: (error) => controller.abort(error),
     async wait() {
-      if (!signal.aborted) {
-        await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
-      }
+      if (!signal.aborted) await once(signal, 'abort');
       if (!(signal.reason instanceof StopAsked)) throw signal.reason as Error;
     },
     dispose() {

@@ -7,9 +7,10 @@
  *
  * The back-off doubles with each death and starts afresh after a life that was long enough.
  */
-import { setTimeout as pause } from 'node:timers/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { startChild, type Child, type ChildExit, type ChildSpec } from './child.ts';
+import type { ServerExit } from '@trustmonitor/servers';
+import { setTimeout as pause } from 'node:timers/promises';
+import { startChild, type Child, type ChildSpec } from './child.ts';
 
 export interface SupervisionOptions {
   /** Takes one line, and the end of the log, when the process has died. */
@@ -40,7 +41,6 @@ const RESTART_POLICY: RestartPolicy = {
 export interface Supervised {
   /** SIGTERM, and SIGKILL after the grace; no restart. */
   stop(graceMs: number): Promise<void>;
-  kill(): void;
 }
 
 export async function supervise(spec: ChildSpec, options: SupervisionOptions): Promise<Supervised> {
@@ -84,7 +84,6 @@ export async function supervise(spec: ChildSpec, options: SupervisionOptions): P
       // A start was in progress: then it is the new child that has to go.
       await child.stop(graceMs);
     },
-    kill: () => child.kill(),
   };
 }
 
@@ -93,13 +92,13 @@ function isStopping(signal: AbortSignal): boolean {
   return signal.aborted;
 }
 
-function describeExit({ code, signal }: ChildExit): string {
+function describeExit({ code, signal }: ServerExit): string {
   return signal === null ? `ended with exit code ${code ?? '?'}` : `was ended by ${signal}`;
 }
 
 function givenUp(
   { name, logFile }: ChildSpec,
-  exit: ChildExit,
+  exit: ServerExit,
   lastWords: readonly string[],
 ): TrustMonitorError {
   const tail = lastWords.map((line) => `\n    ${line}`).join('');

@@ -3,18 +3,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 const POLL_MS = 100;
 
-export interface Patience {
-  readonly withinMs: number;
-  readonly signal?: AbortSignal | undefined;
-}
-
 /**
  * Polls `probe` until it returns a value; null on timeout. Rejects if the signal aborts or `probe`
  * throws.
  */
 export async function until<T>(
   probe: () => Promise<T | null>,
-  { withinMs, signal }: Patience,
+  { withinMs, signal }: { withinMs: number; signal?: AbortSignal },
 ): Promise<T | null> {
   const deadline = performance.now() + withinMs;
   for (;;) {
@@ -22,8 +17,6 @@ export async function until<T>(
     const found = await probe();
     if (found !== null) return found;
     if (performance.now() >= deadline) return null;
-    await pause(POLL_MS, undefined, signal === undefined ? {} : { signal }).catch(() => {
-      signal?.throwIfAborted();
-    });
+    await pause(POLL_MS, undefined, { signal }).catch(() => undefined);
   }
 }

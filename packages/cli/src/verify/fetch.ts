@@ -33,7 +33,7 @@ export function fetchFrom({ url, token }: Source): Transport {
       throw new TrustMonitorError('api.unreachable', `${base} does not answer`, { cause });
     });
     const { status } = answer;
-    if (status === 200) return { status, bytes: new Uint8Array(await answer.arrayBuffer()) };
+    if (status === 200) return new Uint8Array(await answer.arrayBuffer());
     throw new TrustMonitorError(
       CODES[status] ?? 'api.unreachable',
       `${base}${path} answered ${status}`,

@@ -37,8 +37,7 @@ export async function askNetwork(
   if (file.tlogProof !== null) checks.push(await checkLog(file.tlogProof, served, client));
   if (incident === null) return checks;
   const path = `/v1/incidents/${incident}/evidence`;
-  const newest = await send({ method: 'GET', path }).catch((error: unknown) => hidden(error));
-  return [...checks, checkRecords(file, newest?.bytes ?? null)];
+  return [...checks, checkRecords(file, await send({ method: 'GET', path }).catch(hidden))];
 }
 
 function checkRings(known: TrustedKeyRing, served: TrustedKeyRing): NetworkCheck {

@@ -10,6 +10,7 @@ import {
   type VerificationReport,
 } from '@trustmonitor/evidence';
 import {
+  DAY_MS,
   formatDuration,
   type IncidentPredicate,
   type IncidentStatement,
@@ -17,10 +18,8 @@ import {
 } from '@trustmonitor/protocol';
 import type { Paint } from '../output/paint.ts';
 import { printable } from '../output/printable.ts';
-import { renderFacts, type Fact } from '../output/table.ts';
-import { agreement, colourOfVerdict, instant, plural } from '../output/words.ts';
-
-const DAY_MS = 86_400_000;
+import { checkLines, type Fact } from '../output/table.ts';
+import { agreement, COLOUR_OF_VERDICT, instant, plural } from '../output/words.ts';
 
 /** What was verified, in the words for its kind. */
 export interface Presented {
@@ -29,10 +28,9 @@ export interface Presented {
   readonly incident: string | null;
   /** One line per check, what a pass leaves open, and a last line that says how it ended. */
   readonly checks: (paint: Paint) => string;
-  /** The verified statement in a few lines. Only where there is one. */
-  readonly facts: (paint: Paint) => string;
-  /** `statement` is there only when it was asked for and everything holds. */
-  readonly json: (withStatement: boolean) => object;
+  /** A summary of the verified statement. */
+  readonly facts: readonly Fact[];
+  readonly json: object;
 }
 
 /** `nowMs` says how old the file's knowledge is. */
@@ -50,16 +48,8 @@ export function presentBundle(report: VerificationReport, nowMs: number): Presen
     incident: statement?.predicate.incident ?? null,
     checks: (paint) =>
       renderChecks(report, open, `incident ${incident} of ${monitor} (${step})`, paint),
-    facts: (paint) =>
-      statement === null
-        ? ''
-        : renderFacts([...factsOf(statement), ...asOfFacts(report.asOf, nowMs)], paint),
-    json: (withStatement) =>
-      asJson(
-        report,
-        { ...(findings.length === 0 ? {} : { findings }), ...asOfJson(report.asOf) },
-        withStatement,
-      ),
+    facts: statement === null ? [] : [...factsOf(statement), ...asOfFacts(report.asOf, nowMs)],
+    json: asJson(report, findings.length === 0 ? {} : { findings }),
   };
 }
 
@@ -75,16 +65,8 @@ export function presentReport(report: UptimeVerification, nowMs: number): Presen
     report,
     incident: null,
     checks: (paint) => renderChecks(report, open, `uptime of ${monitor}: ${uptime}`, paint),
-    facts: (paint) =>
-      statement === null
-        ? ''
-        : renderFacts([...uptimeFacts(statement), ...asOfFacts(report.asOf, nowMs)], paint),
-    json: (withStatement) =>
-      asJson(
-        report,
-        { takenOnTrust: report.passed ? TAKEN_ON_TRUST : [], ...asOfJson(report.asOf) },
-        withStatement,
-      ),
+    facts: statement === null ? [] : [...uptimeFacts(statement), ...asOfFacts(report.asOf, nowMs)],
+    json: asJson(report, { takenOnTrust: report.passed ? TAKEN_ON_TRUST : [] }),
   };
 }
 
@@ -94,11 +76,7 @@ function renderChecks(
   what: string,
   paint: Paint,
 ): string {
-  const width = Math.max(...report.checks.map(({ code }) => code.length));
-  const checks = report.checks.map(({ code, ok, detail }) => {
-    const mark = ok ? paint('green', 'ok  ') : paint('red', 'FAIL');
-    return `${mark}  ${code.padEnd(width)}  ${printable(detail)}`;
-  });
+  const checks = checkLines(report.checks, paint);
   const open = Object.entries(openEnds).flatMap(([title, points]) =>
     [title, ...points.map((point) => `  - ${point}`), ''].map((line) =>
       line === '' ? line : paint('dim', line),
@@ -128,7 +106,7 @@ function factsOf({ subject, predicate }: IncidentStatement): Fact[] {
     { name: 'Target', text: subject.map(({ name }) => name).join(', ') },
     { name: 'Step', text: step },
     ...(amendment === undefined ? [] : [{ name: 'By hand', text: printable(amendment.reason) }]),
-    { name: 'Verdict', text: verdict, colour: colourOfVerdict(verdict) },
+    { name: 'Verdict', text: verdict, colour: COLOUR_OF_VERDICT[verdict] },
     ...(amendment === undefined ? [votesOf(predicate)] : []),
     { name: 'Quorum', text: predicate.policy.quorum },
     { name: 'Opened', text: instant(openedAt) },
@@ -144,9 +122,6 @@ function asOfFacts(asOf: AsOf | null, nowMs: number): Fact[] {
   return [{ name: 'As of', text }];
 }
 
-const asOfJson = (asOf: AsOf | null): object =>
-  asOf === null ? {} : { asOf: asOf.at, asOfCheckpoint: asOf.checkpoint };
-
 /** Of the round that decided; by hand nothing is. */
 function votesOf({ rounds, votes, members }: IncidentPredicate): Fact {
   const last = rounds.at(-1)?.round;
@@ -154,8 +129,8 @@ function votesOf({ rounds, votes, members }: IncidentPredicate): Fact {
   return { name: 'Votes', text: agreement(cast, members.length) };
 }
 
-function asJson(report: VerificationReport<object>, more: object, withStatement: boolean): object {
-  const { passed, malformed, checks, bundleDigest, statement } = report;
+function asJson(report: VerificationReport<object>, more: object): object {
+  const { passed, malformed, checks, bundleDigest, asOf } = report;
   return {
     passed,
     malformed,
@@ -163,7 +138,7 @@ function asJson(report: VerificationReport<object>, more: object, withStatement:
     checks,
     notProven: passed ? NOT_PROVEN : [],
     ...more,
-    ...(withStatement && statement !== null ? { statement } : {}),
+    ...(asOf === null ? {} : { asOf: asOf.at, asOfCheckpoint: asOf.checkpoint }),
   };
 }
 

@@ -32,7 +32,7 @@ async function rootOfDomain(domain: string, resolver: Resolver): Promise<RootFil
   const name = `_trustmonitor.${domain}`;
   const { fingerprint, url } = published(name, await recordsOf(name, resolver));
   const path = '/v1/keys/root';
-  const { bytes } = await fetchFrom({ url, token: null })({ method: 'GET', path });
+  const bytes = await fetchFrom({ url, token: null })({ method: 'GET', path });
   const root = parser.parseJson(decodeText(bytes), `the root file of ${url}`);
   if (isFingerprintOf(fingerprint, root)) return root;
   throw new TrustMonitorError(

@@ -1,7 +1,7 @@
 import { copyFile, chmod, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureWritableFolder } from '../folders.ts';
-import { requireUsable } from './version.ts';
+import { inspectBinary } from './version.ts';
 import type { SourceResult } from './source.ts';
 
 /** Puts a binary together in an empty folder and returns its path there, or why it could not. */
@@ -14,7 +14,7 @@ export type Fetch = (folder: string) => Promise<string | { readonly reason: stri
  */
 export async function cached(cacheDir: string, key: string, fetch: Fetch): Promise<SourceResult> {
   const path = join(cacheDir, `nats-server-${key}`);
-  const present = await usable(path);
+  const present = await inspectBinary(path);
   if (present.found) return present;
 
   await ensureWritableFolder(cacheDir, 0o755);
@@ -25,19 +25,11 @@ export async function cached(cacheDir: string, key: string, fetch: Fetch): Promi
     const complete = join(folder, 'complete');
     await copyFile(binary, complete);
     await chmod(complete, 0o755);
-    const checked = await usable(complete);
+    const checked = await inspectBinary(complete);
     if (!checked.found) return checked;
     await rename(complete, path);
     return { ...checked, path };
   } finally {
     await rm(folder, { recursive: true, force: true });
-  }
-}
-
-async function usable(path: string): Promise<SourceResult> {
-  try {
-    return { found: true, path, version: await requireUsable(path) };
-  } catch (error) {
-    return { found: false, reason: (error as Error).message };
   }
 }

@@ -1,6 +1,6 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { onPath } from '../on-path.ts';
-import { natsServerVersion, requireUsable, isNewEnough, OLDEST_NATS_SERVER } from './version.ts';
+import { inspectBinary, isNewEnough, natsServerVersion, OLDEST_NATS_SERVER } from './version.ts';
 import type { NatsSource } from './source.ts';
 
 /** `TM_NATS_SERVER`: the user's word, so a bad one is an error and not passed over. */
@@ -9,15 +9,12 @@ export const fromSetting: NatsSource = {
   async get({ env }) {
     const path = env['TM_NATS_SERVER'];
     if (path === undefined || path === '') return { found: false, reason: 'not set' };
-    try {
-      return { found: true, path, version: await requireUsable(path) };
-    } catch (cause) {
-      throw new TrustMonitorError('nats.not_found', (cause as Error).message, {
-        where: 'TM_NATS_SERVER',
-        hint: `set TM_NATS_SERVER to a nats-server ${OLDEST_NATS_SERVER} or newer, or unset it`,
-        cause,
-      });
-    }
+    const result = await inspectBinary(path);
+    if (result.found) return result;
+    throw new TrustMonitorError('nats.not_found', result.reason, {
+      where: 'TM_NATS_SERVER',
+      hint: `set TM_NATS_SERVER to a nats-server ${OLDEST_NATS_SERVER} or newer, or unset it`,
+    });
   },
 };
 

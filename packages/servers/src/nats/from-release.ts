@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { lastLines, runCommand } from '../run-command.ts';
 import type { Log } from '../running-server.ts';
 import { cached } from './cache.ts';
-import { releaseFor } from './releases.ts';
-import type { ReleasePin } from './releases.ts';
+import { releaseFor, type ReleasePin } from './releases.ts';
 import type { NatsSource } from './source.ts';
 
 const DOWNLOAD_TIMEOUT_MS = 120_000;

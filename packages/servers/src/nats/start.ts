@@ -1,19 +1,19 @@
-import { rm, mkdir, readFile } from 'node:fs/promises';
-import { basename, join, resolve } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { once } from 'node:events';
+import { rm, mkdir, readFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { basename, join, resolve } from 'node:path';
 import { ensureWritableFolder, writePrivateFile } from '../folders.ts';
 import { settleOrphan } from '../pid-record.ts';
 import { portTaken } from '../port-taken.ts';
 import type { Log, RunningServer } from '../running-server.ts';
-import { spawnServer } from '../server-process.ts';
-import type { ServerCommand, ServerProcess } from '../server-process.ts';
+import { spawnServer, type ServerCommand, type ServerProcess } from '../server-process.ts';
 import { until } from '../until.ts';
-import { renderNatsConfig } from './config.ts';
-import type { NatsConfig } from './config.ts';
-import { greets } from './greets.ts';
+import { renderNatsConfig, type NatsConfig } from './config.ts';
 
 const START_LIMIT_MS = 10_000;
 const RELOAD_LIMIT_MS = 5_000;
+const GREETING_LIMIT_MS = 1_000;
 const RANDOM_PORT = -1;
 
 export interface StartNatsOptions {
@@ -113,6 +113,20 @@ async function acceptingPort(portsFile: string): Promise<number | undefined> {
   }
   const port = url === undefined ? Number.NaN : Number(new URL(url).port);
   return Number.isInteger(port) && (await greets(port)) ? port : undefined;
+}
+
+/** True if what listens on this loopback port greets as a NATS server does, with `INFO`. */
+async function greets(port: number): Promise<boolean> {
+  const socket = connect({ host: '127.0.0.1', port });
+  try {
+    const signal = AbortSignal.timeout(GREETING_LIMIT_MS);
+    const [greeting] = (await once(socket, 'data', { signal })) as [Buffer];
+    return greeting.subarray(0, 5).toString('latin1') === 'INFO ';
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
 }
 
 async function startFailure(

@@ -1,5 +1,5 @@
-import { TrustMonitorError } from '@trustmonitor/protocol';
 import { runCommand } from '../run-command.ts';
+import type { SourceResult } from './source.ts';
 
 /** The oldest server we run on: Debian 12's, and the oldest the whole test suite has passed on. */
 export const OLDEST_NATS_SERVER = '2.9.10';
@@ -18,23 +18,16 @@ export function isNewEnough(version: string): boolean {
   return decisive === -1 || (found[decisive] ?? 0) > (needed[decisive] ?? 0);
 }
 
-/**
- * The version of a binary that runs and is new enough.
- *
- * @throws TrustMonitorError `nats.not_found` that says what is wrong with this one.
- */
-export async function requireUsable(binary: string): Promise<string> {
-  const version = await natsServerVersion(binary);
+/** Accepts a binary that runs and is new enough. */
+export async function inspectBinary(path: string): Promise<SourceResult> {
+  // Some spawn errors, such as ENOTDIR, are thrown instead of returned.
+  const version = await natsServerVersion(path).catch(() => undefined);
   if (version === undefined) {
-    throw new TrustMonitorError('nats.not_found', `${binary} does not run as a nats-server`, {
-      where: binary,
-    });
+    return { found: false, reason: `${path} does not run as a nats-server` };
   }
-  if (!isNewEnough(version)) {
-    const message = `${binary} is nats-server ${version}; ${OLDEST_NATS_SERVER} or newer is needed`;
-    throw new TrustMonitorError('nats.not_found', message, { where: binary });
-  }
-  return version;
+  if (isNewEnough(version)) return { found: true, path, version };
+  const reason = `${path} is nats-server ${version}; ${OLDEST_NATS_SERVER} or newer is needed`;
+  return { found: false, reason };
 }
 
 function numbers(version: string): number[] {

@@ -4,19 +4,12 @@ import { join } from 'node:path';
 import { ensureWritableFolder, writePrivateFile } from '../folders.ts';
 import type { Identity } from './identity.ts';
 
-/** What lies in the folder that `startPostgres` is given. */
-export interface Layout {
-  readonly folder: string;
-  /** PostgreSQL's own data directory (PGDATA). */
-  readonly data: string;
-  readonly passwordFile: string;
-  readonly logFile: string;
-  readonly recordFile: string;
-}
+export type Layout = ReturnType<typeof layoutOf>;
 
-export function layoutOf(folder: string): Layout {
+export function layoutOf(folder: string) {
   return {
     folder,
+    /** PGDATA. */
     data: join(folder, 'data'),
     passwordFile: join(folder, 'superuser.password'),
     logFile: join(folder, 'postgres.log'),

@@ -5,8 +5,7 @@ import { ensureWritableFolder } from '../folders.ts';
 import { onPath } from '../on-path.ts';
 import { runCommand } from '../run-command.ts';
 import type { Log } from '../running-server.ts';
-import { binariesIn, whyNotRunnable } from './binaries.ts';
-import type { PostgresBinaries } from './binaries.ts';
+import { binariesIn, whyNotRunnable, type PostgresBinaries } from './binaries.ts';
 import type { Identity } from './identity.ts';
 
 /*

@@ -1,23 +1,20 @@
-import { readFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { freePort } from '../free-port.ts';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { createServer, type AddressInfo } from 'node:net';
+import { resolve } from 'node:path';
 import { settleOrphan } from '../pid-record.ts';
 import { portTaken } from '../port-taken.ts';
 import type { Log, RunningServer } from '../running-server.ts';
-import { spawnServer } from '../server-process.ts';
-import type { ServerCommand, ServerProcess } from '../server-process.ts';
+import { spawnServer, type ServerCommand, type ServerProcess } from '../server-process.ts';
 import { until } from '../until.ts';
 import { findPostgres } from './find.ts';
 import { serverIdentity } from './identity.ts';
 import { dataVersion, ensureDatabase } from './initialise.ts';
-import { layoutOf, prepareFolder, superuserPassword } from './layout.ts';
-import type { Layout } from './layout.ts';
+import { layoutOf, prepareFolder, superuserPassword, type Layout } from './layout.ts';
 import { isReady, removeIfPidIsAStranger } from './postmaster-file.ts';
-import { launchFor } from './reach.ts';
-import type { Launch } from './reach.ts';
-import { settingArguments } from './settings.ts';
-import type { Durability } from './settings.ts';
+import { launchFor, type Launch } from './reach.ts';
+import { settingArguments, type Durability } from './settings.ts';
 
 export type { Durability } from './settings.ts';
 
@@ -105,10 +102,6 @@ function recordOf(layout: Layout): Pick<ServerCommand, 'recordFile' | 'marker' |
   };
 }
 
-type Outcome =
-  | { readonly kind: 'ready'; readonly port: number; readonly child: ServerProcess }
-  | { readonly kind: 'port taken' | 'memory in use' | 'failed'; readonly tail: string };
-
 /**
  * Two ends of an attempt pass by themselves and are tried again: PostgreSQL cannot choose a
  * port itself, so the free one that we found may be taken in between; and after a kill the
@@ -123,11 +116,17 @@ async function serve(
   let tail = '';
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     const port = requested === 0 ? await freePort() : requested;
-    const outcome = await attemptStart(layout, launch, port, options);
-    if (outcome.kind === 'ready') return outcome;
-    if (outcome.kind === 'port taken' && requested !== 0) throw portTaken(requested, 'PostgreSQL');
-    tail = outcome.tail;
-    if (outcome.kind === 'failed') break;
+    const child = await spawnPostgres(layout, launch, port, options);
+    const ready = await until(() => isReady(layout.data, child.pid), {
+      withinMs: START_LIMIT_MS,
+      giveUp: child.gone,
+    });
+    if (ready === true) return { port, child };
+    await child.stop();
+    tail = await child.outputTail();
+    const isPortTaken = tail.includes('Address already in use');
+    if (isPortTaken && requested !== 0) throw portTaken(requested, 'PostgreSQL');
+    if (!isPortTaken && !tail.includes('still in use')) break;
   }
   throw new TrustMonitorError('postgres.start_failed', `PostgreSQL did not start:\n${tail}`, {
     where: layout.logFile,
@@ -135,32 +134,32 @@ async function serve(
   });
 }
 
-async function attemptStart(
+function spawnPostgres(
   layout: Layout,
   launch: Launch,
   port: number,
   { durability = 'full', settings = {} }: StartPostgresOptions,
-): Promise<Outcome> {
+): Promise<ServerProcess> {
   const { command, args, identity } = launch.commandLine(launch.binaries.postgres, [
     '-D',
     layout.data,
     ...settingArguments(port, durability, settings),
   ]);
-  const child = await spawnServer({
+  return spawnServer({
     ...recordOf(layout),
     ...identity,
     command,
     args,
     logFile: layout.logFile,
   });
-  const ready = await until(() => isReady(layout.data, child.pid), {
-    withinMs: START_LIMIT_MS,
-    giveUp: child.gone,
-  });
-  if (ready === true) return { kind: 'ready', port, child };
-  await child.stop();
-  const tail = await child.outputTail();
-  if (tail.includes('Address already in use')) return { kind: 'port taken', tail };
-  if (tail.includes('still in use')) return { kind: 'memory in use', tail };
-  return { kind: 'failed', tail };
+}
+
+/** A loopback port that was free a moment ago. It is not held: be ready to ask again. */
+async function freePort(): Promise<number> {
+  const holder = createServer().listen(0, '127.0.0.1');
+  await once(holder, 'listening');
+  const { port } = holder.address() as AddressInfo;
+  holder.close();
+  await once(holder, 'close');
+  return port;
 }

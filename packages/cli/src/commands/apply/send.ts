@@ -7,37 +7,48 @@ import {
   type PlanResult,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { EXIT } from '../../exit.ts';
-import { renderChanges, summarise } from './print.ts';
 import { connectApi, type ApiClient } from '../../api/client.ts';
 import { action, type Context } from '../../context.ts';
-import { withPlanOptions, type PlanOptions } from '../../input/options.ts';
+import { EXIT } from '../../exit.ts';
+import { ownerName, withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { formatFault, type Fault } from '../../monitors-file/fault.ts';
 import { loadMonitors, type LoadedMonitors } from '../../monitors-file/load.ts';
 import { faultsOfRefusal } from '../../monitors-file/server-faults.ts';
 import { printable } from '../../output/printable.ts';
 import { plural } from '../../output/words.ts';
+import { renderChanges, summarise } from './print.ts';
+
+interface PlanOptions extends ApiDataOptions {
+  readonly owner?: string;
+  readonly prune?: boolean;
+  readonly takeOver?: boolean;
+}
 
 /** `plan` and `apply` differ only in the request and the summary. */
 export function sendCommand(method: 'plan' | 'apply', context: Context): Command {
-  return withPlanOptions(new Command(method)).action(
-    action(context, async (path: string, options: PlanOptions) => {
-      const { terminal, settings } = context;
-      const loaded = await loadOrReport(path, context);
-      if (loaded === null) return EXIT.usage;
-      const plan = planOf(loaded, options);
-      const api = await connectApi(options, settings);
-      const result = await sendOrReport(api, method, plan, loaded, context);
-      if (result === null) return EXIT.usage;
-      if (options.json === true) terminal.json(result);
-      else {
-        terminal.print(renderChanges(result, terminal.paint));
-        if (method === 'apply') terminal.say(`\nApplied: ${summarise(result, true)}.`);
-        else terminal.say(`\nPlan: ${summarise(result, false)}. Nothing was changed.`);
-      }
-      return EXIT.ok;
-    }),
-  );
+  return withApiData(new Command(method))
+    .argument('<path>', 'file, or folder of *.yaml files')
+    .option('--owner <name>', 'whose monitors they are (`owner` in the file)', ownerName)
+    .option('--prune', "delete this owner's monitors that are no longer in the file")
+    .option('--take-over', 'also write monitors that another owner has applied')
+    .action(
+      action(context, async (path: string, options: PlanOptions) => {
+        const { terminal, settings } = context;
+        const loaded = await loadOrReport(path, context);
+        if (loaded === null) return EXIT.usage;
+        const plan = planOf(loaded, options);
+        const api = await connectApi(options, settings);
+        const result = await sendOrReport(api, method, plan, loaded, context);
+        if (result === null) return EXIT.usage;
+        if (options.json === true) terminal.json(result);
+        else {
+          terminal.print(renderChanges(result, terminal.paint));
+          if (method === 'apply') terminal.say(`\nApplied: ${summarise(result, true)}.`);
+          else terminal.say(`\nPlan: ${summarise(result, false)}. Nothing was changed.`);
+        }
+        return EXIT.ok;
+      }),
+    );
 }
 
 /** Prints any errors to stderr and returns null for them. */

@@ -1,5 +1,5 @@
 /** `trustmonitor audit`: what the gate decided over a period, as a document. */
-import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { AuditResource, DAY_MS, GateDecision, isTrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../../api/client.ts';
 import type { ApiOptions } from '../../api/locate.ts';
@@ -10,7 +10,7 @@ import { timeOf } from '../../input/times.ts';
 import { pinnedRoot, trustedRing } from '../../log/trust.ts';
 import { writeOutput } from '../../output/write-output.ts';
 import { formatDecisions, type AskedBy } from './document.ts';
-import { openDecisions } from './open.ts';
+import { openDecision } from './open.ts';
 
 interface Options extends ApiOptions {
   readonly service?: string;
@@ -21,7 +21,7 @@ interface Options extends ApiOptions {
   readonly out?: string;
 }
 
-const DEFAULT_PERIOD_MS = 30 * 86_400_000;
+const DEFAULT_PERIOD_MS = 30 * DAY_MS;
 const CLOCKS_MS = 600_000;
 
 export function command(context: Context): Command {
@@ -47,10 +47,8 @@ export function command(context: Context): Command {
         const of = options.service === undefined ? {} : { service: options.service };
         const api = await connectApi(options, settings);
         const ring = options.verify === true ? await trusted(api, options, context) : null;
-        const decisions = openDecisions(
-          await api.releases.gateDecisions({ ...of, ...period }),
-          ring,
-        );
+        const stored = await api.list('/v1/gate/decisions', GateDecision, { ...of, ...period });
+        const decisions = stored.map((decision) => openDecision(decision, ring));
         const askedBy = await whoAsked(api, { ...of, ...period }, context);
         const document = formatDecisions({ ...period, ...of, decisions, askedBy });
         await writeOutput(options.out, new TextEncoder().encode(document), context);
@@ -63,7 +61,7 @@ export function command(context: Context): Command {
 }
 
 async function trusted(api: ApiClient, options: Options, { settings }: Context) {
-  return trustedRing(await api.network.keyRings(), await pinnedRoot(options, settings));
+  return trustedRing(await api.keyRings(), await pinnedRoot(options, settings));
 }
 
 /** By decision; null where the token may not read the audit log. */
@@ -74,12 +72,13 @@ async function whoAsked(
 ): Promise<ReadonlyMap<string, AskedBy> | null> {
   // The database's clock says when an entry was written, and the coordinator's when it decided.
   const apart = (at: string, ms: number): string => new Date(Date.parse(at) + ms).toISOString();
-  const filter = {
-    ...{ action: 'gate.decided', from: apart(from, -CLOCKS_MS), to: apart(to, CLOCKS_MS) },
-    ...(service === undefined ? {} : { subject: service }),
-  };
   try {
-    const entries = await api.auditLog(filter);
+    const entries = await api.list('/v1/audit', AuditResource, {
+      action: 'gate.decided',
+      from: apart(from, -CLOCKS_MS),
+      to: apart(to, CLOCKS_MS),
+      subject: service,
+    });
     return new Map(entries.map((entry) => [String(entry.detail['decision']), entry]));
   } catch (error) {
     if (!isTrustMonitorError(error, 'auth.forbidden')) throw error;

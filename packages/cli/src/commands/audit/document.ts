@@ -1,5 +1,5 @@
 /** Decisions of the gate as Markdown: a summary, then each with its facts, reasons and signature. */
-import type { AuditResource } from '@trustmonitor/protocol';
+import type { AuditResource, GatePolicy } from '@trustmonitor/protocol';
 import { printable } from '../../output/printable.ts';
 import { instant } from '../../output/words.ts';
 import { gateFacts, policyName } from '../gate/words.ts';
@@ -59,14 +59,7 @@ function summaryOf(decisions: readonly OpenedDecision[], askedBy: Decisions['ask
     return [row([...cells, actor])];
   });
   const titles = ['Decided', 'Service', 'Stage', 'Version', 'Outcome', 'Asked by'];
-  return [
-    row(titles),
-    row(
-      titles.map(() => '---'),
-      String,
-    ),
-    ...rows,
-  ];
+  return [...header(titles), ...rows];
 }
 
 function sectionOf(decision: OpenedDecision, askedBy: Decisions['askedBy']): string[] {
@@ -88,15 +81,12 @@ function sectionOf(decision: OpenedDecision, askedBy: Decisions['askedBy']): str
       ? []
       : ['', 'Not allowed, because', '', ...reasons.map((r) => `- ${safe(r)}`)]),
     '',
-    row(['Fact', 'Value']),
-    row(['---', '---'], String),
+    ...header(['Fact', 'Value']),
     ...gateFacts(predicate).map(({ name, text }) => row([name, text])),
     ...facts.incidents.map(({ incident, monitor, openedAt }) =>
       row([`Incident of ${monitor}`, `${incident}, open since ${instant(openedAt)}`]),
     ),
-    ...(rules.length === 0
-      ? []
-      : ['', row(['Rule', 'Result', 'Why']), row(['---', '---', '---'], String)]),
+    ...(rules.length === 0 ? [] : ['', ...header(['Rule', 'Result', 'Why'])]),
     ...rules.map(({ rule, result, detail }) => row([rule, result, detail])),
   ];
 }
@@ -112,9 +102,7 @@ function signatureOf({ signature }: OpenedDecision): string {
   }
 }
 
-type Policy = NonNullable<OpenedDecision['predicate']>['policy'];
-
-const decisionIdOf = (policy: Policy): string =>
+const decisionIdOf = (policy: GatePolicy): string =>
   policy.kind === 'opa' && policy.decisionId !== null
     ? `, its decision ${safe(policy.decisionId)}`
     : '';
@@ -124,8 +112,8 @@ function whoOf({ actor, address, requestId }: AskedBy): string {
   return `${safe(actor)}${from}${requestId === null ? '' : `, request \`${safe(requestId)}\``}`;
 }
 
-const row = (cells: readonly string[], of: (text: string) => string = safe): string =>
-  `| ${cells.map(of).join(' | ')} |`;
+const row = (cells: readonly string[]): string => `| ${cells.map(safe).join(' | ')} |`;
+const header = (titles: readonly string[]): string[] => [row(titles), row(titles.map(() => '---'))];
 
 /** As text and nothing else: no link, no table cell, no HTML comes out of a name or a reason. */
 const safe = (text: string): string => printable(text).replace(/[\\`*_[\]<>|&~]/g, '\\$&');

@@ -28,12 +28,10 @@ export interface OpenedDecision {
 }
 
 /** With a ring every signature is checked; without one none is. */
-export const openDecisions = (
-  decisions: readonly GateDecision[],
+export function openDecision(
+  { id, envelope }: GateDecision,
   ring: TrustedKeyRing | null,
-): OpenedDecision[] => decisions.map((decision) => open(decision, ring));
-
-function open({ id, envelope }: GateDecision, ring: TrustedKeyRing | null): OpenedDecision {
+): OpenedDecision {
   let known: Omit<OpenedDecision, 'signature'> = { predicate: null, id, digest: '' };
   try {
     const payload = payloadOf(envelope, PAYLOAD_TYPES.record);

@@ -1,15 +1,12 @@
 /** `trustmonitor bans [list|lift|helper]` */
-import { TrustMonitorError, type TrafficBanResource } from '@trustmonitor/protocol';
+import { TrustMonitorError, TrafficBanResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../api/client.ts';
-import type { ApiOptions } from '../../api/locate.ts';
-import { action, type Context } from '../../context.ts';
-import { withApiData, type JsonOption } from '../../input/options.ts';
-import { renderTable, type Column } from '../../output/table.ts';
+import { connectApi, segment } from '../../api/client.ts';
+import type { Context } from '../../context.ts';
+import { withApiData, type ApiDataOptions } from '../../input/options.ts';
+import type { Column } from '../../output/table.ts';
 import { instant } from '../../output/words.ts';
 import { helperCommand } from './helper.ts';
-
-type Options = ApiOptions & JsonOption;
 
 export function command(context: Context): Command {
   return new Command('bans')
@@ -38,44 +35,36 @@ function listCommand(context: Context): Command {
     .description('list banned clients')
     .option('-s, --service <name>', 'only of this service')
     .option('--all', 'include expired and lifted bans')
-    .action(
-      action(context, async (options: Options & { service?: string; all?: boolean }) => {
-        const { terminal, settings } = context;
-        const { service, all } = options;
-        const api = await connectApi(options, settings);
-        const bans = await api.bans.list({
-          ...(service !== undefined && { service }),
-          ...(all !== true && { state: 'open' }),
-        });
-        if (options.json === true) terminal.json(bans);
-        else if (bans.length === 0) terminal.say('No bans.');
-        else terminal.print(renderTable(bans, COLUMNS, terminal.paint));
-        return undefined;
-      }),
-    );
+    .action(async (options: ApiDataOptions & { service?: string; all?: boolean }) => {
+      const { terminal, settings } = context;
+      const { service, all } = options;
+      const api = await connectApi(options, settings);
+      const state = all === true ? undefined : 'open';
+      const bans = await api.list('/v1/traffic-bans', TrafficBanResource, { service, state });
+      if (options.json === true) terminal.json(bans);
+      else if (bans.length === 0) terminal.say('No bans.');
+      else terminal.table(bans, COLUMNS);
+    });
 }
 
 function liftCommand(context: Context): Command {
   return withApiData(new Command('lift'))
     .description('lift a ban, or all bans of a client')
     .argument('<ban>', 'a ban or a client, as listed')
-    .action(
-      action(context, async (meant: string, options: Options) => {
-        const { terminal, settings } = context;
-        const api = await connectApi(options, settings);
-        const open = await api.bans.list({ state: 'open' });
-        const bans = open.filter(({ id, client }) => id === meant || client === meant);
-        if (bans.length === 0) {
-          throw new TrustMonitorError('not_found', `no open ban matches ${meant}`, {
-            hint: `List them with: ${settings.commandName} bans`,
-          });
-        }
-        for (const { id, agent } of bans) {
-          await api.bans.lift(id);
-          terminal.say(`Lifting ${id}: it ends when agent ${agent} next reports.`);
-        }
-        if (options.json === true) terminal.json(bans.map(({ id }) => id));
-        return undefined;
-      }),
-    );
+    .action(async (meant: string, options: ApiDataOptions) => {
+      const { terminal, settings } = context;
+      const api = await connectApi(options, settings);
+      const open = await api.list('/v1/traffic-bans', TrafficBanResource, { state: 'open' });
+      const bans = open.filter(({ id, client }) => id === meant || client === meant);
+      if (bans.length === 0) {
+        throw new TrustMonitorError('not_found', `no open ban matches ${meant}`, {
+          hint: `List them with: ${settings.commandName} bans`,
+        });
+      }
+      for (const { id, agent } of bans) {
+        await api.delete(`/v1/traffic-bans/${segment(id)}`);
+        terminal.say(`Lifting ${id}: it ends when agent ${agent} next reports.`);
+      }
+      if (options.json === true) terminal.json(bans.map(({ id }) => id));
+    });
 }

@@ -10,7 +10,7 @@ import {
 } from '@trustmonitor/agent';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
 
 interface Options {
   readonly socket: string;
@@ -45,19 +45,16 @@ export function helperCommand(context: Context): Command {
     )
     .option('--reload <command>', 'shell command that reloads the proxy')
     .option('--socket <path>', 'socket for the agent', BAN_HELPER_SOCKET)
-    .action(
-      action(context, async (options: Options) => {
-        const { terminal } = context;
-        const { socket } = options;
-        const blocker = await blockerOf(options);
-        const onError = (message: string): void => terminal.say(`Cannot apply bans: ${message}`);
-        const helper = await startBanHelper({ socket, blocker, onError });
-        terminal.say(`Listening on ${socket}`);
-        await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
-        await helper.stop();
-        return undefined;
-      }),
-    );
+    .action(async (options: Options) => {
+      const { terminal } = context;
+      const { socket } = options;
+      const blocker = await blockerOf(options);
+      const onError = (message: string): void => terminal.say(`Cannot apply bans: ${message}`);
+      const helper = await startBanHelper({ socket, blocker, onError });
+      terminal.say(`Listening on ${socket}`);
+      await Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
+      await helper.stop();
+    });
 }
 
 function blockerOf({ nftables, ports, denyList: file, format, reload }: Options) {

@@ -7,15 +7,14 @@ import {
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../api/client.ts';
-import type { ApiOptions } from '../../api/locate.ts';
 import { action, type Context } from '../../context.ts';
 import { EXIT, type ExitCode } from '../../exit.ts';
-import { collect, withApiData, type JsonOption } from '../../input/options.ts';
+import { collect, withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { checkFrom } from './from-file.ts';
 import { CheckPrinter } from './print.ts';
-import { brokenOff, requireRegions, targetFrom, wishesFrom } from './target.ts';
+import { requireRegions, targetFrom, wishesFrom } from './target.ts';
 
-interface Options extends ApiOptions, JsonOption {
+interface Options extends ApiDataOptions {
   readonly file?: string;
   readonly from: readonly string[];
   readonly assert: readonly string[];
@@ -98,23 +97,12 @@ async function follow(
   const printer = new CheckPrinter(terminal.paint, timing === true);
   for await (const event of events) {
     if (event.type === 'check.started') requireRegions(wishes, event.members);
-    if (json === true) terminal.print(JSON.stringify(event));
-    else {
-      switch (event.type) {
-        case 'check.started':
-          terminal.say(printer.started(event));
-          break;
-        case 'check.result':
-          terminal.print(printer.result(event));
-          break;
-        case 'check.silent':
-          terminal.print(printer.silent(event.region));
-          break;
-        case 'check.verdict':
-          terminal.print(printer.verdict(event));
-      }
-    }
+    const line = json === true ? JSON.stringify(event) : printer.render(event);
+    if (json !== true && event.type === 'check.started') terminal.say(line);
+    else terminal.print(line);
     if (event.type === 'check.verdict') return EXIT_OF_VERDICT[event.verdict];
   }
-  throw brokenOff();
+  throw new TrustMonitorError('api.unreachable', 'the check was interrupted before its verdict', {
+    hint: 'the coordinator may have stopped: check `trustmonitor status`',
+  });
 }

@@ -1,10 +1,5 @@
 /** A monitor of a monitors file -> what is to be checked once. */
-import {
-  CheckInput,
-  completeMonitor,
-  TrustMonitorError,
-  type MonitorInput,
-} from '@trustmonitor/protocol';
+import { CheckInput, completeMonitor, TrustMonitorError } from '@trustmonitor/protocol';
 import type { Context } from '../../context.ts';
 import { loadOrReport } from '../apply/send.ts';
 
@@ -17,8 +12,7 @@ export async function checkFrom(
   const loaded = await loadOrReport(path, context);
   if (loaded === null) return null;
   const { monitors, defaults } = loaded.body;
-  const idOf = (monitor: MonitorInput): string => completeMonitor(monitor, defaults).id;
-  const named = monitors.map((monitor) => ({ id: idOf(monitor), monitor }));
+  const named = monitors.map((monitor) => ({ id: completeMonitor(monitor, defaults).id, monitor }));
   const found = id === undefined ? named : named.filter((one) => one.id === id);
   const [first, second] = found;
   if (first === undefined || second !== undefined) {

@@ -1,20 +1,17 @@
 /** How a check that runs once is shown while it runs. */
-import {
-  warningsOf,
-  type CheckEvent,
-  type Phases,
-  type Result,
-  type Vote,
-} from '@trustmonitor/protocol';
-import type { Colour, Paint } from '../../output/paint.ts';
+import { warningsOf, type CheckEvent, type Phases, type Result } from '@trustmonitor/protocol';
+import type { Paint } from '../../output/paint.ts';
 import { printable } from '../../output/printable.ts';
-import { colourOfVerdict, warningText } from '../../output/words.ts';
+import {
+  COLOUR_OF_VERDICT,
+  COLOUR_OF_VOTE,
+  milliseconds,
+  warningText,
+} from '../../output/words.ts';
 
 type Started = Extract<CheckEvent, { type: 'check.started' }>;
 type Reported = Extract<CheckEvent, { type: 'check.result' }>;
 type Verdict = Extract<CheckEvent, { type: 'check.verdict' }>;
-
-const COLOUR_OF_VOTE: Readonly<Record<Vote, Colour>> = { up: 'green', down: 'red', abstain: 'dim' };
 
 export class CheckPrinter {
   readonly #paint: Paint;
@@ -26,15 +23,21 @@ export class CheckPrinter {
     this.#hasTiming = hasTiming;
   }
 
-  /** A progress line shown while the check runs. */
-  started({ target, members, required }: Started): string {
+  render(event: CheckEvent): string {
+    if (event.type === 'check.started') return this.#started(event);
+    if (event.type === 'check.result') return this.#result(event);
+    if (event.type === 'check.verdict') return this.#verdict(event);
+    return `${event.region.padEnd(this.#width)}  ${this.#paint('dim', 'silent')}   no answer in time: no vote`;
+  }
+
+  #started({ target, members, required }: Started): string {
     this.#width = Math.max(...members.map(({ region }) => region.length));
     const names = members.map(({ region }) => region).join(', ');
     return printable(`${target} from ${names}; ${required} must agree`);
   }
 
   /** `eu-west  up  200  134.2ms`; below it the warnings, and the phases where they were asked for. */
-  result({ region, vote, result }: Reported): string {
+  #result({ region, vote, result }: Reported): string {
     const word = vote ?? 'retry';
     const colour = vote === null ? 'yellow' : COLOUR_OF_VOTE[vote];
     const seen = `${milliseconds(result.phases.totalUs).padStart(9)}  ${whatWasSeen(result)}`;
@@ -57,14 +60,10 @@ export class CheckPrinter {
     });
   }
 
-  silent(region: string): string {
-    return `${region.padEnd(this.#width)}  ${this.#paint('dim', 'silent')}   no answer in time: no vote`;
-  }
-
-  verdict({ verdict, required, up, down, abstained }: Verdict): string {
+  #verdict({ verdict, required, up, down, abstained }: Verdict): string {
     const counts = [`${up.length} up`, `${down.length} down`, `${abstained.length} without a vote`];
     const said = counts.filter((text) => !text.startsWith('0 ')).join(', ');
-    return `${this.#paint(colourOfVerdict(verdict), verdict)}: ${said}; ${required} must agree`;
+    return `${this.#paint(COLOUR_OF_VERDICT[verdict], verdict)}: ${said}; ${required} must agree`;
   }
 }
 
@@ -102,8 +101,4 @@ function waterfall(phases: Phases, paint: Paint): string[] {
       `  ${paint('dim', name.padEnd(10))} ${milliseconds(us).padStart(9)}  ${offset}${paint('cyan', bar)}`,
     ];
   });
-}
-
-function milliseconds(us: number): string {
-  return `${(us / 1_000).toFixed(1)}ms`;
 }

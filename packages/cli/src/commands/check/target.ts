@@ -13,12 +13,14 @@ type Target = Pick<CheckInput, 'type' | 'url' | 'host' | 'port' | 'smtp'>;
 
 /** `shop.example` alone is https. Throws `input.malformed`. */
 export function targetFrom(text: string): Target {
-  const url = parse(text.includes('://') ? text : `https://${text}`, text);
+  const full = text.includes('://') ? text : `https://${text}`;
+  const url = URL.canParse(full) ? new URL(full) : null;
+  if (url === null || url.hostname === '') throw unreadable(text);
   const scheme = url.protocol.slice(0, -1);
   switch (scheme) {
     case 'http':
     case 'https':
-      return { url: text.includes('://') ? text : `https://${text}` };
+      return { url: full };
     case 'ws':
     case 'wss':
       return { type: 'websocket', url: text };
@@ -49,12 +51,6 @@ export function wishesFrom(texts: readonly string[]): { text: string; patterns: 
     .map((text) => ({ text, patterns: text.includes('*') ? [text] : [text, `${text}-*`] }));
 }
 
-function parse(full: string, text: string): URL {
-  const url = URL.canParse(full) ? new URL(full) : null;
-  if (url === null || url.hostname === '') throw unreadable(text);
-  return url;
-}
-
 function unreadable(text: string): TrustMonitorError {
   return new TrustMonitorError('input.malformed', `"${text}" is not something to check`, {
     hint: `write a URL, such as ${EXAMPLES}`,
@@ -71,11 +67,5 @@ export function requireRegions(
   throw new TrustMonitorError('monitor.unknown_region', `no region is called ${unmet.text}`, {
     where: '--from',
     hint: '`trustmonitor regions` lists the available regions',
-  });
-}
-
-export function brokenOff(): TrustMonitorError {
-  return new TrustMonitorError('api.unreachable', 'the check was interrupted before its verdict', {
-    hint: 'the coordinator may have stopped: check `trustmonitor status`',
   });
 }

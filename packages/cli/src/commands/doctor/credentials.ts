@@ -1,8 +1,8 @@
 /** Credentials of leaf servers and API tokens that expire within 30 days. */
-import type { SystemResource } from '@trustmonitor/protocol';
+import { DAY_MS, type SystemResource } from '@trustmonitor/protocol';
 import { fail, warn, type Finding } from './finding.ts';
 
-const WARN_MS = 30 * 86_400_000;
+const WARN_MS = 30 * DAY_MS;
 
 const KINDS = [
   {

@@ -2,14 +2,13 @@
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { ApiClient } from '../../api/client.ts';
-import { locateApi, type ApiOptions } from '../../api/locate.ts';
+import { localPaths, locateApi, type ApiOptions } from '../../api/locate.ts';
 import { askReplicas } from '../../api/replicas.ts';
 import { action, type Context } from '../../context.ts';
-import { EXIT, type ExitCode } from '../../exit.ts';
-import { withApiData, type JsonOption } from '../../input/options.ts';
+import { EXIT } from '../../exit.ts';
+import { withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { asInstalled, exitCodeOf } from '../../output/report-error.ts';
 import type { Settings } from '../../settings.ts';
-import { pathsOf } from '../../stack/paths.ts';
 import { fail, renderFindings, worst, type Finding } from './finding.ts';
 import { examineMachine } from './machine.ts';
 import { examineNetwork } from './network.ts';
@@ -23,7 +22,7 @@ export function command(context: Context): Command {
   return withApiData(new Command('doctor'))
     .addHelpText('after', HELP)
     .action(
-      action(context, async (options: ApiOptions & JsonOption) => {
+      action(context, async (options: ApiDataOptions) => {
         const { terminal, settings } = context;
         const { findings, exit } = await examine(options, settings);
         if (options.json === true) terminal.json({ level: worst(findings), findings });
@@ -36,16 +35,11 @@ export function command(context: Context): Command {
     );
 }
 
-export interface Examination {
-  readonly findings: readonly Finding[];
-  readonly exit: ExitCode;
-}
-
-export async function examine(options: ApiOptions, settings: Settings): Promise<Examination> {
+async function examine(options: ApiOptions, settings: Settings) {
   const isElsewhere = options.url !== undefined || settings.apiUrl !== null;
   const replicas = await askReplicas(options, settings);
   // Local findings do not apply to a remote API, except those about the CLI itself.
-  const paths = pathsOf(options.data ?? settings.dataDirectory);
+  const paths = localPaths(options, settings);
   const machine = await examineMachine(paths, replicas);
   const local = isElsewhere ? machine.filter(({ name }) => name === 'node') : machine;
   try {
@@ -65,7 +59,7 @@ async function askNetwork(options: ApiOptions, settings: Settings): Promise<Find
   const began = Date.now();
   const system = await api.system();
   const tookMs = Date.now() - began;
-  const agents = await api.network.agents();
+  const agents = await api.agents();
   return examineNetwork({
     system,
     agents,

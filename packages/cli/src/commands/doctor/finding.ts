@@ -1,7 +1,7 @@
+/** A finding of `doctor` has a level, an observation and advice. */
 import type { Colour, Paint } from '../../output/paint.ts';
 import { printable } from '../../output/printable.ts';
 import { plural } from '../../output/words.ts';
-/** A finding of `doctor` has a level, an observation and advice. */
 
 export type Level = 'ok' | 'warn' | 'fail';
 

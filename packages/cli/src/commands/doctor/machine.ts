@@ -1,5 +1,6 @@
 /** What can be seen on this machine, also when nothing answers. */
-import { access, statfs } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
 import type { Replica } from '../../api/replicas.ts';
 import { megabytes } from '../../output/words.ts';
 import type { StackPaths } from '../../stack/paths.ts';
@@ -19,7 +20,7 @@ export async function examineMachine(
 ): Promise<Finding[]> {
   const stack = await readStackFile(paths);
   const findings = [nodeFinding(process.versions.node)];
-  if (!(await exists(paths.root))) return findings;
+  if (!existsSync(paths.root)) return findings;
   findings.push(await diskFinding(paths.root), ...(await examineServer(paths)));
   if (stack === null) return findings;
   return [...findings, await processFinding(stack), ...replicas.flatMap(replicaFindings)];
@@ -63,11 +64,4 @@ function replicaFindings({ url, ready, detail }: Replica): Finding[] {
   if (ready) return [];
   const advice = 'see its log in logs/ of the data folder; other coordinators have its share';
   return [fail(`coordinator ${url}`, detail, advice)];
-}
-
-async function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
 }

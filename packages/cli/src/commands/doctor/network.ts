@@ -1,5 +1,10 @@
 /** What the API says of the machinery -> findings. Pure: the same answers, the same findings. */
-import { formatDuration, type AgentResource, type SystemResource } from '@trustmonitor/protocol';
+import {
+  DAY_MS,
+  formatDuration,
+  type AgentResource,
+  type SystemResource,
+} from '@trustmonitor/protocol';
 import { megabytes, plural } from '../../output/words.ts';
 import { credentialFindings } from './credentials.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
@@ -23,7 +28,7 @@ const CLOCK_FAIL_MS = 60_000;
 const SLOW_BROKER_MS = 250;
 const LATE_ROUNDS_MS = 5_000;
 const STUCK_ROUNDS_MS = 30_000;
-const EXPIRY_WARN_MS = 14 * 86_400_000;
+const EXPIRY_WARN_MS = 14 * DAY_MS;
 const SPOOL_WARN_BATCHES = 100;
 const OUTBOX_WARN_S = 60;
 const OUTBOX_FAIL_S = 600;
@@ -236,7 +241,7 @@ function reportKeyFindings({ system: { keyring, at } }: NetworkSeen): Finding[] 
   return [warn('report key', `${seen}${successor}`, advice)];
 }
 
-const CERTIFICATE_WARN_MS = 30 * 86_400_000;
+const CERTIFICATE_WARN_MS = 30 * DAY_MS;
 
 /** Keys are reported separately. */
 function certificateFindings({ endings = [], at }: SystemResource): Finding[] {

@@ -1,16 +1,14 @@
 /** `trustmonitor gate --service S [--stage canary]`: may this deployment go on? */
-import { parseDuration, type GateDecision, type GateInput } from '@trustmonitor/protocol';
+import { parseDuration, GateDecision, type GateInput } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../api/client.ts';
-import type { ApiOptions } from '../../api/locate.ts';
+import { connectApi, type RequestBody } from '../../api/client.ts';
 import { action, type Context } from '../../context.ts';
 import { EXIT, type ExitCode } from '../../exit.ts';
-import { withApiData, type JsonOption } from '../../input/options.ts';
+import { withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { printable } from '../../output/printable.ts';
-import { renderFacts, renderTable, type Column } from '../../output/table.ts';
 import { gateFacts, policyName } from './words.ts';
 
-interface Options extends ApiOptions, JsonOption {
+interface Options extends ApiDataOptions {
   readonly service: string;
   readonly stage?: string;
   readonly release?: string;
@@ -46,13 +44,10 @@ Example:
     .action(
       action(context, async (options: Options) => {
         const { service, stage, release, window } = options;
-        const body: GateInput = {
-          service,
-          ...(stage === undefined ? {} : { stage }),
-          ...(release === undefined ? {} : { version: release }),
-          ...(window === undefined ? {} : { windowMs: parseDuration(window, '--window') }),
-        };
-        const decision = await (await connectApi(options, context.settings)).releases.askGate(body);
+        const windowMs = window === undefined ? undefined : parseDuration(window, '--window');
+        const body: RequestBody<GateInput> = { service, stage, version: release, windowMs };
+        const api = await connectApi(options, context.settings);
+        const decision = await api.post('/v1/gate', GateDecision, body);
         if (options.json === true) context.terminal.json(decision);
         else print(decision, context);
         return exitCodeOf(decision);
@@ -71,17 +66,17 @@ const COLOUR_OF_RESULT = {
 function print(decision: GateDecision, { terminal }: Context): void {
   const { paint } = terminal;
   const { outcome, service, stage, rules, reasons, policy, id, digest } = decision;
-  terminal.print(renderFacts(gateFacts(decision), paint));
+  terminal.facts(gateFacts(decision));
   if (rules.length > 0) {
-    const columns: Column<Rule>[] = [
+    terminal.print('');
+    terminal.table(rules, [
       { title: 'RULE', cell: ({ rule }) => rule },
       {
         title: 'RESULT',
         cell: ({ result }) => ({ text: result, colour: COLOUR_OF_RESULT[result] }),
       },
       { title: 'WHY', cell: ({ detail }) => detail },
-    ];
-    terminal.print(`\n${renderTable(rules, columns, paint)}`);
+    ]);
   } else {
     terminal.print(`\n${policyName(policy)} says:`);
     terminal.print((reasons.length === 0 ? ['go on'] : reasons.map(printable)).join('\n'));
@@ -90,5 +85,3 @@ function print(decision: GateDecision, { terminal }: Context): void {
   terminal.print(`\n${word}: ${service} to ${stage}`);
   terminal.say(`Decision ${id}, signed: ${digest}`);
 }
-
-type Rule = GateDecision['rules'][number];

@@ -1,6 +1,8 @@
 /** What the gate knew, in words: for the terminal and for the document of an audit. */
 import {
   formatDuration,
+  percentOf,
+  PPM,
   type GateDecision,
   type GatePolicy,
   type GateTraffic,
@@ -10,7 +12,6 @@ import type { Fact } from '../../output/table.ts';
 type Known = Pick<GateDecision, 'facts' | 'thresholds'>;
 type Objective = GateDecision['facts']['objectives'][number];
 
-const PPM_PER_PERCENT = 10_000;
 const MILLI = 1_000;
 const MAX_NAMES_LISTED = 5;
 
@@ -29,7 +30,7 @@ export function gateFacts({ facts, thresholds }: Known): Fact[] {
       : []),
     {
       name: 'Budget left',
-      text: ofEach(objectives, budgetOf, `; at least ${minBudgetLeftPpm / PPM_PER_PERCENT} %`),
+      text: ofEach(objectives, budgetOf, `; at least ${percentOf(minBudgetLeftPpm / PPM, 4)} %`),
     },
     {
       name: 'Burn rate',
@@ -56,11 +57,12 @@ function verdictsOf({ monitors }: GateDecision['facts']): string {
 const disabledOf = ({ disabledMonitors }: GateDecision['facts']): string =>
   disabledMonitors.length === 0 ? '' : ` (and ${disabledMonitors.length} disabled)`;
 
-function named(all: readonly string[]): string {
-  if (all.length === 0) return 'none';
-  const listed = all.slice(0, MAX_NAMES_LISTED).join(', ');
+const named = (all: readonly string[]): string =>
+  all.length === 0 ? 'none' : `${all.length}: ${abridged(all)}`;
+
+function abridged(all: readonly string[]): string {
   const more = all.length > MAX_NAMES_LISTED ? ` and ${all.length - MAX_NAMES_LISTED} more` : '';
-  return `${all.length}: ${listed}${more}`;
+  return all.slice(0, MAX_NAMES_LISTED).join(', ') + more;
 }
 
 function ofEach(
@@ -69,17 +71,15 @@ function ofEach(
   threshold: string,
 ): string {
   if (objectives.length === 0) return 'no objective';
-  const listed = objectives.slice(0, MAX_NAMES_LISTED).map((objective) => {
+  const listed = objectives.map((objective) => {
     const { objective: name, sli } = objective;
     return `${name}${sli === 'latency' ? ' (latency)' : ''} ${say(objective)}`;
   });
-  const more =
-    objectives.length > MAX_NAMES_LISTED ? ` and ${objectives.length - MAX_NAMES_LISTED} more` : '';
-  return listed.join(', ') + more + threshold;
+  return abridged(listed) + threshold;
 }
 
 const budgetOf = ({ budgetLeftPpm }: Objective): string =>
-  budgetLeftPpm === null ? 'not measured yet' : `${budgetLeftPpm / PPM_PER_PERCENT} %`;
+  budgetLeftPpm === null ? 'not measured yet' : `${percentOf(budgetLeftPpm / PPM, 4)} %`;
 
 function burnOf({ burnRateMilli, burnWindowMs }: Objective): string {
   if (burnRateMilli === null) return 'not measured yet';

@@ -1,19 +1,20 @@
 /** The key ring to be changed: that of a running coordinator, or the file of one that is not. */
-import { verifyKeyRings, type TrustedKeyRing } from '@trustmonitor/evidence';
-import { nodeVerifier } from '@trustmonitor/evidence/node';
+import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import {
   isTrustMonitorError,
+  KeyRingResource,
   parserOf,
   RootFile,
   TrustMonitorError,
   type Envelope,
 } from '@trustmonitor/protocol';
 import { connectApi } from '../../api/client.ts';
-import type { ApiOptions } from '../../api/locate.ts';
+import { localPaths, type ApiOptions } from '../../api/locate.ts';
+import { trustedRing } from '../../log/trust.ts';
 import type { Settings } from '../../settings.ts';
 import { readIfThere, writeWhole } from '../../stack/files.ts';
 import { readEnvelopes } from '../../stack/key-ring-file.ts';
-import { pathsOf, type StackPaths } from '../../stack/paths.ts';
+import type { StackPaths } from '../../stack/paths.ts';
 
 const rootParser = parserOf(RootFile, 'keyring.invalid');
 
@@ -30,9 +31,22 @@ export interface Chain {
 
 /** Throws `keyring.invalid`, or `config.invalid` when this machine has no root file. */
 export async function openChain(options: ApiOptions, settings: Settings): Promise<Chain> {
-  const paths = pathsOf(options.data ?? settings.dataDirectory);
+  const paths = localPaths(options, settings);
   const root = await readRoot(paths);
-  return (await running(options, settings, paths, root)) ?? (await onDisk(paths, root));
+  const api = await connectApi(options, settings).catch((error: unknown) => {
+    if (isTrustMonitorError(error, 'stack.not_running')) return null;
+    throw error;
+  });
+  if (api === null) return onDisk(paths, root);
+  return {
+    paths,
+    root,
+    ring: trustedRing(await api.keyRings(), root),
+    where: 'the running coordinator',
+    publish: async (envelopes) => {
+      await api.post('/v1/keyrings', KeyRingResource, { envelopes });
+    },
+  };
 }
 
 async function readRoot(paths: StackPaths): Promise<RootFile> {
@@ -44,40 +58,16 @@ async function readRoot(paths: StackPaths): Promise<RootFile> {
   });
 }
 
-/** Null when no stack runs here and no API is named. */
-async function running(
-  options: ApiOptions,
-  settings: Settings,
-  paths: StackPaths,
-  root: RootFile,
-): Promise<Chain | null> {
-  const api = await connectApi(options, settings).catch((error: unknown) => {
-    if (isTrustMonitorError(error, 'stack.not_running')) return null;
-    throw error;
-  });
-  if (api === null) return null;
-  const ring = verifyKeyRings(await api.network.keyRings(), root, nodeVerifier);
-  return {
-    paths,
-    root,
-    ring,
-    where: 'the running coordinator',
-    publish: async (envelopes) => {
-      await api.network.publishKeyRings(envelopes);
-    },
-  };
-}
-
 async function onDisk(paths: StackPaths, root: RootFile): Promise<Chain> {
   const known = await readEnvelopes(paths);
   return {
     paths,
     root,
-    ring: verifyKeyRings(known, root, nodeVerifier),
+    ring: trustedRing(known, root),
     where: paths.keyringFile,
     publish: async (envelopes) => {
       const all = [...known, ...envelopes];
-      verifyKeyRings(all, root, nodeVerifier);
+      trustedRing(all, root);
       await writeWhole(paths.keyringFile, `${JSON.stringify(all)}\n`, 0o644);
     },
   };

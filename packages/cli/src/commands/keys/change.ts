@@ -2,6 +2,7 @@
 import { signKeyRing, vouchedRing, type Signer, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { isEncrypted, loadSigner } from '@trustmonitor/evidence/node';
 import {
+  DAY_MS,
   formatTimestamp,
   parseTimestamp,
   TrustMonitorError,
@@ -14,7 +15,7 @@ import type { Context } from '../../context.ts';
 import { openChain, type Chain } from './chain.ts';
 import { readPassphrase, type ChangeOptions } from './options.ts';
 
-const LIFETIME_MS = 365 * 86_400_000;
+const LIFETIME_MS = 365 * DAY_MS;
 
 export interface Change {
   /** The ring as it should be; version, predecessor and time are filled in. */
@@ -27,7 +28,7 @@ export interface Change {
 export async function changeRing(
   options: ChangeOptions,
   { settings, terminal }: Context,
-  change: (chain: Chain, issuedAt: string) => Promise<Change>,
+  change: (chain: Chain, issuedAt: string) => Change | Promise<Change>,
 ): Promise<KeyRing> {
   const chain = await openChain(options, settings);
   const issuedAt = issueTime(chain.ring, Date.now());
@@ -77,10 +78,7 @@ export async function rootSigners(
   const signers: Signer[] = [];
   for (const file of files.map((name) => resolve(name))) {
     const passphrase = isEncrypted(file)
-      ? await readPassphrase(
-          { ...(passphraseFile === undefined ? {} : { passphraseFile }) },
-          `Passphrase of ${file}: `,
-        )
+      ? await readPassphrase(passphraseFile, `Passphrase of ${file}: `)
       : undefined;
     const signer = loadSigner(file, passphrase);
     if (!roots.some(({ kid }) => kid === signer.kid)) {

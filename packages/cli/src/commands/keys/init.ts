@@ -7,7 +7,7 @@ import { TrustMonitorError, type Delegation } from '@trustmonitor/protocol';
 import { renderTrust } from '@trustmonitor/servers';
 import { Command, InvalidArgumentError } from 'commander';
 import { join } from 'node:path';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
 import { dataOption, positiveInteger } from '../../input/options.ts';
 import { ensurePrivateFolder, readIfThere, writeWhole } from '../../stack/files.ts';
 import { firstRing } from '../../stack/key-ring.ts';
@@ -40,30 +40,24 @@ export function initCommand(context: Context): Command {
     .option('--passphrase-file <file>', 'file whose first line locks the root keys')
     .option('--no-passphrase', 'leave the root keys unlocked: for tests and toys')
     .addHelpText('after', NOTES)
-    .action(
-      action(context, async (options: Options) => {
-        const { settings, terminal } = context;
-        const { passphraseFile } = options;
-        const passphrase = options.passphrase
-          ? await newPassphrase(passphraseFile === undefined ? {} : { passphraseFile })
-          : undefined;
-        const made = await holdCeremony({
-          dataDirectory: options.data ?? settings.dataDirectory,
-          network: options.network ?? settings.network,
-          regions: options.region ?? [],
-          roots: options.roots,
-          threshold: options.threshold ?? Math.floor(options.roots / 2) + 1,
-          passphrase,
-        });
-        terminal.print(made.rootFile);
-        terminal.say(`\nMade ${made.rootKeyFiles.length} root key(s): move them off this machine.`);
-        for (const file of made.rootKeyFiles) terminal.say(`  ${file}`);
-        terminal.say(
-          'A running coordinator does not need them. Outsiders pin the root file above.',
-        );
-        return undefined;
-      }),
-    );
+    .action(async (options: Options) => {
+      const { settings, terminal } = context;
+      const passphrase = options.passphrase
+        ? await newPassphrase(options.passphraseFile)
+        : undefined;
+      const made = await holdCeremony({
+        dataDirectory: options.data ?? settings.dataDirectory,
+        network: options.network ?? settings.network,
+        regions: options.region ?? [],
+        roots: options.roots,
+        threshold: options.threshold ?? Math.floor(options.roots / 2) + 1,
+        passphrase,
+      });
+      terminal.print(made.rootFile);
+      terminal.say(`\nMade ${made.rootKeyFiles.length} root key(s): move them off this machine.`);
+      for (const file of made.rootKeyFiles) terminal.say(`  ${file}`);
+      terminal.say('A running coordinator does not need them. Outsiders pin the root file above.');
+    });
 }
 
 const NOTES = `
@@ -92,14 +86,8 @@ interface CeremonyOptions {
   readonly passphrase: string | undefined;
 }
 
-interface Ceremony {
-  /** Text of the public root file. */
-  readonly rootFile: string;
-  readonly rootKeyFiles: readonly string[];
-}
-
 /** Throws `key.invalid` where there is a network already: its root must never be made again. */
-export async function holdCeremony(options: CeremonyOptions): Promise<Ceremony> {
+export async function holdCeremony(options: CeremonyOptions) {
   const { network, threshold, roots, regions, passphrase } = options;
   const paths = pathsOf(options.dataDirectory);
   if (threshold > roots) {

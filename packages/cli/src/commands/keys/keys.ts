@@ -1,7 +1,7 @@
 /** `trustmonitor keys`: the key ring and the root that vouches for it. */
 import { Command } from 'commander';
 import type { Context } from '../../context.ts';
-import { draftCommands } from './draft.ts';
+import { publishCommand, signCommand } from './draft.ts';
 import { initCommand } from './init.ts';
 import { leafCommand } from './leaf.ts';
 import { listCommand } from './list.ts';
@@ -14,17 +14,17 @@ import { vouchCommand } from './vouch.ts';
 import { witnessCommand } from './witness.ts';
 
 export function command(context: Context): Command {
-  const command = new Command('keys');
-  command.addCommand(rootCommand(context));
-  command.addCommand(listCommand(context));
-  command.addCommand(initCommand(context));
-  command.addCommand(renewCommand(context));
-  command.addCommand(rotateCommand(context));
-  command.addCommand(revokeCommand(context));
-  command.addCommand(regionCommand(context));
-  command.addCommand(vouchCommand(context));
-  command.addCommand(witnessCommand(context));
-  command.addCommand(leafCommand(context));
-  for (const one of draftCommands(context)) command.addCommand(one);
-  return command;
+  return new Command('keys')
+    .addCommand(rootCommand(context))
+    .addCommand(listCommand(context))
+    .addCommand(initCommand(context))
+    .addCommand(renewCommand(context))
+    .addCommand(rotateCommand(context))
+    .addCommand(revokeCommand(context))
+    .addCommand(regionCommand(context))
+    .addCommand(vouchCommand(context))
+    .addCommand(witnessCommand(context))
+    .addCommand(leafCommand(context))
+    .addCommand(signCommand(context))
+    .addCommand(publishCommand(context));
 }

@@ -9,6 +9,7 @@ import {
   type BrokerUser,
 } from '@trustmonitor/bus';
 import {
+  DAY_MS,
   formatTimestamp,
   leafPermissions,
   parserOf,
@@ -19,10 +20,10 @@ import {
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { join } from 'node:path';
-import { action, type Context } from '../../context.ts';
+import { localPaths } from '../../api/locate.ts';
+import type { Context } from '../../context.ts';
 import { dataOption, positiveInteger } from '../../input/options.ts';
 import { readIfThere, writeWhole } from '../../stack/files.ts';
-import { pathsOf } from '../../stack/paths.ts';
 
 interface Options {
   readonly data?: string;
@@ -47,62 +48,19 @@ export function leafCommand(context: Context): Command {
     .option('-o, --output <file>', 'where it is written (leaf-REGION.creds in the data folder)')
     .option(...dataOption)
     .addHelpText('after', NOTES)
-    .action(
-      action(context, async (options: Options) => {
-        const { settings, terminal } = context;
-        const made = await makeLeafCredential({
-          dataDirectory: options.data ?? settings.dataDirectory,
-          region: options.region,
-          agents: options.agent,
-          days: options.days,
-          shards: Number(options.shards),
-          output: options.output ?? null,
-        });
-        terminal.say(
-          `Wrote ${made.file}, good until ${made.expiresAt}: for the leaf server alone.`,
-        );
-        terminal.say(
-          made.systemFile === null
-            ? 'Without keys/nats-system.nk the leaf server cannot disconnect revoked agents.'
-            : `Wrote ${made.systemFile}: as system.creds, it lets the server receive revocations.`,
-        );
-        terminal.print(`NATS_ACCOUNT=${made.account}`);
-        return undefined;
-      }),
-    );
+    .action((options: Options) => createLeaf(options, context));
 }
 
 const NOTES = `
 It needs keys/nats-account.nk of the data folder. The leaf server runs deploy/nats/leaf.conf, with this
 file as leaf.creds and NATS_ACCOUNT in its environment. When an agent is added, make it again with all names.`;
 
-const DAY_MS = 86_400_000;
-
-export interface LeafOptions {
-  readonly dataDirectory: string;
-  readonly region: string;
-  readonly agents: readonly string[];
-  readonly days: number;
-  readonly shards: number;
-  /** Null for `leaf-REGION.creds` in the data folder. */
-  readonly output: string | null;
-}
-
-export interface LeafCredential {
-  readonly file: string;
-  /** For its link to the system account; null without that account's seed. */
-  readonly systemFile: string | null;
-  /** The network's account at the broker, which the leaf server has to name. */
-  readonly account: string;
-  readonly expiresAt: string;
-}
-
 /** Throws `config.invalid` for what is no name, `key.missing` without the account's seed. */
-async function makeLeafCredential(options: LeafOptions): Promise<LeafCredential> {
-  const { region, agents, days } = options;
+async function createLeaf(options: Options, { settings, terminal }: Context): Promise<void> {
+  const { region, agent: agents, days } = options;
   requireSlug('--region', region);
   for (const agent of agents) requireSlug('--agent', agent);
-  const paths = pathsOf(options.dataDirectory);
+  const paths = localPaths(options, settings);
   const accountSeed = await readIfThere(paths.natsAccountSeedFile);
   if (accountSeed === null) {
     throw new TrustMonitorError('key.missing', `there is no ${paths.natsAccountSeedFile}`, {
@@ -115,14 +73,19 @@ async function makeLeafCredential(options: LeafOptions): Promise<LeafCredential>
   const file = options.output ?? join(paths.root, `leaf-${region}.creds`);
   await writeCredentials(file, accountSeed, {
     ...user,
-    ...leafPermissions(region, agents, options.shards),
+    ...leafPermissions(region, agents, Number(options.shards)),
   });
-  const made = { file, account: accountOf(accountSeed), expiresAt: formatTimestamp(expiresAtMs) };
+  const expiresAt = formatTimestamp(expiresAtMs);
+  terminal.say(`Wrote ${file}, good until ${expiresAt}: for the leaf server alone.`);
   const systemSeed = await readIfThere(paths.natsSystemSeedFile);
-  if (systemSeed === null) return { ...made, systemFile: null };
-  const systemFile = `${file.replace(/\.creds$/, '')}.system.creds`;
-  await writeCredentials(systemFile, systemSeed, { ...user, ...LEAF_REVOCATIONS });
-  return { ...made, systemFile };
+  if (systemSeed === null) {
+    terminal.say('Without keys/nats-system.nk the leaf server cannot disconnect revoked agents.');
+  } else {
+    const systemFile = `${file.replace(/\.creds$/, '')}.system.creds`;
+    await writeCredentials(systemFile, systemSeed, { ...user, ...LEAF_REVOCATIONS });
+    terminal.say(`Wrote ${systemFile}: as system.creds, it lets the server receive revocations.`);
+  }
+  terminal.print(`NATS_ACCOUNT=${accountOf(accountSeed)}`);
 }
 
 async function writeCredentials(

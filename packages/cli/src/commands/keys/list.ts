@@ -2,40 +2,35 @@
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import type { RingKey } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import type { ApiOptions } from '../../api/locate.ts';
-import { action, type Context } from '../../context.ts';
-import { withApiData, type JsonOption } from '../../input/options.ts';
-import { renderTable, type Column } from '../../output/table.ts';
+import type { Context } from '../../context.ts';
+import { withApiData, type ApiDataOptions } from '../../input/options.ts';
+import type { Column } from '../../output/table.ts';
 import { openChain } from './chain.ts';
 
 export function listCommand(context: Context): Command {
   return withApiData(new Command('list'))
     .description('list the keys of the newest key ring, verified from this machine’s root file')
-    .action(
-      action(context, async (options: ApiOptions & JsonOption) => {
-        const { terminal, settings } = context;
-        const { ring } = await openChain(options, settings);
-        if (options.json === true) {
-          terminal.json(ring.ring);
-          return undefined;
-        }
-        const { version, root, keys, expires, delegation } = ring.ring;
-        terminal.print(renderTable(keys, columnsOf(ring, Date.now()), terminal.paint));
-        const roots = root.keys.map(({ kid }) => kid).join(', ');
-        terminal.say(`\nVersion ${version}, good until ${expires}.`);
-        terminal.say(`Signed by ${root.threshold} of the roots ${roots}.`);
-        const regions =
-          delegation?.regions.map(({ region, group }) => `${region} (${group})`) ?? [];
-        terminal.say(
-          ring.isWitnessed
-            ? 'The root vouches for the agents; the next version needs their witnesses.'
-            : 'The coordinator vouches for the agents: "keys vouch" has the root do it.',
-        );
-        if (delegation === undefined) terminal.say('Agents are enrolled by the root alone.');
-        else terminal.say(`Agents may join: ${regions.join(', ') || 'no region'}.`);
-        return undefined;
-      }),
-    );
+    .action(async (options: ApiDataOptions) => {
+      const { terminal, settings } = context;
+      const { ring } = await openChain(options, settings);
+      if (options.json === true) {
+        terminal.json(ring.ring);
+        return;
+      }
+      const { version, root, keys, expires, delegation } = ring.ring;
+      terminal.table(keys, columnsOf(ring, Date.now()));
+      const roots = root.keys.map(({ kid }) => kid).join(', ');
+      terminal.say(`\nVersion ${version}, good until ${expires}.`);
+      terminal.say(`Signed by ${root.threshold} of the roots ${roots}.`);
+      const regions = delegation?.regions.map(({ region, group }) => `${region} (${group})`) ?? [];
+      terminal.say(
+        ring.isWitnessed
+          ? 'The root vouches for the agents; the next version needs their witnesses.'
+          : 'The coordinator vouches for the agents: "keys vouch" has the root do it.',
+      );
+      if (delegation === undefined) terminal.say('Agents are enrolled by the root alone.');
+      else terminal.say(`Agents may join: ${regions.join(', ') || 'no region'}.`);
+    });
 }
 
 function columnsOf(ring: TrustedKeyRing, nowMs: number): Column<RingKey>[] {
@@ -51,10 +46,8 @@ function columnsOf(ring: TrustedKeyRing, nowMs: number): Column<RingKey>[] {
 }
 
 function stateOf(key: RingKey, ring: TrustedKeyRing, nowMs: number) {
-  const {
-    revokedAtLogSize,
-    validFor: { end },
-  } = key;
+  const { revokedAtLogSize } = key;
+  const { end } = key.validFor;
   if (revokedAtLogSize !== null) {
     return { text: `revoked from log entry ${revokedAtLogSize}`, colour: 'red' as const };
   }

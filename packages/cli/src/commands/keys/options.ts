@@ -18,16 +18,9 @@ export function withRoot(command: Command): Command {
     .option('--draft <file>', 'write the signed version there, for other roots to sign as well');
 }
 
-export interface PassphraseOptions {
-  readonly passphraseFile?: string;
-}
-
 /** Throws `config.invalid` where there is neither a file nor a terminal. */
-export async function readPassphrase(
-  { passphraseFile }: PassphraseOptions,
-  prompt: string,
-): Promise<string> {
-  if (passphraseFile !== undefined) return firstLineOf(passphraseFile, '--passphrase-file');
+export async function readPassphrase(file: string | undefined, prompt: string): Promise<string> {
+  if (file !== undefined) return firstLineOf(file, '--passphrase-file');
   if (!process.stdin.isTTY) {
     throw new TrustMonitorError(
       'config.invalid',
@@ -42,9 +35,9 @@ export async function readPassphrase(
 }
 
 /** A new one, typed twice. */
-export async function newPassphrase(options: PassphraseOptions): Promise<string> {
-  const first = await readPassphrase(options, 'Passphrase for the root key: ');
-  if (options.passphraseFile !== undefined) return first;
+export async function newPassphrase(file: string | undefined): Promise<string> {
+  const first = await readPassphrase(file, 'Passphrase for the root key: ');
+  if (file !== undefined) return first;
   if ((await ask('Once more: ')) === first) return first;
   throw new TrustMonitorError('config.invalid', 'the two passphrases differ', {
     hint: 'nothing was written; try again',

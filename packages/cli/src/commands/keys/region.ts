@@ -3,7 +3,8 @@ import { jwkOf } from '@trustmonitor/evidence';
 import { loadOrCreateSigner } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, type Delegation } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
+import { MAX_AGENTS_PER_REGION } from '../../stack/key-ring.ts';
 import { changeRing } from './change.ts';
 import { withRoot, type ChangeOptions } from './options.ts';
 
@@ -13,10 +14,10 @@ interface AddOptions extends ChangeOptions {
 }
 
 export function regionCommand(context: Context): Command {
-  const command = new Command('region').description('regions that agents can join');
-  command.addCommand(addCommand(context));
-  command.addCommand(removeCommand(context));
-  return command;
+  return new Command('region')
+    .description('regions that agents can join')
+    .addCommand(addCommand(context))
+    .addCommand(removeCommand(context));
 }
 
 function addCommand(context: Context): Command {
@@ -25,33 +26,23 @@ function addCommand(context: Context): Command {
     .argument('<region>', 'its name')
     .requiredOption('--group <name>', 'its voting group: provider or network. One group, one vote')
     .option('--operator <name>', 'who runs agents there')
-    .action(
-      action(context, async (region: string, options: AddOptions) => {
-        const { group, operator = null } = options;
-        await addRegion({ region, group, operator }, options, context);
-        context.terminal.say(
-          `Agents may join ${region}: ${context.settings.commandName} agents invite --region ${region}`,
-        );
-        return undefined;
-      }),
-    );
+    .action(async (region: string, options: AddOptions) => {
+      const { group, operator = null } = options;
+      await addRegion({ region, group, operator }, options, context);
+      context.terminal.say(
+        `Agents may join ${region}: ${context.settings.commandName} agents invite --region ${region}`,
+      );
+    });
 }
 
 function removeCommand(context: Context): Command {
   return withRoot(new Command('remove'))
     .description('stop agents from joining a region; existing ones stay')
     .argument('<region>', 'its name')
-    .action(
-      action(context, async (region: string, options: ChangeOptions) => {
-        await removeRegion(region, options, context);
-        return undefined;
-      }),
-    );
+    .action((region: string, options: ChangeOptions) => removeRegion(region, options, context));
 }
 
 type Region = Delegation['regions'][number];
-
-const MAX_AGENTS_PER_REGION = 100;
 
 /** Throws `config.invalid` when agents may join it already. */
 async function addRegion(region: Region, options: ChangeOptions, context: Context): Promise<void> {
@@ -68,7 +59,7 @@ async function addRegion(region: Region, options: ChangeOptions, context: Contex
       });
     }
     const regions = [...delegation.regions, region];
-    return Promise.resolve({ ring: { ...ring, delegation: { ...delegation, regions } } });
+    return { ring: { ...ring, delegation: { ...delegation, regions } } };
   });
 }
 
@@ -80,6 +71,6 @@ async function removeRegion(name: string, options: ChangeOptions, context: Conte
     if (delegation === undefined || regions.length === delegation.regions.length) {
       throw new TrustMonitorError('not_found', `agents cannot join ${name} anyway`);
     }
-    return Promise.resolve({ ring: { ...ring, delegation: { ...delegation, regions } } });
+    return { ring: { ...ring, delegation: { ...delegation, regions } } };
   });
 }

@@ -4,7 +4,7 @@ import { TrustMonitorError, type RingKey } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { locatePublicApi } from '../../api/locate.ts';
 import { transportTo } from '../../api/transport.ts';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
 import { positiveInteger } from '../../input/options.ts';
 import { LogClient } from '../../log/client.ts';
 import { changeRing } from './change.ts';
@@ -17,15 +17,12 @@ export function revokeCommand(context: Context): Command {
     .description('revoke a key (for agents, use agents revoke)')
     .argument('<key>', 'its id, as `keys list` shows it, or the beginning of that')
     .option('--at-log-size <n>', 'from this log entry on (the newest checkpoint)', positiveInteger)
-    .action(
-      action(context, async (kid: string, options: ChangeOptions & { atLogSize?: number }) => {
-        const key = await revokeKey(kid, options, context);
-        context.terminal.say(
-          `Revoked the ${key.role} key ${key.kid} from log entry ${key.revokedAtLogSize ?? '-'} on.`,
-        );
-        return undefined;
-      }),
-    );
+    .action(async (kid: string, options: ChangeOptions & { atLogSize?: number }) => {
+      const key = await revokeKey(kid, options, context);
+      context.terminal.say(
+        `Revoked the ${key.role} key ${key.kid} from log entry ${key.revokedAtLogSize ?? '-'} on.`,
+      );
+    });
 }
 
 /** Throws `not_found`, or `config.invalid` where several keys fit or the log cannot be asked. */
@@ -40,7 +37,7 @@ async function revokeKey(
     const keys = ring.keys.map((key) =>
       key.kid === kid ? { ...key, revokedAtLogSize: size } : key,
     );
-    return Promise.resolve({ ring: { ...ring, keys } });
+    return { ring: { ...ring, keys } };
   });
   return find(next.keys, prefix, true);
 }

@@ -3,12 +3,11 @@ import { rootFingerprint } from '@trustmonitor/evidence';
 import { decodeText, parserOf, RootFile } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { connectApi } from '../../api/client.ts';
-import type { ApiOptions } from '../../api/locate.ts';
-import { action, type Context } from '../../context.ts';
+import { localPaths, type ApiOptions } from '../../api/locate.ts';
+import type { Context } from '../../context.ts';
 import { withApi } from '../../input/options.ts';
 import { writeOutput } from '../../output/write-output.ts';
 import { readIfThere } from '../../stack/files.ts';
-import { pathsOf } from '../../stack/paths.ts';
 import { dnsRecordOf } from '../../verify/root.ts';
 import { openChain } from './chain.ts';
 
@@ -36,23 +35,17 @@ export function rootCommand(context: Context): Command {
         'dns',
       ]),
     )
-    .action(
-      action(context, async (options: Options) => {
-        if (options.fingerprint === true || options.dns !== undefined) {
-          await printShort(options, context);
-          return undefined;
-        }
-        if (options.sigstore === true) {
-          const { network } = await connectApi(options, context.settings);
-          await writeOutput(options.output, await network.sigstoreRoot(), context);
-          return undefined;
-        }
-        const file =
-          options.pin === true ? pinnedFile(options, context) : rootFile(options, context);
-        await writeOutput(options.output, await file, context);
-        return undefined;
-      }),
-    );
+    .action(async (options: Options) => {
+      if (options.fingerprint === true || options.dns !== undefined) {
+        await printShort(options, context);
+      } else if (options.sigstore === true) {
+        const api = await connectApi(options, context.settings);
+        await writeOutput(options.output, await api.bytes('/v1/keys/sigstore'), context);
+      } else {
+        const read = options.pin === true ? pinnedFile : rootFile;
+        await writeOutput(options.output, await read(options, context), context);
+      }
+    });
 }
 
 async function printShort(options: Options, context: Context): Promise<void> {
@@ -64,10 +57,10 @@ async function printShort(options: Options, context: Context): Promise<void> {
 /** From the local folder if there is one (no stack need run for it), or else from the API. */
 async function rootFile(options: ApiOptions, { settings }: Context): Promise<Uint8Array> {
   if (options.url === undefined && settings.apiUrl === null) {
-    const local = await readIfThere(pathsOf(options.data ?? settings.dataDirectory).rootFile);
+    const local = await readIfThere(localPaths(options, settings).rootFile);
     if (local !== null) return new TextEncoder().encode(local);
   }
-  return (await connectApi(options, settings)).network.rootFile();
+  return (await connectApi(options, settings)).bytes('/v1/keys/root');
 }
 
 /** From the versions that this machine's own root file verifies. */

@@ -2,6 +2,7 @@
 import { jwkOf, type Signer } from '@trustmonitor/evidence';
 import { generateSigner, isEncrypted, saveSigner } from '@trustmonitor/evidence/node';
 import {
+  DAY_MS,
   formatTimestamp,
   parseTimestamp,
   PUSH,
@@ -11,14 +12,19 @@ import {
 } from '@trustmonitor/protocol';
 import { Argument, Command } from 'commander';
 import { rename } from 'node:fs/promises';
-import { action, type Context } from '../../context.ts';
+import { localPaths } from '../../api/locate.ts';
+import type { Context } from '../../context.ts';
 import { positiveInteger } from '../../input/options.ts';
-import type { StackPaths } from '../../stack/paths.ts';
 import { changeRing, type Change } from './change.ts';
 import { readPassphrase, withRoot, type ChangeOptions } from './options.ts';
 
-const ROLES = ['coordinator-report', 'push', 'enrolment', 'root'] as const;
-type Role = (typeof ROLES)[number];
+const KEY_FILES = {
+  'coordinator-report': 'reportKeyFile',
+  push: 'pushKeyFile',
+  enrolment: 'enrolmentKeyFile',
+  root: 'rootKeyFile',
+} as const;
+type Role = keyof typeof KEY_FILES;
 
 /** What is left to do on machines that have the old key. */
 const NEXT_STEP: Readonly<Record<Role, string | null>> = {
@@ -33,70 +39,47 @@ const NEXT_STEP: Readonly<Record<Role, string | null>> = {
 export function rotateCommand(context: Context): Command {
   return withRoot(new Command('rotate'))
     .description('replace a key by a new one')
-    .addArgument(new Argument('<role>', 'whose key').choices(ROLES))
+    .addArgument(new Argument('<role>', 'whose key').choices(Object.keys(KEY_FILES)))
     .option('--overlap-days <n>', 'how long the old key stays valid', positiveInteger, 7)
     .addHelpText('after', NOTES)
-    .action(
-      action(context, async (role: Role, options: ChangeOptions & { overlapDays: number }) => {
-        const { terminal } = context;
-        const file = await rotate(role, options, context);
-        if (options.draft === undefined) terminal.say(`The new key is in ${file}.`);
-        const next = NEXT_STEP[role];
-        if (next !== null) terminal.say(next);
-        return undefined;
-      }),
-    );
+    .action(async (role: Role, options: ChangeOptions & { overlapDays: number }) => {
+      const { terminal } = context;
+      const file = await rotate(role, options, context);
+      if (options.draft === undefined) terminal.say(`The new key is in ${file}.`);
+      const next = NEXT_STEP[role];
+      if (next !== null) terminal.say(next);
+    });
 }
 
 const NOTES = `
 An agent's keys are replaced by joining again: agents invite --region REGION --agent NAME.
 The log's key names the log: it is not rotated.`;
 
-export type RotatableRole = 'coordinator-report' | 'push' | 'enrolment' | 'root';
-
-const DAY_MS = 86_400_000;
-
 /** Returns the file that holds the new key. */
 async function rotate(
-  role: RotatableRole,
+  role: Role,
   options: ChangeOptions & { readonly overlapDays: number },
   context: Context,
 ): Promise<string> {
-  let moved: { from: string; to: string } | undefined;
-  await changeRing(options, context, async ({ paths, ring: { ring } }, issuedAt) => {
-    const to = fileOf(role, paths);
-    const from = `${to}.next`;
+  const file = localPaths(options, context.settings)[KEY_FILES[role]];
+  const next = `${file}.next`;
+  await changeRing(options, context, async ({ ring: { ring } }, issuedAt) => {
     const signer = generateSigner();
-    const isLocked = role === 'root' && isEncrypted(to);
-    const { passphraseFile } = options;
-    const named = passphraseFile === undefined ? {} : { passphraseFile };
-    const passphrase = isLocked ? await readPassphrase(named, 'Passphrase for it: ') : undefined;
-    saveSigner(from, signer, passphrase);
-    moved = { from, to };
+    const isLocked = role === 'root' && isEncrypted(file);
+    const passphrase = isLocked
+      ? await readPassphrase(options.passphraseFile, 'Passphrase for it: ')
+      : undefined;
+    saveSigner(next, signer, passphrase);
     return changeOf(role, ring, signer, issuedAt, options.overlapDays * DAY_MS);
   });
-  if (moved === undefined) throw new TrustMonitorError('internal', 'nothing was changed');
-  if (options.draft !== undefined) return moved.from;
-  await rename(moved.to, `${moved.to}.before`).catch(() => undefined);
-  await rename(moved.from, moved.to);
-  return moved.to;
-}
-
-function fileOf(role: RotatableRole, paths: StackPaths): string {
-  switch (role) {
-    case 'coordinator-report':
-      return paths.reportKeyFile;
-    case 'push':
-      return paths.pushKeyFile;
-    case 'enrolment':
-      return paths.enrolmentKeyFile;
-    case 'root':
-      return paths.rootKeyFile;
-  }
+  if (options.draft !== undefined) return next;
+  await rename(file, `${file}.before`).catch(() => undefined);
+  await rename(next, file);
+  return file;
 }
 
 function changeOf(
-  role: RotatableRole,
+  role: Role,
   ring: KeyRing,
   signer: Signer,
   issuedAt: string,

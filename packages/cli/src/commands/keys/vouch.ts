@@ -2,7 +2,7 @@
 import { vouchedRing } from '@trustmonitor/evidence';
 import type { KeyRing } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
 import { changeRing } from './change.ts';
 import { withRoot, type ChangeOptions } from './options.ts';
 
@@ -19,18 +19,15 @@ export function vouchCommand(context: Context): Command {
         .default('minority'),
     )
     .addHelpText('after', NOTES)
-    .action(
-      action(context, async ({ voters, ...options }: Options) => {
-        const next = await changeRing(options, context, ({ ring: { ring } }) =>
-          Promise.resolve({ ring: withVoters(vouchedRing(ring), voters) }),
-        );
-        const witnesses = next.keys.filter(
-          ({ role, revokedAtLogSize }) => role === 'agent-witness' && revokedAtLogSize === null,
-        );
-        context.terminal.say(`The next version needs a majority of ${witnesses.length} witnesses.`);
-        return undefined;
-      }),
-    );
+    .action(async ({ voters, ...options }: Options) => {
+      const next = await changeRing(options, context, ({ ring: { ring } }) => ({
+        ring: withVoters(vouchedRing(ring), voters),
+      }));
+      const witnesses = next.keys.filter(
+        ({ role, revokedAtLogSize }) => role === 'agent-witness' && revokedAtLogSize === null,
+      );
+      context.terminal.say(`The next version needs a majority of ${witnesses.length} witnesses.`);
+    });
 }
 
 const NOTES = `

@@ -9,10 +9,8 @@ import {
 } from '@trustmonitor/evidence';
 import { TrustMonitorError, type KeyRing } from '@trustmonitor/protocol';
 import { Command, InvalidArgumentError } from 'commander';
-import type { ApiOptions } from '../../api/locate.ts';
-import { action, type Context } from '../../context.ts';
-import { withApiData, type JsonOption } from '../../input/options.ts';
-import { renderTable } from '../../output/table.ts';
+import type { Context } from '../../context.ts';
+import { withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { openChain } from './chain.ts';
 import { changeRing } from './change.ts';
 import { withRoot, type ChangeOptions } from './options.ts';
@@ -22,11 +20,11 @@ interface AddOptions extends ChangeOptions {
 }
 
 export function witnessCommand(context: Context): Command {
-  const command = new Command('witness').description('witnesses of the log that others run');
-  command.addCommand(addCommand(context));
-  command.addCommand(listCommand(context));
-  command.addCommand(removeCommand(context));
-  return command;
+  return new Command('witness')
+    .description('witnesses of the log that others run')
+    .addCommand(addCommand(context))
+    .addCommand(listCommand(context))
+    .addCommand(removeCommand(context));
 }
 
 function addCommand(context: Context): Command {
@@ -34,44 +32,38 @@ function addCommand(context: Context): Command {
     .description('have a witness of others cosign the log; one of them must')
     .argument('<vkey>', 'its key, as `witness serve` prints it')
     .requiredOption('--address <url>', 'where it answers', addressOf)
-    .action(
-      action(context, async (vkey: string, options: AddOptions) => {
-        const key = parseVkey(vkey);
-        if (key.type === 'ed25519') {
-          throw new TrustMonitorError('config.invalid', `${key.name} is the key of a log`, {
-            where: '<vkey>',
-            hint: 'take the key that `witness serve` prints on the other side',
-          });
-        }
-        const witness = { name: key.name, key, url: options.address };
-        await change(options, context, (known) => {
-          if (known.some(({ name }) => name === key.name)) {
-            throw new TrustMonitorError('config.invalid', `${key.name} is a witness already`);
-          }
-          return [...known, witness];
+    .action(async (vkey: string, options: AddOptions) => {
+      const key = parseVkey(vkey);
+      if (key.type === 'ed25519') {
+        throw new TrustMonitorError('config.invalid', `${key.name} is the key of a log`, {
+          where: '<vkey>',
+          hint: 'take the key that `witness serve` prints on the other side',
         });
-        context.terminal.say(`${key.name} cosigns the log from the next checkpoint on.`);
-        return undefined;
-      }),
-    );
+      }
+      const witness = { name: key.name, key, url: options.address };
+      await change(options, context, (known) => {
+        if (known.some(({ name }) => name === key.name)) {
+          throw new TrustMonitorError('config.invalid', `${key.name} is a witness already`);
+        }
+        return [...known, witness];
+      });
+      context.terminal.say(`${key.name} cosigns the log from the next checkpoint on.`);
+    });
 }
 
 function removeCommand(context: Context): Command {
   return withRoot(new Command('remove'))
     .description('do without a witness of others')
     .argument('<name>', 'as `keys witness list` shows it')
-    .action(
-      action(context, async (name: string, options: ChangeOptions) => {
-        await change(options, context, (known) => {
-          const rest = known.filter((one) => one.name !== name);
-          if (rest.length < known.length) return rest;
-          throw new TrustMonitorError('not_found', `${name} is no witness of others`, {
-            hint: 'see `keys witness list`; agents go by `agents revoke`',
-          });
+    .action(async (name: string, options: ChangeOptions) => {
+      await change(options, context, (known) => {
+        const rest = known.filter((one) => one.name !== name);
+        if (rest.length < known.length) return rest;
+        throw new TrustMonitorError('not_found', `${name} is no witness of others`, {
+          hint: 'see `keys witness list`; agents go by `agents revoke`',
         });
-        return undefined;
-      }),
-    );
+      });
+    });
 }
 
 /** The root names the witnesses, so from then on it vouches for the agents, too. */
@@ -80,43 +72,36 @@ async function change(
   context: Context,
   to: (known: readonly NamedWitness[]) => readonly NamedWitness[],
 ): Promise<KeyRing> {
-  return changeRing(options, context, ({ ring: { ring } }) =>
-    Promise.resolve({ ring: vouchedRing(ring, { others: to(otherWitnessesOf(ring)) }) }),
-  );
+  return changeRing(options, context, ({ ring: { ring } }) => ({
+    ring: vouchedRing(ring, { others: to(otherWitnessesOf(ring)) }),
+  }));
 }
 
 function listCommand(context: Context): Command {
   return withApiData(new Command('list'))
     .description('list the witnesses of the log, and print the key that others watch it by')
-    .action(
-      action(context, async (options: ApiOptions & JsonOption) => {
-        const { terminal, settings } = context;
-        const { ring } = await openChain(options, settings);
-        const { logs = [], witnesses = [] } = ring.policy ?? {};
-        const rows = witnesses.map(({ name, key, url = null }) => ({
-          name,
-          agent: ring.key(keyIdOf(key.publicKey))?.agent ?? null,
-          url,
-          vkey: formatVkey(key),
-        }));
-        if (options.json === true) {
-          terminal.json({ logs: logs.map(formatVkey), witnesses: rows });
-          return undefined;
-        }
-        const columns = [
-          { title: 'WITNESS', cell: ({ name }: (typeof rows)[number]) => name },
-          {
-            title: 'RUN BY',
-            cell: ({ agent }: (typeof rows)[number]) => (agent ? 'agent' : 'others'),
-          },
-          { title: 'ADDRESS', cell: ({ url }: (typeof rows)[number]) => url ?? '-' },
-        ];
-        terminal.print(renderTable(rows, columns, terminal.paint));
-        terminal.say('\nOthers watch this log by its key:');
-        for (const log of logs) terminal.print(formatVkey(log));
-        return undefined;
-      }),
-    );
+    .action(async (options: ApiDataOptions) => {
+      const { terminal, settings } = context;
+      const { ring } = await openChain(options, settings);
+      const { logs = [], witnesses = [] } = ring.policy ?? {};
+      const rows = witnesses.map(({ name, key, url = null }) => ({
+        name,
+        agent: ring.key(keyIdOf(key.publicKey))?.agent ?? null,
+        url,
+        vkey: formatVkey(key),
+      }));
+      if (options.json === true) {
+        terminal.json({ logs: logs.map(formatVkey), witnesses: rows });
+        return;
+      }
+      terminal.table(rows, [
+        { title: 'WITNESS', cell: ({ name }) => name },
+        { title: 'RUN BY', cell: ({ agent }) => (agent ? 'agent' : 'others') },
+        { title: 'ADDRESS', cell: ({ url }) => url ?? '-' },
+      ]);
+      terminal.say('\nOthers watch this log by its key:');
+      for (const log of logs) terminal.print(formatVkey(log));
+    });
 }
 
 function addressOf(text: string): string {

@@ -3,14 +3,13 @@ import type { Beginning, Comparison, TrustedKeyRing } from '@trustmonitor/eviden
 import { TrustMonitorError, type RootFile } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { writeFile } from 'node:fs/promises';
-import { locatePublicApi } from '../../api/locate.ts';
+import { localPaths, locatePublicApi } from '../../api/locate.ts';
 import { transportTo } from '../../api/transport.ts';
 import { action, type Context } from '../../context.ts';
 import { EXIT, type ExitCode } from '../../exit.ts';
 import { dataOption, jsonOption, type JsonOption } from '../../input/options.ts';
 import { LogClient } from '../../log/client.ts';
 import { logKeyOf, pinnedRoot, trustedRing } from '../../log/trust.ts';
-import { pathsOf } from '../../stack/paths.ts';
 import {
   asInput,
   compareSaved,
@@ -92,7 +91,7 @@ async function logKeyFor(
     const served = await client.keyRings();
     ring = asInput('the served key rings', () => trustedRing(served, root));
   } else {
-    const path = options.keyring ?? pathsOf(options.data ?? settings.dataDirectory).keyringFile;
+    const path = options.keyring ?? localPaths(options, settings).keyringFile;
     const saved = await readKeyRings(path);
     ring = asInput(path, () => trustedRing(saved, root));
   }

@@ -1,15 +1,12 @@
 /** `trustmonitor status-pages [list|write|export]` */
-import { TrustMonitorError, type StatusPage } from '@trustmonitor/protocol';
+import { StatusPage, StatusPageFiles, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../api/client.ts';
-import type { ApiOptions } from '../../api/locate.ts';
-import { action, type Context } from '../../context.ts';
-import { withApiData, type JsonOption } from '../../input/options.ts';
-import { renderTable, type Column } from '../../output/table.ts';
+import { connectApi, segment } from '../../api/client.ts';
+import type { Context } from '../../context.ts';
+import { withApiData, type ApiDataOptions } from '../../input/options.ts';
+import type { Column } from '../../output/table.ts';
 import { readStatusPage } from './read.ts';
 import { writeFiles } from './write-files.ts';
-
-type Options = ApiOptions & JsonOption;
 
 const WRITE_HELP = `
 A page is YAML or JSON:
@@ -20,59 +17,51 @@ A page is YAML or JSON:
       select: { labels: { public: 'yes' } }`;
 
 export function command(context: Context): Command {
-  const pages = new Command('status-pages');
-  pages.addCommand(listCommand(context), { isDefault: true });
-  pages.addCommand(writeCommand(context));
-  pages.addCommand(exportPageCommand(context));
-  return pages;
+  return new Command('status-pages')
+    .addCommand(listCommand(context), { isDefault: true })
+    .addCommand(writeCommand(context))
+    .addCommand(exportPageCommand(context));
 }
 
 function listCommand(context: Context): Command {
   return withApiData(new Command('list'))
     .description('list status pages')
-    .action(
-      action(context, async (options: Options) => {
-        const { terminal, settings } = context;
-        const pages = await (await connectApi(options, settings)).statusPages.list();
-        if (options.json === true) terminal.json(pages);
-        else if (pages.length > 0) printPages(pages, context);
-        else
-          terminal.say(
-            `No pages yet. Write one, then: ${settings.commandName} status-pages write FILE`,
-          );
-        return undefined;
-      }),
-    );
+    .action(async (options: ApiDataOptions) => {
+      const { terminal, settings } = context;
+      const api = await connectApi(options, settings);
+      const pages = await api.list('/v1/status-pages', StatusPage);
+      if (options.json === true) terminal.json(pages);
+      else if (pages.length > 0) terminal.table(pages, COLUMNS);
+      else
+        terminal.say(
+          `No pages yet. Write one, then: ${settings.commandName} status-pages write FILE`,
+        );
+    });
 }
 
-function printPages(pages: readonly StatusPage[], { terminal }: Context): void {
-  const columns: Column<StatusPage>[] = [
-    { title: 'PAGE', cell: ({ id }) => id },
-    { title: 'TITLE', cell: ({ title }) => title },
-    { title: 'GROUPS', cell: ({ groups }) => groups.map(({ name }) => name).join(', ') },
-    { title: 'EVIDENCE', cell: ({ evidence }) => (evidence === true ? 'public' : 'not shown') },
-  ];
-  terminal.print(renderTable(pages, columns, terminal.paint));
-}
+const COLUMNS: Column<StatusPage>[] = [
+  { title: 'PAGE', cell: ({ id }) => id },
+  { title: 'TITLE', cell: ({ title }) => title },
+  { title: 'GROUPS', cell: ({ groups }) => groups.map(({ name }) => name).join(', ') },
+  { title: 'EVIDENCE', cell: ({ evidence }) => (evidence === true ? 'public' : 'not shown') },
+];
 
 function writeCommand(context: Context): Command {
   return withApiData(new Command('write'))
     .description('create or replace a page')
     .argument('<file>', 'the page as YAML or JSON')
     .addHelpText('after', WRITE_HELP)
-    .action(
-      action(context, async (file: string, options: Options) => {
-        const page = await readStatusPage(file);
-        const { terminal, settings } = context;
-        const written = await (await connectApi(options, settings)).statusPages.write(page);
-        if (options.json === true) terminal.json(written);
-        else terminal.print(`${written.id} is at /status/${written.id}/ of the coordinator.`);
-        return undefined;
-      }),
-    );
+    .action(async (file: string, options: ApiDataOptions) => {
+      const page = await readStatusPage(file);
+      const { terminal, settings } = context;
+      const api = await connectApi(options, settings);
+      const written = await api.put(`/v1/status-pages/${segment(page.id)}`, StatusPage, page);
+      if (options.json === true) terminal.json(written);
+      else terminal.print(`${written.id} is at /status/${written.id}/ of the coordinator.`);
+    });
 }
 
-interface ExportOptions extends Options {
+interface ExportOptions extends ApiDataOptions {
   readonly out: string;
   readonly base: string;
 }
@@ -83,19 +72,17 @@ function exportPageCommand(context: Context): Command {
     .argument('<id>', 'the page')
     .requiredOption('--out <folder>', 'output folder; created if missing')
     .requiredOption('--base <url>', 'the address that the files will be served at', baseUrl)
-    .action(
-      action(context, async (id: string, options: ExportOptions) => {
-        const { terminal, settings } = context;
-        const api = await connectApi(options, settings);
-        const { files } = await api.statusPages.files(id, options.base);
-        const deleted = await writeFiles(options.out, files);
-        const paths = files.map(({ path }) => path);
-        const also = deleted.length === 0 ? '' : ` Deleted ${deleted.length} of an earlier export.`;
-        if (options.json === true) terminal.json({ out: options.out, files: paths, deleted });
-        else terminal.print(`Wrote ${files.length} files to ${options.out}.${also}`);
-        return undefined;
-      }),
-    );
+    .action(async (id: string, options: ExportOptions) => {
+      const { terminal, settings } = context;
+      const api = await connectApi(options, settings);
+      const route = `/v1/status-pages/${segment(id)}/files`;
+      const { files } = await api.get(route, StatusPageFiles, { base: options.base });
+      const deleted = await writeFiles(options.out, files);
+      const paths = files.map(({ path }) => path);
+      const also = deleted.length === 0 ? '' : ` Deleted ${deleted.length} of an earlier export.`;
+      if (options.json === true) terminal.json({ out: options.out, files: paths, deleted });
+      else terminal.print(`Wrote ${files.length} files to ${options.out}.${also}`);
+    });
 }
 
 /** With a slash at its end. Throws `config.invalid`. */

@@ -43,7 +43,7 @@ async function readManifest(folder: string): Promise<string[]> {
     const paths: unknown = JSON.parse(await readFile(file, 'utf8'));
     if (Array.isArray(paths) && paths.every(isPath)) return paths;
   } catch (error) {
-    if (isMissing(error)) return [];
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
   }
   throw new TrustMonitorError('data.unwritable', `${file} is not as an export leaves it`, {
     where: file,
@@ -52,9 +52,6 @@ async function readManifest(folder: string): Promise<string[]> {
 }
 
 const isPath = (path: unknown): path is string => typeof path === 'string' && PATH.test(path);
-
-const isMissing = (error: unknown): boolean =>
-  error instanceof Error && 'code' in error && error.code === 'ENOENT';
 
 const writeManifest = (folder: string, paths: readonly string[]): Promise<void> =>
   write(join(folder, MANIFEST), `${JSON.stringify(paths, null, 1)}\n`);

@@ -14,7 +14,7 @@ import {
 } from '@trustmonitor/protocol';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ApiLocation } from '../../api/locate.ts';
-import { eventsOf, streamFrom, type ServerSentEvent } from '../../api/stream.ts';
+import { eventsOf, streamLines, type ServerSentEvent } from '../../api/stream.ts';
 
 export type Notice =
   | { readonly type: 'open' }
@@ -31,7 +31,7 @@ export interface Following {
   /** The only monitor that is wanted; null for all. */
   readonly monitor: string | null;
   readonly signal: AbortSignal;
-  readonly retryMs?: number;
+  readonly retryMs?: number | undefined;
 }
 
 const RETRY_MS = 2_000;
@@ -64,16 +64,14 @@ async function* connection(
   { locate, monitor, signal }: Following,
   lastEventId: string | undefined,
 ): AsyncGenerator<Notice> {
-  const lines = streamFrom(await locate())(
-    {
-      method: 'GET',
-      path: '/v1/events',
-      accept: 'text/event-stream',
-      query: monitor === null ? undefined : { monitor },
-      lastEventId,
-    },
+  const lines = streamLines(await locate(), {
+    method: 'GET',
+    path: '/v1/events',
+    accept: 'text/event-stream',
+    query: monitor === null ? undefined : { monitor },
+    lastEventId,
     signal,
-  );
+  });
   let isOpen = false;
   for await (const sent of eventsOf(lines)) {
     if (!isOpen) yield { type: 'open' };

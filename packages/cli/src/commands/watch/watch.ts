@@ -1,11 +1,11 @@
 /** `trustmonitor watch [MONITOR...]` */
-import { TrustMonitorError, type Member, type MonitorResource } from '@trustmonitor/protocol';
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { ApiClient } from '../../api/client.ts';
-import { locateApi, type ApiLocation, type ApiOptions } from '../../api/locate.ts';
+import { locateApi, type ApiLocation } from '../../api/locate.ts';
 import { action, type Context } from '../../context.ts';
 import { EXIT } from '../../exit.ts';
-import { withApiData } from '../../input/options.ts';
+import { withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { listenForStop } from '../../stack/stop-request.ts';
 import { boardOf, LiveBoard, type Board } from './board.ts';
 import { follow, type Following, type Notice } from './follow.ts';
@@ -27,7 +27,7 @@ export function command(context: Context): Command {
     .argument('[monitors...]', 'monitors to watch (all)')
     .addHelpText('after', HELP)
     .action(
-      action(context, async (monitors: string[], options: WatchOptions) => {
+      action(context, async (monitors: string[], options: ApiDataOptions) => {
         const stop = listenForStop(() => process.exit(INTERRUPTED));
         try {
           await watch(monitors, options, context, stop);
@@ -39,10 +39,6 @@ export function command(context: Context): Command {
     );
 }
 
-export interface WatchOptions extends ApiOptions {
-  readonly json?: boolean | undefined;
-}
-
 /** Fast enough to look immediate. */
 const DRAW_EVERY_MS = 100;
 /** No event announces added, paused or deleted monitors. */
@@ -51,7 +47,7 @@ const READ_EVERY_MS = 30_000;
 /** Until aborted. Throws `not_found` for a monitor that is not there. */
 export async function watch(
   names: readonly string[],
-  options: WatchOptions,
+  options: ApiDataOptions,
   context: Context,
   { signal, retryMs }: Pick<Following, 'signal' | 'retryMs'>,
 ): Promise<void> {
@@ -59,12 +55,7 @@ export async function watch(
   const monitor = names.length === 1 ? (names[0] ?? null) : null;
   const first = await readBoard(await locate(), names, new Map());
   requireAll(names, first);
-  const notices = follow({
-    locate,
-    monitor,
-    signal,
-    ...(retryMs === undefined ? {} : { retryMs }),
-  });
+  const notices = follow({ locate, monitor, signal, retryMs });
   const { stdoutIsTerminal } = context.terminal;
   if (options.json !== true && stdoutIsTerminal) {
     const live = new LiveBoard(first, async (before) => readBoard(await locate(), names, before));
@@ -136,15 +127,11 @@ async function readBoard(
   before: Board,
 ): Promise<Board> {
   const api = new ApiClient(location);
-  const all: readonly MonitorResource[] = await api.monitors();
+  const all = await api.monitors();
   const wanted = names.length === 0 ? all : all.filter(({ id }) => names.includes(id));
-  return boardOf(wanted, await regionsOf(api), before);
-}
-
-/** A token may be good for monitors and events only: regions are then known once they vote. */
-async function regionsOf(api: ApiClient): Promise<Member[]> {
-  const regions = await api.network.regions().catch(() => []);
-  return regions.map(({ region, group }) => ({ region, group }));
+  // The token may only cover monitors and events: regions then appear as they vote.
+  const regions = await api.regions().catch(() => []);
+  return boardOf(wanted, regions, before);
 }
 
 function requireAll(names: readonly string[], board: Board): void {

@@ -1,9 +1,7 @@
 /** One event as one line, and how the connection is. */
-import type { LiveEvent, Vote } from '@trustmonitor/protocol';
-import type { Colour, Paint } from '../../output/paint.ts';
-import { colourOfVerdict, instant } from '../../output/words.ts';
-
-const COLOUR_OF_VOTE: Readonly<Record<Vote, Colour>> = { up: 'green', down: 'red', abstain: 'dim' };
+import type { LiveEvent } from '@trustmonitor/protocol';
+import type { Paint } from '../../output/paint.ts';
+import { COLOUR_OF_VERDICT, COLOUR_OF_VOTE, instant, milliseconds } from '../../output/words.ts';
 
 /** `2026-01-31 12:00:00Z  shop  vote  eu-west up  134ms`. Names are slugs: nothing to escape. */
 export function eventLine(event: LiveEvent, paint: Paint): string {
@@ -19,14 +17,14 @@ function wordsOf(event: LiveEvent, paint: Paint): [string, string] {
       return [event.monitor, `vote      ${event.region} ${vote}${latency}`];
     }
     case 'verdict.changed': {
-      const to = paint(colourOfVerdict(event.to), event.to);
+      const to = paint(COLOUR_OF_VERDICT[event.to], event.to);
       return [event.monitor, `verdict   ${event.from ?? 'none'} -> ${to}`];
     }
     case 'incident.opened':
     case 'incident.updated':
     case 'incident.resolved': {
       const step = event.type.slice('incident.'.length);
-      const verdict = paint(colourOfVerdict(event.verdict), event.verdict);
+      const verdict = paint(COLOUR_OF_VERDICT[event.verdict], event.verdict);
       return [event.monitor, `incident  ${step} ${event.incident}: ${verdict}`];
     }
     case 'agent.lost':
@@ -59,5 +57,5 @@ function wordsOf(event: LiveEvent, paint: Paint): [string, string] {
 }
 
 export function latencyText(us: number): string {
-  return us < 10_000 ? `${(us / 1_000).toFixed(1)}ms` : `${Math.round(us / 1_000)}ms`;
+  return milliseconds(us, us < 10_000 ? 1 : 0);
 }

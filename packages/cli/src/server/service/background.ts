@@ -9,9 +9,9 @@ import {
   identityOf,
   isAlive,
   parseIdentity,
+  terminate,
   type ProcessIdentity,
 } from '../../stack/process-identity.ts';
-import { until } from '../../stack/until.ts';
 import type { Places } from '../places.ts';
 import { logFileOf, withSettings, type Service } from './service.ts';
 
@@ -45,11 +45,7 @@ export function backgroundService(places: Places, { PATH, HOME }: NodeJS.Process
     },
     async stop() {
       const server = await find();
-      for (const signal of ['SIGTERM', 'SIGKILL']) {
-        if (server === null || !(await isAlive(server))) break;
-        process.kill(server.pid, signal);
-        await until(async () => !(await isAlive(server)) || null, { withinMs: STOP_LIMIT_MS });
-      }
+      if (server !== null) await terminate(server, STOP_LIMIT_MS);
       started = null;
     },
     async state() {

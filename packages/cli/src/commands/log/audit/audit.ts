@@ -1,16 +1,16 @@
 /** `trustmonitor log audit`: downloads the whole log and computes all of it again. */
 import { Command } from 'commander';
-import { locateApi, type ApiOptions } from '../../../api/locate.ts';
+import { locateApi } from '../../../api/locate.ts';
 import { transportTo } from '../../../api/transport.ts';
 import { action, type Context } from '../../../context.ts';
 import { EXIT } from '../../../exit.ts';
-import { withApiData, type JsonOption } from '../../../input/options.ts';
+import { withApiData, type ApiDataOptions } from '../../../input/options.ts';
 import { LogClient } from '../../../log/client.ts';
 import { pinnedRoot } from '../../../log/trust.ts';
 import { renderAudit } from './report.ts';
 import { auditLog } from './run.ts';
 
-interface Options extends ApiOptions, JsonOption {
+interface Options extends ApiDataOptions {
   readonly root?: string;
   readonly monitor?: string;
 }

@@ -1,5 +1,6 @@
 /** The chains that run through the log: key rings, batches by agent, records by incident. */
 import type { Batch, IncidentPredicate, UptimePredicate } from '@trustmonitor/protocol';
+import { plural } from '../../../output/words.ts';
 import type { Findings } from './report.ts';
 
 /** An agent never has as many on their way: what they wait for is gone. Bounds memory. */
@@ -178,7 +179,7 @@ export class IncidentChains {
   finish(): void {
     const detail = `${this.#count} records of ${this.#heads.size} incidents`;
     this.#findings.done('incident.chain', detail);
-    const reports = this.#reports === 1 ? '1 report' : `${this.#reports} reports`;
+    const reports = plural(this.#reports, 'report');
     this.#findings.done('report.complete', `${reports}, each with all incidents logged before it`);
   }
 

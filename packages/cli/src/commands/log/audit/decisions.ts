@@ -8,6 +8,7 @@
  * whose clocks may differ a little.
  */
 import type { GatePredicate, IncidentPredicate } from '@trustmonitor/protocol';
+import { plural } from '../../../output/words.ts';
 import type { Findings } from './report.ts';
 
 /** Between two clocks; and from a record's time to its place in the log. */
@@ -82,7 +83,7 @@ export class GateDecisions {
   }
 
   finish(): void {
-    const decisions = this.#count === 1 ? '1 decision' : `${this.#count} decisions`;
+    const decisions = plural(this.#count, 'decision');
     this.#findings.done('decision.complete', `${decisions}, each with all incidents then open`);
   }
 

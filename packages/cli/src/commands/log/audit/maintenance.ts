@@ -5,6 +5,7 @@ import {
   type MaintenancePredicate,
   type UptimePredicate,
 } from '@trustmonitor/protocol';
+import { plural } from '../../../output/words.ts';
 import type { Findings } from './report.ts';
 
 /** An occurrence as far as the log shows it. */
@@ -79,7 +80,7 @@ export class MaintenanceChains {
   }
 
   finish(): void {
-    const statements = this.#count === 1 ? '1 statement' : `${this.#count} statements`;
+    const statements = plural(this.#count, 'statement');
     this.#findings.done('maintenance.chain', `${statements} on ${this.#occurrences.size} windows`);
   }
 }

@@ -2,6 +2,7 @@
 import { TrustMonitorError, type IncidentPredicate } from '@trustmonitor/protocol';
 import type { Paint } from '../../../output/paint.ts';
 import { printable } from '../../../output/printable.ts';
+import { checkLines } from '../../../output/table.ts';
 
 /** Every check, in the order in which it is printed; `docs/log.md` lists the same. */
 export const AUDIT_CHECKS = {
@@ -109,11 +110,7 @@ export function renderAudit(
   { checks, passed, origin, size, monitor }: AuditReport,
   paint: Paint,
 ): string {
-  const width = Math.max(...checks.map(({ code }) => code.length));
-  const lines = checks.map(({ code, ok, detail }) => {
-    const mark = ok ? paint('green', 'ok  ') : paint('red', 'FAIL');
-    return `${mark}  ${code.padEnd(width)}  ${printable(detail)}`;
-  });
+  const lines = checkLines(checks, paint);
   const failed = checks.filter(({ ok }) => !ok).map(({ code }) => code);
   const end = passed
     ? `${paint('green', 'PASSED:')} ${printable(origin ?? '')}, all ${size ?? 0} leaves`

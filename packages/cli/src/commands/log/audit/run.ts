@@ -22,13 +22,14 @@ import {
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
-import { TrustMonitorError, type RootFile } from '@trustmonitor/protocol';
+import type { RootFile } from '@trustmonitor/protocol';
 import type { LogClient } from '../../../log/client.ts';
 import { logKeyOf, trustedRing } from '../../../log/trust.ts';
 import { Documents } from './documents.ts';
 import { parseLeaf, splitBundle } from './leaf.ts';
 import { OneMonitor } from './one-monitor.ts';
 import { Findings, type AuditReport } from './report.ts';
+import { refused } from './signed.ts';
 import { computeTree, firstDifference, leafHash, tilePath, type ComputedTile } from './tree.ts';
 
 type Noted = Checkpoint & { readonly note: SignedNote };
@@ -50,7 +51,7 @@ export async function auditLog(
       ? null
       : new OneMonitor(monitor, await client.monitorLog(monitor), ring, findings);
   const documents = one ?? new Documents(client, ring, findings);
-  await new Walk(client, documents, findings, progress).check(checkpoint);
+  await auditTree(checkpoint, client, documents, findings, progress);
   const checks = findings.list();
   const { origin, size, note } = checkpoint;
   const report = { passed: checks.every(({ ok }) => ok), origin, size, checks };
@@ -113,87 +114,66 @@ function checkWitnesses({ note, size }: Noted, ring: TrustedKeyRing, findings: F
 /** A bundle of leaves is missing, so that the tree cannot be computed. */
 class NotServed extends Error {}
 
-/** One walk over all leaves, from left to right. */
-class Walk {
-  readonly #client: LogClient;
-  readonly #findings: Findings;
-  readonly #documents: Documents | OneMonitor;
-  readonly #progress: (leaves: number, size: number) => void;
-  #tiles = 0;
-  #size = 0;
+/** Streams all leaves once, from left to right. */
+async function auditTree(
+  { size, root }: Checkpoint,
+  client: LogClient,
+  documents: Documents | OneMonitor,
+  findings: Findings,
+  progress: (leaves: number, size: number) => void,
+): Promise<void> {
+  let tiles = 0;
 
-  constructor(
-    client: LogClient,
-    documents: Documents | OneMonitor,
-    findings: Findings,
-    progress: (leaves: number, size: number) => void,
-  ) {
-    this.#client = client;
-    this.#findings = findings;
-    this.#documents = documents;
-    this.#progress = progress;
-  }
-
-  async check({ size, root }: Checkpoint): Promise<void> {
-    this.#size = size;
-    let computed: Uint8Array;
-    try {
-      computed = await computeTree(size, {
-        leaves: (start, count) => this.#leaves(start, count),
-        tile: (tile) => this.#compare(tile),
-      });
-    } catch (error) {
-      if (!(error instanceof NotServed)) throw error;
-      this.#findings.fault('log.entries', error.message);
-      return;
-    }
-    const findings = this.#findings;
-    if (firstDifference(root, computed) !== null) {
-      findings.fault(
-        'log.root',
-        `the checkpoint says ${base64(root)}, its leaves ${base64(computed)}`,
-      );
-    }
-    findings.done('log.entries', `${size} leaves`);
-    findings.done('log.root', base64(root));
-    findings.done('log.tiles', `${this.#tiles} tiles`);
-    findings.done('log.leaves', `${size} entries of signed documents`);
-    this.#documents.finish();
-  }
-
-  async #leaves(start: number, count: number): Promise<Uint8Array[]> {
+  async function readLeaves(start: number, count: number): Promise<Uint8Array[]> {
     const path = tilePath('entries', start / 256, count);
-    const bundle = await this.#client.tile(path);
+    const bundle = await client.tile(path);
     if (bundle === null) throw new NotServed(`${path} is not served: leaves are missing`);
-    const bodies = this.#findings.attempt('log.entries', () => splitBundle(bundle), `${path}: `);
+    const bodies = findings.attempt('log.entries', () => splitBundle(bundle), `${path}: `);
     if (bodies?.length !== count) {
       throw new NotServed(`${path} has ${bodies?.length ?? 'no'} leaves, not ${count}`);
     }
     const leaves = bodies.flatMap((body, i) => {
       const index = start + i;
       const where = `leaf ${index}: `;
-      return this.#findings.attempt('log.leaves', () => parseLeaf(index, body), where) ?? [];
+      return findings.attempt('log.leaves', () => parseLeaf(index, body), where) ?? [];
     });
-    await this.#documents.take(leaves);
-    this.#progress(start + count, this.#size);
+    await documents.take(leaves);
+    progress(start + count, size);
     return bodies.map(leafHash);
   }
 
-  async #compare({ path, hashes }: ComputedTile): Promise<void> {
-    this.#tiles += 1;
-    const stored = await this.#client.tile(path);
+  async function compareTile({ path, hashes }: ComputedTile): Promise<void> {
+    tiles += 1;
+    const stored = await client.tile(path);
     if (stored === null) {
-      this.#findings.fault('log.tiles', `${path} is not served`);
+      findings.fault('log.tiles', `${path} is not served`);
       return;
     }
     const at = firstDifference(stored, hashes);
     if (at !== null) {
-      this.#findings.fault('log.tiles', `hash ${at} of ${path} is not what the leaves make`);
+      findings.fault('log.tiles', `hash ${at} of ${path} is not what the leaves make`);
     }
   }
+
+  let computed: Uint8Array;
+  try {
+    computed = await computeTree(size, { leaves: readLeaves, tile: compareTile });
+  } catch (error) {
+    if (!(error instanceof NotServed)) throw error;
+    findings.fault('log.entries', error.message);
+    return;
+  }
+  if (firstDifference(root, computed) !== null) {
+    findings.fault(
+      'log.root',
+      `the checkpoint says ${base64(root)}, its leaves ${base64(computed)}`,
+    );
+  }
+  findings.done('log.entries', `${size} leaves`);
+  findings.done('log.root', base64(root));
+  findings.done('log.tiles', `${tiles} tiles`);
+  findings.done('log.leaves', `${size} entries of signed documents`);
+  documents.finish();
 }
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
-
-const refused = (message: string): TrustMonitorError =>
-  new TrustMonitorError('signature.invalid', message);

@@ -108,8 +108,7 @@ class TileRows {
 
   async #emit(level: number, row: { index: number; hashes: Uint8Array[] }): Promise<void> {
     const path = tilePath(String(level), row.index, row.hashes.length);
-    const hashes = new Uint8Array(row.hashes.length * HASH_BYTES);
-    for (const [at, hash] of row.hashes.entries()) hashes.set(hash, at * HASH_BYTES);
+    const hashes = new Uint8Array(Buffer.concat(row.hashes));
     row.index += 1;
     row.hashes = [];
     await this.#source.tile({ path, hashes });
