@@ -10,6 +10,16 @@ export const MORE_BAD_FILES: readonly [name: string, text: string, said: readonl
     ],
   ],
   [
+    'maintenance of a monitor that is not a list',
+    `${SHOP}    maintenance: { reason: upgrade }\n`,
+    ['m.yaml:5:18 monitors[0].maintenance: must be a list, each item after a dash'],
+  ],
+  [
+    'maintenance of a monitor without a value',
+    `${SHOP}    maintenance:\n`,
+    ['m.yaml:5:5 monitors[0].maintenance: must be a list, each item after a dash'],
+  ],
+  [
     'an owner that is a list',
     `${SHOP}owner: [a]\n`,
     ['m.yaml:5:8 owner: must be text, not a list'],

@@ -29,6 +29,10 @@ export function monitorOf(written: FiledMonitor): MonitorInput {
 
 /** Throws `input.invalid` with the fields of all windows, below `/maintenance`. */
 export function checkWindowsOf({ maintenance = [] }: FiledMonitor): void {
+  if (!Array.isArray(maintenance)) {
+    const message = 'must be a list, each item after a dash';
+    throw new TrustMonitorError('input.invalid', message, { where: '/maintenance' });
+  }
   const fields = maintenance.flatMap((window, i) =>
     faultsOfWindow(window).map((field) => ({
       ...field,
