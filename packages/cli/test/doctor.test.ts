@@ -1,5 +1,5 @@
 import type { AgentResource, SystemResource } from '@trustmonitor/protocol';
-import { describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { credentialFindings } from '../src/commands/doctor/credentials.ts';
@@ -239,6 +239,12 @@ test('an old Node is named', () => {
 });
 
 describe('the command', () => {
+  // With the real clock, a slow response looks like skew and the key ring eventually expires.
+  beforeEach(() => {
+    vi.setSystemTime(NOW);
+    return () => vi.useRealTimers();
+  });
+
   const answers =
     (system: SystemResource) =>
     ({ url }: { url: string }): FakeAnswer =>

@@ -2,7 +2,7 @@
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { startChild } from '../src/stack/child.ts';
 
 const BYTES = 11 * 1024 * 1024;
@@ -16,6 +16,8 @@ test('an overlong log is set aside, and the process goes on in an empty one', as
   const [script, logFile] = [join(folder, 'child.cjs'), join(folder, 'child.log')];
   await writeFile(script, SCRIPT);
   await writeFile(logFile, 'old\n');
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
   const child = await startChild({
     name: 'child',
     script,
@@ -25,6 +27,8 @@ test('an overlong log is set aside, and the process goes on in an empty one', as
     recordFile: join(folder, 'record'),
   });
   onTestFinished(() => child.stop(0));
+  await expect.poll(async () => (await stat(logFile)).size).not.toBe('old\n'.length);
+  vi.advanceTimersToNextTimer();
   await child.exited;
   expect((await stat(`${logFile}.1`)).size).toBe(BYTES);
   expect(await readFile(logFile, 'utf8')).toBe('after');

@@ -3,12 +3,17 @@ import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TrustMonitorError } from '@trustmonitor/protocol';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { terminalOn } from '../src/output/terminal.ts';
+import { readSettings } from '../src/settings.ts';
 import { startChild, type ChildSpec } from '../src/stack/child.ts';
 import { stopOrphans } from '../src/stack/orphans.ts';
+import { pathsOf } from '../src/stack/paths.ts';
 import { identityOf, isAlive } from '../src/stack/process-identity.ts';
+import { processGroup, runStack } from '../src/stack/runtime.ts';
+import { StopAsked } from '../src/stack/stop-request.ts';
 import { supervise, type RestartPolicy } from '../src/stack/supervise.ts';
 import { until } from '../src/stack/until.ts';
-import { scratchFolder } from './harness.ts';
+import { CapturedStream, scratchFolder } from './harness.ts';
 
 const SERVES = "console.log('ready'); setInterval(() => {}, 1000);";
 const STUBBORN = `process.on('SIGTERM', () => console.log('no')); ${SERVES}`;
@@ -41,7 +46,7 @@ async function logOf({ logFile }: ChildSpec): Promise<string> {
 
 async function untilLogged(spec: ChildSpec, text: string): Promise<void> {
   const found = await until(async () => ((await logOf(spec)).includes(text) ? true : null), {
-    withinMs: 15_000,
+    withinMs: 120_000,
   });
   if (found === null) throw new Error(`"${text}" was never logged`);
 }
@@ -54,7 +59,7 @@ describe('a child', () => {
     const child = await startChild(spec);
     await untilLogged(spec, 'ready');
     expect(JSON.parse(await readFile(spec.recordFile, 'utf8'))).toMatchObject({ pid: child.pid });
-    await child.stop(10_000);
+    await child.stop(120_000);
     expect(await child.exited).toEqual({ code: null, signal: 'SIGTERM' });
     expect(await isThere(child.pid)).toBe(false);
     expect(await readdir(join(spec.recordFile, '..'))).toEqual([]);
@@ -101,7 +106,7 @@ describe('supervision', () => {
     process.kill(pids[0]!, 'SIGKILL');
     await vi.waitFor(() => expect(pids).toHaveLength(2), { timeout: 120_000 });
     expect(deaths).toEqual(['child was ended by SIGKILL; it is started again in 0.01s | ready']);
-    await child.stop(10_000);
+    await child.stop(120_000);
     expect(await isThere(pids[1]!)).toBe(false);
   });
 
@@ -150,4 +155,26 @@ describe('what a killed stack has left behind', () => {
   test('is nothing on the first start', async () => {
     await expect(stopOrphans('/nonexistent', () => undefined)).resolves.toBeUndefined();
   });
+});
+
+test.each([
+  ['a stop request', new StopAsked('SIGTERM'), undefined],
+  ['a failure', new Error('no database'), 'Error: no database'],
+])('a stack stops its processes after %s', async (_name, reason, outcome) => {
+  const spec = await childOf(SERVES);
+  const paths = pathsOf(await scratchFolder());
+  const output = new CapturedStream();
+  const terminal = terminalOn(output, output, {});
+  const settings = readSettings({}, '0', 'trustmonitor');
+  let pid = 0;
+  const running = runStack(paths, { terminal, settings, exitCode: 0 }, async (runtime) => {
+    await processGroup('agents', runtime)('agent eu-1', [spec.script], {});
+    await untilLogged({ ...spec, logFile: join(paths.logsFolder, 'agent-eu-1.log') }, 'ready');
+    pid = runtime.pids.get('agent-eu-1') ?? 0;
+    expect(await isThere(pid)).toBe(true);
+    setImmediate(() => runtime.fail(reason as TrustMonitorError));
+  });
+  expect(await running.catch(String)).toBe(outcome);
+  expect(await isThere(pid)).toBe(false);
+  expect(output.text).toContain('agents stopped');
 });

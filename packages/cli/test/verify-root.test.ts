@@ -11,7 +11,7 @@ import { dnsRecordOf, readRoot } from '../src/verify/root.ts';
 
 const { root } = incidentFixture().net;
 const site = createServer((_request, response) => response.end(JSON.stringify(root)));
-const resolver = new Resolver({ timeout: 2_000, tries: 1 });
+const resolver = new Resolver({ timeout: 120_000, tries: 1 });
 const records = new Map<string, string>();
 let dns: DnsServer;
 

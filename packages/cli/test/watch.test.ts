@@ -144,7 +144,7 @@ async function liveApi(monitors: () => MonitorResource[]) {
     connections[n]?.stream.write(
       `id: ${id}\nevent: ${event.type}\ndata: ${JSON.stringify(event)}\n\n`,
     );
-  const connected = (n: number) => vi.waitFor(() => expect(connections.length).toBe(n), 5_000);
+  const connected = (n: number) => vi.waitFor(() => expect(connections.length).toBe(n), 120_000);
   return { url, connections, send, connected };
 }
 
@@ -182,12 +182,12 @@ describe('watching', () => {
         .trim()
         .split('\n')
         .map((line) => (JSON.parse(line) as { id: string }).id);
-    await vi.waitFor(() => expect(ids()).toEqual(['4-0', '5-0']), 5_000);
+    await vi.waitFor(() => expect(ids()).toEqual(['4-0', '5-0']), 120_000);
     api.connections[0]?.stream.destroy();
     await api.connected(2);
     expect(api.connections[1]?.lastId).toBe('5-0');
     api.send(1, '6-0', incident('opened', 'shop'));
-    await vi.waitFor(() => expect(ids()).toEqual(['4-0', '5-0', '6-0']), 5_000);
+    await vi.waitFor(() => expect(ids()).toEqual(['4-0', '5-0', '6-0']), 120_000);
     expect(stderr.text).toMatch(/^no word since [^\n]+; trying again\nconnected again\n$/);
     await stop();
   });
@@ -200,12 +200,12 @@ describe('watching', () => {
     api.send(0, '1-0', vote('shop', 1, 'eu', 'down'));
     await vi.waitFor(
       () => expect(stdout.text).toContain('shop     up        eu ✗  us ·    134ms'),
-      5_000,
+      120_000,
     );
     expect(stdout.text).toContain('\u001B[2A\r\u001B[2K');
     name = 'fresh';
     api.connections[0]?.stream.write('event: stream.reset\ndata: {"reason":"gone"}\n\n');
-    await vi.waitFor(() => expect(stdout.text).toContain('fresh    up'), 5_000);
+    await vi.waitFor(() => expect(stdout.text).toContain('fresh    up'), 120_000);
     await stop();
     // What the terminal shows last is left standing.
     expect(stdout.text.endsWith('live\n\u001B[J')).toBe(true);

@@ -1,6 +1,5 @@
 /** The log file that a child process appends to. An overlong one becomes `<path>.1`: two files are kept. */
 import { copyFile, open, readFile, stat, truncate, type FileHandle } from 'node:fs/promises';
-import { setTimeout as pause } from 'node:timers/promises';
 
 const LIMIT_BYTES = 10 * 1024 * 1024;
 const CHECK_EVERY_MS = 5_000;
@@ -32,10 +31,13 @@ export class LogFile {
 
   /** Never rejects. */
   async rotateUntil(exited: Promise<unknown>): Promise<void> {
-    const gone = new AbortController();
-    void exited.then(() => gone.abort());
-    const options = { signal: gone.signal, ref: false };
-    while (await pause(CHECK_EVERY_MS, true, options).catch(() => false)) await this.#rotate();
+    let rotating = Promise.resolve();
+    // Chained, since a second copy during a slow one would overwrite it.
+    const timer = setInterval(() => {
+      rotating = rotating.then(() => this.#rotate());
+    }, CHECK_EVERY_MS).unref();
+    await exited;
+    clearInterval(timer);
   }
 
   /** As logrotate's `copytruncate`, since the process keeps the file open: lines written during the copy can be lost. */
