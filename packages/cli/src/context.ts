@@ -1,4 +1,4 @@
-/** What every command is given, and how a command's handler becomes an exit code. */
+/** The context passed to every command. */
 import type { ExitCode } from './exit.ts';
 import type { Terminal } from './output/terminal.ts';
 import type { Settings } from './settings.ts';
@@ -6,7 +6,6 @@ import type { Settings } from './settings.ts';
 export interface Context {
   readonly terminal: Terminal;
   readonly settings: Settings;
-  /** The code that the process will end with. */
   exitCode: ExitCode;
 }
 

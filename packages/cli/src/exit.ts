@@ -1,16 +1,16 @@
-/** Exit codes, as scripts rely on them. */
+/** Exit codes. Scripts depend on these values. */
 
 export const EXIT = {
   ok: 0,
   /** A check or a verification failed, or something went wrong on this machine. */
   failed: 1,
-  /** Wrong usage, or input that is malformed. */
+  /** Wrong usage or malformed input. */
   usage: 2,
   notFound: 3,
   notAllowed: 4,
   unreachable: 5,
   indeterminate: 6,
-  /** Too few requests to judge by. */
+  /** Too few requests for a decision. */
   notEnoughData: 7,
 } as const;
 

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 
-/** `/` for a user who has none, as container engines have it: Node.js throws for such a user. */
+/** Falls back to `/`, as container engines do: Node.js throws for a user without a home. */
 export function homeFolder(): string {
   try {
     return homedir();

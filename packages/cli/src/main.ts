@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * The process. `verify` starts from one bundled file where that is built: loading the modules of
- * the command would take longer than the verification.
+ * The entry point. `verify` uses the bundled verifier if it is built, because loading separate
+ * modules would take longer than the verification.
  */
 import { readFileSync } from 'node:fs';
 import { builtVerifier } from './verify/built.ts';

@@ -1,4 +1,4 @@
-/** A program as this process: arguments and environment in, exit code out. */
+/** Runs a commander program and sets the exit code. */
 import { CommanderError, type Command } from 'commander';
 import type { Context } from './context.ts';
 import { EXIT, type ExitCode } from './exit.ts';

@@ -5,20 +5,20 @@ import { homeFolder } from './home.ts';
 
 export interface Settings {
   readonly version: string;
-  /** How the reader calls this command, for hints that can be pasted. */
+  /** How the user invokes this command, for hints that can be pasted. */
   readonly commandName: string;
   readonly dataDirectory: string;
-  /** For what is downloaded once and serves every data folder. */
+  /** Downloads shared by all data folders. */
   readonly cacheDirectory: string;
 
-  /** Where the API is and who asks; null where the local stack is to say. */
+  /** Null to use the local stack. */
   readonly apiUrl: string | null;
   readonly apiToken: string | null;
   readonly tokenFile: string | null;
 
-  /** `host:port` for the API of a stack started here; null for the usual one. */
+  /** `host:port` for the local stack's API; null for the default. */
   readonly httpAddress: string | null;
-  /** Servers of the user's own, in place of those that `up` starts. */
+  /** External servers to use instead of those that `up` starts. */
   readonly databaseUrl: string | null;
   readonly natsUrl: string | null;
   readonly publicUrl: string | null;
@@ -34,7 +34,7 @@ export interface Settings {
 export const DEFAULT_DATA_DIRECTORY = '.trustmonitor';
 const OWN_LOOPBACK = '127.0.0.0/8,::1/128';
 
-/** `serverData`: the folder of an installed server, meant where no other is named or at hand. */
+/** `serverData` is an installed server's folder, used if no other is given or present. */
 export function readSettings(
   env: NodeJS.ProcessEnv,
   version: string,
@@ -68,7 +68,7 @@ function cacheDirectoryOf(env: NodeJS.ProcessEnv): string {
   return given(env['TM_CACHE_DIR']) ?? join(caches, 'trustmonitor');
 }
 
-/** An empty variable is one that is not set. */
+/** An empty variable counts as unset. */
 function given(value: string | undefined): string | null {
   return value || null;
 }
@@ -86,7 +86,7 @@ export function commandNameOf(script: string, cwd: string): string {
   return `node ${path.startsWith('..') ? script : path}`;
 }
 
-/** As npx looks for it: upwards from here. Where it finds nothing it asks the public registry. */
+/** Searches parent folders as npx does. Without a match, npx would query the public registry. */
 function hasNpxCommand(folder: string): boolean {
   if (existsSync(join(folder, 'node_modules', '.bin', 'trustmonitor'))) return true;
   const parent = dirname(folder);

@@ -1,4 +1,4 @@
-/** The API's certificate from Pebble, the test authority of Let's Encrypt, which really fetches the challenge. */
+/** Orders the API's certificate from Pebble, Let's Encrypt's test CA, which fetches the challenge. */
 import { spawn, spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
@@ -32,7 +32,7 @@ async function server() {
     files,
     keyOf,
     served: async () => new X509Certificate(await readFile(files.apiCertificate)),
-    /** As if one of 90 days had been ordered earlier. */
+    /** Simulates an earlier order of a 90-day certificate. */
     age(daysLeft: number) {
       const times = { validFromDays: daysLeft - 90, validForDays: daysLeft };
       return writeFile(
@@ -105,10 +105,13 @@ test('is ordered once port 80 is open, kept, and renewed with a third of its tim
 test.each([
   [5, 'earlier'],
   [-1, 'TrustMonitor'],
-])('with %i days left and the authority away, that of %s is served', async (daysLeft, issuer) => {
-  const one = await server();
-  await one.age(daysLeft);
-  const away = { directoryUrl: `https://127.0.0.1:${await lastingPort()}/dir`, port: 0 };
-  expect(await ensureApiCertificate(one.files, HOST, away)).toContain('ECONNREFUSED');
-  expect((await one.served()).issuer).toContain(issuer);
-});
+])(
+  'with %i days left and the CA down, serves the certificate issued by %s',
+  async (daysLeft, issuer) => {
+    const one = await server();
+    await one.age(daysLeft);
+    const away = { directoryUrl: `https://127.0.0.1:${await lastingPort()}/dir`, port: 0 };
+    expect(await ensureApiCertificate(one.files, HOST, away)).toContain('ECONNREFUSED');
+    expect((await one.served()).issuer).toContain(issuer);
+  },
+);

@@ -7,7 +7,7 @@ import { ApiClient } from '../src/api/client.ts';
 import { locateApi, type ApiOptions } from '../src/api/locate.ts';
 import { listen, stop } from '../src/demo-target/shop.ts';
 import { readSettings } from '../src/settings.ts';
-import { fakeApi, problem, type FakeAnswer } from './fake-api.ts';
+import { fakeApi, problem, type FakeResponse } from './fake-api.ts';
 import { scratchFolder } from './harness.ts';
 
 const TOKEN = 'tm_secret';
@@ -27,12 +27,12 @@ function clientOf(url: string): ApiClient {
   return new ApiClient({ url: new URL(url), token: TOKEN });
 }
 
-async function clientWith(answer: FakeAnswer): Promise<ApiClient> {
+async function clientWith(answer: FakeResponse): Promise<ApiClient> {
   return clientOf((await fakeApi(() => answer)).url);
 }
 
-describe('an answer', () => {
-  test('is asked for with the token, page by page', async () => {
+describe('the API client', () => {
+  test('sends the token and follows pagination', async () => {
     const api = await fakeApi(({ url }) => ({
       body: url.includes('cursor=c1')
         ? { data: [region('us-east')], nextCursor: null }
@@ -46,20 +46,20 @@ describe('an answer', () => {
     expect(api.asked[0]?.authorization).toBe(`Bearer ${TOKEN}`);
   });
 
-  test('is no longer than was asked for', async () => {
+  test('passes on the limit', async () => {
     const api = await fakeApi(() => ({ body: { data: [], nextCursor: null } }));
     await clientOf(api.url).rounds('shop', { limit: 5 });
     expect(api.asked[0]?.url).toBe('/v1/monitors/shop/rounds?limit=5');
   });
 
-  test('with evidence is passed on byte for byte', async () => {
+  test('returns evidence byte for byte', async () => {
     const client = await clientWith({ body: '{ "spelling":  "kept" }' });
     expect(new TextDecoder().decode(await client.evidence('latest', 'bundle'))).toBe(
       '{ "spelling":  "kept" }',
     );
   });
 
-  test('that does not fit the schema is refused with its field', async () => {
+  test('rejects a response that violates the schema, naming the field', async () => {
     const client = await clientWith({ body: { data: [{ region: 'x' }], nextCursor: null } });
     await expect(client.regions()).rejects.toMatchObject({
       code: 'message.malformed',
@@ -67,7 +67,7 @@ describe('an answer', () => {
     });
   });
 
-  test('of changes is checked too', async () => {
+  test('validates plan responses', async () => {
     const client = await clientWith({
       body: { owner: 'default', changes: [{ id: 'a', action: 'explode', previousOwner: null }] },
     });
@@ -75,7 +75,7 @@ describe('an answer', () => {
     await expect(client.plan(body)).rejects.toMatchObject({ code: 'message.malformed' });
   });
 
-  test('of readiness may be 503, and says why', async () => {
+  test('accepts 503 from the readiness check', async () => {
     const checks = [{ name: 'database', ok: false, detail: 'gone' }];
     const client = await clientWith({ status: 503, body: { status: 'failing', checks } });
     expect(await client.readiness()).toEqual({ status: 'failing', checks });
@@ -88,8 +88,8 @@ describe('an answer', () => {
   });
 });
 
-describe('a problem becomes an error of ours:', () => {
-  test('code, hint and fields are the API’s', async () => {
+describe('an error response:', () => {
+  test('keeps its code, hint and fields', async () => {
     const errors = [{ pointer: '/monitors/0/quorum', detail: 'is too large' }];
     const client = await clientWith(
       problem(422, 'quorum.unreachable', { hint: 'lower it', errors }),
@@ -110,12 +110,12 @@ describe('a problem becomes an error of ours:', () => {
     [422, 'input.invalid'],
     [429, 'rate.limited'],
     [503, 'api.unreachable'],
-  ])('%i with a code of tomorrow is %s', async (status, code) => {
+  ])('%i with an unknown code becomes %s', async (status, code) => {
     const client = await clientWith(problem(status, 'code.of_tomorrow'));
     await expect(client.monitors()).rejects.toMatchObject({ code });
   });
 
-  test('a proxy’s page is no answer of ours', async () => {
+  test('a proxy error page is reported as unreachable', async () => {
     const client = await clientWith({ status: 502, body: '<html>Bad Gateway</html>' });
     await expect(client.monitors()).rejects.toMatchObject({
       code: 'api.unreachable',
@@ -123,13 +123,13 @@ describe('a problem becomes an error of ours:', () => {
     });
   });
 
-  test('a redirect is not followed: the token stays here', async () => {
+  test('a redirect is not followed, so the token cannot leak', async () => {
     const client = await clientWith({ status: 302, body: '' });
     await expect(client.monitors()).rejects.toMatchObject({ code: 'input.malformed' });
   });
 });
 
-describe('no answer', () => {
+describe('the API is unreachable', () => {
   test('when nothing listens', async () => {
     const server = createHttpServer();
     const port = await listen(server, 0);
@@ -154,7 +154,7 @@ describe('no answer', () => {
   });
 });
 
-describe('the API is found', () => {
+describe('locating the API', () => {
   /** Its coordinators are down: nothing listens on these ports. */
   async function folderWithStack(): Promise<string> {
     const folder = await scratchFolder();
@@ -172,12 +172,12 @@ describe('the API is found', () => {
   const locate = (options: ApiOptions, env: NodeJS.ProcessEnv = {}) =>
     locateApi(options, readSettings(env, '0', 'trustmonitor'));
 
-  test('by what the local stack has written', async () => {
+  test('uses the files of the local stack', async () => {
     const { url, token } = await locate({ data: await folderWithStack() });
     expect([url.origin, token]).toEqual(['http://127.0.0.1:1', 'local-token']);
   });
 
-  test('by flags, which win over variables', async () => {
+  test('prefers flags to variables', async () => {
     const file = join(await scratchFolder(), 'token');
     await writeFile(file, 'from-file');
     const env = { TM_URL: 'http://env.example', TM_TOKEN: 'from-env' };
@@ -187,7 +187,7 @@ describe('the API is found', () => {
     expect(await locate({ data: '/nonexistent' }, env)).toMatchObject({ token: 'from-env' });
   });
 
-  test('and the local admin token is sent to no other server', async () => {
+  test('sends the local admin token to no other server', async () => {
     const data = await folderWithStack();
     await expect(locate({ data, url: 'http://elsewhere.example' })).rejects.toMatchObject({
       code: 'auth.missing',
@@ -200,19 +200,19 @@ describe('the API is found', () => {
     });
   });
 
-  test('or not, and then the folder is named', async () => {
+  test('names the data folder if no stack is running', async () => {
     await expect(locate({ data: '/nonexistent/data' })).rejects.toMatchObject({
       code: 'stack.not_running',
       message: 'no stack runs in /nonexistent/data',
     });
   });
 
-  test.each(['shop', 'ftp://x', ''])('never at "%s"', async (url) => {
+  test.each(['shop', 'ftp://x', ''])('rejects the URL "%s"', async (url) => {
     const code = 'config.invalid';
     await expect(locate({ url, data: '/nonexistent' })).rejects.toMatchObject({ code });
   });
 
-  test('without a token file nothing is sent', async () => {
+  test('fails if the token file is missing', async () => {
     await expect(
       locate({ url: 'http://x', tokenFile: '/nonexistent/token' }),
     ).rejects.toMatchObject({ code: 'auth.missing', where: '/nonexistent/token' });

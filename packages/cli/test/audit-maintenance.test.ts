@@ -1,10 +1,10 @@
-/** The auditor's view of announced maintenance, and of reports that rest on it. */
+/** Audits maintenance announcements and the reports that refer to them. */
 import type { MaintenancePredicate, UptimePredicate } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { MaintenanceChains } from '../src/commands/log/audit/maintenance.ts';
 import { Findings } from '../src/commands/log/audit/report.ts';
 
-const told = (findings: Findings) =>
+const linesOf = (findings: Findings) =>
   findings.list().map(({ ok, detail }) => `${ok ? 'ok' : 'FAIL'} ${detail}`);
 
 describe('announced maintenance', () => {
@@ -26,10 +26,10 @@ describe('announced maintenance', () => {
     }
     chains.addReport(9, { maintenance } as unknown as UptimePredicate);
     chains.finish();
-    return told(findings);
+    return linesOf(findings);
   }
 
-  test('is planned, ended and reported as it was', () => {
+  test('passes when planned, ended and reported consistently', () => {
     expect(audit([plan, end], [named])).toEqual(['ok 2 statements on 1 windows']);
     // Agents' clocks may be two minutes ahead.
     expect(audit([plan, end], [named], [T(12)])).toEqual(['ok 2 statements on 1 windows']);
@@ -49,13 +49,13 @@ describe('announced maintenance', () => {
 
   test.each<[string, object, readonly string[], RegExp]>([
     ['without its end', { statements: ['d0'] }, [], /the report names db without its end/],
-    ['by others', { statements: ['d7', 'd1'] }, [], /by statements that are not there/],
+    ['by others', { statements: ['d7', 'd1'] }, [], /with statements that are not in the log/],
     ['from before it was logged', {}, [T(13)], /and it was logged after 2026-01-31T12:13/],
   ])('a report that names it %s: a fault', (_, claim, batchesAt, fault) => {
     expect(audit([plan, end], [{ ...named, ...claim }], batchesAt).join()).toMatch(fault);
   });
 
-  test('that takes nothing out may have been logged at any time', () => {
+  test('may be logged at any time if it excludes no downtime', () => {
     const counted = { ...named, excludedFrom: null };
     expect(audit([plan, end], [counted], [T(59)])).toEqual(['ok 2 statements on 1 windows']);
   });

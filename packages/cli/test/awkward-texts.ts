@@ -1,7 +1,7 @@
-/** One list of awkward texts, and every field that people write. */
+/** Awkward texts, and every user-editable field. */
 import { cleanText } from '@trustmonitor/protocol';
 
-/** As they are sent, and as they are kept. */
+/** Each text as sent and as stored. */
 export const TEXTS: readonly (readonly [sent: string, kept?: string])[] = [
   ['x\u202Efdp.exe', 'xfdp.exe'],
   ['\u001B[31mred\u001B[0m\u0007', 'red'],
@@ -17,8 +17,8 @@ export const TEXTS: readonly (readonly [sent: string, kept?: string])[] = [
 ];
 export const ALL = TEXTS.map(([sent]) => sent).join('|');
 export const KEPT = cleanText(ALL);
-/** Control characters, and what turns the words after it round. */
-export const STEERING = /[^\P{Cc}\r\n\t]|[\u202A-\u202E\uFEFF]/u;
+/** Control characters and direction overrides. */
+export const CONTROL_CHARACTERS = /[^\P{Cc}\r\n\t]|[\u202A-\u202E\uFEFF]/u;
 
 const monitor = { url: 'https://a.example/', enabled: false };
 const inHours = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString();
@@ -26,7 +26,7 @@ export const later = { from: inHours(1), until: inHours(2) };
 export const page = { id: 'page', title: 'Page', groups: [{ name: 'All', select: {} }] };
 type Written = Record<string, unknown>;
 
-/** Each field: where it is written, what with, and where the answer has it. */
+/** For each field: its route, a request body, and how to read it from the response. */
 export const FIELDS: Readonly<
   Record<string, readonly [string, (text: string) => object, (body: never) => unknown]>
 > = {

@@ -2,7 +2,7 @@
 import { CHANNEL_KINDS } from '@trustmonitor/protocol';
 
 export const HEAD = 'apiVersion: trustmonitor/v1\n';
-/** Three lines of a sound monitor; what a case adds begins in line 5. */
+/** A valid monitor; text appended by a case starts on line 5. */
 export const SHOP = `${HEAD}monitors:\n  - name: Shop\n    url: https://shop.example\n`;
 
 const DURATION_HINT =
@@ -12,7 +12,7 @@ const SLUG = 'must be up to 63 lower-case letters, digits and dashes, such as ch
 
 const CHANNEL_TYPES = CHANNEL_KINDS.map(({ type }) => type).join(', ');
 
-export const BAD_FILES: readonly [name: string, text: string, said: readonly string[]][] = [
+export const BAD_FILES: readonly [name: string, text: string, messages: readonly string[]][] = [
   ['an empty file', '', ['m.yaml:1:1 is empty']],
   ['a comment', '# nothing\n', ['m.yaml:1:1 is empty']],
   [
@@ -86,7 +86,7 @@ export const BAD_FILES: readonly [name: string, text: string, said: readonly str
   [
     'another version',
     SHOP.replace('v1', 'v2'),
-    ['m.yaml:1:13 apiVersion: must be trustmonitor/v1, the only version there is'],
+    ['m.yaml:1:13 apiVersion: must be trustmonitor/v1, the only supported version'],
   ],
   [
     'a misspelt section',
@@ -94,7 +94,7 @@ export const BAD_FILES: readonly [name: string, text: string, said: readonly str
     ['m.yaml:5:1 montors: is not a known field, did you mean "monitors"?'],
   ],
   [
-    'an unheard-of section',
+    'an unknown section',
     `${SHOP}zzz: []\n`,
     [
       'm.yaml:5:1 zzz: is not a known field; known here: apiVersion, defaults, maintenance, monitors, notifications, owner, regions, routing, slos',
@@ -125,7 +125,7 @@ export const BAD_FILES: readonly [name: string, text: string, said: readonly str
     ],
   ],
   [
-    'monitors that are no list',
+    'monitors that are not a list',
     `${HEAD}monitors:\n  name: x\n`,
     ['m.yaml:3:3 monitors: must be a list, each item after a dash'],
   ],
@@ -229,12 +229,12 @@ export const BAD_FILES: readonly [name: string, text: string, said: readonly str
     ['m.yaml:5:14 monitors[0].regions: must not be an empty list'],
   ],
   [
-    'a region that is no list',
+    'regions that are not a list',
     `${SHOP}    regions: eu-west\n`,
     ['m.yaml:5:14 monitors[0].regions: must be a list, not "eu-west"'],
   ],
   [
-    'a region that nobody can have',
+    'an invalid region name',
     `${SHOP}    regions: [eu-west, EU West]\n`,
     [
       'm.yaml:5:24 monitors[0].regions[1]: must be a region, or a pattern such as eu-*, of lower-case letters, digits and dashes, not "EU West"',
@@ -258,7 +258,7 @@ export const BAD_FILES: readonly [name: string, text: string, said: readonly str
     ['m.yaml:5:10 monitors[0].dns: is not used by a monitor of type http'],
   ],
   [
-    'assertions that are no list',
+    'assertions that are not a list',
     `${SHOP}    assertions: {status: 200}\n`,
     ['m.yaml:5:17 monitors[0].assertions: must be a list, not a map of keys'],
   ],
@@ -270,7 +270,7 @@ export const BAD_FILES: readonly [name: string, text: string, said: readonly str
     ],
   ],
   [
-    'a channel of a type that is none',
+    'an unknown channel type',
     `${SHOP}notifications:\n  - id: ops\n    type: pigeon\n    url: x\n`,
     [`m.yaml:7:11 notifications[0].type: must be one of ${CHANNEL_TYPES}, not "pigeon"`],
   ],
@@ -288,7 +288,7 @@ export const BAD_FILES: readonly [name: string, text: string, said: readonly str
     ['m.yaml:6:5 notifications[0].password: is required: username and password go together'],
   ],
   [
-    'defaults with faults of their own',
+    'invalid defaults',
     `${SHOP}defaults:\n  timeout: soon\n  quorm: 2\n`,
     [
       `m.yaml:6:12 defaults.timeout: "soon" is not a duration. ${DURATION_HINT}`,

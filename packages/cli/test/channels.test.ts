@@ -1,4 +1,4 @@
-/** Channels from the command line: listed, tested, and what they were sent. */
+/** `trustmonitor channels` */
 import { expect, test } from 'vitest';
 import { EXIT } from '../src/exit.ts';
 import { fakeApi } from './fake-api.ts';
@@ -12,7 +12,7 @@ const delivery = (lastError: string | null) => ({
 });
 const REFUSED = 'HTTP 404 Not Found: no_service';
 
-test('channels are listed, tested and asked for their log', async () => {
+test('lists channels, tests them and shows their deliveries', async () => {
   const slack = { id: 'ops', type: 'slack', url: { secretRef: 'url' } };
   const { url, asked } = await fakeApi(({ method, url: path }) => {
     if (method === 'POST') return { body: delivery(path.includes('/bad/') ? REFUSED : null) };
@@ -23,7 +23,7 @@ test('channels are listed, tested and asked for their log', async () => {
   const listed = await tm(['channels'], { env });
   expect(listed).toMatchObject({ code: EXIT.ok, stdout: 'CHANNEL  TYPE\nops      slack\n' });
   const good = await tm(['channels', 'test', 'ops'], { env });
-  expect(good).toMatchObject({ code: EXIT.ok, stdout: 'ops took the test message.\n' });
+  expect(good).toMatchObject({ code: EXIT.ok, stdout: 'ops accepted the test message.\n' });
   const bad = await tm(['channels', 'test', 'bad'], { env });
   expect([bad.code, bad.stdout]).toEqual([EXIT.failed, expect.stringContaining(REFUSED)]);
   const log = await tm(['channels', 'deliveries', 'ops', '--limit', '2'], { env });

@@ -122,7 +122,7 @@ describe('check', () => {
     ]);
   });
 
-  test('says below a region what was odd about the answer', async () => {
+  test('prints warnings below the region', async () => {
     const odd = resultOf('eu-west', 'up');
     const warnings = [{ code: 'http_length', detail: 'content-length is "?"' }];
     const result = { ...odd.result, v: 2, warnings, timeoutMs: 10_000 };
@@ -133,7 +133,7 @@ describe('check', () => {
     expect(stdout.split('\n')[1]).toBe('  warning http_length: content-length is "?"');
   });
 
-  test('ends with 1 for down, and says why', async () => {
+  test('exits with 1 for down, and prints the reason', async () => {
     const steps = [
       STARTED,
       resultOf('eu-west', null, REFUSED),
@@ -151,7 +151,7 @@ describe('check', () => {
     ['degraded', EXIT.ok],
     ['partial', EXIT.indeterminate],
     ['unknown', EXIT.indeterminate],
-  ])('a verdict of %s ends with %i', async (verdict, exit) => {
+  ])('a verdict of %s exits with %i', async (verdict, exit) => {
     const silent = { type: 'check.silent', id: ID, region: 'us-east' };
     const steps = [STARTED, silent, verdictOf(verdict, ['eu-west'], [], ['us-east'])];
     const { code, stdout } = await check(['https://shop.example/'], steps);
@@ -160,7 +160,7 @@ describe('check', () => {
     expect(stdout).toContain(`${verdict}: 1 up, 1 without a vote; 2 must agree`);
   });
 
-  test('is one line of JSON for each step', async () => {
+  test('prints one line of JSON per event', async () => {
     const { stdout } = await check(['https://shop.example/', '--json'], UP);
     const steps = stdout.trimEnd().split('\n');
     expect(steps.map((line) => JSON.parse(line) as unknown)).toEqual(UP);
@@ -176,12 +176,12 @@ describe('check', () => {
   });
 
   test.each([
-    [['gopher://shop.example'], EXIT.usage, 'is not something to check'],
-    [['https://shop.example/', '--from', 'eu,mars'], EXIT.usage, 'no region is called mars'],
-  ])('%j is refused', async (args, exit, said) => {
+    [['gopher://shop.example'], EXIT.usage, 'is not a valid target'],
+    [['https://shop.example/', '--from', 'eu,mars'], EXIT.usage, 'no region matches mars'],
+  ])('%j is refused', async (args, exit, message) => {
     const { code, stdout, stderr } = await check(args, UP);
     expect([code, stdout]).toEqual([exit, '']);
-    expect(stderr).toContain(said);
+    expect(stderr).toContain(message);
   });
 
   test('is not up when the stream ends before the verdict', async () => {

@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EXIT } from '../src/exit.ts';
 import { exitCodeOf } from '../src/output/report-error.ts';
-import { problem, tmWith, type Asked, type FakeAnswer } from './fake-api.ts';
+import { problem, tmWith, type Asked, type FakeResponse } from './fake-api.ts';
 import { scratchFolder, tm } from './harness.ts';
 
 const ID = '01900000-0000-7000-8000-000000000001';
@@ -25,7 +25,7 @@ const INCIDENT = {
   acknowledged: null,
 };
 
-const page = (...data: object[]): FakeAnswer => ({ body: { data, nextCursor: null } });
+const page = (...data: object[]): FakeResponse => ({ body: { data, nextCursor: null } });
 
 describe('the exit code', () => {
   test('is 0 for help and the version, on stdout', async () => {
@@ -53,7 +53,7 @@ describe('the exit code', () => {
     expect(stderr).not.toBe('');
   });
 
-  test('a misspelt command is guessed', async () => {
+  test('a misspelt command gets a suggestion', async () => {
     expect((await tm(['aply'])).stderr).toContain('Did you mean apply?');
   });
 
@@ -94,7 +94,7 @@ describe('the exit code', () => {
     expect(ran.stderr).toContain(`code:  ${code}`);
   });
 
-  test('is 5 when nothing runs, with what to do', async () => {
+  test('is 5 if no stack is running, with a hint', async () => {
     const { code, stderr } = await tm(['monitors']);
     expect(code).toBe(EXIT.unreachable);
     expect(stderr).toContain('error: no stack runs in /nonexistent/data');
@@ -113,7 +113,7 @@ describe('incidents', () => {
     );
   });
 
-  test('are JSON for programs, whole and without colours', async () => {
+  test('are printed as JSON without colours', async () => {
     const { stdout } = await tmWith(['incidents', '--json'], () => page(INCIDENT), {
       stdoutIsTerminal: true,
     });
@@ -133,7 +133,7 @@ describe('incidents', () => {
     expect(asked[0]?.url).toBe('/v1/incidents?state=open&limit=3');
   });
 
-  test('have colours on a terminal, unless NO_COLOR says no', async () => {
+  test('are coloured on a terminal unless NO_COLOR is set', async () => {
     const onTerminal = { stdoutIsTerminal: true };
     const coloured = await tmWith(['incidents'], () => page(INCIDENT), onTerminal);
     expect(coloured.stdout).toContain('\u001B[31mopen: down\u001B[39m');
@@ -144,7 +144,7 @@ describe('incidents', () => {
     expect(plain.stdout).not.toContain('\u001B');
   });
 
-  test('one by one, with its options after `show`', async () => {
+  test('are shown individually, with options after `show`', async () => {
     const records = [{ digest: 'ab'.repeat(32), step: 'open', recordedAt: INCIDENT.openedAt }];
     const envelope = {
       payloadType: 'application/vnd.in-toto+json',
@@ -237,7 +237,7 @@ test('silences match some monitors, or all if that is explicit', async () => {
   expect(some.asked[0]?.body).toMatchObject({ match });
 });
 
-describe('planned work', () => {
+describe('drain', () => {
   const drain = { since: '2026-01-31T12:00:00.000Z', by: 'ann', reason: 'new disks' };
   const region = {
     ...{ region: 'eu', group: 'a', agents: 2, alive: 2, flagged: 0, agreement: null },
@@ -266,7 +266,7 @@ describe('planned work', () => {
     expect(few).toMatchObject({ code: EXIT.failed });
   });
 
-  test('waits until an agent says that it takes no jobs', async () => {
+  test('waits for the agent to confirm', async () => {
     let asked = 0;
     const draining = { ...agent, drain: { ...drain, confirmed: false } };
     const ran = await tmWith(['agents', 'drain', 'eu-1'], ({ method }) => {
@@ -287,7 +287,7 @@ describe('planned work', () => {
       method === 'PUT' ? { body: drain } : page({ ...draining, state: 'lost' }),
     );
     expect(lost).toMatchObject({ code: EXIT.failed });
-    expect(lost.stderr).toContain('has not said');
+    expect(lost.stderr).toContain('has not confirmed');
   });
 });
 
@@ -307,7 +307,7 @@ describe('report', () => {
     );
   });
 
-  test.each(['2026-02-31', 'yesterday'])('to %s asks nothing', async (to) => {
+  test.each(['2026-02-31', 'yesterday'])('rejects --to %s without a request', async (to) => {
     const ran = await tmWith([...args, '--to', to], () => ({ body: '' }));
     expect(ran).toMatchObject({ code: EXIT.usage, stdout: '', asked: [] });
     expect(ran.stderr).toContain('--to');
@@ -317,7 +317,7 @@ describe('report', () => {
 describe('evidence', () => {
   const answer = () => ({ body: '{"bundle":1}' });
 
-  test('goes to stdout as it is', async () => {
+  test('is written to stdout unchanged', async () => {
     expect(await tmWith(['evidence', ID], answer)).toMatchObject({
       code: 0,
       stdout: '{"bundle":1}',
@@ -325,13 +325,13 @@ describe('evidence', () => {
     });
   });
 
-  test('is refused to a terminal, before anything is fetched', async () => {
+  test('is not fetched if stdout is a terminal', async () => {
     const ran = await tmWith(['evidence', ID], answer, { stdoutIsTerminal: true });
     expect(ran).toMatchObject({ code: EXIT.usage, stdout: '', asked: [] });
     expect(ran.stderr).toContain(`evidence ${ID} > bundle.json`);
   });
 
-  test('goes to a file, or to a terminal that was asked for', async () => {
+  test('is written to a file, or to a terminal with -o -', async () => {
     const file = join(await scratchFolder(), 'bundle.json');
     const onTerminal = { stdoutIsTerminal: true };
     await tmWith(['evidence', ID, '-o', file], answer, onTerminal);
@@ -347,7 +347,7 @@ describe('evidence', () => {
     expect(ran.stderr).toContain('there is no incident "the-outage"');
   });
 
-  test('of the latest incident needs one', async () => {
+  test('fails for "latest" if there are no incidents', async () => {
     const ran = await tmWith(['evidence', 'latest'], () => page());
     expect(ran).toMatchObject({ code: EXIT.notFound, stdout: '' });
   });
@@ -364,7 +364,7 @@ describe('keys root', () => {
     });
   });
 
-  test('is asked of the API that was named', async () => {
+  test('is fetched from the given API', async () => {
     const { stdout, asked } = await tmWith(['keys', 'root'], () => ({ body: '{"remote":1}' }));
     expect([stdout, asked[0]?.url]).toEqual(['{"remote":1}', '/v1/keys/root']);
   });

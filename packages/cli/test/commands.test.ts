@@ -1,4 +1,4 @@
-/** The list of commands says of each what its own module says. */
+/** The command list must match each command's module. */
 import { Help } from 'commander';
 import { expect, test } from 'vitest';
 import { programOf } from '../src/commands/index.ts';
@@ -6,7 +6,7 @@ import type { Context } from '../src/context.ts';
 
 const context = { settings: { version: '0' } } as unknown as Context;
 
-test('help shows each command as it is, without loading it', async () => {
+test('help shows the usage of each command without loading it', async () => {
   const { commands } = await programOf(context);
   const plain = new Help();
   const overview = (await programOf(context, ['--help'])).helpInformation();

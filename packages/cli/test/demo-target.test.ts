@@ -38,7 +38,7 @@ const from = (region: string) => ({
 });
 
 describe('the demo target', () => {
-  test('answers as each command says', async () => {
+  test('follows each demo command', async () => {
     const { data, url } = await target();
     expect(await (await fetch(url)).json()).toEqual({ shop: 'open', itemsInStock: 128 });
 
@@ -74,7 +74,7 @@ describe('the demo target', () => {
     expect(JSON.parse(stdout)).toEqual({ url, mode: 'broken', regions: ['eu-west'] });
   });
 
-  test('remembers how it was, and keeps its secret to itself', async () => {
+  test('persists its state and keeps its secret private', async () => {
     const { data, folder, secret } = await target();
     await tm(['demo', 'wrong', '--data', data]);
     expect(await readState(folder)).toEqual({ mode: 'wrong', regions: [] });
@@ -92,11 +92,11 @@ describe('the demo target', () => {
 
   test.each([
     ['without the secret', 'GET', '/state', 'Bearer wrong', undefined, 403],
-    ['elsewhere', 'GET', '/', null, undefined, 404],
-    ['in another way', 'POST', '/state', null, '{}', 405],
-    ['to something else', 'PUT', '/state', null, '{"mode":"explode","regions":[]}', 400],
-    ['with too much', 'PUT', '/state', null, 'x'.repeat(5_000), 400],
-  ])('is not controlled %s', async (_name, method, path, authorization, body, status) => {
+    ['to another path', 'GET', '/', null, undefined, 404],
+    ['with another method', 'POST', '/state', null, '{}', 405],
+    ['with an unknown mode', 'PUT', '/state', null, '{"mode":"explode","regions":[]}', 400],
+    ['with an oversized body', 'PUT', '/state', null, 'x'.repeat(5_000), 400],
+  ])('rejects a control request %s', async (_name, method, path, authorization, body, status) => {
     const { controlUrl, secret, shop } = await target();
     const answer = await fetch(new URL(path, controlUrl), {
       method,
@@ -122,7 +122,7 @@ describe('a state', () => {
     (text) => expect(parseState(text)).toBeNull(),
   );
 
-  test('holds for the regions it names', () => {
+  test('applies only to the listed regions', () => {
     const state: DemoState = { mode: 'slow', regions: ['eu-west'] };
     expect(modeFor(state, 'TrustMonitor/0.1.0 (region eu-west)')).toBe('slow');
     expect(modeFor(state, 'TrustMonitor/0.1.0 (region eu-west-2)')).toBe('ok');

@@ -7,7 +7,7 @@ import { fail, warn } from '../src/commands/doctor/finding.ts';
 import { nodeFinding } from '../src/commands/doctor/machine.ts';
 import { examineNetwork } from '../src/commands/doctor/network.ts';
 import { EXIT } from '../src/exit.ts';
-import { fakeApi, problem, type FakeAnswer } from './fake-api.ts';
+import { fakeApi, problem, type FakeResponse } from './fake-api.ts';
 import { scratchFolder, tm } from './harness.ts';
 
 const NOW = '2026-01-31T12:00:00.000Z';
@@ -71,7 +71,7 @@ interface Changes {
   readonly nowMs?: number;
 }
 
-/** What is not ok, as `level name: seen`. */
+/** Warnings and failures, as `level name: seen`. */
 function wrong({ system = {}, stored = {}, agents = AGENTS, nowMs = Date.parse(NOW) }: Changes) {
   const whole = { ...SYSTEM, stored: { ...STORED, ...stored }, ...system };
   const parts = { system: whole, agents, nowMs, version: '0.0.0-test', url: 'http://a', tookMs: 2 };
@@ -85,17 +85,17 @@ function wrong({ system = {}, stored = {}, agents = AGENTS, nowMs = Date.parse(N
 const daysLater = (days: number) => new Date(Date.parse(NOW) + days * 86_400_000).toISOString();
 
 describe('the network', () => {
-  test('has nothing wrong with it when nothing is', () => expect(wrong({})).toEqual([]));
+  test('has no findings when healthy', () => expect(wrong({})).toEqual([]));
 
   test.each<[string, Changes, RegExp]>([
-    ['a database that is away', { system: { stored: null } }, /^fail database: reachable/],
+    ['an unreachable database', { system: { stored: null } }, /^fail database: reachable/],
     [
       'a database whose clock is off',
       { stored: { database: { version: '17', bytes: 1, skewMs: -9_000 } } },
       /^warn database: .* 9s behind/,
     ],
     [
-      'a broker that is away',
+      'a disconnected broker',
       { system: { broker: { connected: false, rttMs: null } } },
       /^fail broker: .*not connected/,
     ],
@@ -122,9 +122,9 @@ describe('the network', () => {
     ],
     ['no agents', { agents: [] }, /^fail agents: none/],
     [
-      'a lost agent with a stand-in',
+      'a lost agent whose region has another',
       { agents: [agent('eu-1', { state: 'lost' }), agent('eu-2')] },
-      /^warn agent eu-1: nothing heard since .*cover for it/,
+      /^warn agent eu-1: no keepalive since .*cover for it/,
     ],
     [
       'a region that is lost',
@@ -147,12 +147,12 @@ describe('the network', () => {
       /^warn agent eu-1: .*on shop/,
     ],
     [
-      'an agent that is not receipted',
+      'an agent with a backlog',
       { agents: [agent('eu-1', { spooledBatches: 500 })] },
       /^warn agent eu-1: 500 batches/,
     ],
     [
-      'an agent that is drained, and away',
+      'a drained agent that is offline',
       {
         agents: [
           agent('eu-1', {
@@ -194,14 +194,14 @@ describe('the network', () => {
       { system: { keyring: { ...SYSTEM.keyring, logsRules: false } } },
       /^warn rules: not logged/,
     ],
-    ['no log', { stored: { log: null } }, /^warn log: the network keeps none/],
+    ['no log', { stored: { log: null } }, /^warn log: the network has no log/],
     [
-      'a log that nobody cosigns',
+      'a log without cosignatures',
       { stored: { log: { size: 9, witnesses: 3, checkpoint: null } } },
       /^warn log: 9 leaves/,
     ],
     [
-      'a log whose heads are old',
+      'a log with a stale checkpoint',
       {
         stored: {
           log: { size: 9, witnesses: 3, checkpoint: { size: 8, ageSeconds: 700, cosignatures: 2 } },
@@ -210,7 +210,7 @@ describe('the network', () => {
       /^fail log: .*2 of 3 witnesses, 11m40s ago/,
     ],
     [
-      'messages that nobody takes',
+      'undelivered messages',
       { stored: { outbox: { waiting: 2, oldestSeconds: 700, givenUp: 0 } } },
       /^fail notifications: 2 messages .*11m40s/,
     ],
@@ -223,13 +223,13 @@ describe('the network', () => {
     expect(wrong(changes)[0]).toMatch(expected);
   });
 
-  test('a log that is at rest may be as old as it likes', () => {
+  test('an idle log may have an old checkpoint', () => {
     const checkpoint = { size: 40, ageSeconds: 86_400, cosignatures: 3 };
     expect(wrong({ stored: { log: { size: 40, witnesses: 3, checkpoint } } })).toEqual([]);
   });
 });
 
-test('an old Node is named', () => {
+test('an old Node version fails', () => {
   expect(['20.19.0', '22.1.0', '20.18.3', '18.20.1'].map((v) => nodeFinding(v).level)).toEqual([
     'ok',
     'ok',
@@ -247,14 +247,14 @@ describe('the command', () => {
 
   const answers =
     (system: SystemResource) =>
-    ({ url }: { url: string }): FakeAnswer =>
+    ({ url }: { url: string }): FakeResponse =>
       url === '/v1/system'
         ? { body: { ...system, at: new Date().toISOString() } }
         : { body: { data: AGENTS, nextCursor: null } };
-  const ask = async (answer: (asked: { url: string }) => FakeAnswer, ...args: string[]) =>
+  const ask = async (answer: (asked: { url: string }) => FakeResponse, ...args: string[]) =>
     tm(['doctor', ...args], { env: { TM_URL: (await fakeApi(answer)).url, TM_TOKEN: 't' } });
 
-  test('is content, in words and as JSON', async () => {
+  test('reports a healthy network as text and as JSON', async () => {
     const ran = await ask(answers(SYSTEM));
     expect(ran).toMatchObject({ code: EXIT.ok, stderr: '' });
     expect(ran.stdout).toMatch(/^ok {4}api +http:\S+ answers for the network local in \d+ms\n/);
@@ -263,7 +263,7 @@ describe('the command', () => {
     expect(json.level).toBe('ok');
   });
 
-  test('ends with 1 when something is wrong, and says what to do', async () => {
+  test('exits with 1 on a failure, and prints advice', async () => {
     const ran = await ask(answers({ ...SYSTEM, broker: { connected: false, rttMs: null } }));
     expect(ran.code).toBe(EXIT.failed);
     expect(ran.stdout).toMatch(/fail {2}broker +the coordinator is not connected\n +try: start/);
@@ -285,12 +285,12 @@ describe('the command', () => {
     expect(ran.stdout).toMatch(/\n(?:ok|warn) +disk +[\d.]+ [MG]B free for /);
   });
 
-  test('ends with 4 when the token may not look', async () => {
+  test('exits with 4 if the token lacks permission', async () => {
     expect((await ask(() => problem(403, 'auth.forbidden'))).code).toBe(EXIT.notAllowed);
   });
 });
 
-test('leaf credentials and API tokens are named from 30 days before they expire', () => {
+test('leaf credentials and API tokens are reported 30 days before they expire', () => {
   const endings = [
     { name: 'credential of leaf-eu', endsAt: NOW },
     { name: 'API token ci', endsAt: NOW },

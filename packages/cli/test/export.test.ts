@@ -1,4 +1,4 @@
-/** `export`: monitors in force as a file that applies to the very same, secrets by name. */
+/** `export` writes an equivalent monitors file, with variables in place of secrets. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -15,7 +15,7 @@ import {
 import { expect, test } from 'vitest';
 import { EXIT } from '../src/exit.ts';
 import { loadMonitors } from '../src/monitors-file/load.ts';
-import { tmWith, type Asked, type FakeAnswer } from './fake-api.ts';
+import { tmWith, type Asked, type FakeResponse } from './fake-api.ts';
 import { scratchFolder, tm } from './harness.ts';
 
 const WRITTEN: readonly MonitorInput[] = [
@@ -85,7 +85,7 @@ const SLO = completeSlo({
   ...{ window: '28d', partial: 'bad', latency: { threshold: '500ms', target: 95 } },
   alerts: [{ notify: 'ops', onResolve: false }],
 });
-/** One about several, and a monitor's own, which comes with the monitor. */
+/** One SLO that spans monitors, and one that is exported with its monitor. */
 const SLOS = [
   { ...SLO, monitor: null, owner: null, monitors: 2, spec: writtenSlo(SLO), indicators: [] },
   {
@@ -108,7 +108,7 @@ const ROUTING: RoutingInput = {
   ],
 };
 
-const answer = ({ url }: Asked): FakeAnswer => ({
+const answer = ({ url }: Asked): FakeResponse => ({
   body:
     url === '/v1/routing'
       ? { ...completeRouting(ROUTING), spec: ROUTING }
@@ -128,7 +128,7 @@ const SECRETS = {
   M_1ST_TCP_SCRIPT_0_SEND: 'AUTH\r\n',
 };
 
-test('what it prints is valid without secrets, and with them completes to the same', async () => {
+test('the export validates without secrets, and round-trips with them', async () => {
   const folder = await scratchFolder();
   const file = join(folder, 'trustmonitor.yaml');
   const ran = await tmWith(['export', '--notifications', '-o', file], answer);
@@ -165,7 +165,7 @@ test('what it prints is valid without secrets, and with them completes to the sa
   expect(slos.map((input) => completeSlo(sloInputParser.parse(input)))).toEqual([SLO]);
 });
 
-test('some of them, of one owner, as data, and with the stored secrets kept', async () => {
+test('filters by id and owner, prints JSON, and keeps stored secrets', async () => {
   const args = ['export', 'shop', '--owner', 'acme/shop', '--keep-secrets', '--json'];
   const { code, stdout } = await tmWith(args, answer);
   expect(code).toBe(EXIT.ok);

@@ -13,7 +13,7 @@ export interface Asked {
   readonly body: unknown;
 }
 
-export interface FakeAnswer {
+export interface FakeResponse {
   readonly status?: number;
   readonly body: unknown;
 }
@@ -24,7 +24,7 @@ export interface FakeApi {
 }
 
 /** `answer` is called with each request; a string body is sent as it is. */
-export async function fakeApi(answer: (asked: Asked) => FakeAnswer): Promise<FakeApi> {
+export async function fakeApi(answer: (asked: Asked) => FakeResponse): Promise<FakeApi> {
   const asked: Asked[] = [];
   const server = createServer((request, response) => {
     void read(request).then((text) => {
@@ -76,14 +76,13 @@ export const monitor = (id: string, changes: Partial<MonitorResource> = {}): Mon
   ...changes,
 });
 
-/** A notice that is open. */
 export const LOST_REGION = {
   ...{ id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17', topic: 'region.lost', subject: 'eu' },
   ...{ detail: 'No agent in eu is connected', state: 'open', told: true },
   ...{ beganAt: '2026-01-31T12:00:00.000Z', endedAt: null },
 };
 
-export function problem(status: number, code: string, more: object = {}): FakeAnswer {
+export function problem(status: number, code: string, more: object = {}): FakeResponse {
   return {
     status,
     body: {
@@ -102,7 +101,7 @@ export function problem(status: number, code: string, more: object = {}): FakeAn
 /** Runs the command against such a server. */
 export async function tmWith(
   args: readonly string[],
-  answer: (asked: Asked) => FakeAnswer,
+  answer: (asked: Asked) => FakeResponse,
   options: RunOptions = {},
 ): Promise<Ran & Pick<FakeApi, 'asked'>> {
   const api = await fakeApi(answer);

@@ -1,4 +1,4 @@
-/** The gate from the command line, its decisions as a document, and the auditor's eye on them. */
+/** `gate`, `audit`, and the log audit of gate decisions. */
 import { canonicalBytes, signGate, type Signer } from '@trustmonitor/evidence';
 import { generateSigner } from '@trustmonitor/evidence/node';
 import type { GateDecision, GatePredicate, IncidentPredicate } from '@trustmonitor/protocol';
@@ -53,7 +53,7 @@ test.each<[string, number, Partial<GatePredicate>]>([
   ['allowed', EXIT.ok, { outcome: 'allowed', reasons: [] }],
   ['refused', EXIT.failed, {}],
   ['indeterminate', EXIT.indeterminate, { outcome: 'indeterminate' }],
-])('a deployment that is %s ends with exit code %i', async (word, code, changes) => {
+])('a deployment that is %s exits with %i', async (word, code, changes) => {
   const args = ['gate', '-s', 'checkout', '--stage', 'canary', '--release', 'v2'];
   const ran = await tmWith(args, () => ({ body: decisionOf(changes) }));
   expect(ran.code).toBe(code);
@@ -73,7 +73,7 @@ test.each<[string, number, Partial<GatePredicate>]>([
   ]);
 });
 
-test('another policy is named with its reasons, and what is no decision is no leave', async () => {
+test('shows the reasons of an external policy, and fails on an invalid response', async () => {
   const policy = { kind: 'opa', url: 'http://opa/v1/data/g', decisionId: null } as const;
   const changes = { policy, rules: [], reasons: ['frozen\u001b[31m'] };
   const ran = await tmWith(['gate', '-s', 'checkout'], () => ({ body: decisionOf(changes) }));
@@ -85,7 +85,7 @@ test('another policy is named with its reasons, and what is no decision is no le
   expect(other.code).not.toBe(EXIT.ok);
 });
 
-test('decisions become Markdown, read from what was signed, with who asked', async () => {
+test('exports signed decisions as Markdown, with their requesters', async () => {
   const lied = { ...decisionOf({ decision: OTHER }), outcome: 'allowed' as const };
   const unreadable = { ...decisionOf(), id: OTHER, envelope: decisionOf().envelope };
   unreadable.envelope = {
@@ -111,7 +111,7 @@ test('decisions become Markdown, read from what was signed, with who asked', asy
   expect(ran.stdout).toContain('- Signature: **does not verify**');
   // An unreadable one fails even if no signature is checked.
   expect(ran.code).toBe(EXIT.failed);
-  expect(ran.stderr).toContain('who asked is left out');
+  expect(ran.stderr).toContain('requesters are omitted');
   const entry = {
     ...{ id: ID, at: PREDICATE.recordedAt, actor: 'ci*', action: 'gate.decided', requestId: 'r-1' },
     ...{ subject: 'checkout', detail: { decision: ID }, address: null, before: null, after: null },
@@ -123,14 +123,14 @@ test('decisions become Markdown, read from what was signed, with who asked', asy
   expect(reported.code).toBe(EXIT.ok);
   const [decisions, entries] = reported.asked.map(({ url }) => new URL(url, 'http://x'));
   expect([decisions!.pathname, entries!.pathname]).toEqual(['/v1/gate/decisions', '/v1/audit']);
-  // No more of the history is read than the period asks for.
+  // Only the requested period is read.
   expect(Object.fromEntries(entries!.searchParams)).toMatchObject({
     ...{ subject: 'checkout', action: 'gate.decided' },
     ...{ from: '2025-12-31T23:50:00.000Z', to: '2026-02-01T00:10:00.000Z' },
   });
 });
 
-test('the auditor finds a decision by an old size of the log, or of another time', () => {
+test('the audit detects a decision with an outdated log size or time', () => {
   const reported = (logSize: number, at: string, recordedAt = at) => {
     const findings = new Findings();
     const decisions = new GateDecisions(findings);
@@ -149,7 +149,7 @@ test('the auditor finds a decision by an old size of the log, or of another time
   };
   expect(reported(40, '20')).toEqual(['sound']);
   expect(reported(21, '20')).toEqual(['sound']);
-  // Clocks differ, and a record is in the log a moment after its time.
+  // Allows for clock skew and logging delay.
   expect(reported(20, '11')).toEqual(['sound']);
   expect(reported(20, '13')).toEqual([expect.stringContaining('20 leaves, without leaf 20')]);
   expect(reported(5, '20')).toEqual([expect.stringContaining('5 leaves, without leaf 10')]);
@@ -157,7 +157,7 @@ test('the auditor finds a decision by an old size of the log, or of another time
   expect(reported(40, '20', '25')).toEqual([expect.stringContaining('of another time')]);
 });
 
-test('the auditor finds a decision that leaves out what was open after its leaves', () => {
+test('the audit detects a decision that omits an open incident', () => {
   const reported = (logSize: number | null, named: readonly string[], monitors = ['shop']) => {
     const findings = new Findings();
     const decisions = new GateDecisions(findings);

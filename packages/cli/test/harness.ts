@@ -51,7 +51,7 @@ export async function tm(args: readonly string[], options: RunOptions = {}): Pro
   return { code, stdout: stdout.text, stderr: stderr.text };
 }
 
-/** An empty folder that is gone after the test. */
+/** An empty folder that is deleted after the test. */
 export async function scratchFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'tm-cli-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));

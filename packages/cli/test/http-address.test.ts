@@ -5,9 +5,9 @@ test.each([
   ['127.0.0.1:7070', true, /^http:\/\/127\.0\.0\.1:7070$/],
   ['localhost:7070', true, /^http:\/\/localhost:7070$/],
   ['192.0.2.7:7070', false, /^http:\/\/192\.0\.2\.7:7070$/],
-  // By an address of this machine, where it has one beside loopback.
+  // An external address, if this machine has one.
   ['0.0.0.0:7070', false, /^http:\/\/(?!0\.)[\d.]+:7070$/],
-])('other machines reach %s by an address that leads there', (text, local, url) => {
+])('derives the external URL of %s', (text, local, url) => {
   const address = parseHttpAddress(text);
   expect([isLocal(address), outerUrlOf(address)]).toEqual([local, expect.stringMatching(url)]);
 });

@@ -80,7 +80,7 @@ const MONITORS = [
   { id: 'backup', name: 'backup', type: 'heartbeat', heartbeat: { period: '1d' } },
 ];
 
-test('every kind of endpoint becomes a monitor that validates, and all else is named', async () => {
+test('converts every endpoint type to a valid monitor, and lists the rest', async () => {
   const { code, stdout, stderr } = await tm(['import', 'gatus', FILE, '--owner', 'acme']);
   expect(code).toBe(EXIT.ok);
   const file = join(await scratchFolder(), 'trustmonitor.yaml');
@@ -91,8 +91,8 @@ test('every kind of endpoint becomes a monitor that validates, and all else is n
     owner: 'acme',
     monitors: MONITORS,
   });
-  const said = stderr.replaceAll(/\S*gatus\.yaml/g, 'gatus.yaml').split('\n');
-  expect(said).toEqual([
+  const messages = stderr.replaceAll(/\S*gatus\.yaml/g, 'gatus.yaml').split('\n');
+  expect(messages).toEqual([
     expect.stringMatching(
       /^gatus\.yaml:8:5 Front page: "\[BODY\]\.user\.name != pat\(jo\*n\)" is not quite the same/,
     ),
@@ -116,7 +116,7 @@ test('every kind of endpoint becomes a monitor that validates, and all else is n
   expect(stderr).not.toContain('secret-token');
 });
 
-test('what is no configuration of Gatus is refused', async () => {
+test('rejects files that are not Gatus configurations', async () => {
   const file = join(await scratchFolder(), 'x.yaml');
   await writeFile(file, 'endpoints: [\n');
   expect((await tm(['import', 'gatus', file])).stderr).toMatch(
@@ -133,7 +133,7 @@ test('what is no configuration of Gatus is refused', async () => {
   expect((await tm(['import', 'gatus', '/nonexistent-file'])).code).toBe(EXIT.notFound);
 });
 
-test('as data', async () => {
+test('prints JSON', async () => {
   const { stdout } = await tm(['import', 'gatus', FILE, '--json']);
   const { document, notes } = JSON.parse(stdout) as { document: object; notes: object[] };
   expect(document).toEqual(parse((await tm(['import', 'gatus', FILE])).stdout));

@@ -8,7 +8,7 @@ import { loadMonitors } from '../src/monitors-file/load.ts';
 import { scratchFolder, tm } from './harness.ts';
 
 const run = promisify(execFile);
-/** No part of every machine: without it a database cannot be made here either. */
+/** sqlite3 is not installed everywhere, and the test needs it to create a database. */
 const hasSqlite = await run('sqlite3', ['-version']).then(
   () => true,
   () => false,
@@ -17,7 +17,7 @@ const env = { PATH: process.env['PATH'] };
 
 const usual = { active: true, interval: 60, maxretries: 0, accepted_statuscodes: ['200-299'] };
 
-/** As a backup of version 1 has them, one for each type. */
+/** A version 1 backup with one monitor of each type. */
 const BACKUP = {
   version: '1.23.11',
   notificationList: [
@@ -175,7 +175,7 @@ const ENV = {
   SWITCH_PLUGIN_ARGUMENTS_COMMUNITY: 'pass',
 };
 
-test('each type of a backup becomes a monitor that validates, and all else is named', async () => {
+test('converts every monitor type in a backup, and lists the rest', async () => {
   const folder = await scratchFolder();
   const [backup, file] = [join(folder, 'backup.json'), join(folder, 'trustmonitor.yaml')];
   await writeFile(backup, JSON.stringify(BACKUP));
@@ -187,7 +187,7 @@ test('each type of a backup becomes a monitor that validates, and all else is na
   expect((await tm(['validate', file])).code).toBe(EXIT.ok);
   const result = await loadMonitors(file, ENV);
   expect(result.ok ? result.loaded.body.monitors : result.faults).toMatchObject(MONITORS);
-  for (const said of [
+  for (const message of [
     'monitor 5 "Stock": its proxy was left out',
     'monitor 6 "Sum": "$sum(items.left) == 5" was left out: write an assertion json($.path)',
     'monitor 9 "Name": is asked of 1.1.1.1 only',
@@ -204,7 +204,7 @@ test('each type of a backup becomes a monitor that validates, and all else is na
     'certificate expiry: warnings of 1 monitors are not translated',
     'Imported 18 monitors; 18 notes above.',
   ]) {
-    expect(stderr).toContain(said);
+    expect(stderr).toContain(message);
   }
 });
 
@@ -289,7 +289,7 @@ test.runIf(hasSqlite)('a database gives the same result, even a read-only copy',
   expect(await readFile(join(pages, 'public.yaml'), 'utf8')).toContain('title: Our services');
 });
 
-test('what cannot be read says what to do', async () => {
+test('gives a hint for unreadable input', async () => {
   const file = join(await scratchFolder(), 'kuma.db');
   await writeFile(file, 'SQLite format 3\0 and then nothing');
   if (hasSqlite) {

@@ -1,4 +1,4 @@
-/** Journeys in a monitors file: the example of the documents, against the demo shop. */
+/** Runs the documented journey example against the demo shop. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createGuard, runCheck } from '@trustmonitor/probes';
@@ -43,7 +43,7 @@ async function stepsOf(input: MonitorInput) {
   return { reason: last?.failure?.detail, steps: last?.steps?.map(({ outcome }) => outcome) };
 }
 
-test('the example of the documents orders in the shop, and finds orders that are lost', async () => {
+test('the documented example places an order and detects lost orders', async () => {
   const { shop, url } = await shopIn();
   const loaded = await loadMonitors(await exampleAt(url), { SHOP_PASSWORD, token: 'of nobody' });
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.faults));
@@ -62,7 +62,7 @@ test('the example of the documents orders in the shop, and finds orders that are
   });
 });
 
-test('a file says what no step saves, and is exported as it was written', async () => {
+test('reports an unsaved variable, and exports a journey as written', async () => {
   const file = await exampleAt('https://shop.example/');
   const text = await readFile(file, 'utf8');
   await writeFile(file, text.replace('orders/${id}', 'orders/${ids}'));

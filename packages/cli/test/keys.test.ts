@@ -1,4 +1,4 @@
-/** The key ceremony and every change that the root signs, on files: no coordinator runs. */
+/** The key ceremony and all root-signed changes, on files, without a coordinator. */
 import { verifyKeyRings, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { isEncrypted, loadSigner, nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Envelope, RootFile } from '@trustmonitor/protocol';
@@ -36,7 +36,7 @@ async function made(...args: readonly string[]): Promise<Network> {
 }
 
 describe('keys init', () => {
-  test('makes a locked root, a ring without agents, and regions that agents may join', async () => {
+  test('creates an encrypted root, a ring without agents, and joinable regions', async () => {
     const { ring, path, keys } = await made(...REGIONS);
     const { ring: first, policy } = await ring();
     expect(first).toMatchObject({ network: 'acme', version: 1, root: { threshold: 1 } });
@@ -81,7 +81,7 @@ describe('keys init', () => {
 });
 
 describe('the root', () => {
-  test('needs its passphrase to sign, and nothing is written without', async () => {
+  test('needs its passphrase to sign, and writes nothing without it', async () => {
     const { keys, ring, path } = await made();
     const add = ['region', 'add', 'ap', '--group', 'gcp'];
     const unasked = await keys(...add);
@@ -109,7 +109,7 @@ describe('the root', () => {
     expect(Date.parse(expires)).toBeGreaterThan(Date.parse(before.expires));
   });
 
-  test('may be several keys in several places: a draft goes from one to the next', async () => {
+  test('can be several keys that sign a draft in turn', async () => {
     const { keys, ring, path } = await made('--roots', '3', '--threshold', '2', '--no-passphrase');
     const [one, two] = [path('data', 'keys', 'root.key'), path('data', 'keys', 'root-2.key')];
     const draft = path('draft.json');
@@ -126,14 +126,14 @@ describe('the root', () => {
     expect([signed.code, signed.stdout]).toEqual([0, expect.stringContaining('"hetzner"')]);
     expect((await keys('sign', draft, '--root-key', two)).stderr).toContain('has signed');
     const stranger = await keys('sign', draft, '--root-key', path('data', 'keys', 'log.key'));
-    expect(stranger.stderr).toContain('no root key of this network');
+    expect(stranger.stderr).toContain('not a current root key of this network');
     expect((await keys('publish', draft)).code).toBe(0);
     expect((await ring()).version).toBe(2);
   });
 });
 
 describe('keys rotate and revoke', () => {
-  test('put new keys in the place of old ones, which stay good for a while', async () => {
+  test('replace keys, keeping the old ones valid during the overlap', async () => {
     const { keys, ring, path } = await made(...REGIONS, '--no-passphrase');
     const before = (await ring()).ring;
     for (const role of ['coordinator-report', 'push', 'enrolment', 'root']) {
@@ -153,7 +153,7 @@ describe('keys rotate and revoke', () => {
     expect(votes).toHaveLength(2);
     expect(after.ring.delegation?.key.kid).not.toBe(before.delegation?.key.kid);
     expect(after.ring.root.keys[0]?.kid).not.toBe(before.root.keys[0]?.kid);
-    // The root that was pinned at first vouches for all of it still: `ring` began from there.
+    // `ring` verifies from the originally pinned root, so that root still covers every version.
 
     const revoked = await keys('revoke', old!.kid.slice(0, 12), '--at-log-size', '17');
     expect([revoked.code, revoked.stderr]).toEqual([0, expect.stringContaining('log entry 17')]);
@@ -169,18 +169,21 @@ describe('keys rotate and revoke', () => {
     expect((await keys('list')).stdout).toContain('revoked from log entry 17');
   });
 
-  test('refuse a root key that is not the network’s any more', async () => {
+  test('reject a root key that was rotated out', async () => {
     const { keys, path } = await made('--no-passphrase');
     await copyFile(path('data', 'keys', 'root.key'), path('old-root.key'));
     expect((await keys('rotate', 'root')).code).toBe(0);
     await rm(path('data', 'keys', 'root.key'));
     await copyFile(path('old-root.key'), path('data', 'keys', 'root.key'));
     const late = await keys('region', 'add', 'eu', '--group', 'g');
-    expect([late.code, late.stderr]).toEqual([1, expect.stringContaining('no root key of this')]);
+    expect([late.code, late.stderr]).toEqual([
+      1,
+      expect.stringContaining('not a current root key of this'),
+    ]);
   });
 });
 
-test('keys leaf makes a credential of its own for a leaf server, and names the account', async () => {
+test('keys leaf issues a credential for a leaf server and prints the account', async () => {
   const { keys, path } = await made(...REGIONS);
   const { code, stdout } = await keys('leaf', '--region', 'eu', '--agent', 'eu-1', 'eu-2');
   const account = /^NATS_ACCOUNT=(A[A-Z2-7]{55})\n$/.exec(stdout)?.[1] ?? 'none';
@@ -201,7 +204,10 @@ test('keys leaf makes a credential of its own for a leaf server, and names the a
   expect((await stat(path('data', 'leaf-eu.system.creds'))).mode & 0o777).toBe(0o600);
 
   const wrong = await keys('leaf', '--region', 'eu', '--agent', 'eu.>');
-  expect([wrong.code, wrong.stderr]).toEqual([2, expect.stringContaining('which is no name')]);
+  expect([wrong.code, wrong.stderr]).toEqual([
+    2,
+    expect.stringContaining('which is not a valid name'),
+  ]);
   await rm(path('data', 'keys', 'nats-account.nk'));
   const without = await keys('leaf', '--region', 'eu', '--agent', 'eu-1');
   expect([without.code, without.stderr]).toEqual([1, expect.stringContaining('nats-account.nk')]);

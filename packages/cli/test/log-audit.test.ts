@@ -1,4 +1,4 @@
-/** The auditor's own tree and chains; test/e2e/log.test.ts holds it against a real log. */
+/** The audit's tree and chains. test/e2e/log.test.ts runs them against a real log. */
 import {
   appendLeaves,
   concat,
@@ -47,7 +47,7 @@ async function audited(size: number) {
 
 describe('the tree', () => {
   test.each([0, 1, 2, 3, 255, 256, 257, 511, 512, 513, 1_000, 65_535, 65_536, 65_537, 66_049])(
-    'of %i leaves is that of the log, with all its tiles',
+    'of %i leaves matches the log, including all tiles',
     async (size) => {
       const hashes = Array.from({ length: size }, (_, i) => leafHashOfLog(bodyOf(i)));
       const { tree, rows } = appendLeaves(EMPTY_TREE, hashes);
@@ -66,13 +66,13 @@ describe('the tree', () => {
     },
   );
 
-  test('names the hash at which tiles differ, be it one that is missing', () => {
+  test('finds the first hash that differs or is missing', () => {
     const tile = new Uint8Array(96);
     expect(firstDifference(tile, tile.with(40, 1))).toBe(1);
     expect(firstDifference(tile.subarray(0, 64), tile)).toBe(2);
   });
 
-  test.each([0, 7, 999, 1_000, 1_234_067])('spells path %i as the log does', (index) => {
+  test.each([0, 7, 999, 1_000, 1_234_067])('formats path %i as the log does', (index) => {
     expect(tilePath('entries', index, 256)).toBe(entriesPath(index));
     expect(tilePath('2', index, 9)).toBe(tilePathOfLog({ level: 2, index, width: 9 }));
   });
@@ -96,13 +96,13 @@ describe('leaves', () => {
   });
 
   test.each(['', 'x', '[]', '{}', '{"apiVersion":"0.0.2","kind":"dsse","spec":{}}', 'null'])(
-    'that are none are refused: %s',
+    'are rejected if malformed: %s',
     (text) => {
       expect(() => parseLeaf(0, new TextEncoder().encode(text))).toThrow(/it|dsse/);
     },
   );
 
-  test('a bundle that is cut short is refused', () => {
+  test('a truncated bundle is rejected', () => {
     const bundle = formatEntries([bodyOf(1), bodyOf(2)]);
     expect(splitBundle(bundle)).toEqual([bodyOf(1), bodyOf(2)]);
     for (const cut of [1, 5, bundle.length - 1]) {
@@ -111,7 +111,7 @@ describe('leaves', () => {
   });
 });
 
-const told = (findings: Findings) =>
+const linesOf = (findings: Findings) =>
   findings.list().map(({ ok, detail }) => `${ok ? 'ok' : 'FAIL'} ${detail}`);
 
 describe("an agent's batches", () => {
@@ -123,10 +123,10 @@ describe("an agent's batches", () => {
       chains.add(index, `d${seq}`, 'key-1', batch as Batch);
     }
     chains.finish();
-    return told(findings);
+    return linesOf(findings);
   }
 
-  test('may overtake each other, and are all there', () => {
+  test('may be logged out of order', () => {
     expect(chain([1, null], [3, 2], [2, 1], [4, 3])).toEqual(['ok 4 batches of 1 agents']);
   });
 
@@ -165,7 +165,7 @@ describe("an agent's batches", () => {
       ],
       'FAIL batch 2 of eu-1 does not follow from batch 1',
     ],
-  ] as const)('a %s is named', (_name, batches, expected) => {
+  ] as const)('a %s is reported', (_name, batches, expected) => {
     expect(
       chain(
         ...(batches as readonly (readonly [number, number | null])[] as [number, number | null][]),
@@ -182,10 +182,10 @@ test('an agent that was replaced under its old name begins again at 1', () => {
   chains.add(1, 'd2', 'old', { ...first, seq: 2, prev: 'd1' });
   chains.add(2, 'e1', 'new', first);
   chains.finish();
-  expect(told(findings)).toEqual(['ok 3 batches of 1 agents']);
+  expect(linesOf(findings)).toEqual(['ok 3 batches of 1 agents']);
 });
 
-describe('batches that are gone', () => {
+describe('expired batches', () => {
   function chain(gone: number, ...seqs: readonly number[]): string[] {
     const findings = new Findings();
     const chains = new BatchChains(findings);
@@ -195,12 +195,12 @@ describe('batches that are gone', () => {
       chains.add(index, `d${seq}`, 'key-1', { agent: 'eu-1', seq, prev } as Batch);
     }
     chains.finish();
-    return told(findings);
+    return linesOf(findings);
   }
   const upTo = (from: number, to: number) =>
     Array.from({ length: to - from + 1 }, (_, i) => from + i);
 
-  test('account for as many numbers, and for no more', () => {
+  test('account for one sequence number each', () => {
     expect(chain(3, 4, 6, 5)).toEqual(['ok 6 batches of 1 agents']);
     // One of them was kept for an incident.
     expect(chain(3, 2, 5, 6)).toEqual(['ok 6 batches of 1 agents']);
@@ -212,7 +212,7 @@ describe('batches that are gone', () => {
     expect(chain(9, ...upTo(10, 3_000), 2_999)[0]).toMatch(/a second batch 2999 of eu-1/);
   });
 
-  test('are told apart from records that a server hides', async () => {
+  test('are distinguished from withheld records', async () => {
     const keys = { aa: 'agent-vote', bb: 'coordinator-report' };
     const ring = {
       digest: 'r',
@@ -242,7 +242,7 @@ describe('batches that are gone', () => {
     await documents.take([leafOf(2, 'bb')]);
     expect(detailOf('log.documents')).toMatchObject({
       ok: false,
-      detail: 'leaf 2: its document is gone, and no batch',
+      detail: 'leaf 2: its document is gone, but only batches expire',
     });
   });
   const kidOf = (byte: string) => keyIdOf(Buffer.from(byte.repeat(32), 'hex'));
@@ -260,7 +260,7 @@ describe("an incident's records", () => {
       chains.add(index, digest, record as IncidentPredicate);
     }
     chains.finish();
-    return told(findings)[0];
+    return linesOf(findings)[0];
   }
 
   test('follow each other', () => {
@@ -269,7 +269,7 @@ describe("an incident's records", () => {
     ).toBe('ok 4 records of 1 incidents');
   });
 
-  test('a missing one, a second beginning and a wrong step are named', () => {
+  test('a missing record, a second opening and a wrong step are reported', () => {
     expect(chain(['open', 'a', null], ['resolve', 'c', 'b'])).toMatch(/^FAIL leaf 1: the resolve/);
     expect(chain(['resolve', 'c', 'b'])).toMatch(/^FAIL leaf 0: the resolve record/);
     expect(chain(['open', 'a', null], ['open', 'b', null])).toMatch(/second beginning/);
@@ -285,10 +285,10 @@ describe('key ring versions', () => {
     const rings = new LoggedRings(findings, ['v1', 'v2', 'v3']);
     for (const [index, digest] of digests.entries()) rings.add(index, digest);
     rings.finish();
-    return told(findings)[0];
+    return linesOf(findings)[0];
   }
 
-  test('are logged all and in order', () => {
+  test('must all be logged, in order', () => {
     expect(logged('v1', 'v2', 'v3')).toBe('ok versions 1 to 3');
     expect(logged('v1', 'v2')).toBe('FAIL version 3 is published and not logged');
     expect(logged('v1', 'v3')).toMatch(/^FAIL leaf 1: version 3 where 2 is next/);
@@ -297,7 +297,7 @@ describe('key ring versions', () => {
   });
 });
 
-test('of many faults the first few are told, and all are counted', () => {
+test('shows the first few faults and counts all of them', () => {
   const findings = new Findings();
   for (let i = 0; i < 10; i++) findings.fault('log.tiles', `fault ${i}`);
   findings.done('log.tiles', 'fine');
@@ -309,7 +309,7 @@ test('of many faults the first few are told, and all are counted', () => {
 describe('an uptime report', () => {
   const at = (hour: number) => `2026-01-31T${String(hour).padStart(2, '0')}:00:00.000Z`;
 
-  /** Incident A was there from 2 to 4, B is open since 6; then one report is logged. */
+  /** Incident A lasted from 2 to 4, and B has been open since 6; then one report is logged. */
   function reported(
     [from, to]: readonly [number, number],
     named: Readonly<Record<string, string>>,
@@ -339,7 +339,7 @@ describe('an uptime report', () => {
     }));
     chains.addReport(3, { monitor, from: at(from), to: at(to), incidents } as UptimePredicate);
     chains.finish();
-    return told(findings).slice(1);
+    return linesOf(findings).slice(1);
   }
 
   test.each([
@@ -354,7 +354,7 @@ describe('an uptime report', () => {
     ]);
   });
 
-  test('that leaves one out, or what is newest about it, is named', () => {
+  test('fails if it omits an incident or its newest record', () => {
     expect(reported([0, 9], { A: 'a2' })).toEqual([
       'FAIL leaf 3: the report leaves out incident B of shop',
     ]);
@@ -365,7 +365,7 @@ describe('an uptime report', () => {
   });
 });
 
-test('docs/log.md lists every check, in order, as it is', async () => {
+test('docs/log.md lists every check in order', async () => {
   const page = await readFile(new URL('../../../docs/log.md', import.meta.url), 'utf8');
   const rows = [...page.matchAll(/^\| `(\w+\.\w+)` +\| (.+?) +\|$/gm)];
   expect(rows.map(([, code, text]) => [code, text])).toEqual(Object.entries(AUDIT_CHECKS));

@@ -78,7 +78,7 @@ describe('two checkpoints, offline', () => {
     }
   });
 
-  test('of one size and two roots convict the log, and say what to keep', async () => {
+  test('of one size with different roots prove a fork, and list the files to keep', async () => {
     const { code, stdout, stderr } = await compare(noteOf(7), noteOf(7, treeOf(8).head()));
     expect([code, stdout]).toEqual([EXIT.failed, 'conflict\n']);
     expect(stderr).toContain('The log signed two different trees of 7 leaves');
@@ -86,7 +86,7 @@ describe('two checkpoints, offline', () => {
   });
 });
 
-describe('what is no checkpoint of the log', () => {
+describe('invalid input', () => {
   test.each([
     ['rubbish', 'rubbish', /a: the note is not signed/],
     ['another key', noteOf(7, undefined, signerOf('other')), /a: the log acme\S+ has not signed/],
@@ -97,12 +97,12 @@ describe('what is no checkpoint of the log', () => {
     expect(stderr).toMatch(why);
   });
 
-  test('a proof that is none', async () => {
+  test('a malformed proof', async () => {
     const { code, stderr } = await compare(noteOf(7), noteOf(8), { proof: 'what?\n' });
     expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining('a line of')]);
   });
 
-  test('no root: nobody is trusted by default', async () => {
+  test('a missing root: none is trusted by default', async () => {
     const folder = await scratchFolder();
     await writeFile(join(folder, 'a'), noteOf(7));
     const { code, stderr } = await tm(['log', 'compare', join(folder, 'a'), join(folder, 'a')]);
@@ -150,7 +150,7 @@ describe('with a server', () => {
     expect(JSON.parse(stdout)).toMatchObject({ comparison: 'unproven', origin: ORIGIN });
   });
 
-  test('a log that has lost its end proves nothing', async () => {
+  test('a truncated log proves nothing', async () => {
     const flags = ['--url', await serveLog(LEAVES.slice(0, 400))];
     expect((await compare(noteOf(257), noteOf(600), { flags })).code).toBe(EXIT.indeterminate);
   });

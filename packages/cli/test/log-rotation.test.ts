@@ -10,7 +10,7 @@ const SCRIPT = `const { fstatSync, ftruncateSync, writeSync } = require('node:fs
 ftruncateSync(1, ${BYTES});
 setInterval(() => { if (fstatSync(1).size === 0) { writeSync(1, 'after'); process.exit(); } }, 100);`;
 
-test('an overlong log is set aside, and the process goes on in an empty one', async () => {
+test('an oversized log is rotated while the process keeps writing', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tm-rotation-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const [script, logFile] = [join(folder, 'child.cjs'), join(folder, 'child.log')];
@@ -32,5 +32,5 @@ test('an overlong log is set aside, and the process goes on in an empty one', as
   await child.exited;
   expect((await stat(`${logFile}.1`)).size).toBe(BYTES);
   expect(await readFile(logFile, 'utf8')).toBe('after');
-  expect(await child.lastWords()).toEqual(['after']);
+  expect(await child.logTail()).toEqual(['after']);
 });

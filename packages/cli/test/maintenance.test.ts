@@ -64,7 +64,7 @@ test('a window that matches no monitor comes with a warning', async () => {
 });
 
 test.each([
-  ['about nobody', ['--for', '1h'], '--monitor must say which monitors to cover'],
+  ['without monitors', ['--for', '1h'], '--monitor must say which monitors to cover'],
   ['without an end', ['--all'], '--until must say when it ends'],
   ['with a label of no name', ['--label', 'shop', '--for', '1h'], '--label must say'],
   ['for no time', ['--all', '--for', '1s'], 'shorter than a minute'],

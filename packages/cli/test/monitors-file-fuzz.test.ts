@@ -26,7 +26,7 @@ function read(text: string): readonly Fault[] {
 
 const lines = (text: string) => text.split('\n').length;
 
-test('no text makes the reader stumble, and every fault lies inside the text', () => {
+test('no text crashes the parser, and every error position is inside the text', () => {
   const fragment = fc.constantFrom(
     'a',
     ':',
@@ -58,7 +58,7 @@ test('no text makes the reader stumble, and every fault lies inside the text', (
   );
 });
 
-test('no value in place of a monitor, a key or a section makes the reader stumble', () => {
+test('no value for a monitor, key or section crashes the parser', () => {
   const key = fc.constantFrom(
     'id',
     'name',

@@ -26,14 +26,14 @@ test.each([
   ['UTF-16 without a mark', Buffer.from(TEXT, 'utf16le')],
   ['lines of Windows', Buffer.from(TEXT.replaceAll('\n', '\r\n'))],
   ['lines of old Macs', Buffer.from(TEXT.replaceAll('\n', '\r'))],
-])('%s says the same', async (_name, bytes) => {
+])('%s loads identically', async (_name, bytes) => {
   expect(await load(bytes)).toMatchObject({
     ok: true,
     loaded: { body: { monitors: [{ name: 'Café 商店', url: 'https://shop.example' }] } },
   });
 });
 
-test('a legacy code page is refused at its line, with what to do', async () => {
+test('a legacy code page is rejected with its line and a hint', async () => {
   const bytes = Buffer.from(SHOP.replace('Shop', 'Caf\u00e9'), 'latin1');
   await expect(load(bytes)).rejects.toMatchObject({
     code: 'input.malformed',
@@ -42,7 +42,7 @@ test('a legacy code page is refused at its line, with what to do', async () => {
   });
 });
 
-test('values are what their place takes, as they were typed', async () => {
+test('values are coerced to the type of their field, as typed', async () => {
   const result = await load(
     `${HEAD}monitors:\n  - name: 404\n    type: tcp\n    host: a\n    port: "\${PORT}"\n` +
       '    labels: { tier: 007, version: 1.10, on: true }\n    interval: 5 minutes\n    timeout: 30\n' +

@@ -28,11 +28,11 @@ async function loaded(text: string, env: NodeJS.ProcessEnv = {}): Promise<Loaded
 }
 
 describe('a bad file is refused with every fault at its place:', () => {
-  test.each([...BAD_FILES, ...MORE_BAD_FILES])('%s', async (_name, text, said) => {
-    expect(await faultsOf(text)).toEqual(said);
+  test.each([...BAD_FILES, ...MORE_BAD_FILES])('%s', async (_name, text, messages) => {
+    expect(await faultsOf(text)).toEqual(messages);
   });
 
-  test('all faults of one monitor are found at once', async () => {
+  test('all errors of a monitor are found at once', async () => {
     const faults = await faultsOf(
       `${HEAD}monitors:\n  - name: Shop\n    url: shop\n    interval: x\n    timeout: y\n` +
         '    retries: -1\n    mode: z\n    regions: []\n    quorum: 0\n' +
@@ -53,7 +53,7 @@ describe('a bad file is refused with every fault at its place:', () => {
     ]);
   });
 
-  test('ids that are given twice name the first', async () => {
+  test('a duplicate id refers to its first use', async () => {
     const [first, second, ...others] = await faultsOf(
       `${SHOP}  - id: shop\n    name: Other\n    url: http://b\n` +
         'notifications:\n  - {id: ops, type: webhook, url: "http://a"}\n' +
@@ -64,7 +64,7 @@ describe('a bad file is refused with every fault at its place:', () => {
     expect(others).toEqual([]);
   });
 
-  test('aliases that multiply without end are refused', async () => {
+  test('exponential aliases are rejected', async () => {
     const ten = (name: string) => `[${Array.from({ length: 10 }, () => `*${name}`).join(', ')}]`;
     const bomb = `a: &a [1]\nb: &b ${ten('a')}\nc: &c ${ten('b')}\nd: &d ${ten('c')}\ne: ${ten('d')}\n`;
     expect(await faultsOf(HEAD + bomb)).toEqual([
@@ -78,7 +78,7 @@ describe('a bad file is refused with every fault at its place:', () => {
     await expect(loadMonitors(file, {})).rejects.toMatchObject({ code: 'input.malformed' });
   });
 
-  test('a path that leads nowhere is not found', async () => {
+  test('a missing path is not found', async () => {
     await expect(loadMonitors('/nonexistent/m.yaml', {})).rejects.toMatchObject({
       code: 'not_found',
       where: '/nonexistent/m.yaml',
@@ -86,7 +86,7 @@ describe('a bad file is refused with every fault at its place:', () => {
   });
 });
 
-describe('a good file', () => {
+describe('a valid file', () => {
   test('needs two keys for a monitor', async () => {
     const { body } = await loaded(SHOP);
     expect(body).toEqual({
@@ -129,8 +129,8 @@ describe('a good file', () => {
     const { body } = await loaded(`${SHOP}    runbook: "\${A}"\n    group: \${BOTH}\n`, env);
     expect(body.monitors[0]).toMatchObject({ runbook: 'one\ntwo', group: 'set' });
     const labels = ['GONE:-x', 'BAD', 'BIG', 'DIR'].map((name, i) => `      l${i}: \${${name}}\n`);
-    const said = await faultsOf(`${SHOP}    labels:\n${labels.join('')}`, env);
-    expect(said.map((fault) => fault.replaceAll(folder, '/tmp'))).toEqual([
+    const messages = await faultsOf(`${SHOP}    labels:\n${labels.join('')}`, env);
+    expect(messages.map((fault) => fault.replaceAll(folder, '/tmp'))).toEqual([
       'm.yaml:6:11 monitors[0].labels.l0: there is no file /nonexistent/gone, which GONE_FILE names',
       'm.yaml:7:11 monitors[0].labels.l1: /tmp/bad, which BAD_FILE names, cannot be read: it is not UTF-8 text',
       'm.yaml:8:11 monitors[0].labels.l2: /tmp/big, which BIG_FILE names, is larger than 64 KiB',
@@ -157,7 +157,7 @@ describe('a good file', () => {
     }
   });
 
-  test('cannot change its structure by way of the environment', async () => {
+  test('cannot be restructured through the environment', async () => {
     const { body } = await loaded(`${SHOP}    runbook: \${EVIL}\n`, {
       EVIL: 'x\n    enabled: false',
     });
@@ -210,7 +210,7 @@ describe('a folder', () => {
   });
 });
 
-describe('what the API refuses', () => {
+describe('an API validation error', () => {
   const refusal = (pointer: string) =>
     new TrustMonitorError('quorum.unreachable', 'refused', {
       fields: [{ pointer, detail: 'needs 4 voting groups, but there are only 3' }],
@@ -239,7 +239,7 @@ describe('what the API refuses', () => {
     ]);
   });
 
-  test('is no fault of the file when it points elsewhere', async () => {
+  test('is not attributed to the file if it points elsewhere', async () => {
     const monitors = await loaded(SHOP);
     expect(faultsOfRefusal(refusal('/something'), monitors)).toBeNull();
     expect(faultsOfRefusal(new TrustMonitorError('auth.refused', 'no'), monitors)).toBeNull();

@@ -20,7 +20,7 @@ const ROUND = {
   ],
 };
 
-/** As an older server answers it too. */
+/** Older servers respond in this form too. */
 const WITHOUT = { ...ROUND.votes[0], region: 'us-east', warnings: undefined };
 
 test('one monitor is shown with its last check and its warnings', async () => {

@@ -38,7 +38,7 @@ describe('a table', () => {
     expect(stripped).toBe(renderTable(rows, columns, plain));
   });
 
-  test('shows control characters instead of obeying them', () => {
+  test('replaces control characters', () => {
     const evil = [{ name: 'up\u001B[2J\u202Eevil\nnew line' }];
     const table = renderTable(evil, [{ title: 'NAME', cell: ({ name }) => name }], plain);
     expect(table).toBe('NAME\nup\uFFFD[2J\uFFFDevil\uFFFDnew line');
@@ -64,7 +64,7 @@ describe('colours', () => {
 });
 
 describe('the terminal', () => {
-  test('keeps data and chatter apart', () => {
+  test('separates data from messages', () => {
     const [out, err] = [new CapturedStream(), new CapturedStream()];
     const terminal = terminalOn(out, err, {});
     terminal.print('data');
@@ -93,8 +93,8 @@ describe('words', () => {
     [['down', 'down'], '2 of 3 regions agree'],
     [['up', 'down', 'abstain'], 'they differ: 1 up, 1 down, of 3 regions'],
     [['abstain'], 'none of 3 regions voted'],
-  ] as const)('the votes %j: %s', (votes, said) => {
-    expect(agreement(votes, 3)).toBe(said);
+  ] as const)('the votes %j: %s', (votes, expected) => {
+    expect(agreement(votes, 3)).toBe(expected);
   });
 
   test('times', () => {

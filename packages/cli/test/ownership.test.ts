@@ -1,11 +1,11 @@
-/** Whose monitors are: `owner`, `--owner`, `--prune`, `--take-over`, and sets of regions. */
+/** Ownership (`owner`, `--owner`, `--prune`, `--take-over`) and region sets. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { EXIT } from '../src/exit.ts';
 import { formatFault } from '../src/monitors-file/fault.ts';
 import { loadMonitors } from '../src/monitors-file/load.ts';
-import { problem, tmWith, type FakeAnswer } from './fake-api.ts';
+import { problem, tmWith, type FakeResponse } from './fake-api.ts';
 import { scratchFolder, tm } from './harness.ts';
 
 const FILE =
@@ -17,7 +17,7 @@ async function folderOf(...texts: readonly string[]): Promise<string> {
   return folder;
 }
 
-async function run(args: readonly string[], answer: FakeAnswer) {
+async function run(args: readonly string[], answer: FakeResponse) {
   const ran = await tmWith(args, () => answer);
   return { ...ran, sent: ran.asked[0]?.body as Record<string, unknown> | undefined };
 }
@@ -44,17 +44,17 @@ describe('an owner', () => {
     expect((await tm(['plan', folder, '--owner', 'Not A Name'])).code).toBe(EXIT.usage);
   });
 
-  test('is one for a folder', async () => {
+  test('must be the same throughout a folder', async () => {
     const folder = await folderOf(`owner: a\n${FILE}`, 'owner: b\napiVersion: trustmonitor/v1\n');
     const result = await loadMonitors(folder, {});
-    const said = result.ok ? [] : result.faults.map(formatFault);
-    expect(said).toEqual([
+    const messages = result.ok ? [] : result.faults.map(formatFault);
+    expect(messages).toEqual([
       expect.stringMatching(/1\.yaml:1:8 owner: is "b", and "a" in .*0\.yaml/),
     ]);
   });
 });
 
-describe('what is shown', () => {
+describe('the output', () => {
   const change = (id: string, action: string, previousOwner: string | null) => ({
     id,
     action,
@@ -71,7 +71,7 @@ describe('what is shown', () => {
     ],
   };
 
-  test('says what pruning deletes, and what changes hands', async () => {
+  test('lists pruned monitors and changes of owner', async () => {
     const folder = await folderOf(`${FILE}owner: acme/shop\n`);
     const planned = await run(['plan', folder, '--prune'], { body });
     expect(planned.stdout.split('\n')).toEqual([
@@ -88,7 +88,7 @@ describe('what is shown', () => {
     expect(applied.stderr).toContain('1 created, 1 updated, 1 deleted, 2 unchanged');
   });
 
-  test('names the monitor of another owner at its line, and what to do', async () => {
+  test('reports a monitor of another owner with its line and a hint', async () => {
     const refusal = problem(409, 'monitor.owned', {
       hint: 'Take it over (--take-over).',
       errors: [{ pointer: '/monitors/0/id', detail: 'belongs to the owner "ops"' }],
@@ -102,7 +102,7 @@ describe('what is shown', () => {
 describe('sets of regions', () => {
   const SETS = 'regions:\n  europe: [eu-west, eu-north]\n  all: ["*"]\n';
 
-  test('are written out, for monitors and defaults of every file', async () => {
+  test('are expanded in the monitors and defaults of every file', async () => {
     const folder = await folderOf(
       `${FILE}    regions: [europe, us-east, eu-west]\n`,
       `apiVersion: trustmonitor/v1\n${SETS}defaults: {regions: [all]}\n`,
@@ -119,7 +119,7 @@ describe('sets of regions', () => {
     });
   });
 
-  test('are named once in a folder', async () => {
+  test('must have unique names in a folder', async () => {
     const result = await loadMonitors(await folderOf(FILE + SETS, FILE.slice(0, 28) + SETS), {});
     expect(result.ok ? [] : result.faults).toMatchObject([
       { line: 3, column: 3, field: 'regions.europe', what: 'is the name of a set already' },

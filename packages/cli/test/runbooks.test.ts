@@ -21,10 +21,10 @@ const SECTIONS = [
   'Whom to call',
 ];
 
-/** Only the shape of the commands is asked for: none of them runs. */
+/** Commands are only inspected, never run. */
 const program = await programOf({ settings: { version: '0' } } as unknown as Context);
 
-/** What is wrong with a command line; null for nothing. */
+/** The error in a command line, or null. */
 function faultOf(line: string): string | null {
   let command: Command = program;
   const words = (line.match(/"[^"]*"|\S+/g) ?? []).slice(1);
@@ -42,7 +42,7 @@ function faultOf(line: string): string | null {
   return unknown === undefined ? null : `${command.name()} has no option ${unknown}`;
 }
 
-test('there is one for each alert', () => {
+test('every alert has a runbook', () => {
   expect(FILES).toEqual(expect.arrayContaining(RUNBOOK_NAMES.map((name) => `${name}.md`)));
   expect(RUNBOOK_NAMES.length).toBeGreaterThan(10);
   const listed = [...pageOf('README.md').matchAll(/\]\(([^)]+)\)/g)].map(([, file]) => file);
@@ -64,7 +64,7 @@ describe.each(FILES)('%s', (file) => {
     for (const [name, text] of sections) expect([name, text.length > 20]).toEqual([name, true]);
   });
 
-  test('has three steps with commands that there are', () => {
+  test('has three steps with valid commands', () => {
     const steps = (sections.get('First three steps') ?? '').split(/^\d\. /m).slice(1);
     expect(steps).toHaveLength(3);
     const blocks = steps.map((step) => /```sh\n([\s\S]*?)```/.exec(step)?.[1]?.trim() ?? '');
@@ -81,7 +81,7 @@ describe.each(FILES)('%s', (file) => {
   });
 });
 
-test('a command that there is not is noticed', () => {
+test('an unknown command is detected', () => {
   expect(faultOf('trustmonitor frobnicate all')).toBe('there is no command frobnicate');
   expect(faultOf('trustmonitor channels test ops --loud')).toBe('test has no option --loud');
   expect(faultOf('trustmonitor incidents ack latest --note "a --b"')).toBeNull();

@@ -1,4 +1,4 @@
-/** What `server install` decides and writes; nothing is started. */
+/** The plan and files of `server install`; nothing is started. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';

@@ -68,7 +68,7 @@ const slo: SloDetail = {
   },
 };
 
-test('objectives are listed and shown with what is left of their budgets', async () => {
+test('SLOs are listed and shown with their remaining budgets', async () => {
   const { spending, ...listed } = slo;
   expect(spending.incidents).toHaveLength(1);
   const { url, asked } = await fakeApi(({ url: path }) => ({
@@ -87,10 +87,10 @@ test('objectives are listed and shown with what is left of their budgets', async
   );
   const { stdout } = await tm(['slos', 'show', 'monitor:checkout'], { env });
   for (const part of [
-    'Promised       99.5 % of the time',
-    'Promised       99 % of answers within 500ms',
+    'Target         99.5 % of the time',
+    'Target         99 % of answers within 500ms',
     'Measured       98.765 % since 2026-01-01 00:00:00Z, 1000 of 81000 answers slow',
-    'Measured over  29 d 4 h; 20 h 30 min unknown, which count for nothing',
+    'Measured over  29 d 4 h; 20 h 30 min unknown, not counted',
     'Budget         1 h 4 min left of 3 h 36 min, 2 h 31 min spent',
     '14.4x        16.0x in 1h  200.0x in 5m  firing',
     '1x           0.0x in 3d   - in 6h',

@@ -1,4 +1,4 @@
-/** Real child processes: how they are started, kept alive, stopped and, if need be, found again. */
+/** Starts, supervises and stops real child processes, and finds orphans. */
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TrustMonitorError } from '@trustmonitor/protocol';
@@ -10,7 +10,7 @@ import { stopOrphans } from '../src/stack/orphans.ts';
 import { pathsOf } from '../src/stack/paths.ts';
 import { identityOf, isAlive } from '../src/stack/process-identity.ts';
 import { processGroup, runStack } from '../src/stack/runtime.ts';
-import { StopAsked } from '../src/stack/stop-request.ts';
+import { StopRequested } from '../src/stack/stop-request.ts';
 import { supervise, type RestartPolicy } from '../src/stack/supervise.ts';
 import { until } from '../src/stack/until.ts';
 import { CapturedStream, scratchFolder } from './harness.ts';
@@ -22,8 +22,8 @@ const DIES = "console.error('no database'); process.exit(3);";
 const QUICK: RestartPolicy = {
   firstDelayMs: 10,
   longestDelayMs: 20,
-  goodLifeMs: 60_000,
-  shortLives: 3,
+  stableAfterMs: 60_000,
+  earlyExits: 3,
 };
 
 async function childOf(script: string): Promise<ChildSpec> {
@@ -51,7 +51,7 @@ async function untilLogged(spec: ChildSpec, text: string): Promise<void> {
   if (found === null) throw new Error(`"${text}" was never logged`);
 }
 
-const isThere = async (pid: number) => (await identityOf(pid)) !== null;
+const isRunning = async (pid: number) => (await identityOf(pid)) !== null;
 
 describe('a child', () => {
   test('stops on request, and leaves no record', async () => {
@@ -61,11 +61,11 @@ describe('a child', () => {
     expect(JSON.parse(await readFile(spec.recordFile, 'utf8'))).toMatchObject({ pid: child.pid });
     await child.stop(120_000);
     expect(await child.exited).toEqual({ code: null, signal: 'SIGTERM' });
-    expect(await isThere(child.pid)).toBe(false);
+    expect(await isRunning(child.pid)).toBe(false);
     expect(await readdir(join(spec.recordFile, '..'))).toEqual([]);
   });
 
-  test('that refuses is killed after the grace', async () => {
+  test('that ignores SIGTERM is killed after the grace period', async () => {
     const spec = await childOf(STUBBORN);
     const child = await startChild(spec);
     await untilLogged(spec, 'ready');
@@ -74,12 +74,12 @@ describe('a child', () => {
     expect(await logOf(spec)).toContain('no');
   });
 
-  test('leaves its last words, not those of the one before', async () => {
+  test('reports only the output of its own run', async () => {
     const spec = await childOf(DIES);
     for (let run = 0; run < 2; run++) {
       const child = await startChild(spec);
       expect(await child.exited).toEqual({ code: 3, signal: null });
-      expect(await child.lastWords()).toEqual(['no database']);
+      expect(await child.logTail()).toEqual(['no database']);
     }
   });
 });
@@ -92,7 +92,7 @@ describe('supervision', () => {
     const givenUp: TrustMonitorError[] = [];
     const child = await supervise(spec, {
       onPid: (pid) => pids.push(pid),
-      onDeath: (line, lastWords) => deaths.push([line, ...lastWords].join(' | ')),
+      onExit: (line, logTail) => deaths.push([line, ...logTail].join(' | ')),
       onGivenUp: (error) => givenUp.push(error),
       policy,
     });
@@ -107,7 +107,7 @@ describe('supervision', () => {
     await vi.waitFor(() => expect(pids).toHaveLength(2), { timeout: 120_000 });
     expect(deaths).toEqual(['child was ended by SIGKILL; it is started again in 0.01s | ready']);
     await child.stop(120_000);
-    expect(await isThere(pids[1]!)).toBe(false);
+    expect(await isRunning(pids[1]!)).toBe(false);
   });
 
   test('gives up on a child that keeps dying, and shows its last output', async () => {
@@ -120,7 +120,7 @@ describe('supervision', () => {
     });
   });
 
-  test('ends while it waits to start a child again', async () => {
+  test('can be stopped during the backoff', async () => {
     const patient = { ...QUICK, firstDelayMs: 60_000, longestDelayMs: 60_000 };
     const { child, pids, deaths } = await supervised(DIES, patient);
     await vi.waitFor(() => expect(deaths).toHaveLength(1), { timeout: 120_000 });
@@ -129,20 +129,20 @@ describe('supervision', () => {
   });
 });
 
-describe('what a killed stack has left behind', () => {
+describe('an orphan of a killed stack', () => {
   test('is stopped before the next start', async () => {
     const spec = await childOf(SERVES);
     const child = await startChild(spec);
     await untilLogged(spec, 'ready');
-    const said: string[] = [];
-    await stopOrphans(join(spec.recordFile, '..'), (line) => said.push(line));
-    expect(await isThere(child.pid)).toBe(false);
-    expect(said).toEqual([
+    const messages: string[] = [];
+    await stopOrphans(join(spec.recordFile, '..'), (line) => messages.push(line));
+    expect(await isRunning(child.pid)).toBe(false);
+    expect(messages).toEqual([
       `stopping child (process ${child.pid}), left behind by a stack that was killed`,
     ]);
   });
 
-  test('is not mistaken for a process that has its pid now', async () => {
+  test('is not confused with a process that reused its pid', async () => {
     const folder = await scratchFolder();
     const stranger = { pid: process.pid, birth: 'long ago' };
     await writeFile(join(folder, 'child.json'), JSON.stringify(stranger));
@@ -152,13 +152,13 @@ describe('what a killed stack has left behind', () => {
     expect(await isAlive((await identityOf(process.pid))!)).toBe(true);
   });
 
-  test('is nothing on the first start', async () => {
+  test('does not exist on the first start', async () => {
     await expect(stopOrphans('/nonexistent', () => undefined)).resolves.toBeUndefined();
   });
 });
 
 test.each([
-  ['a stop request', new StopAsked('SIGTERM'), undefined],
+  ['a stop request', new StopRequested('SIGTERM'), undefined],
   ['a failure', new Error('no database'), 'Error: no database'],
 ])('a stack stops its processes after %s', async (_name, reason, outcome) => {
   const spec = await childOf(SERVES);
@@ -171,10 +171,10 @@ test.each([
     await processGroup('agents', runtime)('agent eu-1', [spec.script], {});
     await untilLogged({ ...spec, logFile: join(paths.logsFolder, 'agent-eu-1.log') }, 'ready');
     pid = runtime.pids.get('agent-eu-1') ?? 0;
-    expect(await isThere(pid)).toBe(true);
+    expect(await isRunning(pid)).toBe(true);
     setImmediate(() => runtime.fail(reason as TrustMonitorError));
   });
   expect(await running.catch(String)).toBe(outcome);
-  expect(await isThere(pid)).toBe(false);
+  expect(await isRunning(pid)).toBe(false);
   expect(output.text).toContain('agents stopped');
 });

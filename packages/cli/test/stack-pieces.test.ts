@@ -31,7 +31,7 @@ async function scratchPaths(): Promise<StackPaths> {
 const modeOf = async (path: string) => (await stat(path)).mode & 0o777;
 
 describe('keys', () => {
-  test('are made once, for their owner only, and loaded after that', async () => {
+  test('are created once with private permissions, then loaded', async () => {
     const paths = await scratchPaths();
     const first = await ensureKeys(paths, 'local');
     const second = await ensureKeys(paths, 'local');
@@ -45,7 +45,7 @@ describe('keys', () => {
     expect(first.rootFile).toMatchObject({ network: 'local', threshold: 1 });
   });
 
-  test('need no root key while nothing is to be signed, and never replace one that is lost', async () => {
+  test('need the root key only for signing, and never replace a lost one', async () => {
     const paths = await scratchPaths();
     await ensureKeys(paths, 'local');
     const { rm } = await import('node:fs/promises');
@@ -110,7 +110,7 @@ describe('the key ring', () => {
     expect(new Set(trusted.keysOf('agent-witness').map(({ group }) => group)).size).toBe(3);
   });
 
-  test('keeps the name of a log of the first release, and gives no two new logs the same', async () => {
+  test('keeps the log origin of the first release, and gives new logs unique origins', async () => {
     const paths = await scratchPaths();
     const { keys, members } = await stackOf(paths);
     expect((await ensureKeys(await scratchPaths(), 'local')).logKey.name).not.toBe(
@@ -133,7 +133,7 @@ describe('the key ring', () => {
     expect(policy?.quorum).toMatchObject({ kind: 'group', threshold: 2 });
   });
 
-  test('stays as it is while nothing changes', async () => {
+  test('is not signed again if nothing changed', async () => {
     const paths = await scratchPaths();
     const { keys, members } = await stackOf(paths);
     await ensureKeyRing(paths, keys, members, NOW);
@@ -183,7 +183,7 @@ describe('the key ring', () => {
 });
 
 describe('a data folder', () => {
-  test('is made with all its parents, for this user alone', async () => {
+  test('is created with its parents and private permissions', async () => {
     const { root } = await scratchPaths();
     const deep = join(root, 'a', 'b');
     await ensurePrivateFolder(deep);
@@ -191,7 +191,7 @@ describe('a data folder', () => {
     expect((await stat(deep)).mode & 0o777).toBe(0o700);
   });
 
-  test.runIf(process.platform === 'linux')('where none can be made is refused', async () => {
+  test.runIf(process.platform === 'linux')('is rejected if it cannot be created', async () => {
     await expect(ensurePrivateFolder('/proc/trustmonitor/x')).rejects.toMatchObject({
       code: 'data.unwritable',
       where: '/proc/trustmonitor/x',
@@ -243,24 +243,26 @@ describe('the address of the API', () => {
     expect(() => parseHttpAddress(text)).toThrow(`"${text}" is not host:port`);
   });
 
-  test('moves to the next free port when it is taken, and says so', async () => {
+  test('moves to the next free port if taken, with a note', async () => {
     const server = createServer();
     const port = await listen(server, 0);
     onTestFinished(() => stop(server));
-    const said: string[] = [];
-    const address = await freeAddress({ host: '127.0.0.1', port }, (line) => said.push(line));
+    const messages: string[] = [];
+    const address = await freeAddress({ host: '127.0.0.1', port }, (line) => messages.push(line));
     expect(address.port).toBeGreaterThan(port);
-    expect(said).toEqual([`port ${port} is taken; the API gets ${address.port}`]);
+    expect(messages).toEqual([`port ${port} is taken; the API gets ${address.port}`]);
   });
 
-  test('is any free port for 0, without a word', async () => {
-    const said: string[] = [];
-    const address = await freeAddress({ host: '127.0.0.1', port: 0 }, (line) => said.push(line));
+  test('uses any free port for 0, without a note', async () => {
+    const messages: string[] = [];
+    const address = await freeAddress({ host: '127.0.0.1', port: 0 }, (line) =>
+      messages.push(line),
+    );
     expect(address.port).toBeGreaterThan(0);
-    expect(said).toEqual([]);
+    expect(messages).toEqual([]);
   });
 
-  test('must be one of this machine', async () => {
+  test('must be local', async () => {
     await expect(
       freeAddress({ host: '192.0.2.1', port: 0 }, () => undefined),
     ).rejects.toMatchObject({ code: 'config.invalid' });
@@ -268,7 +270,7 @@ describe('the address of the API', () => {
 });
 
 describe('several coordinators', () => {
-  test('get the ports that are free from the wanted one on', async () => {
+  test('get consecutive free ports', async () => {
     const taken = createServer();
     const port = await listen(taken, 0);
     onTestFinished(() => stop(taken));
@@ -297,7 +299,7 @@ describe('stack.json', () => {
   const urls = ['http://127.0.0.1:7070', 'http://127.0.0.1:7071'] as const;
   const [first, second] = urls;
 
-  test('follows the pids while the stack runs, and is gone after', async () => {
+  test('tracks the pids while the stack runs, and is deleted afterwards', async () => {
     const paths = await scratchPaths();
     const pids = new Map([['stack', 1]]);
     const published = new PublishedStack(paths, pids);
@@ -329,7 +331,7 @@ describe('stack.json', () => {
     '{"apiUrl":"x","coordinators":[],"pids":{},"demo":null}',
     '{"apiUrl":"http://x","coordinators":[{}],"pids":{},"demo":null}',
     '{"apiUrl":"http://x"}',
-  ])('of another kind is refused: %s', async (text) => {
+  ])('is rejected if malformed: %s', async (text) => {
     const paths = await scratchPaths();
     await writeFile(paths.stackFile, text);
     await expect(readStackFile(paths)).rejects.toMatchObject({
@@ -340,7 +342,7 @@ describe('stack.json', () => {
 });
 
 describe('cleaning up', () => {
-  test('stops the last started first, whatever fails on the way', async () => {
+  test('stops in reverse order and continues after failures', async () => {
     const cleanup = new Cleanup();
     const stopped: string[] = [];
     for (const name of ['servers', 'coordinator', 'agents']) {
@@ -352,10 +354,10 @@ describe('cleaning up', () => {
         },
       });
     }
-    const said: string[] = [];
-    await cleanup.stopAll((name, error) => said.push(`${name}: ${error?.message ?? 'ok'}`));
+    const messages: string[] = [];
+    await cleanup.stopAll((name, error) => messages.push(`${name}: ${error?.message ?? 'ok'}`));
     expect(stopped).toEqual(['agents', 'coordinator', 'servers']);
-    expect(said).toEqual(['agents: ok', 'coordinator: stuck', 'servers: ok']);
+    expect(messages).toEqual(['agents: ok', 'coordinator: stuck', 'servers: ok']);
     expect(cleanup.isEmpty).toBe(true);
   });
 });

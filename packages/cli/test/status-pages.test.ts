@@ -41,7 +41,7 @@ test('pages are listed and written', async () => {
   expect(asked.at(-1)).toMatchObject({ method: 'PUT', url: '/v1/status-pages/shop' });
 });
 
-test('a number as a title is the text that was typed', async () => {
+test('a numeric title stays text', async () => {
   const { env, asked } = await serve([]);
   const file = join(folder, 'numbers.yaml');
   await writeFile(file, 'id: shop\ntitle: 1.10\ngroups: [{ name: 007, select: {} }]\n');
@@ -49,7 +49,7 @@ test('a number as a title is the text that was typed', async () => {
   expect(asked.at(-1)?.body).toMatchObject({ title: '1.10', groups: [{ name: '007' }] });
 });
 
-test('a logo beside the page is sent with it, and written as the bytes that it is', async () => {
+test('a logo file is uploaded with the page and exported unchanged', async () => {
   const png = Buffer.from('89504e470d0a1a0a00ff', 'hex');
   await writeFile(join(folder, 'logo.png'), png);
   const file = join(folder, 'branded.yaml');
@@ -73,23 +73,23 @@ test.each([
   [
     'id: shop\ntitle: S\nlogo: logo.svg\ngroups: [{ name: All, select: {} }]\n',
     'svg.yaml',
-    'logo.svg is no',
+    'logo.svg must be a .png',
   ],
   ['```yaml\nid: shop\n```\n', 'page.yaml', 'line 1: a code fence'],
   ['id:\u00a0shop\ntitle: S\n', 'page.yaml', 'line 1: a no-break space'],
   ['not: [yaml', 'page.yaml', 'at line 1'],
   ['id: shop\ntitel: The shop\ngroups: []\n', 'page.yaml', '/title is required'],
-])('a bad page is refused before anything is sent: %j', async (text, name, said) => {
+])('a bad page is refused before anything is sent: %j', async (text, name, expected) => {
   const { env, asked } = await serve([]);
   const file = join(folder, name);
   await writeFile(file, text);
   const { code, stderr } = await tm(['status-pages', 'write', file], { env });
   expect([code, asked]).toEqual([EXIT.usage, []]);
-  expect(stderr).toContain(said);
+  expect(stderr).toContain(expected);
   expect(stderr).toContain(file);
 });
 
-test('a page is exported into folders as the server names them', async () => {
+test('a page is exported to the paths given by the server', async () => {
   const { env, asked } = await serve(['index.html', 'api/v2/summary.json']);
   const out = join(folder, 'out');
   const args = ['status-pages', 'export', 'shop', '--out', out, '--base', 'https://status.example'];
@@ -98,7 +98,7 @@ test('a page is exported into folders as the server names them', async () => {
   expect(await readFile(join(out, 'api/v2/summary.json'), 'utf8')).toBe('of api/v2/summary.json');
 });
 
-test('an export takes away what an earlier one wrote, and nothing else', async () => {
+test('an export deletes only the stale files of an earlier export', async () => {
   const out = join(folder, 'again');
   const args = ['status-pages', 'export', 'shop', '--out', out, '--base', BASE];
   const first = await serve(['index.html', 'badges/old.svg', 'evidence/old.json']);
@@ -116,7 +116,7 @@ test('an export takes away what an earlier one wrote, and nothing else', async (
     'index.html',
     'robots.txt',
   ]);
-  // A list that leads out of the folder is not ours.
+  // A manifest that escapes the folder is rejected.
   await writeFile(join(out, '.trustmonitor-files.json'), '["../page.yaml"]');
   const third = await serve(['index.html']);
   const refused = await tm(args, { env: third.env });

@@ -6,7 +6,7 @@ import { LOST_REGION, fakeApi, type Asked } from './fake-api.ts';
 import { scratchFolder, tm } from './harness.ts';
 
 describe('status', () => {
-  test('fails when the coordinator cannot do its job', async () => {
+  test('fails if the coordinator is not ready', async () => {
     const checks = [{ name: 'database', ok: false, detail: 'gone' }];
     const answer = () => ({ status: 503, body: { status: 'failing', checks } });
     const ran = await tm(['status'], {
@@ -28,7 +28,7 @@ describe('status', () => {
       { url, pid: 11 },
       { url: 'http://127.0.0.1:1', pid: 12 },
     ];
-    // Whichever of them is down, the other is asked for the rest.
+    // If one coordinator is down, the other is queried.
     for (const order of [coordinators, coordinators.toReversed()]) {
       const [first] = order;
       const stack = { apiUrl: first?.url, coordinators: order, natsUrl: '', pids: {}, demo: null };

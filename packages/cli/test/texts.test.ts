@@ -16,7 +16,7 @@ import { PROVIDERS } from '../../coordinator/test/support/providers.ts';
 import { startReceiver } from '../../coordinator/test/support/receiver.ts';
 import { startSmtp } from '../../coordinator/test/support/smtp.ts';
 import { until } from '../../coordinator/test/support/until.ts';
-import { ALL, FIELDS, KEPT, STEERING, TEXTS, later, page } from './awkward-texts.ts';
+import { ALL, FIELDS, KEPT, CONTROL_CHARACTERS, TEXTS, later, page } from './awkward-texts.ts';
 import { tm } from './harness.ts';
 
 // They outlive the coordinator, which would otherwise write to ports that others may have by then.
@@ -27,14 +27,14 @@ await network.start();
 const { api } = network;
 beforeEach(() => network.showLogsOnFailure());
 
-test('nothing that can be seen is no text', () => {
+test('invisible text counts as empty', () => {
   expect(['\u200B', ' \t', '\u202E', '\u2800'].map((text) => cleanText(text))).toEqual(
     Array(4).fill(''),
   );
   expect(cleanText(' a\r\n\tb\u0000 ', 'lines')).toBe('a\n\tb');
 });
 
-/** A mail with what is encoded in it as text. */
+/** Decodes the encoded parts of an email. */
 const decoded = (mail: string): string =>
   mail
     .replaceAll('=\r\n', '')
@@ -56,7 +56,7 @@ async function put(path: string, body: object): Promise<void> {
 
 const READER = 'reader@example.com';
 
-describe('every field keeps the same of it', () => {
+describe('every field stores the same cleaned text', () => {
   beforeAll(async () => {
     const body = { id: 'one', selector: {}, reason: 'One', ...later };
     expect((await api.call('POST', '/v1/maintenance', { body })).status).toBe(201);
@@ -75,7 +75,7 @@ describe('every field keeps the same of it', () => {
   });
 });
 
-describe('every way out has it as text', () => {
+describe('every output treats it as plain text', () => {
   let incident = '';
   const received: string[] = [];
 
@@ -119,7 +119,9 @@ describe('every way out has it as text', () => {
   test('channels and mails', () => {
     expect(received.length).toBeGreaterThan(15);
     for (const text of received) {
-      expect(text.replaceAll(/\\u001b|\\u0007|\\u202e/gi, '\u0007')).not.toMatch(STEERING);
+      expect(text.replaceAll(/\\u001b|\\u0007|\\u202e/gi, '\u0007')).not.toMatch(
+        CONTROL_CHARACTERS,
+      );
     }
     const webhook = received.find((text) => text.includes('"incident.opened"'));
     expect(JSON.parse(webhook ?? '{}')).toMatchObject({ monitor: { name: KEPT } });
@@ -137,7 +139,8 @@ describe('every way out has it as text', () => {
     );
     const textAt = (path: string) => files.find((file) => file.path === path)?.text ?? '';
     for (const { path, text, encoding } of files) {
-      if (encoding === undefined) expect([path, STEERING.exec(text)]).toEqual([path, null]);
+      if (encoding === undefined)
+        expect([path, CONTROL_CHARACTERS.exec(text)]).toEqual([path, null]);
       const isMarkup = /\.(?:html|svg|atom|rss)$/.test(path);
       expect([path, isMarkup && text.includes('<script>alert')]).toEqual([path, false]);
     }
@@ -174,7 +177,7 @@ describe('every way out has it as text', () => {
     for (const args of commands) {
       const { stdout, stderr } = await tm(args, { env });
       expect([args, stdout]).not.toEqual([args, '']);
-      expect([args, STEERING.exec(stdout + stderr)]).toEqual([args, null]);
+      expect([args, CONTROL_CHARACTERS.exec(stdout + stderr)]).toEqual([args, null]);
     }
     const { stdout } = await tm(['export', 'shop'], { env });
     // `$$` escapes a dollar sign where `${A}` would be a variable.
@@ -198,7 +201,7 @@ describe('every way out has it as text', () => {
     await put('/v1/channels/mail', smtp.channel);
 
     await put('/v1/digest', { channel: 'mail', to: [READER] });
-    // The incident is still open in a week to come.
+    // The incident is still open in a later week.
     const sender = new DigestSender({ ...parts, clock: () => Date.now() + 15 * 86_400_000 });
     const digest = await mailWith('xfdp', () => sender.sendDue());
     expect(withoutIsolates(digest.plain)).toContain(`\n${KEPT}: `);
@@ -228,7 +231,9 @@ describe('every way out has it as text', () => {
     const update = await mailWith('Update|', () => updates.sendDue());
     expect(update.subject).toBe(`${title}: \u2068${KEPT}\u2069 is down`);
     expect(update.plain).toContain(cleanText(note, 'lines'));
-    expect([digest, confirmation, update].flatMap(Object.values).join()).not.toMatch(STEERING);
+    expect([digest, confirmation, update].flatMap(Object.values).join()).not.toMatch(
+      CONTROL_CHARACTERS,
+    );
   });
 
   test('Web Push', async () => {
@@ -255,7 +260,7 @@ describe('every way out has it as text', () => {
     await api.call('DELETE', '/v1/channels/push');
     expect(withoutIsolates(title)).toContain(KEPT);
     expect(title).toContain('\u2068עגלה سلة');
-    expect(title + body).not.toMatch(STEERING);
+    expect(title + body).not.toMatch(CONTROL_CHARACTERS);
   });
 
   test('PDF, as Poppler reads it', async ({ skip }) => {
@@ -273,7 +278,7 @@ describe('every way out has it as text', () => {
       input,
       encoding: 'utf8',
     });
-    // Lines break anywhere, Poppler marks directions, and what the font lacks is spelled as code points.
+    // Lines break anywhere, Poppler adds direction marks, and missing glyphs appear as code points.
     const read = stdout
       .replaceAll(/[\s\u202A-\u202C]/g, '')
       .replaceAll(/\[U\+(\w+)\]/g, (_all, code: string) =>
@@ -281,10 +286,10 @@ describe('every way out has it as text', () => {
       );
     for (const [sent, kept = sent] of TEXTS)
       expect(read).toContain(kept.replaceAll(/[ \u200C]/g, ''));
-    expect(read).not.toMatch(STEERING);
+    expect(read).not.toMatch(CONTROL_CHARACTERS);
   });
 
-  // Its only free text is the unit of a plugin's measurement. After the region, that begins no formula.
+  // The only free text is a plugin's unit. It follows the region, so it cannot start a formula.
   test('CSV, as Python reads it', ({ skip }) => {
     const input = seriesCsv(
       { words: String, times: [0], lines: [{ region: 'eu', values: [1] }] },
@@ -302,7 +307,7 @@ describe('every way out has it as text', () => {
 
   test('metrics and logs', async () => {
     const { text } = await api.call('GET', '/metrics');
-    expect(text).not.toMatch(STEERING);
+    expect(text).not.toMatch(CONTROL_CHARACTERS);
     expect(text.split('\n').filter((line) => !/^$|^#|^\w+(?:\{.*\})? \S+$/.test(line))).toEqual([]);
     expect(JSON.stringify(network.logs)).not.toMatch(/\\u001b|\u202E/);
   });

@@ -5,7 +5,7 @@ import { EXIT } from '../src/exit.ts';
 import { scratchFolder, tm } from './harness.ts';
 
 describe('up', () => {
-  test('says what is wrong with its input before it starts or writes anything', async () => {
+  test('validates its input before starting or writing anything', async () => {
     const folder = await scratchFolder();
     const data = join(folder, 'data');
     const file = join(folder, 'm.yaml');
@@ -22,7 +22,7 @@ describe('up', () => {
     await expect(stat(data)).rejects.toMatchObject({ code: 'ENOENT' });
   });
 
-  test('names a data folder that cannot be one', async () => {
+  test('reports an unusable data folder', async () => {
     const file = join(await scratchFolder(), 'file');
     await writeFile(file, '');
     const { code, stderr } = await tm(['up', '--data', file]);

@@ -1,4 +1,4 @@
-/** A root that its owner names in DNS: fetched from anywhere, and known by its fingerprint. */
+/** A root published in DNS is downloaded and verified by its fingerprint. */
 import { once } from 'node:events';
 import { Resolver } from 'node:dns/promises';
 import { createServer } from 'node:http';
@@ -38,7 +38,7 @@ afterAll(async () => {
   await dns.close();
 });
 
-test('is taken where the fingerprint is that of the record', async () => {
+test('is accepted if its fingerprint matches the record', async () => {
   expect(await readRoot('dns:good.example', resolver)).toEqual(root);
 });
 

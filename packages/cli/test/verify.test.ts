@@ -34,7 +34,7 @@ const reportIn = (stdout: string) => JSON.parse(stdout) as Report;
 /** Changes one digit inside the signed bytes of the first vote. */
 const tampered = BUNDLE.replace(/durationMs\\":84/, 'durationMs\\":85');
 
-describe('a sound bundle', () => {
+describe('a valid bundle', () => {
   test('passes: checks and a last line on stderr, verified data on stdout', async () => {
     const { code, stdout, stderr } = await verify(bytes);
     expect(code).toBe(EXIT.ok);
@@ -44,7 +44,7 @@ describe('a sound bundle', () => {
     expect(stdout).toContain('https://shop.example/checkout');
   });
 
-  test('passes as PowerShell saves what a command prints', async () => {
+  test('passes after PowerShell has re-encoded it', async () => {
     const saved = (text: string) => Buffer.from(`\ufeff${text.trimEnd()}\r\n`, 'utf16le');
     const folder = await scratchFolder();
     const [bundleFile, rootFile] = [join(folder, 'bundle.json'), join(folder, 'root.json')];
@@ -67,11 +67,11 @@ describe('a sound bundle', () => {
     expect(statement?.predicate.monitor).toBe('checkout');
   });
 
-  test('quietly says nothing at all', async () => {
+  test('prints nothing with --quiet', async () => {
     expect(await verify(bytes, ['-q'])).toEqual({ code: 0, stdout: '', stderr: '' });
   });
 
-  test('gives up its statement, and nothing but that, on stdout', async () => {
+  test('prints only its statement on stdout with --print-statement', async () => {
     const { stdout } = await verify(bytes, ['-q', '--print-statement']);
     expect(JSON.parse(stdout)).toMatchObject({ _type: 'https://in-toto.io/Statement/v1' });
   });
@@ -80,7 +80,7 @@ describe('a sound bundle', () => {
 describe('an uptime report', () => {
   const report = reportFile(net, [bytes]);
 
-  test('passes like a bundle, and says what it takes on trust', async () => {
+  test('passes like a bundle, and lists its assumptions', async () => {
     const { code, stdout, stderr } = await verify(report);
     expect(code).toBe(EXIT.ok);
     expect(stderr).toMatch(/^ok {4}report\.format /);
@@ -99,7 +99,7 @@ describe('an uptime report', () => {
     });
   });
 
-  test('that states too much fails, and nothing of it is printed', async () => {
+  test('that overstates uptime fails, and is not printed', async () => {
     const lie = reportFile(net, [bytes], (p) => ({
       ...p,
       figure: { ...p.figure, availabilityPpm: 886_793 },
@@ -131,7 +131,7 @@ describe('a bundle with one altered digit', () => {
   });
 });
 
-describe('what is no bundle', () => {
+describe('invalid input', () => {
   test.each([
     ['text', 'hello'],
     ['other JSON', '{"a":1}'],
@@ -142,7 +142,7 @@ describe('what is no bundle', () => {
     expect(stderr).toContain('FAILED: bundle.format');
   });
 
-  test('a file that is not there', async () => {
+  test('a missing file', async () => {
     const root = join(await scratchFolder(), 'root.json');
     await writeFile(root, JSON.stringify(net.root));
     const { code, stderr } = await tm(['verify', '/nonexistent', '--root', root]);
@@ -168,7 +168,7 @@ describe('the root file', () => {
     expect(stderr).toContain('FAILED: keyring.chain');
   });
 
-  test('that is none is malformed, and named', async () => {
+  test('is reported by name if malformed', async () => {
     const { code, stderr } = await verify(bytes, [], '{"keys":[]}');
     expect(code).toBe(EXIT.usage);
     expect(stderr).toMatch(/error: the root file .*root\.json is not valid/);
@@ -177,7 +177,7 @@ describe('the root file', () => {
 });
 
 describe('the page', () => {
-  test('is saved as one file, and nothing else need be named', async () => {
+  test('is saved as one file without other arguments', async () => {
     execFileSync(process.execPath, [
       fileURLToPath(new URL('../../../scripts/build-page.mjs', import.meta.url)),
     ]);
@@ -189,7 +189,7 @@ describe('the page', () => {
     expect(html).not.toMatch(/\{\{|src="|href="/);
   });
 
-  test('without it, the bundle and the root have to be named', async () => {
+  test('the bundle and the root are required otherwise', async () => {
     expect(await tm(['verify'])).toMatchObject({ code: EXIT.usage });
     const { code, stderr } = await tm(['verify', 'bundle.json']);
     expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining('--root')]);

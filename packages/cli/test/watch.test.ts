@@ -69,7 +69,7 @@ describe('the board', () => {
     expect(frame(read)).toEqual(['shop     paused    eu ·  us ·', 'live']);
   });
 
-  test('is cut to the terminal; what is not plainly up stays', () => {
+  test('is truncated to the terminal, keeping monitors with problems', () => {
     const many = Array.from({ length: 30 }, (_, i) => monitor(`m${10 + i}`));
     const board = after(boardOf(many, MEMBERS, new Map()), verdict('m38', 'down'));
     const lines = frame(board, { columns: 20, rows: 8 });
@@ -90,13 +90,13 @@ test('a lasting silence is reported, with its reason if known', () => {
   presence.note({ type: 'open' }, start);
   expect(presence.status(start + 19_000).text).toBe('live');
   expect(presence.news(start + 19_000)).toBeNull();
-  expect(presence.status(start + 21_000).text).toBe('no word since 2026-01-31 12:00:00Z (21s)');
+  expect(presence.status(start + 21_000).text).toBe('no data since 2026-01-31 12:00:00Z (21s)');
   presence.note({ type: 'lost', reason: 'refused' }, start + 22_000);
   expect(presence.news(start + 22_000)).toBe(
-    'no word since 2026-01-31 12:00:00Z (22s): refused; trying again',
+    'no data since 2026-01-31 12:00:00Z (22s): refused; trying again',
   );
   expect(presence.news(start + 23_000)).toBeNull();
-  presence.note({ type: 'word' }, start + 24_000);
+  presence.note({ type: 'keepalive' }, start + 24_000);
   expect(presence.news(start + 24_000)).toBe('connected again');
 });
 
@@ -108,11 +108,11 @@ test('each event is a line', () => {
   expect(lines.map((event) => eventLine(event, plain))).toEqual([
     '2026-01-31 12:00:00Z  shop  vote      eu down  134ms',
     '2026-01-31 12:00:00Z  shop  verdict   up -> down',
-    `2026-01-31 12:00:00Z  eu-1  agent     nothing heard since ${AT}`,
+    `2026-01-31 12:00:00Z  eu-1  agent     no keepalive since ${AT}`,
   ]);
 });
 
-/** A server that keeps the streams open; `connections` as they came. */
+/** A server that keeps streams open; `connections` is in order of arrival. */
 async function liveApi(monitors: () => MonitorResource[]) {
   const connections: { url: string; lastId: string | undefined; stream: ServerResponse }[] = [];
   const server = createServer((request, response) => {
@@ -169,7 +169,7 @@ function started(url: string, options: { names?: string[]; json?: boolean; isTer
 }
 
 describe('watching', () => {
-  test('goes on where it left off after the connection broke, and says that it did', async () => {
+  test('resumes after a broken connection, and reports it', async () => {
     const api = await liveApi(() => [monitor('shop')]);
     const { stdout, stderr, stop } = started(api.url, { names: ['shop'], json: true });
     await api.connected(1);
@@ -188,11 +188,11 @@ describe('watching', () => {
     expect(api.connections[1]?.lastId).toBe('5-0');
     api.send(1, '6-0', incident('opened', 'shop'));
     await vi.waitFor(() => expect(ids()).toEqual(['4-0', '5-0', '6-0']), 120_000);
-    expect(stderr.text).toMatch(/^no word since [^\n]+; trying again\nconnected again\n$/);
+    expect(stderr.text).toMatch(/^no data since [^\n]+; trying again\nconnected again\n$/);
     await stop();
   });
 
-  test('redraws one line for each monitor on a terminal, and reads again what it missed', async () => {
+  test('redraws one line per monitor on a terminal, and reloads after missed events', async () => {
     let name = 'shop';
     const api = await liveApi(() => [monitor(name)]);
     const { stdout, stop } = started(api.url, { isTerminal: true });
@@ -207,7 +207,7 @@ describe('watching', () => {
     api.connections[0]?.stream.write('event: stream.reset\ndata: {"reason":"gone"}\n\n');
     await vi.waitFor(() => expect(stdout.text).toContain('fresh    up'), 120_000);
     await stop();
-    // What the terminal shows last is left standing.
+    // The last frame stays on screen.
     expect(stdout.text.endsWith('live\n\u001B[J')).toBe(true);
   });
 
@@ -216,7 +216,7 @@ describe('watching', () => {
     const env = { TM_URL: api.url, TM_TOKEN: 't' };
     const missing = await tm(['watch', 'ship'], { env });
     expect([missing.code, missing.stderr]).toEqual([3, expect.stringContaining('no monitor ship')]);
-    const nobody = await tm(['watch'], { env: { ...env, TM_URL: 'http://127.0.0.1:1' } });
-    expect(nobody.code).toBe(5);
+    const unreachable = await tm(['watch'], { env: { ...env, TM_URL: 'http://127.0.0.1:1' } });
+    expect(unreachable.code).toBe(5);
   });
 });

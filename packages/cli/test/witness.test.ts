@@ -1,4 +1,4 @@
-/** A witness for the logs of others, and the key ring that names it. */
+/** An external witness, and the key ring that lists it. */
 import { startStandaloneWitness } from '@trustmonitor/agent';
 import {
   consistencyProof,
@@ -71,7 +71,7 @@ test.each([
   },
 );
 
-test('two logs of one name, and half a command line, are refused with what to write', async () => {
+test('duplicate log names and missing options are rejected with a hint', async () => {
   const vkey = formatVkey(noteKeyOf('a.example/log', 'ed25519', generateSigner().publicKey));
   const other = formatVkey(noteKeyOf('a.example/log', 'ed25519', generateSigner().publicKey));
   const data = await scratchFolder();

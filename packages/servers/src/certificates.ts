@@ -1,8 +1,6 @@
 /**
- * Certificates of an authority of one's own: for brokers and the API, and, good and bad, for tests.
- *
- * X.509 (RFC 5280) in DER by hand, for one key type and two extensions: less than what a library
- * for it would bring in.
+ * Issues certificates from a private CA, for brokers, the API and tests. X.509 (RFC 5280) is
+ * encoded by hand: one key type and two extensions do not justify a library.
  */
 import { DAY_MS } from '@trustmonitor/protocol';
 import {
@@ -17,7 +15,7 @@ import {
 import { isIP } from 'node:net';
 
 export interface Identity {
-  /** PEM; a leaf's is followed by nothing, since its issuer is its authority. */
+  /** PEM, without a chain: the CA issues leaves directly. */
   readonly certificate: string;
   readonly key: string;
   readonly privateKey: KeyObject;
@@ -28,22 +26,22 @@ export interface CertificateOptions {
   readonly commonName: string;
   /** DNS names and IP addresses. */
   readonly names?: readonly string[];
-  /** Without one the certificate signs itself. */
+  /** Self-signed if omitted. */
   readonly issuer?: Identity;
   readonly isAuthority?: boolean;
-  /** Certifies the key of this identity, as a second authority does with a cross-signed root. */
+  /** Reuses this identity's key, for renewal or cross-signing. */
   readonly keyOf?: Identity;
   /** Days from now; negative for the past. */
   readonly validFromDays?: number;
   readonly validForDays?: number;
 }
 
-/** A self-signed authority whose `certificate` is what a client must trust. */
+/** A self-signed CA. */
 export function makeAuthority(commonName = 'Test authority'): Identity {
   return makeCertificate({ commonName, isAuthority: true, validForDays: 3_650 });
 }
 
-/** One that was made before, from its private key (PEM). */
+/** Restores an identity from PEM. */
 export function identityOf(certificate: string, key: string, commonName: string): Identity {
   return { certificate, key, privateKey: createPrivateKey(key), commonName };
 }
@@ -95,7 +93,7 @@ function extension(oid: string, critical: boolean, value: Buffer): Buffer {
 
 function addressBytes(address: string): Buffer {
   if (isIP(address) === 4) return Buffer.from(address.split('.').map(Number));
-  // `::` stands for as many zeros as are missing; URL writes IPv4 tails as groups.
+  // Expand `::` to the missing zeros. URL rewrites an IPv4 tail as groups.
   const [head = '', tail = ''] = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
   const groups = (text: string): string[] => (text === '' ? [] : text.split(':'));
   const zeros = 8 - groups(head).length - groups(tail).length;

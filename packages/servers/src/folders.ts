@@ -1,11 +1,7 @@
 import { access, constants, mkdir, rename, writeFile } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
-/**
- * Makes sure that `folder` exists and can be written.
- *
- * @throws TrustMonitorError `data.unwritable`, with the folder as `where`.
- */
+/** Throws `data.unwritable`. */
 export async function ensureWritableFolder(folder: string, mode: number): Promise<void> {
   try {
     await mkdir(folder, { recursive: true, mode });
@@ -19,7 +15,7 @@ export async function ensureWritableFolder(folder: string, mode: number): Promis
   }
 }
 
-/** Writes a file that only its owner can read, whole or not at all. */
+/** Atomically writes a file that only its owner can read. */
 export async function writePrivateFile(path: string, content: string): Promise<void> {
   const draft = `${path}.${process.pid}.new`;
   await writeFile(draft, content, { mode: 0o600 });

@@ -24,7 +24,7 @@ export class LogFile {
     return handle;
   }
 
-  /** What this run has written since the last rotation. */
+  /** This run's output since the last rotation. */
   async read(): Promise<string> {
     return (await readFile(this.#path)).subarray(this.#startsAt).toString('utf8');
   }

@@ -7,17 +7,17 @@ import type { Log } from './running-server.ts';
 import { until } from './until.ts';
 
 /*
- * Our servers run in sessions of their own, so that Ctrl-C reaches us alone and we stop them
- * in order. The price: when we are killed outright they live on. Each server therefore has a
- * record beside its data, removed when it exits, and every start settles an old one first:
+ * Servers run in separate sessions, so that Ctrl-C reaches only us and we can stop them in
+ * order. As a result, they survive if we are killed. Each server therefore has a pid
+ * record next to its data, removed when it exits, and every start checks for an old one:
  *
  *   no record, or no such process  -> nothing to do
- *   another command line           -> the pid was given to somebody else: left alone
+ *   another command line           -> the pid was reused: left alone
  *   its parent is the recorded one -> a live stack owns it: `stack.running`
  *   otherwise                      -> an orphan of a crash: stopped
  *
- * The system gives an orphan a new parent the moment the old one dies, so the parent's pid
- * decides, with no doubt about reused pids. Nothing is ever ended by name.
+ * An orphan is reparented as soon as its parent dies, so comparing the parent's pid is safe
+ * even if pids are reused. Processes are never killed by name.
  */
 interface PidRecord {
   readonly pid: number;
@@ -25,11 +25,10 @@ interface PidRecord {
 }
 
 export interface RecordedServer {
-  /** The record's path. */
   readonly recordFile: string;
   /** A path that only this server has on its command line: its configuration or data. */
   readonly marker: string;
-  /** What to send, in order, and how long to wait after each. */
+  /** Sent in order, each followed by its grace period. */
   readonly stopSignals: readonly StopSignal[];
 }
 
@@ -38,7 +37,6 @@ export interface StopSignal {
   readonly graceMs: number;
 }
 
-/** Notes which process serves this folder, for a later start to find. */
 export async function recordPid(recordFile: string, pid: number): Promise<void> {
   const record: PidRecord = { pid, ownerPid: process.pid };
   await writePrivateFile(recordFile, `${JSON.stringify(record)}\n`);
@@ -49,12 +47,8 @@ export function forgetPid(recordFile: string): void {
   rmSync(recordFile, { force: true });
 }
 
-/**
- * Stops the server that a crashed run has left behind, if there is one.
- *
- * @throws TrustMonitorError `stack.running` when a live process owns the server.
- */
-export async function settleOrphan(server: RecordedServer, log: Log): Promise<void> {
+/** Stops a server left behind by a crash. Throws `stack.running` if a live process owns it. */
+export async function stopOrphan(server: RecordedServer, log: Log): Promise<void> {
   const record = await readRecord(server.recordFile);
   if (record === undefined) return;
   const entry = await processEntry(record.pid);
@@ -77,7 +71,7 @@ async function readRecord(recordFile: string): Promise<PidRecord | undefined> {
     const { pid, ownerPid } = JSON.parse(await readFile(recordFile, 'utf8')) as PidRecord;
     return Number.isSafeInteger(pid) && pid > 1 ? { pid, ownerPid } : undefined;
   } catch {
-    return undefined; // No record, or one cut short: then nothing is known and nothing is killed.
+    return undefined; // Missing or truncated: kill nothing.
   }
 }
 
@@ -87,7 +81,7 @@ async function endProcess(pid: number, signals: readonly StopSignal[]): Promise<
     try {
       process.kill(pid, signal);
     } catch {
-      return; // It went by itself.
+      return; // It has already exited.
     }
     if ((await until(gone, { withinMs: graceMs })) === true) return;
   }

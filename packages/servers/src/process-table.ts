@@ -8,8 +8,8 @@ export interface ProcessEntry {
 }
 
 /**
- * What the system knows of a process, or `undefined` when there is none. A zombie counts as
- * gone: it holds no port and no file, and a container's init may never collect it.
+ * Undefined if the process has exited. That includes zombies: they hold no ports or files, and a
+ * container's init may never reap them.
  */
 export async function processEntry(pid: number): Promise<ProcessEntry | undefined> {
   return process.platform === 'linux' ? fromProc(pid) : fromPs(pid);

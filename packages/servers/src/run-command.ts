@@ -15,7 +15,7 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-/** Runs a tool to its end, quietly. A failing or missing tool is a result, not an exception. */
+/** Captures a command's output. A failing or missing command is a result, not an exception. */
 export function runCommand(
   command: string,
   args: readonly string[],
@@ -30,7 +30,6 @@ export function runCommand(
   });
 }
 
-/** The last lines of a tool's complaint, for an error message. */
 export function lastLines(text: string, count = 3): string {
   return text.trimEnd().split('\n').slice(-count).join('\n');
 }

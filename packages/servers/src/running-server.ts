@@ -10,13 +10,12 @@ export interface RunningServer {
   readonly port: number;
   /** Connection URL on 127.0.0.1. PostgreSQL's holds the superuser's password. */
   readonly url: string;
-  /** The file that takes everything the server writes. */
   readonly logFile: string;
-  /** Resolves (never rejects) when the process is gone, asked to or not. */
+  /** Resolves when the process exits for any reason. Never rejects. */
   readonly exited: Promise<ServerExit>;
-  /** Ends the server in good order, by force after a grace; safe to call again. */
+  /** Stops gracefully, then by force after a grace period. Idempotent. */
   readonly stop: () => Promise<void>;
 }
 
-/** Takes one plain line about what is being done. Nothing else is ever printed. */
+/** Receives progress messages. This package prints nothing itself. */
 export type Log = (line: string) => void;

@@ -14,15 +14,14 @@ export interface ServerCommand extends RecordedServer {
   readonly gid?: number | undefined;
 }
 
-/** A child process that serves: its log, its record and its end. */
 export interface ServerProcess {
   readonly pid: number;
   readonly exited: Promise<ServerExit>;
-  /** Aborted once the process is gone, to end what waits for it. */
+  /** Aborted when the process exits. */
   readonly gone: AbortSignal;
   readonly signal: (signal: NodeJS.Signals) => void;
   readonly stop: () => Promise<void>;
-  /** What this run (not an earlier one) has written to the log. */
+  /** This run's log output. */
   readonly output: () => Promise<string>;
   /** The end of that, for an error message. */
   readonly outputTail: () => Promise<string>;
@@ -55,12 +54,12 @@ async function supervise(
 ): Promise<ServerProcess> {
   const pid = child.pid as number; // Set, once 'spawn' was emitted.
   const gone = new AbortController();
-  const endWithUs = () => child.kill(server.stopSignals[0]?.signal);
-  process.once('exit', endWithUs);
+  const killOnExit = () => child.kill(server.stopSignals[0]?.signal);
+  process.once('exit', killOnExit);
 
   const exited = new Promise<ServerExit>((resolve) => {
     const settle = (code: number | null, signal: NodeJS.Signals | null) => {
-      process.off('exit', endWithUs);
+      process.off('exit', killOnExit);
       forgetPid(server.recordFile);
       gone.abort();
       resolve({ code, signal });

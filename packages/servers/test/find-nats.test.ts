@@ -19,7 +19,7 @@ import { isNewEnough } from '../src/nats/version.ts';
 import { runCommand } from '../src/run-command.ts';
 import { CACHE_DIR, lineLog, scratchFolder } from './scratch.ts';
 
-/** A PATH folder with a `nats-server` that only says its version. */
+/** A PATH folder with a `nats-server` that only prints its version. */
 async function pathWith(version: string): Promise<string> {
   const folder = await scratchFolder();
   const script = join(folder, 'nats-server');
@@ -29,7 +29,7 @@ async function pathWith(version: string): Promise<string> {
 }
 
 describe('findNatsServer', () => {
-  test('finds or fetches a real server, and has it again without fetching', async () => {
+  test('finds or fetches a real server, then uses the cache', async () => {
     const first = lineLog();
     const found = await findNatsServer({ env: process.env, cacheDir: CACHE_DIR, log: first.log });
     expect(isNewEnough(found.version)).toBe(true);
@@ -57,7 +57,7 @@ describe('findNatsServer', () => {
     });
   });
 
-  test('refuses a TM_NATS_SERVER that is not there', async () => {
+  test('refuses a missing TM_NATS_SERVER', async () => {
     const env = { TM_NATS_SERVER: '/nonexistent/nats-server' };
     const search = findNatsServer({ env, cacheDir: await scratchFolder(), log: () => {} });
     await expect(search).rejects.toMatchObject({ code: 'nats.not_found', where: 'TM_NATS_SERVER' });
@@ -70,7 +70,7 @@ describe('findNatsServer', () => {
   });
 });
 
-/** Asked by doing it, because it takes apt, its package lists and a mirror in reach. */
+/** Detected by trying, since it needs apt, package lists and a reachable mirror. */
 async function canDownloadPackage(): Promise<boolean> {
   const folder = await mkdtemp(join(tmpdir(), 'tm-servers-'));
   const download = await runCommand('apt-get', ['download', 'nats-server'], { cwd: folder });
@@ -112,7 +112,7 @@ async function withoutNatsServer(): Promise<NodeJS.ProcessEnv> {
   for (const place of (process.env['PATH'] ?? '').split(delimiter)) {
     const tools = await readdir(place).catch(() => []);
     for (const tool of tools.filter((name) => name !== 'nats-server')) {
-      // The first place on PATH has precedence, and its link is there already.
+      // An earlier PATH entry takes precedence, and is already linked.
       await symlink(join(place, tool), join(folder, tool)).catch(() => {});
     }
   }
@@ -149,7 +149,7 @@ test('a cache folder that cannot be made is data.unwritable', async () => {
   await expect(attempt).rejects.toMatchObject({ code: 'data.unwritable', where: file });
 });
 
-test('an old server on PATH is said to be passed over', async () => {
+test('an old server on PATH is skipped with a message', async () => {
   const { lines, log } = lineLog();
   const env = { PATH: await pathWith('2.2.0') };
   const result = await fromPath.get({ env, cacheDir: '', log });
@@ -157,7 +157,7 @@ test('an old server on PATH is said to be passed over', async () => {
   expect(lines).toEqual([expect.stringContaining('2.2.0, older than 2.9.10')]);
 });
 
-test('with no way left, the error names each one, why it failed, and what to do', async () => {
+test('if all sources fail, the error lists each reason and a hint', async () => {
   const nothing = () => Promise.resolve({ found: false, reason: 'closed' } as const);
   const sources = [
     { name: 'the first way', get: nothing },
@@ -191,7 +191,7 @@ describe('the official release', () => {
     },
   );
 
-  test('is not made up for other platforms', () => {
+  test('is undefined for other platforms', () => {
     expect(releaseFor('win32', 'x64')).toBeUndefined();
   });
 

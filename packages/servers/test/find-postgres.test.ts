@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { findPostgres } from '../src/postgres/find.ts';
 import { scratchFolder } from './scratch.ts';
 
-/** A folder like /usr/lib/postgresql, whose programs only know their version. */
+/** A folder like /usr/lib/postgresql, whose programs only print their version. */
 async function installed(versions: readonly string[]): Promise<string> {
   const parent = await scratchFolder();
   for (const version of versions) {

@@ -60,7 +60,7 @@ async function received(connection: NatsConnection, subject: string, act: () => 
   return undefined;
 }
 
-/** The server's word on a forbidden operation, which it sends outside of any answer. */
+/** The permission error that the server sends asynchronously. */
 async function refusal(connection: NatsConnection, act: () => void): Promise<string> {
   const events = connection.status();
   act();
@@ -78,7 +78,7 @@ describe('startNatsServer', () => {
     expect(await readFile(server.logFile, 'utf8')).toContain('Server is ready');
   });
 
-  test('lets in nobody without a key, nor with a strange one', async () => {
+  test('rejects clients with no key or an unknown key', async () => {
     const server = await start({ users: [userOf(createUser())] });
     await expect(connect({ servers: server.url })).rejects.toThrow(/[Aa]uthorization/);
     await expect(client(server, createUser())).rejects.toThrow(/[Aa]uthorization/);
@@ -149,8 +149,8 @@ describe('startNatsServer', () => {
     await removedClient.closed();
     expect(keptClient.isClosed()).toBe(false);
     const addedClient = await client(server, added);
-    const said = received(keptClient, 'hello', () => addedClient.publish('hello', 'there'));
-    expect(await said).toBe('there');
+    const message = received(keptClient, 'hello', () => addedClient.publish('hello', 'there'));
+    expect(await message).toBe('there');
   });
 
   test('reload with a bad configuration changes nothing', async () => {
@@ -231,7 +231,7 @@ describe('after a crash', () => {
     await once(other.parent, 'exit');
   });
 
-  test('a record whose pid is now a stranger kills nobody', async () => {
+  test('a record with a reused pid kills nothing', async () => {
     const directory = await scratchFolder();
     const stranger = spawn('sleep', ['60']);
     onTestFinished(() => void stranger.kill());
@@ -259,7 +259,7 @@ describe('renderNatsConfig', () => {
   const place = { port: -1, portsFolder: '/tmp/ports' };
   const user = userOf(createUser());
 
-  test('no users would let everybody in, so it is refused', () => {
+  test('rejects an empty user list, which would disable authentication', () => {
     expect(() => renderNatsConfig({ users: [] }, place)).toThrow(
       expect.objectContaining({ code: 'config.invalid' }),
     );

@@ -28,7 +28,7 @@ afterAll(async () => {
   if (made !== undefined) await rm(await made, { recursive: true });
 });
 
-/** The folder of a server that has stopped: to copy it takes a tenth of making another. */
+/** A stopped server's folder: copying it is ten times faster than initdb. */
 async function databaseFolder(): Promise<string> {
   made ??= (async () => {
     const first = await mkdtemp(join(tmpdir(), 'tm-servers-made-'));
@@ -38,7 +38,7 @@ async function databaseFolder(): Promise<string> {
     return first;
   })();
   const folder = await scratchFolder();
-  // With its owners: run by root, the server is another user.
+  // Preserve owners: under root, the server runs as another user.
   const { status, stderr } = spawnSync('cp', ['-a', `${await made}/.`, folder]);
   expect([status, stderr.toString()]).toEqual([0, '']);
   return folder;
@@ -59,7 +59,7 @@ async function setting(server: RunningPostgres, name: string): Promise<unknown> 
 }
 
 describe('startPostgres', () => {
-  test('creates a database, keeps it over a stop and a start, and says what it does', async () => {
+  test('creates a database, keeps it across a restart, and logs its progress', async () => {
     const folder = join(await scratchFolder(), 'postgres');
     const { lines, log } = lineLog();
     const first = await start(folder, { log });
@@ -76,7 +76,7 @@ describe('startPostgres', () => {
     expect(again.lines).toEqual([]);
   });
 
-  test('sorts by bytes, and knows the case of every script', async () => {
+  test('sorts by bytes, and folds case in every script', async () => {
     const { url } = await start(await databaseFolder());
     const rows = await query(url, "SELECT 'Z' < 'a' AS sorted, 'ÜБ' ILIKE 'üб' AS found");
     expect(rows).toEqual([{ sorted: true, found: true }]);
@@ -92,7 +92,7 @@ describe('startPostgres', () => {
     await expect(query(wrong, 'SELECT 1')).rejects.toThrow('password authentication failed');
   });
 
-  test('keeps what was committed by default', async () => {
+  test('is durable by default', async () => {
     const folder = await databaseFolder();
     const careful = await start(folder, { durability: 'full' });
     expect(await setting(careful, 'fsync')).toBe('on');
@@ -165,7 +165,7 @@ describe('after a crash', () => {
     expect(await query(server.url, 'SELECT answer FROM kept')).toEqual([{ answer: 42 }]);
   });
 
-  test('starts although the dead server left a pid that a stranger has now', async () => {
+  test('starts although the pid of the dead server was reused', async () => {
     const folder = await databaseFolder();
     const killed = await start(folder);
     process.kill(killed.pid, 'SIGKILL');
@@ -231,7 +231,7 @@ describe.skipIf(!isRoot)('started by root (needs root)', () => {
   });
 });
 
-/** A checkout below a private folder is no place for another user to start anything from. */
+/** Another user cannot run anything from a checkout below a private folder. */
 function canReadCheckout(uid: number): boolean {
   const script = join(import.meta.dirname, 'start-postgres.mjs');
   const read = ['-e', 'require("node:fs").readFileSync(process.argv[1])', script];

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
 
-/** Where what the tests fetch is kept, shared with the other tests of this checkout. */
+/** The download cache, shared by all tests of this checkout. */
 export const CACHE_DIR = resolve(import.meta.dirname, '../../../.cache');
 
-/** An empty folder that any user can pass through, gone when the test is over. */
+/** An empty folder that any user can traverse, deleted after the test. */
 export async function scratchFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'tm-servers-'));
   await chmod(folder, 0o755);
@@ -14,7 +14,7 @@ export async function scratchFolder(): Promise<string> {
   return folder;
 }
 
-/** A log whose lines a test can look at. */
+/** A log that records its lines. */
 export function lineLog(): { lines: string[]; log: (line: string) => void } {
   const lines: string[] = [];
   return { lines, log: (line) => void lines.push(line) };

@@ -1,4 +1,4 @@
-// Started by nats.test.ts as a separate process: starts a nats-server, says its pid and waits.
+// Run by nats.test.ts as a separate process: starts a nats-server, prints its pid and waits.
 import { startNatsServer } from '../dist/index.js';
 
 const [binary, directory, nkey] = process.argv.slice(2);

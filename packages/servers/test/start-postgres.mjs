@@ -1,4 +1,4 @@
-// Started by postgres.test.ts as a separate process: starts PostgreSQL, says where and waits.
+// Run by postgres.test.ts as a separate process: starts PostgreSQL, prints its details and waits.
 import { startPostgres } from '../dist/index.js';
 
 const [dataDirectory] = process.argv.slice(2);

@@ -1,4 +1,4 @@
-/** Finds the API and the token: as given, or else from the local stack's files. */
+/** Finds the API and its token in the flags, the environment or the local stack's files. */
 import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
 import { request } from 'undici';
 import { readFile } from 'node:fs/promises';
@@ -6,7 +6,7 @@ import type { Settings } from '../settings.ts';
 import { pathsOf, type StackPaths } from '../stack/paths.ts';
 import { readStackFile, type StackDescription } from '../stack/stack-file.ts';
 
-/** Flags that say where the API is; each wins over its variable. */
+/** Each flag overrides its environment variable. */
 export interface ApiOptions {
   readonly url?: string | undefined;
   readonly tokenFile?: string | undefined;
@@ -25,9 +25,8 @@ export function localPaths({ data }: ApiOptions, settings: Settings): StackPaths
 }
 
 /**
- * Throws `stack.not_running`, `config.invalid` or `auth.missing`.
- *
- * The local admin token goes to the local stack only, never to an address that was given.
+ * Sends the local admin token to the local stack only. Throws `stack.not_running`, `config.invalid`
+ * or `auth.missing`.
  */
 export async function locateApi(options: ApiOptions, settings: Settings): Promise<ApiLocation> {
   const paths = localPaths(options, settings);
@@ -51,10 +50,7 @@ function isOneOf({ coordinators }: StackDescription, { origin }: URL): boolean {
   return coordinators.some(({ url }) => new URL(url).origin === origin);
 }
 
-/**
- * As `locateApi`, for what needs no token; null when nothing is named and no stack runs here.
- * Throws `config.invalid`.
- */
+/** For routes without a token. Null if no URL is given and no local stack is running. */
 export async function locatePublicApi(
   options: ApiOptions,
   settings: Settings,
@@ -101,9 +97,9 @@ function parseUrl(text: string): URL {
   });
 }
 
-const ANSWER_LIMIT_MS = 2_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
 
-/** The first live coordinator. If none is, the first of all, so that its error is reported. */
+/** The first live coordinator, or else the first one, so that its error is reported. */
 async function answeringUrl({ apiUrl, coordinators }: StackDescription): Promise<string> {
   if (coordinators.length < 2) return apiUrl;
   for (const { url } of coordinators) if (await isAlive(url)) return url;
@@ -112,7 +108,7 @@ async function answeringUrl({ apiUrl, coordinators }: StackDescription): Promise
 
 async function isAlive(url: string): Promise<boolean> {
   try {
-    const signal = AbortSignal.timeout(ANSWER_LIMIT_MS);
+    const signal = AbortSignal.timeout(RESPONSE_TIMEOUT_MS);
     const { statusCode, body } = await request(new URL('/healthz', url), { signal });
     await body.dump();
     return statusCode === 200;

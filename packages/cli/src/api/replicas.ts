@@ -1,4 +1,4 @@
-/** The coordinators of the local stack, each asked for itself. */
+/** Queries the readiness of each coordinator of the local stack. */
 import type { Settings } from '../settings.ts';
 import { readStackFile, type CoordinatorDescription } from '../stack/stack-file.ts';
 import { readinessAt } from './client.ts';
@@ -6,12 +6,12 @@ import { localPaths, type ApiOptions } from './locate.ts';
 
 export interface Replica extends CoordinatorDescription {
   readonly ready: boolean;
-  /** What it says of its share, or what is wrong with it. */
+  /** Its shards, or its failing checks. */
   readonly detail: string;
 }
 
-/** None where an API elsewhere is named. */
-export async function askReplicas(options: ApiOptions, settings: Settings): Promise<Replica[]> {
+/** Empty if an API URL is given. */
+export async function queryReplicas(options: ApiOptions, settings: Settings): Promise<Replica[]> {
   if (options.url !== undefined || settings.apiUrl !== null) return [];
   const stack = await readStackFile(localPaths(options, settings));
   return Promise.all((stack?.coordinators ?? []).map((one) => ask(one)));

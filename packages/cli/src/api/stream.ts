@@ -1,11 +1,11 @@
-/** Answers of the API that go on: line by line, as they arrive. */
+/** Reads streaming responses line by line. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { ApiLocation } from './locate.ts';
 import { asApiError, dispatcherWith, open, type ApiRequest } from './transport.ts';
 
-/** The server says something every 15 s, if only that it is there. */
+/** The server sends a keepalive every 15 s. */
 const SILENCE_LIMIT_MS = 60_000;
-/** A line is one event or one result; the largest of them are a few kilobytes. */
+/** A line is one event or result, a few kilobytes at most. */
 const LINE_LIMIT_CHARACTERS = 1024 * 1024;
 
 /** Throws the API's error, or `api.unreachable` if the stream breaks. Ends when aborted. */
@@ -36,7 +36,7 @@ async function* linesOf(body: AsyncIterable<Uint8Array>): AsyncGenerator<string>
 }
 
 export interface ServerSentEvent {
-  /** Empty where it has none. */
+  /** Empty if the event has no id. */
   readonly id: string;
   readonly event: string;
   readonly data: string;

@@ -1,4 +1,4 @@
-/** One HTTP request to the API: bounded in time and size, its failures in our words. */
+/** HTTP requests to the API, with time and size limits and coded errors. */
 import {
   ERROR_CATALOGUE,
   certificateProblem,
@@ -11,19 +11,19 @@ import { Agent, request, type Dispatcher } from 'undici';
 import type { ApiLocation } from './locate.ts';
 
 const CONNECT_LIMIT_MS = 5_000;
-const ANSWER_LIMIT_MS = 30_000;
-const ANSWER_LIMIT_BYTES = 128 * 1024 * 1024;
+const RESPONSE_TIMEOUT_MS = 30_000;
+const MAX_RESPONSE_BYTES = 128 * 1024 * 1024;
 
 /** Undefined parameters are not sent. */
 export type Query = Readonly<Record<string, string | number | undefined>>;
 
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  /** From the API's root, such as `/v1/monitors`. */
+  /** Relative to the API's root, such as `/v1/monitors`. */
   readonly path: string;
   readonly query?: Query | undefined;
   readonly body?: unknown;
-  /** Answers of 400 and above that are no errors: `/readyz` explains itself in a 503. */
+  /** Error statuses to accept: `/readyz` lists its failing checks in a 503. */
   readonly expect?: readonly number[];
   readonly accept?: string;
   readonly lastEventId?: string | undefined;
@@ -36,8 +36,8 @@ export type Transport = (what: ApiRequest) => Promise<Uint8Array>;
 /** Throws the API's error, or `api.unreachable` if there is no response. */
 export function transportTo(location: ApiLocation): Transport {
   const dispatcher = dispatcherWith({
-    bodyTimeout: ANSWER_LIMIT_MS,
-    maxResponseSize: ANSWER_LIMIT_BYTES,
+    bodyTimeout: RESPONSE_TIMEOUT_MS,
+    maxResponseSize: MAX_RESPONSE_BYTES,
   });
   return async (what) => {
     try {
@@ -52,7 +52,7 @@ export function transportTo(location: ApiLocation): Transport {
 export function dispatcherWith(limits: Agent.Options): Agent {
   return new Agent({
     connect: { timeout: CONNECT_LIMIT_MS },
-    headersTimeout: ANSWER_LIMIT_MS,
+    headersTimeout: RESPONSE_TIMEOUT_MS,
     ...limits,
   });
 }
@@ -74,7 +74,7 @@ export async function open(
     method,
     headers: {
       accept: `${accept}, application/problem+json`,
-      // Without one a server takes it for the release that knows the fewest fields.
+      // Without a user agent, the server responds with the fields of the oldest release.
       'user-agent': 'trustmonitor',
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
@@ -116,22 +116,22 @@ function reasonOf(cause: unknown): string {
       return `no connection within ${CONNECT_LIMIT_MS / 1_000}s`;
     case 'UND_ERR_HEADERS_TIMEOUT':
     case 'UND_ERR_BODY_TIMEOUT':
-      return `no complete answer within ${ANSWER_LIMIT_MS / 1_000}s`;
+      return `no complete answer within ${RESPONSE_TIMEOUT_MS / 1_000}s`;
     case 'UND_ERR_RES_EXCEEDED_MAX_SIZE':
-      return `the answer is larger than ${ANSWER_LIMIT_BYTES} bytes`;
+      return `the answer is larger than ${MAX_RESPONSE_BYTES} bytes`;
     default:
       // A name with several addresses fails with an AggregateError that has no message.
       return cause.message || code || 'no connection';
   }
 }
 
-/** What an answer of 400 or above means. Every such answer of ours is problem+json. */
+/** The API's error responses are always problem+json. */
 function errorOfResponse(status: number, body: string, where: string): TrustMonitorError {
   const problem = parseProblem(body);
   if (problem === null) {
     return new TrustMonitorError(
       codeOfStatus(status),
-      `${where} answered ${status}, and not as the TrustMonitor API does`,
+      `${where} answered ${status}, which is not a TrustMonitor API response`,
       { where, hint: "check that the URL points to a TrustMonitor API, not to a proxy's own page" },
     );
   }
@@ -165,7 +165,7 @@ const CODE_OF_STATUS: Readonly<Record<number, ErrorCode>> = {
   429: 'rate.limited',
 };
 
-/** For a code that this build does not know (the API may be newer), or for no code at all. */
+/** The fallback for a missing or unknown code: the API may be newer. */
 function codeOfStatus(status: number): ErrorCode {
   return CODE_OF_STATUS[status] ?? (status >= 500 ? 'api.unreachable' : 'input.malformed');
 }

@@ -10,7 +10,7 @@ import { askOrRead, firstLineOf } from '../input/secrets.ts';
 import { agentScript, runProcess } from '../stack/scripts.ts';
 
 const DEFAULT_DATA = 'trustmonitor-agent';
-/** Where an installed service looks, with the units that say so. */
+/** The data folder of the packaged service, used if one of `UNITS` exists. */
 const SERVICE_DATA = '/var/lib/trustmonitor-agent';
 const UNITS = ['/etc/systemd/system', '/usr/lib/systemd/system', '/lib/systemd/system'].map(
   (folder) => `${folder}/trustmonitor-agent.service`,
@@ -18,7 +18,7 @@ const UNITS = ['/etc/systemd/system', '/usr/lib/systemd/system', '/lib/systemd/s
 
 const agentData = [
   '--data <dir>',
-  `the agent’s own folder (TM_DATA_DIR, or that of the service, or else ${DEFAULT_DATA})`,
+  `the agent’s data folder (TM_DATA_DIR, else the service’s, else ${DEFAULT_DATA})`,
 ] as const;
 
 interface JoinOptions {
@@ -42,12 +42,12 @@ export function command(context: Context): Command {
 function joinCommand(context: Context): Command {
   return new Command('join')
     .description('join a network: create an agent’s keys on this machine and enrol them')
-    .option('--token-file <file>', 'file with the join token (asked for, or from standard input)')
+    .option('--token-file <file>', 'file with the join token (default: prompt or standard input)')
     .option('--url <url>', 'the coordinator’s API (TM_URL, or the address in the token)')
-    .option('--name <name>', 'name of the agent (that of this machine)')
+    .option('--name <name>', 'name of the agent (default: the host name)')
     .option(...agentData)
     .action(async (_own: unknown, command: Command) => {
-      // The parent has --data too, and would keep it.
+      // The parent also has --data, and consumes it.
       const options = command.optsWithGlobals<JoinOptions>();
       const { terminal, settings } = context;
       const dataDirectory = folderOf(options.data, context);
@@ -68,7 +68,6 @@ function joinCommand(context: Context): Command {
     });
 }
 
-/** As `agents invite` prints it. */
 async function tokenOf({ tokenFile }: JoinOptions): Promise<string> {
   if (tokenFile !== undefined) return firstLineOf(tokenFile, '--token-file');
   const token = (await askOrRead('Join token: ')).trim();

@@ -31,7 +31,7 @@ interface InviteOptions extends ApiDataOptions {
 function inviteCommand(context: Context): Command {
   return withApiData(new Command('invite'))
     .description('create a one-time token for an agent to join a region')
-    .requiredOption('--region <name>', 'region that it joins')
+    .requiredOption('--region <name>', 'region to join')
     .option('--agent <name>', 'the agent’s name; replaces an existing agent of that name')
     .option('--ttl-minutes <n>', 'how long the token is valid (60)', positiveInteger)
     .action(async (_own: unknown, command: Command) => {
@@ -41,12 +41,12 @@ function inviteCommand(context: Context): Command {
       const token = await api.invite({ region, agent, ttlSeconds: ttlMinutes && ttlMinutes * 60 });
       if (options.json === true) context.terminal.json(token);
       else {
-        context.terminal.say(`Good once, until ${token.expiresAt}:`);
+        context.terminal.say(`Valid for one use, until ${token.expiresAt}:`);
         context.terminal.print(token.token);
-        context.terminal.say('On the agent’s machine, which asks for it:');
+        context.terminal.say('Run this on the agent’s machine, and paste the token:');
         context.terminal.print(token.command);
         if (token.install !== undefined) {
-          context.terminal.say('Or, where nothing is installed yet:');
+          context.terminal.say('Or, if TrustMonitor is not installed there:');
           context.terminal.print(token.install);
         }
       }
@@ -80,7 +80,7 @@ function stateCell({ state, drain, regionDrained }: AgentResource): Cell {
     : STATES[state];
 }
 
-/** How often it is of the quorum's opinion, in percent; red where its votes are in doubt. */
+/** Agreement with the quorum, in red if the agent is flagged or quarantined. */
 function agreementCell(agent: AgentResource): Cell | string {
   const { agreement, flagged, doubtfulMonitors, quarantined } = agent;
   const share = percent(agreement, 1);

@@ -36,8 +36,8 @@ function testCommand(context: Context): Command {
         const api = await connectApi(options, settings);
         const delivery = await api.post(`/v1/channels/${segment(id)}/test`, DeliveryResource, {});
         if (options.json === true) terminal.json(delivery);
-        else if (delivery.lastError === null) terminal.print(`${id} took the test message.`);
-        else terminal.print(`${id} did not take the test message: ${delivery.lastError}`);
+        else if (delivery.lastError === null) terminal.print(`${id} accepted the test message.`);
+        else terminal.print(`${id} did not accept the test message: ${delivery.lastError}`);
         return delivery.lastError === null ? EXIT.ok : EXIT.failed;
       }),
     );

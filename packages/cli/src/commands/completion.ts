@@ -22,7 +22,7 @@ export function command(context: Context): Command {
     });
 }
 
-/** The words that may follow `path`, such as `demo break`; an empty path is the command alone. */
+/** The words that may follow `path`, such as `demo break`. The top level has an empty path. */
 interface Place {
   readonly path: string;
   readonly words: readonly string[];
@@ -37,7 +37,7 @@ function placesOf(command: Command, path: string): Place[] {
   return [{ path, words: [...children, ...options, '--help'] }, ...inside];
 }
 
-/** Options in between are skipped; names of files are completed where no word fits. */
+/** Skips options, and completes file names if no word matches. */
 function bash(places: readonly Place[]): string {
   return `_trustmonitor() {
   local path="" word i
@@ -57,7 +57,7 @@ ${places.map(({ path, words }) => `    "${path}") echo "${words.join(' ')}" ;;`)
 complete -o default -F _trustmonitor trustmonitor tm`;
 }
 
-/** zsh runs the functions of bash. */
+/** zsh can run bash's completion functions. */
 function zsh(places: readonly Place[]): string {
   return `autoload -U +X bashcompinit && bashcompinit\n${bash(places)}`;
 }

@@ -27,12 +27,12 @@ interface AddOptions extends ApiDataOptions {
 function addCommand(context: Context): Command {
   return withApiData(new Command('add'))
     .description('record a deployment')
-    .requiredOption('-s, --service <name>', 'what was deployed')
-    .requiredOption('-r, --release <version>', 'which version of it')
+    .requiredOption('-s, --service <name>', 'the deployed service')
+    .requiredOption('-r, --release <version>', 'the version')
     .option('--committed <time>', 'when the change was committed: $(git show -s --format=%cI)')
-    .option('--deployed <time>', 'when it was in service (now)')
+    .option('--deployed <time>', 'when it went live (now)')
     .addOption(
-      new Option('--outcome <outcome>', 'how it ended').choices(OUTCOMES).default('succeeded'),
+      new Option('--outcome <outcome>', 'the result').choices(OUTCOMES).default('succeeded'),
     )
     .action(async (options: AddOptions) => {
       const { service, release, committed, deployed, outcome } = options;
@@ -59,7 +59,7 @@ interface ListOptions extends ApiDataOptions {
 function listCommand(context: Context): Command {
   return withApiData(new Command('list'))
     .description('list deployments, newest first')
-    .option('-s, --service <name>', 'only of this service')
+    .option('-s, --service <name>', 'filter by service')
     .option('--from <time>', 'deployed at this time or later: a day, or a time in UTC')
     .option('--to <time>', 'deployed before it')
     .option('-n, --limit <count>', 'maximum number', positiveInteger, 20)

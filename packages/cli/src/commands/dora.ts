@@ -1,4 +1,4 @@
-/** `trustmonitor dora --service S`: how often, how fast and how well a service is deployed. */
+/** `trustmonitor dora --service S` */
 import { DoraMetrics, formatSpan } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../api/client.ts';
@@ -50,7 +50,7 @@ function printMetrics(metrics: DoraMetrics, { terminal }: Context): void {
     { title: 'METRIC', cell: ({ name }) => name },
     { title: 'VALUE', align: 'right', cell: ({ measure }) => valueOf(measure) },
     { title: 'N', align: 'right', cell: ({ measure }) => String(measure.n) },
-    { title: 'WHAT IT IS', cell: ({ measure }) => measure.reason ?? measure.definition },
+    { title: 'DEFINITION', cell: ({ measure }) => measure.reason ?? measure.definition },
   ]);
   if (failures.length === 0) return;
   terminal.print('');

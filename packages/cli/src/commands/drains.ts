@@ -1,4 +1,4 @@
-/** `drain` and `undrain`, of `trustmonitor regions` and `trustmonitor agents` */
+/** The `drain` and `undrain` subcommands of `regions` and `agents`. */
 import { DrainResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -24,7 +24,7 @@ const WHAT: Readonly<Record<DrainKind, string>> = {
 
 /** Keepalives come every 2 s. An agent learns of the drain from one and confirms it in the next. */
 const CONFIRMED_WITHIN_MS = 10_000;
-const LOOK_EVERY_MS = 500;
+const POLL_MS = 500;
 
 export function drainCommand(context: Context, kind: DrainKind): Command {
   return withApi(new Command('drain'))
@@ -41,8 +41,8 @@ export function drainCommand(context: Context, kind: DrainKind): Command {
         const back = `When the work is done: trustmonitor ${kind}s undrain ${name}`;
         if (kind === 'agent' && !(await isConfirmed(api, name))) {
           context.terminal.say(
-            `${name} has not said that it takes no jobs: it is not connected, and will take none ` +
-              `when it is; or its version does not support drains: then stop it. ${back}`,
+            `${name} has not confirmed the drain. If it is disconnected, it will take no jobs ` +
+              `on reconnecting. If its version does not support drains, stop it. ${back}`,
           );
           return EXIT.failed;
         }
@@ -59,7 +59,7 @@ export function undrainCommand(context: Context, kind: DrainKind): Command {
     .action(async (name: string, _own: unknown, command: Command) => {
       const api = await connectApi(command.optsWithGlobals<ApiOptions>(), context.settings);
       await api.delete(drainPath(kind, name));
-      context.terminal.say(`${name} is not drained any more.`);
+      context.terminal.say(`${name} is no longer drained.`);
     });
 }
 
@@ -68,8 +68,8 @@ async function isConfirmed(api: ApiClient, name: string): Promise<boolean> {
   for (;;) {
     const agent = (await api.agents()).find((one) => one.agent === name);
     if (agent?.drain?.confirmed === true) return true;
-    // Nothing is connected it: there is nothing to wait for.
+    // A disconnected agent cannot confirm.
     if (agent?.state !== 'alive' || performance.now() > untilMs) return false;
-    await sleep(LOOK_EVERY_MS);
+    await sleep(POLL_MS);
   }
 }

@@ -45,14 +45,14 @@ export async function whenWitnessed(
   fetchEvidence: () => Promise<Uint8Array>,
   { terminal }: Context,
 ): Promise<Uint8Array> {
-  let isSaid = false;
+  let isAnnounced = false;
   const attempt = async (): Promise<Uint8Array | null> => {
     try {
       return await fetchEvidence();
     } catch (error) {
       if (!isTrustMonitorError(error, 'evidence.pending')) throw error;
-      if (!isSaid) terminal.say('Waiting for the witnesses to cosign it...');
-      isSaid = true;
+      if (!isAnnounced) terminal.say('Waiting for the witnesses to cosign it...');
+      isAnnounced = true;
       return null;
     }
   };

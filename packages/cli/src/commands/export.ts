@@ -58,7 +58,7 @@ export function command(context: Context): Command {
       const { document } = exported;
       const text = options.json === true ? JSON.stringify(document, null, 2) : yamlOf(document);
       await writeOutput(options.output, Buffer.from(`${text.trimEnd()}\n`), context);
-      sayWhatIsLeft(exported, monitors, options, context);
+      printNextSteps(exported, monitors, options, context);
     });
 }
 
@@ -67,7 +67,7 @@ async function routingOf(api: ApiClient): Promise<Routing> {
   return Object.fromEntries(Object.entries(resource).filter(([name]) => name !== 'spec'));
 }
 
-/** Those about several monitors. */
+/** SLOs that span several monitors. */
 async function objectives(api: ApiClient, owner: string | undefined): Promise<SloResource[]> {
   const all = (await api.list('/v1/slos', SloResource)).filter(({ monitor }) => monitor === null);
   return all.filter((slo) => owner === undefined || slo.owner === owner);
@@ -82,7 +82,7 @@ async function windowsOf(
   );
 }
 
-/** Throws `not_found` for an id that is not there. */
+/** Throws `not_found` for an unknown id. */
 function chosen(
   all: readonly MonitorResource[],
   ids: readonly string[],
@@ -97,7 +97,7 @@ function chosen(
   return ids.length === 0 ? owned : owned.filter(({ id }) => ids.includes(id));
 }
 
-function sayWhatIsLeft(
+function printNextSteps(
   { secrets }: Exported,
   monitors: readonly MonitorResource[],
   options: ExportCommandOptions,
@@ -107,11 +107,11 @@ function sayWhatIsLeft(
   if (secrets.length > 0) {
     terminal.say('Set these (or NAME_FILE) to plan or apply the file:');
     for (const { variable, monitor, secret } of secrets) {
-      terminal.say(`  ${variable}  ${terminal.paintChatter('dim', `${secret} of ${monitor}`)}`);
+      terminal.say(`  ${variable}  ${terminal.paintStderr('dim', `${secret} of ${monitor}`)}`);
     }
   }
   if (options.notifications === true) {
-    terminal.say('Anyone who knows the URL of a channel can post to it: mind who reads the file.');
+    terminal.say('Anyone who knows the URL of a channel can post to it: keep the file private.');
   }
   const owners = [...new Set(monitors.flatMap(({ owner }) => owner ?? []))];
   if (options.owner !== undefined || owners.length === 0) return;

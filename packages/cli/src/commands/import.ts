@@ -48,7 +48,6 @@ interface ImportOptions extends JsonOption {
 interface Tool {
   readonly name: string;
   readonly reads: string;
-  /** Whether there is always a single file. */
   readonly isOneFile?: boolean;
   /** Whether `${NAME}` is literal text rather than a variable. */
   readonly isLiteral: boolean;
@@ -68,7 +67,7 @@ const fromTexts =
       read,
     );
 
-/** A new tool is a function of packages/import and an entry here. */
+/** To add a tool, write its importer in packages/import and list it here. */
 const TOOLS: readonly Tool[] = [
   {
     name: 'gatus',
@@ -118,7 +117,7 @@ const TOOLS: readonly Tool[] = [
   },
   {
     name: 'har',
-    reads: 'what a browser has recorded (HAR) as a journey',
+    reads: 'a browser recording (HAR) as a journey',
     isLiteral: false,
     read: fromTexts(importHar),
   },
@@ -187,7 +186,7 @@ async function write(
   const notes = [...imported.notes, ...(await writePages(imported, options.pages))];
   for (const { where, what } of notes) terminal.say(printable(`${where}: ${what}`));
   if (monitors.length === 0) {
-    terminal.say(`${terminal.paintChatter('red', 'error:')} there was nothing to import`);
+    terminal.say(`${terminal.paintStderr('red', 'error:')} there was nothing to import`);
     return EXIT.failed;
   }
   const data = { document, notes, secrets, statusPages };
@@ -198,7 +197,7 @@ async function write(
   if (secrets.length === 0) return EXIT.ok;
   terminal.say('Secrets are not copied. Set these (or NAME_FILE) to plan or apply the file:');
   for (const { variable, monitor, secret } of secrets) {
-    terminal.say(`  ${variable}  ${terminal.paintChatter('dim', `${secret} of ${monitor}`)}`);
+    terminal.say(`  ${variable}  ${terminal.paintStderr('dim', `${secret} of ${monitor}`)}`);
   }
   return EXIT.ok;
 }

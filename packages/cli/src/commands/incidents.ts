@@ -1,4 +1,4 @@
-/** `trustmonitor incidents`, and `show`, `ack`, `note`, `share` and `resolve` of one of them. */
+/** `trustmonitor incidents [show|ack|note|share|resolve]` */
 import {
   IncidentNoteResource,
   IncidentResource,
@@ -23,7 +23,7 @@ interface ListOptions extends ApiDataOptions {
 
 export function command(context: Context): Command {
   return withApiData(new Command('incidents'))
-    .option('--open', 'only those that are open')
+    .option('--open', 'show only open incidents')
     .option('-n, --limit <count>', 'how many', positiveInteger, 50)
     .action(async (options: ListOptions) => {
       const api = await connectApi(options, context.settings);
@@ -78,7 +78,7 @@ function ackCommand(context: Context): Command {
     else context.terminal.say(`Incident ${id} is acknowledged by ${ack.actor}.`);
   })
     .description('acknowledge an incident')
-    .option('--note <text>', 'what the others should know');
+    .option('--note <text>', 'a note for your team');
 }
 
 function noteCommand(context: Context): Command {
@@ -91,7 +91,7 @@ function noteCommand(context: Context): Command {
   })
     .description('add a note to an incident, for colleagues or for the public')
     .argument('<text>', 'the note')
-    .option('--public', 'show it on the status pages of the monitor; it cannot be taken back');
+    .option('--public', 'show it on the status pages of the monitor; it cannot be deleted');
 }
 
 function shareCommand(context: Context): Command {
@@ -99,7 +99,7 @@ function shareCommand(context: Context): Command {
     const path = `/v1/incidents/${id}/proof-link`;
     if (stop === true) {
       await api.delete(path);
-      context.terminal.say(`The proof of ${id} is not shared any more.`);
+      context.terminal.say(`The proof of ${id} is no longer shared.`);
       return;
     }
     const link = await api.put(path, ProofLinkResource, {});
@@ -210,7 +210,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
       name: region ?? code,
       text: detail,
     }));
-    terminal.print('\nFound beside the votes:');
+    terminal.print('\nAdditional findings:');
     terminal.facts(lines);
   }
   if (warnings.length > 0) {
@@ -218,7 +218,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
     terminal.print('');
     terminal.facts(lines);
   }
-  terminal.say(`\nTake the proof with: ${settings.commandName} evidence ${id} > bundle.json`);
+  terminal.say(`\nDownload the proof with: ${settings.commandName} evidence ${id} > bundle.json`);
 }
 
 /** `silence until 2026-01-31 12:00:00Z: we are moving` */
@@ -231,7 +231,7 @@ const uuid = parserOf(Uuid7);
 /** Not a type guard: anything else is still a string. */
 const isUuid = (text: string): boolean => uuid.check(text);
 
-/** `latest` is the incident that opened last. Throws `not_found` for what cannot be one. */
+/** Resolves `latest` to the newest incident. Throws `not_found`. */
 export async function resolveIncident(api: ApiClient, id: string): Promise<string> {
   if (id !== 'latest') {
     if (isUuid(id)) return id;

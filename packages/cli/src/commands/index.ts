@@ -1,15 +1,15 @@
-/** The command line: every command there is, in the order in which `--help` shows them. */
+/** All commands, in the order of `--help`. */
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 
-/** How help shows it, what it does, and its module: only that of the command that runs is loaded. */
+/** Modules load lazily: only the one for the command being run. */
 type Registered = readonly [usage: string, description: string, load: () => Promise<CommandModule>];
 
 interface CommandModule {
   readonly command: (context: Context) => Command;
 }
 
-/** A new command is a file beside this one, and a line here. */
+/** To add a command, create its file in this folder and list it here. */
 const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   'Run:': [
     ['up [options]', 'run everything on this machine', () => import('./up.ts')],
@@ -80,7 +80,7 @@ const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   ],
   'Deploy:': [
     ['deployments', 'record and list deployments', () => import('./deployments.ts')],
-    ['gate [options]', 'check whether a deployment may go on', () => import('./gate/gate.ts')],
+    ['gate [options]', 'check whether a deployment may proceed', () => import('./gate/gate.ts')],
     ['dora [options]', 'show the DORA metrics of a service', () => import('./dora.ts')],
   ],
   'Prove:': [
@@ -99,7 +99,7 @@ const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   ],
 };
 
-/** The program as `args` need it; without them, with every command in full. */
+/** Loads only the command that `args` select, or all commands without `args`. */
 export async function programOf(context: Context, args?: readonly string[]): Promise<Command> {
   const program = new Command('trustmonitor')
     .description('Declares an outage only when independent regions agree, and proves it.')
@@ -126,7 +126,7 @@ export async function programOf(context: Context, args?: readonly string[]): Pro
   });
 }
 
-/** The command that a command line is about; null where it is about all of them. */
+/** The selected command; null if all of them are needed. */
 function namedIn(args: readonly string[]): string | null {
   const [name = '', topic = ''] = args.filter((arg) => !arg.startsWith('-'));
   if (name === 'completion') return null;
@@ -149,5 +149,5 @@ Settings (flags of the same name win):
 
 Exit codes:
   0 ok   1 a check or verification failed   2 usage or malformed input   3 not found
-  4 not allowed   5 unreachable   6 indeterminate
+  4 not allowed   5 unreachable   6 indeterminate   7 not enough data
 `;

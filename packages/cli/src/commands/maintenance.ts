@@ -25,7 +25,7 @@ Examples:
     --reason "weekly restart"
 
 It is announced in the log, signed, before it begins. Its time is left out of uptime figures, but for
-time before it was announced; with --counted it counts. Probing goes on, incidents are recorded and
+time before it was announced; with --counted it counts. Checks continue, incidents are recorded and
 signed; only notifications are held until it ends.
 `;
 
@@ -66,12 +66,10 @@ function addCommand(context: Context): Command {
     .addOption(new Option('--all', 'every monitor').conflicts(['monitor', 'group', 'label']))
     .option('--from <time>', 'when it begins, RFC 3339 (now)')
     .option('--until <time>', 'when it ends, RFC 3339')
-    .addOption(new Option('--for <duration>', 'how long it is: 30m, 2h').conflicts('until'))
-    .addOption(
-      new Option('--cron <expression>', 'when it comes again').conflicts(['from', 'until']),
-    )
+    .addOption(new Option('--for <duration>', 'duration: 30m, 2h').conflicts('until'))
+    .addOption(new Option('--cron <expression>', 'recurring schedule').conflicts(['from', 'until']))
     .option('--timezone <name>', 'time zone of the cron expression (UTC)')
-    .requiredOption('--reason <text>', 'why; it is announced in public')
+    .requiredOption('--reason <text>', 'public description')
     .option('--counted', 'its time counts in uptime figures')
     .addHelpText('after', HELP)
     .action(async (id: string, options: AddOptions) => {
@@ -109,7 +107,7 @@ function onceOf(options: AddOptions, nowMs: number): Pick<MaintenanceInput, 'fro
   return { from: start, until: formatTimestamp(untilMs) };
 }
 
-/** The server accepts a window that matches nothing, since monitors can come later: slips are caught here. */
+/** The server accepts a window that matches no monitor yet, so mistakes are caught here. */
 function requireSelection({ all, monitor, group, label }: AddOptions): void {
   if (all !== true && monitor.length + group.length + label.length === 0) {
     throw missing('--monitor', 'which monitors to cover; or use --group, --label or --all');

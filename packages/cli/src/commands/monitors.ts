@@ -1,4 +1,4 @@
-/** `trustmonitor monitors`, and `show` of one of them. */
+/** `trustmonitor monitors [show]` */
 import {
   formatDuration,
   targetOf,

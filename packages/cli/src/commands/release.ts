@@ -16,7 +16,7 @@ import { action, type Context } from '../context.ts';
 import { EXIT, type ExitCode } from '../exit.ts';
 import { readBounded, readRootFile } from '../input/files.ts';
 import { dataOption } from '../input/options.ts';
-import { writeWhole } from '../stack/files.ts';
+import { writeAtomically } from '../stack/files.ts';
 import { pathsOf } from '../stack/paths.ts';
 import { readRoot } from '../verify/root.ts';
 import { rootSigners } from './keys/change.ts';
@@ -63,7 +63,7 @@ async function sign(
     ...(await rootSigners(options, { paths }, root.keys)),
   );
   signedLines(envelope, root);
-  await writeWhole(join(folder, SIGNED), `${JSON.stringify(envelope, null, 2)}\n`, 0o644);
+  await writeAtomically(join(folder, SIGNED), `${JSON.stringify(envelope, null, 2)}\n`, 0o644);
   terminal.say(`Wrote ${join(folder, SIGNED)}.`);
 }
 

@@ -52,14 +52,14 @@ function addCommand(context: Context): Command {
     .addHelpText(
       'after',
       `
-All that is given must match. What is still down when the silence ends is notified then.
+All selectors must match. Incidents still open when the silence ends are notified then.
 
 Example:
   $ trustmonitor silences add --label team=shop --for 2h --reason "moving racks"`,
     )
     .action(async (options: AddOptions) => {
       const match = selectorOf(options);
-      requireMeant(match, options.all === true);
+      requireExplicitAll(match, options.all === true);
       const api = await connectApi(options, context.settings);
       const silence = await api.post('/v1/silences', SilenceResource, {
         match,
@@ -69,7 +69,7 @@ Example:
       } satisfies SilenceInput);
       const { terminal } = context;
       if (options.json === true) terminal.json(silence);
-      else terminal.print(`Silence ${silence.id} is in force until ${silence.until}.`);
+      else terminal.print(`Silence ${silence.id} is active until ${silence.until}.`);
     });
 }
 
@@ -83,7 +83,7 @@ function endCommand(context: Context): Command {
     });
 }
 
-function requireMeant(match: Selector, all: boolean): void {
+function requireExplicitAll(match: Selector, all: boolean): void {
   if (isEverything(match) === all) return;
   throw new TrustMonitorError(
     'input.invalid',

@@ -37,7 +37,7 @@ function listCommand(context: Context): Command {
       const api = await connectApi(options, settings);
       const slos = await api.list('/v1/slos', SloResource, { monitor: options.monitor });
       if (options.json === true) terminal.json(slos);
-      else if (slos.length === 0) terminal.say('There are no objectives.');
+      else if (slos.length === 0) terminal.say('No SLOs yet.');
       else printSlos(slos, context);
     });
 }
@@ -127,11 +127,11 @@ function statusFacts(status: SliStatus, { level }: SloDetail): Fact[] {
     requests === undefined ? '' : `, ${requests.bad} of ${requests.all} requests failed`;
   const slow = answers === null ? failed : `, ${answers.slow} of ${answers.all} answers slow`;
   return [
-    { name: 'Promised', text: `${target} %${within}` },
+    { name: 'Target', text: `${target} %${within}` },
     { name: 'Measured', text: `${percent(status.ratio)} since ${instant(status.from)}${slow}` },
     {
       name: 'Measured over',
-      text: `${formatSpan(measuredMs)}; ${formatSpan(unknownMs)} unknown, which count for nothing`,
+      text: `${formatSpan(measuredMs)}; ${formatSpan(unknownMs)} unknown, not counted`,
     },
     {
       name: 'Budget',

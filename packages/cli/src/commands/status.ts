@@ -2,7 +2,7 @@
 import { type HealthResource, NoticeResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../api/client.ts';
-import { askReplicas, type Replica } from '../api/replicas.ts';
+import { queryReplicas, type Replica } from '../api/replicas.ts';
 import { action, type Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
 import { withApiData, type ApiDataOptions } from '../input/options.ts';
@@ -16,7 +16,7 @@ export function command(context: Context): Command {
       const health = await api.readiness();
       const isReady = health.status === 'ok';
       const overview = isReady ? await overviewOf(api) : null;
-      const local = await askReplicas(options, context.settings);
+      const local = await queryReplicas(options, context.settings);
       const coordinators = local.length > 0 || !isReady ? local : await registered(api);
       if (options.json === true) context.terminal.json({ ...health, overview, coordinators });
       else printStatus(health, overview, coordinators, context);
@@ -31,7 +31,7 @@ interface Registered {
   readonly detail: string;
 }
 
-/** Those that share the database, as the one that answers knows them. */
+/** All coordinators that share the database. */
 async function registered(api: ApiClient): Promise<Registered[]> {
   const system = await api.system().catch(() => null);
   return (system?.stored?.replicas ?? []).map(({ name, connected, shards }) => ({
@@ -116,7 +116,7 @@ function overviewFacts({
       : [
           {
             name: 'anomalies',
-            text: `${anomalous} of the monitors: trustmonitor monitors says which`,
+            text: `${anomalous} of the monitors: see trustmonitor monitors`,
             colour: 'yellow',
           } as const,
         ]),

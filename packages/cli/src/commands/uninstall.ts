@@ -32,7 +32,7 @@ async function uninstallServer(
   for (const place of [dirname(places.current), places.cache, ...(purge ? data : [])]) {
     await rm(place, { recursive: true, force: true });
   }
-  // Succeeds only where nothing else is in it.
+  // Succeeds only if the folder is empty.
   await rmdir(dirname(places.settings)).catch(() => undefined);
   terminal.say(
     purge

@@ -23,30 +23,29 @@ export function command(context: Context): Command {
     .option(
       '--coordinators <count>',
       'number of coordinators that share the monitors, 1 to 4',
-      fewCoordinators,
+      coordinatorCount,
       1,
     )
     .action(action(context, (options: UpOptions) => up(options, context)));
 }
 
 /** Each needs a PostgreSQL pool and a Node process; more are useless on one machine. */
-const MOST_COORDINATORS = 4;
+const MAX_COORDINATORS = 4;
 
-function fewCoordinators(text: string): number {
+function coordinatorCount(text: string): number {
   const count = /^\d$/.test(text) ? Number(text) : 0;
-  if (count >= 1 && count <= MOST_COORDINATORS) return count;
-  throw new InvalidArgumentError(`It must be a whole number from 1 to ${MOST_COORDINATORS}.`);
+  if (count >= 1 && count <= MAX_COORDINATORS) return count;
+  throw new InvalidArgumentError(`It must be a whole number from 1 to ${MAX_COORDINATORS}.`);
 }
 
 interface UpOptions {
   readonly monitors?: string;
   readonly data?: string;
   readonly httpAddr?: string;
-  /** How many; from 1 to 4. */
   readonly coordinators: number;
 }
 
-/** The API has refused the user's monitors, and the reader knows why. */
+/** The API rejected the monitors; the errors are already printed. */
 class MonitorsRefused extends Error {}
 
 async function up(options: UpOptions, context: Context): Promise<ExitCode> {
@@ -66,7 +65,7 @@ async function up(options: UpOptions, context: Context): Promise<ExitCode> {
     await runStack(localPaths(options, settings), context, async (runtime, steps) => {
       terminal.say(`TrustMonitor ${settings.version}: everything on this machine\n`);
       const stack = await startStack(start, runtime, steps);
-      terminal.say(renderTour(stack, runtime.paths, settings, terminal.paintChatter));
+      terminal.say(renderTour(stack, runtime.paths, settings, terminal.paintStderr));
     });
     return EXIT.ok;
   } catch (error) {
@@ -75,22 +74,22 @@ async function up(options: UpOptions, context: Context): Promise<ExitCode> {
   }
 }
 
-/** The user's monitors, and the demo's where its target runs. */
+/** Applies the user's monitors, and the demo monitors if the demo target is running. */
 async function applyMonitors(
   api: ApiClient,
   own: LoadedMonitors | null,
   demo: DemoDescription | null,
   context: Context,
 ): Promise<string> {
-  const said: string[] = [];
+  const summaries: string[] = [];
   if (own !== null) {
     const result = await sendOrReport(api, 'apply', own.body, own, context);
     if (result === null) throw new MonitorsRefused();
-    said.push(`${own.files.join(', ')}: ${summarise(result, true)}`);
+    summaries.push(`${own.files.join(', ')}: ${summarise(result, true)}`);
   }
   if (demo !== null) {
     const body = { owner: 'demo', monitors: demoMonitors(demo) };
-    said.push(`demo: ${summarise(await api.apply(body), true)}`);
+    summaries.push(`demo: ${summarise(await api.apply(body), true)}`);
   }
-  return said.join('; ');
+  return summaries.join('; ');
 }

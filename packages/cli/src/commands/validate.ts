@@ -28,14 +28,14 @@ export function command(context: Context): Command {
         const faults = result.ok ? [] : result.faults;
         const unsetSecrets = result.ok ? result.loaded.unsetSecrets : [];
         if (options.json === true) terminal.json({ valid: result.ok, faults, unsetSecrets });
-        else if (result.ok) sayValid(path, result.loaded, context);
+        else if (result.ok) printValid(path, result.loaded, context);
         else reportFaults(faults, terminal);
         return result.ok ? EXIT.ok : EXIT.usage;
       }),
     );
 }
 
-function sayValid(
+function printValid(
   path: string,
   { body, unsetSecrets }: LoadedMonitors,
   { terminal }: Context,

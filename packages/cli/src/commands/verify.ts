@@ -35,7 +35,7 @@ interface Options {
 const MAX_TOKEN_BYTES = 4_096;
 const MAX_CERTIFICATE_BYTES = 1_048_576;
 
-/** `readPage` gives the verifier as one HTML page, for `--save-page`. */
+/** `readPage` returns the standalone HTML verifier, for `--save-page`. */
 export function command(
   context: Context,
   readPage: () => Promise<Uint8Array> = readVerifyPage,
@@ -50,7 +50,7 @@ export function command(
     .addOption(
       new Option('--format <format>', 'how to print').choices(['text', 'json']).default('text'),
     )
-    .option('-q, --quiet', 'print nothing but what was asked for; the exit code tells')
+    .option('-q, --quiet', 'print only requested output; rely on the exit code')
     .option('--print-statement', 'print the verified statement (in-toto JSON) on stdout')
     .option(
       '--min-notice <time>',
@@ -68,7 +68,7 @@ export function command(
     )
     .option('--url <url>', 'ask the network, too: for later records, key rings and the log')
     .option('--token-file <file>', 'token with the scope read, for later records')
-    .option('--insecure-ignore-witnesses', 'take the word of the log alone')
+    .option('--insecure-ignore-witnesses', 'trust the log without witness cosignatures')
     .option('--save-page <file>', 'save the verifier as one HTML page, for any browser')
     .addHelpText('after', '\nExit codes: 0 verified, 1 not verified, 2 usage or malformed input.\n')
     .action(
@@ -99,7 +99,7 @@ export function command(
     );
 }
 
-/** What the network says of a file that holds; nothing where it was not asked. */
+/** Online checks run only with `--url`, and only for a verified file. */
 async function networkChecks(
   bytes: Uint8Array,
   root: RootFile,
@@ -132,7 +132,6 @@ async function readToken(file: string): Promise<string> {
   return new TextDecoder().decode(bytes).trim();
 }
 
-/** Throws `config.invalid`, naming what is missing. */
 function requireInputs(
   file: string | undefined,
   { root }: Options,
@@ -152,7 +151,7 @@ function exitCodeOf({ passed, malformed }: Presented['report']): ExitCode {
   return malformed ? EXIT.usage : EXIT.failed;
 }
 
-/** Verified data goes to stdout, and what was checked to stderr. Unverified data goes nowhere. */
+/** Verified data goes to stdout and check results to stderr. Unverified data is never printed. */
 function print(
   found: Presented,
   network: readonly NetworkCheck[],
@@ -167,8 +166,8 @@ function print(
     return;
   }
   if (quiet !== true) {
-    terminal.say(found.checks(terminal.paintChatter));
-    for (const line of checkLines(network, terminal.paintChatter, 18)) terminal.say(line);
+    terminal.say(found.checks(terminal.paintStderr));
+    for (const line of checkLines(network, terminal.paintStderr, 18)) terminal.say(line);
   }
   if (statement === null) return;
   if (printStatement === true) terminal.json(statement);

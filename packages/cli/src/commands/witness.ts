@@ -1,4 +1,4 @@
-/** `trustmonitor witness serve`: watches the logs of other networks, so that they need not be believed. */
+/** `trustmonitor witness serve`: cosigns the logs of other networks. */
 import { startStandaloneWitness } from '@trustmonitor/agent';
 import { parseVkey } from '@trustmonitor/evidence';
 import { WITNESS_ALGORITHMS, type WitnessAlgorithm } from '@trustmonitor/evidence/node';
@@ -34,8 +34,8 @@ function serveCommand(context: Context): Command {
         WITNESS_ALGORITHMS,
       ),
     )
-    .option('--listen <host:port>', 'where it answers', addressOf, addressOf('127.0.0.1:7079'))
-    .option('--data <dir>', 'folder for its key and its memory: back it up', 'trustmonitor-witness')
+    .option('--listen <host:port>', 'address to listen on', addressOf, addressOf('127.0.0.1:7079'))
+    .option('--data <dir>', 'folder for its key and state: back it up', 'trustmonitor-witness')
     .action(async ({ name, algorithm, log = [], listen, data }: Options) => {
       if (name === undefined || log.length === 0) throw incomplete(name);
       const { terminal, settings } = context;
@@ -65,7 +65,7 @@ function incomplete(name: string | undefined): TrustMonitorError {
         where: '--name',
         hint: 'take your domain, such as --name witness.example/1',
       })
-    : new TrustMonitorError('config.invalid', 'no log is named that it should watch', {
+    : new TrustMonitorError('config.invalid', 'the witness needs a log to watch', {
         where: '--log',
         hint: 'ask the other network for its log’s key: trustmonitor keys witness list',
       });

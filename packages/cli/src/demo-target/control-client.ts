@@ -6,7 +6,7 @@ import { readStackFile } from '../stack/stack-file.ts';
 import { parseState, type DemoState } from './modes.ts';
 import { readSecret } from './target-files.ts';
 
-const ANSWER_LIMIT_MS = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 
 /** Sets the state, or only reads it if `next` is null. Throws `stack.not_running`. */
 export async function controlDemo(
@@ -33,7 +33,7 @@ async function exchange(url: string, secret: string, state: DemoState | null): P
     method: state === null ? 'GET' : 'PUT',
     headers: { authorization: `Bearer ${secret}` },
     body: state === null ? null : JSON.stringify(state),
-    signal: AbortSignal.timeout(ANSWER_LIMIT_MS),
+    signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
   }).catch((cause: unknown) => {
     throw new TrustMonitorError('api.unreachable', 'the demo target does not answer', {
       where: url,

@@ -8,7 +8,7 @@ import { send, type Shop } from './shop.ts';
 export interface ControlOptions {
   readonly shop: Shop;
   readonly secret: string;
-  /** Keeps the state for the next start. */
+  /** Persists the state for the next start. */
   readonly remember: (state: DemoState) => Promise<void>;
 }
 
@@ -33,13 +33,13 @@ async function answer(request: IncomingMessage, options: ControlOptions): Promis
   if (request.method === 'GET') return [200, shop.state];
   if (request.method !== 'PUT') return [405, { error: 'use GET or PUT' }];
   const state = parseState(await bodyOf(request));
-  if (state === null) return [400, { error: 'the body is no state' }];
+  if (state === null) return [400, { error: 'the body is not a valid state' }];
   await shop.setState(state);
   await remember(state);
   return [200, shop.state];
 }
 
-/** Hashed first, so that the time taken says nothing about the secret, its length included. */
+/** Compares hashes, so that timing leaks neither the secret nor its length. */
 function isSame(given: string, expected: string): boolean {
   const digest = (text: string) => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(given), digest(expected));

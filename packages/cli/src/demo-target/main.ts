@@ -8,7 +8,7 @@ if (folder === undefined) throw new Error('usage: main.js FOLDER');
 
 const previous = await readTarget(folder);
 const state = await readState(folder);
-// The monitor names the target's port and other commands the control port: the old ones are best.
+// Reuse the previous ports: the monitor and other commands refer to them.
 const shop = await near(previous?.port, (port) => openShop(port, state));
 const control = controlServer({
   shop,
@@ -22,7 +22,7 @@ for (const signal of ['SIGTERM', 'SIGINT'] as const) {
   process.once(signal, () => void Promise.all([shop.close(), stop(control)]));
 }
 
-/** Opens the port of the last time if it is free, and any other if it is not. */
+/** Falls back to any free port if `port` is in use. */
 async function near<T>(port: number | undefined, open: (port: number) => Promise<T>): Promise<T> {
   try {
     return await open(port ?? 0);

@@ -26,7 +26,7 @@ export function describeState({ mode, regions }: DemoState): string {
   return BEHAVIOUR[mode] + whom;
 }
 
-/** Agents say in their user agent which region they probe from. */
+/** Agents include their region in the user agent. */
 export function modeFor({ mode, regions }: DemoState, userAgent: string | undefined): DemoMode {
   if (regions.length === 0) return mode;
   const region = /\(region ([a-z0-9-]+)\)/.exec(userAgent ?? '')?.[1];

@@ -13,7 +13,7 @@ import type { IncomingMessage } from 'node:http';
 export const DEMO_LOGIN = { user: 'demo', password: 'open-sesame' } as const;
 
 const PRICE = 25;
-/** Visitors and orders that are kept; the oldest go. */
+/** The limit on stored visitors and orders; the oldest are evicted. */
 const KEPT = 1_000;
 const MAX_BODY_BYTES = 4_096;
 
@@ -26,7 +26,7 @@ export interface Reply {
 export class Orders {
   /** By token. */
   readonly #visitors = new Map<string, { readonly cart: string }>();
-  /** Quantities, by the cookie. */
+  /** Quantities by cart cookie. */
   readonly #carts = new Map<string, number>();
   readonly #orders = new Map<string, number>();
   #last = 1_000;
@@ -41,7 +41,7 @@ export class Orders {
     const visitor = this.#visitors.get(token);
     if (visitor === undefined) return { status: 401, body: { error: 'sign in first' } };
     const cart = /(?:^|; )cart=([^;]+)/.exec(request.headers.cookie ?? '')?.[1];
-    if (cart !== visitor.cart) return { status: 409, body: { error: 'this is no cart of yours' } };
+    if (cart !== visitor.cart) return { status: 409, body: { error: 'this is not your cart' } };
     if (collection === 'cart' && method === 'PUT')
       return this.#fill(cart, await contentOf(request));
     if (collection === 'orders' && method === 'POST') return this.#order(cart);

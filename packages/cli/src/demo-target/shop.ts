@@ -5,12 +5,12 @@ import type { AddressInfo } from 'node:net';
 import { modeFor, type DemoMode, type DemoState } from './modes.ts';
 import { Orders, type Reply } from './orders.ts';
 
-/** Longer than the demo monitor waits, and than any retry inside one job. */
+/** Exceeds the demo monitor's timeout, including retries. */
 const SLOW_MS = 10_000;
 
 const OPEN = { shop: 'open', itemsInStock: 128 };
 
-/** `wrong` is seen by those alone who order something. */
+/** The mode `wrong` affects only orders. */
 async function serve(
   request: IncomingMessage,
   response: ServerResponse,
@@ -44,7 +44,7 @@ export function send(response: ServerResponse, { status, body, headers }: Reply)
 }
 
 export interface Shop {
-  /** The port it has, or last had. */
+  /** Stays the same while the shop is closed. */
   readonly port: number;
   readonly state: DemoState;
   /** Rejects if the port must be reopened and is in use. */
@@ -52,7 +52,7 @@ export interface Shop {
   close(): Promise<void>;
 }
 
-/** Opens the shop on `port` (0 for any that is free), in `state`. */
+/** Port 0 selects any free port. */
 export async function openShop(port: number, state: DemoState): Promise<Shop> {
   let current = state;
   const orders = new Orders();

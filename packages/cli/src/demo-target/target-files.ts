@@ -1,10 +1,10 @@
-/** What the demo target keeps in its folder, so that it behaves the same after a restart. */
+/** Files that preserve the demo target's state across restarts. */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { readIfThere, writeWhole } from '../stack/files.ts';
+import { readIfExists, writeAtomically } from '../stack/files.ts';
 import { parseState, WELL, type DemoState } from './modes.ts';
 
-/** Where a running target is, and the port that the next one takes if it can. */
+/** The running target's ports, which the next start tries to reuse. */
 export interface TargetDescription {
   readonly pid: number;
   readonly port: number;
@@ -17,28 +17,28 @@ const targetFile = (folder: string) => join(folder, 'target.json');
 
 /** The secret of the control endpoint; null before the target has run. */
 export async function readSecret(folder: string): Promise<string | null> {
-  return (await readIfThere(secretFile(folder)))?.trim() ?? null;
+  return (await readIfExists(secretFile(folder)))?.trim() ?? null;
 }
 
 export async function ensureSecret(folder: string): Promise<string> {
   const known = await readSecret(folder);
   if (known !== null) return known;
   const secret = randomBytes(32).toString('base64url');
-  await writeWhole(secretFile(folder), `${secret}\n`, 0o600);
+  await writeAtomically(secretFile(folder), `${secret}\n`, 0o600);
   return secret;
 }
 
 export async function readState(folder: string): Promise<DemoState> {
-  return parseState((await readIfThere(stateFile(folder))) ?? '') ?? WELL;
+  return parseState((await readIfExists(stateFile(folder))) ?? '') ?? WELL;
 }
 
 export function writeState(folder: string, state: DemoState): Promise<void> {
-  return writeWhole(stateFile(folder), `${JSON.stringify(state)}\n`, 0o600);
+  return writeAtomically(stateFile(folder), `${JSON.stringify(state)}\n`, 0o600);
 }
 
-/** Null when no target has run in this folder, or its description is of no use. */
+/** Null if the file is missing or invalid. */
 export async function readTarget(folder: string): Promise<TargetDescription | null> {
-  const text = await readIfThere(targetFile(folder));
+  const text = await readIfExists(targetFile(folder));
   try {
     const value = JSON.parse(text ?? '') as TargetDescription;
     return [value.pid, value.port, value.controlPort].every(Number.isInteger) ? value : null;
@@ -48,5 +48,5 @@ export async function readTarget(folder: string): Promise<TargetDescription | nu
 }
 
 export function writeTarget(folder: string, target: TargetDescription): Promise<void> {
-  return writeWhole(targetFile(folder), `${JSON.stringify(target)}\n`, 0o600);
+  return writeAtomically(targetFile(folder), `${JSON.stringify(target)}\n`, 0o600);
 }

@@ -1,4 +1,4 @@
-/** What was imported as a monitors file. */
+/** Builds a monitors file from the result of an import. */
 import type { Imported } from '@trustmonitor/import';
 import type { OwnerName } from '@trustmonitor/protocol';
 import { escaped, SecretNames } from '../monitors-file/secret-names.ts';

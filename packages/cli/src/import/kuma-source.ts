@@ -14,7 +14,7 @@ const SQLITE_MAGIC = 'SQLite format 3\0';
 const run = promisify(execFile);
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 
-/** Throws `input.malformed`, or `config.invalid` where a database cannot be read for want of a tool. */
+/** Throws `input.malformed`, or `config.invalid` if sqlite3 is needed but not installed. */
 export async function readKuma(
   file: string,
   bytes: Uint8Array,
@@ -37,7 +37,7 @@ async function readDatabase(file: string, env: Environment): Promise<KumaSource>
   );
 }
 
-/** Node 20 reads no SQLite, and a driver would have to be compiled: the usual command does. */
+/** Uses the sqlite3 command: Node 20 has no SQLite, and a driver would need compiling. */
 async function query(file: string, sql: string, env: Environment): Promise<Row[]> {
   const path = resolve(file);
   const hasJournal = existsSync(`${path}-wal`);
@@ -61,8 +61,8 @@ function unreadable(file: string, cause: unknown): TrustMonitorError {
     });
   }
   const { stderr } = cause as { stderr?: unknown };
-  const said = typeof stderr === 'string' && stderr !== '' ? stderr : String(cause);
-  return new TrustMonitorError('input.malformed', `${file} cannot be read: ${said.trim()}`, {
+  const detail = typeof stderr === 'string' && stderr !== '' ? stderr : String(cause);
+  return new TrustMonitorError('input.malformed', `${file} cannot be read: ${detail.trim()}`, {
     where: file,
     hint: 'name a copy of data/kuma.db with its kuma.db-wal, made while Uptime Kuma is stopped',
     cause,

@@ -1,4 +1,4 @@
-/** Reads another tool's files, and names the cause if one is unreadable, even an invisible one. */
+/** Parses another tool's files, and explains syntax errors caused by invisible characters. */
 import type { SourceText } from '@trustmonitor/import';
 import { firstSlipIn, isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
 

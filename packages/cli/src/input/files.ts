@@ -1,4 +1,4 @@
-/** The two files that a verification needs. Neither is trusted with more than its size. */
+/** Reads untrusted files with a size limit. */
 import { MAX_BUNDLE_BYTES } from '@trustmonitor/evidence';
 import {
   asWritten,
@@ -27,7 +27,7 @@ export async function readRootFile(path: string): Promise<RootFile> {
   }
 }
 
-/** The bundle as it was written, however a shell saved it: what it means is for the verifier to say. */
+/** Undoes any re-encoding by a shell. Parsing is left to the verifier. */
 export async function readBundle(path: string): Promise<Uint8Array> {
   return asWritten(await readBounded(path, MAX_BUNDLE_BYTES, 'bundle'));
 }

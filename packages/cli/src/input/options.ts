@@ -1,11 +1,10 @@
-/** Options that several commands share, so that they read the same everywhere. */
+/** Options shared by several commands. */
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ApiOptions } from '../api/locate.ts';
 
 export const dataOption = ['--data <dir>', 'data folder of the local stack (TM_DATA_DIR)'] as const;
 export const jsonOption = ['--json', 'print JSON'] as const;
 
-/** Where the API is. */
 export function withApi(command: Command): Command {
   return command
     .option('--url <url>', 'API to talk to (TM_URL)')
@@ -32,7 +31,7 @@ export function positiveInteger(text: string): number {
 /** For an option that may be given several times. */
 export const collect = (text: string, before: readonly string[]): string[] => [...before, text];
 
-/** As the protocol says it, without loading all of that for every `--help`. */
+/** A copy of the protocol's pattern, so that `--help` need not load that package. */
 const OWNER_NAME = /^[a-z0-9](?:[a-z0-9._/-]{0,98}[a-z0-9])?$/;
 
 export function ownerName(text: string): string {

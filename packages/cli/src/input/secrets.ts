@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 
-/** Throws `config.invalid`, naming the option `where`, for a file that is not there or begins empty. */
+/** Throws `config.invalid` for the option `where` if the file or its first line is missing. */
 export async function firstLineOf(file: string, where: string): Promise<string> {
   const bytes = await readFile(file).catch((cause: unknown) => {
     throw new TrustMonitorError('config.invalid', `${file} cannot be read`, { where, cause });

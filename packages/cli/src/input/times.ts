@@ -1,7 +1,7 @@
 /** Times on the command line. */
 import { TrustMonitorError, formatTimestamp, parseInstant } from '@trustmonitor/protocol';
 
-/** A day in UTC or a time with its zone, as RFC 3339 in UTC. Throws `config.invalid`, naming the option. */
+/** Converts a UTC date or a time with a zone to RFC 3339 in UTC. Throws `config.invalid`. */
 export function timeOf(text: string, where: string): string {
   const ms = parseInstant(/^\d{4}-\d{2}-\d{2}$/.test(text) ? `${text}T00:00Z` : text);
   if (ms !== null) return formatTimestamp(ms);

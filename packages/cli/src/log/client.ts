@@ -1,4 +1,4 @@
-/** The log over HTTP, as https://c2sp.org/tlog-tiles lays it out, and the public key rings. */
+/** Fetches the log (https://c2sp.org/tlog-tiles) and the public key rings. */
 import {
   Envelope,
   isTrustMonitorError,
@@ -11,7 +11,7 @@ import type { Transport } from '../api/transport.ts';
 const envelopeParser = parserOf(Envelope, 'message.malformed');
 const monitorLogParser = parserOf(MonitorLogResource, 'message.malformed');
 
-/** What is not there is null; other failures are thrown as the transport throws them. */
+/** Missing tiles and documents are null; other transport errors are thrown. */
 export class LogClient {
   readonly #send: Transport;
 
@@ -24,21 +24,18 @@ export class LogClient {
     return textOf(await this.#get('/log/checkpoint'));
   }
 
-  /** A tile's bytes; `path` as `tilePath` or `entriesPath` spell it. */
+  /** `path` comes from `tilePath` or `entriesPath`. */
   tile(path: string): Promise<Uint8Array | null> {
-    return ifThere(this.#get(`/log/${path}`));
+    return unlessNotFound(this.#get(`/log/${path}`));
   }
 
-  /**
-   * The logged document with this payload digest (hex). Throws `message.malformed`, and `gone` when
-   * the server says that it was dropped.
-   */
+  /** Fetches a document by its hex digest. Throws `message.malformed`, or `gone` if it expired. */
   async payload(digest: string): Promise<Envelope | null> {
-    const bytes = await ifThere(this.#get(`/log/payload/${digest}`));
+    const bytes = await unlessNotFound(this.#get(`/log/payload/${digest}`));
     return bytes && envelopeParser.parseJson(textOf(bytes), 'the logged document');
   }
 
-  /** All pages of what the server shows of one monitor. */
+  /** Fetches all pages of one monitor's logged documents. */
   async monitorLog(monitor: string, after = 0): Promise<MonitorLogResource> {
     const bytes = await this.#get(`/log/monitors/${encodeURIComponent(monitor)}?after=${after}`);
     const page = monitorLogParser.parseJson(textOf(bytes), `the log of ${monitor}`);
@@ -74,7 +71,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-async function ifThere(bytes: Promise<Uint8Array>): Promise<Uint8Array | null> {
+async function unlessNotFound(bytes: Promise<Uint8Array>): Promise<Uint8Array | null> {
   try {
     return await bytes;
   } catch (error) {

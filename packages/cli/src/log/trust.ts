@@ -1,16 +1,16 @@
-/** Where trust in a log starts: the pinned root, and the key rings that it vouches for. */
+/** The trust anchors of a log: the pinned root and the key rings that it signs. */
 import { verifyKeyRings, type NoteKey, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, type Envelope, type RootFile } from '@trustmonitor/protocol';
 import type { ApiOptions } from '../api/locate.ts';
 import { readRootFile } from '../input/files.ts';
 import type { Settings } from '../settings.ts';
-import { readIfThere } from '../stack/files.ts';
+import { readIfExists } from '../stack/files.ts';
 import { pathsOf } from '../stack/paths.ts';
 
 /**
- * The root file that was named, or that of the local stack when the local stack is asked about.
- * Never one from the network: who serves the log must not choose who vouches for it.
+ * The given root file, or the local stack's when querying that stack. It is never downloaded: the
+ * server must not choose its own trust anchor.
  */
 export async function pinnedRoot(
   { root, url, data }: ApiOptions & { readonly root?: string },
@@ -19,14 +19,13 @@ export async function pinnedRoot(
   if (root !== undefined) return readRootFile(root);
   const local = pathsOf(data ?? settings.dataDirectory).rootFile;
   const isLocal = url === undefined && settings.apiUrl === null;
-  if (isLocal && (await readIfThere(local)) !== null) return readRootFile(local);
+  if (isLocal && (await readIfExists(local)) !== null) return readRootFile(local);
   throw new TrustMonitorError('config.invalid', 'nothing says whom to trust', {
     where: '--root',
     hint: 'name the root file of the network, from a source other than the server itself',
   });
 }
 
-/** Throws what `verifyKeyRings` throws. */
 export const trustedRing = (envelopes: readonly Envelope[], root: RootFile): TrustedKeyRing =>
   verifyKeyRings(envelopes, root, nodeVerifier);
 

@@ -1,4 +1,4 @@
-/** One YAML file: its values, and the place of each. */
+/** A parsed YAML file with the source position of each value. */
 import { isAlias, isMap, isScalar, isSeq, type Document, type LineCounter, type Node } from 'yaml';
 import type { Fault, Place } from './fault.ts';
 import { fieldName, type Path } from './pointer.ts';
@@ -30,12 +30,12 @@ export class SourceDocument {
     return placeAt(this.file, this.#lines, this.#offsetOf(path, 'value'));
   }
 
-  /** A fault of the value at `path`. */
+  /** An error located at the value. */
   fault(path: Path, what: string): Fault {
     return { ...this.placeOf(path), field: fieldName(path), what };
   }
 
-  /** A fault of the key itself, not of its value. */
+  /** An error located at the key. */
   keyFault(path: Path, what: string): Fault {
     const offset = this.#offsetOf(path, 'key');
     return { ...placeAt(this.file, this.#lines, offset), field: fieldName(path), what };

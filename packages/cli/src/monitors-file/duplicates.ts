@@ -1,8 +1,8 @@
-/** Ids that are given twice, in one file or in two. */
+/** Finds duplicate ids, within a file or across files. */
 import { slugOf } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
-import { at } from './misfits.ts';
+import { at } from './violations.ts';
 import type { Path } from './pointer.ts';
 
 /** An item of a section, with its position. */

@@ -1,5 +1,4 @@
-/** `${NAME}` in values: replaced from the environment after parsing, so that no value can
- * change the structure of the file. */
+/** Substitutes `${NAME}` after parsing, so that no variable can change the file's structure. */
 import { decodeText, isTrustMonitorError, nearest } from '@trustmonitor/protocol';
 import { readFileSync } from 'node:fs';
 import {
@@ -20,16 +19,13 @@ import { pathOf } from './types-wanted.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** `$${` escapes a literal `${`; `${NAME:-text}` gives `text` where NAME is not set or empty. */
+/** `$${` escapes a literal `${`; `${NAME:-text}` gives `text` if NAME is unset or empty. */
 const REFERENCE = /\$\$\{|\$\{([A-Za-z_][A-Za-z0-9_]*)(?::-([^}]*))?\}/g;
 
 /** The placeholder for an unset secret when the file is only validated. */
 const UNSET = 'unset';
 
-/**
- * Replaces references in the document's values (never in keys). Where `allowUnset`, a
- * `{ secret: ${NAME} }` may be without its value: the file is checked where no secret is at hand.
- */
+/** Replaces references in values, never in keys. With `allowUnset`, secrets may be unset. */
 export function substituteEnvironment(
   document: Document,
   env: Environment,
@@ -46,7 +42,7 @@ export function substituteEnvironment(
       const saved = secret ? null : savedAround(ancestors);
       const text = node.value.replace(REFERENCE, (whole, name?: string, fallback?: string) => {
         if (name === undefined) return '${';
-        // For the journey, which fills it in with what an earlier step saved.
+        // A journey variable, saved by an earlier step at run time.
         if (saved?.has(name) === true && fallback === undefined) return whole;
         const found = lookUp(name, env);
         if ('value' in found) return found.value;
@@ -63,7 +59,7 @@ export function substituteEnvironment(
         return whole;
       });
       if (stored.length > 0) {
-        // As if the server had it: its form is not looked at.
+        // Treat it as a stored secret, so that its format is not validated.
         node.value = { secretRef: UNSET };
         return;
       }
@@ -74,7 +70,7 @@ export function substituteEnvironment(
   return { faults, unsetSecrets: [...unsetSecrets] };
 }
 
-/** Names that the steps of the journey around a value save; null where it is in none. */
+/** The variables saved by the enclosing journey's steps; null outside a journey. */
 function savedAround(ancestors: readonly unknown[]): ReadonlySet<string> | null {
   const monitor = ancestors.find((node) => isMap(node) && isSeq(node.get('steps')));
   if (!isMap(monitor) || !pathOf(ancestors).includes('steps')) return null;
@@ -96,7 +92,7 @@ function notSet(name: string, saved: ReadonlySet<string> | null): string {
   return `the environment has no ${name}; set it or ${name}_FILE, or write \${${name}:-a default}`;
 }
 
-/** Whether a channel has a secret there, which is written as plain text. */
+/** Whether this is a channel's secret field, which is written as plain text. */
 function takesSecret(ancestors: readonly unknown[]): boolean {
   const path = pathOf(ancestors);
   return path[0] === 'notifications' && mayBeSecret(schemaAt(publishedSchema, path));
@@ -106,12 +102,12 @@ function isSecret(parent: unknown): boolean {
   return isPair(parent) && isScalar(parent.key) && parent.key.value === 'secret';
 }
 
-/** Far above any secret; a mistaken path is noticed. */
+/** Far larger than any secret: catches a wrong path. */
 const MAX_FILE_BYTES = 65_536;
 
 type Found = { readonly value: string } | { readonly what: string | null };
 
-/** NAME, or else what is in the file that NAME_FILE names, without its last line break. */
+/** NAME, or else the content of the file NAME_FILE without its final line break. */
 function lookUp(name: string, env: Environment): Found {
   const value = env[name];
   if (value !== undefined && value !== '') return { value };
@@ -135,8 +131,7 @@ function readValue(file: string, variable: string): Found {
   }
 }
 
-/** Unquoted, `${RETRIES}` means the number that it holds, as if it had been written out; a secret
- * is text, whatever it looks like. */
+/** An unquoted `${RETRIES}` becomes a number or a boolean, as if written literally. */
 function asWritten(text: string): unknown {
   const { contents, errors } = parseDocument(text);
   const isPlain = errors.length === 0 && isScalar(contents) && typeof contents.value !== 'object';

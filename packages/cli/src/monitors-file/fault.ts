@@ -1,14 +1,14 @@
-/** What is wrong in a file of monitors, and exactly where. */
+/** Errors in a monitors file, with their source positions. */
 
 export interface Place {
   readonly file: string;
-  /** From 1, as editors count. */
+  /** 1-based. */
   readonly line: number;
   readonly column: number;
 }
 
 export interface Fault extends Place {
-  /** As the file's structure names it: `monitors[0].confirm.rounds`; empty for the whole file. */
+  /** Such as `monitors[0].confirm.rounds`; empty for the whole file. */
   readonly field: string;
   /** One clause, without a full stop. */
   readonly what: string;

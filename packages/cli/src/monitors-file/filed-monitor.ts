@@ -14,7 +14,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Placed } from './duplicates.ts';
 
-/** Throws `input.invalid` for a window that never is, as the server would. */
+/** Throws `input.invalid` for a window that never occurs, as the server would. */
 export function validateWindow(input: MaintenanceInput): void {
   requireSchedule(completeMaintenance(input).schedule, Date.now());
 }

@@ -5,7 +5,7 @@ import type { FaultAtOffset } from './fault.ts';
 
 const AFTER_KEY = new RegExp(`^[\\w.-]+:[${ODD_SPACES}]`);
 
-/** Slips that leave a file valid YAML, with another meaning than it seems to have. */
+/** Finds mistakes that are valid YAML but change the meaning. */
 export function findInvisible(document: Document): FaultAtOffset[] {
   const causes: FaultAtOffset[] = [];
   const note = (node: Scalar, what: string) => causes.push({ offset: node.range?.[0] ?? 0, what });

@@ -1,4 +1,4 @@
-/** Monitors as code: a path in; the whole of it ready to be applied, or every fault in it, out. */
+/** Loads monitors files into a plan, or returns all their errors. */
 import type {
   ChannelInput,
   FiledMonitor,
@@ -14,7 +14,7 @@ import { duplicates, type Placed } from './duplicates.ts';
 import type { Environment } from './environment.ts';
 import { inOrder, type Fault } from './fault.ts';
 import { monitorOf, windowsOf } from './filed-monitor.ts';
-import { at } from './misfits.ts';
+import { at } from './violations.ts';
 import { parseSource } from './parse-source.ts';
 import { readSources } from './read-sources.ts';
 import { readRegionSets, withRegionsOf } from './region-sets.ts';
@@ -29,7 +29,7 @@ import {
   readSlos,
 } from './sections.ts';
 
-/** The part of a plan that files say. */
+/** The part of a plan that comes from files. */
 export type PlanBody = Required<
   Pick<PlanInput, 'monitors' | 'defaults' | 'channels' | 'slos' | 'maintenance'>
 > &
@@ -40,7 +40,7 @@ export interface LoadedMonitors {
   readonly files: readonly string[];
   /** Unset secrets; empty unless those are allowed. */
   readonly unsetSecrets: readonly string[];
-  /** Where each part of the body comes from, for what the API finds wrong with it. */
+  /** Source positions, for mapping the API's errors back to lines. */
   readonly origin: BodyOrigin;
 }
 
@@ -118,7 +118,7 @@ export async function loadMonitors(
   return { ok: true, loaded: { body, origin, files, unsetSecrets } };
 }
 
-/** One owner for all files of a folder, in as many of them as say it. */
+/** All files of a folder that set an owner must agree. */
 function onlyOwner(sources: readonly SourceDocument[], faults: Fault[]): OwnerName | null {
   let first: { owner: OwnerName; file: string } | null = null;
   for (const source of sources) {
@@ -132,7 +132,7 @@ function onlyOwner(sources: readonly SourceDocument[], faults: Fault[]): OwnerNa
   return first?.owner ?? null;
 }
 
-/** Defaults hold for all files of a folder, so only one of them may have any. */
+/** Defaults apply to the whole folder, so only one file may define them. */
 function onlyDefaults(
   sources: readonly SourceDocument[],
   faults: Fault[],
@@ -140,13 +140,13 @@ function onlyDefaults(
   const [first, ...others] = sources.filter(({ value }) => at(value, ['defaults']) !== undefined);
   if (first === undefined) return { defaults: {}, origin: null };
   for (const other of others) {
-    const what = `are in ${first.file} already, and hold for every file of the folder`;
+    const what = `are in ${first.file} already, and apply to every file of the folder`;
     faults.push(other.keyFault(['defaults'], what));
   }
   return { defaults: readDefaults(first, faults) ?? {}, origin: first };
 }
 
-/** There is one tree, so only one file of a folder may have it. */
+/** There is one routing tree, so only one file may define it. */
 function onlyRouting(
   sources: readonly SourceDocument[],
   faults: Fault[],
@@ -156,7 +156,9 @@ function onlyRouting(
   );
   if (first === undefined) return { routing: null, origin: null };
   for (const other of others) {
-    faults.push(other.keyFault(['routing'], `is in ${first.file} already, and there is one`));
+    faults.push(
+      other.keyFault(['routing'], `is in ${first.file} already; a folder has one routing`),
+    );
   }
   return { routing: readRouting(first, faults), origin: first };
 }

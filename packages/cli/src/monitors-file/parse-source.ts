@@ -1,4 +1,4 @@
-/** YAML text in, a document or everything that keeps the text from being one out. */
+/** Parses YAML into a document, or returns all its syntax errors. */
 import { causeIn } from '@trustmonitor/protocol';
 import {
   LineCounter,
@@ -13,7 +13,7 @@ import { SourceDocument, offsetOfNode, placeAt } from './document.ts';
 import { substituteEnvironment, type Environment } from './environment.ts';
 import type { Fault, FaultAtOffset } from './fault.ts';
 import { findInvisible } from './invisible.ts';
-import { settleTypes, pathOf } from './types-wanted.ts';
+import { coerceTypes, pathOf } from './types-wanted.ts';
 import { fieldName, type Path } from './pointer.ts';
 import { publishedSchema } from './published-schema.ts';
 import { readSchemaFiles } from './schema-files.ts';
@@ -21,7 +21,6 @@ import { readSchemaFiles } from './schema-files.ts';
 /** Aliases that expand to more values than this are refused ("billion laughs"). */
 const MAX_ALIASES = 100;
 
-/** Parses one file; all that is wrong with it as YAML is reported at once. */
 export function parseSource(
   file: string,
   text: string,
@@ -55,7 +54,7 @@ export function parseSource(
   const dangling = danglingAliases(file, lines, document);
   if (dangling.length > 0) return dangling;
   const { faults: unset, unsetSecrets } = substituteEnvironment(document, env, allowUnset);
-  settleTypes(document, publishedSchema);
+  coerceTypes(document, publishedSchema);
   const unanswered = [...unset, ...readSchemaFiles(document, file)];
   if (unanswered.length > 0) return unanswered.map(locate);
   try {
@@ -124,7 +123,7 @@ function danglingAliases(file: string, lines: LineCounter, document: Document): 
   return faults;
 }
 
-/** Each cause once, at the first line that has it; null where the parser names the faults itself. */
+/** Reports each known cause once, at its first line; null if none is recognised. */
 function causesOf(faults: readonly Fault[], text: string): Fault[] | null {
   const lines = text.split('\n');
   const causes = new Map<string, Fault[]>();
@@ -136,12 +135,12 @@ function causesOf(faults: readonly Fault[], text: string): Fault[] | null {
   if (causes.size === 0) return null;
   return [...causes.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
-    const more = others.length === 0 ? '' : `; so in ${others.length} more lines`;
+    const more = others.length === 0 ? '' : `; also in ${others.length} more lines`;
     return [{ ...first, column: 1, what: first.what + more }];
   });
 }
 
-/** One slip makes the parser stumble several times; the first on each line is the slip. */
+/** One mistake causes several parser errors; the first on each line is the real one. */
 function firstPerLine(faults: readonly Fault[]): Fault[] {
   return faults.filter(({ line }, i) => faults.findIndex((other) => other.line === line) === i);
 }

@@ -13,7 +13,7 @@ import { RegionSet } from './region-sets.ts';
 import type { SchemaNode } from './schema-node.ts';
 import { API_VERSION } from './sections.ts';
 
-/** What only a completed monitor shows (its quorum, its assertions) is left to `validate`. */
+/** Rules that need the completed monitor (quorum, assertions) are left to `validate`. */
 export const publishedSchema = {
   $schema: 'https://json-schema.org/draft/2020-12/schema',
   title: 'TrustMonitor monitors as code',

@@ -1,17 +1,13 @@
-/** A file, or a folder of files, as texts. */
+/** Reads a monitors file, or a folder of them. */
 import type { SourceText } from '@trustmonitor/import';
 import { TrustMonitorError, decodeText } from '@trustmonitor/protocol';
 import { readFile, readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 
-/** Far above any file written by hand; a mistaken path is noticed before it fills memory. */
+/** Far larger than any hand-written file: catches a wrong path. */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
 
-/**
- * The file at `path`, or all `*.yaml` and `*.yml` in the folder at `path` by name.
- *
- * Throws `not_found`, `input.too_large`, or `input.malformed` for a binary file.
- */
+/** Reads a folder in name order. Throws `not_found`, `input.too_large` or `input.malformed`. */
 export async function readSources(path: string): Promise<SourceText[]> {
   const found = await stat(path).catch((cause: unknown) => {
     throw new TrustMonitorError('not_found', `there is no file or folder ${path}`, {

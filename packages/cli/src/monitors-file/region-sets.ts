@@ -2,7 +2,7 @@
 import { Monitor, Slug, parserOf, type MonitorDefaults } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
-import { at } from './misfits.ts';
+import { at } from './violations.ts';
 import { checkValue } from './sections.ts';
 
 /** The regions and region patterns of each named set. */
@@ -13,7 +13,7 @@ export const RegionSet = Monitor.properties.regions;
 const setParser = parserOf(RegionSet);
 const nameParser = parserOf(Slug);
 
-/** The sets of all files of a folder: they hold for every one of them. */
+/** Sets are shared by all files of a folder. */
 export function readRegionSets(sources: readonly SourceDocument[], faults: Fault[]): RegionSets {
   const placed = sources.flatMap((source) => setsOf(source, faults));
   const names = new Set(placed.map(({ name }) => name));
@@ -53,12 +53,12 @@ function setsOf(source: SourceDocument, faults: Fault[]): PlacedSet[] {
       faults.push(source.keyFault(path, what));
       return [];
     }
-    const isSound = checkValue(source, path, RegionSet, faults, (rest) => setParser.parse(rest));
-    return isSound ? [{ source, name, regions: regions as string[] }] : [];
+    const isValid = checkValue(source, path, RegionSet, faults, (rest) => setParser.parse(rest));
+    return isValid ? [{ source, name, regions: regions as string[] }] : [];
   });
 }
 
-/** The same settings with every set written out; each region once. */
+/** Expands set names to regions, without duplicates. */
 export function withRegionsOf<T extends Pick<MonitorDefaults, 'regions'>>(
   settings: T,
   sets: RegionSets,

@@ -1,14 +1,14 @@
-/** `jsonSchema(order.json)` in assertions: the file beside the monitors file, read in here. */
+/** Inlines the files that `jsonSchema(order.json)` assertions refer to. */
 import { decodeText, schemaFileOf } from '@trustmonitor/protocol';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { visit, type Document } from 'yaml';
 import type { FaultAtOffset } from './fault.ts';
 
-/** What an assertion may hold. */
+/** The size limit of an assertion. */
 const MAX_FILE_BYTES = 65_536;
 
-/** Puts the schemas in the place of their files' names; paths are from the folder of `file`. */
+/** Paths are relative to the folder of `file`. */
 export function readSchemaFiles(document: Document, file: string): FaultAtOffset[] {
   const faults: FaultAtOffset[] = [];
   visit(document, {

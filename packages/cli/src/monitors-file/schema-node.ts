@@ -1,7 +1,7 @@
-/** The protocol's schemas, read for what a message needs: known keys and descriptions. */
+/** Inspects the protocol's schemas for error messages. */
 import type { Path } from './pointer.ts';
 
-/** The part of JSON Schema that the protocol's schemas are made of. */
+/** The subset of JSON Schema that the protocol uses. */
 export interface SchemaNode {
   readonly type?: string;
   readonly description?: string;
@@ -14,7 +14,7 @@ export interface SchemaNode {
   readonly anyOf?: readonly SchemaNode[];
 }
 
-/** Keys that an object here may have; null where any key is allowed or it is no object. */
+/** Null if any key is allowed, or if the schema is not an object. */
 export function knownKeys(schema: SchemaNode): string[] | null {
   const objects = branchesOf(schema).filter(({ type }) => type === 'object');
   const closed = objects.flatMap(({ properties }) => Object.keys(properties ?? {}));
@@ -39,7 +39,7 @@ export function schemaAt(schema: SchemaNode, path: Path): SchemaNode | undefined
   );
 }
 
-/** What a union is made of, at any depth; any other schema is its own only branch. */
+/** Flattens nested unions. Any other schema is a single branch. */
 export function branchesOf(schema: SchemaNode): readonly SchemaNode[] {
   return schema.anyOf === undefined ? [schema] : schema.anyOf.flatMap(branchesOf);
 }

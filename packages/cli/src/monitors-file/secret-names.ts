@@ -25,10 +25,7 @@ export class SecretNames {
   }
 }
 
-/**
- * A value for a monitors file: `${` in text is no reference to the environment, and a
- * `{ secretRef: NAME }` is what `secretOf` makes of it.
- */
+/** Escapes `${` in text, and replaces each `{ secretRef: NAME }` with the result of `secretOf`. */
 export function escaped(
   value: unknown,
   secretOf?: (name: string) => unknown,
@@ -50,7 +47,7 @@ export function escaped(
   );
 }
 
-/** Names that the steps of a journey save: `${token}` is theirs, and not the environment's. */
+/** The variables saved by a journey's steps, which must not be escaped. */
 function savedBy(steps: unknown): ReadonlySet<string> {
   const each = Array.isArray(steps) ? (steps as { readonly save?: object }[]) : [];
   return new Set(each.flatMap(({ save = {} }) => Object.keys(save)));

@@ -23,7 +23,7 @@ import type { SourceDocument } from './document.ts';
 import type { Placed } from './duplicates.ts';
 import type { Fault } from './fault.ts';
 import { checkWindowsOf, monitorOf, validateWindow } from './filed-monitor.ts';
-import { at, findMisfits, type Misfit } from './misfits.ts';
+import { at, findViolations, type Violation } from './violations.ts';
 import type { Path } from './pointer.ts';
 import { branchesOf, type SchemaNode } from './schema-node.ts';
 import { findUnknownKeys, unknown, type UnknownKey } from './unknown-keys.ts';
@@ -45,7 +45,7 @@ const SECTIONS = [
 const ownerParser = parserOf(OwnerName);
 const defaultsParser = parserOf(MonitorDefaults);
 
-/** False, with a fault, for a document that has no sections at all. */
+/** Returns false if the document is not a map. */
 export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean {
   const { value } = source;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
@@ -60,7 +60,7 @@ export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean 
   if (version === undefined) {
     faults.push(source.fault(path, `is required; write "apiVersion: ${API_VERSION}" first`));
   } else if (version !== API_VERSION) {
-    faults.push(source.fault(path, `must be ${API_VERSION}, the only version there is`));
+    faults.push(source.fault(path, `must be ${API_VERSION}, the only supported version`));
   }
   return true;
 }
@@ -72,8 +72,8 @@ export function readOwner(source: SourceDocument, faults: Fault[]): OwnerName | 
 export function readDefaults(source: SourceDocument, faults: Fault[]): MonitorDefaults | null {
   return readValue(source, 'defaults', MonitorDefaults, faults, (value) => {
     const defaults = defaultsParser.parse(value);
-    // A monitor of nothing but the defaults shows what a schema cannot. Its interval is long, so
-    // that a timeout is measured only against the interval of a monitor that has it.
+    // Validate a dummy monitor to catch errors that the schema cannot. Its interval is long, so that
+    // a default timeout is compared only with the intervals of real monitors.
     const interval = defaults.interval ?? '1d';
     validateMonitor({ name: 'x', url: 'http://x.invalid/', interval }, defaults);
     return defaults;
@@ -110,7 +110,7 @@ export function readChannels(source: SourceDocument, faults: Fault[]): Placed<Ch
   return channels;
 }
 
-/** The schema of this kind of channel: keys of the other kinds are not known to it. */
+/** The schema for this channel type, so that keys of other types are reported as unknown. */
 function kindOf(channel: unknown): SchemaNode {
   const type = at(channel, ['type']);
   const kinds = branchesOf(ChannelInput);
@@ -166,7 +166,7 @@ function readList<T>(source: SourceDocument, section: string, faults: Fault[]): 
   return [];
 }
 
-/** Unknown keys, then everything that `check` refuses, each at its own place. True for none. */
+/** Reports unknown keys and the errors of `check` with their positions. Returns true if valid. */
 export function checkValue(
   source: SourceDocument,
   path: Path,
@@ -179,23 +179,23 @@ export function checkValue(
   const node = schema as SchemaNode;
   const unknownKeys = findUnknownKeys(value, node, []);
   for (const key of unknownKeys) faults.push(source.keyFault([...path, ...key.path], key.what));
-  const misfits = findMisfits(withoutKeys(value, unknownKeys), node, check).filter(
-    (misfit) => !followsFrom(misfit, unknownKeys),
+  const violations = findViolations(withoutKeys(value, unknownKeys), node, check).filter(
+    (violation) => !followsFrom(violation, unknownKeys),
   );
-  for (const { path: inside, what } of misfits) {
+  for (const { path: inside, what } of violations) {
     const [key = ''] = inside;
     const isInherited = at(value, [key]) === undefined && key in defaults;
     const origin = isInherited ? ' (it comes from defaults)' : '';
     faults.push(source.fault([...path, ...inside], what + origin));
   }
-  return unknownKeys.length + misfits.length === 0;
+  return unknownKeys.length + violations.length === 0;
 }
 
 /** A missing key next to a misspelt one is probably the same mistake. */
-function followsFrom(misfit: Misfit, unknownKeys: readonly UnknownKey[]): boolean {
+function followsFrom(violation: Violation, unknownKeys: readonly UnknownKey[]): boolean {
   const isInside = (parent: Path) =>
     unknownKeys.some(({ path }) => path.slice(0, -1).join('/') === parent.join('/'));
-  return misfit.isMissing ? isInside(misfit.path.slice(0, -1)) : isInside(misfit.path);
+  return violation.isMissing ? isInside(violation.path.slice(0, -1)) : isInside(violation.path);
 }
 
 function withoutKeys(value: unknown, keys: readonly UnknownKey[]): unknown {

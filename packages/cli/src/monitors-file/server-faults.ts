@@ -2,10 +2,10 @@
 import type { TrustMonitorError } from '@trustmonitor/protocol';
 import { inOrder, type Fault } from './fault.ts';
 import type { BodyOrigin, LoadedMonitors } from './load.ts';
-import { at } from './misfits.ts';
+import { at } from './violations.ts';
 import { parsePointer } from './pointer.ts';
 
-/** Null when none of the error's fields points into the body: it is no fault of the file. */
+/** Null if none of the error's fields maps to a file. */
 export function faultsOfRefusal(
   error: TrustMonitorError,
   loaded: LoadedMonitors,

@@ -1,4 +1,4 @@
-/** A value of a file as a message repeats it: short, and never a credential. */
+/** Quotes a value in an error message: truncated, and never a credential. */
 import type { Path } from './pointer.ts';
 import { mayBeSecret, type SchemaNode } from './schema-node.ts';
 

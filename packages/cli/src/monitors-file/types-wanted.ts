@@ -1,13 +1,12 @@
 /**
- * Values are what their place takes: `name: 404` and `tier: 007` are the text that was typed, which
- * YAML would read as numbers without their zeros, and `port: "5432"` is a number.
+ * Coerces scalars to their field's type: `name: 404` and `tier: 007` stay text as typed, and `port:
+ * "5432"` becomes a number.
  */
 import { Scalar, isPair, isScalar, isSeq, visit, type Document } from 'yaml';
 import type { Path } from './pointer.ts';
 import { branchesOf, schemaAt, type SchemaNode } from './schema-node.ts';
 
-/** Turns text into numbers, and numbers into text, where `schema` takes only the other. */
-export function settleTypes(document: Document, schema: SchemaNode): void {
+export function coerceTypes(document: Document, schema: SchemaNode): void {
   visit(document, {
     Scalar(key, node, ancestors) {
       if (key === 'key' || node.value === null) return;
@@ -31,7 +30,7 @@ function typesAt(schema: SchemaNode, path: Path): ReadonlySet<string> {
   return new Set(node === undefined ? [] : branchesOf(node).flatMap(({ type }) => type ?? []));
 }
 
-/** Names of the keys and numbers of the items that lead to the last of these nodes. */
+/** The keys and indexes that lead to the last node. */
 export function pathOf(ancestors: readonly unknown[]): Path {
   return ancestors.flatMap((node, i) => {
     if (isPair(node) && isScalar(node.key)) return [String(node.key.value)];

@@ -8,7 +8,7 @@ export interface UnknownKey {
   readonly what: string;
 }
 
-/** Every key of `value`, at any depth, that `schema` does not know. */
+/** Searches at any depth. */
 export function findUnknownKeys(value: unknown, schema: SchemaNode, path: Path): UnknownKey[] {
   if (Array.isArray(value)) {
     return value.flatMap((item, i) => inside(item, schema, [...path, String(i)]));
@@ -43,7 +43,7 @@ function misplaced(blocks: readonly string[], beside: object): string | null {
 
 const quoted = (name: string): string => `"${name}"`;
 
-/** The clause for a key outside `known`. */
+/** The message for an unknown key. */
 export function unknown(key: string, known: readonly string[]): string {
   if (key === '<<') return 'merge keys are not read; put what monitors share under "defaults"';
   const meant = nearest(key, known);

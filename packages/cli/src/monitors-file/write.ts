@@ -1,4 +1,4 @@
-/** Monitors in force -> a monitors file that applies to the same, with names in place of secrets. */
+/** Exports monitors as an equivalent monitors file, with variables in place of secrets. */
 import {
   Monitor,
   writtenMaintenance,
@@ -19,17 +19,16 @@ import { API_VERSION } from './sections.ts';
 export interface ExportOptions {
   readonly owner: OwnerName | null;
   readonly channels: readonly Channel[];
-  /** Those of monitors come with the monitors. */
+  /** Per-monitor SLOs are exported with their monitors. */
   readonly slos: readonly SloResource[];
   /** Omitted from the file if empty. */
   readonly routing: Routing;
   readonly maintenance: readonly MaintenanceResource[];
-  /** Secrets stay references to what the server has stored; only that server can apply them. */
+  /** Keeps references to stored secrets, so only the same server can apply the file. */
   readonly keepsSecrets: boolean;
 }
 
 export interface Exported {
-  /** The file as data. */
   readonly document: Readonly<Record<string, unknown>>;
   readonly secrets: readonly NamedSecret[];
 }

@@ -1,8 +1,8 @@
-/** Colours. They only ever repeat what the words say. */
+/** Terminal colours. They never carry information that the text lacks. */
 
 export type Colour = 'red' | 'green' | 'yellow' | 'cyan' | 'dim' | 'bold';
 
-/** Puts `text` in a colour, or leaves it as it is where colours are off. */
+/** Returns `text` unchanged if colours are off. */
 export type Paint = (colour: Colour, text: string) => string;
 
 /** SGR parameters (ECMA-48, 8.3.117): to switch on, to switch off. */
@@ -22,15 +22,15 @@ export const coloured: Paint = (colour, text) => {
   return `\u001B[${on}m${text}\u001B[${off}m`;
 };
 
-export interface ColourWishes {
+export interface ColourEnvironment {
   readonly NO_COLOR?: string | undefined;
   readonly FORCE_COLOR?: string | undefined;
   readonly TERM?: string | undefined;
 }
 
-/** Colours are for terminals, unless the reader asked otherwise (no-color.org). */
-export function paintFor(isTerminal: boolean, wishes: ColourWishes): Paint {
-  if (wishes.NO_COLOR) return plain;
-  if (wishes.FORCE_COLOR) return coloured;
-  return isTerminal && wishes.TERM !== 'dumb' ? coloured : plain;
+/** Colours only terminals, unless the environment overrides that (no-color.org). */
+export function paintFor(isTerminal: boolean, env: ColourEnvironment): Paint {
+  if (env.NO_COLOR) return plain;
+  if (env.FORCE_COLOR) return coloured;
+  return isTerminal && env.TERM !== 'dumb' ? coloured : plain;
 }

@@ -1,7 +1,6 @@
 /**
- * Text from elsewhere (names, targets, logs of servers) made safe for a terminal: a control
- * character could move the cursor and forge what the reader sees, so each is shown as U+FFFD.
- * Direction overrides (Unicode TR 36, "bidirectional text spoofing") are shown the same way.
+ * Makes untrusted text safe for a terminal. Control characters could move the cursor and forge
+ * output, so they become U+FFFD, as do direction overrides (Unicode TR 36).
  */
 export function printable(text: string): string {
   // eslint-disable-next-line no-control-regex -- Control characters are what this is about.

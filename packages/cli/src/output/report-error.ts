@@ -1,4 +1,4 @@
-/** How an error ends a command: what happened, where, what to do. */
+/** Prints an error with its location and hint, and maps it to an exit code. */
 import {
   ERROR_CATALOGUE,
   isTrustMonitorError,
@@ -9,19 +9,18 @@ import { EXIT, type ExitCode } from '../exit.ts';
 import type { Paint } from './paint.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Says what went wrong on stderr and gives the exit code for it. */
 export function reportError(error: unknown, terminal: Terminal, commandName: string): ExitCode {
   if (isTrustMonitorError(error)) {
-    terminal.say(asInstalled(describeError(error, terminal.paintChatter), commandName));
+    terminal.say(asInstalled(describeError(error, terminal.paintStderr), commandName));
     return exitCodeOf(error.code);
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  terminal.say(`${terminal.paintChatter('red', 'error:')} internal error; please report it`);
+  terminal.say(`${terminal.paintStderr('red', 'error:')} internal error; please report it`);
   terminal.say(stack);
   return EXIT.failed;
 }
 
-/** Hints that can be pasted: `trustmonitor up` as this reader calls it, such as `npx trustmonitor up`. */
+/** Rewrites commands in hints to match the installation, such as `npx trustmonitor up`. */
 export function asInstalled(text: string, commandName: string): string {
   return text.replaceAll(
     /([`"])trustmonitor (?=[a-z])/g,
@@ -31,8 +30,8 @@ export function asInstalled(text: string, commandName: string): string {
 
 function describeError(error: TrustMonitorError, paint: Paint): string {
   const lines = [`${paint('red', 'error:')} ${error.message}`];
-  const isSaid = error.where === undefined || error.message.includes(error.where);
-  if (!isSaid) lines.push(`  where: ${error.where}`);
+  const isRepeated = error.where === undefined || error.message.includes(error.where);
+  if (!isRepeated) lines.push(`  where: ${error.where}`);
   for (const { pointer, detail } of restOf(error)) lines.push(`  ${pointer || '/'}: ${detail}`);
   if (error.hint !== undefined) lines.push(`  ${paint('bold', 'try:')}   ${error.hint}`);
   lines.push(paint('dim', `  code:  ${error.code}`));
@@ -44,7 +43,7 @@ function restOf(error: TrustMonitorError): TrustMonitorError['fields'] {
   return error.fields.filter(({ detail }) => !error.message.includes(detail));
 }
 
-/** The catalogue's HTTP status sorts errors into the same kinds that exit codes do. */
+/** Exit codes follow the HTTP status in the error catalogue. */
 const EXIT_OF_STATUS: Readonly<Record<number, ExitCode>> = {
   400: EXIT.usage,
   401: EXIT.notAllowed,

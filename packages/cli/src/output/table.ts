@@ -1,4 +1,4 @@
-/** Tables: aligned columns, two spaces apart, nothing drawn around them. */
+/** Borderless tables with aligned columns. */
 import type { Colour, Paint } from './paint.ts';
 import { printable } from './printable.ts';
 
@@ -16,7 +16,7 @@ export interface Column<Row> {
 
 const GAP = '  ';
 
-/** The lines of a table with its header; cells are made printable. */
+/** Includes the header, and makes cells printable. */
 export function renderTable<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],

@@ -1,44 +1,41 @@
-/** The one way out: data on stdout, chatter on stderr. */
-import { paintFor, type ColourWishes, type Paint } from './paint.ts';
+/** All output: data on stdout, messages on stderr. */
+import { paintFor, type ColourEnvironment, type Paint } from './paint.ts';
 import { renderFacts, renderTable, type Column, type Fact } from './table.ts';
 
-/** The part of a stream that we use, as in `process.stdout`. */
+/** The subset of `process.stdout` that is used. */
 export interface Sink {
   readonly isTTY?: boolean | undefined;
-  /** The terminal's width in characters. */
   readonly columns?: number | undefined;
   readonly rows?: number | undefined;
   write(chunk: string | Uint8Array): unknown;
 }
 
 export interface Terminal {
-  /** Data for the next program or the reader: one line or more on stdout. */
+  /** Writes a line to stdout. */
   print(text: string): void;
   table<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): void;
   facts(facts: readonly Fact[]): void;
-  /** Data as JSON on stdout. */
   json(value: unknown): void;
-  /** Bytes on stdout exactly as they are. */
+  /** Writes bytes to stdout unchanged. */
   raw(bytes: Uint8Array): void;
-  /** Chatter for the reader: one line or more on stderr. */
+  /** Writes a line to stderr. */
   say(text: string): void;
-  /** Replaces the line being written on stderr. Does nothing where that is no terminal. */
+  /** Replaces the current line on stderr, if that is a terminal. */
   progress(text: string): void;
   readonly stdoutIsTerminal: boolean;
   /** The current size of stdout, in characters. */
   size(): { readonly columns: number; readonly rows: number };
   /** Colours for stdout. */
   readonly paint: Paint;
-  /** Colours for stderr. */
-  readonly paintChatter: Paint;
+  readonly paintStderr: Paint;
 }
 
-/** Back to the line's start and erase it (ECMA-48 EL). */
+/** Carriage return, then erase the line (ECMA-48 EL). */
 const ERASE_LINE = '\r\u001B[2K';
 
-export function terminalOn(stdout: Sink, stderr: Sink, wishes: ColourWishes): Terminal {
+export function terminalOn(stdout: Sink, stderr: Sink, env: ColourEnvironment): Terminal {
   const stderrIsTerminal = stderr.isTTY === true;
-  const paint = paintFor(stdout.isTTY === true, wishes);
+  const paint = paintFor(stdout.isTTY === true, env);
   let hasProgress = false;
 
   function clearProgress(): void {
@@ -72,6 +69,6 @@ export function terminalOn(stdout: Sink, stderr: Sink, wishes: ColourWishes): Te
     // Fall back to the size of a VT100.
     size: () => ({ columns: stdout.columns ?? 80, rows: stdout.rows ?? 24 }),
     paint,
-    paintChatter: paintFor(stderrIsTerminal, wishes),
+    paintStderr: paintFor(stderrIsTerminal, env),
   };
 }

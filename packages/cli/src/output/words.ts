@@ -1,4 +1,4 @@
-/** How the output says things: times, verdicts, agreement. */
+/** Formats times, verdicts and votes for the terminal. */
 import {
   DAY_MS,
   formatDuration,
@@ -57,7 +57,7 @@ export function megabytes(bytes: number): string {
   return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
 }
 
-/** `just now`, `12s ago`, `3h ago`: one unit, as far back as matters. */
+/** `just now`, `12s ago`, `3h ago`: the largest unit only. */
 export function ago(timestamp: string | null, nowMs: number): string {
   if (timestamp === null) return 'never';
   const elapsedMs = Math.max(0, nowMs - Date.parse(timestamp));
@@ -77,7 +77,7 @@ function coarse(ms: number): string {
   return formatDuration(Math.floor(ms / unit) * unit);
 }
 
-/** `2026-01-31 12:00:00Z`: to the second, sortable, without doubt about the zone. */
+/** `2026-01-31 12:00:00Z`: sortable, with an explicit zone. */
 export function instant(timestamp: string | null): string {
   return timestamp === null ? '-' : `${timestamp.slice(0, 19).replace('T', ' ')}Z`;
 }

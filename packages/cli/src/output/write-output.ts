@@ -1,4 +1,4 @@
-/** Whole files as output: to stdout or to a file, as asked. */
+/** Writes a result to stdout or to a file. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { writeFile } from 'node:fs/promises';
 import type { Context } from '../context.ts';

@@ -2,7 +2,7 @@
 import acme from 'acme-client';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { readIfThere, writeWhole } from '../stack/files.ts';
+import { readIfExists, writeAtomically } from '../stack/files.ts';
 import type { AcmeSettings } from './api-certificate.ts';
 
 interface Order extends AcmeSettings {
@@ -14,7 +14,7 @@ interface Order extends AcmeSettings {
 
 const REQUEST_LIMIT_MS = 15_000;
 
-/** Returns the chain as PEM. Rejects with the authority's reason. */
+/** Returns the chain as PEM. Rejects with the CA's error. */
 export async function orderCertificate(order: Order): Promise<string> {
   // The caller retries. The library's own retries take over a minute, and lose the reason of a failed connection.
   acme.axios.interceptors.request.clear();
@@ -50,7 +50,7 @@ export async function orderCertificate(order: Order): Promise<string> {
   }
 }
 
-/** Where the account exists, the library finds it and then sends an empty update, which authorities may refuse. */
+/** For an existing account the library sends an empty update, which a CA may reject. */
 async function signIn(client: acme.Client): Promise<void> {
   await client.createAccount({ termsOfServiceAgreed: true }).catch((error: unknown) => {
     try {
@@ -62,9 +62,9 @@ async function signIn(client: acme.Client): Promise<void> {
 }
 
 async function accountKey(file: string): Promise<string> {
-  const known = await readIfThere(file);
+  const known = await readIfExists(file);
   if (known !== null) return known;
   const key = (await acme.crypto.createPrivateEcdsaKey()).toString();
-  await writeWhole(file, key, 0o600);
+  await writeAtomically(file, key, 0o600);
   return key;
 }

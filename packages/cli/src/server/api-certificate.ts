@@ -1,10 +1,10 @@
 /**
- * The certificate of the API: from ACME where that is set up and works, else the server's own.
- * Both certify one key, so agents and their pinned lines are not affected by a change between them.
+ * The API's certificate: from ACME if that is configured and works, otherwise self-issued. Both
+ * certify the same key, so switching between them does not break agents' pins.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
-import { readIfThere, writeWhole } from '../stack/files.ts';
+import { readIfExists, writeAtomically } from '../stack/files.ts';
 import { isFor, type CertificateFiles } from './certificate.ts';
 
 export interface AcmeSettings {
@@ -13,17 +13,17 @@ export interface AcmeSettings {
   readonly port: number;
 }
 
-/** Of its lifetime, whatever that is: authorities shorten them. */
+/** A share rather than a fixed time, because CAs keep shortening lifetimes. */
 const RENEW_WITH_SHARE_LEFT = 1 / 3;
 
-/** Returns why an order failed, which is also kept for `doctor`; null if none did. */
+/** Returns the error of a failed order, which is also saved for `doctor`, or null. */
 export async function ensureApiCertificate(
   files: CertificateFiles,
   host: string,
   acme: AcmeSettings | null,
 ): Promise<string | null> {
   const key = await readFile(files.key, 'utf8');
-  const ordered = acme === null ? null : await readIfThere(files.acmeCertificate);
+  const ordered = acme === null ? null : await readIfExists(files.acmeCertificate);
   const left = ordered === null ? 0 : shareLeft(ordered, host, key);
   await serve(
     files,
@@ -31,16 +31,16 @@ export async function ensureApiCertificate(
   );
   if (acme !== null && left <= RENEW_WITH_SHARE_LEFT) {
     try {
-      await writeWhole(files.acmeFailure, 'the order is in progress', 0o644);
+      await writeAtomically(files.acmeFailure, 'the order is in progress', 0o644);
       const { orderCertificate } = await import('./acme.ts');
       const chain = await orderCertificate({ ...acme, host, key, accountKeyFile: files.acmeKey });
       if (shareLeft(chain, host, key) <= 0)
         throw new Error(`its certificate is not valid for ${host}`);
-      await writeWhole(files.acmeCertificate, chain, 0o644);
+      await writeAtomically(files.acmeCertificate, chain, 0o644);
       await serve(files, chain);
     } catch (error) {
       const reason = `${acme.directoryUrl}: ${error instanceof Error ? error.message : String(error)}`;
-      await writeWhole(files.acmeFailure, reason, 0o644);
+      await writeAtomically(files.acmeFailure, reason, 0o644);
       return reason;
     }
   }
@@ -49,10 +49,11 @@ export async function ensureApiCertificate(
 }
 
 async function serve({ apiCertificate }: CertificateFiles, chain: string): Promise<void> {
-  if ((await readIfThere(apiCertificate)) !== chain) await writeWhole(apiCertificate, chain, 0o644);
+  if ((await readIfExists(apiCertificate)) !== chain)
+    await writeAtomically(apiCertificate, chain, 0o644);
 }
 
-/** 0 or less for one that is of no use. */
+/** The remaining share of its lifetime; 0 or less if it is unusable. */
 function shareLeft(chain: string, host: string, key: string): number {
   const certificate = new X509Certificate(chain);
   if (!isFor(certificate, host) || !certificate.checkPrivateKey(createPrivateKey(key))) return 0;

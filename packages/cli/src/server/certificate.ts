@@ -1,10 +1,10 @@
-/** The server's own authority and its certificate for the broker and the API: made here, and renewed here. */
+/** Creates and renews the server's private CA and its certificate for the broker and the API. */
 import { DAY_MS } from '@trustmonitor/protocol';
 import { identityOf, makeCertificate, type Identity } from '@trustmonitor/servers';
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
-import { ensurePrivateFolder, readIfThere, writeWhole } from '../stack/files.ts';
+import { ensurePrivateFolder, readIfExists, writeAtomically } from '../stack/files.ts';
 
 const LIFETIME_DAYS = 397;
 const AUTHORITY_DAYS = 3_650;
@@ -29,7 +29,7 @@ export function certificateFiles(dataDirectory: string) {
   };
 }
 
-/** Makes what is missing or ends soon. True when the certificate is new; its key stays: agents pin it. */
+/** Returns true if it issued a new certificate. The key is reused, because agents pin it. */
 export async function ensureCertificate(files: CertificateFiles, host: string): Promise<boolean> {
   const authority =
     (await load(files.authority, files.authorityKey, AUTHORITY)) ??
@@ -70,14 +70,14 @@ function isGood(pem: string, host: string): boolean {
 }
 
 async function load(file: string, keyFile: string, name: string): Promise<Identity | null> {
-  const [certificate, key] = await Promise.all([readIfThere(file), readIfThere(keyFile)]);
+  const [certificate, key] = await Promise.all([readIfExists(file), readIfExists(keyFile)]);
   return certificate === null || key === null ? null : identityOf(certificate, key, name);
 }
 
 /** The key first: a certificate without its key would never be replaced. */
 async function save(file: string, keyFile: string, made: Identity): Promise<Identity> {
   await ensurePrivateFolder(dirname(keyFile));
-  await writeWhole(keyFile, made.key, 0o600);
-  await writeWhole(file, made.certificate, 0o644);
+  await writeAtomically(keyFile, made.key, 0o600);
+  await writeAtomically(file, made.certificate, 0o644);
   return made;
 }

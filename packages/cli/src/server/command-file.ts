@@ -1,14 +1,14 @@
 /** `trustmonitor` on PATH, for a server that was installed from an archive or by npx. */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { readIfThere } from '../stack/files.ts';
+import { readIfExists } from '../stack/files.ts';
 import type { Places } from './places.ts';
 import { programOf, writeWithFolder } from './service/service.ts';
 import { quoted } from './shell.ts';
 
 const MARK = '# Written by trustmonitor server install.';
 
-/** Never over or in front of a package's command: that one brings the next version. */
+/** Never replaces or shadows a package's command, which upgrades depend on. */
 export async function writeCommand(places: Places, commandName: string): Promise<void> {
   const isPackaged = places.scope !== 'folder' && ['trustmonitor', 'tm'].includes(commandName);
   if (isPackaged || existsSync(places.command)) return;
@@ -24,5 +24,5 @@ export async function writeCommand(places: Places, commandName: string): Promise
 }
 
 export async function removeCommand({ command }: Places): Promise<void> {
-  if ((await readIfThere(command))?.includes(MARK) === true) await rm(command);
+  if ((await readIfExists(command))?.includes(MARK) === true) await rm(command);
 }

@@ -17,8 +17,8 @@ export async function databaseUrlOf(places: Places): Promise<string> {
 }
 
 /**
- * A coordinator takes `NODE_EXTRA_CA_CERTS` as the wish to verify under `sslmode=require`. Here it is always
- * set, for the broker, so the mode keeps the meaning that it has for psql.
+ * A coordinator verifies certificates under `sslmode=require` if `NODE_EXTRA_CA_CERTS` is set. A
+ * server always sets that for the broker, so restore the meaning that the mode has in psql.
  */
 export function asLibpqReads(url: string): string {
   const isMeant = /[?&]sslmode=(require|prefer)(&|$)/.test(url) && !url.includes('uselibpqcompat=');

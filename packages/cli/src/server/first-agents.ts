@@ -1,4 +1,4 @@
-/** The end of `server install`: a line for each region, and their first verdict. */
+/** The last step of `server install`: prints join commands and waits for the first verdict. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ApiClient } from '../api/client.ts';
 import { CheckPrinter } from '../commands/check/print.ts';
@@ -6,12 +6,12 @@ import { targetFrom } from '../commands/check/target.ts';
 import type { Terminal } from '../output/terminal.ts';
 import type { Plan } from './plan.ts';
 
-/** As long as join tokens last. */
+/** The lifetime of a join token. */
 const WAIT_MS = 3_600_000;
 const POLL_MS = 1_000;
 
-/** Returns the regions that got a line: those without an agent. */
-export async function printLines(
+/** Prints a join command for each region without an agent, and returns those regions. */
+export async function printJoinCommands(
   { regions }: Plan,
   api: ApiClient,
   terminal: Terminal,
@@ -52,7 +52,7 @@ export async function waitForRegions(
   // An agent takes jobs a moment after its first keepalive.
   await pause(POLL_MS);
   const target = `tcp://${url.hostname}:${ports.https}`;
-  const printer = new CheckPrinter(terminal.paintChatter, false);
+  const printer = new CheckPrinter(terminal.paintStderr, false);
   for await (const event of api.check(targetFrom(target))) {
     const line = printer.render(event);
     terminal.say(event.type === 'check.verdict' ? `First verdict: ${line}` : line);

@@ -1,4 +1,4 @@
-/** `trustmonitor server install`: keys, certificates, settings and the service. Run again, it keeps what is there. */
+/** `trustmonitor server install`: keys, certificates, settings and the service. Idempotent. */
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -7,11 +7,11 @@ import { ApiClient } from '../api/client.ts';
 import { readToken } from '../api/locate.ts';
 import { holdCeremony } from '../commands/keys/init.ts';
 import type { Context } from '../context.ts';
-import { readIfThere, writeWhole } from '../stack/files.ts';
+import { readIfExists, writeAtomically } from '../stack/files.ts';
 import { pathsOf } from '../stack/paths.ts';
 import { certificateFiles, ensureCertificate, hostOf } from './certificate.ts';
 import { writeCommand } from './command-file.ts';
-import { printLines, waitForRegions } from './first-agents.ts';
+import { printJoinCommands, waitForRegions } from './first-agents.ts';
 import { placesOf, type Places } from './places.ts';
 import { planOf, requireFreePorts, type Plan, type PlanOptions } from './plan.ts';
 import { addRelease, currentRelease, switchTo } from './release.ts';
@@ -30,9 +30,9 @@ export async function installServer(options: InstallOptions, context: Context): 
   const places = placesOf(options.root);
   const plan = await planOf(options, settings);
   const isNew = !existsSync(places.settings);
-  await (isNew ? requireRoom(plan, places) : requireSameAddress(plan, places));
+  await (isNew ? requireInstallable(plan, places) : requireSameAddress(plan, places));
 
-  // The service is another user, and reads what is written here.
+  // The service runs as another user and must be able to read these files.
   process.umask(0o022);
   const service = serviceOf(places, settings);
   const release = (await currentRelease(places)) ?? (await addRelease(places, settings.version));
@@ -46,16 +46,16 @@ export async function installServer(options: InstallOptions, context: Context): 
 
   terminal.say(`The server is ready: ${plan.url.origin}`);
   if (caveat !== null) terminal.say(caveat);
-  await sayWhatIsLeft(places, context);
+  await printNextSteps(places, context);
   const api = new ApiClient({ url, token: await readToken(pathsOf(places.data).adminTokenFile) });
-  const invited = await printLines(plan, api, terminal);
+  const invited = await printJoinCommands(plan, api, terminal);
   terminal.say(
     `\nSign in to the console: ${places.scope === 'system' ? 'sudo ' : ''}trustmonitor console`,
   );
   if (options.wait ?? terminal.stdoutIsTerminal) await waitForRegions(invited, plan, api, terminal);
 }
 
-async function requireRoom(plan: Plan, places: Places): Promise<void> {
+async function requireInstallable(plan: Plan, places: Places): Promise<void> {
   if (process.platform === 'win32') {
     throw new TrustMonitorError('config.invalid', 'a server needs Linux or macOS', {
       hint: 'on Windows, install it in WSL',
@@ -79,7 +79,7 @@ async function requireSameAddress({ url }: Plan, places: Places): Promise<void> 
   });
 }
 
-/** The settings come last: an installation that has them has everything. */
+/** Writes the settings last: they mark the installation as complete. */
 async function createNetwork(plan: Plan, places: Places): Promise<void> {
   const paths = pathsOf(places.data);
   for (const place of [places.data, places.settings])
@@ -95,14 +95,14 @@ async function createNetwork(plan: Plan, places: Places): Promise<void> {
       passphrase: undefined,
     });
   }
-  const rootKey = await readIfThere(paths.rootKeyFile);
+  const rootKey = await readIfExists(paths.rootKeyFile);
   if (rootKey !== null) {
     await mkdir(dirname(places.rootKey), { recursive: true, mode: 0o700 });
     // No rename: the two may be on different file systems.
-    await writeWhole(places.rootKey, rootKey, 0o600);
+    await writeAtomically(places.rootKey, rootKey, 0o600);
     await rm(paths.rootKeyFile);
   }
-  await writeWhole(paths.rootKeyNoteFile, places.rootKey, 0o644);
+  await writeAtomically(paths.rootKeyNoteFile, places.rootKey, 0o644);
   const files = certificateFiles(places.data);
   await ensureCertificate(files, hostOf(plan.url));
   await writeWithFolder(
@@ -112,8 +112,8 @@ async function createNetwork(plan: Plan, places: Places): Promise<void> {
   await writeWithFolder(places.settings, settingsFile(places, plan), 0o600);
 }
 
-async function sayWhatIsLeft(places: Places, { terminal }: Context): Promise<void> {
-  const failure = await readIfThere(certificateFiles(places.data).acmeFailure);
+async function printNextSteps(places: Places, { terminal }: Context): Promise<void> {
+  const failure = await readIfExists(certificateFiles(places.data).acmeFailure);
   if (failure !== null) {
     terminal.say(`\nNo certificate from ACME yet: ${failure}`);
     terminal.say('The server uses its own and retries every hour. Agents can join; browsers warn.');

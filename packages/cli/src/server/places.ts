@@ -1,26 +1,26 @@
-/** Where an installed server keeps what. */
+/** The paths of an installed server. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { homeFolder } from '../home.ts';
 
 export interface Places {
-  /** `folder`: below `--root`, where no service manager looks. */
+  /** `folder`: below `--root`, without a service manager. */
   readonly scope: 'system' | 'user' | 'folder';
   /** One folder for each installed version. */
   readonly releases: string;
-  /** A link to the one that runs. */
+  /** A symlink to the active release. */
   readonly current: string;
   readonly command: string;
   readonly settings: string;
-  /** The authorities that the server and its agents trust besides the public ones. */
+  /** CAs that the server and its agents trust in addition to the public ones. */
   readonly authorities: string;
-  /** Where the root key waits to be moved off the machine. */
+  /** Holds the root key until the operator moves it off the machine. */
   readonly rootKey: string;
   readonly data: string;
   readonly cache: string;
 }
 
-/** The system's for root and the user's own for others, unless a folder stands for `/`. */
+/** System paths for root and home paths for other users, unless `root` replaces `/`. */
 export function placesOf(root?: string): Places {
   if (root !== undefined) return below(resolve(root), 'folder');
   return process.getuid?.() === 0 ? below('/', 'system') : inHome(homeFolder());

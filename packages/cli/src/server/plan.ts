@@ -1,4 +1,4 @@
-/** What `server install` is going to set up, checked before anything is written. */
+/** Validates the options of `server install` before anything is written. */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
@@ -33,9 +33,9 @@ export interface Plan {
   readonly hasIpv6: boolean;
   readonly ports: Readonly<Record<'https' | 'nats' | 'postgres' | 'acme', number>>;
   readonly acme: string | null;
-  /** PEM of further authorities to trust. */
+  /** Additional CAs to trust, as PEM. */
   readonly authorities: string;
-  /** Settings that name the operator's own programs. */
+  /** Settings that select the operator's own binaries. */
   readonly programs: readonly (readonly [name: string, value: string])[];
 }
 
@@ -119,7 +119,7 @@ function slug(name: string, where: string): string {
 
 async function readAuthorities(file: string): Promise<string> {
   const text = await readFile(file, 'utf8').catch(() => '');
-  // Certificates alone: agents download this text, and the file may hold a key, too.
+  // Keep only certificates: agents download this text, and the file may also contain a key.
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [''];
   try {
     return blocks.map((block) => new X509Certificate(block).toString()).join('');

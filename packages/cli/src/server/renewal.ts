@@ -7,10 +7,10 @@ import { certificateFiles, ensureCertificate, type CertificateFiles } from './ce
 
 /** Well within the five failed validations an hour that Let's Encrypt allows. */
 const EVERY_MS = 3_600_000;
-/** Monitoring does not wait longer for an authority; the order goes on. */
+/** Startup waits this long for the CA; the order then continues in the background. */
 const START_WAIT_MS = 30_000;
 
-/** Resolves when the API has a certificate to start with; goes on until the server stops. */
+/** Resolves once the API has a certificate, and keeps renewing until the server stops. */
 export async function keepCertificates(
   host: string,
   broker: Broker,
@@ -32,7 +32,7 @@ export async function keepCertificates(
   await finishesWithin(START_WAIT_MS, renew());
 }
 
-/** Null also where the operator has named another certificate. */
+/** Also null if the operator has configured another certificate. */
 function acmeOf(env: Readonly<NodeJS.ProcessEnv>, files: CertificateFiles): AcmeSettings | null {
   const directoryUrl = env['TM_ACME_URL'];
   if (!directoryUrl || env['TM_TLS_CERT_FILE'] !== files.apiCertificate) return null;

@@ -1,4 +1,4 @@
-/** Starts the installed server, and says why if it does not get ready. */
+/** Restarts the installed server and waits until it is ready. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { pathsOf } from '../stack/paths.ts';
 import { readStackFile, removeStackFile } from '../stack/stack-file.ts';
@@ -6,7 +6,7 @@ import { until } from '../stack/until.ts';
 import type { Places } from './places.ts';
 import type { Service } from './service/service.ts';
 
-/** More than the server gives its own parts. */
+/** Longer than the server's own startup timeouts. */
 const LIMIT_MS = 300_000;
 
 /** Returns the address of the API on this machine. Throws `api.unreachable` with the end of the log. */

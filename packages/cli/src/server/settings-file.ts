@@ -1,6 +1,6 @@
-/** `server.env`: written once by `server install`, then the operator's. */
+/** `server.env`: written once by `server install`, then maintained by the operator. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { readIfThere } from '../stack/files.ts';
+import { readIfExists } from '../stack/files.ts';
 import { certificateFiles } from './certificate.ts';
 import type { Places } from './places.ts';
 import type { Plan } from './plan.ts';
@@ -33,9 +33,9 @@ export function settingsFile(places: Places, plan: Plan): string {
   ].join('\n');
 }
 
-/** Throws `not_found` where no server is installed. */
+/** Throws `not_found` if no server is installed. */
 export async function readSettingsFile({ settings, scope }: Places): Promise<Map<string, string>> {
-  const text = await readIfThere(settings);
+  const text = await readIfExists(settings);
   if (text === null) {
     throw new TrustMonitorError('not_found', 'no server is installed here', {
       where: settings,

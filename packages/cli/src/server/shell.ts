@@ -1,6 +1,4 @@
-/** Text for `sh`. */
-
-/** One word, also for the `EnvironmentFile` of systemd. */
+/** Quotes one word for `sh`, or for systemd's `EnvironmentFile`. */
 export function quoted(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `"${text.replaceAll(/["$\\`]/g, '\\$&')}"`;
 }

@@ -1,15 +1,15 @@
 /**
- * `trustmonitor upgrade`: the installed server becomes the version of this command.
+ * `trustmonitor upgrade`: upgrades the installed server to this command's version.
  *
  *     copied beside the old one -> switched -> ready: done
  *                                           -> not ready: switched back -> ready again
  *
- * Going back keeps the database as it is. A restored copy would lack what witnesses have cosigned since.
+ * A rollback keeps the database: a restored copy would lack leaves that witnesses have cosigned.
  */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Context } from '../context.ts';
 import { EXIT, type ExitCode } from '../exit.ts';
-import { readIfThere, writeWhole } from '../stack/files.ts';
+import { readIfExists, writeAtomically } from '../stack/files.ts';
 import type { Places } from './places.ts';
 import {
   addRelease,
@@ -37,18 +37,18 @@ export async function upgradeServer(
   }
   const service = serviceOf(places, settings);
   const wasStopped = (await service.state()) === 'stopped';
-  const definition = service.file === null ? null : await readIfThere(service.file);
+  const definition = service.file === null ? null : await readIfExists(service.file);
   try {
     await switchTo(places, release);
     await service.install();
-    // It may have moved to another machine: two servers would fork the log.
+    // A stopped server may have moved to another machine, and two servers would fork the log.
     if (!wasStopped) await restartServer(service, places);
   } catch (error) {
     terminal.say(`${release}: ${error instanceof Error ? error.message : String(error)}`);
     await tolerateMigrations(places, before, release);
     await switchTo(places, before);
     if (service.file !== null && definition !== null)
-      await writeWhole(service.file, definition, 0o644);
+      await writeAtomically(service.file, definition, 0o644);
     if (!wasStopped) await restartServer(service, places);
     await keepReleases(places, [before]);
     terminal.say(`Rolled back to ${before}.`);

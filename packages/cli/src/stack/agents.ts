@@ -1,4 +1,4 @@
-/** The agents' processes: one for each member. */
+/** Starts one agent process per member. */
 import { writeCredential } from '@trustmonitor/agent';
 import { issueCredential, type BrokerSeeds } from '@trustmonitor/bus';
 import { formatVkey } from '@trustmonitor/evidence';
@@ -12,14 +12,14 @@ import { until } from './until.ts';
 
 const ALIVE_LIMIT_MS = 30_000;
 
-/** An agent needs none of these, and what it does not have it cannot lose. */
+/** Agents do not need these, so they are not given the chance to leak them. */
 const NOT_FOR_AGENTS = [
   'DATABASE_URL',
   'TM_TOKEN',
   'TM_TOKEN_FILE',
   'TM_NATS_SEED_FILE',
   'TM_OPA_TOKEN',
-  // Each would count the same requests: the first agent has it.
+  // Only the first agent gets this, or each would count the same requests.
   'TM_TRAFFIC_FILE',
 ];
 
@@ -33,7 +33,7 @@ export async function startAgents(
   const start = processGroup('agents', runtime);
   for (const [index, member] of members.entries()) {
     const { agent, region, dataDirectory } = member;
-    await letIn(member, keys.broker);
+    await issueFirstCredential(member, keys.broker);
     await start(`agent ${agent}`, [agentScript()], {
       ...environmentWithout(NOT_FOR_AGENTS, settings.environment),
       TM_NATS_URL: natsUrl,
@@ -49,10 +49,10 @@ export async function startAgents(
   }
 }
 
-/** Long enough for the coordinator, which renews it from then on, to be up. */
+/** Lasts until the coordinator is up and renews it. */
 const FIRST_CREDENTIAL_MS = 3_600_000;
 
-async function letIn(
+async function issueFirstCredential(
   { agent, region, dataDirectory, identity }: Member,
   { account }: BrokerSeeds,
 ): Promise<void> {
@@ -65,7 +65,7 @@ async function letIn(
   await writeCredential(dataDirectory, credential);
 }
 
-/** How many have reported by now; all of them, unless one takes very long. */
+/** Returns the number of live agents, which is less than all of them only after a timeout. */
 export async function waitForAgents(
   api: ApiClient,
   members: readonly Member[],

@@ -1,11 +1,11 @@
-/** A process of ours: started with its output in a log file, stopped in good order. */
+/** Starts a child process that logs to a file, and stops it gracefully. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { LogFile, type ServerExit } from '@trustmonitor/servers';
-import { writeWhole } from './files.ts';
+import { writeAtomically } from './files.ts';
 import { readTail } from './log-tail.ts';
 import { identityOf } from './process-identity.ts';
 
@@ -16,21 +16,21 @@ export interface ChildSpec {
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly logFile: string;
-  /** Says which process this is, for a start after we were killed. */
+  /** Identifies the process, so that the next start can stop it after a crash. */
   readonly recordFile: string;
 }
 
 export interface Child {
   readonly pid: number;
-  /** Resolves, never rejects, when the process is gone. */
+  /** Never rejects. */
   readonly exited: Promise<ServerExit>;
-  /** SIGTERM, and SIGKILL after the grace. Resolves when the process is gone. */
+  /** Sends SIGTERM, then SIGKILL after `graceMs`. Resolves once the process has exited. */
   stop(graceMs: number): Promise<void>;
-  /** The end of what this process has written, for an error message. */
-  lastWords(): Promise<string[]>;
+  /** The end of this run's log, for error messages. */
+  logTail(): Promise<string[]>;
 }
 
-/** Starts the process; it is up to the caller to know when it is ready. */
+/** Does not wait until the process is ready. */
 export async function startChild(spec: ChildSpec): Promise<Child> {
   await mkdir(dirname(spec.logFile), { recursive: true, mode: 0o700 });
   const log = new LogFile(spec.logFile);
@@ -40,7 +40,7 @@ export async function startChild(spec: ChildSpec): Promise<Child> {
       env: spec.env,
       // A separate session, so that Ctrl-C reaches only us and we stop the children in order.
       detached: true,
-      // A file, not a pipe: it can log on when we have been killed.
+      // A file, not a pipe, so that the child can still log if this process is killed.
       stdio: ['ignore', handle.fd, handle.fd],
     });
     await once(child, 'spawn');
@@ -54,11 +54,11 @@ async function watch(child: ChildProcess, spec: ChildSpec, log: LogFile): Promis
   const pid = child.pid ?? 0; // Set, once 'spawn' was emitted.
   let isStopRequested = false;
   // We exit without waiting. A child that was already asked to stop is not asked again.
-  const endWithUs = () => child.kill(isStopRequested ? 'SIGKILL' : 'SIGTERM');
-  process.once('exit', endWithUs);
+  const killOnExit = () => child.kill(isStopRequested ? 'SIGKILL' : 'SIGTERM');
+  process.once('exit', killOnExit);
   const exited = new Promise<ServerExit>((resolve) => {
     const settle = (code: number | null, signal: NodeJS.Signals | null) => {
-      process.off('exit', endWithUs);
+      process.off('exit', killOnExit);
       resolve({ code, signal });
     };
     if (child.exitCode !== null || child.signalCode !== null) {
@@ -68,7 +68,7 @@ async function watch(child: ChildProcess, spec: ChildSpec, log: LogFile): Promis
   void log.rotateUntil(exited);
   const identity = await identityOf(pid);
   await mkdir(dirname(spec.recordFile), { recursive: true, mode: 0o700 });
-  if (identity !== null) await writeWhole(spec.recordFile, JSON.stringify(identity), 0o600);
+  if (identity !== null) await writeAtomically(spec.recordFile, JSON.stringify(identity), 0o600);
   const gone = exited.then(async (exit) => {
     await rm(spec.recordFile, { force: true });
     return exit;
@@ -83,6 +83,6 @@ async function watch(child: ChildProcess, spec: ChildSpec, log: LogFile): Promis
       if (!(await finishesWithin(graceMs, gone))) child.kill('SIGKILL');
       await gone;
     },
-    lastWords: () => readTail(spec.logFile, log.startsAt),
+    logTail: () => readTail(spec.logFile, log.startsAt),
   };
 }

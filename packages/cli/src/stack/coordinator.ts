@@ -1,4 +1,4 @@
-/** The coordinators' processes: one, or several that share the monitors among themselves. */
+/** Starts the stack's coordinator processes. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { readinessAt } from '../api/client.ts';
 import {
@@ -19,7 +19,7 @@ const READY_LIMIT_MS = 60_000;
 interface CoordinatorServers {
   readonly natsUrl: string;
   readonly databaseUrl: string;
-  /** In place of the one in the environment. */
+  /** Overrides `TM_DATABASE_REPLICA_URL`. */
   readonly replicaUrl?: string | undefined;
 }
 
@@ -30,7 +30,7 @@ export interface Replica {
   readonly http: HttpAddress;
 }
 
-/** The first gets the wanted address, or the next that is free; the others follow upon it. */
+/** Assigns free ports in order, starting at the requested one. */
 export async function placeReplicas(
   wanted: HttpAddress,
   count: number,
@@ -46,12 +46,7 @@ export async function placeReplicas(
   return replicas;
 }
 
-/**
- * Starts them; `waitUntilReady` says when one can do its job.
- *
- * They share keys, tokens, the broker account and the first one's public address, so all produce the
- * same links.
- */
+/** All share keys, tokens and the first one's public URL, so they produce the same links. */
 export async function startCoordinators(
   replicas: readonly [Replica, ...Replica[]],
   { natsUrl, databaseUrl, replicaUrl }: CoordinatorServers,
@@ -85,12 +80,12 @@ export async function startCoordinators(
   }
 }
 
-/** The broker's address for agents on other machines: they reach this one by the name in its URL. */
+/** The broker's address for remote agents, using the host of the public URL. */
 function reachedAt(natsUrl: string, publicUrl: string): string {
   return `nats://${new URL(publicUrl).hostname}:${new URL(natsUrl).port}`;
 }
 
-/** Waits until `/readyz` says so. Throws `api.unreachable` with what is still missing. */
+/** Polls `/readyz`. Throws `api.unreachable` with the failing checks. */
 export async function waitUntilReady({ name, http }: Replica, signal: AbortSignal): Promise<void> {
   let missing = 'it does not listen yet';
   const isReady = await until(

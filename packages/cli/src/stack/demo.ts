@@ -18,7 +18,6 @@ export async function hasRunDemo({ paths }: Runtime): Promise<boolean> {
   return (await readTarget(paths.demoFolder)) !== null;
 }
 
-/** Starts it; `waitForDemoTarget` says where it is. */
 export async function startDemoTarget(runtime: Runtime): Promise<void> {
   const { paths, settings } = runtime;
   await ensurePrivateFolder(paths.demoFolder);
@@ -50,7 +49,7 @@ export async function waitForDemoTarget(runtime: Runtime): Promise<DemoDescripti
   };
 }
 
-/** Short intervals, so that the reader sees an incident within seconds. */
+/** Short intervals, so that an incident opens within seconds. */
 export function demoMonitors({ url }: Pick<DemoDescription, 'url'>): MonitorInput[] {
   return [
     {
@@ -72,7 +71,7 @@ export function demoMonitors({ url }: Pick<DemoDescription, 'url'>): MonitorInpu
   ];
 }
 
-/** What a customer does, and what is tidied up after it. */
+/** A customer's order, followed by a cleanup step. */
 function orderSteps(url: string): NonNullable<MonitorInput['steps']> {
   const { user, password } = DEMO_LOGIN;
   const headers = { authorization: 'Bearer ${token}' };

@@ -1,10 +1,9 @@
-/** Reading and making what is in the data folder, with errors that say what to do. */
+/** File helpers for the data folder, with actionable errors. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** Null when there is no such file. */
-export async function readIfThere(path: string): Promise<string | null> {
+export async function readIfExists(path: string): Promise<string | null> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
@@ -17,10 +16,7 @@ export async function readIfThere(path: string): Promise<string | null> {
   }
 }
 
-/**
- * As a recursive mkdir, which in Node never returns below a folder such as /proc, where making
- * one fails with ENOENT although its parent is there.
- */
+/** Node's recursive mkdir hangs below /proc, where it gets ENOENT although the parent exists. */
 async function makeFolder(path: string): Promise<void> {
   const parent = dirname(path);
   if (parent !== path && !(await isFolder(parent))) await makeFolder(parent);
@@ -35,7 +31,7 @@ async function isFolder(path: string): Promise<boolean> {
   return (await stat(path).catch(() => null))?.isDirectory() ?? false;
 }
 
-/** Makes a folder for this user alone. Throws `data.unwritable`. */
+/** Creates a folder that only this user can access. Throws `data.unwritable`. */
 export async function ensurePrivateFolder(path: string): Promise<void> {
   try {
     await makeFolder(path);
@@ -55,7 +51,7 @@ export async function ensurePrivateFolder(path: string): Promise<void> {
   }
 }
 
-/** Really writes: permission bits say nothing of read-only and full file systems. */
+/** Writes a file, since permission bits do not reveal a read-only or full file system. */
 async function probeWrite(folder: string): Promise<void> {
   const probe = `${folder}/.probe.${process.pid}`;
   const file = await open(probe, 'w', 0o600);
@@ -63,8 +59,8 @@ async function probeWrite(folder: string): Promise<void> {
   await rm(probe, { force: true });
 }
 
-/** Replaces the file in one step, on disk before the name points to it. */
-export async function writeWhole(path: string, content: string, mode: number): Promise<void> {
+/** Syncs the content to disk before the rename. */
+export async function writeAtomically(path: string, content: string, mode: number): Promise<void> {
   const draft = `${path}.${process.pid}.new`;
   const file = await open(draft, 'w', mode);
   try {

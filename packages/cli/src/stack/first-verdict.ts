@@ -1,13 +1,13 @@
-/** The proof that everything works together: a round that has been decided. */
+/** Waits for the first verdict, which shows that the whole stack works. */
 import { formatDuration, type MonitorResource } from '@trustmonitor/protocol';
 import type { ApiClient } from '../api/client.ts';
 import { agreement } from '../output/words.ts';
 import { until } from './until.ts';
 
-/** Monitors with long intervals may be due much later; their reader need not wait for it. */
+/** Monitors with long intervals may be due much later; startup does not wait for them. */
 const LONGEST_WAIT_MS = 30_000;
 
-/** One clause about the first verdict there is, or about when it is due. */
+/** Describes the first verdict, or when it is due. */
 export async function firstVerdict(api: ApiClient, signal: AbortSignal): Promise<string> {
   const isWatched = ({ enabled }: MonitorResource) => enabled;
   const monitors = (await api.monitors()).filter(isWatched);

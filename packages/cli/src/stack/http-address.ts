@@ -1,4 +1,4 @@
-/** Where the API of a local stack listens. */
+/** The listen address of the local stack's API. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
@@ -31,18 +31,17 @@ export function formatHttpAddress({ host, port }: HttpAddress): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** The URL to reach it at from this machine: `0.0.0.0` is where it listens, not where it is. */
+/** The URL for local clients: a wildcard address becomes loopback. */
 export function urlOf({ host, port }: HttpAddress): string {
   const reachable = host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host;
   return `http://${formatHttpAddress({ host: reachable, port })}`;
 }
 
-/** Whether only this machine reaches it. */
 export function isLocal({ host }: HttpAddress): boolean {
   return host === 'localhost' || host === '::1' || host.startsWith('127.');
 }
 
-/** The URL to reach it at from other machines: `0.0.0.0` is every address of this one. */
+/** The URL for remote clients: a wildcard address becomes an external one. */
 export function outerUrlOf({ host, port }: HttpAddress): string {
   const isAny = host === '0.0.0.0' || host === '::';
   const own = Object.values(networkInterfaces()).flatMap((addresses = []) =>
@@ -53,11 +52,7 @@ export function outerUrlOf({ host, port }: HttpAddress): string {
   return `http://${formatHttpAddress({ host: first.address, port })}`;
 }
 
-/**
- * The wanted address, or the next free port above it; `note` is called if it is taken.
- *
- * Throws `port.taken` when there is none, and `config.invalid` for a host that is not ours.
- */
+/** The requested address, or the next free port. Throws `port.taken` or `config.invalid`. */
 export async function freeAddress(
   wanted: HttpAddress,
   note: (line: string) => void,

@@ -1,4 +1,4 @@
-/** The key ring as a data folder holds it. */
+/** Reads the key ring file of a data folder. */
 import { decodeUtf8, payloadOf } from '@trustmonitor/evidence';
 import {
   Envelope,
@@ -7,7 +7,7 @@ import {
   PAYLOAD_TYPES,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import { readIfThere } from './files.ts';
+import { readIfExists } from './files.ts';
 import type { StackPaths } from './paths.ts';
 
 const envelopeParser = parserOf(Envelope, 'keyring.invalid');
@@ -18,9 +18,9 @@ export function ringOf(envelope: Envelope, file: string): KeyRing {
   return ringParser.parseJson(decodeUtf8(payloadOf(envelope, PAYLOAD_TYPES.keyring)), file);
 }
 
-/** All versions on disk, oldest first; none where there is no file. Throws `keyring.invalid`. */
+/** All versions, oldest first; empty without a file. Throws `keyring.invalid`. */
 export async function readEnvelopes({ keyringFile }: StackPaths): Promise<Envelope[]> {
-  const text = await readIfThere(keyringFile);
+  const text = await readIfExists(keyringFile);
   if (text === null) return [];
   try {
     const envelopes: unknown = JSON.parse(text);

@@ -1,4 +1,4 @@
-/** The key ring of the stack: which key may do what, signed by the root. */
+/** Maintains the stack's key ring: the root-signed list of keys and their roles. */
 import {
   agentPolicyOf,
   jwkOf,
@@ -18,24 +18,21 @@ import {
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import { trustedRing } from '../log/trust.ts';
-import { writeWhole } from './files.ts';
+import { writeAtomically } from './files.ts';
 import { readEnvelopes } from './key-ring-file.ts';
 import type { StackKeys } from './keys.ts';
 import { LOCAL_OPERATOR, type Member } from './members.ts';
 import type { StackPaths } from './paths.ts';
 
 const LIFETIME_MS = 365 * DAY_MS;
-/** A ring with less than this left is signed again, so that none ever runs out in use. */
+/** Renewed this early, so that it does not expire while in use. */
 const RENEW_BEFORE_MS = 60 * DAY_MS;
 
 export const MAX_AGENTS_PER_REGION = 100;
 
 /**
- * Makes sure that the newest version holds these keys, beside those of agents that have joined:
- * signs the next version when a key or a member has changed or the ring is about to expire, and
- * leaves it alone otherwise.
- *
- * Throws `keyring.invalid` when the versions on disk do not verify against the root.
+ * Signs a new version if a key or member has changed or the ring expires soon, keeping the agents
+ * that have joined. Throws `keyring.invalid` if the versions on disk do not verify.
  */
 export async function ensureKeyRing(
   paths: StackPaths,
@@ -53,7 +50,7 @@ export async function ensureKeyRing(
   const next = newest?.isWitnessed === true ? vouchedAfter(newest.ring, signed) : signed;
   const all = [...envelopes, signKeyRing(next, [keys.root()])];
   trustedRing(all, keys.rootFile);
-  await writeWhole(paths.keyringFile, `${JSON.stringify(all)}\n`, 0o644);
+  await writeAtomically(paths.keyringFile, `${JSON.stringify(all)}\n`, 0o644);
   return { version: next.version, isNew: true };
 }
 
@@ -89,7 +86,7 @@ function revokedIn(newest: TrustedKeyRing | null, { kid }: WantedKey): RingKey |
   return (known?.revokedAtLogSize ?? null) === null ? undefined : known;
 }
 
-/** Keys in place of older ones are the stack's own business; those of other agents are not. */
+/** The stack replaces its own keys, and leaves those of other agents alone. */
 function wantedOf(
   newest: TrustedKeyRing | null,
   keys: StackKeys,
@@ -158,7 +155,7 @@ function find(ring: KeyRing, wanted: WantedKey): RingKey | undefined {
   );
 }
 
-/** Version 1 of a network that has no agents yet: they join the regions. */
+/** Version 1, without agents: they join later. */
 export function firstRing(keys: StackKeys, regions: Delegation['regions'], nowMs: number): KeyRing {
   return nextRing(null, keys, { keys: keysOf(keys, []), regions }, nowMs);
 }

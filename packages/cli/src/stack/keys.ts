@@ -1,4 +1,4 @@
-/** The stack's own keys: each is made once, on this machine, and stays here (0600). */
+/** The stack's keys: created once, and stored locally with mode 0600. */
 import { createBrokerSeeds, createNkeySeed, type BrokerSeeds } from '@trustmonitor/bus';
 import {
   digestOf,
@@ -11,21 +11,21 @@ import {
 } from '@trustmonitor/evidence';
 import { loadOrCreateSigner, loadSigner } from '@trustmonitor/evidence/node';
 import { logOrigin, parserOf, RootFile, TrustMonitorError } from '@trustmonitor/protocol';
-import { readIfThere, writeWhole } from './files.ts';
+import { readIfExists, writeAtomically } from './files.ts';
 import { readEnvelopes, ringOf } from './key-ring-file.ts';
 import type { StackPaths } from './paths.ts';
 
 export interface StackKeys {
-  /** The root key: needed, and read, only when a version of the key ring is to be signed. */
+  /** Loaded lazily: it is needed only to sign a key ring version. */
   readonly root: () => Signer;
   readonly report: Signer;
   /** Signs the log's checkpoints. */
   readonly log: Signer;
   /** Signs the coordinator's votes on heartbeat monitors. */
   readonly push: Signer;
-  /** The log's key under its name: what agents witness and verifiers check. */
+  /** The log's public key with its origin, for witnesses and verifiers. */
   readonly logKey: NoteKey;
-  /** Enrols agents in the root's place. */
+  /** Enrols agents on behalf of the root. */
   readonly enrolment: Signer;
   /** The keys that the broker trusts. */
   readonly broker: BrokerSeeds;
@@ -37,11 +37,9 @@ export interface StackKeys {
 const rootFileParser = parserOf(RootFile, 'input.malformed');
 
 /**
- * Loads the keys, and makes those that are missing.
- *
- * A root key is made only where there was never one: the root file names the key that outsiders
- * have pinned, and another key would make everything signed so far worthless. Throws
- * `key.missing`, `key.invalid` or `config.invalid`.
+ * Loads the keys and creates missing ones. A lost root key is never replaced: verifiers have pinned
+ * it, and a new one would invalidate all evidence. Throws `key.missing`, `key.invalid` or
+ * `config.invalid`.
  */
 export async function ensureKeys(paths: StackPaths, network: string): Promise<StackKeys> {
   const pinned = await readRootFile(paths);
@@ -72,7 +70,7 @@ async function originOf(paths: StackPaths, network: string, logKey: Uint8Array):
 }
 
 async function readRootFile({ rootFile }: StackPaths): Promise<RootFile | null> {
-  const text = await readIfThere(rootFile);
+  const text = await readIfExists(rootFile);
   return text === null ? null : rootFileParser.parseJson(text, rootFile);
 }
 
@@ -82,7 +80,7 @@ async function writeRootFile(
   root: Signer,
 ): Promise<RootFile> {
   const rootFile = rootFileOf({ network, root: { threshold: 1, keys: [jwkOf(root.publicKey)] } });
-  await writeWhole(path, `${JSON.stringify(rootFile, null, 2)}\n`, 0o644);
+  await writeAtomically(path, `${JSON.stringify(rootFile, null, 2)}\n`, 0o644);
   return rootFile;
 }
 
@@ -96,7 +94,7 @@ function requireNetwork(rootFile: RootFile, network: string, paths: StackPaths):
   }
 }
 
-/** Throws `key.missing` where it is kept elsewhere, or `key.invalid`. */
+/** Throws `key.missing` if it is stored elsewhere, or `key.invalid`. */
 function loadRoot(rootFile: RootFile, paths: StackPaths): Signer {
   const root = loadSigner(paths.rootKeyFile);
   if (rootFile.keys.some(({ kid }) => kid === root.kid)) return root;
@@ -116,11 +114,10 @@ async function ensureBrokerSeeds(paths: StackPaths): Promise<BrokerSeeds> {
   };
 }
 
-/** An NKey seed, made once. */
 async function ensureSeed(file: string, make: () => string): Promise<string> {
-  const known = await readIfThere(file);
+  const known = await readIfExists(file);
   if (known !== null) return known.trim();
   const seed = make();
-  await writeWhole(file, `${seed}\n`, 0o600);
+  await writeAtomically(file, `${seed}\n`, 0o600);
   return seed;
 }

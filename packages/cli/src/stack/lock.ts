@@ -4,10 +4,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { StackPaths } from './paths.ts';
 import { identityOf, isAlive, parseIdentity } from './process-identity.ts';
 
-/**
- * Takes the folder for this process; the returned function gives it back. A lock whose holder is
- * gone is taken over. Throws `stack.running` with the holder's pid.
- */
+/** Returns a function that unlocks the folder. Takes over a stale lock. Throws `stack.running`. */
 export async function lockFolder(paths: StackPaths): Promise<() => Promise<void>> {
   const mine = JSON.stringify(await identityOf(process.pid));
   for (;;) {

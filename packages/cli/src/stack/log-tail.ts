@@ -1,4 +1,4 @@
-/** The end of a log as a person reads it. */
+/** Reads the end of a log for display. */
 import { open } from 'node:fs/promises';
 import { printable } from '../output/printable.ts';
 
@@ -41,8 +41,8 @@ function inWords(line: string): string {
       hint?: string;
     };
     const cause = err?.message ?? '';
-    const isSaid = msg !== undefined && cause.startsWith(msg);
-    const parts = [msg, isSaid ? '' : cause, hint].filter(Boolean);
+    const isRepeated = msg !== undefined && cause.startsWith(msg);
+    const parts = [msg, isRepeated ? '' : cause, hint].filter(Boolean);
     return parts.length === 0 ? line : `${LEVELS[level ?? 0] ?? 'log'}: ${parts.join(' - ')}`;
   } catch {
     return line;

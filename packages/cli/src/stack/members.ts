@@ -3,17 +3,14 @@ import { ensureIdentity, type AgentIdentity } from '@trustmonitor/agent';
 import { join } from 'node:path';
 import type { StackPaths } from './paths.ts';
 
-/**
- * The groups are asserted, not real: one machine has one provider. They make the quorum work as
- * it would across the world, and `up` says what they are.
- */
+/** The groups are nominal: they make the quorum behave as it would across providers. */
 const LOCAL_AGENTS = [
   { agent: 'eu-west-1', region: 'eu-west', group: 'local-eu' },
   { agent: 'us-east-1', region: 'us-east', group: 'local-us' },
   { agent: 'ap-south-1', region: 'ap-south', group: 'local-ap' },
 ];
 
-/** One hand runs all of them, and the key ring says so. */
+/** The key ring records that one operator runs all of them. */
 export const LOCAL_OPERATOR = 'local';
 
 export interface Member {
@@ -24,7 +21,7 @@ export interface Member {
   readonly identity: AgentIdentity;
 }
 
-/** Each agent's own keys are made by the agent's own code, in its own folder. */
+/** Each agent's keys are created by the agent package, in that agent's folder. */
 export function ensureMembers(paths: StackPaths): Promise<Member[]> {
   return Promise.all(
     LOCAL_AGENTS.map(async (local) => {

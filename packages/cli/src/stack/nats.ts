@@ -11,16 +11,16 @@ import {
 } from '@trustmonitor/servers';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeWhole } from './files.ts';
+import { writeAtomically } from './files.ts';
 import { isLocal, type HttpAddress } from './http-address.ts';
 import type { StackKeys } from './keys.ts';
 import { adoptServer, type Runtime } from './runtime.ts';
 import type { Note, Outcome } from './steps.ts';
 
-/** The name by which the coordinator connects: the owner of its inbox. */
+/** The coordinator's client name, which determines its inbox. */
 const COORDINATOR_CLIENT = 'coordinator';
 
-/** How long a server of the user's own may take to let us in. */
+/** The connection timeout for an external server. */
 const ACCESS_LIMIT_MS = 3_000;
 
 /** Returns the URL. The broker is reachable wherever the API's address, `http`, is. */
@@ -34,10 +34,10 @@ export async function startNats(
   const trust = await brokerTrustOf(keys.broker, network);
   if (natsUrl !== null) {
     const { natsTrustFile } = runtime.paths;
-    await writeWhole(natsTrustFile, `${renderTrust(trust).join('\n')}\n`, 0o644);
+    await writeAtomically(natsTrustFile, `${renderTrust(trust).join('\n')}\n`, 0o644);
     note(`the server must include ${natsTrustFile}: the accounts to trust`);
     await requireAccess(natsUrl, keys, runtime);
-    return { value: natsUrl, said: `${withoutPassword(natsUrl)} (TM_NATS_URL)` };
+    return { value: natsUrl, summary: `${withoutPassword(natsUrl)} (TM_NATS_URL)` };
   }
   const { binary, options } = await prepareServer({ trust }, runtime, note);
   const server = isLocal(http)
@@ -46,7 +46,7 @@ export async function startNats(
   adoptServer('nats', server, runtime);
   return {
     value: server.url,
-    said: `nats-server ${binary.version} (${binary.source}) on ${server.url}`,
+    summary: `nats-server ${binary.version} (${binary.source}) on ${server.url}`,
   };
 }
 
@@ -72,22 +72,22 @@ export async function startBroker(
   const { settings } = runtime;
   const config = { trust: await brokerTrustOf(keys.broker, settings.network), tls };
   const advertised = settings.environment['TM_NATS_ADVERTISE'] ?? '';
-  const port = Number(/:(\d+)$/.exec(advertised)?.[1] ?? USUAL_PORT);
+  const port = Number(/:(\d+)$/.exec(advertised)?.[1] ?? DEFAULT_PORT);
   const { binary, options } = await prepareServer(config, runtime, note);
   const server = await startNatsServer({ ...options, host: '0.0.0.0', port });
   adoptServer('nats', server, runtime);
   const url = `tls://127.0.0.1:${server.port}`;
   const value = { url, reload: () => server.reload(config) };
-  return { value, said: `nats-server ${binary.version} on port ${server.port}, with TLS` };
+  return { value, summary: `nats-server ${binary.version} on port ${server.port}, with TLS` };
 }
 
-/** On the port that it had before: agents elsewhere keep the address that they were given. */
+/** Reuses the previous port, because remote agents keep the address that they were given. */
 async function startShared(
   options: StartNatsOptions,
   host: '0.0.0.0' | '::',
 ): Promise<RunningNats> {
   const file = join(options.directory, 'port');
-  const before = Number(await readFile(file, 'utf8').catch(() => USUAL_PORT));
+  const before = Number(await readFile(file, 'utf8').catch(() => DEFAULT_PORT));
   const server = await startNatsServer({ ...options, host, port: before }).catch(
     (error: unknown) => {
       if (!isTrustMonitorError(error, 'port.taken')) throw error;
@@ -95,14 +95,13 @@ async function startShared(
       return startNatsServer({ ...options, host });
     },
   );
-  await writeWhole(file, `${server.port}`, 0o644);
+  await writeAtomically(file, `${server.port}`, 0o644);
   return server;
 }
 
-/** The default NATS port. */
-const USUAL_PORT = 4222;
+const DEFAULT_PORT = 4222;
 
-/** Throws `nats.unavailable` at once, where the coordinator would try and try again. */
+/** Fails fast with `nats.unavailable`: the coordinator would retry forever. */
 async function requireAccess(
   url: string,
   { broker }: StackKeys,

@@ -1,11 +1,10 @@
-/** Processes of a stack that was killed: they have lived on, and are stopped before a new start. */
+/** Stops the processes left behind by a killed stack. */
 import { readFile, readdir, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { isAlive, parseIdentity, terminate } from './process-identity.ts';
 
 const GRACE_MS = 10_000;
 
-/** `note` takes one line for each process that is stopped. */
 export async function stopOrphans(
   recordsFolder: string,
   note: (line: string) => void,

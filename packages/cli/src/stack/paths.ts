@@ -1,4 +1,4 @@
-/** The data folder of a local stack: where everything in it is, named in this one place. */
+/** The layout of a local stack's data folder. */
 import { join, resolve } from 'node:path';
 
 export type StackPaths = Readonly<ReturnType<typeof pathsOf>>;

@@ -12,7 +12,7 @@ export async function startPostgres(
 ): Promise<Outcome<string>> {
   const { databaseUrl, environment } = runtime.settings;
   if (databaseUrl !== null) {
-    return { value: databaseUrl, said: `${withoutPassword(databaseUrl)} (DATABASE_URL)` };
+    return { value: databaseUrl, summary: `${withoutPassword(databaseUrl)} (DATABASE_URL)` };
   }
   const server = await startLocal({
     dataDirectory: runtime.paths.postgresFolder,
@@ -23,6 +23,6 @@ export async function startPostgres(
   adoptServer('postgres', server, runtime);
   return {
     value: server.url,
-    said: `on 127.0.0.1:${server.port}, data in ${runtime.paths.postgresFolder}`,
+    summary: `on 127.0.0.1:${server.port}, data in ${runtime.paths.postgresFolder}`,
   };
 }

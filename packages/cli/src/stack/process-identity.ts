@@ -1,10 +1,10 @@
-/** Which process a pid means: pids are used again, so a pid alone is never trusted. */
+/** Identifies a process by pid and start time, since pids are reused. */
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { until } from './until.ts';
 
-/** A process by its pid and its time of birth, in the words of the system. */
+/** `birth` is the start time in the operating system's format. */
 export interface ProcessIdentity {
   readonly pid: number;
   readonly birth: string;
@@ -36,8 +36,8 @@ export async function terminate(identity: ProcessIdentity, graceMs: number): Pro
 export function parseIdentity(text: string): ProcessIdentity | null {
   try {
     const { pid, birth } = JSON.parse(text) as Partial<ProcessIdentity>;
-    const isSound = Number.isSafeInteger(pid) && typeof birth === 'string';
-    return isSound && pid !== undefined && pid > 1 ? { pid, birth } : null;
+    const isValid = Number.isSafeInteger(pid) && typeof birth === 'string';
+    return isValid && pid !== undefined && pid > 1 ? { pid, birth } : null;
   } catch {
     return null;
   }

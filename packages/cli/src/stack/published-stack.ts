@@ -1,16 +1,16 @@
-/** Keeps `stack.json` true while the stack runs. */
+/** Keeps `stack.json` up to date while the stack runs. */
 import type { StackPaths } from './paths.ts';
 import { removeStackFile, writeStackFile, type StackDescription } from './stack-file.ts';
 
-/** What stays as it is while the stack runs; a coordinator has a pid by the name of its process. */
-export interface StandingDescription extends Omit<StackDescription, 'pids' | 'coordinators'> {
+/** The fields that never change. A coordinator's pid is looked up by its name. */
+export interface StaticDescription extends Omit<StackDescription, 'pids' | 'coordinators'> {
   readonly coordinators: readonly { readonly name: string; readonly url: string }[];
 }
 
 export class PublishedStack {
   readonly #paths: StackPaths;
   readonly #pids: ReadonlyMap<string, number>;
-  #description: StandingDescription | null = null;
+  #description: StaticDescription | null = null;
   /** Serialises writes, so that the last one wins. */
   #writing: Promise<void> = Promise.resolve();
 
@@ -19,13 +19,13 @@ export class PublishedStack {
     this.#pids = pids;
   }
 
-  /** From now on other commands find the stack. */
-  publish(description: StandingDescription): Promise<void> {
+  /** Makes the stack visible to other commands. */
+  publish(description: StaticDescription): Promise<void> {
     this.#description = description;
     return this.refresh();
   }
 
-  /** Writes the pids as they are now; does nothing before `publish`. */
+  /** Writes the current pids; does nothing before `publish`. */
   refresh(): Promise<void> {
     this.#writing = this.#writing.then(async () => {
       if (this.#description === null) return;
@@ -39,7 +39,6 @@ export class PublishedStack {
     return this.#writing;
   }
 
-  /** Does nothing where nothing was published. */
   async withdraw(): Promise<void> {
     if (this.#description === null) return;
     this.#description = null;

@@ -1,4 +1,4 @@
-/** What every part of a running stack shares. */
+/** The lifecycle and shared state of a running stack. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { RunningServer } from '@trustmonitor/servers';
 import { join } from 'node:path';
@@ -9,18 +9,18 @@ import type { Settings } from '../settings.ts';
 import type { StackPaths } from './paths.ts';
 import { PublishedStack } from './published-stack.ts';
 import { stepsOn, type Steps } from './steps.ts';
-import { listenForStop, StopAsked } from './stop-request.ts';
+import { listenForStop, StopRequested } from './stop-request.ts';
 import { supervise, type Supervised } from './supervise.ts';
 
 export interface Runtime {
   readonly paths: StackPaths;
   readonly settings: Settings;
   readonly cleanup: Cleanup;
-  /** Aborted when the stack is to stop, with the reason. */
+  /** Aborted, with the reason, when the stack must stop. */
   readonly signal: AbortSignal;
   /** Prints an unprompted message. */
   readonly say: (line: string, details?: readonly string[]) => void;
-  /** Stops the stack with an error: something is gone that it cannot do without. */
+  /** Stops the stack with an error. */
   readonly fail: (error: TrustMonitorError) => void;
   /** Current pids by name, for `stack.json`. */
   readonly pids: Map<string, number>;
@@ -37,7 +37,7 @@ export async function runStack(
   start: (runtime: Runtime, steps: Steps) => Promise<void>,
 ): Promise<void> {
   const stop = listenForStop(() => {
-    terminal.say('Leaving at once.');
+    terminal.say('Exiting immediately.');
     process.exit(EXIT.failed);
   });
   const pids = new Map([['stack', process.pid]]);
@@ -47,8 +47,8 @@ export async function runStack(
     cleanup: new Cleanup(),
     signal: stop.signal,
     say(line, details = []) {
-      terminal.say(`  ${terminal.paintChatter('yellow', '!')} ${line}`);
-      for (const detail of details) terminal.say(terminal.paintChatter('dim', `      ${detail}`));
+      terminal.say(`  ${terminal.paintStderr('yellow', '!')} ${line}`);
+      for (const detail of details) terminal.say(terminal.paintStderr('dim', `      ${detail}`));
     },
     fail: (error) => stop.fail(error),
     pids,
@@ -58,10 +58,10 @@ export async function runStack(
     await start(runtime, stepsOn(terminal, stop.signal));
     await stop.wait();
   } catch (error) {
-    if (!(error instanceof StopAsked)) throw error;
+    if (!(error instanceof StopRequested)) throw error;
   } finally {
     // From here on, child exits are expected.
-    stop.fail(new StopAsked('stopping'));
+    stop.fail(new StopRequested('stopping'));
     await stopEverything(runtime, terminal);
     stop.dispose();
   }
@@ -69,7 +69,7 @@ export async function runStack(
 
 async function stopEverything({ cleanup, published }: Runtime, terminal: Terminal): Promise<void> {
   if (cleanup.isEmpty) return;
-  const paint = terminal.paintChatter;
+  const paint = terminal.paintStderr;
   terminal.say(`\n${paint('bold', 'Stopping.')} Everything is kept for the next start.`);
   await published.withdraw();
   await cleanup.stopAll((name, error) => {
@@ -102,7 +102,7 @@ export function processGroup(groupName: string, runtime: Runtime) {
       runtime.pids.set(id, pid);
       void runtime.published.refresh();
     };
-    started.push(await supervise(spec, { onDeath: runtime.say, onGivenUp: runtime.fail, onPid }));
+    started.push(await supervise(spec, { onExit: runtime.say, onGivenUp: runtime.fail, onPid }));
   };
 }
 
@@ -132,7 +132,7 @@ export function adoptServer(
   });
 }
 
-/** The user's environment without what is not for this child: other processes' secrets. */
+/** Keeps other processes' secrets from a child. */
 export function environmentWithout(
   names: readonly string[],
   env: Readonly<NodeJS.ProcessEnv>,
@@ -141,7 +141,7 @@ export function environmentWithout(
 }
 
 export interface Stoppable {
-  /** As in "coordinator stopped"; null for what the reader never saw start. */
+  /** As in "coordinator stopped"; null to stop silently. */
   readonly name: string | null;
   stop(): Promise<unknown>;
 }
@@ -157,7 +157,7 @@ export class Cleanup {
     return this.#started.length === 0;
   }
 
-  /** Stops everything, one after the other; a failure to stop one keeps none of the others. */
+  /** Stops everything in reverse order, continuing after failures. */
   async stopAll(onStopped: (name: string, error: Error | null) => void): Promise<void> {
     for (let next = this.#started.pop(); next !== undefined; next = this.#started.pop()) {
       try {

@@ -16,13 +16,13 @@ function mainBeside(url: string): string {
   return fileURLToPath(new URL('main.js', url));
 }
 
-const PASSED_ON = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
+const FORWARDED_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 
-/** Resolves when it has ended. Throws `internal` when it cannot be started. */
+/** Resolves when the process exits. Throws `internal` if it cannot be started. */
 export function runProcess(script: string, env: NodeJS.ProcessEnv): Promise<ExitCode> {
   const child = spawn(process.execPath, [script], { env, stdio: 'inherit' });
-  const passOn = (signal: NodeJS.Signals): void => void child.kill(signal);
-  for (const signal of PASSED_ON) process.on(signal, passOn);
+  const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
+  for (const signal of FORWARDED_SIGNALS) process.on(signal, forward);
   return new Promise<ExitCode>((resolve, reject) => {
     child.once('error', (cause) => {
       reject(
@@ -31,7 +31,7 @@ export function runProcess(script: string, env: NodeJS.ProcessEnv): Promise<Exit
     });
     child.once('exit', (code) => resolve(exitCodeOf(code)));
   }).finally(() => {
-    for (const signal of PASSED_ON) process.off(signal, passOn);
+    for (const signal of FORWARDED_SIGNALS) process.off(signal, forward);
   });
 }
 

@@ -1,7 +1,7 @@
-/** `stack.json`: how a running local stack describes itself to the other commands. */
+/** `stack.json` describes the running local stack to other commands. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { readFile, rm } from 'node:fs/promises';
-import { writeWhole } from './files.ts';
+import { writeAtomically } from './files.ts';
 import type { StackPaths } from './paths.ts';
 
 export interface StackDescription {
@@ -10,10 +10,9 @@ export interface StackDescription {
   readonly startedAt: string;
   /** The first coordinator's URL. */
   readonly apiUrl: string;
-  /** All of them, the first one first. */
   readonly coordinators: readonly CoordinatorDescription[];
   readonly natsUrl: string;
-  /** Process ids by name: `stack`, `coordinator`, each agent, ...; what the user runs is left out. */
+  /** By name: `stack`, `coordinator`, each agent, ... External servers are omitted. */
   readonly pids: Readonly<Record<string, number>>;
   readonly demo: DemoDescription | null;
 }
@@ -29,14 +28,14 @@ export interface DemoDescription {
 }
 
 export async function writeStackFile(paths: StackPaths, stack: StackDescription): Promise<void> {
-  await writeWhole(paths.stackFile, `${JSON.stringify(stack, null, 2)}\n`, 0o644);
+  await writeAtomically(paths.stackFile, `${JSON.stringify(stack, null, 2)}\n`, 0o644);
 }
 
 export async function removeStackFile(paths: StackPaths): Promise<void> {
   await rm(paths.stackFile, { force: true });
 }
 
-/** Null when no stack runs in the folder. Throws `input.malformed` for a file of another kind. */
+/** Null if no stack is running. Throws `input.malformed` for an invalid file. */
 export async function readStackFile(paths: StackPaths): Promise<StackDescription | null> {
   const text = await readFile(paths.stackFile, 'utf8').catch(() => null);
   if (text === null) return null;

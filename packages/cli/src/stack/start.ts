@@ -1,4 +1,4 @@
-/** Everything on this machine, in the order in which it starts. */
+/** The startup sequence of the local stack. */
 import { ApiClient } from '../api/client.ts';
 import { readToken } from '../api/locate.ts';
 import { regions } from '../output/words.ts';
@@ -24,22 +24,21 @@ export interface StartOptions {
   readonly http: HttpAddress;
   /** How many coordinators share the monitors. */
   readonly coordinators: number;
-  /** False when the user has brought monitors. */
+  /** False if the user supplied monitors. */
   readonly wantsDemo: boolean;
-  /** Brings the monitors into force; returns what it has done, in a clause. */
+  /** Returns a summary of the changes. */
   readonly applyMonitors: (api: ApiClient, demo: DemoDescription | null) => Promise<string>;
 }
 
 export interface StartedStack {
   readonly apiUrl: string;
-  /** All coordinators, the first one first. */
+  /** Starts with `apiUrl`. */
   readonly coordinatorUrls: readonly string[];
   readonly demo: DemoDescription | null;
-  /** Address of the console that signs a browser in, once. */
   readonly signInLink: string;
 }
 
-/** Each line is a step that the reader sees. Whatever was started is in the runtime's cleanup. */
+/** Prints each step, and registers everything it starts with the runtime's cleanup. */
 export async function startStack(
   options: StartOptions,
   runtime: Runtime,
@@ -60,22 +59,22 @@ export async function startStack(
   if (hasDemo) await startDemoTarget(runtime);
   await startCoordinators(replicas, { natsUrl, databaseUrl }, runtime);
   await startAgents(members, keys, natsUrl, runtime);
-  const demo = await steps.run('demo target', () => meetDemoTarget(hasDemo, runtime));
+  const demo = await steps.run('demo target', () => demoTargetStep(hasDemo, runtime));
   const coordinators = await steps.run(replicas.length === 1 ? 'coordinator' : 'coordinators', () =>
-    meetCoordinators(replicas, signal),
+    coordinatorsStep(replicas, signal),
   );
   const apiUrl = urlOf(replicas[0].http);
   await published.publish({ ...describe(runtime), apiUrl, coordinators, natsUrl, demo });
   const api = new ApiClient({ url: new URL(apiUrl), token: await readToken(paths.adminTokenFile) });
-  await steps.run('agents', () => meetAgents(api, members, runtime));
+  await steps.run('agents', () => agentsStep(api, members, runtime));
   await steps.run('monitors', async () => done(await options.applyMonitors(api, demo)));
   await steps.run('first verdict', async () => done(await firstVerdict(api, signal)));
   const coordinatorUrls = coordinators.map(({ url }) => url);
   return { apiUrl, coordinatorUrls, demo, signInLink: await api.signInLink() };
 }
 
-function done(said: string): Outcome<void> {
-  return { value: undefined, said };
+function done(summary: string): Outcome<void> {
+  return { value: undefined, summary };
 }
 
 export async function openDataFolder(runtime: Runtime, note: Note): Promise<Outcome<void>> {
@@ -95,10 +94,10 @@ async function openKeys({
 }: Runtime): Promise<Outcome<{ keys: StackKeys; members: Member[] }>> {
   const keys = await ensureKeys(paths, settings.network);
   const members = await ensureMembers(paths);
-  const said = keys.isNew
+  const summary = keys.isNew
     ? `made a root key (keys/root.key, keep it safe); outsiders pin root.json`
-    : `those of the network "${settings.network}", as before`;
-  return { value: { keys, members }, said };
+    : `loaded for the network "${settings.network}"`;
+  return { value: { keys, members }, summary };
 }
 
 /** Returns the members that are not revoked: the broker would refuse the others. */
@@ -110,28 +109,28 @@ async function openKeyRing(
   const { version, isNew } = await ensureKeyRing(paths, keys, members, Date.now());
   const what = isNew ? 'signed by the root' : 'as before';
   const value = await enrolledAmong(paths, keys, members);
-  return { value, said: `version ${version}, ${what}: one report key, ${value.length} agents` };
+  return { value, summary: `version ${version}, ${what}: one report key, ${value.length} agents` };
 }
 
-async function meetDemoTarget(
+async function demoTargetStep(
   hasDemo: boolean,
   runtime: Runtime,
 ): Promise<Outcome<DemoDescription | null>> {
-  if (!hasDemo) return { value: null, said: 'not needed' };
+  if (!hasDemo) return { value: null, summary: 'not needed' };
   const demo = await waitForDemoTarget(runtime);
-  return { value: demo, said: demo.url };
+  return { value: demo, summary: demo.url };
 }
 
-async function meetCoordinators(
+async function coordinatorsStep(
   replicas: readonly Replica[],
   signal: AbortSignal,
 ): Promise<Outcome<{ name: string; url: string }[]>> {
   await Promise.all(replicas.map((replica) => waitUntilReady(replica, signal)));
   const met = replicas.map(({ name, http }) => ({ name, url: urlOf(http) }));
-  return { value: met, said: `ready on ${met.map(({ url }) => url).join(', ')}` };
+  return { value: met, summary: `ready on ${met.map(({ url }) => url).join(', ')}` };
 }
 
-async function meetAgents(
+async function agentsStep(
   api: ApiClient,
   members: readonly Member[],
   { signal, settings }: Runtime,
@@ -149,7 +148,7 @@ export function describe({ settings }: Runtime) {
   return { version, network, startedAt: new Date().toISOString() };
 }
 
-/** Waits for both even when one fails: what the other has started must be known to be stopped. */
+/** Waits for both even if one fails, so that the other's server is registered for cleanup. */
 async function bothOf<A, B>(a: Promise<A>, b: Promise<B>): Promise<[A, B]> {
   await Promise.allSettled([a, b]);
   return [await a, await b];

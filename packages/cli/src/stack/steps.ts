@@ -1,9 +1,9 @@
-/** The steps of a start, one line each: what is being done, then what came of it. */
+/** Prints startup progress, one line per step. */
 import type { Terminal } from '../output/terminal.ts';
 import { printable } from '../output/printable.ts';
 
 export interface Steps {
-  /** Does one step. What it returns as `said` is shown beside its name. */
+  /** Runs a step and prints its `summary` next to its name. */
   run<T>(name: string, step: (note: Note) => Promise<Outcome<T>>): Promise<T>;
   /** Prints a line between steps. */
   note: Note;
@@ -13,14 +13,14 @@ export type Note = (line: string) => void;
 
 export interface Outcome<T> {
   readonly value: T;
-  readonly said: string;
+  readonly summary: string;
 }
 
 const NAME_WIDTH = 13;
 
-/** `signal` ends the start before its next step. */
+/** `signal` aborts startup before the next step. */
 export function stepsOn(terminal: Terminal, signal: AbortSignal): Steps {
-  const paint = terminal.paintChatter;
+  const paint = terminal.paintStderr;
   const inProgress: string[] = [];
 
   function showProgress(): void {
@@ -39,8 +39,8 @@ export function stepsOn(terminal: Terminal, signal: AbortSignal): Steps {
       inProgress.push(name);
       showProgress();
       try {
-        const { value, said } = await step(note);
-        terminal.say(`  ${paint('green', '✓')} ${name.padEnd(NAME_WIDTH)} ${printable(said)}`);
+        const { value, summary } = await step(note);
+        terminal.say(`  ${paint('green', '✓')} ${name.padEnd(NAME_WIDTH)} ${printable(summary)}`);
         return value;
       } catch (error) {
         if (!signal.aborted) terminal.say(`  ${paint('red', '✗')} ${name}`);

@@ -5,7 +5,7 @@
  *     running --exits too soon, too often--> given up
  *     running, waiting --stop()--> stopped
  *
- * The back-off doubles with each death and starts afresh after a life that was long enough.
+ * The backoff doubles with each exit, and resets after a stable run.
  */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { ServerExit } from '@trustmonitor/servers';
@@ -13,9 +13,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { startChild, type Child, type ChildSpec } from './child.ts';
 
 export interface SupervisionOptions {
-  /** Takes one line, and the end of the log, when the process has died. */
-  readonly onDeath: (line: string, lastWords: readonly string[]) => void;
-  /** Called once when it is of no use to start it again. */
+  /** Called before each restart, with a message and the end of the log. */
+  readonly onExit: (line: string, logTail: readonly string[]) => void;
+  /** Called once, when restarts are exhausted. */
   readonly onGivenUp: (error: TrustMonitorError) => void;
   /** Called with each new pid. */
   readonly onPid: (pid: number) => void;
@@ -25,21 +25,21 @@ export interface SupervisionOptions {
 export interface RestartPolicy {
   readonly firstDelayMs: number;
   readonly longestDelayMs: number;
-  /** A life this long was a good one. */
-  readonly goodLifeMs: number;
+  /** A run this long resets the backoff. */
+  readonly stableAfterMs: number;
   /** Give up after this many early exits in a row. */
-  readonly shortLives: number;
+  readonly earlyExits: number;
 }
 
 const RESTART_POLICY: RestartPolicy = {
   firstDelayMs: 500,
   longestDelayMs: 15_000,
-  goodLifeMs: 20_000,
-  shortLives: 3,
+  stableAfterMs: 20_000,
+  earlyExits: 3,
 };
 
 export interface Supervised {
-  /** SIGTERM, and SIGKILL after the grace; no restart. */
+  /** Sends SIGTERM, then SIGKILL after `graceMs`, without a restart. */
   stop(graceMs: number): Promise<void>;
 }
 
@@ -50,19 +50,19 @@ export async function supervise(spec: ChildSpec, options: SupervisionOptions): P
 
   async function watch(): Promise<void> {
     const { policy = RESTART_POLICY } = options;
-    for (let shortLives = 0; ;) {
-      const bornAt = performance.now();
+    for (let earlyExits = 0; ;) {
+      const startedAt = performance.now();
       const exit = await child.exited;
       if (stopping.signal.aborted) return;
-      shortLives = performance.now() - bornAt < policy.goodLifeMs ? shortLives + 1 : 1;
-      const lastWords = await child.lastWords();
-      if (shortLives >= policy.shortLives) {
-        options.onGivenUp(givenUp(spec, exit, lastWords));
+      earlyExits = performance.now() - startedAt < policy.stableAfterMs ? earlyExits + 1 : 1;
+      const logTail = await child.logTail();
+      if (earlyExits >= policy.earlyExits) {
+        options.onGivenUp(givenUp(spec, exit, logTail));
         return;
       }
-      const delayMs = Math.min(policy.firstDelayMs * 2 ** (shortLives - 1), policy.longestDelayMs);
+      const delayMs = Math.min(policy.firstDelayMs * 2 ** (earlyExits - 1), policy.longestDelayMs);
       const line = `${spec.name} ${describeExit(exit)}; it is started again in ${delayMs / 1_000}s`;
-      options.onDeath(line, lastWords);
+      options.onExit(line, logTail);
       await pause(delayMs, undefined, { signal: stopping.signal }).catch(() => undefined);
       if (isStopping(stopping.signal)) return;
       child = await startChild(spec);
@@ -81,7 +81,7 @@ export async function supervise(spec: ChildSpec, options: SupervisionOptions): P
       stopping.abort();
       await child.stop(graceMs);
       await watching;
-      // A start was in progress: then it is the new child that has to go.
+      // A restart may have been in progress: stop the new child too.
       await child.stop(graceMs);
     },
   };
@@ -99,9 +99,9 @@ function describeExit({ code, signal }: ServerExit): string {
 function givenUp(
   { name, logFile }: ChildSpec,
   exit: ServerExit,
-  lastWords: readonly string[],
+  logTail: readonly string[],
 ): TrustMonitorError {
-  const tail = lastWords.map((line) => `\n    ${line}`).join('');
+  const tail = logTail.map((line) => `\n    ${line}`).join('');
   return new TrustMonitorError(
     'internal',
     `${name} ${describeExit(exit)} repeatedly; the stack stops. Its last output:${tail}`,

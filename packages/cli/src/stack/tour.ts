@@ -1,4 +1,4 @@
-/** What the reader can do with a stack that runs. */
+/** The next steps printed once the stack is running. */
 import { relative } from 'node:path';
 import type { Paint } from '../output/paint.ts';
 import { DEFAULT_DATA_DIRECTORY, type Settings } from '../settings.ts';
@@ -16,7 +16,7 @@ export function renderTour(
   const folder = here.startsWith('..') ? paths.root : here;
   const lines = [
     '',
-    `${paint('bold', 'TrustMonitor is running.')} Ctrl-C stops it; the next start goes on from here.`,
+    `${paint('bold', 'TrustMonitor is running.')} Ctrl-C stops it; the next start resumes.`,
     '',
     `  Console  ${paint('bold', stack.signInLink)}`,
     `           ${paint('dim', `(signs you in once; later: ${commandName} console)`)}`,
@@ -40,9 +40,9 @@ type Suggestion = readonly [command: string, what: string];
 const DEMO: readonly Suggestion[] = [
   ['demo break', 'the demo target answers 503'],
   [`rounds ${DEMO_MONITOR_ID}`, 'watch the three regions vote'],
-  ['incidents', 'within seconds there is one'],
-  ['evidence latest > bundle.json', 'take the proof'],
-  ['keys root > root.json', 'take the key that outsiders pin'],
+  ['incidents', 'an incident opens within seconds'],
+  ['evidence latest > bundle.json', 'download the proof'],
+  ['keys root > root.json', 'save the key that verifiers pin'],
   ['verify bundle.json --root root.json', 'check it, with no network'],
   ['demo mend', 'the recovery is signed too'],
 ];

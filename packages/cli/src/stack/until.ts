@@ -3,10 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 const POLL_MS = 100;
 
-/**
- * Polls `probe` until it returns a value; null on timeout. Rejects if the signal aborts or `probe`
- * throws.
- */
+/** Polls until `probe` returns a value; null on timeout. Rejects on an abort or a probe error. */
 export async function until<T>(
   probe: () => Promise<T | null>,
   { withinMs, signal }: { withinMs: number; signal?: AbortSignal },

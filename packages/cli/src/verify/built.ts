@@ -1,9 +1,9 @@
-/** Finds the bundled verifier, if it is made of the code as it is compiled now. */
+/** Loads the bundled verifier if it is up to date. */
 import { statSync } from 'node:fs';
 
 const BUILT = new URL('../verifier/verifier.js', import.meta.url);
 
-/** What it is made of. Each compilation writes these files; a released package has none. */
+/** Each compilation of its sources rewrites these files. A released package has none. */
 const COMPILED = [
   '../.tsbuildinfo',
   '../../../evidence/dist/.tsbuildinfo',
@@ -16,7 +16,7 @@ interface BuiltVerifier {
   runAsCommand(): Promise<void>;
 }
 
-/** The bundled verifier; null where it was not built, or was built from older code. */
+/** Null if the bundle is missing or stale. */
 export async function builtVerifier(): Promise<BuiltVerifier | null> {
   const builtMs = modifiedMs(BUILT);
   if (builtMs === null) return null;

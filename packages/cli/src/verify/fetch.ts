@@ -1,4 +1,4 @@
-/** Requests of the verifier, which has nothing beside it but what Node.js brings. */
+/** A transport for the standalone verifier, using only Node.js built-ins. */
 import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
 import type { Transport } from '../api/transport.ts';
 
@@ -16,7 +16,7 @@ const CODES: Readonly<Record<number, ErrorCode>> = {
   409: 'evidence.pending',
 };
 
-/** Throws `config.invalid` for an address that is none, `api.unreachable`, or what an answer says. */
+/** Throws `config.invalid` for an invalid URL, `api.unreachable`, or one of `CODES`. */
 export function fetchFrom({ url, token }: Source): Transport {
   if (!URL.canParse(url) || !/^https?:/i.test(url)) {
     throw new TrustMonitorError('config.invalid', `"${url}" is not an http or https URL`, {

@@ -1,7 +1,4 @@
-/**
- * What a file cannot know: whether the network has later records of the incident, newer key rings, and
- * still the same log. Asked only with `verify --url`, after the file itself was verified.
- */
+/** `verify --url`: checks a verified file for later records, newer key rings and a forked log. */
 import { parseTlogProof, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { Bundle, parserOf, TrustMonitorError, type RootFile } from '@trustmonitor/protocol';
 import { compareSaved, fetchConsistency, openSaved } from '../commands/log/saved.ts';
@@ -16,13 +13,13 @@ export interface NetworkCheck {
   readonly detail: string;
 }
 
-/** What is read of a bundle or a report that was verified before. */
+/** The fields used from a verified bundle or report. */
 type Verified = Pick<Bundle, 'keyrings' | 'tlogProof'> &
   Partial<Pick<Bundle, 'chain' | 'incident'>>;
 
 const bundleParser = parserOf(Bundle, 'message.malformed');
 
-/** Throws `api.unreachable`, or what the network answers. */
+/** Throws `api.unreachable`, or the API's error. */
 export async function askNetwork(
   bytes: Uint8Array,
   root: RootFile,

@@ -1,4 +1,4 @@
-/** A verification, as a person or a program reads it. */
+/** Renders a verification as text or JSON. */
 import {
   creditInWords,
   NOT_PROVEN,
@@ -21,19 +21,17 @@ import { printable } from '../output/printable.ts';
 import { checkLines, type Fact } from '../output/table.ts';
 import { agreement, COLOUR_OF_VERDICT, instant, plural } from '../output/words.ts';
 
-/** What was verified, in the words for its kind. */
 export interface Presented {
   readonly report: VerificationReport<object>;
-  /** The incident that it is about; null for a report, and for what was not verified. */
+  /** Null for an uptime report, or if verification failed. */
   readonly incident: string | null;
-  /** One line per check, what a pass leaves open, and a last line that says how it ended. */
+  /** One line per check, the limits of the proof, then the result. */
   readonly checks: (paint: Paint) => string;
   /** A summary of the verified statement. */
   readonly facts: readonly Fact[];
   readonly json: object;
 }
 
-/** `nowMs` says how old the file's knowledge is. */
 export function presentBundle(report: VerificationReport, nowMs: number): Presented {
   const { statement, findings = [] } = report;
   const open = {
@@ -95,7 +93,6 @@ function lastLine(
   return `${paint('red', 'FAILED:')} ${failed?.code ?? 'bundle.format'}: ${printable(failed?.detail ?? '')}`;
 }
 
-/** The verified statement in a few lines. */
 function factsOf({ subject, predicate }: IncidentStatement): Fact[] {
   const { incident, monitor, step, verdict, network, openedAt, resolvedAt } = predicate;
   const { amendment } = predicate;
@@ -122,7 +119,7 @@ function asOfFacts(asOf: AsOf | null, nowMs: number): Fact[] {
   return [{ name: 'As of', text }];
 }
 
-/** Of the round that decided; by hand nothing is. */
+/** The votes of the deciding round. */
 function votesOf({ rounds, votes, members }: IncidentPredicate): Fact {
   const last = rounds.at(-1)?.round;
   const cast = votes.filter(({ round }) => round === last).map(({ vote }) => vote);

@@ -1,6 +1,6 @@
 /**
- * Whose evidence to trust: a root file, or `dns:example.com`. There the owner of the domain has published the
- * fingerprint of the root and where the file is, so that it may come from anywhere.
+ * Loads the trusted root from a file or from `dns:example.com`. The DNS record has the root's
+ * fingerprint and URL, so the download itself need not be trusted.
  */
 import { Resolver } from 'node:dns/promises';
 import { isFingerprint, isFingerprintOf, rootFingerprint } from '@trustmonitor/evidence';
@@ -13,12 +13,12 @@ const TIMEOUT_MS = 5_000;
 const VERSION = 'v=trustmonitor1';
 const parser = parserOf(RootFile, 'input.malformed');
 
-/** The record for a domain, as name servers take it. */
+/** In zone file syntax. */
 export function dnsRecordOf(root: RootFile, url: string): string {
   return `_trustmonitor TXT "${VERSION}; root=${rootFingerprint(root)}; url=${url}"`;
 }
 
-/** Throws `input.malformed` for what is no root, and `config.invalid` for a domain that names none. */
+/** Throws `input.malformed` for an invalid root, or `config.invalid` for a bad DNS record. */
 export function readRoot(
   source: string,
   resolver = new Resolver({ timeout: TIMEOUT_MS, tries: 2 }),
@@ -38,7 +38,7 @@ async function rootOfDomain(domain: string, resolver: Resolver): Promise<RootFil
   throw new TrustMonitorError(
     'config.invalid',
     `${url} has the root ${rootFingerprint(root)}, and ${name} names ${fingerprint}`,
-    { where: '--root', hint: 'one of both was changed: ask the operator before you trust either' },
+    { where: '--root', hint: 'one of them was changed: ask the operator before you trust either' },
   );
 }
 

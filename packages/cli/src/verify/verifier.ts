@@ -1,7 +1,6 @@
 /**
- * The verifier on its own. scripts/build-verifier.mjs bundles this file into the package
- * `trustmonitor-verify`, which `npx` runs without the rest of TrustMonitor, and which
- * `trustmonitor verify` hands over to: one file loads in a fraction of the time of many.
+ * The standalone verifier. scripts/build-verifier.mjs bundles it into the package
+ * `trustmonitor-verify`. `trustmonitor verify` also uses that bundle, because it loads faster.
  */
 import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
@@ -23,7 +22,7 @@ export const runAlone = (): Promise<void> =>
     ),
   );
 
-/** `trustmonitor verify BUNDLE --root FILE`, for the whole command. */
+/** `trustmonitor verify BUNDLE --root FILE`. */
 export const runAsCommand = (): Promise<void> =>
   runProcess(version, (context) =>
     new Command('trustmonitor').addCommand(verifyCommand(context, readPage)),

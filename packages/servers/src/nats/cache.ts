@@ -4,13 +4,12 @@ import { ensureWritableFolder } from '../folders.ts';
 import { inspectBinary } from './version.ts';
 import type { SourceResult } from './source.ts';
 
-/** Puts a binary together in an empty folder and returns its path there, or why it could not. */
+/** Fetches a binary into an empty folder. Returns its path, or the reason for failure. */
 export type Fetch = (folder: string) => Promise<string | { readonly reason: string }>;
 
 /**
- * The binary cached under `key`, fetched first when it is not there. Safe with any number of
- * processes at once: each fetches into its own folder, and a rename, which is atomic,
- * decides; the second one replaces a file with an equal one.
+ * Returns the binary cached under `key`, fetching it if needed. Safe across processes: each fetches
+ * into a separate folder and then renames atomically.
  */
 export async function cached(cacheDir: string, key: string, fetch: Fetch): Promise<SourceResult> {
   const path = join(cacheDir, `nats-server-${key}`);

@@ -1,6 +1,6 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
-/** A client of the server and all that it may do. What is not listed is refused. */
+/** A client and its permissions. Anything not listed is denied. */
 export interface NatsUser {
   /** Public NKey of a user: `U` and 55 base32 characters. */
   readonly nkey: string;
@@ -15,12 +15,12 @@ export interface NatsUser {
 /** An operator and the accounts that it vouches for, as signed statements. */
 export interface NatsTrust {
   readonly operatorJwt: string;
-  /** Public key of the account that the server reports on itself in. */
+  /** The system account's public key. */
   readonly systemAccount: string;
   readonly accounts: readonly { readonly publicKey: string; readonly jwt: string }[];
 }
 
-/** What a nats-server is started and reloaded with: a list of users, or whom to believe. */
+/** Authenticates with a list of users, or with a trusted operator. */
 export type NatsConfig = (
   | { readonly users: readonly NatsUser[] }
   | { readonly trust: NatsTrust }
@@ -31,30 +31,25 @@ export type NatsConfig = (
   readonly maxPayloadBytes?: number | undefined;
 };
 
-/** Where the server listens and what it writes; fixed for its lifetime. */
+/** Settings that are fixed for the server's lifetime. */
 export interface NatsPlace {
-  /** `127.0.0.1` when not given: this machine alone. */
+  /** Defaults to `127.0.0.1`. */
   readonly host?: string | undefined;
   /** `-1` lets the server choose a free port, so that nothing can take it in between. */
   readonly port: number;
-  /** Folder for the file in which the server says which port it has. */
+  /** The folder in which the server reports its port. */
   readonly portsFolder: string;
 }
 
-/** A client of a busy machine needs longer than the usual 2 s; only this machine can connect. */
+/** Clients on a busy machine need more than the default 2 s. */
 const SIGN_IN_LIMIT_S = 30;
 
-/*
- * nats-server reads an empty allow-list as no list at all, which allows everything. So
- * "nothing" is spelled as a subject that nobody uses.
- */
+/* An empty allow-list would allow everything, so list an unused subject instead. */
 const NOTHING = ['_TM.NOTHING'];
 
 /**
- * The text of nats.conf: authenticated, on loopback unless another host is given, no JetStream.
- *
- * @throws TrustMonitorError `config.invalid` for no users (the server would let everybody in)
- *   or a malformed key or subject.
+ * Renders nats.conf, without JetStream. Throws `config.invalid` for a malformed key or subject, and
+ * for an empty user list, which would disable authentication.
  */
 export function renderNatsConfig(config: NatsConfig, place: NatsPlace): string {
   return [
@@ -62,7 +57,7 @@ export function renderNatsConfig(config: NatsConfig, place: NatsPlace): string {
     `port: ${place.port}`,
     `ports_file_dir: ${quoted(place.portsFolder)}`,
     `max_payload: ${config.maxPayloadBytes ?? 1_048_576}`,
-    // A peer that has vanished without a word is noticed in 15 s; the default is 6 minutes.
+    // Detects a dead peer in 15 s; the default is 6 minutes.
     'ping_interval: "5s"',
     'ping_max: 2',
     ...(config.tls === undefined
@@ -77,11 +72,7 @@ export function renderNatsConfig(config: NatsConfig, place: NatsPlace): string {
   ].join('\n');
 }
 
-/**
- * The lines by which a server believes an operator. Its users are in nobody's configuration.
- *
- * @throws TrustMonitorError `config.invalid` for what is no signed statement.
- */
+/** The configuration that trusts an operator. Throws `config.invalid` for a bad JWT or key. */
 export function renderTrust({ operatorJwt, systemAccount, accounts }: NatsTrust): string[] {
   return [
     `operator: ${statement(operatorJwt, 'operatorJwt')}`,

@@ -10,26 +10,22 @@ import { OLDEST_NATS_SERVER } from './version.ts';
 export interface NatsBinary {
   readonly path: string;
   readonly version: string;
-  /** For the reader: `nats-server on PATH`, `the Debian or Ubuntu package`, ... */
+  /** For display: `nats-server on PATH`, `the Debian or Ubuntu package`, ... */
   readonly source: string;
 }
 
-/** In this order; the first that gives a binary wins. */
+/** In order of preference. */
 const SOURCES = [fromSetting, fromPath, fromDebian, fromHomebrew, fromRelease];
 
 /**
- * Finds a nats-server, or gets one, without installing anything system-wide: the user's own
- * first, then the distribution's package, Homebrew, and the pinned official release. What was
- * fetched stays in `cacheDir` and is used again. Any number of processes may call at once.
- *
- * @throws TrustMonitorError `nats.not_found`, naming each way and why it led nowhere;
- *   `data.unwritable` when `cacheDir` cannot be written.
+ * Finds or fetches a nats-server without installing anything system-wide. Downloads are cached in
+ * `cacheDir`, and concurrent calls are safe. Throws `data.unwritable`, or `nats.not_found` with the
+ * reason why each source failed.
  */
 export function findNatsServer(context: SearchContext): Promise<NatsBinary> {
   return firstOf(SOURCES, context);
 }
 
-/** The same, with the ways to try given. */
 export async function firstOf(
   sources: readonly NatsSource[],
   context: SearchContext,
@@ -44,7 +40,7 @@ export async function firstOf(
   }
   throw new TrustMonitorError(
     'nats.not_found',
-    `no nats-server ${OLDEST_NATS_SERVER} or newer could be had\n${reasons.join('\n')}`,
+    `no nats-server ${OLDEST_NATS_SERVER} or newer was found\n${reasons.join('\n')}`,
     {
       hint:
         'any one of these will do: set TM_NATS_URL to a server of yours; set TM_NATS_SERVER to a ' +

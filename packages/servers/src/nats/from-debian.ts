@@ -6,9 +6,8 @@ import { cached } from './cache.ts';
 import type { NatsSource, SearchContext } from './source.ts';
 
 /**
- * Debian and Ubuntu: the distribution's package, unpacked beside our data. Nothing is
- * installed, no service starts and no root is needed; apt checks the package against the
- * signatures the machine trusts.
+ * Unpacks the distribution's package into the cache, without installing it or needing root. apt
+ * verifies it with the machine's trusted keys.
  */
 export const fromDebian: NatsSource = {
   name: 'the Debian or Ubuntu package',
@@ -32,17 +31,17 @@ interface Job {
 async function fetch(job: Job): Promise<string | { reason: string }> {
   let failure = await download(job, []);
   if (failure !== undefined) {
-    // Container images come without package lists, and old lists name packages that are gone.
+    // Container images have no package lists, and stale lists refer to removed packages.
     job.context.log('fetching current package lists into a private folder (apt-get update)');
     const ownState = await privateState(job.folder);
-    // Its outcome is not asked: one broken third-party list must not be the end of it.
+    // Ignore the result: one broken third-party list must not fail the download.
     await aptGet(job, [...ownState, 'update']);
     failure = await download(job, ownState);
   }
   if (failure !== undefined) return { reason: failure };
 
   const archive = (await readdir(job.folder)).find((name) => name.endsWith('.deb'));
-  if (archive === undefined) return { reason: 'apt-get download brought no package' };
+  if (archive === undefined) return { reason: 'apt-get downloaded no package' };
   const unpacked = join(job.folder, 'unpacked');
   const unpack = await runCommand(job.dpkg, ['-x', join(job.folder, archive), unpacked], {
     env: job.context.env,
@@ -77,7 +76,7 @@ function aptGet(job: Job, args: readonly string[]): Promise<CommandResult> {
   });
 }
 
-/** apt options that keep its lists and caches in `folder`, off the system's own. */
+/** apt options that keep its lists and caches in `folder`, apart from the system's. */
 async function privateState(folder: string): Promise<string[]> {
   const state = join(folder, 'apt');
   await mkdir(join(state, 'lists/partial'), { recursive: true });
@@ -87,7 +86,7 @@ async function privateState(folder: string): Promise<string[]> {
     `Dir::State::lists=${state}/lists`,
     'Dir::State::status=/var/lib/dpkg/status',
     `Dir::Cache=${state}/cache`,
-    // The hooks that packages register for an update are about the system's own lists.
+    // Update hooks apply only to the system's lists.
     'APT::Update::Post-Invoke=',
     'APT::Update::Post-Invoke-Success=',
     // Run by root, apt would drop to a user who cannot enter this folder.

@@ -6,7 +6,7 @@ import type { NatsSource } from './source.ts';
 
 const FORMULA = ['--force-bottle', 'nats-server'];
 
-/** Homebrew, where there is one: its bottle, checked by brew and unpacked beside our data. */
+/** Unpacks Homebrew's bottle, verified by brew, into the cache. */
 export const fromHomebrew: NatsSource = {
   name: 'Homebrew',
   async get({ env, cacheDir, log }) {

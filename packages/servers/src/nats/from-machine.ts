@@ -3,7 +3,7 @@ import { onPath } from '../on-path.ts';
 import { inspectBinary, isNewEnough, natsServerVersion, OLDEST_NATS_SERVER } from './version.ts';
 import type { NatsSource } from './source.ts';
 
-/** `TM_NATS_SERVER`: the user's word, so a bad one is an error and not passed over. */
+/** An explicit setting, so an unusable binary is an error rather than skipped. */
 export const fromSetting: NatsSource = {
   name: 'TM_NATS_SERVER',
   async get({ env }) {
@@ -18,7 +18,7 @@ export const fromSetting: NatsSource = {
   },
 };
 
-/** `nats-server` on PATH. One that is too old is said so and passed over. */
+/** Logs and skips a version that is too old. */
 export const fromPath: NatsSource = {
   name: 'nats-server on PATH',
   async get({ env, log }) {

@@ -22,7 +22,7 @@ export const fromRelease: NatsSource = {
   },
 };
 
-/** Downloads and unpacks `pin` into `folder`. Nothing is unpacked before its hash is right. */
+/** Downloads `pin`, verifies its hash, and only then unpacks it into `folder`. */
 export async function fetchRelease(
   pin: ReleasePin,
   folder: string,

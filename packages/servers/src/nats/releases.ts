@@ -1,4 +1,4 @@
-/** One official release archive and what it must hash to. */
+/** An official release archive and its expected hash. */
 export interface ReleasePin {
   readonly url: string;
   /** SHA-256 of the archive, hexadecimal. */

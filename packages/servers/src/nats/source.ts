@@ -1,19 +1,18 @@
 import type { Log } from '../running-server.ts';
 
-/** What every way of getting a nats-server is given. */
 export interface SearchContext {
   readonly env: NodeJS.ProcessEnv;
-  /** Folder for what is fetched, ours alone; made when needed. */
+  /** A dedicated folder for downloads; created if missing. */
   readonly cacheDir: string;
   readonly log: Log;
 }
 
-/** A way that did not lead to a binary says why, for the error that lists them all. */
+/** `reason` appears in the error that lists all failed sources. */
 export type SourceResult =
   | { readonly found: true; readonly path: string; readonly version: string }
   | { readonly found: false; readonly reason: string };
 
-/** One way of getting a nats-server. `name` is what the user reads. */
+/** `name` is shown to the user. */
 export interface NatsSource {
   readonly name: string;
   readonly get: (context: SearchContext) => Promise<SourceResult>;

@@ -4,7 +4,7 @@ import { rm, mkdir, readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { basename, join, resolve } from 'node:path';
 import { ensureWritableFolder, writePrivateFile } from '../folders.ts';
-import { settleOrphan } from '../pid-record.ts';
+import { stopOrphan } from '../pid-record.ts';
 import { portTaken } from '../port-taken.ts';
 import type { Log, RunningServer } from '../running-server.ts';
 import { spawnServer, type ServerCommand, type ServerProcess } from '../server-process.ts';
@@ -17,13 +17,13 @@ const GREETING_LIMIT_MS = 1_000;
 const RANDOM_PORT = -1;
 
 export interface StartNatsOptions {
-  /** Path of a nats-server, as `findNatsServer` gives it. */
+  /** A path from `findNatsServer`. */
   readonly binary: string;
-  /** Folder for the configuration, the log and the pid record; ours alone; made when needed. */
+  /** A dedicated folder for the configuration, log and pid record; created if missing. */
   readonly directory: string;
-  /** 0, or nothing, for a free port. */
+  /** 0 or omitted for any free port. */
   readonly port?: number | undefined;
-  /** `0.0.0.0` or `::` where agents on other machines are to reach it; else this machine alone does. */
+  /** Set to accept remote agents; loopback only by default. */
   readonly host?: '0.0.0.0' | '::' | undefined;
   readonly config: NatsConfig;
   readonly log: Log;
@@ -32,8 +32,8 @@ export interface StartNatsOptions {
 /** A nats-server; from this machine its `url` is `nats://127.0.0.1:<port>`. */
 export interface RunningNats extends RunningServer {
   /**
-   * Puts another configuration into effect, and resolves when it is. Clients whose user is
-   * gone are disconnected; the others stay connected.
+   * Applies a new configuration and waits until it is active. Clients of removed users
+   * are disconnected; the others stay connected.
    *
    * @throws TrustMonitorError `config.invalid`; `nats.unavailable` if the server refuses it.
    */
@@ -41,8 +41,8 @@ export interface RunningNats extends RunningServer {
 }
 
 /**
- * Starts nats-server and resolves when it greets clients. A server that a killed run has
- * left in this directory is stopped first.
+ * Starts nats-server and resolves once it accepts clients. First stops any orphaned server
+ * that a killed run left in this directory.
  *
  * @throws TrustMonitorError `port.taken`, `data.unwritable`, `config.invalid`,
  *   `stack.running`, or `nats.start_failed` with the end of the server's log.
@@ -70,7 +70,7 @@ export async function startNatsServer(options: StartNatsOptions): Promise<Runnin
     portsFolder,
   });
   await ensureWritableFolder(directory, 0o700);
-  await settleOrphan(server, options.log);
+  await stopOrphan(server, options.log);
   await rm(portsFolder, { recursive: true, force: true });
   await mkdir(portsFolder, { mode: 0o700 });
   await writePrivateFile(configFile, text);
@@ -115,7 +115,7 @@ async function acceptingPort(portsFile: string): Promise<number | undefined> {
   return Number.isInteger(port) && (await greets(port)) ? port : undefined;
 }
 
-/** True if what listens on this loopback port greets as a NATS server does, with `INFO`. */
+/** Whether the loopback port sends the NATS `INFO` greeting. */
 async function greets(port: number): Promise<boolean> {
   const socket = connect({ host: '127.0.0.1', port });
   try {
@@ -143,7 +143,7 @@ async function startFailure(
   });
 }
 
-/** The signal has no answer but a line in the log, so that is what is waited for. */
+/** The server confirms SIGHUP only in its log. */
 async function reload(child: ServerProcess): Promise<void> {
   const before = (await child.output()).length;
   child.signal('SIGHUP');

@@ -4,13 +4,12 @@ import type { SourceResult } from './source.ts';
 /** The oldest server we run on: Debian 12's, and the oldest the whole test suite has passed on. */
 export const OLDEST_NATS_SERVER = '2.9.10';
 
-/** What a `nats-server` binary says of itself (`nats-server: v2.9.10`), or `undefined`. */
+/** Parses the output of `--version`: `nats-server: v2.9.10`. */
 export async function natsServerVersion(binary: string): Promise<string | undefined> {
   const answer = await runCommand(binary, ['--version'], { timeoutMs: 10_000 });
   return /^nats-server: v?(\d+\.\d+\.\d+\S*)/m.exec(answer.stdout)?.[1];
 }
 
-/** True if `version` is `OLDEST_NATS_SERVER` or newer. */
 export function isNewEnough(version: string): boolean {
   const found = numbers(version);
   const needed = numbers(OLDEST_NATS_SERVER);

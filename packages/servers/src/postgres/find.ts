@@ -1,4 +1,4 @@
-/** Which PostgreSQL serves a data folder: the distribution's, which gets its security updates, before the bundled one. */
+/** Selects a PostgreSQL. Prefers the distribution's, which gets security updates. */
 import { existsSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -8,7 +8,7 @@ import { binariesIn, embeddedBinaries, type PostgresBinaries } from './binaries.
 
 const OLDEST_MAJOR = 15;
 
-/** Folders that hold installations, and the names of these. Not PATH: it differs from one shell to the next. */
+/** Installation folders. PATH is not searched, because it differs between shells. */
 const PACKAGED: readonly (readonly [parent: string, name: RegExp])[] = [
   ['/usr/lib/postgresql', /^\d+$/], // Debian, Ubuntu
   ['/usr/lib', /^postgresql\d+$/], // SUSE
@@ -19,8 +19,8 @@ const PACKAGED: readonly (readonly [parent: string, name: RegExp])[] = [
 ];
 
 /**
- * `choice` is the user's: `bundled`, or the path of a `postgres` program. Without one, existing data gets the
- * version `dataMajor` that made it, and new data the newest that is installed.
+ * `choice` is `bundled` or the path of a `postgres` binary. Without it, existing data gets the
+ * version that created it (`dataMajor`), and new data gets the newest one installed.
  *
  * @throws TrustMonitorError `postgres.start_failed` when there is none.
  */
@@ -62,7 +62,7 @@ async function installedIn(packaged: typeof PACKAGED): Promise<PostgresBinaries[
   return found.toSorted((a, b) => Number(b.major) - Number(a.major));
 }
 
-/** Undefined for client tools alone, a beta, and a version that is too old. */
+/** Undefined for a client-only installation, a beta, or a version that is too old. */
 async function examine(root: string): Promise<PostgresBinaries | undefined> {
   if (!existsSync(join(root, 'bin/initdb'))) return undefined;
   const { stdout } = await runCommand(join(root, 'bin/postgres'), ['--version']);

@@ -2,7 +2,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { lastLines, runCommand } from '../run-command.ts';
 import type { Log } from '../running-server.ts';
 
-/** Whom the server runs as; empty for "as we do". */
+/** The user that the server runs as; empty for the current one. */
 export interface Identity {
   readonly uid?: number | undefined;
   readonly gid?: number | undefined;
@@ -11,10 +11,8 @@ export interface Identity {
 const USER = 'postgres';
 
 /**
- * PostgreSQL refuses to run as root, so root runs it as the user `postgres`, who is made
- * when there is none.
- *
- * @throws TrustMonitorError `postgres.start_failed` when the user cannot be made.
+ * PostgreSQL refuses to run as root, so root uses the user `postgres`, creating it if needed.
+ * Throws `postgres.start_failed` if that fails.
  */
 export async function serverIdentity(log: Log): Promise<Identity> {
   if (process.getuid?.() !== 0) return {};

@@ -18,8 +18,8 @@ export interface Initialisation {
 }
 
 /**
- * Creates the data directory unless there is one. It is made under another name and renamed
- * when whole, so that an interrupted run leaves nothing that looks like a database.
+ * Creates the data directory if it is missing. It is built under another name and renamed
+ * when complete, so that an interrupted run leaves nothing that looks like a database.
  *
  * @throws TrustMonitorError `postgres.start_failed` when initdb fails or when the directory
  *   belongs to another major version.
@@ -39,7 +39,7 @@ export async function ensureDatabase(job: Initialisation): Promise<void> {
   await rename(draft, layout.data);
 }
 
-/** The major version that made the data directory; undefined where there is none. */
+/** The major version that created the data directory, if it exists. */
 export async function dataVersion(data: string): Promise<string | undefined> {
   return readFile(`${data}/PG_VERSION`, 'utf8').then(
     (text) => text.trim(),
@@ -72,7 +72,7 @@ async function initdb({ layout, launch, durability }: Initialisation, data: stri
   }
 }
 
-/** Searches ignore case beyond ASCII, too. Before version 17 that takes a locale of the system. */
+/** Enables case folding beyond ASCII. Before version 17 that needs a system locale. */
 function unicodeCase(major: string): string[] {
   if (Number(major) >= 17) return ['--locale-provider=builtin', '--builtin-locale=C.UTF-8'];
   return [`--lc-ctype=${process.platform === 'darwin' ? 'en_US.UTF-8' : 'C.UTF-8'}`];

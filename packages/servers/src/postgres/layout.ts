@@ -17,13 +17,13 @@ export function layoutOf(folder: string) {
   };
 }
 
-/** Makes the folder, one that the server's user may pass through but not list. */
+/** Creates the folder so that the server's user can traverse but not list it. */
 export async function prepareFolder({ folder }: Layout, identity: Identity): Promise<void> {
   await ensureWritableFolder(folder, 0o700);
   if (identity.uid !== undefined) await chmod(folder, 0o711);
 }
 
-/** The superuser's password, made at the first start. 192 random bits, safe in a URL. */
+/** Generated on the first start: 192 random bits, URL-safe. */
 export async function superuserPassword(layout: Layout, identity: Identity): Promise<string> {
   const existing = await readFile(layout.passwordFile, 'utf8').catch(() => '');
   if (existing.trim() !== '') return existing.trim();
@@ -33,7 +33,7 @@ export async function superuserPassword(layout: Layout, identity: Identity): Pro
   return password;
 }
 
-/** Hands a path to the server's user, where that is not us. */
+/** Makes the server's user the owner, if that is not the current user. */
 export async function giveTo({ uid, gid }: Identity, path: string): Promise<void> {
   if (uid !== undefined && gid !== undefined) await chown(path, uid, gid);
 }

@@ -8,23 +8,22 @@ import { processEntry } from '../process-table.ts';
  */
 const STATUS_LINE = 7;
 
-/** True once the server `pid` says that it accepts connections. */
+/** True once the server `pid` accepts connections. */
 export async function isReady(data: string, pid: number): Promise<true | undefined> {
   const lines = await linesOf(data);
   return Number(lines[0]) === pid && lines[STATUS_LINE]?.trim() === 'ready' ? true : undefined;
 }
 
 /**
- * Removes a file left by a killed server whose pid somebody else has since been given:
- * PostgreSQL itself only looks whether the pid is alive, and would refuse to start for as
- * long as that stranger lives. In containers, where pids are few, that does happen.
+ * Removes a stale file whose pid was reused, which is common in containers. PostgreSQL only checks
+ * whether the pid is alive, and would refuse to start.
  */
-export async function removeIfPidIsAStranger(data: string): Promise<void> {
+export async function removeIfPidReused(data: string): Promise<void> {
   const pid = Number((await linesOf(data))[0]);
   if (!Number.isSafeInteger(pid) || pid < 1) return;
   const entry = await processEntry(pid);
-  const isStranger = entry !== undefined && !entry.commandLine.includes(data);
-  if (isStranger) await rm(join(data, 'postmaster.pid'), { force: true });
+  const isReused = entry !== undefined && !entry.commandLine.includes(data);
+  if (isReused) await rm(join(data, 'postmaster.pid'), { force: true });
 }
 
 async function linesOf(data: string): Promise<string[]> {

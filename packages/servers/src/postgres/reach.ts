@@ -9,35 +9,30 @@ import { binariesIn, whyNotRunnable, type PostgresBinaries } from './binaries.ts
 import type { Identity } from './identity.ts';
 
 /*
- * Root with a checkout in /root (mode 0700) is the common case in containers: the user
- * `postgres` can then reach neither the binaries nor the data. Opening the home folder to
- * everybody is not ours to do. So the binaries (60 MB) are copied to a place of root's that
- * everybody can read, and the server is given one capability, to pass through folders.
- * The data stays where its owner looks for it.
+ * In containers, root often has a checkout in /root (mode 0700), where the user `postgres` can
+ * reach neither the binaries nor the data. Rather than open up the home folder, copy the binaries
+ * (60 MB) to a world-readable folder owned by root, and give the server one capability to traverse
+ * folders. The data stays in place.
  */
-const SHARED_PLACE = '/var/cache/trustmonitor';
+const SHARED_FOLDER = '/var/cache/trustmonitor';
 
-/** In order of preference: the first only reads and passes; containers often have the second only. */
+/** In order of preference: the first is read-only, but containers often have only the second. */
 const CAPABILITIES = [
   { name: 'dac_read_search', bit: 2n },
   { name: 'dac_override', bit: 1n },
 ];
 
-/** How to run PostgreSQL's programs so that they reach what they need. */
+/** How to run PostgreSQL's programs with access to their files. */
 export interface Launch {
   readonly binaries: PostgresBinaries;
-  /** The command line that runs `program`, and whom to spawn it as. */
+  /** The command line for `program`, and the user to spawn it as. */
   readonly commandLine: (
     program: string,
     args: readonly string[],
   ) => { readonly command: string; readonly args: readonly string[]; readonly identity: Identity };
 }
 
-/**
- * Works out how `identity` can run `binaries` on data in `folder`.
- *
- * @throws TrustMonitorError `postgres.start_failed` with what to do when there is no way.
- */
+/** Finds a way for `identity` to run `binaries` on `folder`, or throws `postgres.start_failed`. */
 export async function launchFor(
   binaries: PostgresBinaries,
   identity: Identity,
@@ -82,24 +77,24 @@ async function reachableBinaries(
   if (problem === undefined) return binaries;
   if (identity.uid === undefined) throw notRunnable(binaries, problem);
 
-  const shared = binariesIn(join(SHARED_PLACE, `postgresql-${binaries.build}`), binaries.build);
+  const shared = binariesIn(join(SHARED_FOLDER, `postgresql-${binaries.build}`), binaries.build);
   if ((await whyNotRunnable(shared, identity)) === undefined) return shared;
   log(`copying PostgreSQL to ${shared.root}, where its user can reach it (60 MB)`);
-  await copyWhole(binaries.root, shared.root);
+  await copyAtomically(binaries.root, shared.root);
   const remaining = await whyNotRunnable(shared, identity);
   if (remaining !== undefined) throw notRunnable(shared, remaining);
   return shared;
 }
 
-/** Copies to a folder beside `target` and renames, so that nobody ever sees half a copy. */
-async function copyWhole(source: string, target: string): Promise<void> {
-  await ensureWritableFolder(SHARED_PLACE, 0o755);
+/** Copies and then renames, so that a partial copy is never visible. */
+async function copyAtomically(source: string, target: string): Promise<void> {
+  await ensureWritableFolder(SHARED_FOLDER, 0o755);
   const draft = await mkdtemp(`${target}.`);
   try {
     await cp(source, draft, { recursive: true, verbatimSymlinks: true });
     await chmod(draft, 0o755);
     await rename(draft, target).catch((error: unknown) => {
-      // Somebody else was faster, with the same files.
+      // Another process copied the same files first.
       if (!['ENOTEMPTY', 'EEXIST'].includes((error as NodeJS.ErrnoException).code ?? ''))
         throw error;
     });
@@ -108,7 +103,7 @@ async function copyWhole(source: string, target: string): Promise<void> {
   }
 }
 
-/** Asked of the kernel, as that user, since modes alone do not say (ACLs, mount options). */
+/** Tries it as that user, since modes do not reflect ACLs or mount options. */
 async function canEnter(folder: string, identity: Identity): Promise<boolean> {
   const attempt = await runCommand('/bin/sh', ['-c', 'cd -- "$1"', 'sh', folder], {
     ...identity,

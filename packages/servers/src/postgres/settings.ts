@@ -1,7 +1,4 @@
-/**
- * `full`: what was committed survives a power cut. `none`: for tests, whose data nobody
- * misses; everything is as in production but the waiting for the disk.
- */
+/** `full`: committed data survives a power cut. `none`: skips disk syncs, for tests. */
 export type Durability = 'full' | 'none';
 
 const COMMON: Readonly<Record<string, string>> = {
@@ -13,15 +10,13 @@ const COMMON: Readonly<Record<string, string>> = {
   timezone: 'UTC',
 };
 
-/*
- * "full" is said in full, so that no line in the data directory's postgresql.conf weakens it.
- */
+/* `full` is explicit, so that postgresql.conf cannot weaken it. */
 const DURABILITY: Readonly<Record<Durability, Readonly<Record<string, string>>>> = {
   full: { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' },
   none: { fsync: 'off', synchronous_commit: 'off', full_page_writes: 'off' },
 };
 
-/** The server's settings as command line arguments, which outrank every file. */
+/** Command-line settings override all configuration files. */
 export function settingArguments(
   port: number,
   durability: Durability,

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
-import { settleOrphan } from '../pid-record.ts';
+import { stopOrphan } from '../pid-record.ts';
 import { portTaken } from '../port-taken.ts';
 import type { Log, RunningServer } from '../running-server.ts';
 import { spawnServer, type ServerCommand, type ServerProcess } from '../server-process.ts';
@@ -12,22 +12,22 @@ import { findPostgres } from './find.ts';
 import { serverIdentity } from './identity.ts';
 import { dataVersion, ensureDatabase } from './initialise.ts';
 import { layoutOf, prepareFolder, superuserPassword, type Layout } from './layout.ts';
-import { isReady, removeIfPidIsAStranger } from './postmaster-file.ts';
+import { isReady, removeIfPidReused } from './postmaster-file.ts';
 import { launchFor, type Launch } from './reach.ts';
 import { settingArguments, type Durability } from './settings.ts';
 
 export type { Durability } from './settings.ts';
 
-/** Long enough for the recovery after a crash, which reads all that was written since. */
+/** Long enough for crash recovery. */
 const START_LIMIT_MS = 60_000;
 const ATTEMPTS = 50;
 
 export interface StartPostgresOptions {
-  /** Folder for the data, the password, the log and the pid record; ours alone; made when needed. */
+  /** A dedicated folder for the data, password, log and pid record; created if missing. */
   readonly dataDirectory: string;
   /** Path of a `postgres` program, or `bundled`; by default the distribution's, else the bundled one. */
   readonly program?: string | undefined;
-  /** 0, or nothing, for a free port. */
+  /** 0 or omitted for any free port. */
   readonly port?: number | undefined;
   /** `full` when not given. */
   readonly durability?: Durability | undefined;
@@ -40,10 +40,9 @@ export interface StartPostgresOptions {
 export type RunningPostgres = RunningServer;
 
 /**
- * Starts PostgreSQL on a database that is created the
- * first time and kept. Resolves when it accepts connections. After a crash of ours or its own
- * it recovers by itself; a server that a killed run has left here is stopped first. Run by
- * root, it serves as the user `postgres`.
+ * Starts PostgreSQL, creating the database on first use, and resolves once it accepts
+ * connections. First stops any orphaned server that a killed run left here. Under root, it
+ * runs as the user `postgres`.
  *
  * @throws TrustMonitorError `port.taken`, `data.unwritable`, `stack.running`, or
  *   `postgres.start_failed` with the end of the server's log and what to do.
@@ -54,12 +53,12 @@ export async function startPostgres(options: StartPostgresOptions): Promise<Runn
   const identity = await serverIdentity(log);
 
   await prepareFolder(layout, identity);
-  await settleOrphan(recordOf(layout), log);
+  await stopOrphan(recordOf(layout), log);
   const password = await superuserPassword(layout, identity);
   const binaries = await findPostgres(options.program, await dataVersion(layout.data));
   const launch = await launchFor(binaries, identity, layout.folder, log);
   await ensureDatabase({ layout, launch, identity, durability, log });
-  await removeIfPidIsAStranger(layout.data);
+  await removeIfPidReused(layout.data);
 
   const { port, child } = await serve(layout, launch, options);
   return {
@@ -72,7 +71,7 @@ export async function startPostgres(options: StartPostgresOptions): Promise<Runn
   };
 }
 
-/** The `url` of a server that another process has started there. Throws `stack.not_running` if none ever has. */
+/** The URL of a server started by another process. Throws `stack.not_running` if none ever ran. */
 export async function localPostgresUrl(dataDirectory: string, port: number): Promise<string> {
   const { passwordFile } = layoutOf(dataDirectory);
   const password = await readFile(passwordFile, 'utf8').catch((cause: unknown) => {
@@ -93,7 +92,7 @@ function recordOf(layout: Layout): Pick<ServerCommand, 'recordFile' | 'marker' |
   return {
     recordFile: layout.recordFile,
     marker: layout.data,
-    // Fast, then immediate shutdown (PostgreSQL manual, 18.5); both leave the data in order.
+    // Fast, then immediate shutdown (PostgreSQL manual, 18.5); both keep the data consistent.
     stopSignals: [
       { signal: 'SIGINT', graceMs: 30_000 },
       { signal: 'SIGQUIT', graceMs: 5_000 },
@@ -103,9 +102,8 @@ function recordOf(layout: Layout): Pick<ServerCommand, 'recordFile' | 'marker' |
 }
 
 /**
- * Two ends of an attempt pass by themselves and are tried again: PostgreSQL cannot choose a
- * port itself, so the free one that we found may be taken in between; and after a kill the
- * old server's helper processes need a moment to notice, while they hold its shared memory.
+ * Retries two transient failures: another process may take the free port first, and after a kill
+ * the old server's helpers briefly keep its shared memory.
  */
 async function serve(
   layout: Layout,
@@ -154,7 +152,7 @@ function spawnPostgres(
   });
 }
 
-/** A loopback port that was free a moment ago. It is not held: be ready to ask again. */
+/** The port is not reserved, so the caller must be ready to retry. */
 async function freePort(): Promise<number> {
   const holder = createServer().listen(0, '127.0.0.1');
   await once(holder, 'listening');

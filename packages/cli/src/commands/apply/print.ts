@@ -1,4 +1,4 @@
-/** What a plan would change, or an apply has changed. */
+/** Renders the changes of `plan` and `apply`. */
 import type { MonitorChange, PlanResult, SloChange } from '@trustmonitor/protocol';
 import type { Colour, Paint } from '../../output/paint.ts';
 import { renderTable, type Column } from '../../output/table.ts';
@@ -40,7 +40,7 @@ function renderMonitors({ owner, changes }: PlanResult, paint: Paint): string {
   return renderTable(changes, isTaken ? [...columns, taken] : columns, paint);
 }
 
-/** Empty for a monitor that stays with its owner. */
+/** Empty if the owner does not change. */
 function takenFrom({ action, previousOwner }: MonitorChange, owner: string): string {
   if (action === 'create' || previousOwner === owner) return '';
   return previousOwner === null ? `${owner}, before nobody` : `${owner}, before ${previousOwner}`;
@@ -55,6 +55,8 @@ export function summarise({ changes, slos = [] }: PlanResult, isDone: boolean): 
     [count('delete'), isDone ? 'deleted' : 'to delete'],
     [count('unchanged'), 'unchanged'],
   ] as const;
-  const said = parts.filter(([number]) => number > 0).map(([number, word]) => `${number} ${word}`);
-  return said.length === 0 ? 'no monitors' : said.join(', ');
+  const summaries = parts
+    .filter(([number]) => number > 0)
+    .map(([number, word]) => `${number} ${word}`);
+  return summaries.length === 0 ? 'no monitors' : summaries.join(', ');
 }

@@ -1,4 +1,4 @@
-/** What `validate`, `plan` and `apply` share: a path in, monitors or a list of faults out. */
+/** Loading, sending and error reporting for `validate`, `plan` and `apply`. */
 import {
   DEFAULT_OWNER,
   isTrustMonitorError,
@@ -28,7 +28,7 @@ interface PlanOptions extends ApiDataOptions {
 export function sendCommand(method: 'plan' | 'apply', context: Context): Command {
   return withApiData(new Command(method))
     .argument('<path>', 'file, or folder of *.yaml files')
-    .option('--owner <name>', 'whose monitors they are (`owner` in the file)', ownerName)
+    .option('--owner <name>', 'owner of the monitors (`owner` in the file)', ownerName)
     .option('--prune', "delete this owner's monitors that are no longer in the file")
     .option('--take-over', 'also write monitors that another owner has applied')
     .action(
@@ -51,7 +51,7 @@ export function sendCommand(method: 'plan' | 'apply', context: Context): Command
     );
 }
 
-/** Prints any errors to stderr and returns null for them. */
+/** Prints errors to stderr and returns null if the files are invalid. */
 export async function loadOrReport(
   path: string,
   { terminal, settings }: Context,
@@ -66,7 +66,7 @@ export async function loadOrReport(
 function planOf({ body }: LoadedMonitors, options: PlanOptions): PlanInput {
   const owner = options.owner ?? body.owner;
   if (options.prune === true && owner === undefined) {
-    throw new TrustMonitorError('config.invalid', '--prune must know whose monitors to look at', {
+    throw new TrustMonitorError('config.invalid', '--prune requires an owner', {
       where: '--prune',
       hint:
         'write "owner: NAME" in the file, or give --owner; what was applied without a name ' +
@@ -81,10 +81,7 @@ function planOf({ body }: LoadedMonitors, options: PlanOptions): PlanInput {
   };
 }
 
-/**
- * Sends the monitors to be planned or applied, atomically. If the API refuses, prints the errors with
- * their source lines and returns null.
- */
+/** If the API rejects the plan, prints the errors with their source lines and returns null. */
 export async function sendOrReport(
   api: ApiClient,
   method: 'plan' | 'apply',
@@ -108,7 +105,7 @@ export function reportFaults(
   hint?: string,
 ): void {
   for (const fault of faults) terminal.say(printable(formatFault(fault)));
-  if (hint !== undefined) terminal.say(`  ${terminal.paintChatter('bold', 'try:')}   ${hint}`);
+  if (hint !== undefined) terminal.say(`  ${terminal.paintStderr('bold', 'try:')}   ${hint}`);
   const summary = `${plural(faults.length, 'fault')}; nothing was changed`;
-  terminal.say(`${terminal.paintChatter('red', 'error:')} ${summary}`);
+  terminal.say(`${terminal.paintStderr('red', 'error:')} ${summary}`);
 }

@@ -1,4 +1,4 @@
-/** `trustmonitor audit`: what the gate decided over a period, as a document. */
+/** `trustmonitor audit`: exports the gate decisions of a period. */
 import { AuditResource, DAY_MS, GateDecision, isTrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../../api/client.ts';
@@ -9,7 +9,7 @@ import { withApi } from '../../input/options.ts';
 import { timeOf } from '../../input/times.ts';
 import { pinnedRoot, trustedRing } from '../../log/trust.ts';
 import { writeOutput } from '../../output/write-output.ts';
-import { formatDecisions, type AskedBy } from './document.ts';
+import { formatDecisions, type Requester } from './document.ts';
 import { openDecision } from './open.ts';
 
 interface Options extends ApiOptions {
@@ -22,20 +22,20 @@ interface Options extends ApiOptions {
 }
 
 const DEFAULT_PERIOD_MS = 30 * DAY_MS;
-const CLOCKS_MS = 600_000;
+const CLOCK_SKEW_MS = 600_000;
 
 export function command(context: Context): Command {
   return withApi(new Command('audit'))
-    .option('-s, --service <name>', 'only of this service')
+    .option('-s, --service <name>', 'filter by service')
     .option('--from <time>', 'a day, or a time in UTC (30 days before the end)')
-    .option('--to <time>', 'the period ends before it (now)')
-    .option('--verify', 'check every signature from the pinned root on')
+    .option('--to <time>', 'end of the period, exclusive (now)')
+    .option('--verify', 'verify every signature against the pinned root')
     .option('--root <file>', 'root file of the network, from a source that you trust')
     .option('-o, --out <file>', 'write to a file')
     .addHelpText(
       'after',
-      '\nEverything is read from the signed statements. Who asked comes from the audit log, and needs a\n' +
-        'token with `audit:read`. Whether all decisions are there is for `log audit` to say.\n' +
+      '\nEverything is read from the signed statements. Requesters come from the audit log, which needs a\n' +
+        'token with `audit:read`. Use `log audit` to check that no decision is missing.\n' +
         'Exit codes: 0 ok, 1 a signature does not verify, 2 usage.\n',
     )
     .action(
@@ -49,8 +49,8 @@ export function command(context: Context): Command {
         const ring = options.verify === true ? await trusted(api, options, context) : null;
         const stored = await api.list('/v1/gate/decisions', GateDecision, { ...of, ...period });
         const decisions = stored.map((decision) => openDecision(decision, ring));
-        const askedBy = await whoAsked(api, { ...of, ...period }, context);
-        const document = formatDecisions({ ...period, ...of, decisions, askedBy });
+        const requesters = await requestersOf(api, { ...of, ...period }, context);
+        const document = formatDecisions({ ...period, ...of, decisions, requesters });
         await writeOutput(options.out, new TextEncoder().encode(document), context);
         const bad = decisions.filter(({ signature }) => signature.state === 'refused');
         if (bad.length === 0) return EXIT.ok;
@@ -64,25 +64,25 @@ async function trusted(api: ApiClient, options: Options, { settings }: Context) 
   return trustedRing(await api.keyRings(), await pinnedRoot(options, settings));
 }
 
-/** By decision; null where the token may not read the audit log. */
-async function whoAsked(
+/** Audit entries by decision id; null if the token may not read the audit log. */
+async function requestersOf(
   api: ApiClient,
   { service, from, to }: { readonly service?: string; readonly from: string; readonly to: string },
   { terminal }: Context,
-): Promise<ReadonlyMap<string, AskedBy> | null> {
-  // The database's clock says when an entry was written, and the coordinator's when it decided.
+): Promise<ReadonlyMap<string, Requester> | null> {
+  // Entries use the database's clock and decisions the coordinator's, so allow for skew.
   const apart = (at: string, ms: number): string => new Date(Date.parse(at) + ms).toISOString();
   try {
     const entries = await api.list('/v1/audit', AuditResource, {
       action: 'gate.decided',
-      from: apart(from, -CLOCKS_MS),
-      to: apart(to, CLOCKS_MS),
+      from: apart(from, -CLOCK_SKEW_MS),
+      to: apart(to, CLOCK_SKEW_MS),
       subject: service,
     });
     return new Map(entries.map((entry) => [String(entry.detail['decision']), entry]));
   } catch (error) {
     if (!isTrustMonitorError(error, 'auth.forbidden')) throw error;
-    terminal.say('The token may not read the audit log: who asked is left out.');
+    terminal.say('The token may not read the audit log: requesters are omitted.');
     return null;
   }
 }

@@ -1,11 +1,11 @@
-/** Decisions of the gate as Markdown: a summary, then each with its facts, reasons and signature. */
+/** Renders gate decisions as Markdown: a summary, then one section per decision. */
 import type { AuditResource, GatePolicy } from '@trustmonitor/protocol';
 import { printable } from '../../output/printable.ts';
 import { instant } from '../../output/words.ts';
 import { gateFacts, policyName } from '../gate/words.ts';
 import type { OpenedDecision } from './open.ts';
 
-export type AskedBy = Pick<AuditResource, 'actor' | 'address' | 'requestId' | 'at'>;
+export type Requester = Pick<AuditResource, 'actor' | 'address' | 'requestId' | 'at'>;
 
 export interface Decisions {
   readonly from: string;
@@ -13,12 +13,12 @@ export interface Decisions {
   readonly service?: string;
   /** Newest first. */
   readonly decisions: readonly OpenedDecision[];
-  /** By decision; null where the audit log could not be read. */
-  readonly askedBy: ReadonlyMap<string, AskedBy> | null;
+  /** By decision id; null if the audit log could not be read. */
+  readonly requesters: ReadonlyMap<string, Requester> | null;
 }
 
 export function formatDecisions(document: Decisions): string {
-  const { from, to, service, decisions, askedBy } = document;
+  const { from, to, service, decisions, requesters } = document;
   const networks = [...new Set(decisions.flatMap(({ predicate }) => predicate?.network ?? []))];
   const lines = [
     `# Decisions of the gate`,
@@ -28,8 +28,8 @@ export function formatDecisions(document: Decisions): string {
       (networks.length === 0 ? '.' : `, network ${networks.map(safe).join(', ')}.`),
     '',
     countsOf(decisions),
-    ...(decisions.length === 0 ? [] : ['', ...summaryOf(decisions, askedBy)]),
-    ...decisions.flatMap((decision) => ['', ...sectionOf(decision, askedBy)]),
+    ...(decisions.length === 0 ? [] : ['', ...summaryOf(decisions, requesters)]),
+    ...decisions.flatMap((decision) => ['', ...sectionOf(decision, requesters)]),
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -50,11 +50,14 @@ function countsOf(decisions: readonly OpenedDecision[]): string {
   );
 }
 
-function summaryOf(decisions: readonly OpenedDecision[], askedBy: Decisions['askedBy']): string[] {
+function summaryOf(
+  decisions: readonly OpenedDecision[],
+  requesters: Decisions['requesters'],
+): string[] {
   const rows = decisions.flatMap(({ predicate, id }) => {
     if (predicate === null) return [];
     const { facts, recordedAt, outcome } = predicate;
-    const actor = askedBy?.get(id)?.actor ?? '-';
+    const actor = requesters?.get(id)?.actor ?? '-';
     const cells = [instant(recordedAt), facts.service, facts.stage, facts.version ?? '-', outcome];
     return [row([...cells, actor])];
   });
@@ -62,12 +65,12 @@ function summaryOf(decisions: readonly OpenedDecision[], askedBy: Decisions['ask
   return [...header(titles), ...rows];
 }
 
-function sectionOf(decision: OpenedDecision, askedBy: Decisions['askedBy']): string[] {
+function sectionOf(decision: OpenedDecision, requesters: Decisions['requesters']): string[] {
   const { predicate, id, digest } = decision;
   if (predicate === null)
     return [`## Decision ${safe(id)}`, '', `- Signature: ${signatureOf(decision)}`];
   const { facts, outcome, recordedAt, reasons, policy, rules } = predicate;
-  const asked = askedBy?.get(id);
+  const asked = requesters?.get(id);
   return [
     `## ${instant(recordedAt)}: ${safe(facts.service)} to ${safe(facts.stage)}, ${outcome}`,
     '',
@@ -75,7 +78,7 @@ function sectionOf(decision: OpenedDecision, askedBy: Decisions['askedBy']): str
     `- Statement: SHA-256 \`${digest}\``,
     `- Signature: ${signatureOf(decision)}`,
     `- Policy: ${safe(policyName(policy))}${decisionIdOf(policy)}`,
-    ...(asked === undefined ? [] : [`- Asked by: ${whoOf(asked)}`]),
+    ...(asked === undefined ? [] : [`- Asked by: ${requesterOf(asked)}`]),
     ...(facts.logSize === null ? [] : [`- Log: ${facts.logSize} leaves when incidents were read`]),
     ...(reasons.length === 0
       ? []
@@ -107,7 +110,7 @@ const decisionIdOf = (policy: GatePolicy): string =>
     ? `, its decision ${safe(policy.decisionId)}`
     : '';
 
-function whoOf({ actor, address, requestId }: AskedBy): string {
+function requesterOf({ actor, address, requestId }: Requester): string {
   const from = address === null ? '' : ` from ${safe(address)}`;
   return `${safe(actor)}${from}${requestId === null ? '' : `, request \`${safe(requestId)}\``}`;
 }
@@ -115,5 +118,5 @@ function whoOf({ actor, address, requestId }: AskedBy): string {
 const row = (cells: readonly string[]): string => `| ${cells.map(safe).join(' | ')} |`;
 const header = (titles: readonly string[]): string[] => [row(titles), row(titles.map(() => '---'))];
 
-/** As text and nothing else: no link, no table cell, no HTML comes out of a name or a reason. */
+/** Escapes Markdown, so that names and reasons cannot inject links, table cells or HTML. */
 const safe = (text: string): string => printable(text).replace(/[\\`*_[\]<>|&~]/g, '\\$&');

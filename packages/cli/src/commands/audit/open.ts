@@ -1,4 +1,4 @@
-/** Decisions as their signed statements have them; what the server says beside those counts nothing. */
+/** Reads decisions from their signed statements and ignores the server's unsigned fields. */
 import {
   digestOf,
   parseGateStatement,
@@ -20,14 +20,14 @@ export type Signature =
   | { readonly state: 'refused'; readonly why: string };
 
 export interface OpenedDecision {
-  /** Null where the statement cannot even be read. */
+  /** Null if the statement cannot be parsed. */
   readonly predicate: GatePredicate | null;
   readonly id: string;
   readonly digest: string;
   readonly signature: Signature;
 }
 
-/** With a ring every signature is checked; without one none is. */
+/** Verifies the signature only if a key ring is given. */
 export function openDecision(
   { id, envelope }: GateDecision,
   ring: TrustedKeyRing | null,

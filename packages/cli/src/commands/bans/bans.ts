@@ -33,7 +33,7 @@ const endOf = (at: string | null): string => (at === null ? 'permanent' : instan
 function listCommand(context: Context): Command {
   return withApiData(new Command('list'))
     .description('list banned clients')
-    .option('-s, --service <name>', 'only of this service')
+    .option('-s, --service <name>', 'filter by service')
     .option('--all', 'include expired and lifted bans')
     .action(async (options: ApiDataOptions & { service?: string; all?: boolean }) => {
       const { terminal, settings } = context;

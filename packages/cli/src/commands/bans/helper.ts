@@ -1,4 +1,4 @@
-/** `trustmonitor bans helper`: enforces an agent's bans, with rights that the agent does not have. */
+/** `trustmonitor bans helper`: enforces an agent's bans with privileges that the agent lacks. */
 import { once } from 'node:events';
 import {
   BAN_HELPER_SOCKET,

@@ -12,7 +12,7 @@ import { EXIT, type ExitCode } from '../../exit.ts';
 import { collect, withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { checkFrom } from './from-file.ts';
 import { CheckPrinter } from './print.ts';
-import { requireRegions, targetFrom, wishesFrom } from './target.ts';
+import { requireRegions, targetFrom, regionFiltersFrom } from './target.ts';
 
 interface Options extends ApiDataOptions {
   readonly file?: string;
@@ -23,7 +23,7 @@ interface Options extends ApiDataOptions {
   readonly quorum?: string;
 }
 
-/** Regions that differ, or too few that answered, are no answer that a pipeline may go on with. */
+/** A pipeline must not continue if regions disagree or too few responded. */
 const EXIT_OF_VERDICT: Readonly<Record<Verdict, ExitCode>> = {
   up: EXIT.ok,
   degraded: EXIT.ok,
@@ -55,23 +55,28 @@ export function command(context: Context): Command {
     .option('--from <regions>', 'regions to check from, separated by commas', collect, [])
     .option('--timing', 'show how long each phase took')
     .option('--timeout <duration>', 'how long each region may take (10s)')
-    .option('--assert <assertion>', 'what must hold (docs/assertions.md); repeatable', collect, [])
+    .option(
+      '--assert <assertion>',
+      'assertion to evaluate (docs/assertions.md); repeatable',
+      collect,
+      [],
+    )
     .option('--quorum <rule>', 'how many must agree: majority, all, any, 2, 2/3, 60%')
     .addHelpText('after', HELP)
     .action(
       action(context, async (url: string | undefined, options: Options) => {
         const target = await targetOf(url, options, context);
         if (target === null) return EXIT.usage;
-        const wishes = wishesFrom(options.from);
+        const filters = regionFiltersFrom(options.from);
         const body: CheckInput = {
           ...target,
-          ...(wishes.length === 0 ? {} : { regions: wishes.flatMap(({ patterns }) => patterns) }),
+          ...(filters.length === 0 ? {} : { regions: filters.flatMap(({ patterns }) => patterns) }),
           ...(options.timeout === undefined ? {} : { timeout: options.timeout }),
           ...(options.assert.length === 0 ? {} : { assertions: [...options.assert] }),
           ...(options.quorum === undefined ? {} : { quorum: options.quorum }),
         };
         const api = await connectApi(options, context.settings);
-        return await follow(api.check(body), wishes, options, context);
+        return await follow(api.check(body), filters, options, context);
       }),
     );
 }
@@ -83,20 +88,20 @@ async function targetOf(
 ): Promise<CheckInput | null> {
   if (file !== undefined) return checkFrom(file, url, context);
   if (url !== undefined) return targetFrom(url);
-  throw new TrustMonitorError('input.malformed', 'nothing is named to check', {
+  throw new TrustMonitorError('input.malformed', 'no target was given', {
     hint: 'write a URL, or --file with a monitors file',
   });
 }
 
 async function follow(
   events: AsyncIterable<CheckEvent>,
-  wishes: readonly { text: string; patterns: string[] }[],
+  filters: readonly { text: string; patterns: string[] }[],
   { json, timing }: Options,
   { terminal }: Context,
 ): Promise<ExitCode> {
   const printer = new CheckPrinter(terminal.paint, timing === true);
   for await (const event of events) {
-    if (event.type === 'check.started') requireRegions(wishes, event.members);
+    if (event.type === 'check.started') requireRegions(filters, event.members);
     const line = json === true ? JSON.stringify(event) : printer.render(event);
     if (json !== true && event.type === 'check.started') terminal.say(line);
     else terminal.print(line);

@@ -1,9 +1,9 @@
-/** A monitor of a monitors file -> what is to be checked once. */
+/** Turns a monitor from a monitors file into a one-off check. */
 import { CheckInput, completeMonitor, TrustMonitorError } from '@trustmonitor/protocol';
 import type { Context } from '../../context.ts';
 import { loadOrReport } from '../apply/send.ts';
 
-/** Null for a file with faults, which are reported. `id`: of the monitor, where there are several. */
+/** Prints errors and returns null for an invalid file. `id` selects one of several monitors. */
 export async function checkFrom(
   path: string,
   id: string | undefined,

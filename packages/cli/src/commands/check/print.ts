@@ -1,4 +1,4 @@
-/** How a check that runs once is shown while it runs. */
+/** Renders the events of a one-off check. */
 import { warningsOf, type CheckEvent, type Phases, type Result } from '@trustmonitor/protocol';
 import type { Paint } from '../../output/paint.ts';
 import { printable } from '../../output/printable.ts';
@@ -36,11 +36,11 @@ export class CheckPrinter {
     return printable(`${target} from ${names}; ${required} must agree`);
   }
 
-  /** `eu-west  up  200  134.2ms`; below it the warnings, and the phases where they were asked for. */
+  /** `eu-west  up  200  134.2ms`, followed by warnings and, on request, phase timings. */
   #result({ region, vote, result }: Reported): string {
     const word = vote ?? 'retry';
     const colour = vote === null ? 'yellow' : COLOUR_OF_VOTE[vote];
-    const seen = `${milliseconds(result.phases.totalUs).padStart(9)}  ${whatWasSeen(result)}`;
+    const seen = `${milliseconds(result.phases.totalUs).padStart(9)}  ${describeResult(result)}`;
     const line = `${region.padEnd(this.#width)}  ${this.#paint(colour, word.padEnd(7))}  ${printable(seen)}`;
     const phases = this.#hasTiming ? waterfall(result.phases, this.#paint) : [];
     const warnings = warningsOf(result).map(
@@ -62,12 +62,12 @@ export class CheckPrinter {
 
   #verdict({ verdict, required, up, down, abstained }: Verdict): string {
     const counts = [`${up.length} up`, `${down.length} down`, `${abstained.length} without a vote`];
-    const said = counts.filter((text) => !text.startsWith('0 ')).join(', ');
-    return `${this.#paint(COLOUR_OF_VERDICT[verdict], verdict)}: ${said}; ${required} must agree`;
+    const summary = counts.filter((text) => !text.startsWith('0 ')).join(', ');
+    return `${this.#paint(COLOUR_OF_VERDICT[verdict], verdict)}: ${summary}; ${required} must agree`;
   }
 }
 
-function whatWasSeen({ response, failure }: Result): string {
+function describeResult({ response, failure }: Result): string {
   const parts = [
     String(response?.status ?? ''),
     response?.address ?? '',

@@ -11,7 +11,7 @@ const EXAMPLES =
 
 type Target = Pick<CheckInput, 'type' | 'url' | 'host' | 'port' | 'smtp'>;
 
-/** `shop.example` alone is https. Throws `input.malformed`. */
+/** A bare host name means https. Throws `input.malformed`. */
 export function targetFrom(text: string): Target {
   const full = text.includes('://') ? text : `https://${text}`;
   const url = URL.canParse(full) ? new URL(full) : null;
@@ -40,11 +40,10 @@ export function targetFrom(text: string): Target {
   }
 }
 
-/**
- * Turns `eu,us` into region patterns, in order and with their source text. A name matches that
- * region, or all that start with it and a dash.
- */
-export function wishesFrom(texts: readonly string[]): { text: string; patterns: string[] }[] {
+/** Turns `eu,us` into region patterns: a name matches itself and `name-*`. */
+export function regionFiltersFrom(
+  texts: readonly string[],
+): { text: string; patterns: string[] }[] {
   const names = texts.flatMap((text) => text.split(',')).map((name) => name.trim());
   return names
     .filter((name) => name !== '')
@@ -52,19 +51,19 @@ export function wishesFrom(texts: readonly string[]): { text: string; patterns: 
 }
 
 function unreadable(text: string): TrustMonitorError {
-  return new TrustMonitorError('input.malformed', `"${text}" is not something to check`, {
+  return new TrustMonitorError('input.malformed', `"${text}" is not a valid target`, {
     hint: `write a URL, such as ${EXAMPLES}`,
   });
 }
 
-/** Asking fewer regions than were named would be a weaker check than was asked for. */
+/** Ignoring an unknown region would silently weaken the check. */
 export function requireRegions(
-  wishes: readonly { readonly text: string; readonly patterns: readonly string[] }[],
+  filters: readonly { readonly text: string; readonly patterns: readonly string[] }[],
   members: readonly Member[],
 ): void {
-  const unmet = wishes.find(({ patterns }) => matchRegions(patterns, members).length === 0);
+  const unmet = filters.find(({ patterns }) => matchRegions(patterns, members).length === 0);
   if (unmet === undefined) return;
-  throw new TrustMonitorError('monitor.unknown_region', `no region is called ${unmet.text}`, {
+  throw new TrustMonitorError('monitor.unknown_region', `no region matches ${unmet.text}`, {
     where: '--from',
     hint: '`trustmonitor regions` lists the available regions',
   });

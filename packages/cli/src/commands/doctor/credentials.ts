@@ -15,7 +15,7 @@ const KINDS = [
     prefix: 'API token ',
     subject: 'API tokens',
     advice: 'create a new token if it is still needed, and revoke this one',
-    // Monitoring goes on without it.
+    // Monitoring does not depend on API tokens.
     expired: warn,
   },
 ];

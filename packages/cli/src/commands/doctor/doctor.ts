@@ -3,7 +3,7 @@ import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { ApiClient } from '../../api/client.ts';
 import { localPaths, locateApi, type ApiOptions } from '../../api/locate.ts';
-import { askReplicas } from '../../api/replicas.ts';
+import { queryReplicas } from '../../api/replicas.ts';
 import { action, type Context } from '../../context.ts';
 import { EXIT } from '../../exit.ts';
 import { withApiData, type ApiDataOptions } from '../../input/options.ts';
@@ -37,7 +37,7 @@ export function command(context: Context): Command {
 
 async function examine(options: ApiOptions, settings: Settings) {
   const isElsewhere = options.url !== undefined || settings.apiUrl !== null;
-  const replicas = await askReplicas(options, settings);
+  const replicas = await queryReplicas(options, settings);
   // Local findings do not apply to a remote API, except those about the CLI itself.
   const paths = localPaths(options, settings);
   const machine = await examineMachine(paths, replicas);

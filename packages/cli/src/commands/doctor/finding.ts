@@ -27,7 +27,6 @@ export function fail(name: string, seen: string, advice: string): Finding {
 
 const ORDER: readonly Level[] = ['ok', 'warn', 'fail'];
 
-/** The worst of them; ok where there are none. */
 export function worst(findings: readonly Finding[]): Level {
   return ORDER[Math.max(0, ...findings.map(({ level }) => ORDER.indexOf(level)))] ?? 'ok';
 }

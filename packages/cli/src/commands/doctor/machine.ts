@@ -1,4 +1,4 @@
-/** What can be seen on this machine, also when nothing answers. */
+/** Local checks, which also work while the API is down. */
 import { existsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import type { Replica } from '../../api/replicas.ts';
@@ -13,7 +13,6 @@ const OLDEST_NODE = [20, 19] as const;
 const DISK_WARN_BYTES = 2 * 1024 ** 3;
 const DISK_FAIL_BYTES = 256 * 1024 ** 2;
 
-/** `replicas` as they answer now. */
 export async function examineMachine(
   paths: StackPaths,
   replicas: readonly Replica[],
@@ -51,7 +50,7 @@ async function processFinding({ pids }: StackDescription): Promise<Finding> {
   const alive = await Promise.all(Object.values(pids).map((pid) => identityOf(pid)));
   const dead = names.filter((_, i) => alive[i] === null);
   return dead.length === 0
-    ? ok('processes', `all ${names.length} of this stack run`)
+    ? ok('processes', `all ${names.length} are running`)
     : fail(
         'processes',
         `not running: ${dead.join(', ')}`,
@@ -62,6 +61,6 @@ async function processFinding({ pids }: StackDescription): Promise<Finding> {
 /** Reports problems only: the API covers healthy coordinators. */
 function replicaFindings({ url, ready, detail }: Replica): Finding[] {
   if (ready) return [];
-  const advice = 'see its log in logs/ of the data folder; other coordinators have its share';
+  const advice = 'see its log in logs/ of the data folder; other coordinators take over its shards';
   return [fail(`coordinator ${url}`, detail, advice)];
 }

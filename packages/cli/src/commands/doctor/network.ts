@@ -1,4 +1,4 @@
-/** What the API says of the machinery -> findings. Pure: the same answers, the same findings. */
+/** Derives findings from the API's system status. Pure. */
 import {
   DAY_MS,
   formatDuration,
@@ -9,21 +9,21 @@ import { megabytes, plural } from '../../output/words.ts';
 import { credentialFindings } from './credentials.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
 
-export interface NetworkSeen {
+export interface NetworkSnapshot {
   readonly system: SystemResource;
   readonly agents: readonly AgentResource[];
   /** The version of this CLI. */
   readonly version: string;
   readonly url: string;
-  /** How long `/v1/system` took to answer. */
+  /** The response time of `/v1/system`. */
   readonly tookMs: number;
-  /** By this machine's clock, in the middle of that time. */
+  /** The local time halfway through that request. */
   readonly nowMs: number;
 }
 
 /** Beyond this skew, timestamps in logs and records no longer show the order of events. */
 const CLOCK_WARN_MS = 2_000;
-/** Half of what a verifier allows (120 s): soon an agent's votes will not count. */
+/** Half of the 120 s after which a verifier rejects an agent's votes. */
 const CLOCK_FAIL_MS = 60_000;
 const SLOW_BROKER_MS = 250;
 const LATE_ROUNDS_MS = 5_000;
@@ -32,11 +32,11 @@ const EXPIRY_WARN_MS = 14 * DAY_MS;
 const SPOOL_WARN_BATCHES = 100;
 const OUTBOX_WARN_S = 60;
 const OUTBOX_FAIL_S = 600;
-/** Heads are cosigned within seconds while enough witnesses are alive. */
+/** Checkpoints are cosigned within seconds while enough witnesses are alive. */
 const UNWITNESSED_WARN_S = 60;
 const UNWITNESSED_FAIL_S = 600;
 
-export function examineNetwork(seen: NetworkSeen): Finding[] {
+export function examineNetwork(seen: NetworkSnapshot): Finding[] {
   return [
     apiFinding(seen),
     versionFinding(seen),
@@ -56,18 +56,18 @@ export function examineNetwork(seen: NetworkSeen): Finding[] {
   ];
 }
 
-function apiFinding({ url, tookMs, system }: NetworkSeen): Finding {
+function apiFinding({ url, tookMs, system }: NetworkSnapshot): Finding {
   return ok('api', `${url} answers for the network ${system.network} in ${Math.round(tookMs)}ms`);
 }
 
-function versionFinding({ version, system: { coordinator } }: NetworkSeen): Finding {
+function versionFinding({ version, system: { coordinator } }: NetworkSnapshot): Finding {
   const seen = `coordinator ${coordinator.version} on Node ${coordinator.node}, this command ${version}`;
   return coordinator.version === version
     ? ok('versions', seen)
     : warn('versions', seen, 'upgrade the older of the two');
 }
 
-function clockFinding({ system, nowMs }: NetworkSeen): Finding {
+function clockFinding({ system, nowMs }: NetworkSnapshot): Finding {
   const aheadMs = Date.parse(system.at) - nowMs;
   const seen = `the coordinator's is ${apart(aheadMs)} this machine's`;
   return Math.abs(aheadMs) <= CLOCK_WARN_MS
@@ -95,7 +95,7 @@ function brokerFinding({ broker: { connected, rttMs } }: SystemResource): Findin
   const advice = 'start the NATS server, or fix TM_NATS_URL; agents keep their results meanwhile';
   if (!connected) return fail('broker', 'the coordinator is not connected', advice);
   if (rttMs === null) return fail('broker', 'connected, and it does not answer', advice);
-  const seen = `connected, ${rttMs}ms there and back`;
+  const seen = `connected, ${rttMs}ms round trip`;
   return rttMs <= SLOW_BROKER_MS
     ? ok('broker', seen)
     : warn('broker', seen, 'check the load of the NATS server, and the network to it');
@@ -115,26 +115,26 @@ function coordinatorFinding({ health, coordinator, stored }: SystemResource): Fi
   return coordinator.lagMs > LATE_ROUNDS_MS ? warn(name, late, advice) : ok(name, seen);
 }
 
-/** One for all agents that are well, and one for each that is not. */
-function agentFindings({ agents, system }: NetworkSeen): Finding[] {
+/** One finding per problem, or a single one if all agents are healthy. */
+function agentFindings({ agents, system }: NetworkSnapshot): Finding[] {
   if (agents.length === 0) {
     return [fail('agents', 'none is enrolled', 'add one: `trustmonitor agents invite`')];
   }
-  const ailing = agents.flatMap((agent) => [
+  const problems = agents.flatMap((agent) => [
     ...drainFindings(agent),
-    // What an operator has taken out may be away.
-    ...(isDrained(agent) && agent.state !== 'alive' ? [] : ailmentsOf(agent, agents, system)),
+    // A drained agent may be offline.
+    ...(isDrained(agent) && agent.state !== 'alive' ? [] : problemsOf(agent, agents, system)),
   ]);
   const alive = agents.filter(({ state }) => state === 'alive').length;
   const regions = new Set(agents.map(({ region }) => region)).size;
   const seen = `${alive} of ${agents.length} alive, in ${plural(regions, 'region')}`;
-  return ailing.length === 0 ? [ok('agents', seen)] : ailing;
+  return problems.length === 0 ? [ok('agents', seen)] : problems;
 }
 
 const isDrained = ({ drain, regionDrained }: AgentResource): boolean =>
   drain !== null || regionDrained;
 
-/** What was taken out for planned work is easily forgotten. */
+/** Drains are easily forgotten after maintenance. */
 function drainFindings({ agent, region, drain, regionDrained }: AgentResource): Finding[] {
   const findings: Finding[] = [];
   const name = `agent ${agent}`;
@@ -150,7 +150,7 @@ function drainFindings({ agent, region, drain, regionDrained }: AgentResource): 
   return findings;
 }
 
-function ailmentsOf(
+function problemsOf(
   agent: AgentResource,
   all: readonly AgentResource[],
   { coordinator }: SystemResource,
@@ -178,7 +178,7 @@ function ailmentsOf(
     findings.push(warn(name, seen, 'compare with `trustmonitor rounds`; revoke it if it lies'));
   }
   if ((agent.spooledBatches ?? 0) > SPOOL_WARN_BATCHES) {
-    const seen = `${agent.spooledBatches} batches wait for a receipt`;
+    const seen = `${agent.spooledBatches} batches are waiting for a receipt`;
     findings.push(
       warn(name, seen, 'check that coordinators keep up, and that the broker admits it'),
     );
@@ -186,10 +186,10 @@ function ailmentsOf(
   return findings;
 }
 
-/** A region that another agent still probes from is weaker; one without any has no vote. */
+/** A warning if another agent covers the region; otherwise a failure, as it has no vote. */
 function silentFinding(agent: AgentResource, all: readonly AgentResource[]): Finding {
   const { region, state, lastSeenAt } = agent;
-  const seen = state === 'lost' ? `nothing heard since ${lastSeenAt ?? '?'}` : 'never connected';
+  const seen = state === 'lost' ? `no keepalive since ${lastSeenAt ?? '?'}` : 'never connected';
   const advice = 'check its log, that it is running, and that it reaches the broker';
   const isLast = all.every(
     (other) => other.region !== region || other.state !== 'alive' || other.drain !== null,
@@ -199,45 +199,49 @@ function silentFinding(agent: AgentResource, all: readonly AgentResource[]): Fin
     : warn(`agent ${agent.agent}`, `${seen}; other agents cover for it in ${region}`, advice);
 }
 
-function keyRingFinding({ system: { keyring, at } }: NetworkSeen): Finding {
+function keyRingFinding({ system: { keyring, at } }: NetworkSnapshot): Finding {
   const { version, expiresAt, root } = keyring;
   const left = Date.parse(expiresAt) - Date.parse(at);
   const signs = `${root.threshold} of ${plural(root.keys, 'root key')} sign it`;
   const advice = 'sign it again with the root: `trustmonitor keys renew`, then `keys publish`';
   if (left <= 0) return fail('key ring', `version ${version} expired at ${expiresAt}`, advice);
-  const seen = `version ${version}, good until ${expiresAt.slice(0, 10)}; ${signs}`;
+  const seen = `version ${version}, valid until ${expiresAt.slice(0, 10)}; ${signs}`;
   if (left < EXPIRY_WARN_MS) return warn('key ring', seen, advice);
   return root.keys > 1 && root.threshold === root.keys
-    ? warn('key ring', seen, 'one lost root key ends it: add a root key (`trustmonitor keys`)')
+    ? warn(
+        'key ring',
+        seen,
+        'losing one root key would lock the key ring: add a root key (`trustmonitor keys`)',
+      )
     : ok('key ring', seen);
 }
 
-/** Nothing where the root has delegated nothing. */
-function delegationFindings({ system: { keyring, at } }: NetworkSeen): Finding[] {
+function delegationFindings({ system: { keyring, at } }: NetworkSnapshot): Finding[] {
   const expiresAt = keyring.delegationExpiresAt;
   if (expiresAt === null) return [];
   const left = Date.parse(expiresAt) - Date.parse(at);
   const seen = `agents can ${left <= 0 ? 'no longer ' : ''}join: the enrolment key ${
-    left <= 0 ? 'expired' : 'is good until'
+    left <= 0 ? 'expired' : 'is valid until'
   } ${expiresAt.slice(0, 10)}`;
   const advice = 'sign the key ring again with the root: `trustmonitor keys renew`';
   return [left < EXPIRY_WARN_MS ? warn('enrolment', seen, advice) : ok('enrolment', seen)];
 }
 
-/** Nothing from coordinators that do not say it. */
-function reportKeyFindings({ system: { keyring, at } }: NetworkSeen): Finding[] {
+/** Older coordinators do not report this key. */
+function reportKeyFindings({ system: { keyring, at } }: NetworkSnapshot): Finding[] {
   const { reportKey } = keyring;
   if (reportKey === undefined) return [];
   const { kid, endsAt, missing } = reportKey;
   const advice =
     'copy the coordinator-report key that the key ring names to TM_REPORT_KEY_FILE on each coordinator; no restart is needed';
   if (kid === null) {
-    return [fail('report key', 'none that is here is in force: incidents are not signed', advice)];
+    return [fail('report key', 'no installed key is valid: incidents are not signed', advice)];
   }
   const left = endsAt === null ? Infinity : Date.parse(endsAt) - Date.parse(at);
-  const seen = `${kid}, good ${endsAt === null ? 'without an end' : `until ${endsAt.slice(0, 10)}`}`;
+  const seen = `${kid}, valid ${endsAt === null ? 'indefinitely' : `until ${endsAt.slice(0, 10)}`}`;
   if (missing.length === 0 && left >= EXPIRY_WARN_MS) return [ok('report key', seen)];
-  const successor = missing.length === 0 ? '' : `; its successor ${missing.join(', ')} is not here`;
+  const successor =
+    missing.length === 0 ? '' : `; its successor ${missing.join(', ')} is not installed`;
   return [warn('report key', `${seen}${successor}`, advice)];
 }
 
@@ -267,7 +271,7 @@ function logFinding({ stored }: SystemResource): Finding {
   const { log } = stored;
   if (log === null) {
     const advice = 'add a log to the key ring: without one, withheld records cannot be detected';
-    return warn('log', 'the network keeps none', advice);
+    return warn('log', 'the network has no log', advice);
   }
   const { size, witnesses, checkpoint } = log;
   const advice = 'see whether a majority of the agents is alive: they cosign it as its witnesses';
@@ -286,7 +290,6 @@ function logFinding({ stored }: SystemResource): Finding {
   return ok('log', seen);
 }
 
-/** Nothing where they are logged, or where there is no log to put them in. */
 function ruleFindings({ keyring, stored }: SystemResource): Finding[] {
   if (keyring.logsRules !== false || (stored?.log ?? null) === null) return [];
   const seen = 'not logged: `verify --require-rule` and `log audit --monitor` fail';
@@ -310,7 +313,7 @@ function outboxFinding({ stored }: SystemResource): Finding {
   if (givenUp > 0) {
     return warn(name, `${plural(givenUp, 'message')} given up in the last 24 hours`, advice);
   }
-  return ok(name, waiting === 0 ? 'none waits' : `${plural(waiting, 'message')} under way`);
+  return ok(name, waiting === 0 ? 'none queued' : `${plural(waiting, 'message')} queued`);
 }
 
 /** `340ms ahead of`, `2s behind`. */

@@ -1,4 +1,4 @@
-/** What `server install` has left for the operator to do. */
+/** Checks the manual steps that remain after `server install`. */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { certificateFiles } from '../../server/certificate.ts';

@@ -1,4 +1,4 @@
-/** `trustmonitor gate --service S [--stage canary]`: may this deployment go on? */
+/** `trustmonitor gate --service S [--stage canary]`: checks whether a deployment may proceed. */
 import { parseDuration, GateDecision, type GateInput } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type RequestBody } from '../../api/client.ts';
@@ -26,17 +26,17 @@ function exitCodeOf({ outcome, rules }: Pick<GateDecision, 'outcome' | 'rules'>)
 
 export function command(context: Context): Command {
   return withApiData(new Command('gate'))
-    .requiredOption('-s, --service <name>', 'what is deployed')
-    .option('--stage <stage>', 'where to (production)')
-    .option('-r, --release <version>', 'which version of it')
-    .option('-w, --window <duration>', 'judge users’ requests of this time, such as 2m (30s)')
+    .requiredOption('-s, --service <name>', 'the service to deploy')
+    .option('--stage <stage>', 'the target stage (production)')
+    .option('-r, --release <version>', 'the version')
+    .option('-w, --window <duration>', 'period of user requests to evaluate, such as 2m (30s)')
     .addHelpText(
       'after',
       `
-The answer is signed, and written to the log and to the audit log. Let a job go on with exit code 0 only.
+The answer is signed, and written to the log and to the audit log. Proceed only on exit code 0.
 Exit codes: 0 allowed, 1 refused, 6 undecided (a fact is missing, or the policy is unreachable);
 7 not enough requests of this stage to judge by: wait, or ask with a longer --window;
-2 no such stage, 4 the token may not ask, 5 no answer.
+2 no such stage, 4 permission denied, 5 no answer.
 
 Example:
   $ trustmonitor gate --service checkout --stage canary && ./deploy.sh`,
@@ -79,7 +79,7 @@ function print(decision: GateDecision, { terminal }: Context): void {
     ]);
   } else {
     terminal.print(`\n${policyName(policy)} says:`);
-    terminal.print((reasons.length === 0 ? ['go on'] : reasons.map(printable)).join('\n'));
+    terminal.print((reasons.length === 0 ? ['proceed'] : reasons.map(printable)).join('\n'));
   }
   const word = paint(COLOUR_OF_OUTCOME[outcome], outcome.toUpperCase());
   terminal.print(`\n${word}: ${service} to ${stage}`);

@@ -1,4 +1,4 @@
-/** What the gate knew, in words: for the terminal and for the document of an audit. */
+/** Formats the facts of a gate decision for the terminal and for `audit`. */
 import {
   formatDuration,
   percentOf,

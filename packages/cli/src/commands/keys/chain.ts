@@ -1,4 +1,4 @@
-/** The key ring to be changed: that of a running coordinator, or the file of one that is not. */
+/** Opens the key ring through the running coordinator, or else from its file. */
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import {
   isTrustMonitorError,
@@ -12,7 +12,7 @@ import { connectApi } from '../../api/client.ts';
 import { localPaths, type ApiOptions } from '../../api/locate.ts';
 import { trustedRing } from '../../log/trust.ts';
 import type { Settings } from '../../settings.ts';
-import { readIfThere, writeWhole } from '../../stack/files.ts';
+import { readIfExists, writeAtomically } from '../../stack/files.ts';
 import { readEnvelopes } from '../../stack/key-ring-file.ts';
 import type { StackPaths } from '../../stack/paths.ts';
 
@@ -20,12 +20,12 @@ const rootParser = parserOf(RootFile, 'keyring.invalid');
 
 export interface Chain {
   readonly paths: StackPaths;
-  /** The pinned root, from this machine: an API cannot vouch for itself. */
+  /** The pinned root, always read locally: an API cannot vouch for itself. */
   readonly root: RootFile;
   readonly ring: TrustedKeyRing;
-  /** Where it is, in words for the user. */
+  /** Its location, for messages. */
   readonly where: string;
-  /** Verifies and puts the next versions into force. */
+  /** Verifies and activates the next versions. */
   publish(envelopes: readonly Envelope[]): Promise<void>;
 }
 
@@ -50,7 +50,7 @@ export async function openChain(options: ApiOptions, settings: Settings): Promis
 }
 
 async function readRoot(paths: StackPaths): Promise<RootFile> {
-  const text = await readIfThere(paths.rootFile);
+  const text = await readIfExists(paths.rootFile);
   if (text !== null) return rootParser.parseJson(text, paths.rootFile);
   throw new TrustMonitorError('config.invalid', `there is no root file ${paths.rootFile}`, {
     where: '--data (TM_DATA_DIR)',
@@ -68,7 +68,7 @@ async function onDisk(paths: StackPaths, root: RootFile): Promise<Chain> {
     publish: async (envelopes) => {
       const all = [...known, ...envelopes];
       trustedRing(all, root);
-      await writeWhole(paths.keyringFile, `${JSON.stringify(all)}\n`, 0o644);
+      await writeAtomically(paths.keyringFile, `${JSON.stringify(all)}\n`, 0o644);
     },
   };
 }

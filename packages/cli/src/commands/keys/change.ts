@@ -1,4 +1,4 @@
-/** A change of the key ring that only the root may make: worked out, signed, put into force. */
+/** Builds, signs and publishes a key ring change that needs the root. */
 import { signKeyRing, vouchedRing, type Signer, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { isEncrypted, loadSigner } from '@trustmonitor/evidence/node';
 import {
@@ -18,13 +18,13 @@ import { readPassphrase, type ChangeOptions } from './options.ts';
 const LIFETIME_MS = 365 * DAY_MS;
 
 export interface Change {
-  /** The ring as it should be; version, predecessor and time are filled in. */
+  /** The new ring. `changeRing` sets its version, predecessor and times. */
   readonly ring: KeyRing;
-  /** Roots that sign beside those of the version before. */
+  /** Roots that sign in addition to those of the previous version. */
   readonly newRoots?: readonly Signer[];
 }
 
-/** Returns the message for the user; the draft's name where more roots must sign. */
+/** Returns the new ring. With `--draft`, writes it to a file instead of publishing it. */
 export async function changeRing(
   options: ChangeOptions,
   { settings, terminal }: Context,
@@ -34,13 +34,13 @@ export async function changeRing(
   const issuedAt = issueTime(chain.ring, Date.now());
   const { ring: changed, newRoots = [] } = await change(chain, issuedAt);
   const ring = changed.succession === 'witnessed' ? vouchedRing(changed) : changed;
-  for (const agent of newcomersOf(chain.ring)) terminal.say(`The root vouches for ${agent}`);
+  for (const agent of unvouchedAgents(chain.ring)) terminal.say(`The root vouches for ${agent}`);
   const next: KeyRing = {
     ...ring,
     version: chain.ring.version + 1,
     prev: chain.ring.digest,
     issuedAt,
-    ...lastingFrom(ring, issuedAt),
+    ...expiryFrom(ring, issuedAt),
   };
   const signers = await rootSigners(options, chain, chain.ring.ring.root.keys);
   const envelope = signKeyRing(next, [...signers, ...newRoots] as [Signer, ...Signer[]]);
@@ -53,12 +53,12 @@ export async function changeRing(
     return next;
   }
   await chain.publish([envelope]);
-  terminal.say(`Key ring version ${next.version} is in force (${chain.where}).`);
+  terminal.say(`Key ring version ${next.version} is active (${chain.where}).`);
   return next;
 }
 
-/** Agents that only the enrolment key has signed for: the root's holder should know them. */
-function newcomersOf(ring: TrustedKeyRing): string[] {
+/** Agents signed only by the enrolment key, for the root's holder to review. */
+function unvouchedAgents(ring: TrustedKeyRing): string[] {
   return ring
     .standingKeysOf('agent-vote')
     .filter(({ kid }) => !ring.vouchesFor(kid))
@@ -82,18 +82,22 @@ export async function rootSigners(
       : undefined;
     const signer = loadSigner(file, passphrase);
     if (!roots.some(({ kid }) => kid === signer.kid)) {
-      throw new TrustMonitorError('key.invalid', `${file} is no root key of this network now`, {
-        where: file,
-        hint: `its roots are ${roots.map(({ kid }) => kid).join(', ')}`,
-      });
+      throw new TrustMonitorError(
+        'key.invalid',
+        `${file} is not a current root key of this network`,
+        {
+          where: file,
+          hint: `its roots are ${roots.map(({ kid }) => kid).join(', ')}`,
+        },
+      );
     }
     signers.push(signer);
   }
   return signers as [Signer, ...Signer[]];
 }
 
-/** Whatever the root signs is good for a year from then. */
-function lastingFrom(
+/** Each root signature extends the ring's validity to one year. */
+function expiryFrom(
   { delegation }: KeyRing,
   issuedAt: string,
 ): Pick<KeyRing, 'expires' | 'delegation'> {

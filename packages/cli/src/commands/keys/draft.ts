@@ -1,4 +1,4 @@
-/** `trustmonitor keys sign|publish DRAFT`: for roots that are kept in different places. */
+/** `trustmonitor keys sign|publish DRAFT`: for root keys held in different places. */
 import { cosignKeyRing } from '@trustmonitor/evidence';
 import { decodeText, Envelope, parserOf, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { localPaths, type ApiOptions } from '../../api/locate.ts';
 import type { Context } from '../../context.ts';
 import { withApi } from '../../input/options.ts';
-import { writeWhole } from '../../stack/files.ts';
+import { writeAtomically } from '../../stack/files.ts';
 import { ringOf } from '../../stack/key-ring-file.ts';
 import { openChain } from './chain.ts';
 import { rootSigners } from './change.ts';
@@ -23,7 +23,7 @@ export function signCommand(context: Context): Command {
       for (const signer of await rootSigners(options, { paths }, ring.root.keys)) {
         envelope = cosignKeyRing(envelope, signer);
       }
-      await writeWhole(draft, `${JSON.stringify(envelope, null, 2)}\n`, 0o644);
+      await writeAtomically(draft, `${JSON.stringify(envelope, null, 2)}\n`, 0o644);
       context.terminal.print(JSON.stringify(ring, null, 2));
       context.terminal.say(`${draft} has ${envelope.signatures.length} signatures now.`);
     });
@@ -31,14 +31,14 @@ export function signCommand(context: Context): Command {
 
 export function publishCommand(context: Context): Command {
   return withApi(new Command('publish'))
-    .description('put a draft into force')
+    .description('publish a signed draft')
     .argument('<draft>', 'file with enough signatures')
     .action(async (draft: string, options: ApiOptions) => {
       const envelope = await readDraft(draft);
       const chain = await openChain(options, context.settings);
       await chain.publish([envelope]);
       const { version } = ringOf(envelope, draft);
-      context.terminal.say(`Key ring version ${version} is in force (${chain.where}).`);
+      context.terminal.say(`Key ring version ${version} is active (${chain.where}).`);
     });
 }
 

@@ -9,7 +9,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import { join } from 'node:path';
 import type { Context } from '../../context.ts';
 import { dataOption, positiveInteger } from '../../input/options.ts';
-import { ensurePrivateFolder, readIfThere, writeWhole } from '../../stack/files.ts';
+import { ensurePrivateFolder, readIfExists, writeAtomically } from '../../stack/files.ts';
 import { firstRing } from '../../stack/key-ring.ts';
 import { ensureKeys } from '../../stack/keys.ts';
 import { pathsOf } from '../../stack/paths.ts';
@@ -38,7 +38,7 @@ export function initCommand(context: Context): Command {
     .option('--roots <n>', 'root keys', positiveInteger, 1)
     .option('--threshold <n>', 'how many of them must sign (a majority)', positiveInteger)
     .option('--passphrase-file <file>', 'file whose first line locks the root keys')
-    .option('--no-passphrase', 'leave the root keys unlocked: for tests and toys')
+    .option('--no-passphrase', 'leave the root keys unlocked: for testing only')
     .addHelpText('after', NOTES)
     .action(async (options: Options) => {
       const { settings, terminal } = context;
@@ -64,7 +64,7 @@ const NOTES = `
 The data folder then holds what a coordinator needs: root.json, keyring.json and keys/.
 Root keys are PKCS#8 PEM; locked ones use PBES2 (openssl pkey reads them).`;
 
-/** `eu-west=hetzner@acme`, collected. */
+/** Parses and collects values such as `eu-west=hetzner@acme`. */
 export function regions(text: string, before: NewRegion[] = []): NewRegion[] {
   const match = /^([a-z0-9-]+)=([a-z0-9-]+)(?:@([a-z0-9-]+))?$/.exec(text);
   const [, region, group, operator] = match ?? [];
@@ -82,11 +82,11 @@ interface CeremonyOptions {
   readonly regions: readonly NewRegion[];
   readonly roots: number;
   readonly threshold: number;
-  /** Locks the root keys; nothing leaves them open. */
+  /** Encrypts the root keys, if set. */
   readonly passphrase: string | undefined;
 }
 
-/** Throws `key.invalid` where there is a network already: its root must never be made again. */
+/** Throws `key.invalid` if the folder already has a network: its root must never be replaced. */
 export async function holdCeremony(options: CeremonyOptions) {
   const { network, threshold, roots, regions, passphrase } = options;
   const paths = pathsOf(options.dataDirectory);
@@ -96,7 +96,7 @@ export async function holdCeremony(options: CeremonyOptions) {
     });
   }
   await ensurePrivateFolder(paths.keysFolder);
-  if ((await readIfThere(paths.rootFile)) !== null) {
+  if ((await readIfExists(paths.rootFile)) !== null) {
     throw new TrustMonitorError('key.invalid', `${paths.root} belongs to a network already`, {
       where: paths.rootFile,
       hint: 'choose another --data: outsiders have pinned that root',
@@ -110,14 +110,14 @@ export async function holdCeremony(options: CeremonyOptions) {
   for (const [i, signer] of signers.entries()) saveSigner(files[i] ?? '', signer, passphrase);
   const keys = signers.map(({ publicKey }) => jwkOf(publicKey));
   const rootFile = `${JSON.stringify(rootFileOf({ network, root: { threshold, keys } }), null, 2)}\n`;
-  await writeWhole(paths.rootFile, rootFile, 0o644);
+  await writeAtomically(paths.rootFile, rootFile, 0o644);
   const stackKeys = await ensureKeys(paths, network);
   const ring = firstRing(stackKeys, [...regions], Date.now());
   const envelope = signKeyRing(ring, signers);
-  // Several coordinators have these in common, so none of them can be left to make its own.
+  // All coordinators share these secrets, so they must exist before the first one starts.
   await ensureSharedSecrets(paths);
   const trust = renderTrust(await brokerTrustOf(stackKeys.broker, network));
-  await writeWhole(paths.natsTrustFile, `${trust.join('\n')}\n`, 0o644);
-  await writeWhole(paths.keyringFile, `${JSON.stringify([envelope])}\n`, 0o644);
+  await writeAtomically(paths.natsTrustFile, `${trust.join('\n')}\n`, 0o644);
+  await writeAtomically(paths.keyringFile, `${JSON.stringify([envelope])}\n`, 0o644);
   return { rootFile: rootFile.trimEnd(), rootKeyFiles: files };
 }

@@ -1,4 +1,4 @@
-/** `trustmonitor keys leaf`: what lets a leaf server of the broker in. */
+/** `trustmonitor keys leaf`: issues the credentials of a NATS leaf server. */
 import {
   LEAF_REVOCATIONS,
   accountOf,
@@ -23,7 +23,7 @@ import { join } from 'node:path';
 import { localPaths } from '../../api/locate.ts';
 import type { Context } from '../../context.ts';
 import { dataOption, positiveInteger } from '../../input/options.ts';
-import { readIfThere, writeWhole } from '../../stack/files.ts';
+import { readIfExists, writeAtomically } from '../../stack/files.ts';
 
 interface Options {
   readonly data?: string;
@@ -37,9 +37,9 @@ interface Options {
 export function leafCommand(context: Context): Command {
   return new Command('leaf')
     .description('create the broker credential of a leaf server for the agents of a region')
-    .requiredOption('--region <name>', 'the region that it stands in')
+    .requiredOption('--region <name>', 'the region of the leaf server')
     .requiredOption('--agent <name...>', 'the agents that connect to it, and no others')
-    .option('--days <n>', 'how long it is good', positiveInteger, 365)
+    .option('--days <n>', 'how long it is valid', positiveInteger, 365)
     .addOption(
       new Option('--shards <n>', 'TM_SHARDS of the coordinators')
         .choices(SHARD_CHOICES)
@@ -55,13 +55,13 @@ const NOTES = `
 It needs keys/nats-account.nk of the data folder. The leaf server runs deploy/nats/leaf.conf, with this
 file as leaf.creds and NATS_ACCOUNT in its environment. When an agent is added, make it again with all names.`;
 
-/** Throws `config.invalid` for what is no name, `key.missing` without the account's seed. */
+/** Throws `config.invalid` for an invalid name, and `key.missing` without the account's seed. */
 async function createLeaf(options: Options, { settings, terminal }: Context): Promise<void> {
   const { region, agent: agents, days } = options;
   requireSlug('--region', region);
   for (const agent of agents) requireSlug('--agent', agent);
   const paths = localPaths(options, settings);
-  const accountSeed = await readIfThere(paths.natsAccountSeedFile);
+  const accountSeed = await readIfExists(paths.natsAccountSeedFile);
   if (accountSeed === null) {
     throw new TrustMonitorError('key.missing', `there is no ${paths.natsAccountSeedFile}`, {
       where: paths.natsAccountSeedFile,
@@ -76,8 +76,8 @@ async function createLeaf(options: Options, { settings, terminal }: Context): Pr
     ...leafPermissions(region, agents, Number(options.shards)),
   });
   const expiresAt = formatTimestamp(expiresAtMs);
-  terminal.say(`Wrote ${file}, good until ${expiresAt}: for the leaf server alone.`);
-  const systemSeed = await readIfThere(paths.natsSystemSeedFile);
+  terminal.say(`Wrote ${file}, valid until ${expiresAt}. Use it only on the leaf server.`);
+  const systemSeed = await readIfExists(paths.natsSystemSeedFile);
   if (systemSeed === null) {
     terminal.say('Without keys/nats-system.nk the leaf server cannot disconnect revoked agents.');
   } else {
@@ -95,7 +95,7 @@ async function writeCredentials(
 ): Promise<void> {
   const seed = createNkeySeed();
   const credential = await issueCredential(accountSeed, { ...user, nkey: publicNkey(seed) });
-  await writeWhole(file, new TextDecoder().decode(credentialFile(credential, seed)), 0o600);
+  await writeAtomically(file, new TextDecoder().decode(credentialFile(credential, seed)), 0o600);
 }
 
 const slugParser = parserOf(Slug);
@@ -103,8 +103,12 @@ const slugParser = parserOf(Slug);
 function requireSlug(where: string, name: string): void {
   const fits: boolean = slugParser.check(name);
   if (fits) return;
-  throw new TrustMonitorError('config.invalid', `${where} is "${name}", which is no name`, {
-    where,
-    hint: 'names are 1 to 63 lower-case letters, digits and dashes',
-  });
+  throw new TrustMonitorError(
+    'config.invalid',
+    `${where} is "${name}", which is not a valid name`,
+    {
+      where,
+      hint: 'names are 1 to 63 lower-case letters, digits and dashes',
+    },
+  );
 }

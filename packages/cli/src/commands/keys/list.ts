@@ -20,7 +20,7 @@ export function listCommand(context: Context): Command {
       const { version, root, keys, expires, delegation } = ring.ring;
       terminal.table(keys, columnsOf(ring, Date.now()));
       const roots = root.keys.map(({ kid }) => kid).join(', ');
-      terminal.say(`\nVersion ${version}, good until ${expires}.`);
+      terminal.say(`\nVersion ${version}, valid until ${expires}.`);
       terminal.say(`Signed by ${root.threshold} of the roots ${roots}.`);
       const regions = delegation?.regions.map(({ region, group }) => `${region} (${group})`) ?? [];
       terminal.say(

@@ -1,4 +1,4 @@
-/** Options of every command that the root signs. */
+/** Options shared by the commands that sign with the root. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Command } from 'commander';
 import type { ApiOptions } from '../../api/locate.ts';
@@ -18,13 +18,13 @@ export function withRoot(command: Command): Command {
     .option('--draft <file>', 'write the signed version there, for other roots to sign as well');
 }
 
-/** Throws `config.invalid` where there is neither a file nor a terminal. */
+/** Throws `config.invalid` without a file or a terminal. */
 export async function readPassphrase(file: string | undefined, prompt: string): Promise<string> {
   if (file !== undefined) return firstLineOf(file, '--passphrase-file');
   if (!process.stdin.isTTY) {
     throw new TrustMonitorError(
       'config.invalid',
-      'a passphrase is needed, and nobody can type it',
+      'a passphrase is needed, but there is no terminal to prompt on',
       {
         where: '--passphrase-file',
         hint: 'name a file that holds it',
@@ -34,11 +34,11 @@ export async function readPassphrase(file: string | undefined, prompt: string): 
   return ask(prompt);
 }
 
-/** A new one, typed twice. */
+/** Prompts twice, unless a file is given. */
 export async function newPassphrase(file: string | undefined): Promise<string> {
   const first = await readPassphrase(file, 'Passphrase for the root key: ');
   if (file !== undefined) return first;
-  if ((await ask('Once more: ')) === first) return first;
+  if ((await ask('Repeat it: ')) === first) return first;
   throw new TrustMonitorError('config.invalid', 'the two passphrases differ', {
     hint: 'nothing was written; try again',
   });

@@ -1,4 +1,4 @@
-/** `trustmonitor keys region add|remove`: where agents may join. */
+/** `trustmonitor keys region add|remove`: manages the regions that agents can join. */
 import { jwkOf } from '@trustmonitor/evidence';
 import { loadOrCreateSigner } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, type Delegation } from '@trustmonitor/protocol';
@@ -44,7 +44,7 @@ function removeCommand(context: Context): Command {
 
 type Region = Delegation['regions'][number];
 
-/** Throws `config.invalid` when agents may join it already. */
+/** Throws `config.invalid` if the region already exists. */
 async function addRegion(region: Region, options: ChangeOptions, context: Context): Promise<void> {
   await changeRing(options, context, ({ paths, ring: { ring } }) => {
     const delegation: Delegation = ring.delegation ?? {

@@ -9,6 +9,6 @@ export function renewCommand(context: Context): Command {
     .description('renew the key ring for another year (every other change does so too)')
     .action(async (options: ChangeOptions) => {
       const next = await changeRing(options, context, ({ ring: { ring } }) => ({ ring }));
-      context.terminal.say(`It is good until ${next.expires}.`);
+      context.terminal.say(`It is valid until ${next.expires}.`);
     });
 }

@@ -25,7 +25,7 @@ export function revokeCommand(context: Context): Command {
     });
 }
 
-/** Throws `not_found`, or `config.invalid` where several keys fit or the log cannot be asked. */
+/** Throws `not_found`, or `config.invalid` for an ambiguous prefix or an unknown log size. */
 async function revokeKey(
   prefix: string,
   options: ChangeOptions & { readonly atLogSize?: number },
@@ -52,7 +52,7 @@ function find(keys: readonly RingKey[], prefix: string, revoked = false): RingKe
   throw new TrustMonitorError(
     found.length === 0 ? 'not_found' : 'config.invalid',
     found.length === 0
-      ? `no key that stands begins with ${prefix}`
+      ? `no active key begins with ${prefix}`
       : `${found.length} keys begin with ${prefix}`,
     { hint: 'see `keys list`' },
   );

@@ -7,7 +7,7 @@ import { localPaths, type ApiOptions } from '../../api/locate.ts';
 import type { Context } from '../../context.ts';
 import { withApi } from '../../input/options.ts';
 import { writeOutput } from '../../output/write-output.ts';
-import { readIfThere } from '../../stack/files.ts';
+import { readIfExists } from '../../stack/files.ts';
 import { dnsRecordOf } from '../../verify/root.ts';
 import { openChain } from './chain.ts';
 
@@ -26,7 +26,7 @@ export function rootCommand(context: Context): Command {
     .description('print the public root file that verifiers pin')
     .option('-o, --output <file>', 'write to a file')
     .option('--pin', 'pin the newest key ring too, as after most witnesses were lost')
-    .option('--fingerprint', 'print its fingerprint alone, for contracts and by phone')
+    .option('--fingerprint', 'print only its fingerprint')
     .option('--dns <url>', 'print the DNS record that names it, with your public address')
     .addOption(
       new Option('--sigstore', 'print the trusted root for cosign instead').conflicts([
@@ -54,16 +54,16 @@ async function printShort(options: Options, context: Context): Promise<void> {
   if (options.dns !== undefined) context.terminal.print(dnsRecordOf(root, options.dns));
 }
 
-/** From the local folder if there is one (no stack need run for it), or else from the API. */
+/** Prefers the local data folder, which needs no running stack, to the API. */
 async function rootFile(options: ApiOptions, { settings }: Context): Promise<Uint8Array> {
   if (options.url === undefined && settings.apiUrl === null) {
-    const local = await readIfThere(localPaths(options, settings).rootFile);
+    const local = await readIfExists(localPaths(options, settings).rootFile);
     if (local !== null) return new TextEncoder().encode(local);
   }
   return (await connectApi(options, settings)).bytes('/v1/keys/root');
 }
 
-/** From the versions that this machine's own root file verifies. */
+/** Pins the newest key ring that the local root file verifies. */
 async function pinnedFile(options: ApiOptions, { settings }: Context): Promise<Uint8Array> {
   const { root, ring } = await openChain(options, settings);
   const keyring = { version: ring.version, digest: ring.digest };

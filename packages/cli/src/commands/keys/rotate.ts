@@ -26,7 +26,7 @@ const KEY_FILES = {
 } as const;
 type Role = keyof typeof KEY_FILES;
 
-/** What is left to do on machines that have the old key. */
+/** Instructions for the machines that have the old key. */
 const NEXT_STEP: Readonly<Record<Role, string | null>> = {
   'coordinator-report':
     'Copy it to TM_REPORT_KEY_FILE on each coordinator: it is used within seconds. ' +
@@ -39,7 +39,7 @@ const NEXT_STEP: Readonly<Record<Role, string | null>> = {
 export function rotateCommand(context: Context): Command {
   return withRoot(new Command('rotate'))
     .description('replace a key by a new one')
-    .addArgument(new Argument('<role>', 'whose key').choices(Object.keys(KEY_FILES)))
+    .addArgument(new Argument('<role>', 'the key to replace').choices(Object.keys(KEY_FILES)))
     .option('--overlap-days <n>', 'how long the old key stays valid', positiveInteger, 7)
     .addHelpText('after', NOTES)
     .action(async (role: Role, options: ChangeOptions & { overlapDays: number }) => {
@@ -67,7 +67,7 @@ async function rotate(
     const signer = generateSigner();
     const isLocked = role === 'root' && isEncrypted(file);
     const passphrase = isLocked
-      ? await readPassphrase(options.passphraseFile, 'Passphrase for it: ')
+      ? await readPassphrase(options.passphraseFile, 'Passphrase for the new key: ')
       : undefined;
     saveSigner(next, signer, passphrase);
     return changeOf(role, ring, signer, issuedAt, options.overlapDays * DAY_MS);
@@ -96,7 +96,7 @@ function changeOf(
   if (role === 'enrolment') {
     const { delegation } = ring;
     if (delegation === undefined) {
-      throw new TrustMonitorError('config.invalid', 'the key ring delegates enrolment to nobody', {
+      throw new TrustMonitorError('config.invalid', 'the key ring has no enrolment key', {
         hint: 'name a region first: keys region add',
       });
     }

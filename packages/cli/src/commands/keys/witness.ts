@@ -1,4 +1,4 @@
-/** `trustmonitor keys witness add|list|remove`: witnesses that others run. */
+/** `trustmonitor keys witness add|list|remove`: manages external witnesses. */
 import {
   formatVkey,
   keyIdOf,
@@ -21,7 +21,7 @@ interface AddOptions extends ChangeOptions {
 
 export function witnessCommand(context: Context): Command {
   return new Command('witness')
-    .description('witnesses of the log that others run')
+    .description('manage external witnesses of the log')
     .addCommand(addCommand(context))
     .addCommand(listCommand(context))
     .addCommand(removeCommand(context));
@@ -29,9 +29,9 @@ export function witnessCommand(context: Context): Command {
 
 function addCommand(context: Context): Command {
   return withRoot(new Command('add'))
-    .description('have a witness of others cosign the log; one of them must')
+    .description('add an external witness; at least one must then cosign the log')
     .argument('<vkey>', 'its key, as `witness serve` prints it')
-    .requiredOption('--address <url>', 'where it answers', addressOf)
+    .requiredOption('--address <url>', 'its URL', addressOf)
     .action(async (vkey: string, options: AddOptions) => {
       const key = parseVkey(vkey);
       if (key.type === 'ed25519') {
@@ -53,20 +53,20 @@ function addCommand(context: Context): Command {
 
 function removeCommand(context: Context): Command {
   return withRoot(new Command('remove'))
-    .description('do without a witness of others')
+    .description('remove an external witness')
     .argument('<name>', 'as `keys witness list` shows it')
     .action(async (name: string, options: ChangeOptions) => {
       await change(options, context, (known) => {
         const rest = known.filter((one) => one.name !== name);
         if (rest.length < known.length) return rest;
-        throw new TrustMonitorError('not_found', `${name} is no witness of others`, {
-          hint: 'see `keys witness list`; agents go by `agents revoke`',
+        throw new TrustMonitorError('not_found', `${name} is not an external witness`, {
+          hint: 'see `keys witness list`; for agents, use `agents revoke`',
         });
       });
     });
 }
 
-/** The root names the witnesses, so from then on it vouches for the agents, too. */
+/** Once the root lists witnesses, it also vouches for the agents. */
 async function change(
   options: ChangeOptions,
   context: Context,
@@ -79,7 +79,7 @@ async function change(
 
 function listCommand(context: Context): Command {
   return withApiData(new Command('list'))
-    .description('list the witnesses of the log, and print the key that others watch it by')
+    .description('list the witnesses of the log, and print the log’s key')
     .action(async (options: ApiDataOptions) => {
       const { terminal, settings } = context;
       const { ring } = await openChain(options, settings);
@@ -99,7 +99,7 @@ function listCommand(context: Context): Command {
         { title: 'RUN BY', cell: ({ agent }) => (agent ? 'agent' : 'others') },
         { title: 'ADDRESS', cell: ({ url }) => url ?? '-' },
       ]);
-      terminal.say('\nOthers watch this log by its key:');
+      terminal.say('\nExternal witnesses need the log’s key:');
       for (const log of logs) terminal.print(formatVkey(log));
     });
 }

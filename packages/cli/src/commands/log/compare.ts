@@ -1,4 +1,4 @@
-/** `trustmonitor log compare A B`: did the log tell two people the same story? */
+/** `trustmonitor log compare A B`: detects a split view of the log. */
 import type { Beginning, Comparison, TrustedKeyRing } from '@trustmonitor/evidence';
 import { TrustMonitorError, type RootFile } from '@trustmonitor/protocol';
 import { Command } from 'commander';
@@ -73,7 +73,7 @@ const EXIT_OF: Readonly<Record<Comparison, ExitCode>> = {
   unproven: EXIT.indeterminate,
 };
 
-/** Null where neither a server was named nor the local stack runs: then files have to do. */
+/** Null if no URL is given and no local stack is running: only files are used then. */
 async function clientOf(options: Options, { settings }: Context): Promise<LogClient | null> {
   const location = await locatePublicApi(options, settings);
   return location === null ? null : new LogClient(transportTo(location));

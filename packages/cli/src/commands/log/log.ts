@@ -1,4 +1,4 @@
-/** `trustmonitor log ...`: what anybody can hold the transparency log to. */
+/** `trustmonitor log audit|compare` */
 import { Command } from 'commander';
 import type { Context } from '../../context.ts';
 import { logAuditCommand } from './audit/audit.ts';

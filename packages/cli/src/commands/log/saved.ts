@@ -1,4 +1,4 @@
-/** Two saved checkpoints of one log, and what follows from them. */
+/** Reads and compares saved checkpoints. */
 import {
   compareCheckpoints,
   decodeBase64,
@@ -20,7 +20,6 @@ import { decodeText, type Envelope, TrustMonitorError } from '@trustmonitor/prot
 import { readBounded } from '../../input/files.ts';
 import { parseKeyRings, type LogClient } from '../../log/client.ts';
 
-/** A checkpoint with the file it was read from. */
 export interface SavedCheckpoint extends Checkpoint {
   readonly path: string;
   readonly note: string;
@@ -43,10 +42,7 @@ export function compareSaved(
   return compareCheckpoints([a.note, b.note], log, proof, nodeVerifier);
 }
 
-/**
- * The proof between two sizes out of the log's own tiles; null when the log has not got them.
- * Nothing is taken on trust: what wrong tiles make does not verify.
- */
+/** Builds a consistency proof from untrusted tiles; null if the log does not serve them. */
 export async function fetchConsistency(
   client: LogClient,
   oldSize: number,
@@ -79,8 +75,8 @@ export const readNote = (path: string): Promise<string> =>
 const HEAD = 'head ';
 
 /**
- * A consistency proof: one hash a line, in base64, as in c2sp.org/tlog-witness. Proof of a fork begins with
- * `head`, and the hash that the larger tree has over the leaves of the smaller.
+ * A consistency proof has one base64 hash per line, as in c2sp.org/tlog-witness. A fork proof
+ * starts with `head` and the larger tree's hash over the smaller tree's leaves.
  */
 export async function readProof(path: string): Promise<Beginning> {
   const text = await readText(path, MAX_PROOF_BYTES, 'proof');
@@ -91,7 +87,7 @@ export async function readProof(path: string): Promise<Beginning> {
   return { head: null, proof: [first, ...rest].filter((line) => line !== '').map(hash) };
 }
 
-/** As `readProof` reads it. */
+/** The inverse of `readProof`. */
 export function formatBeginning({ proof, head }: Beginning): string {
   const lines = proof.map((hash) => encodeBase64(hash));
   return `${[...(head === null ? [] : [HEAD + encodeBase64(head)]), ...lines].join('\n')}\n`;
@@ -107,7 +103,7 @@ async function readText(path: string, maxBytes: number, what: string): Promise<s
   return asInput(path, () => decodeText(bytes).replaceAll('\r\n', '\n'));
 }
 
-/** What is wrong with a file is wrong with the input. Throws `input.malformed`. */
+/** Rethrows any error as `input.malformed`, with the file's path. */
 export function asInput<T>(path: string, read: () => T): T {
   try {
     return read();

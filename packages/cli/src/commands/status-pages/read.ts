@@ -1,4 +1,4 @@
-/** A page's file -> the page, with the logo that lies beside it. */
+/** Reads a status page file and embeds its logo. */
 import {
   decodeText,
   inputParserOf,
@@ -9,7 +9,7 @@ import {
 import { parseDocument } from 'yaml';
 import { readFile } from 'node:fs/promises';
 import { dirname, extname, resolve } from 'node:path';
-import { settleTypes } from '../../monitors-file/types-wanted.ts';
+import { coerceTypes } from '../../monitors-file/types-wanted.ts';
 
 const LOGO_TYPES: Readonly<Record<string, string>> = {
   '.png': 'image/png',
@@ -17,7 +17,7 @@ const LOGO_TYPES: Readonly<Record<string, string>> = {
   '.jpg': 'image/jpeg',
   '.jpeg': 'image/jpeg',
 };
-const MOST_LOGO_BYTES = 65_536;
+const MAX_LOGO_BYTES = 65_536;
 
 const parser = inputParserOf(StatusPage);
 
@@ -40,24 +40,22 @@ function valueOf(text: string): unknown {
   const document = parseDocument(text);
   const [error] = document.errors;
   if (error !== undefined) throw error;
-  settleTypes(document, StatusPage);
+  coerceTypes(document, StatusPage);
   return document.toJS();
 }
 
-/** A logo that is neither an address nor an image itself is a file, seen from the page's. */
+/** A logo that is not a URL is a path relative to the page's file. */
 async function withLogo(page: unknown, file: string): Promise<unknown> {
   if (typeof page !== 'object' || page === null || !('logo' in page)) return page;
   const { logo } = page;
   if (typeof logo !== 'string' || /^(?:https?|data):/.test(logo)) return page;
   const type = LOGO_TYPES[extname(logo).toLowerCase()];
   if (type === undefined) {
-    throw new Error(
-      `/logo: ${logo} is no .png, .webp or .jpg. An SVG is a document: make a picture of it`,
-    );
+    throw new Error(`/logo: ${logo} must be a .png, .webp or .jpg file. Convert an SVG first`);
   }
   const bytes = await readFile(resolve(dirname(file), logo));
-  if (bytes.length > MOST_LOGO_BYTES) {
-    throw new Error(`/logo: ${logo} has ${bytes.length} bytes, and may have ${MOST_LOGO_BYTES}`);
+  if (bytes.length > MAX_LOGO_BYTES) {
+    throw new Error(`/logo: ${logo} has ${bytes.length} bytes, and may have ${MAX_LOGO_BYTES}`);
   }
   return { ...page, logo: `data:${type};base64,${bytes.toString('base64')}` };
 }

@@ -85,10 +85,10 @@ function exportPageCommand(context: Context): Command {
     });
 }
 
-/** With a slash at its end. Throws `config.invalid`. */
+/** Adds a trailing slash. Throws `config.invalid`. */
 function baseUrl(text: string): string {
   if (URL.canParse(text) && /^https?:\/\/[^?#]+$/.test(text)) return text.replace(/\/*$/, '/');
-  throw new TrustMonitorError('config.invalid', `${text} is no address of a page`, {
+  throw new TrustMonitorError('config.invalid', `${text} is not a valid base URL`, {
     where: '--base',
     hint: 'As in https://status.example/',
   });

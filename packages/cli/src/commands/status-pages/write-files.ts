@@ -1,12 +1,12 @@
-/** The files of a page into a folder, and those of an earlier export out of it. */
+/** Writes an exported page to a folder, and deletes stale files of earlier exports. */
 import { TrustMonitorError, type StatusPageFiles } from '@trustmonitor/protocol';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-/** A server says what they are called: none leads out of the folder. */
+/** Paths come from the server and must not escape the folder. */
 const PATH = /^(?:[a-z0-9][a-z0-9-]*\/)*[a-z0-9][a-z0-9-]*\.[a-z]+$/;
 
-/** What was written into the folder; a page has no file of such a name. */
+/** Lists the exported files. It does not match `PATH`, so it cannot collide with them. */
 const MANIFEST = '.trustmonitor-files.json';
 
 /**
@@ -23,7 +23,10 @@ export async function writeFiles(
   const paths = files.map(({ path }) => path);
   const strange = paths.find((path) => !PATH.test(path));
   if (strange !== undefined) {
-    throw new TrustMonitorError('message.malformed', `${strange} is no path of a page's file`);
+    throw new TrustMonitorError(
+      'message.malformed',
+      `${strange} is not a valid path for a page's file`,
+    );
   }
   const known = await readManifest(folder);
   const gone = known.filter((path) => !paths.includes(path));
@@ -36,7 +39,7 @@ export async function writeFiles(
   return gone;
 }
 
-/** None where nothing was written yet. */
+/** Empty before the first export. */
 async function readManifest(folder: string): Promise<string[]> {
   const file = join(folder, MANIFEST);
   try {
@@ -45,7 +48,7 @@ async function readManifest(folder: string): Promise<string[]> {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
   }
-  throw new TrustMonitorError('data.unwritable', `${file} is not as an export leaves it`, {
+  throw new TrustMonitorError('data.unwritable', `${file} is not a valid export manifest`, {
     where: file,
     hint: 'it lists what to delete: empty the folder, and export again',
   });

@@ -1,4 +1,4 @@
-/** What is known of each monitor while it is watched. Pure: events in, the next board out. */
+/** The state of the watched monitors, updated from events. */
 import {
   matchRegions,
   type LiveEvent,
@@ -12,21 +12,21 @@ export interface Row {
   readonly monitor: string;
   readonly enabled: boolean;
   readonly verdict: Verdict | null;
-  /** Regions that are asked about it, in order. */
+  /** The regions that check it, in order. */
   readonly regions: readonly string[];
   /** The latest round with votes, and its votes by region. */
   readonly round: string | null;
   readonly votes: ReadonlyMap<string, Vote>;
   /** From the latest vote that has a latency. */
   readonly latencyUs: number | null;
-  /** Id of the incident that is open. */
+  /** The open incident's id. */
   readonly incident: string | null;
 }
 
-/** In order of monitor. */
+/** Sorted by monitor id. */
 export type Board = ReadonlyMap<string, Row>;
 
-/** As the API has it now; what was seen of votes before is kept. */
+/** Builds a board from an API snapshot, keeping the votes of `before`. */
 export function boardOf(
   monitors: readonly MonitorResource[],
   members: readonly Member[],
@@ -53,7 +53,7 @@ export function boardOf(
   return new Map(rows.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** The same board where the event is about none of its monitors. */
+/** Returns the same board if the event concerns none of its monitors. */
 export function withEvent(board: Board, event: LiveEvent): Board {
   const row = 'monitor' in event ? board.get(event.monitor) : undefined;
   if (row === undefined) return board;
@@ -89,7 +89,7 @@ function withVote(row: Row, event: Extract<LiveEvent, { type: 'vote.cast' }>): R
 export class LiveBoard {
   readonly #read: (before: Board) => Promise<Board>;
   #board: Board;
-  /** Events that came while it is read; null while it is not. */
+  /** Events received during a reload; null if none is in progress. */
   #meanwhile: LiveEvent[] | null = null;
 
   constructor(first: Board, read: (before: Board) => Promise<Board>) {
@@ -106,8 +106,8 @@ export class LiveBoard {
     this.#meanwhile?.push(event);
   }
 
-  /** Where nothing answers it stays as it is: the stream says so itself. Once at a time. */
-  async readAgain(): Promise<void> {
+  /** Reloads, one at a time. Failures are ignored, since the stream reports them. */
+  async reload(): Promise<void> {
     if (this.#meanwhile !== null) return;
     const meanwhile: LiveEvent[] = [];
     this.#meanwhile = meanwhile;

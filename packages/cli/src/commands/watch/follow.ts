@@ -1,7 +1,7 @@
 /**
  * Follows the event stream. A broken connection is reopened and resumes where it left off:
  *
- *     connecting -> open -> (word | event | reset)... -> lost -> connecting
+ *     connecting -> open -> (keepalive | event | reset)... -> lost -> connecting
  *
  * A failure is an error only before the first connection; later ones are retried.
  */
@@ -18,17 +18,16 @@ import { eventsOf, streamLines, type ServerSentEvent } from '../../api/stream.ts
 
 export type Notice =
   | { readonly type: 'open' }
-  /** A sign of life: nothing happened. */
-  | { readonly type: 'word' }
+  | { readonly type: 'keepalive' }
   | { readonly type: 'event'; readonly id: string; readonly event: LiveEvent }
   /** The missed events have expired: reload everything. */
   | { readonly type: 'reset' }
   | { readonly type: 'lost'; readonly reason: string };
 
 export interface Following {
-  /** Asked before each connection: another coordinator may answer meanwhile. */
+  /** Called before each connection, since another coordinator may have taken over. */
   readonly locate: () => Promise<ApiLocation>;
-  /** The only monitor that is wanted; null for all. */
+  /** Null for all monitors. */
   readonly monitor: string | null;
   readonly signal: AbortSignal;
   readonly retryMs?: number | undefined;
@@ -38,7 +37,7 @@ const RETRY_MS = 2_000;
 
 const eventParser = parserOf(LiveEvent, 'message.malformed');
 
-/** Ends when aborted. Throws what keeps it from connecting at all, or permanently. */
+/** Ends when aborted. Throws if the first connection fails, or on a permanent error. */
 export async function* follow(following: Following): AsyncGenerator<Notice> {
   const { signal, retryMs = RETRY_MS } = following;
   let lastId: string | undefined;
@@ -53,7 +52,7 @@ export async function* follow(following: Following): AsyncGenerator<Notice> {
       }
       if (!isOver()) yield { type: 'lost', reason: 'the coordinator closed the connection' };
     } catch (error) {
-      if (!wasOpen || !mayPass(error)) throw error;
+      if (!wasOpen || !isTransient(error)) throw error;
       yield { type: 'lost', reason: error.message };
     }
     await pause(retryMs, undefined, { signal }).catch(() => undefined);
@@ -83,7 +82,7 @@ async function* connection(
 function noticeOf(sent: ServerSentEvent | null): Notice {
   if (sent?.event === 'stream.reset') return { type: 'reset' };
   // A newer coordinator may send events that this build does not know.
-  if (sent === null || !isKnown(sent.event)) return { type: 'word' };
+  if (sent === null || !isKnown(sent.event)) return { type: 'keepalive' };
   return { type: 'event', id: sent.id, event: eventParser.parseJson(sent.data, 'an event') };
 }
 
@@ -91,8 +90,8 @@ function isKnown(type: string): boolean {
   return (LIVE_EVENT_TYPES as readonly string[]).includes(type);
 }
 
-/** A restart, a takeover, a full house. A token that is refused will be refused again. */
-function mayPass(error: unknown): error is TrustMonitorError {
+/** Restarts, failovers and rate limits are transient; a rejected token is not. */
+function isTransient(error: unknown): error is TrustMonitorError {
   return (
     isTrustMonitorError(error, 'api.unreachable') ||
     isTrustMonitorError(error, 'stack.not_running') ||

@@ -1,4 +1,4 @@
-/** The board as the lines of a terminal: never more of them than it has, and none too long. */
+/** Renders the board to fit the terminal. */
 import type { Vote } from '@trustmonitor/protocol';
 import type { Paint } from '../../output/paint.ts';
 import type { Cell } from '../../output/table.ts';
@@ -43,11 +43,11 @@ export function frameOf(
   ].map((cells) => painted(cells, columns - 1, paint));
 }
 
-/** Where not all can be shown, those that are not plainly up come first. */
+/** Prefers monitors with problems if not all of them fit. */
 function mostRelevant(all: readonly Row[], count: number): Row[] {
-  const isCalm = ({ verdict, incident }: Row) => verdict === 'up' && incident === null;
+  const isHealthy = ({ verdict, incident }: Row) => verdict === 'up' && incident === null;
   const chosen = new Set(
-    all.toSorted((a, b) => Number(isCalm(a)) - Number(isCalm(b))).slice(0, count),
+    all.toSorted((a, b) => Number(isHealthy(a)) - Number(isHealthy(b))).slice(0, count),
   );
   return all.filter((row) => chosen.has(row));
 }
@@ -67,7 +67,7 @@ function lineOf(row: Row, widths: { monitor: number; votes: number }): Cell[] {
   return line;
 }
 
-/** `eu-west ✓  us-east ·`: a region without a vote in the newest round was not asked, or is silent. */
+/** `eu-west ✓  us-east ·`, where a dot means no vote in the latest round. */
 function votesOf({ regions, votes }: Row): Cell[] {
   return regions.flatMap((region, i) => {
     const vote = votes.get(region);
@@ -80,7 +80,7 @@ function lengthOf(cells: readonly Cell[]): number {
   return cells.reduce((total, { text }) => total + text.length, 0);
 }
 
-/** Cut to `columns`, so that no line wraps: the frame is drawn over the one before. */
+/** Truncates to `columns`: a wrapped line would break redrawing. */
 function painted(cells: readonly Cell[], columns: number, paint: Paint): string {
   let left = columns;
   return cells
@@ -105,7 +105,6 @@ export class Screen {
     this.#terminal = terminal;
   }
 
-  /** Writes nothing where nothing has changed. */
   draw(lines: readonly string[]): void {
     if (lines.join('\n') === this.#shown.join('\n')) return;
     const drawn = lines.map((line) => `\r${ERASE_LINE}${line}\n`).join('');

@@ -4,23 +4,23 @@ import type { Cell } from '../../output/table.ts';
 import { instant } from '../../output/words.ts';
 import type { Notice } from './follow.ts';
 
-/** The API says something every 15 s, if only that it is there. */
+/** The API sends a keepalive every 15 s. */
 const SILENT_AFTER_MS = 20_000;
 
 export class Presence {
-  #lastWordAtMs: number;
+  #lastDataAtMs: number;
   #reason: string | null = null;
   #isOpen = false;
   #reported: 'live' | 'silent' = 'live';
 
   constructor(nowMs: number) {
-    this.#lastWordAtMs = nowMs;
+    this.#lastDataAtMs = nowMs;
   }
 
   note(notice: Notice, nowMs: number): void {
     this.#isOpen = notice.type !== 'lost';
     this.#reason = notice.type === 'lost' ? notice.reason : null;
-    if (this.#isOpen) this.#lastWordAtMs = nowMs;
+    if (this.#isOpen) this.#lastDataAtMs = nowMs;
   }
 
   /** For a status line that is redrawn continuously. */
@@ -29,7 +29,7 @@ export class Presence {
     return this.#isOpen ? { text: 'live', colour: 'dim' } : { text: 'connecting', colour: 'dim' };
   }
 
-  /** What has changed since it was asked last, for lines that stay; null when nothing has. */
+  /** The change since the last call, for line-by-line output; null if there is none. */
   news(nowMs: number): string | null {
     const now = this.#isSilent(nowMs) ? 'silent' : 'live';
     if (now === this.#reported) return null;
@@ -38,13 +38,13 @@ export class Presence {
   }
 
   #isSilent(nowMs: number): boolean {
-    return this.#reason !== null || nowMs - this.#lastWordAtMs > SILENT_AFTER_MS;
+    return this.#reason !== null || nowMs - this.#lastDataAtMs > SILENT_AFTER_MS;
   }
 
   #silence(nowMs: number): string {
-    const since = instant(new Date(this.#lastWordAtMs).toISOString());
-    const seconds = Math.floor((nowMs - this.#lastWordAtMs) / 1_000);
+    const since = instant(new Date(this.#lastDataAtMs).toISOString());
+    const seconds = Math.floor((nowMs - this.#lastDataAtMs) / 1_000);
     const why = this.#reason === null ? '' : `: ${this.#reason}; trying again`;
-    return `no word since ${since} (${formatDuration(seconds * 1_000)})${why}`;
+    return `no data since ${since} (${formatDuration(seconds * 1_000)})${why}`;
   }
 }

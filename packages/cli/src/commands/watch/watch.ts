@@ -19,7 +19,7 @@ On a terminal each monitor is one line, redrawn in place: its verdict, the votes
 Elsewhere, and with --json, each event is one line. Ctrl-C ends it.
 `;
 
-/** As shells number a process that a signal ended. */
+/** The shell convention: 128 + SIGINT. */
 const INTERRUPTED = 130;
 
 export function command(context: Context): Command {
@@ -44,7 +44,7 @@ const DRAW_EVERY_MS = 100;
 /** No event announces added, paused or deleted monitors. */
 const READ_EVERY_MS = 30_000;
 
-/** Until aborted. Throws `not_found` for a monitor that is not there. */
+/** Runs until aborted. Throws `not_found` for an unknown monitor. */
 export async function watch(
   names: readonly string[],
   options: ApiDataOptions,
@@ -63,7 +63,6 @@ export async function watch(
   } else await printEvents(notices, new Set(names), options.json === true, context);
 }
 
-/** One line for each event. */
 async function printEvents(
   notices: AsyncIterable<Notice>,
   wanted: ReadonlySet<string>,
@@ -104,14 +103,14 @@ async function redraw(
     screen.draw(frameOf(live.board, status, terminal.size(), terminal.paint));
   };
   const drawing = setInterval(draw, DRAW_EVERY_MS);
-  const reading = setInterval(() => void live.readAgain(), READ_EVERY_MS);
+  const reading = setInterval(() => void live.reload(), READ_EVERY_MS);
   let wasLost = false;
   try {
     draw();
     for await (const notice of notices) {
       presence.note(notice, Date.now());
       if (notice.type === 'event') live.apply(notice.event);
-      if (notice.type === 'reset' || (notice.type === 'open' && wasLost)) void live.readAgain();
+      if (notice.type === 'reset' || (notice.type === 'open' && wasLost)) void live.reload();
       if (notice.type === 'open' || notice.type === 'lost') wasLost = notice.type === 'lost';
     }
   } finally {

@@ -1,4 +1,4 @@
-/** One event as one line, and how the connection is. */
+/** Formats each event as one line. */
 import type { LiveEvent } from '@trustmonitor/protocol';
 import type { Paint } from '../../output/paint.ts';
 import { COLOUR_OF_VERDICT, COLOUR_OF_VOTE, instant, milliseconds } from '../../output/words.ts';
@@ -28,7 +28,7 @@ function wordsOf(event: LiveEvent, paint: Paint): [string, string] {
       return [event.monitor, `incident  ${step} ${event.incident}: ${verdict}`];
     }
     case 'agent.lost':
-      return [event.agent, paint('red', `agent     nothing heard since ${event.lastSeenAt}`)];
+      return [event.agent, paint('red', `agent     no keepalive since ${event.lastSeenAt}`)];
     case 'agent.flagged':
       return [event.agent, paint('yellow', 'agent     votes against the quorum')];
     case 'agent.cleared':
@@ -36,7 +36,7 @@ function wordsOf(event: LiveEvent, paint: Paint): [string, string] {
     case 'monitor.flapping':
       return [event.monitor, paint('yellow', 'flapping  changes state too often')];
     case 'monitor.settled':
-      return [event.monitor, 'flapping  not any more'];
+      return [event.monitor, 'flapping  stopped'];
     case 'region.quarantined':
       return [event.region, paint('red', `region    in quarantine: ${event.reason}`)];
     case 'region.released':
@@ -44,11 +44,11 @@ function wordsOf(event: LiveEvent, paint: Paint): [string, string] {
     case 'region.drained':
       return [event.region, paint('yellow', `region    drained by ${event.by}`)];
     case 'region.undrained':
-      return [event.region, `region    not drained any more, by ${event.by}`];
+      return [event.region, `region    undrained by ${event.by}`];
     case 'agent.drained':
       return [event.agent, paint('yellow', `agent     drained by ${event.by}`)];
     case 'agent.undrained':
-      return [event.agent, `agent     not drained any more, by ${event.by}`];
+      return [event.agent, `agent     undrained by ${event.by}`];
     case 'monitor.anomalous':
       return [event.monitor, paint('yellow', `anomaly   ${event.summary}`)];
     case 'monitor.normal':

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { open } from 'node:fs/promises';
-import { readIfThere } from '../../stack/files.ts';
+import { readIfExists } from '../../stack/files.ts';
 import { readTail } from '../../stack/log-tail.ts';
 import { pathsOf } from '../../stack/paths.ts';
 import {
@@ -20,9 +20,9 @@ const STOP_LIMIT_MS = 60_000;
 export function backgroundService(places: Places, { PATH, HOME }: NodeJS.ProcessEnv): Service {
   let started: ProcessIdentity | null = null;
   let logStart = 0;
-  /** The one that this command has started, else the one that holds the data folder. */
+  /** The process started by this command, or else the holder of the data folder's lock. */
   const find = async () =>
-    started ?? parseIdentity((await readIfThere(pathsOf(places.data).lockFile)) ?? '');
+    started ?? parseIdentity((await readIfExists(pathsOf(places.data).lockFile)) ?? '');
   return {
     logCommand: `tail ${logFileOf(places)}`,
     file: null,

@@ -1,4 +1,4 @@
-/** Which service manager this machine has. */
+/** Selects this machine's service manager. */
 import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ export function serviceOf(places: Places, { environment }: Settings): Service {
   const hasManager = isSystem
     ? existsSync('/run/systemd/system')
     : runtime !== undefined && existsSync(join(runtime, 'systemd'));
-  // An installed server stays with its kind: a user has a manager in one session and none in the next.
+  // Keep an installed server's service type: a user may have systemd in only some sessions.
   const isSystemd = existsSync(places.current) ? existsSync(unitFileOf(places)) : hasManager;
   return isSystemd ? systemdService(places) : backgroundService(places, environment);
 }

@@ -13,9 +13,9 @@ const STOP_LIMIT_S = 60;
 export interface Launchd {
   /** `system`, or `gui/UID`. */
   readonly domain: string;
-  /** Where that domain's jobs are. */
+  /** The folder of that domain's jobs. */
   readonly folder: string;
-  /** Who called sudo: a job of the system runs as this user, since PostgreSQL refuses root. */
+  /** The sudo user. A system job runs as this user, since PostgreSQL refuses root. */
   readonly caller: string | undefined;
   readonly run: Tool;
 }
@@ -37,7 +37,7 @@ export function launchdService(places: Places, { domain, folder, caller, run }: 
     async stop() {
       if ((await print()) === null) return;
       await run('launchctl', 'bootout', `${domain}/${LABEL}`);
-      // It returns before the job has ended.
+      // `bootout` returns before the job has exited.
       await until(async () => (await print()) === null || null, { withinMs: STOP_LIMIT_S * 2_000 });
     },
     async state() {
@@ -50,7 +50,7 @@ export function launchdService(places: Places, { domain, folder, caller, run }: 
   };
 }
 
-/** Returns the user whose the server's files are from now on. */
+/** Changes the owner of the server's files, and returns that user. */
 async function handOver(places: Places, caller: string | undefined, run: Tool): Promise<string> {
   const { uid } = await stat(places.data);
   const user = uid === 0 ? caller : (await run('id', '-un', `${uid}`)).trim();

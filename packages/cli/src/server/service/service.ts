@@ -1,23 +1,23 @@
-/** What keeps the server running, and what its three kinds share. */
+/** The interface and helpers shared by the systemd, launchd and background services. */
 import { execFile } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { writeWhole } from '../../stack/files.ts';
+import { writeAtomically } from '../../stack/files.ts';
 import type { Places } from '../places.ts';
 
 export interface Service {
   /** The command that shows its log. */
   readonly logCommand: string;
-  /** Its unit or job; null where there is none. */
+  /** Its unit or job file, if any. */
   readonly file: string | null;
-  /** Registers it to start with the machine. Returns what the operator has to do for that, if anything. */
+  /** Enables it at boot. Returns instructions if the operator has to do more. */
   install(): Promise<string | null>;
   start(): Promise<void>;
   /** Resolves when its processes have ended. */
   stop(): Promise<void>;
-  /** `failed`: it has ended by itself since `start`, even if it was started again. */
+  /** `failed`: it has exited unexpectedly since `start`, even if it was restarted. */
   state(): Promise<'running' | 'stopped' | 'failed'>;
   lastLines(): Promise<readonly string[]>;
   remove(): Promise<void>;
@@ -41,7 +41,7 @@ export const programOf = ({ current }: Places): string[] => [
   join(current, 'packages/cli/bin/trustmonitor.js'),
 ];
 
-/** Arguments of `sh` that run the server with its settings: Node reads some of them before any code of ours runs. */
+/** `sh` arguments that load the settings first, since Node reads some of them at startup. */
 export const withSettings = (places: Places): string[] => [
   '-c',
   'set -a; . "$0"; exec "$@" server run',
@@ -53,5 +53,5 @@ export const logFileOf = ({ data }: Places): string => join(data, 'server.log');
 
 export async function writeWithFolder(file: string, text: string, mode = 0o644): Promise<void> {
   await mkdir(dirname(file), { recursive: true });
-  await writeWhole(file, text, mode);
+  await writeAtomically(file, text, mode);
 }

@@ -1,4 +1,4 @@
-/** The server as a service of systemd: the system's, or the user's own. */
+/** The server as a systemd system or user service. */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { homedir, userInfo } from 'node:os';
@@ -8,7 +8,7 @@ import { runTool, writeWithFolder, type Service } from './service.ts';
 import { unitOf } from './unit.ts';
 
 const NAME = 'trustmonitor-server';
-/** See sysusers.d(5). No dynamic user: PostgreSQL wants one that has a name. */
+/** See sysusers.d(5). Not a dynamic user: PostgreSQL needs a named one. */
 const USER = 'u trustmonitor - "TrustMonitor server" /var/lib/trustmonitor';
 
 export const unitFileOf = ({ scope }: Places): string =>
@@ -36,7 +36,7 @@ export function systemdService(places: Places): Service {
     },
     async start() {
       await systemctl('daemon-reload');
-      // Sets the count of restarts to 0; a unit that is not loaded has none.
+      // Resets the restart count. Fails harmlessly if the unit is not loaded.
       await systemctl('reset-failed', NAME).catch(() => undefined);
       await systemctl('start', NAME);
     },

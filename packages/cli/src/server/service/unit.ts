@@ -3,7 +3,7 @@ import type { Places } from '../places.ts';
 import { quoted } from '../shell.ts';
 import { programOf } from './service.ts';
 
-/** What only the system's manager can do. */
+/** Directives that only the system manager supports. */
 const HARDENED = `User=trustmonitor
 StateDirectory=trustmonitor
 StateDirectoryMode=0700
@@ -44,7 +44,7 @@ ExecStart=${programOf(places).map(quoted).join(' ')} server run
 EnvironmentFile=${places.settings}
 Restart=always
 RestartSec=2
-# Settings that are wrong do not get right by trying again.
+# Restarting does not fix invalid settings.
 RestartPreventExitStatus=2
 KillMode=mixed
 TimeoutStopSec=60

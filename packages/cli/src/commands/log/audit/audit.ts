@@ -1,4 +1,4 @@
-/** `trustmonitor log audit`: downloads the whole log and computes all of it again. */
+/** `trustmonitor log audit`: downloads and recomputes the whole log. */
 import { Command } from 'commander';
 import { locateApi } from '../../../api/locate.ts';
 import { transportTo } from '../../../api/transport.ts';
@@ -23,7 +23,7 @@ export function logAuditCommand(context: Context): Command {
     .addHelpText(
       'after',
       '\nThe documents behind the leaves need a token that may read.\n' +
-        'Exit codes: 0 everything holds, 1 a check failed, 2 usage or malformed input.\n',
+        'Exit codes: 0 passed, 1 a check failed, 2 usage or malformed input.\n',
     )
     .action(
       action(context, async (options: Options) => {

@@ -3,26 +3,24 @@ import type { Batch, IncidentPredicate, UptimePredicate } from '@trustmonitor/pr
 import { plural } from '../../../output/words.ts';
 import type { Findings } from './report.ts';
 
-/** An agent never has as many on their way: what they wait for is gone. Bounds memory. */
-const MOST_AHEAD = 1_024;
+/** Bounds memory. No agent has this many batches in flight, so the gap before them is final. */
+const MAX_AHEAD = 1_024;
 
 interface BatchHead {
-  /** The agent's name, for people. */
   readonly agent: string;
   seq: number;
-  /** Null before the first, and behind one that is gone. */
+  /** Null before the first batch, and after an expired one. */
   digest: string | null;
-  /** Batches that are in the log and not served any more: any numbers could be theirs. */
+  /** Logged batches that have expired. Their sequence numbers are unknown. */
   gone: number;
-  /** Batches that overtook earlier ones on their way here, by number. */
+  /** Batches that arrived out of order, by sequence number. */
   readonly ahead: Map<number, { readonly prev: string | null; readonly digest: string }>;
 }
 
 /**
- * Each agent's batches, by its key: one that joins again under an old name begins a new chain.
- * They are numbered from 1, each naming the one before. An agent has several on
- * their way at once, so neighbours may stand in the log in another order; none may be missing.
- * Where some are gone, as many numbers must be free as there are leaves without a batch.
+ * Checks each agent's batches, which are numbered from 1 and link to their predecessor. They may be
+ * logged out of order, but every gap must be accounted for by expired batches. Chains are tracked
+ * by key: an agent that rejoins under its old name starts a new one.
  */
 export class BatchChains {
   readonly #findings: Findings;
@@ -33,7 +31,6 @@ export class BatchChains {
     this.#findings = findings;
   }
 
-  /** `kid`: the key that signed it. */
   add(index: number, digest: string, kid: string, { agent, seq, prev }: Batch): void {
     this.#count += 1;
     const head = this.#headOf(kid, agent);
@@ -43,10 +40,10 @@ export class BatchChains {
     }
     head.ahead.set(seq, { prev, digest });
     this.#advance(head);
-    if (head.ahead.size > MOST_AHEAD) this.#passGap(head);
+    if (head.ahead.size > MAX_AHEAD) this.#passGap(head);
   }
 
-  /** A batch by the agent's key is in the log, and its content is not kept any more. */
+  /** Counts a logged batch whose content has expired. */
   addGone(kid: string, agent: string): void {
     this.#count += 1;
     this.#headOf(kid, agent).gone += 1;
@@ -69,7 +66,7 @@ export class BatchChains {
     }
   }
 
-  /** Goes on behind the gap before the lowest that waits, if gone batches account for it. */
+  /** Skips the first gap if expired batches account for it. */
   #passGap(head: BatchHead): boolean {
     const next = Math.min(...head.ahead.keys());
     const width = next - 1 - head.seq;
@@ -111,24 +108,23 @@ export class BatchChains {
 
 type Step = IncidentPredicate['step'];
 
-/** Which step may follow; after `resolve` only corrections come. */
+/** The steps allowed in each state. */
 const AFTER: Readonly<Record<'nothing' | 'open' | 'resolved', readonly Step[]>> = {
   nothing: ['open'],
   open: ['update', 'resolve', 'amend'],
   resolved: ['amend'],
 };
 
-/** An incident as far as the log shows it. */
 interface IncidentHead {
   readonly monitor: string;
   readonly openedAt: string;
   /** Null while it is open. */
   readonly resolvedAt: string | null;
-  /** Of its newest record. */
+  /** The digest of its newest record. */
   readonly digest: string;
 }
 
-/** Each incident's records, in the order of the log, and the reports that have to name them. */
+/** Checks each incident's records in log order, and that reports include them. */
 export class IncidentChains {
   readonly #findings: Findings;
   readonly #heads = new Map<string, IncidentHead>();
@@ -158,8 +154,8 @@ export class IncidentChains {
   }
 
   /**
-   * A report has to name every incident of its monitor and period that the log holds before
-   * it, by its newest record: the coordinator appends nothing between reading and reporting.
+   * A report must list the newest record of every earlier logged incident of its monitor and
+   * period: the coordinator appends nothing between reading and reporting.
    */
   addReport(index: number, { monitor, from, to, incidents }: UptimePredicate): void {
     this.#reports += 1;
@@ -188,7 +184,7 @@ export class IncidentChains {
   }
 }
 
-/** The verified key ring versions have to stand in the log, each once, in order. */
+/** Checks that each verified key ring version is logged once, in order. */
 export class LoggedRings {
   readonly #findings: Findings;
   /** Digests of the versions, from 1 on. */

@@ -1,18 +1,15 @@
 /**
- * Decisions of the gate, held to what the log held by then. A decision says how many leaves the
- * log had when it read the incidents; each incident of its monitors that is open after exactly so many
- * leaves has to be among them.
- *
- * That number has to be of the time at which it was decided, or incidents could be left out by an old one:
- * no record between it and the decision may be from minutes before. The times are those of coordinators,
- * whose clocks may differ a little.
+ * Checks gate decisions against the log. A decision states the log size at which it read the
+ * incidents, and must list every incident of its monitors that was open at that size. An outdated
+ * size could hide incidents, so no record logged between that size and the decision may be minutes
+ * older than the decision.
  */
 import type { GatePredicate, IncidentPredicate } from '@trustmonitor/protocol';
 import { plural } from '../../../output/words.ts';
 import type { Findings } from './report.ts';
 
-/** Between two clocks; and from a record's time to its place in the log. */
-const APART_MS = 120_000;
+/** Allows for clock skew between coordinators, and for the delay before a record is logged. */
+const TOLERANCE_MS = 120_000;
 
 interface LoggedIncident {
   readonly incident: string;
@@ -22,12 +19,11 @@ interface LoggedIncident {
   readonly resolvedIn: number | null;
 }
 
-/** The incidents of one monitor. */
 interface MonitorHistory {
   readonly open: Map<string, LoggedIncident>;
-  /** In the order in which the log resolved them. */
+  /** In order of resolution. */
   readonly resolved: LoggedIncident[];
-  /** Their ids. */
+  /** The ids of `resolved`. */
   readonly over: Set<string>;
 }
 
@@ -39,7 +35,7 @@ interface Recorded {
 export class GateDecisions {
   readonly #findings: Findings;
   readonly #monitors = new Map<string, MonitorHistory>();
-  /** Every record of an incident, in the order of the log. */
+  /** All incident records, in log order. */
   readonly #records: Recorded[] = [];
   #count = 0;
 
@@ -47,12 +43,12 @@ export class GateDecisions {
     this.#findings = findings;
   }
 
-  /** A record of an incident, in the order of the log. */
+  /** Call in log order. */
   noteRecord(index: number, predicate: IncidentPredicate): void {
     const { incident, monitor, resolvedAt, recordedAt } = predicate;
     this.#records.push({ index, atMs: Date.parse(recordedAt) });
     const { open, resolved, over } = this.#historyOf(monitor);
-    // Corrections come after the end.
+    // Amendments can follow the resolution.
     if (over.has(incident)) return;
     const logged = open.get(incident) ?? { incident, openedIn: index, resolvedIn: null };
     if (resolvedAt === null) {
@@ -95,7 +91,6 @@ export class GateDecisions {
     return made;
   }
 
-  /** Open after so many leaves. */
   #openAt(monitor: string, logSize: number): LoggedIncident[] {
     const history = this.#monitors.get(monitor);
     if (history === undefined) return [];
@@ -106,15 +101,15 @@ export class GateDecisions {
   }
 
   #checkTimes(index: number, logSize: number, factsMs: number, decidedMs: number): void {
-    if (Math.abs(decidedMs - factsMs) > APART_MS) {
+    if (Math.abs(decidedMs - factsMs) > TOLERANCE_MS) {
       this.#fault(index, 'its facts are of another time than the decision');
     }
     const last = this.#records.at(-1);
-    if (last !== undefined && last.atMs > decidedMs + APART_MS) {
+    if (last !== undefined && last.atMs > decidedMs + TOLERANCE_MS) {
       this.#fault(index, `it is dated before leaf ${last.index}, which the log had before it`);
     }
     const missed = this.#firstFrom(logSize);
-    if (missed !== undefined && missed.atMs < factsMs - APART_MS) {
+    if (missed !== undefined && missed.atMs < factsMs - TOLERANCE_MS) {
       const had = `leaf ${missed.index}, which was recorded minutes before it`;
       this.#fault(index, `it says that the log had ${logSize} leaves, without ${had}`);
     }

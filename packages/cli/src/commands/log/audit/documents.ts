@@ -1,9 +1,7 @@
 /**
- * The documents behind the leaves: each fetched by its digest, checked, and put in its chain.
- *
- * A batch may be gone: servers drop old ones, and say so. Its leaf still names the key that signed
- * it, so its agent is known, and that agent's chain has one number that nobody can fill. Records
- * and key rings are never dropped.
+ * Fetches each leaf's document by digest, verifies it and adds it to its chain. Old batches may
+ * have expired: the leaf still identifies the signing agent, whose chain may then skip one number.
+ * Records and key rings never expire.
  */
 import {
   decodeBase64,
@@ -39,8 +37,7 @@ import { reasonOf, type Findings } from './report.ts';
 import { LoggedRules } from './rules.ts';
 import { openSigned, refused } from './signed.ts';
 
-/** Requests in progress at a time. */
-const AT_ONCE = 16;
+const CONCURRENT_REQUESTS = 16;
 
 const batchParser = parserOf(Batch, 'message.malformed');
 
@@ -70,10 +67,10 @@ export class Documents {
     this.#rules = new LoggedRules(findings);
   }
 
-  /** In the order of the log. */
+  /** Call in log order. */
   async take(leaves: readonly LoggedLeaf[]): Promise<void> {
-    for (let at = 0; at < leaves.length; at += AT_ONCE) {
-      const some = leaves.slice(at, at + AT_ONCE);
+    for (let at = 0; at < leaves.length; at += CONCURRENT_REQUESTS) {
+      const some = leaves.slice(at, at + CONCURRENT_REQUESTS);
       const envelopes = await Promise.all(some.map((leaf) => this.#fetch(leaf)));
       for (const [i, leaf] of some.entries()) {
         const envelope = envelopes[i] ?? null;
@@ -101,7 +98,7 @@ export class Documents {
     return `${served}; ${batches} not kept any more, the newest at leaf ${this.#newestGone}`;
   }
 
-  /** The leaf's document; null, and a fault written down, when there is none that fits. */
+  /** Records a fault and returns null if the document is missing or does not match. */
   async #fetch(leaf: LoggedLeaf): Promise<Envelope | null> {
     const fault = (why: string): null => {
       this.#findings.fault('log.documents', `leaf ${leaf.index}: ${why}`);
@@ -116,7 +113,7 @@ export class Documents {
       const isSame =
         envelope.signatures.length === logged.length &&
         envelope.signatures.every(({ sig }, i) => sig === logged[i]);
-      return isSame ? envelope : fault('its document has other signatures than were logged');
+      return isSame ? envelope : fault('its document does not have the logged signatures');
     } catch (error) {
       if (isTrustMonitorError(error, 'message.malformed')) return fault(reasonOf(error));
       if (isTrustMonitorError(error, 'gone')) return this.#noteGone(leaf);
@@ -128,7 +125,10 @@ export class Documents {
     const publicKey = signatures[0]?.publicKey;
     const key = publicKey === undefined ? null : this.#ring.find(keyIdOf(decodeHex(publicKey)));
     if (key?.role !== 'agent-vote' || key.agent === null) {
-      this.#findings.fault('log.documents', `leaf ${index}: its document is gone, and no batch`);
+      this.#findings.fault(
+        'log.documents',
+        `leaf ${index}: its document is gone, but only batches expire`,
+      );
       return null;
     }
     this.#batches.addGone(key.kid, key.agent);
@@ -144,7 +144,7 @@ export class Documents {
       () => {
         switch (envelope.payloadType) {
           case PAYLOAD_TYPES.keyring:
-            // Its signatures were verified as part of the chain, or it is a stranger.
+            // Published versions were verified with the chain; any other is a fault.
             this.#rings.add(index, digest);
             return;
           case PAYLOAD_TYPES.batch: {
@@ -161,14 +161,14 @@ export class Documents {
             openSigned(leaf, envelope, 'coordinator-report', this.#ring);
             return;
           default:
-            throw refused(`nobody logs documents of type ${envelope.payloadType}`);
+            throw refused(`unexpected document type ${envelope.payloadType}`);
         }
       },
       `leaf ${index}: `,
     );
   }
 
-  /** A statement of the coordinator, in the chain of its kind. */
+  /** Adds a coordinator's statement to the chain for its type. */
   #add({ index, digest }: LoggedLeaf, payload: Uint8Array): void {
     switch (predicateTypeOf(payload)) {
       case UPTIME_PREDICATE_TYPE: {

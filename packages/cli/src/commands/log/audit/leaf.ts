@@ -1,4 +1,4 @@
-/** What a leaf says: the digest of a document, and who signed it (the body of a Rekor v2 entry). */
+/** Parses a leaf (a Rekor v2 entry body): a document's digest and its signatures. */
 import { decodeBase64, encodeHex } from '@trustmonitor/evidence';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
@@ -16,7 +16,7 @@ export interface LeafSignature {
   readonly publicKey: string;
 }
 
-/** RFC 8410: what stands before the 32 bytes of an Ed25519 key in a SubjectPublicKeyInfo. */
+/** RFC 8410: the prefix of an Ed25519 key's 32 bytes in a SubjectPublicKeyInfo. */
 const SPKI_HEAD = '302a300506032b6570032100';
 const SPKI_BYTES = 44;
 
@@ -24,11 +24,11 @@ const SPKI_BYTES = 44;
 export function parseLeaf(index: number, body: Uint8Array): LoggedLeaf {
   const document = objectOf(parseJson(body), 'it');
   if (document['apiVersion'] !== '0.0.2' || document['kind'] !== 'dsse') {
-    throw malformed('it is no dsse entry of version 0.0.2');
+    throw malformed('it is not a dsse entry of version 0.0.2');
   }
   const spec = objectOf(objectOf(document['spec'], 'spec')['dsseV002'], 'dsseV002');
   const hash = objectOf(spec['payloadHash'], 'payloadHash');
-  if (hash['algorithm'] !== 'SHA2_256') throw malformed('its digest is no SHA2_256');
+  if (hash['algorithm'] !== 'SHA2_256') throw malformed('its digest is not SHA2_256');
   const digest = encodeHex(decodeBase64(textOf(hash['digest'], 'digest'), 'the digest'));
   const signatures = spec['signatures'];
   if (!Array.isArray(signatures)) throw malformed('it has no signatures');
@@ -42,7 +42,7 @@ function signatureOf(value: unknown): LeafSignature {
   const spki = decodeBase64(encoded, 'rawBytes');
   const hex = encodeHex(spki);
   if (spki.length !== SPKI_BYTES || !hex.startsWith(SPKI_HEAD)) {
-    throw malformed('a key in it is no Ed25519 key');
+    throw malformed('a key in it is not an Ed25519 key');
   }
   return {
     content: textOf(signature['content'], 'content'),
@@ -50,7 +50,7 @@ function signatureOf(value: unknown): LeafSignature {
   };
 }
 
-/** A bundle of leaves: each behind its length, 16 bits big-endian. Throws `message.malformed`. */
+/** Each leaf has a 16-bit big-endian length prefix. Throws `message.malformed`. */
 export function splitBundle(bundle: Uint8Array): Uint8Array[] {
   const view = new DataView(bundle.buffer, bundle.byteOffset, bundle.byteLength);
   const bodies: Uint8Array[] = [];
@@ -75,12 +75,12 @@ function parseJson(body: Uint8Array): unknown {
 
 function objectOf(value: unknown, what: string): Readonly<Record<string, unknown>> {
   if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
-  throw malformed(`${what} is no object`);
+  throw malformed(`${what} is not an object`);
 }
 
 function textOf(value: unknown, what: string): string {
   if (typeof value === 'string') return value;
-  throw malformed(`${what} is no text`);
+  throw malformed(`${what} is not a string`);
 }
 
 const malformed = (message: string, cause?: unknown): TrustMonitorError =>

@@ -1,4 +1,4 @@
-/** Announced maintenance, in the order of the log, and the reports that rest on it. */
+/** Checks maintenance announcements, and the reports that refer to them. */
 import { MAX_CLOCK_SKEW_MS } from '@trustmonitor/evidence';
 import {
   parseTimestamp,
@@ -8,17 +8,16 @@ import {
 import { plural } from '../../../output/words.ts';
 import type { Findings } from './report.ts';
 
-/** An occurrence as far as the log shows it. */
 interface Announced {
   readonly startsAt: string;
   readonly endsAt: string;
   /** Digests of its plan and, once it was ended early, of its end. */
   readonly statements: readonly string[];
-  /** The latest time that an agent's batch says which stands in the log before the plan. */
+  /** The latest seal time of any batch logged before the plan. */
   readonly loggedAfterMs: number;
 }
 
-/** Each occurrence: planned once, and ended early once at most. */
+/** Each occurrence is planned once, and ended early at most once. */
 export class MaintenanceChains {
   readonly #findings: Findings;
   readonly #occurrences = new Map<string, Announced>();
@@ -29,7 +28,7 @@ export class MaintenanceChains {
     this.#findings = findings;
   }
 
-  /** What was sealed then stands in the log before everything that is added from now on. */
+  /** A batch's seal time is a lower bound for the time of every later leaf. */
   noteBatch(sealedAt: string): void {
     this.#latestBatchMs = Math.max(this.#latestBatchMs, parseTimestamp(sealedAt));
   }
@@ -49,7 +48,8 @@ export class MaintenanceChains {
       return;
     }
     if (step !== 'end' || before.statements.length > 1) fault('is announced a second time');
-    else if (previous !== before.statements[0]) fault('is ended by what does not follow its plan');
+    else if (previous !== before.statements[0])
+      fault('is ended by a statement that does not follow its plan');
     else if (startsAt !== before.startsAt || endsAt < startsAt || endsAt >= before.endsAt) {
       fault('is ended at a time that does not shorten it');
     }
@@ -58,8 +58,8 @@ export class MaintenanceChains {
   }
 
   /**
-   * A report rests on what the log said before it, also of a window's early end; and takes out no
-   * time from before the plan was in the log, as the agents' clocks tell it.
+   * A report must match the logged statements, including an early end. It may not exclude time
+   * before the plan was logged, as measured by the agents' clocks.
    */
   addReport(index: number, { maintenance }: UptimePredicate): void {
     const fault = (why: string): void => {
@@ -69,7 +69,9 @@ export class MaintenanceChains {
       const known = this.#occurrences.get(occurrence);
       if (known?.statements.join() !== statements.join()) {
         const isLonger = (known?.statements.length ?? 0) > statements.length;
-        fault(`${window} ${isLonger ? 'without its end' : 'by statements that are not there'}`);
+        fault(
+          `${window} ${isLonger ? 'without its end' : 'with statements that are not in the log'}`,
+        );
       } else if (excludedFrom !== null) {
         const fromMs = parseTimestamp(excludedFrom);
         if (known.loggedAfterMs <= fromMs + MAX_CLOCK_SKEW_MS) continue;

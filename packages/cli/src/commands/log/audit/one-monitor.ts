@@ -1,6 +1,6 @@
 /**
- * The audit of one monitor, by somebody who may read no other. The server shows the monitor's records and
- * reports; the markers among the public leaves say how many it has to show.
+ * Audits one monitor without access to the others. The server returns its records and reports, and
+ * the markers among the public leaves prove how many there must be.
  */
 import {
   decodeBase64,
@@ -30,7 +30,7 @@ export class OneMonitor {
   readonly #ring: TrustedKeyRing;
   readonly #findings: Findings;
   readonly #chains: IncidentChains;
-  /** What was shown and has not come up in the log yet, by digest. */
+  /** Served documents not yet found in the log, by digest. */
   readonly #waiting: Map<string, Envelope>;
   readonly #incidents = new Map<string, AuditedIncident>();
   readonly #ruleDigest: string;
@@ -59,7 +59,7 @@ export class OneMonitor {
     return [...this.#incidents.values()];
   }
 
-  /** In the order of the log. */
+  /** Call in log order. */
   take(leaves: readonly LoggedLeaf[]): void {
     for (const leaf of leaves) {
       if (leaf.digest === this.#ruleDigest) this.#hasRule = true;
@@ -98,7 +98,7 @@ export class OneMonitor {
     }
   }
 
-  /** The n-th marker follows the n-th document, so one that is made up later cannot take its place. */
+  /** The n-th marker follows the n-th document, so a later forgery cannot replace it. */
   #countMarker({ index }: LoggedLeaf): void {
     this.#markers += 1;
     this.#nextMarker = this.#markerAfter(this.#markers);

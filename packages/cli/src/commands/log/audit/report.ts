@@ -1,4 +1,4 @@
-/** What an audit says: one finding per check, with a stable code. */
+/** The audit report: one finding per check, with a stable code. */
 import { TrustMonitorError, type IncidentPredicate } from '@trustmonitor/protocol';
 import type { Paint } from '../../../output/paint.ts';
 import { printable } from '../../../output/printable.ts';
@@ -26,7 +26,7 @@ export const AUDIT_CHECKS = {
   'monitor.rules': 'Each revision of a monitor has one rule, and its records follow it',
 } as const;
 
-/** The last is made only in the audit of one monitor. */
+/** The last check applies only to `--monitor`. */
 const CODES = [
   ...(Object.keys(AUDIT_CHECKS) as (keyof typeof AUDIT_CHECKS)[]),
   'monitor.complete',
@@ -39,9 +39,8 @@ export type AuditedIncident = Pick<IncidentPredicate, 'incident' | 'openedAt' | 
 export interface AuditFinding {
   readonly code: AuditCode;
   readonly ok: boolean;
-  /** What was found; where it fails, the first faults. */
+  /** A summary, or the first faults. */
   readonly detail: string;
-  /** How many faults there are. */
   readonly faults: number;
 }
 
@@ -50,20 +49,20 @@ export interface AuditReport {
   readonly origin: string | null;
   /** Leaves under the audited checkpoint. */
   readonly size: number | null;
-  /** Checks that could not be made because of an earlier failure are left out. */
+  /** Omits checks that an earlier failure prevented. */
   readonly checks: readonly AuditFinding[];
-  /** Of one monitor that passed: all its incidents, up to when witnesses saw the checkpoint. */
+  /** After a successful `--monitor` audit: all incidents up to the witnessed checkpoint. */
   readonly monitor?: { readonly asOf: string; readonly incidents: readonly AuditedIncident[] };
 }
 
 const FAULTS_SHOWN = 3;
 
-/** Collects faults while the log streams by; a rotten log of a million leaves stays small here. */
+/** Keeps only the first faults of each check, so memory stays bounded on a corrupt log. */
 export class Findings {
   readonly #passes = new Map<AuditCode, string>();
   readonly #faults = new Map<AuditCode, { count: number; shown: string[] }>();
 
-  /** The check is through; unless it had faults, this is what it says. */
+  /** Completes a check. `detail` is shown unless it had faults. */
   done(code: AuditCode, detail: string): void {
     this.#passes.set(code, detail);
   }
@@ -74,7 +73,7 @@ export class Findings {
     this.#faults.set(code, { count: count + 1, shown });
   }
 
-  /** Runs a step; what it throws is a fault of that check, and null comes back. */
+  /** Runs a step. If it throws, records a fault and returns null. */
   attempt<T>(code: AuditCode, step: () => T, where = ''): T | null {
     try {
       return step();
@@ -99,13 +98,13 @@ function detailOf({ count, shown }: { count: number; shown: readonly string[] })
   return { detail: shown.join('; ') + more, faults: count };
 }
 
-/** Faults of the code itself are no findings. */
+/** Rethrows programming errors: they are not findings. */
 export function reasonOf(error: unknown): string {
   if (error instanceof TrustMonitorError) return error.message;
   throw error;
 }
 
-/** One line per check, and a last one that says how it ended. */
+/** One line per check, then the result. */
 export function renderAudit(
   { checks, passed, origin, size, monitor }: AuditReport,
   paint: Paint,

@@ -1,4 +1,4 @@
-/** The rules of monitors in the log, and the records that have to follow them. */
+/** Checks that incident records follow their monitor's logged rule. */
 import { regionsOutside, termsOf } from '@trustmonitor/evidence';
 import type { IncidentStatement, RuleStatement } from '@trustmonitor/protocol';
 import type { Findings } from './report.ts';

@@ -1,12 +1,12 @@
 /**
  * An independent audit of a whole log: everything that the newest cosigned checkpoint commits to
- * is downloaded and computed again. It trusts the pinned root and nothing that it downloads.
+ * is downloaded and recomputed. Only the pinned root is trusted.
  *
  *     key rings -- verified? --> checkpoint -- parsed? --> leaves, one bundle at a time
  *        | no                       | no                     | one is not served
  *        +--------------------------+------------------------+--> the checks so far
  *
- * A check that fails does not stop those that can still be made: the report names every fault.
+ * A failed check does not stop the remaining ones: the report lists every fault.
  */
 import {
   cosignatureTime,
@@ -34,7 +34,7 @@ import { computeTree, firstDifference, leafHash, tilePath, type ComputedTile } f
 
 type Noted = Checkpoint & { readonly note: SignedNote };
 
-/** Throws what the transport throws, and `not_found` while the log has no cosigned checkpoint. */
+/** Throws transport errors, and `not_found` until the log has a cosigned checkpoint. */
 export async function auditLog(
   client: LogClient,
   root: RootFile,
@@ -45,7 +45,7 @@ export async function auditLog(
   const head = await auditHead(client, root, findings);
   if (head === null) return { passed: false, origin: null, size: null, checks: findings.list() };
   const { ring, checkpoint } = head;
-  // After the checkpoint: what the server shows is then no older than it.
+  // Fetched after the checkpoint, so that it is at least as recent.
   const one =
     monitor === undefined
       ? null
@@ -92,7 +92,7 @@ function checkSignature({ note, origin, size }: Noted, ring: TrustedKeyRing, fin
   findings.done('log.signature', `${origin} signed the tree of ${size} leaves`);
 }
 
-/** A witness that was revoked before this size counts no more. */
+/** Ignores witnesses that were revoked before this size. */
 function checkWitnesses({ note, size }: Noted, ring: TrustedKeyRing, findings: Findings): void {
   const cosigned = findings.attempt('witness.policy', () => {
     const { policy } = ring;
@@ -111,7 +111,7 @@ function checkWitnesses({ note, size }: Noted, ring: TrustedKeyRing, findings: F
   findings.done('witness.policy', `cosigned by ${cosigned?.join(', ') ?? ''}`);
 }
 
-/** A bundle of leaves is missing, so that the tree cannot be computed. */
+/** A bundle of leaves is missing, so the tree cannot be computed. */
 class NotServed extends Error {}
 
 /** Streams all leaves once, from left to right. */

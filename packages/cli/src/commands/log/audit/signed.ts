@@ -1,10 +1,10 @@
-/** A logged document against its leaf and the key rings. */
+/** Verifies a logged document against its leaf and the key rings. */
 import { encodeHex, verifySoleSignature, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, type Envelope, type KeyRole } from '@trustmonitor/protocol';
 import type { LoggedLeaf } from './leaf.ts';
 
-/** The payload, signed by one key of the role: the one that the leaf names, not revoked. */
+/** Requires a single signature by the leaf's key, which must have `role` and not be revoked. */
 export function openSigned(
   { index, signatures }: LoggedLeaf,
   envelope: Envelope,

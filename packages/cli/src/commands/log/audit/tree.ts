@@ -1,9 +1,8 @@
 /**
- * The log's tree, computed again from its leaves by the recursion of RFC 9162 section 2.1.1, and
- * its tiles (https://c2sp.org/tlog-tiles) on the way. None of it is the log's own code: what both
- * got wrong in the same way would go unseen.
+ * Recomputes the log's tree (RFC 9162 section 2.1.1) and tiles (https://c2sp.org/tlog-tiles) from
+ * its leaves. It shares no code with the log, so that a common bug cannot go unnoticed.
  *
- * Leaves stream from left to right; what is kept is one hash per level of the recursion and one
+ * Leaves stream from left to right. Memory holds one hash per level of the recursion and one
  * unfinished tile per level of tiles.
  */
 import { createHash } from 'node:crypto';
@@ -11,10 +10,10 @@ import { createHash } from 'node:crypto';
 const TILE_WIDTH = 256;
 const HASH_BYTES = 32;
 
-/** A finished or last tile, as the leaves make it. */
+/** A full tile, or the last one of its level. */
 export interface ComputedTile {
   readonly path: string;
-  /** 1 to 256 hashes in a row. */
+  /** 1 to 256 concatenated hashes. */
   readonly hashes: Uint8Array;
 }
 
@@ -75,7 +74,7 @@ function largestPowerBelow(size: number): number {
   return power;
 }
 
-/** 1 for a tree of 256 leaves, 2 for 256^2; 0 for what is no hash of a tile above the leaves. */
+/** 1 for a subtree of 256 leaves, 2 for 256^2; 0 if no higher tile stores its hash. */
 function tileLevelOf(size: number): number {
   let level = 0;
   for (let rest = size; rest >= TILE_WIDTH && rest % TILE_WIDTH === 0; rest /= TILE_WIDTH) {
@@ -126,7 +125,7 @@ export function tilePath(level: string, index: number, width: number): string {
   return `tile/${level}/${groups.join('/')}${suffix}`;
 }
 
-/** Place of the first hash in which two tiles differ; null when they are the same. */
+/** The index of the first hash that differs; null if the tiles are equal. */
 export function firstDifference(stored: Uint8Array, computed: Uint8Array): number | null {
   for (let at = 0; at < Math.max(stored.length, computed.length); at++) {
     if (stored[at] !== computed[at]) return Math.floor(at / HASH_BYTES);

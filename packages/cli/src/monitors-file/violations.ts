@@ -1,38 +1,37 @@
-/** Everything that the protocol finds wrong with a value, not the first fault only. */
+/** Collects all validation errors of a value, not just the first. */
 import { isTrustMonitorError, type FieldError } from '@trustmonitor/protocol';
 import { show } from './show.ts';
 import { parsePointer, type Path } from './pointer.ts';
 import { schemaAt, type SchemaNode } from './schema-node.ts';
 
-export interface Misfit {
+export interface Violation {
   readonly path: Path;
   readonly what: string;
   readonly isMissing: boolean;
 }
 
-/** Enough for any file written by hand; a generated one shows its pattern by then. */
+/** Enough for a hand-written file, and to show the pattern in a generated one. */
 const MAX_ROUNDS = 100;
 
 /** Placeholders for invalid required fields, so that the other fields are still validated. */
-const STAND_INS: Readonly<Record<string, unknown>> = {
-  id: 'stand-in',
-  name: 'stand-in',
-  url: 'http://stand-in.invalid/',
-  host: 'stand-in.invalid',
+const PLACEHOLDERS: Readonly<Record<string, unknown>> = {
+  id: 'placeholder',
+  name: 'placeholder',
+  url: 'http://placeholder.invalid/',
+  host: 'placeholder.invalid',
   port: 1,
 };
 
 /**
- * What was refused is taken out and the rest is checked again, until nothing more is found.
- *
- * `check` throws an error with fields, or with the pointer of one field in `where`.
+ * Removes rejected fields and validates again until no new errors appear. `check` must throw an
+ * error with `fields`, or with one field's pointer in `where`.
  */
-export function findMisfits(
+export function findViolations(
   value: unknown,
   schema: SchemaNode,
   check: (value: unknown) => void,
-): Misfit[] {
-  const found = new Map<string, Misfit>();
+): Violation[] {
+  const found = new Map<string, Violation>();
   let rest = structuredClone(value);
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const fields = refusedBy(check, rest);
@@ -41,21 +40,21 @@ export function findMisfits(
     );
     if (fresh.length === 0) break;
     for (const field of fresh) {
-      if (!found.has(field.pointer)) found.set(field.pointer, misfitOf(field, rest, schema));
+      if (!found.has(field.pointer)) found.set(field.pointer, violationOf(field, rest, schema));
     }
     rest = without(rest, fields);
   }
   return [...found.values()];
 }
 
-/** One clause: what is expected and, where that helps, what was found instead. */
-function misfitOf({ pointer, detail, kind }: FieldError, value: unknown, schema: SchemaNode) {
+/** Describes the expected value and, if helpful, the actual one. */
+function violationOf({ pointer, detail, kind }: FieldError, value: unknown, schema: SchemaNode) {
   const path = parsePointer(pointer);
-  const misfit = { path, what: detail, isMissing: kind === 'required' || kind === 'missing' };
-  if (kind !== 'value') return misfit;
+  const violation = { path, what: detail, isMissing: kind === 'required' || kind === 'missing' };
+  if (kind !== 'value') return violation;
   const separator = detail.includes(';') ? '; found' : ', not';
   const found = show(at(value, path), path, schemaAt(schema, path));
-  return { ...misfit, what: `${detail}${separator} ${found}` };
+  return { ...violation, what: `${detail}${separator} ${found}` };
 }
 
 /** An error that only appears because an invalid sibling was removed. */
@@ -90,7 +89,7 @@ export function at(value: unknown, path: Path): unknown {
   );
 }
 
-/** A copy without the refused fields. Members of lists stay, so that the others keep their place. */
+/** A copy without the rejected fields. List items are replaced, so that indexes stay stable. */
 function without(value: unknown, fields: readonly FieldError[]): unknown {
   const copy = structuredClone(value);
   for (const { pointer } of fields) {
@@ -99,14 +98,14 @@ function without(value: unknown, fields: readonly FieldError[]): unknown {
     const parent = at(copy, path.slice(0, -1));
     if (name === undefined || typeof parent !== 'object' || parent === null) continue;
     const members = parent as Record<string, unknown>;
-    if (Array.isArray(parent)) parent.splice(Number(name), 1, standInFor(path));
-    else if (path.length === 1 && name in STAND_INS) members[name] = STAND_INS[name];
+    if (Array.isArray(parent)) parent.splice(Number(name), 1, placeholderFor(path));
+    else if (path.length === 1 && name in PLACEHOLDERS) members[name] = PLACEHOLDERS[name];
     // eslint-disable-next-line @typescript-eslint/no-dynamic-delete -- A parsed document of ours.
     else delete members[name];
   }
   return copy;
 }
 
-function standInFor(path: Path): unknown {
-  return path[0] === 'alerts' ? { notify: 'stand-in' } : 'latency < 1s';
+function placeholderFor(path: Path): unknown {
+  return path[0] === 'alerts' ? { notify: 'placeholder' } : 'latency < 1s';
 }
