@@ -2,10 +2,15 @@
 import type { TrustSettings } from './server/tls-settings.ts';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { SHARD_CHOICES, SHARD_COUNT, decodeText, readAll } from '@trustmonitor/protocol';
+import {
+  SHARD_CHOICES,
+  SHARD_COUNT,
+  decodeText,
+  readAll,
+  MAX_AUTHORITIES,
+} from '@trustmonitor/protocol';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
 import type { DeadManSettings } from './self-monitoring/dead-man.ts';
-import { readAuthorityUrls } from './evidence/timestamps/setting.ts';
 import type { GateSettings } from './gate/gate.ts';
 import { readStages } from './gate/stages-file.ts';
 import { readLimits, type ApiLimits } from './server/api/limits.ts';
@@ -124,7 +129,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     keyringFile: () => required(env, 'TM_KEYRING_FILE'),
     logKeyFile: () => env['TM_LOG_KEY_FILE'] ?? null,
     witnessUrls: () => namedUrls(env, 'TM_WITNESS_URLS'),
-    timestampUrls: () => readAuthorityUrls('TM_TIMESTAMP_URLS', given(env, 'TM_TIMESTAMP_URLS')),
+    timestampUrls: () => authorityUrls(env),
     pushKeyFile: () => given(env, 'TM_PUSH_KEY_FILE') ?? null,
     enrolmentKeyFile: () => given(env, 'TM_ENROLMENT_KEY_FILE') ?? null,
     httpHost: () => http()[0],
@@ -260,6 +265,22 @@ function opaToken(env: Environment): string | null {
   if (token === null || /^[\x21-\x7e]+$/.test(token)) return token;
   const name = text === undefined ? 'TM_OPA_TOKEN_FILE' : 'TM_OPA_TOKEN';
   throw invalid(name, 'is no bearer token: it has a line break, a space, or what is not ASCII');
+}
+
+function authorityUrls(env: Environment): string[] {
+  const name = 'TM_TIMESTAMP_URLS';
+  const text = given(env, name) ?? '';
+  const urls = [...new Set(text.split(',').map((part) => part.trim()))].filter(Boolean);
+  for (const [i, url] of urls.entries()) {
+    if (/^https?:\/\/[^/@\s]+(?:\/\S*)?$/.test(url) && URL.canParse(url)) continue;
+    // By its number: it may hold a password.
+    throw invalid(
+      name,
+      `has an invalid entry ${i + 1}: write URLs without a user, such as https://tsa.example/tsr`,
+    );
+  }
+  if (urls.length <= MAX_AUTHORITIES) return urls;
+  throw invalid(name, `names ${urls.length} authorities; the limit is ${MAX_AUTHORITIES}`);
 }
 
 function tracesUrl(env: Environment): string | null {

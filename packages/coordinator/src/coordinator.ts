@@ -4,14 +4,13 @@ import { openTracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
 import { AgentRoster } from './fleet/agents.ts';
 import { AlertRouter } from './alerts/router.ts';
-import { createApi, type Api } from './server/api/app.ts';
+import { createApi } from './server/api/app.ts';
 import { createClock } from './runtime/clock.ts';
 import { Closing } from './runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { DrainKeeper } from './fleet/drains/keeper.ts';
-import type { Decisions } from './loop/decide.ts';
 import { openDecisionLoop } from './loop/decision-loop.ts';
-import { layFoundations, type Foundations } from './foundations.ts';
+import { layFoundations, launch, type Foundations } from './foundations.ts';
 import { Duties, type Duty } from './lease/duties.ts';
 import { GateStats } from './gate/stats.ts';
 import type { LeaseTimes } from './lease/keeper.ts';
@@ -19,13 +18,12 @@ import { linksOf } from './alerts/links.ts';
 import { DigestSender } from './digest/sender.ts';
 import { PageUpdates } from './server/status-page/subscribers/page-updates.ts';
 import { listen } from './server/listen.ts';
-import { evidenceDuties } from './evidence/duties.ts';
-import { MaintenancePlanner, type PlannerParts } from './maintenance/planner.ts';
+import { MaintenancePlanner } from './maintenance/planner.ts';
 import { Metrics } from './metrics/metrics.ts';
 import { NewestResults } from './metrics/newest-results.ts';
 import { openRemoteWrite } from './metrics/remote-write/remote-write.ts';
 import { SloGauges } from './metrics/slo-gauges.ts';
-import { CauseKeeper, type CauseKeeperParts } from './causes/keeper.ts';
+import { CauseKeeper } from './causes/keeper.ts';
 import { Courier } from './alerts/channels/courier.ts';
 import { PartitionKeeper } from './history/partition-keeper.ts';
 import { LeftOpen } from './monitors/left-open.ts';
@@ -45,6 +43,11 @@ import { TrafficWatch } from './traffic/watch.ts';
 import { selectAgentStatuses } from './store/agents.ts';
 import { openReader } from './store/read-replica.ts';
 import { listenTls } from './server/listen-tls.ts';
+import { Checkpointer } from './evidence/log/checkpointer.ts';
+import { MonthlyReporter } from './evidence/monthly/reporter.ts';
+import { Registrar } from './evidence/rules/registrar.ts';
+import { Timestamper } from './evidence/timestamps/timestamper.ts';
+import type { TaskParts } from './lease/periodic-task.ts';
 
 export interface RunningCoordinator {
   /** Where the API listens. */
@@ -76,23 +79,12 @@ export async function startCoordinator(
   }
 }
 
-/** The reply to each keepalive says whether the agent is drained. */
-async function openRoster(
-  { credentials, bus, me }: Foundations,
-  common: Pick<
-    ConstructorParameters<typeof AgentRoster>[1],
-    'database' | 'keyRings' | 'clock' | 'log'
-  >,
-  closing: Closing,
-): Promise<{ readonly roster: AgentRoster; readonly drains: DrainKeeper }> {
-  const drains = new DrainKeeper(common);
-  await drains.start();
-  closing.add(() => drains.stop());
-  const parts = { ...common, credentials, drains, coordinator: me.id };
-  const roster = new AgentRoster(await selectAgentStatuses(common.database), parts);
-  roster.start(bus);
-  closing.add(() => roster.stop());
-  return { roster, drains };
+/** What nearly every component is built from. */
+interface Common extends Foundations, TaskParts {
+  readonly network: string;
+  readonly apiUrl: string;
+  readonly retention: CoordinatorConfig['retention'];
+  readonly isLogged: boolean;
 }
 
 async function start(
@@ -103,61 +95,65 @@ async function start(
 ): Promise<string> {
   const clock = createClock();
   const foundations = await layFoundations(config, clock, log, closing, statementTimeoutMs);
-  const { database, keyRings, secretBox, bus } = foundations;
-  const common = { database, keyRings, clock, log };
+  const { database, bus, me, transparency } = foundations;
+  const { network, databaseUrl, shards, retention, publicUrl: apiUrl } = config;
+  const isLogged = transparency !== null;
+  const common: Common = { ...foundations, clock, log, network, apiUrl, retention, isLogged };
 
   // Which agents are online or drained.
-  const { roster, drains } = await openRoster(foundations, common, closing);
+  const drains = await launch(new DrainKeeper(common), closing);
+  const statuses = await selectAgentStatuses(database);
+  const roster = await launch(new AgentRoster(statuses, { ...common, drains }), closing);
 
-  // What the users' own requests say.
-  closing.add(takeTraffic({ ...common, bus, roster, retention: config.retention }));
+  // Reports of users' requests.
+  closing.add(takeTraffic({ ...common, roster }));
 
   // Deliver notifications from the outbox.
-  const courier = new Courier({ database, secretBox, log });
-  courier.start();
-  closing.add(() => courier.stop());
+  const courier = await launch(new Courier(common), closing);
+  const notifying = { ...common, name: me.name, onQueued: () => courier.wake() };
 
   // Which agents are trusted.
-  const onQueued = (): void => courier.wake();
-  const trust = new TrustKeeper({ ...common, apiUrl: config.publicUrl, onQueued });
-  trust.start();
-  closing.add(() => trust.stop());
+  const trust = await launch(new TrustKeeper(notifying), closing);
 
-  // The coordinator's own votes, on jobs that report in.
-  const { network, databaseUrl, publicUrl: apiUrl, metrics: shown, retention } = config;
-  const push = await openPush(foundations, { clock, log, network }, closing, (batch) =>
-    loop.cycle.offer(batch),
-  );
+  // The coordinator's own votes on heartbeat monitors.
+  const push = await openPush(common, closing, (batch) => loop.cycle.offer(batch));
 
-  // What exists once among all coordinators: partitions, rollups, the log's heads, alerts, gaps, ...
-  const router = new AlertRouter({ ...common, apiUrl, onQueued });
-  const isLogged = foundations.transparency !== null;
+  // Duties run on one coordinator at a time.
+  const router = new AlertRouter(notifying);
   const remoteWrite = openRemoteWrite(config, common);
+  const history = { ...common, lagMs: (): number => loop.cycle.lagMs };
   const duties = new Duties(
     [
-      ...historyDutiesOf({ ...common, retention, lagMs: (): number => loop.cycle.lagMs }),
+      new PartitionKeeper(history),
+      new Roller(history),
+      new TrafficRoller(common),
       ...remoteWrite.duties,
-      ...evidenceDuties(foundations, config, { clock, log }),
+      ...logDuties(common, config),
+      new MonthlyReporter(common),
       ...(push === null ? [] : [push]),
       router,
-      ...signingDutiesOf(foundations, { clock, log, network, apiUrl }),
-      ...watchesOf(foundations, { ...common, apiUrl, onQueued }, config, closing),
+      new MaintenancePlanner(common),
+      new LeftOpen(common),
+      ...notifyingDuties(notifying, config, closing),
     ],
     log,
   );
 
+  // Schedule, dispatch, intake, decide, record: the loop over this coordinator's shards.
   const tracer = await openTracer(config, log, closing);
-  const newest = new NewestResults(shown.monitors);
-
-  // Schedule, dispatch, intake, decide, record: the loop, over the shards that are held.
+  const newest = new NewestResults(config.metrics.monitors);
+  const causes = await launch(new CauseKeeper(common), closing);
+  const parts = { ...common, push, duties, drains, roster, databaseUrl, leaseTimes, shards };
   const loop = openDecisionLoop(
     foundations,
     {
-      ...{ clock, log, push, duties, drains, roster, network, databaseUrl, leaseTimes },
+      ...parts,
       links: linksOf(config),
-      shards: config.shards,
       onAlert: () => router.wake(),
-      onCommitted: watchCommits(newest, common, closing),
+      onCommitted: (written) => {
+        newest.note(written.results, clock());
+        causes.observe(written);
+      },
       onDecided: (decisions) => tracer.observe(decisions, clock()),
       onSeen: (seen) => trust.observe(seen),
     },
@@ -166,38 +162,48 @@ async function start(
   await loop.start();
 
   // An external service alerts if this coordinator stops deciding.
-  startDeadMan(config.deadMan, { loop, bus, database }, log, closing);
+  await startDeadMan(config.deadMan, { loop, bus, database }, log, closing);
 
-  // What it has done and seen, in numbers.
-  const { cycle, monitors, quarantine, brake, anomalies } = loop;
-  const gateStats = new GateStats();
-  const metrics = new Metrics({
-    slos: new SloGauges({ ...common, limit: shown.monitors }),
-    ...{ ...common, gateStats, courier, roster, monitors, newest, leases: loop, quarantine, brake },
-    ...{ anomalies, drains, endings: foundations.endings, stats: cycle.stats, isLogged },
-    limit: shown.monitors,
-    remoteWrite,
-  });
-  remoteWrite.start(() => metrics.probes(), closing);
-
-  // The API, last: who asks finds everything there.
-  const reader = openReader(config.replicaUrl, common, closing);
-  const live = { cycle, leases: loop, roster, metrics, gateStats, anomalies, drains };
-  const api = await createApi({ ...foundations, ...live, settings: config, reader, clock, log });
-  return serve(api, config, log, closing);
+  // The API starts last, when everything that it serves is ready.
+  return serve({ ...common, courier, roster, drains, newest, remoteWrite }, loop, config, closing);
 }
 
-function historyDutiesOf(parts: ConstructorParameters<typeof Roller>[0]): Duty[] {
-  return [new PartitionKeeper(parts), new Roller(parts), new TrafficRoller(parts)];
+function logDuties(common: Common, { witnessUrls, timestampUrls }: CoordinatorConfig): Duty[] {
+  const { transparency } = common;
+  if (transparency === null) return [];
+  return [
+    new Checkpointer({ ...common, transparency, witnessUrls }),
+    new Registrar(common),
+    ...timestampUrls.map((url) => new Timestamper(url, common)),
+  ];
 }
 
-/** Returns the URL of the plain port. */
+interface Running extends Common {
+  readonly courier: Courier;
+  readonly roster: AgentRoster;
+  readonly drains: DrainKeeper;
+  readonly newest: NewestResults;
+  readonly remoteWrite: ReturnType<typeof openRemoteWrite>;
+}
+
+/** Starts metrics and the API. Returns the URL of the plain port. */
 async function serve(
-  api: Api,
-  { httpHost, httpPort, tls }: CoordinatorConfig,
-  log: Logger,
+  running: Running,
+  loop: ReturnType<typeof openDecisionLoop>,
+  config: CoordinatorConfig,
   closing: Closing,
 ): Promise<string> {
+  const { log, remoteWrite } = running;
+  const { cycle, monitors, quarantine, brake, anomalies } = loop;
+  const { httpHost, httpPort, tls } = config;
+  const limit = config.metrics.monitors;
+  const parts = { ...running, limit, leases: loop, anomalies, gateStats: new GateStats() };
+  const slos = new SloGauges(parts);
+  const metrics = new Metrics({ ...parts, slos, monitors, quarantine, brake, stats: cycle.stats });
+  remoteWrite.start(() => metrics.probes(), closing);
+
+  const reader = openReader(config.replicaUrl, running, closing);
+  const api = await createApi({ ...parts, cycle, metrics, reader, settings: config });
   closing.add(() => api.close());
   const url = await listen(api, httpHost, httpPort);
   if (tls) {
@@ -208,29 +214,12 @@ async function serve(
   return url;
 }
 
-/** Subscribers to commits: metrics, and the update of incidents' causes. */
-function watchCommits(
-  newest: NewestResults,
-  common: CauseKeeperParts,
-  closing: Closing,
-): (written: Decisions) => void {
-  const causes = new CauseKeeper(common);
-  causes.start();
-  closing.add(() => causes.stop());
-  return (written) => {
-    newest.note(written.results, common.clock());
-    causes.observe(written);
-  };
-}
-
 /** Duties that send notifications other than those of incidents. */
-function watchesOf(
-  { me: { name }, bus, secretBox, endings }: Foundations,
-  common: Omit<NoticeWatchParts, 'name' | 'bus' | 'secretBox'>,
+function notifyingDuties(
+  parts: Common & NoticeWatchParts,
   { subscriberNetworks, timestampUrls }: CoordinatorConfig,
   closing: Closing,
 ): Duty[] {
-  const parts = { ...common, name, bus, secretBox, endings };
   const notices = new NoticeWatch({ ...parts, timestampUrls });
   closing.add(() => notices.close());
   const sending = { ...parts, subscriberNetworks, publicUrl: parts.apiUrl };
@@ -238,7 +227,6 @@ function watchesOf(
   return [notices, new SloWatch(parts), new TrafficWatch(parts), ...senders];
 }
 
-/** Traces of rounds. */
 async function openTracer(
   { tracesUrl: url, network }: CoordinatorConfig,
   log: Logger,
@@ -251,38 +239,24 @@ async function openTracer(
   return new RoundTracer(tracing);
 }
 
-/** Duties that sign outside the loop: upcoming maintenance, and the end of incidents left open. */
-function signingDutiesOf(
-  foundations: Foundations,
-  parts: Pick<PlannerParts, 'clock' | 'log' | 'network'> & { readonly apiUrl: string },
-): Duty[] {
-  const all = { ...foundations, ...parts, isLogged: foundations.transparency !== null };
-  return [new MaintenancePlanner(all), new LeftOpen(all)];
-}
-
 /** Does nothing unless the dead man's switch is configured. */
-function startDeadMan(
+async function startDeadMan(
   settings: CoordinatorConfig['deadMan'],
   parts: DecidingParts,
   log: Logger,
   closing: Closing,
-): void {
+): Promise<void> {
   if (settings === null) return;
-  const deadMan = new DeadMan({ ...settings, whyIdle: () => whyIdle(parts), log });
-  deadMan.start();
-  closing.add(() => deadMan.stop());
+  await launch(new DeadMan({ ...settings, whyIdle: () => whyIdle(parts), log }), closing);
 }
 
 /** Null where there are no heartbeat monitors. Any coordinator takes pings, so each listens. */
 async function openPush(
-  { database, pushSigner: signer }: Foundations,
-  parts: Pick<PushVoterParts, 'clock' | 'log' | 'network'>,
+  { pushSigner: signer, ...common }: Common,
   closing: Closing,
   offer: PushVoterParts['offer'],
 ): Promise<PushVoter | null> {
   if (signer === null) return null;
-  const listening = new Listening({ database, ...parts });
-  await listening.start();
-  closing.add(() => listening.stop());
-  return new PushVoter({ database, listening, signer, offer, ...parts });
+  const listening = await launch(new Listening(common), closing);
+  return new PushVoter({ ...common, listening, signer, offer });
 }

@@ -35,6 +35,7 @@ import { openDatabase, type Database } from './store/database.ts';
 import type { Registration } from './lease/coordinators-table.ts';
 import { ensurePartitions } from './store/partitions.ts';
 import { migrate } from './store/migrate.ts';
+import type { Duty } from './lease/duties.ts';
 
 /**
  * The coordinator's name at the broker, which owns its inbox. Sharing it and the key is safe:
@@ -72,6 +73,13 @@ export interface Foundations {
   readonly me: Registration;
 }
 
+/** Starts a component, and registers it to be stopped at shutdown. */
+export async function launch<T extends Duty>(component: T, closing: Closing): Promise<T> {
+  await component.start();
+  closing.add(() => component.stop());
+  return component;
+}
+
 export async function layFoundations(
   config: CoordinatorConfig,
   clock: Clock,
@@ -95,29 +103,23 @@ export async function layFoundations(
   reportKey.refresh();
   reportKey.requireNamedBy(keyRings.ring);
   const transparency = await openTransparency(database, keyRings, config.logKeyFile);
-  const keeper = new KeyRingKeeper({
-    keyRings,
-    file: config.keyringFile,
-    reportKey,
-    database,
-    log,
-  });
-  keeper.start();
-  closing.add(() => keeper.stop());
+  const parts = { database, keyRings, reportKey, clock, log };
+  await launch(new KeyRingKeeper({ ...parts, file: config.keyringFile }), closing);
   const secretBox = await openSecretBox(config.secretKeyFile);
   await ensureAdminToken(database, config.adminTokenFile);
   await dismissUnlisted(database, config.oidc);
 
   const enrolmentKey =
     config.enrolmentKeyFile === null ? null : loadSigner(config.enrolmentKeyFile);
-  const enrolment = new Enrolment({ database, keyRings, signer: enrolmentKey, reportKey, clock });
+  const enrolment = new Enrolment({ ...parts, signer: enrolmentKey });
   const accountSeed = config.natsAccountSeed;
-  const credentials =
-    accountSeed === null ? null : new Credentials({ accountSeed, keyRings, clock, log });
+  const credentials = accountSeed === null ? null : new Credentials({ ...parts, accountSeed });
   const { bus, brokerLink } = await openBus(config, log);
   closing.add(() => bus.close());
-  const leaves = guardBroker(config, { bus, keyRings, database, clock, log }, closing);
-  const endings = watchEndings(config, { keyRings, reportKey, database, leaves, log }, closing);
+  const leaves = await guardBroker(config, { ...parts, bus }, closing);
+  const authoritiesFile = config.authoritiesFile ?? undefined;
+  const endings = new Endings({ ...parts, leaves, settings: config, authoritiesFile });
+  await launch(endings, closing);
 
   const leaseDatabase = await openLeaseDatabase(config);
   closing.add(() => leaseDatabase.close());
@@ -145,29 +147,15 @@ export async function layFoundations(
 }
 
 /** Returns the leaf servers that the broker reports. One with a list of users is left alone. */
-function guardBroker(
+async function guardBroker(
   { natsUrl, natsAccountSeed: account, natsRevocationSeeds: seeds, network }: CoordinatorConfig,
   parts: Pick<Foundations, 'bus' | 'keyRings' | 'database'> & { clock: Clock; log: Logger },
   closing: Closing,
-): EndingsParts['leaves'] {
+): Promise<EndingsParts['leaves']> {
   if (account === null) return new Map();
   const revoker = seeds ? new Revoker(natsUrl, { ...seeds, account }, network) : null;
-  const access = new BrokerAccess({ ...parts, client: CLIENT, revoker });
-  access.start();
-  closing.add(() => access.stop());
+  const access = await launch(new BrokerAccess({ ...parts, client: CLIENT, revoker }), closing);
   return access.connections.leaves;
-}
-
-function watchEndings(
-  config: CoordinatorConfig,
-  parts: Omit<EndingsParts, 'settings' | 'authoritiesFile'>,
-  closing: Closing,
-): Endings {
-  const authoritiesFile = config.authoritiesFile ?? undefined;
-  const endings = new Endings({ ...parts, settings: config, authoritiesFile });
-  endings.start();
-  closing.add(() => endings.stop());
-  return endings;
 }
 
 /** Uses a separate connection with a separate timeout. */

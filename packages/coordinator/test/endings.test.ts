@@ -1,7 +1,7 @@
 /** Expiries are read from the servers themselves, and notified at each threshold. */
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:tls';
-import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:tls';
+import { createServer as createTcpServer, type AddressInfo, type Server } from 'node:net';
 import { makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
@@ -16,7 +16,11 @@ async function startServer(validForDays: number): Promise<string> {
     issuer,
     validForDays,
   });
-  const server: Server = createServer({ cert, key }).listen(0, '127.0.0.1');
+  return listen(createServer({ cert, key }));
+}
+
+async function listen(server: Server): Promise<string> {
+  server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -24,13 +28,14 @@ async function startServer(validForDays: number): Promise<string> {
 
 test('the certificate of the API is read from the server, and keys from the key ring', async () => {
   const address = await startServer(20);
+  const broken = await listen(createTcpServer((socket) => socket.destroy()));
   const expires = '2031-01-01T00:00:00.000Z';
   const endings = new Endings({
     settings: {
       publicUrl: `https://${address}`,
-      // Nothing listens on port 1: what cannot be read is left out.
-      natsUrl: 'tls://127.0.0.1:1',
-      natsAdvertise: 'tls://127.0.0.1:1',
+      // A certificate that cannot be read is omitted.
+      natsUrl: `tls://${broken}`,
+      natsAdvertise: `tls://${broken}`,
       databaseUrl: 'postgresql:///trustmonitor',
     },
     keyRings: { ring: { ring: { expires } } } as never,

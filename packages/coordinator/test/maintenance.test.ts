@@ -204,7 +204,7 @@ describe('in the log', () => {
     announcing(database, parts, (announcer) =>
       database.transaction((tx) => work(tx, { actor: SYSTEM, nowMs, announcer })),
     );
-  const planAt = (nowMs: number) => new MaintenancePlanner({ ...parts, clock: () => nowMs }).plan();
+  const planAt = (nowMs: number) => new MaintenancePlanner({ ...parts, clock: () => nowMs }).run();
   const day = (n: number) => Date.UTC(2026, 2, 27 + n);
 
   /** Step, start and end of everything logged, with when it was recorded. */

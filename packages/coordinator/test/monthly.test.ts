@@ -72,7 +72,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
       clock: () => nowMs,
       log: pino({ level: 'silent' }),
     };
-    return Promise.all([new MonthlyReporter(parts).work(), new MonthlyReporter(parts).work()]);
+    return Promise.all([new MonthlyReporter(parts).run(), new MonthlyReporter(parts).run()]);
   };
   await workAt(Date.UTC(2026, 1, 16, 2));
   await applyRetention(

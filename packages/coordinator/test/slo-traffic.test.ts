@@ -98,7 +98,7 @@ test('the budget burns although no check has failed', async () => {
     clock: () => NOW,
     apiUrl: 'https://tm.example',
     log: pino({ level: 'silent' }),
-  }).look();
+  }).run();
   const { rows } = await database.query(`select key, message -> 'burn' as burn from alert_event`);
   expect(rows).toMatchObject([
     { key: 'slo/shop/availability', burn: { pair: '14.4x', longRate: expect.closeTo(50, 5) } },

@@ -121,14 +121,14 @@ async function messages(): Promise<{ channel: string; payload: SloMessage }[]> {
 async function minutes(by: SloWatch, count: number, verdicts?: Record<string, Verdict>) {
   for (let i = 0; i < count; i += 1) {
     await goOn(now + MINUTE, verdicts);
-    await by.look();
+    await by.run();
   }
 }
 
 test('a burning budget is notified once, with the arithmetic, and so is its recovery', async () => {
   await goOn(T0 + 3 * HOUR);
   const first = watch();
-  await first.look();
+  await first.run();
   expect(await notified()).toEqual([]);
   // 14.4 x 0.5 % of an hour are 259 s. The longer windows are by all of their time, measured or not.
   await minutes(first, 8, { shop: 'down' });
@@ -155,11 +155,11 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
 
   // Another coordinator says nothing again; two at once say the end once.
   const both = [watch(), watch(await testing.open())];
-  await both[0]!.look();
+  await both[0]!.run();
   expect(await notified()).toEqual([]);
   for (let i = 0; i < 40; i += 1) {
     await goOn(now + MINUTE);
-    await Promise.all(both.map((one) => one.look()));
+    await Promise.all(both.map((one) => one.run()));
   }
   const end = await messages();
   const shop = end.filter(({ payload }) => payload.slo === 'monitor:shop');
@@ -220,7 +220,7 @@ test('what is bad in maintenance is left out, unless that says that it counts', 
     { key: 'slo/web/availability', held: 'maintenance' },
   ]);
   await goOn(now + 3 * HOUR);
-  await one.look();
+  await one.run();
   expect(await notified()).toEqual([]);
 });
 
@@ -242,7 +242,7 @@ test('slow responses spend a separate budget, and deleting or pausing ends the a
   // 6 x 10 % of six hours are 216 minutes; of the seven that the window may begin before, 252.
   for (let i = 0; i < 30; i += 1) {
     await goOn(now + 10 * MINUTE, {}, 900);
-    await one.look();
+    await one.run();
   }
   const burning = (await notified()).filter((line) => line.includes('cart'));
   expect(burning[0]).toMatch(/^ops slo.burning monitor:cart latency /);
@@ -252,7 +252,7 @@ test('slow responses spend a separate budget, and deleting or pausing ends the a
   expect(latency!.answers!.slow).toBe(598);
   expect(latency!.budget.spentMs).toBeGreaterThan(290 * MINUTE);
   await markMonitorsDeleted(database, ['cart']);
-  await one.look();
+  await one.run();
   const [gone] = await messages();
   expect(gone!.payload).toMatchObject({ type: 'slo.recovered', slo: 'monitor:cart', budget: null });
   expect(gone!.payload.summary).toContain('is not watched any more');

@@ -179,7 +179,7 @@ test('a failing traffic assertion is notified once, and so is its recovery', asy
     log,
   });
   const notified = async () => {
-    await watch.look();
+    await watch.run();
     const { rows } = await database.query<{ step: string; key: string; reason: string }>(
       `select step, key, message ->> 'reason' as reason from alert_event order by id`,
     );
@@ -219,7 +219,7 @@ test('a flood alerts through one monitor of its service, and is mentioned in inc
     log,
   });
   const notified = async () => {
-    await watch.look();
+    await watch.run();
     const { rows } = await database.query<{ key: string; message: { reason: string } }>(
       `select key, message from alert_event where key like 'anomaly/flood/%' order by id`,
     );

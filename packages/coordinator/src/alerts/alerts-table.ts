@@ -6,6 +6,7 @@ import type {
   MonitorMemory,
   News,
   RoutingState,
+  Routed,
 } from '@trustmonitor/alerting';
 import type { Routing } from '@trustmonitor/protocol';
 import type { AlertMessage } from './message.ts';
@@ -116,8 +117,39 @@ function byKey<T>(rows: readonly { key: string; state: T }[]): Map<string, T> {
   return new Map(rows.map(({ key, state }) => [key, state]));
 }
 
-/** `isOver`: these have ended. One that begins again under the same key is open again. */
-export async function upsertAlerts(
+/** Whether anything had to be written. */
+export async function writeChanges(
+  tx: Queryable,
+  before: RoutingState,
+  { state, ended }: Routed,
+): Promise<boolean> {
+  const alerts = changed(before.alerts, state.alerts);
+  const groups = changed(before.groups, state.groups);
+  const monitors = changed(before.monitors, state.monitors);
+  const open = alerts.written.map(([, alert]) => alert);
+  await upsertAlerts(tx, open, false);
+  await upsertAlerts(tx, ended, true);
+  await upsertAlertGroups(tx, groups.written);
+  await deleteAlertGroups(tx, groups.gone);
+  await upsertAlertMonitors(tx, monitors.written);
+  await deleteAlertMonitors(tx, monitors.gone);
+  const all = [alerts, groups, monitors];
+  return ended.length > 0 || all.some(({ written, gone }) => written.length + gone.length > 0);
+}
+
+/** States are immutable, so identity shows a change. */
+function changed<T>(
+  before: ReadonlyMap<string, T>,
+  after: ReadonlyMap<string, T>,
+): { readonly written: [string, T][]; readonly gone: string[] } {
+  return {
+    written: [...after].filter(([key, value]) => before.get(key) !== value),
+    gone: [...before.keys()].filter((key) => !after.has(key)),
+  };
+}
+
+/** An ended alert reopens if it starts again under the same key. */
+async function upsertAlerts(
   tx: Queryable,
   alerts: readonly AlertState[],
   isOver: boolean,
@@ -133,10 +165,7 @@ export async function upsertAlerts(
   );
 }
 
-export async function upsertAlertGroups(
-  tx: Queryable,
-  groups: readonly (readonly [string, GroupState])[],
-): Promise<void> {
+async function upsertAlertGroups(tx: Queryable, groups: [string, GroupState][]): Promise<void> {
   if (groups.length === 0) return;
   await tx.query(
     `insert into alert_group (key, state) select * from unnest($1::text[], $2::jsonb[])
@@ -145,12 +174,12 @@ export async function upsertAlertGroups(
   );
 }
 
-export async function deleteAlertGroups(tx: Queryable, keys: readonly string[]): Promise<void> {
+async function deleteAlertGroups(tx: Queryable, keys: readonly string[]): Promise<void> {
   if (keys.length === 0) return;
   await tx.query('delete from alert_group where key = any($1::text[])', [keys]);
 }
 
-export async function upsertAlertMonitors(
+async function upsertAlertMonitors(
   tx: Queryable,
   monitors: readonly (readonly [string, MonitorMemory])[],
 ): Promise<void> {
@@ -165,7 +194,7 @@ export async function upsertAlertMonitors(
   );
 }
 
-export async function deleteAlertMonitors(tx: Queryable, ids: readonly string[]): Promise<void> {
+async function deleteAlertMonitors(tx: Queryable, ids: readonly string[]): Promise<void> {
   if (ids.length === 0) return;
   await tx.query('delete from alert_monitor where monitor = any($1::text[])', [ids]);
 }

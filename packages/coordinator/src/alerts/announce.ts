@@ -12,7 +12,7 @@ import {
 import type { IncidentMessage } from './incident-message.ts';
 import type { FlappingMessage, GroupMessage } from './message.ts';
 import type { About, IncidentEffect } from '../loop/decide.ts';
-import { NO_INSIGHT, insightOf } from './insight.ts';
+import { NO_INSIGHT, insightOf, mostFrequent } from './insight.ts';
 import { dashboardUrlOf, pagesOf, type LinkSettings } from './links.ts';
 import type { AnomalyMessage } from '../anomalies/message.ts';
 import type { MonitoringMessage, NoticeMessage } from '../self-monitoring/notices/message.ts';
@@ -78,14 +78,10 @@ export function summarise(
 
 /** The failure that most regions report in that round. */
 function reasonOf(results: readonly StoredResult[], round: Uuid7 | undefined): string {
-  const frequency = new Map<string, number>();
-  for (const { result, counted } of results) {
-    if (!counted || result.round !== round) continue;
-    const reason = reasonIn(result);
-    if (reason !== null) frequency.set(reason, (frequency.get(reason) ?? 0) + 1);
-  }
-  const [first] = [...frequency].toSorted(([, a], [, b]) => b - a);
-  return first?.[0] ?? NO_REASON;
+  const reasons = results
+    .filter(({ result, counted }) => counted && result.round === round)
+    .flatMap(({ result }) => reasonIn(result) ?? []);
+  return mostFrequent(reasons) ?? NO_REASON;
 }
 
 /** `summary` is of this step's round; `opened` of the one that opened the incident. */
@@ -167,14 +163,9 @@ export function closingMessageOf(
 }
 
 function closingSentence(name: string, why: Why): string {
-  switch (why.by) {
-    case 'hand':
-      return `The incident of ${name} was resolved manually: ${why.reason}`;
-    case 'paused':
-      return `${name} was paused: its incident is closed, and notifications end`;
-    case 'deleted':
-      return `${name} was deleted: its incident is closed, and notifications end`;
-  }
+  return why.by === 'hand'
+    ? `The incident of ${name} was resolved manually: ${why.reason}`
+    : `${name} was ${why.by}: its incident is closed, and notifications end`;
 }
 
 /** The notification of an acknowledgement. */

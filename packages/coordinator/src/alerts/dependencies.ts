@@ -3,6 +3,7 @@ import { TrustMonitorError, isSelected, type Selector } from '@trustmonitor/prot
 import { lock } from '../store/advisory-locks.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectDependents, type Dependent } from '../store/monitors.ts';
+import { listSome } from './channels/text.ts';
 
 export interface FaultyDependency {
   readonly monitor: string;
@@ -70,24 +71,17 @@ function afterwards(
 const idsOf = ({ dependsOn = [] }: Pick<Dependent, 'dependsOn'>): string[] =>
   dependsOn.filter((one) => typeof one === 'string');
 
-const MOST_NAMED = 5;
-
 function refuseNeeded({ written, removed }: DependencyChange, all: Dependents): void {
   const rewritten = new Set(written.map(({ id }) => id));
   const others = [...all.values()].filter(({ id }) => !rewritten.has(id));
   const needed = removed.flatMap((id) => {
     const by = others.filter((one) => idsOf(one).includes(id)).map((other) => other.id);
-    return by.length === 0 ? [] : [`${id} is needed by ${named(by)}`];
+    return by.length === 0 ? [] : [`${id} is needed by ${listSome(by)}`];
   });
   if (needed.length === 0) return;
-  throw new TrustMonitorError('monitor.needed', named(needed), {
+  throw new TrustMonitorError('monitor.needed', listSome(needed), {
     hint: 'Take it out of the dependsOn of those monitors first, or delete them with it.',
   });
-}
-
-function named(all: readonly string[]): string {
-  const more = all.length - MOST_NAMED;
-  return all.slice(0, MOST_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 function faultsOf({ written, removed }: DependencyChange, all: Dependents): FaultyDependency[] {

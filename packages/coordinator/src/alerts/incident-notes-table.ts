@@ -14,18 +14,10 @@ export interface IncidentNote {
   readonly isPublic: boolean;
 }
 
-export interface NewIncidentNote {
-  readonly incident: Uuid7;
-  readonly kind: 'ack' | 'note';
-  readonly actor: string;
-  readonly note: string | null;
-  readonly isPublic: boolean;
-}
-
 /** Null for a second acknowledgement: the first one wins. */
 export async function insertIncidentNote(
   tx: Queryable,
-  { incident, kind, actor, note, isPublic }: NewIncidentNote,
+  { incident, kind, actor, note, isPublic }: Omit<IncidentNote, 'id' | 'at'>,
 ): Promise<IncidentNote | null> {
   const { rows } = await tx.query<{ id: Uuid7; at: Date }>(
     `insert into incident_note (incident, kind, actor, note, is_public) values ($1, $2, $3, $4, $5)

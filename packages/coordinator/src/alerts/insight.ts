@@ -41,7 +41,7 @@ export function insightOf(
   };
 }
 
-function mostFrequent(classes: readonly string[]): string | null {
-  const count = (one: string): number => classes.filter((other) => other === one).length;
-  return [...new Set(classes)].toSorted((a, b) => count(b) - count(a))[0] ?? null;
+export function mostFrequent(values: readonly string[]): string | null {
+  const count = (one: string): number => values.filter((other) => other === one).length;
+  return [...new Set(values)].toSorted((a, b) => count(b) - count(a))[0] ?? null;
 }

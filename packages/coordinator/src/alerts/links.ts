@@ -16,11 +16,10 @@ export function dashboardUrlOf(monitor: string, template: string | null): string
   return template === null ? null : template.replaceAll(MONITOR_PLACE, encodeURIComponent(monitor));
 }
 
-export function linksOf({
-  publicUrl: apiUrl,
-  traceUrlTemplate,
-  dashboardUrlTemplate,
-}: Omit<LinkSettings, 'apiUrl'> & { readonly publicUrl: string }): LinkSettings {
+export function linksOf(
+  config: Omit<LinkSettings, 'apiUrl'> & { publicUrl: string },
+): LinkSettings {
+  const { publicUrl: apiUrl, traceUrlTemplate, dashboardUrlTemplate } = config;
   return { apiUrl, traceUrlTemplate, dashboardUrlTemplate };
 }
 

@@ -1,10 +1,11 @@
 /** Builds messages from the router's output, for one alert or a group. */
-import type { Item, ItemStep, Life } from '@trustmonitor/alerting';
+import type { Item, Life } from '@trustmonitor/alerting';
 import { formatTimestamp, type Timestamp, type Verdict } from '@trustmonitor/protocol';
 import type { AnomalyMessage } from '../anomalies/message.ts';
 import { runbookUrl } from './runbooks.ts';
 import type { SloMessage } from '../slo/message.ts';
 import type { IncidentMessage } from './incident-message.ts';
+import { listSome } from './channels/text.ts';
 
 /** A message about one alert. Add new alert types here. */
 export type AlertMessage = IncidentMessage | FlappingMessage | AnomalyMessage | SloMessage;
@@ -37,15 +38,6 @@ export interface FlappingMessage {
   };
 }
 
-const INCIDENT_TYPES: Readonly<Record<ItemStep, IncidentMessage['type']>> = {
-  opened: 'incident.opened',
-  escalated: 'incident.escalated',
-  updated: 'incident.updated',
-  acknowledged: 'incident.acknowledged',
-  reminder: 'incident.reminder',
-  resolved: 'incident.resolved',
-};
-
 /** The context that an item needs in addition to its message. */
 export interface Circumstances {
   readonly atMs: number;
@@ -60,7 +52,7 @@ export interface Circumstances {
 export function messageOf(item: Item, message: AlertMessage, around: Circumstances): AlertMessage {
   if (!isIncident(message)) return { ...message, ...again(item, message, around) };
   if (item.alert !== message.incident) return flappingMessage(item, message, around);
-  const type = INCIDENT_TYPES[item.step];
+  const type = `incident.${item.step}` as const;
   if (type === message.type) return message;
   return { ...message, type, ...again(item, message, around) };
 }
@@ -129,17 +121,13 @@ const WORDS: Readonly<Record<AlertMessage['type'], string>> = {
   'slo.recovered': 'not burning any more',
 };
 
-const MAX_NAMED = 5;
-
 /** `12 alerts: 10 opened, 2 resolved (Checkout, Search and 10 more)` */
 function countsOf(messages: readonly AlertMessage[]): string {
   const counts = new Map<string, number>();
   for (const { type } of messages) counts.set(WORDS[type], (counts.get(WORDS[type]) ?? 0) + 1);
   const names = [...new Set(messages.map(nameOf))];
-  const unnamed = names.length - MAX_NAMED;
-  const named = names.slice(0, MAX_NAMED).join(', ') + (unnamed > 0 ? ` and ${unnamed} more` : '');
   const parts = [...counts].map(([word, count]) => `${count} ${word}`);
-  return `${messages.length} alerts: ${parts.join(', ')} (${named})`;
+  return `${messages.length} alerts: ${parts.join(', ')} (${listSome(names)})`;
 }
 
 /** The name of its monitor or SLO. */

@@ -8,16 +8,13 @@ import type { Queryable } from '../store/database.ts';
 import { selectOpenMonitors } from '../store/incidents.ts';
 import { isIncident, messageOf, together, type AlertMessage } from './message.ts';
 
-export interface WritingParts {
-  readonly apiUrl: string;
-  readonly log: Logger;
-}
-
-/** The router's inputs. */
-export interface Moment {
+/** The router's inputs in this turn. */
+interface Turn {
   readonly before: RoutingState;
   readonly config: RoutingConfig;
   readonly atMs: number;
+  readonly apiUrl: string;
+  readonly log: Logger;
 }
 
 /**
@@ -27,13 +24,15 @@ export interface Moment {
 export async function writeMessages(
   tx: Queryable,
   { sends, state }: Routed,
-  { before, config, atMs }: Moment,
-  { apiUrl, log }: WritingParts,
+  { before, config, atMs, apiUrl, log }: Turn,
 ): Promise<number> {
   if (sends.length === 0) return 0;
   const items = sends.flatMap((send) => send.items);
   const stored = await selectAlertMessages(tx, [...new Set(items.map(({ news }) => news))]);
-  noteWordless(items, stored, log);
+  const pruned = new Set(items.filter(({ news }) => !stored.has(news)).map(({ alert }) => alert));
+  if (pruned.size > 0) {
+    log.error({ alerts: [...pruned] }, 'skipped alerts whose messages were pruned');
+  }
   const incidents = [...stored.values()].filter(isIncident);
   const down = await selectOpenMonitors(
     tx,
@@ -51,15 +50,8 @@ export async function writeMessages(
     const sinceMs = alert?.openedAtMs ?? atMs;
     const isDown = isIncident(message) && down.has(message.monitor.id);
     const life = isIncident(message) ? config.subjects.get(message.monitor.id)?.life : undefined;
-    return [
-      messageOf(item, withCause(message, causes), {
-        atMs,
-        sinceMs,
-        isDown,
-        life: life ?? 'watched',
-        apiUrl,
-      }),
-    ];
+    const context = { atMs, sinceMs, isDown, life: life ?? 'watched', apiUrl };
+    return [messageOf(item, withCause(message, causes), context)];
   };
   let written = 0;
   for (const { channel, items: some } of sends) {
@@ -75,14 +67,4 @@ function withCause(message: AlertMessage, causes: ReadonlyMap<string, string>): 
   if (!isIncident(message)) return message;
   const cause = causes.get(message.incident);
   return cause === undefined ? message : { ...message, cause };
-}
-
-function noteWordless(
-  items: readonly Item[],
-  stored: ReadonlyMap<number, AlertMessage>,
-  log: Logger,
-): void {
-  const wordless = items.filter(({ news }) => !stored.has(news)).map(({ alert }) => alert);
-  if (wordless.length === 0) return;
-  log.error({ alerts: [...new Set(wordless)] }, 'skipped alerts whose messages were pruned');
 }

@@ -34,9 +34,8 @@ export function requireMatch(
 function refused(fields: readonly FieldError[], hint: string): TrustMonitorError {
   const [first] = fields;
   const where = first?.pointer ?? '/match';
-  return new TrustMonitorError('input.invalid', `${where} ${first?.detail ?? ''}`, {
-    ...{ where, fields, hint },
-  });
+  const message = `${where} ${first?.detail ?? ''}`;
+  return new TrustMonitorError('input.invalid', message, { where, fields, hint });
 }
 
 /** The patterns that match nothing, each with the nearest that there is. */

@@ -13,8 +13,6 @@ import {
   type RoutingState,
 } from '@trustmonitor/alerting';
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
-import type { Clock } from '../runtime/clock.ts';
 import type { Duty } from '../lease/duties.ts';
 import {
   hasAlertEvents,
@@ -23,13 +21,14 @@ import {
   raiseAlertTurn,
   selectAlertEvents,
   selectRoutingState,
+  writeChanges,
 } from './alerts-table.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import type { Queryable } from '../store/database.ts';
 import { insertEvents } from '../store/events.ts';
 import { Repeater } from '../runtime/repeater.ts';
 import { readRoutingConfig } from './config.ts';
 import { writeMessages } from './messages.ts';
-import { writeChanges } from './write-changes.ts';
+import type { TaskParts } from '../lease/periodic-task.ts';
 
 /** Polled this often, even without a wake-up. */
 const LOOK_EVERY_MS = 1_000;
@@ -37,13 +36,10 @@ const LOOK_EVERY_MS = 1_000;
 const SWEEP_EVERY_MS = 5_000;
 const MAX_EVENTS_PER_TURN = 500;
 
-export interface AlertRouterParts {
-  readonly database: Database;
-  readonly clock: Clock;
+export interface AlertRouterParts extends TaskParts {
   readonly apiUrl: string;
   /** Called when there is a message to send. */
   readonly onQueued: () => void;
-  readonly log: Logger;
 }
 
 interface Known {
@@ -120,7 +116,7 @@ export class AlertRouter implements Duty {
     const atMs = this.#parts.clock();
     const config = await readRoutingConfig(tx, atMs, subjectsOf(before, news));
     const routed = route(before, { atMs, news }, config);
-    const messages = await writeMessages(tx, routed, { before, config, atMs }, this.#parts);
+    const messages = await writeMessages(tx, routed, { ...this.#parts, before, config, atMs });
     const isChanged = await writeChanges(tx, before, routed);
     if (news.length > 0) {
       const ids = news.map(({ id }) => id);
@@ -138,10 +134,7 @@ export class AlertRouter implements Duty {
 
 /** The keys of the settings that these alerts depend on. */
 function subjectsOf({ alerts, monitors }: RoutingState, news: readonly News[]): string[] {
-  const all = [
-    ...[...alerts.values()].map(({ facts }) => facts),
-    ...news.map(({ facts }) => facts),
-  ];
+  const all = [...alerts.values(), ...news].map(({ facts }) => facts);
   return [
     ...new Set([
       ...monitors.keys(),

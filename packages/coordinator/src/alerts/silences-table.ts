@@ -14,45 +14,19 @@ export interface StoredSilence {
   readonly endedBy: string | null;
 }
 
-interface Row {
-  id: Uuid7;
-  match: Selector;
-  starts_at: Date;
-  ends_at: Date;
-  reason: string;
-  created_at: Date;
-  created_by: string;
-  ended_at: Date | null;
-  ended_by: string | null;
-}
+const COLUMNS = `id, match, starts_at as "startsAt", ends_at as "endsAt", reason,
+  created_at as "createdAt", created_by as "createdBy", ended_at as "endedAt", ended_by as "endedBy"`;
 
-function toStored(row: Row): StoredSilence {
-  return {
-    id: row.id,
-    match: row.match,
-    startsAt: row.starts_at,
-    endsAt: row.ends_at,
-    reason: row.reason,
-    createdAt: row.created_at,
-    createdBy: row.created_by,
-    endedAt: row.ended_at,
-    endedBy: row.ended_by,
-  };
-}
-
-export type NewSilence = Pick<
-  StoredSilence,
-  'match' | 'startsAt' | 'endsAt' | 'reason' | 'createdBy'
->;
+type NewSilence = Omit<StoredSilence, 'id' | 'createdAt' | 'endedAt' | 'endedBy'>;
 
 export async function insertSilence(tx: Queryable, silence: NewSilence): Promise<StoredSilence> {
   const { match, startsAt, endsAt, reason, createdBy } = silence;
-  const { rows } = await tx.query<Row>(
+  const { rows } = await tx.query<StoredSilence>(
     `insert into silence (match, starts_at, ends_at, reason, created_by)
-     values ($1, $2, $3, $4, $5) returning *`,
+     values ($1, $2, $3, $4, $5) returning ${COLUMNS}`,
     [match, startsAt, endsAt, reason, createdBy],
   );
-  const [stored] = rows.map(toStored);
+  const [stored] = rows;
   if (stored === undefined) throw new TrustMonitorError('internal', 'a silence was not written');
   return stored;
 }
@@ -63,28 +37,30 @@ export async function selectSilencePage(
   filter: { readonly state: 'open' | 'ended' | null; readonly before: Uuid7 | null },
   limit: number,
 ): Promise<StoredSilence[]> {
-  const { rows } = await db.query<Row>(
-    `select * from silence
+  const { rows } = await db.query<StoredSilence>(
+    `select ${COLUMNS} from silence
       where ($1::text is null or ($1 = 'open') = (ended_at is null and ends_at > now()))
         and ($2::uuid is null or id < $2)
       order by id desc limit $3`,
     [filter.state, filter.before, limit],
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 export async function selectSilence(db: Queryable, id: Uuid7): Promise<StoredSilence | null> {
-  const { rows } = await db.query<Row>('select * from silence where id = $1', [id]);
-  return rows[0] === undefined ? null : toStored(rows[0]);
+  const { rows } = await db.query<StoredSilence>(`select ${COLUMNS} from silence where id = $1`, [
+    id,
+  ]);
+  return rows[0] ?? null;
 }
 
 /** Those that are not over at this time, begun or not. */
 export async function selectOpenSilences(db: Queryable, at: Date): Promise<StoredSilence[]> {
-  const { rows } = await db.query<Row>(
-    'select * from silence where ended_at is null and ends_at > $1 order by id',
+  const { rows } = await db.query<StoredSilence>(
+    `select ${COLUMNS} from silence where ended_at is null and ends_at > $1 order by id`,
     [at],
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 /** False for one that is over. */

@@ -9,11 +9,7 @@ export interface OtherIncident {
   readonly reason: string;
 }
 
-interface Row {
-  id: string;
-  name: string;
-  group: string | null;
-  labels: Record<string, string>;
+interface Row extends Required<Selectable> {
   addresses: string[] | null;
   failed_at_ms: string | null;
   opened_at: Date;

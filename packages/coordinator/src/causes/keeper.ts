@@ -8,17 +8,15 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Uuid7 } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
 import type { Decisions } from '../loop/decide.ts';
 import { selectLastGood } from '../loop/last-good-table.ts';
-import type { Clock } from '../runtime/clock.ts';
 import { Repeater } from '../runtime/repeater.ts';
-import type { Database } from '../store/database.ts';
 import { selectIncident, updateExplanation } from '../store/incidents.ts';
 import { selectMonitor } from '../store/monitors.ts';
 import { selectResults } from '../store/results.ts';
 import { lookAround } from './around.ts';
 import { explain } from './explain.ts';
+import type { TaskParts } from '../lease/periodic-task.ts';
 
 /** Batches the findings of several regions. */
 const GATHER_MS = 500;
@@ -28,12 +26,6 @@ const LONGEST_WAIT_MS = 60_000;
 /** In a total outage, incidents beyond this keep their first explanation. */
 const MOST = 500;
 
-export interface CauseKeeperParts {
-  readonly database: Database;
-  readonly clock: Clock;
-  readonly log: Logger;
-}
-
 interface Due {
   readonly incident: Uuid7;
   /** The next time first. */
@@ -41,12 +33,12 @@ interface Due {
 }
 
 export class CauseKeeper {
-  readonly #parts: CauseKeeperParts;
+  readonly #parts: TaskParts;
   readonly #repeater = new Repeater(() => this.#turn());
   /** By monitor, when its newest incident is to be explained again. */
   readonly #due = new Map<string, Due>();
 
-  constructor(parts: CauseKeeperParts) {
+  constructor(parts: TaskParts) {
     this.#parts = parts;
   }
 

@@ -1,6 +1,7 @@
 /** Recorded deployments, and the inputs of the DORA metrics. */
 import type { DeploymentOutcome, ServiceName, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
+import { epochMs } from '../sql-time.ts';
 
 export interface NewDeployment {
   readonly service: ServiceName;
@@ -16,49 +17,29 @@ export interface StoredDeployment extends NewDeployment {
   readonly createdAt: Date;
 }
 
-interface Row {
-  id: Uuid7;
-  service: string;
-  version: string;
-  committed_at: Date | null;
-  deployed_at: Date;
-  outcome: DeploymentOutcome;
-  created_at: Date;
-  created_by: string;
-}
-
-const COLUMNS = 'id, service, version, committed_at, deployed_at, outcome, created_at, created_by';
-
-function toStored(row: Row): StoredDeployment {
-  return {
-    id: row.id,
-    service: row.service,
-    version: row.version,
-    committedAt: row.committed_at,
-    deployedAt: row.deployed_at,
-    outcome: row.outcome,
-    createdAt: row.created_at,
-    createdBy: row.created_by,
-  };
-}
+const COLUMNS = `id, service, version, committed_at as "committedAt", deployed_at as "deployedAt",
+  outcome, created_at as "createdAt", created_by as "createdBy"`;
 
 export async function insertDeployment(
   tx: Queryable,
   { service, version, committedAt, deployedAt, outcome, createdBy }: NewDeployment,
 ): Promise<StoredDeployment> {
-  const { rows } = await tx.query<Row>(
+  const { rows } = await tx.query<StoredDeployment>(
     `insert into deployment (service, version, committed_at, deployed_at, outcome, created_by)
      values ($1, $2, $3, $4, $5, $6) returning ${COLUMNS}`,
     [service, version, committedAt, deployedAt, outcome, createdBy],
   );
   const [row] = rows;
   if (row === undefined) throw new Error('an insert returned nothing');
-  return toStored(row);
+  return row;
 }
 
 export async function selectDeployment(db: Queryable, id: Uuid7): Promise<StoredDeployment | null> {
-  const { rows } = await db.query<Row>(`select ${COLUMNS} from deployment where id = $1`, [id]);
-  return rows[0] === undefined ? null : toStored(rows[0]);
+  const { rows } = await db.query<StoredDeployment>(
+    `select ${COLUMNS} from deployment where id = $1`,
+    [id],
+  );
+  return rows[0] ?? null;
 }
 
 export interface DeploymentFilter {
@@ -75,7 +56,7 @@ export async function selectDeploymentPage(
   { service, from, to, before }: DeploymentFilter,
   limit: number,
 ): Promise<StoredDeployment[]> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<StoredDeployment>(
     `select ${COLUMNS} from deployment
       where ($1::text is null or service = $1) and ($2::uuid is null or id < $2)
         and ($3::timestamptz is null or deployed_at >= $3)
@@ -83,7 +64,7 @@ export async function selectDeploymentPage(
       order by id desc limit $5`,
     [service, before, from, to, limit],
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 /** A service's deployments in [`from`, `to`), oldest first, at most `limit`. */
@@ -94,13 +75,13 @@ export async function selectDeploymentsWithin(
   to: Date,
   limit: number,
 ): Promise<StoredDeployment[]> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<StoredDeployment>(
     `select ${COLUMNS} from deployment
       where service = $1 and deployed_at >= $2 and deployed_at < $3
       order by deployed_at, id limit $4`,
     [service, from, to, limit],
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 /** Ids of all monitors with this label, including deleted ones, whose history still counts. */
@@ -132,17 +113,14 @@ export async function selectIncidentsOpened(
   to: Date,
   limit: number,
 ): Promise<OpenedIncident[]> {
-  const { rows } = await db.query<{ id: Uuid7; opened_at: Date; resolved_at: Date | null }>(
-    `select id, opened_at, resolved_at from incident
+  const { rows } = await db.query<OpenedIncident>(
+    `select id, ${epochMs('opened_at')} as "openedAtMs", ${epochMs('resolved_at')} as "resolvedAtMs"
+       from incident
       where monitor = any($1::text[]) and opened_at >= $2 and opened_at < $3
       order by opened_at, id limit $4`,
     [monitors, from, to, limit],
   );
-  return rows.map(({ id, opened_at, resolved_at }) => ({
-    id,
-    openedAtMs: opened_at.getTime(),
-    resolvedAtMs: resolved_at?.getTime() ?? null,
-  }));
+  return rows;
 }
 
 /** Those deployed most recently come first. */

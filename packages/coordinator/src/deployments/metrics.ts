@@ -2,7 +2,6 @@
 import { doraOf, type Deployed, type Dora, type Figure } from '@trustmonitor/alerting';
 import {
   SERVICE_LABEL,
-  TrustMonitorError,
   formatDuration,
   formatTimestamp,
   type DoraMetrics,
@@ -15,6 +14,7 @@ import {
   selectLabelled,
   type StoredDeployment,
 } from './deployments-table.ts';
+import { tooLarge } from '../errors.ts';
 
 /** More deployments, or incidents, than a service has in a year; all of them are held in memory. */
 const MOST = 20_000;
@@ -42,12 +42,8 @@ export async function doraMetricsOf(
   const deployments = await selectDeploymentsWithin(db, service, first, last, MOST + 1);
   const incidents = await selectIncidentsOpened(db, monitors, new Date(fromMs), last, MOST + 1);
   if (deployments.length > MOST || incidents.length > MOST) {
-    throw new TrustMonitorError('input.too_large', `the period has more than ${MOST} of them`, {
-      where: '/from',
-      hint: 'Ask for shorter periods.',
-    });
+    throw tooLarge('/from', `the period has more than ${MOST} of them`, 'Ask for shorter periods.');
   }
-  const byId = new Map(deployments.map((deployment) => [deployment.id, deployment]));
   const dora = doraOf({ ...request, nowMs, deployments: deployments.map(asDeployed), incidents });
   return {
     service,
@@ -56,31 +52,17 @@ export async function doraMetricsOf(
     windowMs,
     monitors,
     ...measured(dora, windowMs),
-    failures: failuresOf(dora, byId),
+    failures: failuresOf(dora),
   };
 }
 
-const asDeployed = (deployment: StoredDeployment): Deployed => {
-  const { id, version, deployedAt, committedAt, outcome } = deployment;
-  return {
-    id,
-    version,
-    deployedAtMs: deployedAt.getTime(),
-    committedAtMs: committedAt?.getTime() ?? null,
-    outcome,
-  };
-};
+const asDeployed = ({ deployedAt, committedAt, ...rest }: StoredDeployment): Deployed => ({
+  ...rest,
+  deployedAtMs: deployedAt.getTime(),
+  committedAtMs: committedAt?.getTime() ?? null,
+});
 
-type Measured = Pick<
-  DoraMetrics,
-  | 'deploymentFrequency'
-  | 'leadTime'
-  | 'changeFailureRate'
-  | 'failedDeploymentRecovery'
-  | 'timeToRestore'
->;
-
-function measured(dora: Dora, windowMs: number): Measured {
+function measured(dora: Dora, windowMs: number) {
   const window = formatDuration(windowMs);
   return {
     deploymentFrequency: measure(
@@ -118,26 +100,15 @@ const measure = <U extends string>(figure: Figure, unit: U, definition: string) 
   definition,
 });
 
-function failuresOf(
-  { failures }: Dora,
-  byId: ReadonlyMap<string, StoredDeployment>,
-): DoraMetrics['failures'] {
+function failuresOf({ failures }: Dora): DoraMetrics['failures'] {
   return failures
     .toReversed()
     .slice(0, FAILURES_SHOWN)
-    .flatMap(({ deployment, incident }) => {
-      const stored = byId.get(deployment.id);
-      if (stored === undefined) return [];
-      const { outcome } = deployment;
-      const { id, version, deployedAt } = stored;
-      return [
-        {
-          deployment: id,
-          version,
-          deployedAt: deployedAt.toISOString(),
-          outcome,
-          incident: incident?.id ?? null,
-        },
-      ];
-    });
+    .map(({ deployment: { id, version, deployedAtMs, outcome }, incident }) => ({
+      deployment: id,
+      version,
+      deployedAt: formatTimestamp(deployedAtMs),
+      outcome,
+      incident: incident?.id ?? null,
+    }));
 }

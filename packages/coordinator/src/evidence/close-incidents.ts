@@ -16,7 +16,7 @@ import {
 import { insertAlertEvents } from '../alerts/alerts-table.ts';
 import { closingMessageOf, type Why } from '../alerts/announce.ts';
 import { storedFacts } from '../alerts/facts.ts';
-import { RingSuperseded } from '../fleet/keyrings.ts';
+import { requireNewestRing } from '../fleet/keyrings.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { digestOfState } from '../runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../store/audit.ts';
@@ -31,7 +31,6 @@ import {
   type StoredIncident,
   type StoredRecord,
 } from '../store/incidents.ts';
-import { selectNewestVersion } from '../store/keyrings.ts';
 import { deleteState } from '../store/monitor-states.ts';
 import { selectMonitor } from '../store/monitors.ts';
 import { appendToLog } from './log/append.ts';
@@ -124,8 +123,7 @@ export class Closings {
         tx,
         records.map(({ digest, envelope }) => ({ kind: 'record', digest, envelope, publicKeys })),
       );
-      // Asked while the log is locked: see `loop/commit.ts`.
-      if ((await selectNewestVersion(tx)) > ring.version) throw new RingSuperseded();
+      await requireNewestRing(tx, ring);
     }
     await insertEvents(
       tx,

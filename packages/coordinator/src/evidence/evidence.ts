@@ -45,7 +45,8 @@ import { timestampsOf } from './timestamps/proofs.ts';
 import { selectRecords, type StoredRecord } from '../store/incidents.ts';
 import { selectNotes } from '../store/log.ts';
 import { selectRevision } from '../store/revisions.ts';
-import { selectBatches, selectResults, type StoredResult } from '../store/results.ts';
+import { selectBatches, selectResults } from '../store/results.ts';
+import { grouped } from '../history/rollup/summary.ts';
 
 const envelopeParser = parserOf(Envelope, 'internal');
 
@@ -175,13 +176,9 @@ async function placesIn(
     ...placed({ digest: digestOf(payloadOf(batch, PAYLOAD_TYPES.batch)), envelope: batch }),
     isRevoked: isRevoked(ring, batch.signatures[0]?.keyid ?? ''),
   }));
-  const needed = placesNeeded(earlier.map(placed), batches);
+  const digests = placesNeeded(earlier.map(placed), batches).map(({ digest }) => digest);
   const { size } = parseCheckpoint(parseNote(parseTlogProof(tlogProof).checkpoint).text);
-  return placesOf(
-    db,
-    needed.map(({ digest }) => digest),
-    size,
-  );
+  return placesOf(db, digests, size);
 }
 
 function isRevoked(ring: TrustedKeyRing, kid: string): boolean {
@@ -277,13 +274,15 @@ async function definitionsOf(
   const definitions = new Map<number, CheckDefinition>();
   for (const { monitor, revision } of predicates) {
     if (definitions.has(revision)) continue;
-    const stored = await selectRevision(db, monitor, revision);
-    if (stored === null) {
-      throw new TrustMonitorError('internal', `revision ${revision} of ${monitor} is not stored`);
-    }
-    definitions.set(revision, stored.check);
+    definitions.set(revision, await storedCheck(db, monitor, revision));
   }
   return [...definitions.values()];
+}
+
+export async function storedCheck(db: Queryable, monitor: string, revision: number) {
+  const stored = await selectRevision(db, monitor, revision);
+  if (stored !== null) return stored.check;
+  throw new TrustMonitorError('internal', `revision ${revision} of ${monitor} is not stored`);
 }
 
 /** The counted results of the records' rounds, each with its proof. */
@@ -293,7 +292,7 @@ async function votesOf(
 ): Promise<BundledVote[]> {
   const rounds = new Set(predicates.flatMap((p) => p.rounds.map(({ round }) => round)));
   const results = (await selectResults(db, [...rounds])).filter(({ counted }) => counted);
-  const byBatch = groupByBatch(results);
+  const byBatch = grouped(results, ({ batch }) => batch);
   const batches = await selectBatches(db, [...byBatch.keys()]);
   return [...byBatch].flatMap(([digest, members]) => {
     const batch = batches.get(digest);
@@ -303,21 +302,7 @@ async function votesOf(
         envelope: envelopeParser.parseJson(batch.envelope, `batch ${digest}`),
         leafHashes: batch.leafHashes.map((hash) => decodeHex(hash)),
       },
-      members.map(toLeaf),
+      members.map(({ index, leaf }) => ({ index, leaf: encodeUtf8(leaf) })),
     );
   });
-}
-
-function groupByBatch(results: readonly StoredResult[]): Map<string, StoredResult[]> {
-  const groups = new Map<string, StoredResult[]>();
-  for (const result of results) {
-    const group = groups.get(result.batch);
-    if (group === undefined) groups.set(result.batch, [result]);
-    else group.push(result);
-  }
-  return groups;
-}
-
-function toLeaf({ index, leaf }: StoredResult): { index: number; leaf: Uint8Array } {
-  return { index, leaf: encodeUtf8(leaf) };
 }

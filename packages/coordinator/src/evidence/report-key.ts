@@ -46,7 +46,7 @@ export class ReportKey {
 
   /** Null while no key that is here is in force. */
   get current(): Signer | null {
-    const kid = this.#inForce().at(-1)?.kid;
+    const kid = this.#valid().findLast((key) => this.#has(key))?.kid;
     return this.#signers().find((signer) => signer.kid === kid) ?? null;
   }
 
@@ -71,8 +71,7 @@ export class ReportKey {
    * when it names none of those that are here.
    */
   requireNamedBy(ring: TrustedKeyRing): void {
-    const here = new Set(this.#signers().map(({ kid }) => kid));
-    if (ring.standingKeysOf('coordinator-report').some(({ kid }) => here.has(kid))) return;
+    if (ring.standingKeysOf('coordinator-report').some((key) => this.#has(key))) return;
     throw new TrustMonitorError('key.invalid', `the key in ${this.#file} is not in the key ring`, {
       where: this.#file,
       hint: 'Copy the coordinator-report key that the key ring names there, or sign a new version of the ring that names this one.',
@@ -80,10 +79,9 @@ export class ReportKey {
   }
 
   state(): ReportKeyState {
-    const here = new Set(this.#signers().map(({ kid }) => kid));
-    const now = formatTimestamp(this.#clock());
-    const missing = reportKeysOf(this.#keyRings.ring, now).filter(({ kid }) => !here.has(kid));
-    const used = this.#inForce().at(-1);
+    const valid = this.#valid();
+    const missing = valid.filter((key) => !this.#has(key));
+    const used = valid.findLast((key) => this.#has(key));
     return {
       kid: used?.kid ?? null,
       endsAt: used?.validFor.end ?? null,
@@ -91,24 +89,22 @@ export class ReportKey {
     };
   }
 
-  /** The keys that are here and in force, the newest last. */
-  #inForce(): RingKey[] {
-    const here = new Set(this.#signers().map(({ kid }) => kid));
-    const now = formatTimestamp(this.#clock());
-    return reportKeysOf(this.#keyRings.ring, now).filter(({ kid }) => here.has(kid));
+  /** The keys that may sign now, oldest first. */
+  #valid(): RingKey[] {
+    const at = formatTimestamp(this.#clock());
+    return this.#keyRings.ring
+      .standingKeysOf('coordinator-report')
+      .filter((key) => wasValid(key, at))
+      .toSorted((a, b) => a.validFor.start.localeCompare(b.validFor.start));
+  }
+
+  #has({ kid }: RingKey): boolean {
+    return this.#signers().some((signer) => signer.kid === kid);
   }
 
   #signers(): Signer[] {
     return [...this.#loaded.values()].map(({ signer }) => signer);
   }
-}
-
-/** Those that may sign at that time, the one that began last at the end. */
-function reportKeysOf(ring: TrustedKeyRing, at: string): RingKey[] {
-  return ring
-    .standingKeysOf('coordinator-report')
-    .filter((key) => wasValid(key, at))
-    .toSorted((a, b) => a.validFor.start.localeCompare(b.validFor.start));
 }
 
 function stampOf(file: string): string | null {

@@ -4,39 +4,29 @@
  * where it may be written.
  */
 import { rename, writeFile } from 'node:fs/promises';
-import type { Logger } from 'pino';
 import type { ReportKey } from '../evidence/report-key.ts';
 import type { KeyRings } from './keyrings.ts';
-import type { Database } from '../store/database.ts';
+import type { TaskParts } from '../lease/periodic-task.ts';
 
 /** How long a revoked agent's votes may go on to be counted by a replica that did not revoke it. */
 const EVERY_MS = 1_000;
 
+interface KeyRingKeeperParts extends TaskParts {
+  readonly keyRings: KeyRings;
+  readonly file: string;
+  readonly reportKey: Pick<ReportKey, 'refresh' | 'state'>;
+}
+
 export class KeyRingKeeper {
-  readonly #keyRings: KeyRings;
-  readonly #database: Database;
-  readonly #log: Logger;
-  readonly #file: string;
-  readonly #reportKey: Pick<ReportKey, 'refresh' | 'state'>;
+  readonly #parts: KeyRingKeeperParts;
   #timer: NodeJS.Timeout | null = null;
   /** The version that the file holds, as far as we know. */
   #written = 0;
-
   /** What was last logged of the report key. */
   #reported = '';
 
-  constructor(parts: {
-    readonly keyRings: KeyRings;
-    readonly file: string;
-    readonly reportKey: Pick<ReportKey, 'refresh' | 'state'>;
-    readonly database: Database;
-    readonly log: Logger;
-  }) {
-    this.#keyRings = parts.keyRings;
-    this.#file = parts.file;
-    this.#reportKey = parts.reportKey;
-    this.#database = parts.database;
-    this.#log = parts.log;
+  constructor(parts: KeyRingKeeperParts) {
+    this.#parts = parts;
   }
 
   start(): void {
@@ -50,40 +40,43 @@ export class KeyRingKeeper {
   async #look(): Promise<void> {
     this.#lookForReportKey();
     try {
-      await this.#keyRings.refresh(this.#database);
-      const { ring, envelopes } = this.#keyRings.current;
+      await this.#parts.keyRings.refresh(this.#parts.database);
+      const { ring, envelopes } = this.#parts.keyRings.current;
       if (ring.version === this.#written) return;
       this.#written = ring.version;
-      this.#log.info({ version: ring.version }, 'key ring in force');
+      this.#parts.log.info({ version: ring.version }, 'key ring in force');
       await this.#write(JSON.stringify(envelopes));
     } catch (error) {
-      this.#log.warn({ err: error }, 'new key ring versions cannot be read');
+      this.#parts.log.warn({ err: error }, 'new key ring versions cannot be read');
     }
   }
 
   #lookForReportKey(): void {
     try {
-      this.#reportKey.refresh();
+      this.#parts.reportKey.refresh();
     } catch (error) {
-      this.#log.warn({ err: error }, 'the new report key cannot be read');
+      this.#parts.log.warn({ err: error }, 'the new report key cannot be read');
     }
-    const state = this.#reportKey.state();
+    const state = this.#parts.reportKey.state();
     const reported = JSON.stringify(state);
     if (reported === this.#reported) return;
     this.#reported = reported;
     if (state.kid === null)
-      this.#log.error(state, 'no report key is in force: records go unsigned');
-    else this.#log.info(state, 'report key in use');
+      this.#parts.log.error(state, 'no report key is in force: records go unsigned');
+    else this.#parts.log.info(state, 'report key in use');
   }
 
   /** A folder that may only be read is no fault: the database has the versions, too. */
   async #write(text: string): Promise<void> {
-    const draft = `${this.#file}.${process.pid}.tmp`;
+    const draft = `${this.#parts.file}.${process.pid}.tmp`;
     try {
       await writeFile(draft, `${text}\n`, { mode: 0o644 });
-      await rename(draft, this.#file);
+      await rename(draft, this.#parts.file);
     } catch (error) {
-      this.#log.warn({ err: error, file: this.#file }, 'the key ring file stays as it was');
+      this.#parts.log.warn(
+        { err: error, file: this.#parts.file },
+        'the key ring file stays as it was',
+      );
     }
   }
 }

@@ -25,7 +25,12 @@ import {
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import type { Database, Queryable } from '../store/database.ts';
-import { insertKeyRings, selectKeyRings, type StoredKeyRing } from '../store/keyrings.ts';
+import {
+  insertKeyRings,
+  selectKeyRings,
+  selectNewestVersion,
+  type StoredKeyRing,
+} from '../store/keyrings.ts';
 
 const rootParser = parserOf(RootFile, 'keyring.invalid');
 const ringsParser = parserOf(Type.Array(Envelope), 'keyring.invalid');
@@ -42,6 +47,11 @@ export interface KeyRingSnapshot {
 
 /** A decision rests on a version that is not the newest: it is to be made again. */
 export class RingSuperseded extends Error {}
+
+/** Call while the log is locked, so that no newer version can commit first (see `loop/commit.ts`). */
+export async function requireNewestRing(tx: Queryable, ring: { version: number }): Promise<void> {
+  if ((await selectNewestVersion(tx)) > ring.version) throw new RingSuperseded();
+}
 
 /** Does it again, under the newest key ring, for as long as that was superseded meanwhile. */
 export async function underNewestRing<T>(
@@ -97,25 +107,18 @@ export class KeyRings implements KeyRingSnapshot {
     this.#set(this.#current.ring, this.#current.envelopes);
   }
 
-  /**
-   * Verifies and adopts the versions that follow the newest one. All of them or none; false when
-   * there are none. Throws `keyring.invalid` or what else `verifyNextKeyRing` throws.
-   */
-  adopt(later: readonly Envelope[]): boolean {
+  /** Verifies and adopts newly stored versions, all or none. Returns whether there were any. */
+  async refresh(database: Queryable): Promise<boolean> {
+    const stored = await selectKeyRings(database, this.ring.version);
+    // Two refreshes at once find the same versions: the first adopts them.
+    const later = stored
+      .filter(({ version }) => version > this.ring.version)
+      .map(({ envelope }) => envelope);
     if (later.length === 0) return false;
     let { ring } = this.#current;
     for (const envelope of later) ring = verifyNextKeyRing(envelope, this.root, ring, nodeVerifier);
     this.#set(ring, [...this.#current.envelopes, ...later]);
     return true;
-  }
-
-  /** Adopts the versions that were stored since. True when there are any. */
-  async refresh(database: Queryable): Promise<boolean> {
-    const later = await selectKeyRings(database, this.ring.version);
-    // Two refreshes at once find the same versions: the first adopts them.
-    return this.adopt(
-      later.filter(({ version }) => version > this.ring.version).map(({ envelope }) => envelope),
-    );
   }
 
   #set(ring: TrustedKeyRing, envelopes: readonly Envelope[]): void {

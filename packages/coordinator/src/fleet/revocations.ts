@@ -5,21 +5,16 @@
 import type { BrokerConnection } from '@trustmonitor/bus';
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
-import type { Clock } from '../runtime/clock.ts';
-import type { Queryable } from '../store/database.ts';
 import { CREDENTIAL_MS } from './enrolment/credentials.ts';
 import { selectEnrolledNkeys } from './enrolment/enrolment-table.ts';
 import type { KeyRings } from './keyrings.ts';
+import type { TaskParts } from '../lease/periodic-task.ts';
 
 /** Twice a credential's life: clocks differ, and a key ring can be signed before it is published. */
 export const EXPOSED_MS = 2 * CREDENTIAL_MS;
 
-interface Parts {
+interface Parts extends TaskParts {
   readonly keyRings: Pick<KeyRings, 'ring'>;
-  readonly database: Queryable;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 interface Removed {

@@ -3,7 +3,6 @@ import { interpolatedQuantile, boundsOf } from '@trustmonitor/alerting';
 import {
   MAX_GATE_MONITORS,
   SERVICE_LABEL,
-  TrustMonitorError,
   formatTimestamp,
   type GateFacts,
   type GateLatency,
@@ -14,6 +13,7 @@ import type { Queryable } from '../store/database.ts';
 import { selectGateView, selectLatencyDelta, type GateViewMonitor } from './gate-table.ts';
 import { objectivesOf, type Fleet } from './objectives.ts';
 import { stageTraffic, type StageQuestion } from './stage-traffic.ts';
+import { tooLarge } from '../errors.ts';
 
 /** A monitor without a verdict for this many intervals counts as unknown. */
 const STALE_INTERVALS = 3;
@@ -53,11 +53,8 @@ export async function collectFacts(
     MAX_GATE_MONITORS + 1,
   );
   if (monitors.length > MAX_GATE_MONITORS) {
-    throw new TrustMonitorError(
-      'input.too_large',
-      `${service} has more than ${MAX_GATE_MONITORS} monitors`,
-      { where: '/service', hint: 'Split it into several services.' },
-    );
+    const message = `${service} has more than ${MAX_GATE_MONITORS} monitors`;
+    throw tooLarge('/service', message, 'Split it into several services.');
   }
   const watched = monitors.filter(({ enabled }) => enabled);
   const held = await selectHeldFleets(database, new Date(nowMs - HELD_NOTED_MS));

@@ -34,6 +34,14 @@ export interface GateView {
   readonly monitors: readonly GateViewMonitor[];
 }
 
+interface ViewRow extends Omit<GateViewMonitor, 'monitor' | 'incident'> {
+  log_size: string;
+  id: string | null;
+  incident: Uuid7 | null;
+  incident_kind: 'down' | 'partial' | null;
+  opened_at: Date | null;
+}
+
 /**
  * The monitors with this label, their incidents that are open, and the size of the log, all of one
  * moment: an incident is open here if and only if the log of that size says so, because its row and
@@ -45,25 +53,14 @@ export async function selectGateView(
   value: string,
   limit: number,
 ): Promise<GateView> {
-  const { rows } = await db.query<{
-    log_size: string;
-    id: string | null;
-    enabled: boolean;
-    interval_ms: number;
-    check_kind: string;
-    verdict: Verdict | null;
-    decided_ms_ago: number | null;
-    incident: Uuid7 | null;
-    kind: 'down' | 'partial' | null;
-    opened_at: Date | null;
-  }>(
-    `select l.size as log_size, m.*, i.id as incident, i.kind, i.opened_at
+  const { rows } = await db.query<ViewRow>(
+    `select l.size as log_size, m.*, i.id as incident, i.kind as incident_kind, i.opened_at
        from (select size from log_state) l
        left join (
          select m.id, (r.definition ->> 'enabled')::boolean as enabled,
-                (r.definition ->> 'intervalMs')::int as interval_ms,
-                r.definition -> 'check' ->> 'type' as check_kind, s.verdict,
-                (extract(epoch from now() - s.last_round_at) * 1000)::float8 as decided_ms_ago
+                (r.definition ->> 'intervalMs')::int as "intervalMs",
+                r.definition -> 'check' ->> 'type' as kind, s.verdict,
+                (extract(epoch from now() - s.last_round_at) * 1000)::float8 as "decidedMsAgo"
            from monitor m
            join monitor_revision r on r.monitor = m.id and r.revision = m.revision
            left join monitor_state s on s.monitor = m.id
@@ -75,32 +72,20 @@ export async function selectGateView(
   );
   return {
     logSize: Number(rows[0]?.log_size ?? 0),
-    monitors: rows.flatMap(({ id, incident, kind, opened_at, ...row }) => {
-      if (id === null) return [];
-      const isOpen = incident !== null && kind !== null && opened_at !== null;
-      return [
-        {
-          monitor: id,
-          enabled: row.enabled,
-          intervalMs: row.interval_ms,
-          kind: row.check_kind,
-          verdict: row.verdict,
-          decidedMsAgo: row.decided_ms_ago,
-          incident: isOpen ? { id: incident, kind, openedAt: opened_at } : null,
-        },
-      ];
-    }),
+    monitors: rows.flatMap(
+      ({ log_size: _size, id, incident, incident_kind: kind, opened_at, ...row }) => {
+        if (id === null) return [];
+        const isOpen = incident !== null && kind !== null && opened_at !== null;
+        const open = isOpen ? { id: incident, kind, openedAt: opened_at } : null;
+        return [{ ...row, monitor: id, incident: open }];
+      },
+    ),
   };
-}
-
-export interface CountedBucket {
-  readonly bucket: number;
-  readonly count: number;
 }
 
 export interface LatencyDelta {
   /** Buckets ascend. */
-  readonly counts: readonly CountedBucket[];
+  readonly counts: readonly { readonly bucket: number; readonly count: number }[];
   /** The monitors with samples. */
   readonly monitors: ReadonlySet<string>;
 }
@@ -162,41 +147,23 @@ export interface StoredDecision {
 }
 
 export async function insertDecision(tx: Queryable, decision: StoredDecision): Promise<void> {
+  const { id, digest, service, stage, outcome, decidedAt, envelope } = decision;
   await tx.query(
     `insert into gate_decision (id, digest, service, stage, outcome, decided_at, envelope)
      values ($1, decode($2, 'hex'), $3, $4, $5, $6, $7)`,
-    [
-      decision.id,
-      decision.digest,
-      decision.service,
-      decision.stage,
-      decision.outcome,
-      decision.decidedAt,
-      decision.envelope,
-    ],
+    [id, digest, service, stage, outcome, decidedAt, envelope],
   );
 }
 
-interface Row {
-  id: Uuid7;
-  digest: string;
-  service: string;
-  stage: string;
-  outcome: GateOutcome;
-  decided_at: Date;
-  envelope: Envelope;
-}
-
-const COLUMNS = `id, encode(digest, 'hex') as digest, service, stage, outcome, decided_at, envelope`;
-
-const toStored = ({ decided_at: decidedAt, ...row }: Row): StoredDecision => ({
-  ...row,
-  decidedAt,
-});
+const COLUMNS = `id, encode(digest, 'hex') as digest, service, stage, outcome,
+  decided_at as "decidedAt", envelope`;
 
 export async function selectDecision(db: Queryable, id: Uuid7): Promise<StoredDecision | null> {
-  const { rows } = await db.query<Row>(`select ${COLUMNS} from gate_decision where id = $1`, [id]);
-  return rows[0] === undefined ? null : toStored(rows[0]);
+  const { rows } = await db.query<StoredDecision>(
+    `select ${COLUMNS} from gate_decision where id = $1`,
+    [id],
+  );
+  return rows[0] ?? null;
 }
 
 export interface DecisionFilter {
@@ -214,7 +181,7 @@ export async function selectDecisionPage(
   { service, outcome, from, to, before }: DecisionFilter,
   limit: number,
 ): Promise<StoredDecision[]> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<StoredDecision>(
     `select ${COLUMNS} from gate_decision
       where ($1::text is null or service = $1) and ($2::text is null or outcome = $2)
         and ($3::timestamptz is null or decided_at >= $3)
@@ -223,5 +190,5 @@ export async function selectDecisionPage(
       order by id desc limit $6`,
     [service, outcome, from, to, before, limit],
   );
-  return rows.map(toStored);
+  return rows;
 }

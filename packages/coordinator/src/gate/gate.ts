@@ -14,17 +14,16 @@ import {
 import { DEFAULT_STAGE } from '@trustmonitor/alerting';
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../runtime/clock.ts';
-import { RingSuperseded, underNewestRing } from '../fleet/keyrings.ts';
+import { underNewestRing, requireNewestRing } from '../fleet/keyrings.ts';
 import { appendToLog } from '../evidence/log/append.ts';
 import type { RingReference } from '../evidence/record.ts';
 import { insertAudit, type Actor } from '../store/audit.ts';
 import type { Database, Queryable } from '../store/database.ts';
 import { insertDecision, type StoredDecision } from './gate-table.ts';
-import { selectNewestVersion } from '../store/keyrings.ts';
 import { collectFacts, type GateQuestion } from './facts.ts';
 import type { Fleet } from './objectives.ts';
 import type { OpaSettings } from './opa.ts';
-import { judgeFacts } from './policy.ts';
+import { judgeFacts, type Judgement } from './policy.ts';
 import type { GateStats } from './stats.ts';
 
 export interface GateSettings {
@@ -67,7 +66,10 @@ export async function askGate(
   };
   const facts = await collectFacts(question, parts.clock(), parts);
   const { judgement, fault } = await judgeFacts(facts, thresholds, opa);
-  const decision = await writeDecision({ facts, thresholds, ...judgement }, actor, parts);
+  const decided = { facts, thresholds, ...judgement };
+  const decision = await underNewestRing(parts.database, parts.keyRings, () =>
+    parts.database.transaction((tx) => write(tx, decided, actor, parts)),
+  );
   parts.stats.count(decision.outcome, fault);
   return decision;
 }
@@ -82,21 +84,7 @@ function thresholdsOf(stage: string, stages: GateSettings['stages']): GateThresh
   });
 }
 
-type Decided = Pick<
-  GatePredicate,
-  'facts' | 'thresholds' | 'policy' | 'outcome' | 'reasons' | 'rules'
->;
-
-async function writeDecision(
-  decided: Decided,
-  actor: Actor,
-  parts: GateParts,
-): Promise<StoredDecision> {
-  const { database, keyRings } = parts;
-  return underNewestRing(database, keyRings, () =>
-    database.transaction((tx) => write(tx, decided, actor, parts)),
-  );
-}
+type Decided = Judgement & Pick<GatePredicate, 'facts' | 'thresholds'>;
 
 async function write(
   tx: Queryable,
@@ -133,7 +121,6 @@ async function write(
     const publicKeys = [signer.publicKey];
     await appendToLog(tx, [{ kind: 'decision', digest, envelope, publicKeys }]);
   }
-  // Asked while the log is locked: see `commit.ts`.
-  if ((await selectNewestVersion(tx)) > ring.version) throw new RingSuperseded();
+  await requireNewestRing(tx, ring);
   return decision;
 }

@@ -1,7 +1,7 @@
 /** The status of a service's SLOs, as facts for the gate. */
 import {
   MAX_GATE_OBJECTIVES,
-  TrustMonitorError,
+  PPM,
   type GateObjective,
   type SliStatus,
 } from '@trustmonitor/protocol';
@@ -10,8 +10,8 @@ import { objectivesAbout, type Objective } from '../slo/objectives.ts';
 import { statusesOf } from '../slo/status.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectLevelledMonitors, type LevelledMonitor } from '../slo/slos-table.ts';
+import { tooLarge } from '../errors.ts';
 
-const PPM = 1_000_000;
 const MILLI = 1_000;
 
 /** All monitors, cached for at most a minute. */
@@ -50,11 +50,8 @@ export async function objectivesOf(
   const paused = about.filter((objective) => !isWatched(objective)).map(({ id }) => id);
   const most = Math.max(facts.length, paused.length);
   if (most <= MAX_GATE_OBJECTIVES) return { objectives: facts, pausedObjectives: paused };
-  throw new TrustMonitorError(
-    'input.too_large',
-    `the service has ${most} objectives, more than ${MAX_GATE_OBJECTIVES}`,
-    { where: '/service', hint: 'Split it into several services.' },
-  );
+  const message = `the service has ${most} objectives, more than ${MAX_GATE_OBJECTIVES}`;
+  throw tooLarge('/service', message, 'Split it into several services.');
 }
 
 /** A pair burns at the lower rate of its long and short window. The fastest pair counts. */

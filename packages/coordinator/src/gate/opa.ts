@@ -5,15 +5,16 @@
  *
  * Whatever is not a clear answer is `undecided`, with the reason; the gate then stays closed.
  */
-import Type, { type Static } from 'typebox';
+import Type from 'typebox';
 import {
-  TrustMonitorError,
   isTrustMonitorError,
   parserOf,
   type GateFacts,
   type GateThresholds,
 } from '@trustmonitor/protocol';
 import { cut, oneLine } from '../alerts/channels/text.ts';
+import { boundedBody } from '../evidence/bounded-body.ts';
+import { fetchErrorText } from '../errors.ts';
 
 export interface OpaSettings {
   /** The URL of the policy's document: http://127.0.0.1:8181/v1/data/trustmonitor/gate */
@@ -76,26 +77,21 @@ export async function askOpa(
       await response.body?.cancel();
       return undecided('status', `OPA answered with status ${response.status}`);
     }
-    return read(await boundedText(response));
+    const body = await boundedBody(response, MAX_ANSWER_BYTES, 'the answer of OPA');
+    return read(body.toString('utf8'));
   } catch (error) {
     if (signal.aborted)
       return undecided('timeout', `OPA did not answer within ${limitMs / 1_000} s`);
     if (isTrustMonitorError(error)) return undecided('malformed', error.message);
     return undecided(
       'unreachable',
-      `OPA cannot be reached: ${withoutToken(causeOf(error), token)}`,
+      `OPA cannot be reached: ${withoutToken(fetchErrorText(error), token)}`,
     );
   }
 }
 
 function read(text: string): OpaAnswer {
-  let answer: Static<typeof Answer>;
-  try {
-    answer = answerParser.parseJson(text, 'the answer of OPA');
-  } catch (error) {
-    if (!isTrustMonitorError(error)) throw error;
-    return undecided('malformed', error.message);
-  }
+  const answer = answerParser.parseJson(text, 'the answer of OPA');
   const { result, decision_id: decisionId = null } = answer;
   if (result === undefined) {
     return undecided('undefined', 'OPA knows no such policy, or it left the decision undefined');
@@ -105,22 +101,6 @@ function read(text: string): OpaAnswer {
     return undecided('malformed', `OPA allows and gives reasons against it: ${reasons.join('; ')}`);
   }
   return { decided: true, allow: result.allow, reasons, decisionId };
-}
-
-/** Throws `message.malformed` for an oversized response. */
-async function boundedText({ body }: Response): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes <= MAX_ANSWER_BYTES) continue;
-    throw new TrustMonitorError(
-      'message.malformed',
-      `the answer of OPA is longer than ${MAX_ANSWER_BYTES} bytes`,
-    );
-  }
-  return Buffer.concat(chunks).toString('utf8');
 }
 
 const undecided = (fault: OpaFault, reason: string): OpaAnswer => ({
@@ -136,9 +116,4 @@ const printable = (text: string): string =>
 /** What is signed is shown to all who may read decisions. */
 function withoutToken(text: string, token: string | null): string {
   return token === null || token === '' ? text : text.replaceAll(token, '[token]');
-}
-
-function causeOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error ? error.cause.message : error.message;
 }

@@ -1,8 +1,9 @@
 /** The requests of one stage against all others of its service, in the newest steps that are whole. */
-import { mergeHistograms, trafficFacts, type SummedRequests } from '@trustmonitor/alerting';
+import { trafficFacts } from '@trustmonitor/alerting';
 import { TRAFFIC_STEP_MS, type GateInput, type GateTraffic } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
-import { hasTraffic, selectTraffic, type TrafficRow } from '../traffic/traffic-table.ts';
+import { hasTraffic, selectTraffic } from '../traffic/traffic-table.ts';
+import { sumTraffic, reportedUntilMs } from '../traffic/figures.ts';
 
 export type StageQuestion = Required<Pick<GateInput, 'service' | 'stage'>> & {
   /** Null where the caller did not ask for users' requests: they count where there are any. */
@@ -11,8 +12,6 @@ export type StageQuestion = Required<Pick<GateInput, 'service' | 'stage'>> & {
 };
 
 const DEFAULT_WINDOW_MS = 30_000;
-/** Agents report a step a second after its end. */
-const REPORTED_AFTER_MS = 3_000;
 /** A stage that had reports within this time and has none now counts as unknown. */
 const REMEMBERED_MS = 86_400_000;
 
@@ -26,17 +25,11 @@ export async function stageTraffic(
   if (asked === null && !(await hasTraffic(db, { service, stage, since }))) return null;
   const stepMs = TRAFFIC_STEP_MS;
   const windowMs = Math.ceil((asked ?? DEFAULT_WINDOW_MS) / stepMs) * stepMs;
-  const toMs = Math.floor((nowMs - REPORTED_AFTER_MS) / stepMs) * stepMs;
+  const toMs = reportedUntilMs(nowMs);
   const rows = await selectTraffic(db, { service, fromMs: toMs - windowMs, toMs, stepMs });
   return trafficFacts(
-    summed(rows.filter((row) => row.stage === stage)),
-    summed(rows.filter((row) => row.stage !== stage)),
+    sumTraffic(rows.filter((row) => row.stage === stage)),
+    sumTraffic(rows.filter((row) => row.stage !== stage)),
     { windowMs, maxP99Us },
   );
 }
-
-const summed = (rows: readonly TrafficRow[]): SummedRequests => ({
-  requests: rows.reduce((sum, row) => sum + row.requests, 0),
-  errors: rows.reduce((sum, row) => sum + row.errors, 0),
-  ...mergeHistograms(rows),
-});

@@ -41,7 +41,7 @@ import {
   type Epochs,
 } from './lease-table.ts';
 import { notify } from '../store/notifications.ts';
-import { Wakeup } from '../runtime/wakeup.ts';
+import { Repeater } from '../runtime/repeater.ts';
 import type { BrokerLink } from './broker-link.ts';
 import { planLeases } from './plan.ts';
 
@@ -77,14 +77,19 @@ export interface KeeperParts {
 export class LeaseKeeper {
   readonly #parts: KeeperParts;
   readonly #times: LeaseTimes;
-  readonly #wakeup = new Wakeup();
+  readonly #repeater = new Repeater(async () => {
+    try {
+      await this.#step();
+    } catch (error) {
+      this.#parts.log.warn({ err: error }, 'leases cannot be renewed now');
+    }
+    return this.#times.stepMs;
+  });
   /** What the tenant was asked to hold, under which epoch. */
   readonly #mine = new Map<number, number>();
   readonly #releasing = new Set<number>();
   #freshUntil = -Infinity;
   #shardCount = SHARD_COUNT;
-  #stopping = false;
-  #running: Promise<void> = Promise.resolve();
 
   constructor(parts: KeeperParts) {
     this.#parts = parts;
@@ -108,20 +113,18 @@ export class LeaseKeeper {
     await evictNamesakes(database, me);
     const { watched } = await this.#step();
     await notify(database, 'lease', me.id);
-    this.#running = this.#run();
+    this.#repeater.start(this.#times.stepMs);
     await watched;
   }
 
   /** Something changed among the coordinators. */
   wake(): void {
-    this.#wakeup.wake();
+    this.#repeater.wake();
   }
 
   /** Only when nothing decides any more: gives everything back, so that others take it at once. */
   async stop(): Promise<void> {
-    this.#stopping = true;
-    this.#wakeup.wake();
-    await this.#running;
+    await this.#repeater.stop();
     const { database, me, log } = this.#parts;
     try {
       await releaseShards(database, me.id, null);
@@ -129,18 +132,6 @@ export class LeaseKeeper {
       await notify(database, 'lease', me.id);
     } catch (error) {
       log.warn({ err: error }, 'leases could not be given back; they run out by themselves');
-    }
-  }
-
-  async #run(): Promise<void> {
-    for (;;) {
-      await this.#wakeup.wait(this.#times.stepMs);
-      if (this.#stopping) return;
-      try {
-        await this.#step();
-      } catch (error) {
-        this.#parts.log.warn({ err: error }, 'leases cannot be renewed now');
-      }
     }
   }
 

@@ -14,28 +14,23 @@
  * way would overwrite it with what it began with.
  */
 import { DUTY_SHARD } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
-import type { Clock } from '../runtime/clock.ts';
 import type { CycleStats } from '../loop/cycle-stats.ts';
-import type { Database } from '../store/database.ts';
 import type { Epochs } from './lease-table.ts';
 import { selectMonitors, selectShardMonitors } from '../store/monitors.ts';
 import { takeUp, type WatchList } from '../loop/watch-list.ts';
 import type { Duties } from './duties.ts';
+import type { TaskParts } from './periodic-task.ts';
 
 const MAX_CHANGES_PER_PASS = 500;
 const RETRY_MS = 500;
 
-export interface TenancyParts {
+export interface TenancyParts extends TaskParts {
   readonly watchList: WatchList;
-  readonly database: Database;
   /** What exists once among all coordinators; bound to one of the shards. */
   readonly duties: Pick<Duties, 'start' | 'stop'>;
   /** Subscribes to the results of a shard. */
   readonly subscribe: (shard: number) => { unsubscribe(): void };
-  readonly clock: Clock;
   readonly stats: CycleStats;
-  readonly log: Logger;
 }
 
 interface Handover {

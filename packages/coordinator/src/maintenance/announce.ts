@@ -13,11 +13,10 @@
  *
  * The caller holds the window's lock. The lock order is always window, then log.
  */
-import { occurrencesFrom, type Occurrence } from '@trustmonitor/alerting';
+import { occurrencesFrom } from '@trustmonitor/alerting';
 import { signMaintenance, type Signer } from '@trustmonitor/evidence';
 import {
   MAX_MAINTAINED,
-  TrustMonitorError,
   formatTimestamp,
   isSelected,
   makeUuid7,
@@ -25,11 +24,10 @@ import {
   type MaintenanceWindow,
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
-import { RingSuperseded } from '../fleet/keyrings.ts';
+import { requireNewestRing } from '../fleet/keyrings.ts';
 import { appendToLog, type Loggable } from '../evidence/log/append.ts';
 import type { RingReference } from '../evidence/record.ts';
 import type { Queryable } from '../store/database.ts';
-import { selectNewestVersion } from '../store/keyrings.ts';
 import { lockLogTree } from '../store/log.ts';
 import { updatePlannedUntil } from './maintenance-table.ts';
 import { selectSelectable } from './selectable-table.ts';
@@ -42,6 +40,7 @@ import {
   type StoredOccurrence,
   type StoredStatement,
 } from './occurrences-table.ts';
+import { tooLarge } from '../errors.ts';
 
 export interface Announcer {
   readonly network: string;
@@ -73,7 +72,14 @@ export async function announceDue(
   );
   if (due.length > 0) {
     const monitors = await monitorsOf(tx, window);
-    const planned = due.map((occurrence) => occurrenceOf(window, occurrence, monitors, nowMs));
+    const planned = due.map((occurrence): StoredOccurrence => ({
+      id: makeUuid7(nowMs, randomBytes(10)),
+      window: window.id,
+      definition: window,
+      startsAtMs: occurrence.fromMs,
+      endsAtMs: occurrence.untilMs,
+      monitors,
+    }));
     for (const occurrence of planned) await insertOccurrence(tx, occurrence);
     await stateAll(tx, 'plan', planned, nowMs, announcer);
   }
@@ -100,27 +106,8 @@ export async function endComing(
 async function monitorsOf(tx: Queryable, { id, selector }: MaintenanceWindow): Promise<string[]> {
   const monitors = (await selectSelectable(tx)).filter((monitor) => isSelected(monitor, selector));
   if (monitors.length <= MAX_MAINTAINED) return monitors.map((monitor) => monitor.id).toSorted();
-  throw new TrustMonitorError(
-    'input.too_large',
-    `${id} is about ${monitors.length} monitors; a window may be about ${MAX_MAINTAINED}`,
-    { where: '/selector', hint: 'Write several windows, each for some of them.' },
-  );
-}
-
-function occurrenceOf(
-  definition: MaintenanceWindow,
-  { fromMs, untilMs }: Occurrence,
-  monitors: readonly string[],
-  nowMs: number,
-): StoredOccurrence {
-  return {
-    id: makeUuid7(nowMs, randomBytes(10)),
-    window: definition.id,
-    definition,
-    startsAtMs: fromMs,
-    endsAtMs: untilMs,
-    monitors,
-  };
+  const message = `${id} is about ${monitors.length} monitors; a window may be about ${MAX_MAINTAINED}`;
+  throw tooLarge('/selector', message, 'Write several windows, each for some of them.');
 }
 
 /** Signs and logs one step of each, in the transaction of what it is about. */
@@ -133,11 +120,8 @@ async function stateAll(
 ): Promise<void> {
   if (occurrences.length === 0) return;
   await lockLogTree(tx);
-  if ((await selectNewestVersion(tx)) > announcer.ring.version) throw new RingSuperseded();
-  const stored = await selectStatements(
-    tx,
-    occurrences.map(({ id }) => id),
-  );
+  await requireNewestRing(tx, announcer.ring);
+  const stored = await selectStatements(tx, occurrences);
   const logged: Loggable[] = [];
   for (const occurrence of occurrences) {
     const plan = stored.find((statement) => statement.occurrence === occurrence.id) ?? null;

@@ -1,6 +1,7 @@
 /** Stored maintenance windows, and how far ahead each is announced. */
 import type { MaintenanceWindow, OwnerName } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
+import { epochMs } from '../sql-time.ts';
 
 export interface StoredWindow {
   readonly definition: MaintenanceWindow;
@@ -11,26 +12,12 @@ export interface StoredWindow {
   readonly createdAtMs: number;
 }
 
-interface Row {
-  definition: MaintenanceWindow;
-  owner: OwnerName | null;
-  planned_until: Date;
-  created_at: Date;
-}
-
-const SELECT = `select definition, owner, planned_until, created_at from maintenance_window
-  where removed_at is null`;
-
-const toStored = (row: Row): StoredWindow => ({
-  definition: row.definition,
-  owner: row.owner,
-  plannedUntilMs: row.planned_until.getTime(),
-  createdAtMs: row.created_at.getTime(),
-});
+const SELECT = `select definition, owner, ${epochMs('planned_until')} as "plannedUntilMs",
+  ${epochMs('created_at')} as "createdAtMs" from maintenance_window where removed_at is null`;
 
 export async function selectWindow(db: Queryable, id: string): Promise<StoredWindow | null> {
-  const { rows } = await db.query<Row>(`${SELECT} and id = $1`, [id]);
-  return rows[0] === undefined ? null : toStored(rows[0]);
+  const { rows } = await db.query<StoredWindow>(`${SELECT} and id = $1`, [id]);
+  return rows[0] ?? null;
 }
 
 /** One page, by id. */
@@ -39,11 +26,11 @@ export async function selectWindowPage(
   after: string,
   limit: number,
 ): Promise<StoredWindow[]> {
-  const { rows } = await db.query<Row>(`${SELECT} and id > $1 order by id limit $2`, [
+  const { rows } = await db.query<StoredWindow>(`${SELECT} and id > $1 order by id limit $2`, [
     after,
     limit,
   ]);
-  return rows.map(toStored);
+  return rows;
 }
 
 /** The windows of `owner` other than `ids`, by id. */
@@ -52,11 +39,11 @@ export async function selectWindowsBeside(
   owner: OwnerName,
   ids: readonly string[],
 ): Promise<StoredWindow[]> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<StoredWindow>(
     `${SELECT} and owner = $1 and id <> all($2::text[]) order by id`,
     [owner, ids],
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 /** Ids of recurring windows whose occurrences are not announced up to that time. */

@@ -2,6 +2,7 @@
 import type { Span } from '@trustmonitor/evidence';
 import type { Envelope, MaintenanceWindow, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
+import { epochMs } from '../sql-time.ts';
 
 export interface StoredOccurrence {
   readonly id: Uuid7;
@@ -24,26 +25,15 @@ export interface StoredStatement {
   readonly recordedAtMs: number;
 }
 
-interface Row {
-  id: Uuid7;
-  window_id: string;
-  definition: MaintenanceWindow;
-  starts_at: Date;
-  ends_at: Date;
-  monitors: string[];
+async function selectWhere(db: Queryable, clauses: string, values: readonly unknown[]) {
+  const { rows } = await db.query<StoredOccurrence>(
+    `select id, window_id as "window", definition, monitors,
+            ${epochMs('starts_at')} as "startsAtMs", ${epochMs('ends_at')} as "endsAtMs"
+       from maintenance_occurrence where ${clauses}`,
+    values,
+  );
+  return rows;
 }
-
-const SELECT = `select id, window_id, definition, starts_at, ends_at, monitors
-  from maintenance_occurrence`;
-
-const toStored = (row: Row): StoredOccurrence => ({
-  id: row.id,
-  window: row.window_id,
-  definition: row.definition,
-  startsAtMs: row.starts_at.getTime(),
-  endsAtMs: row.ends_at.getTime(),
-  monitors: row.monitors,
-});
 
 export async function insertOccurrence(tx: Queryable, occurrence: StoredOccurrence): Promise<void> {
   const { id, window, definition, startsAtMs, endsAtMs, monitors } = occurrence;
@@ -71,12 +61,8 @@ export async function selectComing(
   window: string,
   nowMs: number,
 ): Promise<StoredOccurrence[]> {
-  const { rows } = await db.query<Row>(
-    `${SELECT} where window_id = $1 and ends_at > $2 and ends_at > starts_at
-      order by starts_at, id`,
-    [window, new Date(nowMs)],
-  );
-  return rows.map(toStored);
+  const clauses = 'window_id = $1 and ends_at > $2 and ends_at > starts_at order by starts_at, id';
+  return selectWhere(db, clauses, [window, new Date(nowMs)]);
 }
 
 /** The latest end of a window's started occurrences; null if none has started. */
@@ -99,29 +85,20 @@ export async function selectNewestOccurrences(
   window: string,
   limit: number,
 ): Promise<StoredOccurrence[]> {
-  const { rows } = await db.query<Row>(
-    `${SELECT} where window_id = $1 order by starts_at desc, id desc limit $2`,
-    [window, limit],
-  );
-  return rows.map(toStored).toReversed();
+  const clauses = 'window_id = $1 order by starts_at desc, id desc limit $2';
+  return (await selectWhere(db, clauses, [window, limit])).toReversed();
 }
 
 /** The occurrences of all windows that are running at that time. */
 export async function selectRunning(db: Queryable, atMs: number): Promise<StoredOccurrence[]> {
-  const { rows } = await db.query<Row>(
-    `${SELECT} where ends_at > $1 and starts_at <= $1 order by starts_at, id`,
-    [new Date(atMs)],
-  );
-  return rows.map(toStored);
+  const clauses = 'ends_at > $1 and starts_at <= $1 order by starts_at, id';
+  return selectWhere(db, clauses, [new Date(atMs)]);
 }
 
 /** The occurrences of all windows that are running or upcoming at that time. */
 export async function selectAnnounced(db: Queryable, atMs: number): Promise<StoredOccurrence[]> {
-  const { rows } = await db.query<Row>(
-    `${SELECT} where ends_at > $1 and ends_at > starts_at order by starts_at, id`,
-    [new Date(atMs)],
-  );
-  return rows.map(toStored);
+  const clauses = 'ends_at > $1 and ends_at > starts_at order by starts_at, id';
+  return selectWhere(db, clauses, [new Date(atMs)]);
 }
 
 /** These monitors' occurrences that ended in the span, newest first. */
@@ -131,13 +108,9 @@ export async function selectPast(
   { fromMs, toMs }: Span,
   limit: number,
 ): Promise<StoredOccurrence[]> {
-  const { rows } = await db.query<Row>(
-    `${SELECT} where ends_at > $2 and ends_at <= $3 and ends_at > starts_at
-        and monitors && $1::text[]
-      order by starts_at desc, id desc limit $4`,
-    [monitors, new Date(fromMs), new Date(toMs), limit],
-  );
-  return rows.map(toStored);
+  const clauses = `ends_at > $2 and ends_at <= $3 and ends_at > starts_at and monitors && $1::text[]
+    order by starts_at desc, id desc limit $4`;
+  return selectWhere(db, clauses, [monitors, new Date(fromMs), new Date(toMs), limit]);
 }
 
 /** A monitor's announced occurrences in a period, in time order. */
@@ -147,13 +120,9 @@ export async function selectOccurrencesWithin(
   { fromMs, toMs }: Span,
   limit: number,
 ): Promise<StoredOccurrence[]> {
-  const { rows } = await db.query<Row>(
-    `${SELECT} where ends_at > $2 and starts_at < $3 and ends_at > starts_at
-        and $1 = any(monitors)
-      order by starts_at, id limit $4`,
-    [monitor, new Date(fromMs), new Date(toMs), limit],
-  );
-  return rows.map(toStored);
+  const clauses = `ends_at > $2 and starts_at < $3 and ends_at > starts_at and $1 = any(monitors)
+    order by starts_at, id limit $4`;
+  return selectWhere(db, clauses, [monitor, new Date(fromMs), new Date(toMs), limit]);
 }
 
 export interface MaintenanceTime extends Span {
@@ -169,8 +138,8 @@ export async function selectExcludedTimes(
   monitors: readonly string[],
   { fromMs, toMs }: Span,
 ): Promise<MaintenanceTime[]> {
-  const { rows } = await db.query<{ monitor: string; lo: Date; hi: Date }>(
-    `select monitor, lower(span) as lo, upper(span) as hi
+  const { rows } = await db.query<MaintenanceTime>(
+    `select monitor, ${epochMs('lower(span)')} as "fromMs", ${epochMs('upper(span)')} as "toMs"
        from (select m.monitor,
                     unnest(range_agg(tstzrange(
                       least(greatest(o.starts_at, s.recorded_at, outage.ends_at), o.ends_at),
@@ -193,14 +162,10 @@ export async function selectExcludedTimes(
               where o.ends_at > $2 and o.starts_at < $3 and s.recorded_at < o.ends_at
                 and o.definition ->> 'uptime' = 'excluded' and m.monitor = any($1::text[])
               group by m.monitor) as excluded
-      order by monitor, lo`,
+      order by monitor, span`,
     [monitors, new Date(fromMs), new Date(toMs)],
   );
-  return rows.map(({ monitor, lo, hi }) => ({
-    monitor,
-    fromMs: lo.getTime(),
-    toMs: hi.getTime(),
-  }));
+  return rows;
 }
 
 export async function insertStatement(tx: Queryable, statement: StoredStatement): Promise<void> {
@@ -215,19 +180,14 @@ export async function insertStatement(tx: Queryable, statement: StoredStatement)
 /** The plan of each occurrence, and its end if it has one. */
 export async function selectStatements(
   db: Queryable,
-  occurrences: readonly Uuid7[],
+  occurrences: readonly { readonly id: Uuid7 }[],
 ): Promise<StoredStatement[]> {
-  const { rows } = await db.query<{
-    digest: string;
-    occurrence: Uuid7;
-    step: 'plan' | 'end';
-    envelope: Envelope;
-    recorded_at: Date;
-  }>(
-    `select encode(digest, 'hex') as digest, occurrence, step, envelope, recorded_at
+  const { rows } = await db.query<StoredStatement>(
+    `select encode(digest, 'hex') as digest, occurrence, step, envelope,
+            ${epochMs('recorded_at')} as "recordedAtMs"
        from maintenance_statement where occurrence = any($1::uuid[])
       order by occurrence, step desc`,
-    [occurrences],
+    [occurrences.map(({ id }) => id)],
   );
-  return rows.map(({ recorded_at, ...row }) => ({ ...row, recordedAtMs: recorded_at.getTime() }));
+  return rows;
 }

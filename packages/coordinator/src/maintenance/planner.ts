@@ -2,35 +2,23 @@
  * Announces occurrences of recurring windows a day ahead. It runs on one coordinator at a time; if
  * two overlap, the window's lock serialises them.
  */
-import type { Signer } from '@trustmonitor/evidence';
-import type { Logger } from 'pino';
 import type { ReportKey } from '../evidence/report-key.ts';
-import type { Clock } from '../runtime/clock.ts';
 import { underNewestRing, type KeyRings } from '../fleet/keyrings.ts';
-import type { Duty } from '../lease/duties.ts';
 import { lockById } from '../store/advisory-locks.ts';
 import type { Database } from '../store/database.ts';
 import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
-import { Repeater } from '../runtime/repeater.ts';
 import { ANNOUNCE_AHEAD_MS, announceDue, type Announcer } from './announce.ts';
+import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
 
-const LOOK_EVERY_MS = 60_000;
 /** Plan again once the horizon has advanced this far. */
 const STEP_MS = 600_000;
 
-export interface AnnouncingParts {
+export interface AnnouncingParts extends Omit<Announcer, 'ring'> {
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
-  readonly signer: Signer;
-  readonly network: string;
-  /** Whether the network keeps a log. */
-  readonly isLogged: boolean;
 }
 
-export interface PlannerParts extends Omit<AnnouncingParts, 'signer'> {
+export interface PlannerParts extends Omit<AnnouncingParts, 'signer'>, TaskParts {
   readonly reportKey: Pick<ReportKey, 'inForce'>;
-  readonly database: Database;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 /** Tries again with a newer key ring when there is one. */
@@ -45,40 +33,18 @@ export async function announcing<T>(
   );
 }
 
-export class MaintenancePlanner implements Duty {
-  readonly #parts: PlannerParts;
-  readonly #repeater = new Repeater(async () => {
-    try {
-      await this.plan();
-    } catch (error) {
-      this.#parts.log.warn({ err: error }, 'maintenance cannot be announced now');
-    }
-    return LOOK_EVERY_MS;
-  });
-
-  constructor(parts: PlannerParts) {
-    this.#parts = parts;
-  }
-
-  start(): void {
-    this.#repeater.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#repeater.stop();
-  }
+export class MaintenancePlanner extends PeriodicTask<PlannerParts> {
+  protected readonly schedule = { everyMs: 60_000 };
+  protected readonly failure = 'cannot announce maintenance';
 
   /** One transaction per window, so that a failing one does not block the others. */
-  async plan(): Promise<void> {
-    const { database, clock, log } = this.#parts;
+  async run(): Promise<void> {
+    const { database, clock, log } = this.parts;
     const reachMs = clock() + ANNOUNCE_AHEAD_MS - STEP_MS;
     for (const id of await selectWindowsToPlan(database, reachMs)) {
       try {
-        await announcing(
-          database,
-          { ...this.#parts, signer: this.#parts.reportKey.inForce() },
-          (announcer) => this.#announce(id, announcer),
-        );
+        const parts = { ...this.parts, signer: this.parts.reportKey.inForce() };
+        await announcing(database, parts, (announcer) => this.#announce(id, announcer));
       } catch (error) {
         log.error({ err: error, window: id }, 'a window of maintenance cannot be announced');
       }
@@ -86,7 +52,7 @@ export class MaintenancePlanner implements Duty {
   }
 
   #announce(id: string, announcer: Announcer): Promise<void> {
-    const { database, clock } = this.#parts;
+    const { database, clock } = this.parts;
     return database.transaction(async (tx) => {
       await lockById(tx, 'window', id);
       const window = await selectWindow(tx, id);

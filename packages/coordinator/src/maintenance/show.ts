@@ -22,10 +22,7 @@ export async function showWindow(
   nowMs: number,
 ): Promise<MaintenanceResource> {
   const occurrences = await selectNewestOccurrences(db, definition.id, MAX_SHOWN);
-  const statements = await selectStatements(
-    db,
-    occurrences.map(({ id }) => id),
-  );
+  const statements = await selectStatements(db, occurrences);
   const nextMs = nextStart(definition, occurrences, nowMs);
   const isRunning = occurrences.some((one) => one.startsAtMs <= nowMs && one.endsAtMs > nowMs);
   return {

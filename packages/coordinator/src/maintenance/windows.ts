@@ -168,7 +168,8 @@ export async function applyWindows(
   const ids = windows.map(({ id }) => id);
   const beside = prune ? await selectWindowsBeside(tx, owner, ids) : [];
   const pruned = beside.map(({ definition }) => definition.id);
-  await lockWindows(tx, [...ids, ...pruned]);
+  // In a fixed order and before announcing, so that the holder of the log's lock never waits for a window.
+  for (const id of [...ids, ...pruned].toSorted()) await lockById(tx, 'window', id);
   for (const [i, window] of windows.entries()) {
     const stored = await selectWindow(tx, window.id);
     if (stored === null && isPast(window, change.nowMs)) continue;
@@ -182,14 +183,6 @@ export async function applyWindows(
     // It may have been taken over or deleted before it was locked.
     if (stored !== null && prunes(plan, stored.owner)) await removeWindow(tx, stored, change);
   }
-}
-
-/**
- * Locks all in a fixed order before announcing, so that the holder of the log's lock never waits for
- * a window.
- */
-async function lockWindows(tx: Queryable, ids: readonly string[]): Promise<void> {
-  for (const id of ids.toSorted()) await lockById(tx, 'window', id);
 }
 
 export function exists(id: string, where: string, owner: OwnerName | null): TrustMonitorError {

@@ -136,14 +136,8 @@ function dependencyChange({ monitors }: PreparedPlan, pruned: readonly string[])
   };
 }
 
-interface Survey {
-  /** Of the plan's monitors that are there already. */
-  readonly owners: ReadonlyMap<string, OwnerName | null>;
-  /** What is to be deleted, by id. */
-  readonly pruned: readonly string[];
-}
-
-async function survey(db: Queryable, plan: PreparedPlan): Promise<Survey> {
+/** The current owners of the plan's monitors, and the ids that it would prune. */
+async function survey(db: Queryable, plan: PreparedPlan) {
   const ids = plan.monitors.map(idOf);
   const owners = await selectOwners(db, ids);
   const inOrder = ids.map((id) => owners.get(id) ?? null);

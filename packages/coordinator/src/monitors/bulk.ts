@@ -39,9 +39,8 @@ export function requireMeant({ match, action, labels }: BulkInput): void {
 
 export function misfit(pointer: string, detail: string, hint: string): TrustMonitorError {
   const fields = [{ pointer, detail }];
-  return new TrustMonitorError('input.invalid', `${pointer} ${detail}`, {
-    ...{ where: pointer, fields, hint },
-  });
+  const message = `${pointer} ${detail}`;
+  return new TrustMonitorError('input.invalid', message, { where: pointer, fields, hint });
 }
 
 /** What pausing, resuming, labelling or deleting would do. */

@@ -8,17 +8,19 @@ import {
   TrustMonitorError,
   escapePointer,
   isTrustMonitorError,
+  slugOf,
   type CheckDefinition,
   type FieldError,
   type HttpCheck,
   type Monitor,
   type PluginCheck,
   type Secrets,
+  type JourneyCheck,
+  type JourneyStep,
 } from '@trustmonitor/protocol';
 import { writtenAt } from '@trustmonitor/probes/validate';
 import type { SecretBox } from '../runtime/secret-box.ts';
 import type { StoredMonitor } from '../store/monitors.ts';
-import { namesOfPlace, originsOf, stepAt } from './step-secrets.ts';
 
 export interface PreparedMonitor {
   readonly definition: Monitor;
@@ -116,6 +118,26 @@ function referencesIn(value: unknown, pointer = ''): Reference[] {
   );
 }
 
+const IN_STEP = /^\/journey\/steps\/(\d+)(.*)$/;
+
+function stepAt(check: CheckDefinition, pointer: string): JourneyStep | undefined {
+  const [, index] = IN_STEP.exec(pointer) ?? [];
+  return check.type === 'journey' ? check.journey.steps[Number(index)] : undefined;
+}
+
+/** Names of a place: a step may be moved or renamed, and keeps its secrets. */
+function namesOfPlace(check: CheckDefinition, pointer: string): string[] {
+  const step = stepAt(check, pointer);
+  const [, , rest = ''] = IN_STEP.exec(pointer) ?? [];
+  return step === undefined ? [pointer] : [pointer, `${slugOf(step.name)}${rest}`];
+}
+
+/** Every host that a step names: what one answers may be sent to each of them. */
+function originsOf({ journey }: JourneyCheck): string[] {
+  const origins = journey.steps.flatMap(({ url }) => /^https?:\/\/[^/?#]+/.exec(url)?.[0] ?? []);
+  return origins.map(originOf);
+}
+
 /** By the field as it is written: all that decides who gets what is sent, and who can read it. */
 type Destination = Readonly<Record<string, unknown>>;
 
@@ -208,16 +230,16 @@ function movedBetween(before: Destination, now: Destination): string | null {
   return moved === undefined ? null : `/${moved}`;
 }
 
-/** Whether a secret has this value already; one that cannot be read is to be written again. */
-export function isStored(
-  name: string,
-  value: string,
-  stored: StoredMonitor,
+/** An unreadable secret counts as different, so that it is sealed again. */
+export function isSealedValue(
   box: SecretBox,
+  owner: string,
+  name: string,
+  sealed: string,
+  value: string,
 ): boolean {
-  if (!Object.hasOwn(stored.sealedSecrets, name)) return false;
   try {
-    return box.open(stored.definition.id, name, stored.sealedSecrets[name] ?? '') === value;
+    return box.open(owner, name, sealed) === value;
   } catch (error) {
     if (isTrustMonitorError(error, 'key.invalid')) return false;
     throw error;

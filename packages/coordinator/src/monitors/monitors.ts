@@ -15,7 +15,7 @@ import {
 import { validateMonitor } from '@trustmonitor/probes/validate';
 import { isDeepStrictEqual } from 'node:util';
 import type { Closings } from '../evidence/close-incidents.ts';
-import { isStored, sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
+import { isSealedValue, sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
 import { requireExpectable } from './heartbeats/expected.ts';
 import { expectReports } from './heartbeats/expect.ts';
 import type { SecretBox } from '../runtime/secret-box.ts';
@@ -32,6 +32,7 @@ import { insertRevisions, type NewRevision } from '../store/revisions.ts';
 import { noteLastRounds } from '../store/rounds.ts';
 import { digestOfState } from '../runtime/state-digest.ts';
 import { membersOf } from '../loop/watch-list.ts';
+import { countGroups } from '../fleet/drains/rule.ts';
 
 export type Change = 'create' | 'update' | 'unchanged';
 
@@ -105,7 +106,7 @@ function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): 
       },
     );
   }
-  requiredVotes(monitor.policy.quorum, new Set(members.map(({ group }) => group)).size);
+  requiredVotes(monitor.policy.quorum, countGroups(members));
 }
 
 /**
@@ -121,7 +122,10 @@ export function changeOf(
   const isSame =
     isDeepStrictEqual(definition, stored.definition) &&
     Object.entries(secrets).every(
-      ([name, value]) => box !== null && isStored(name, value, stored, box),
+      ([name, value]) =>
+        box !== null &&
+        Object.hasOwn(stored.sealedSecrets, name) &&
+        isSealedValue(box, definition.id, name, stored.sealedSecrets[name] ?? '', value),
     );
   return isSame ? 'unchanged' : 'update';
 }

@@ -40,16 +40,10 @@ export function requireWritable(
   owners: readonly (OwnerName | null)[],
   pointerOf: (index: number) => string,
 ): void {
-  const fields = owners.flatMap((owner, i) =>
-    mayWrite(plan, owner)
-      ? []
-      : [
-          {
-            pointer: pointerOf(i),
-            detail: `belongs to the owner "${owner ?? ''}", who has applied it`,
-          },
-        ],
-  );
+  const fields = owners.flatMap((owner, i) => {
+    const detail = `belongs to the owner "${owner ?? ''}", who has applied it`;
+    return mayWrite(plan, owner) ? [] : [{ pointer: pointerOf(i), detail }];
+  });
   const [first] = fields;
   if (first === undefined) return;
   throw new TrustMonitorError('monitor.owned', `${first.pointer} ${first.detail}`, {

@@ -7,7 +7,6 @@ import {
   startOf,
   type Grid,
   type Measured,
-  type Segments,
   bucketOf,
 } from '@trustmonitor/alerting';
 import { measuredOf } from '@trustmonitor/evidence';
@@ -77,7 +76,7 @@ export class Measurement {
     for (const [segment, measured] of this.#rowsOf(objective, sli)) {
       segments.set(segment, addMeasured([segments.get(segment) ?? NOTHING, measured]));
     }
-    return this.#windows(segments);
+    return (spanMs) => measuredIn(segments, this.grid, spanMs);
   }
 
   /** Milliseconds in which the indicator was measured. */
@@ -135,10 +134,6 @@ export class Measurement {
         }
       }
     }
-  }
-
-  #windows(segments: Segments): (spanMs: number) => Measured {
-    return (spanMs) => measuredIn(segments, this.grid, spanMs);
   }
 }
 

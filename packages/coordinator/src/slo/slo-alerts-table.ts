@@ -1,5 +1,5 @@
 /** The stored state of burn rate alerts. */
-import type { BurnAlertState, BurnPairName } from '@trustmonitor/alerting';
+import type { BurnAlertState } from '@trustmonitor/alerting';
 import type { SliStatus } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
@@ -11,14 +11,7 @@ export interface StoredBurn {
   readonly sinceMs: number | null;
 }
 
-interface Row {
-  slo: string;
-  sli: SliStatus['sli'];
-  firing: BurnPairName[];
-  told: BurnPairName | null;
-  known: BurnPairName | null;
-  since: Date | null;
-}
+type Row = Pick<StoredBurn, 'slo' | 'sli'> & BurnAlertState & { since: Date | null };
 
 export async function selectBurns(db: Queryable): Promise<StoredBurn[]> {
   const { rows } = await db.query<Row>('select * from slo_alert order by slo, sli');

@@ -7,11 +7,12 @@
  * because only its minutes can be left out. Where minutes are not kept any more, the whole of it is
  * left out.
  */
-import type { Grid } from '@trustmonitor/alerting';
+import type { Grid, BadSlice } from '@trustmonitor/alerting';
 import type { MeasuredTime } from '@trustmonitor/evidence';
 import { HOUR_MS, MINUTE_MS, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import { DAY_MS } from '../store/partitions.ts';
+import { epochMs } from '../sql-time.ts';
 
 /** Time of a monitor that counts for nothing, in whole minutes: good and bad alike. */
 export interface ExcludedTime {
@@ -62,26 +63,18 @@ export async function selectVerdictSums(
   return rows;
 }
 
-/** Bad time of one row of the past: of a minute, an hour or a day. */
-export interface BadRow {
-  readonly monitor: string;
-  readonly at: Date;
-  readonly widthMs: number;
-  readonly badMs: number;
-}
-
 /** Every row with time in one of these verdicts. */
 export async function selectBadSlices(
   db: Queryable,
   monitors: readonly string[],
   verdicts: readonly Counted[],
   of: SumsOf,
-): Promise<BadRow[]> {
+): Promise<BadSlice[]> {
   const bad = verdicts.map((verdict) => `${verdict}_ms`).join(' + ');
-  const { rows } = await db.query<BadRow>(
+  const { rows } = await db.query<BadSlice>(
     `with asked as (select distinct monitor from unnest($1::text[]) as a (monitor)),
      ${partsOf('verdict', VERDICT_COLUMNS)}
-     select monitor, at, width_ms as "widthMs", ${bad} as "badMs"
+     select monitor, ${epochMs('at')} as "fromMs", ${epochMs('at')} + width_ms as "toMs", ${bad} as "badMs"
        from part where at >= ($9::timestamptz[])[1] and ${bad} > 0 order by at`,
     [monitors, ...valuesOf(of)],
   );

@@ -1,6 +1,7 @@
 /** Service level objectives, and the monitors that they are about. */
 import type { Monitor, OwnerName, ServiceLevel, Slo, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
+import { epochMs } from '../sql-time.ts';
 
 /** What an objective needs of a monitor. */
 export interface LevelledMonitor extends Pick<
@@ -18,21 +19,19 @@ export async function selectLevelledMonitors(
   db: Queryable,
   ids: readonly string[] | null = null,
 ): Promise<LevelledMonitor[]> {
-  const { rows } = await db.query<
-    Omit<LevelledMonitor, 'createdAtMs'> & { readonly created_at: Date }
-  >(
+  const { rows } = await db.query<LevelledMonitor>(
     `select m.id, r.definition->>'name' as name, r.definition->>'group' as "group",
             r.definition->'labels' as labels,
             (r.definition->>'intervalMs')::float8 as "intervalMs",
             (r.definition->>'enabled')::boolean as enabled,
             nullif(r.definition->'alerts', 'null') as alerts,
-            r.definition->'slo' as level, m.owner, m.created_at
+            r.definition->'slo' as level, m.owner, ${epochMs('m.created_at')} as "createdAtMs"
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.deleted_at is null and ($1::text[] is null or m.id = any($1)) order by m.id`,
     [ids],
   );
-  return rows.map(({ created_at, ...row }) => ({ ...row, createdAtMs: created_at.getTime() }));
+  return rows;
 }
 
 /** Monitors with an `slo` in any revision. */
@@ -50,9 +49,7 @@ export interface StoredSlo {
 
 /** In order of id. */
 export async function selectSlos(db: Queryable): Promise<StoredSlo[]> {
-  const { rows } = await db.query<{ definition: Slo; owner: OwnerName | null }>(
-    'select definition, owner from slo order by id',
-  );
+  const { rows } = await db.query<StoredSlo>('select definition, owner from slo order by id');
   return rows;
 }
 

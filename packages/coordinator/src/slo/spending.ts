@@ -39,7 +39,9 @@ export async function budgetSpending(
   };
   const excluded = await excludedTimes(db, monitors, { fromMs, toMs });
   const isByService = countsRequests(objective);
-  const slices = await (isByService ? failedRequests : badTime)(db, objective, { grid, excluded });
+  const slices = isByService
+    ? await failedRequests(db, objective, { grid, excluded })
+    : await selectBadSlices(db, monitors, badVerdictsOf(objective.level), { grid, excluded });
   const window = [new Date(fromMs), new Date(toMs)] as const;
   const incidents = await selectBudgetIncidents(db, monitors, window, MAX_INCIDENTS);
   const { byIncident, besideMs } = spendingOf(
@@ -63,20 +65,6 @@ export async function budgetSpending(
     };
   });
   return { incidents: shown.slice(0, MAX_SHOWN), besideMs: Math.round(besideMs) };
-}
-
-async function badTime(
-  db: Queryable,
-  { members, level }: Objective,
-  of: SumsOf,
-): Promise<BadSlice[]> {
-  const monitors = members.map(({ id }) => id);
-  const rows = await selectBadSlices(db, monitors, badVerdictsOf(level), of);
-  return rows.map(({ at, widthMs, ...row }) => ({
-    ...row,
-    fromMs: at.getTime(),
-    toMs: at.getTime() + widthMs,
-  }));
 }
 
 /** By service. Each request weighs the same part of the measured time. */

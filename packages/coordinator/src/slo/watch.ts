@@ -7,11 +7,6 @@
  * can start to burn. Burning budgets are evaluated until they recover. Traffic budgets are always
  * evaluated, since nearly every hour has a failed request.
  */
-import type { Logger } from 'pino';
-import type { Clock } from '../runtime/clock.ts';
-import type { Duty } from '../lease/duties.ts';
-import { Repeater } from '../runtime/repeater.ts';
-import type { Database } from '../store/database.ts';
 import { lockBurns, replaceBurns, selectBurns, type StoredBurn } from './slo-alerts-table.ts';
 import { selectSlowMonitors, selectSuspects } from './slo-sums-table.ts';
 import { burnChanges, storedAfter } from './burns.ts';
@@ -19,49 +14,26 @@ import { limitsOf, measure, settledMs, slisOf, type Measurable, type Sli } from 
 import { loadObjectives, type Objective } from './objectives.ts';
 import { countsRequests } from './requests.ts';
 import { notifyOfBurns } from './notify.ts';
+import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
 
-const LOOK_EVERY_MS = 60_000;
 /** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
 const SUSPECT_MS = 7 * 3_600_000;
 /** Results come within seconds, but may be late. A look that failed is made up for by the next. */
 const LATE_MS = 10 * 60_000;
 
-export interface SloWatchParts {
-  readonly database: Database;
-  readonly clock: Clock;
-  readonly apiUrl: string;
-  readonly log: Logger;
-}
-
-export class SloWatch implements Duty {
-  readonly #parts: SloWatchParts;
-  readonly #repeater = new Repeater(async () => {
-    try {
-      await this.look();
-    } catch (error) {
-      this.#parts.log.warn({ err: error }, 'cannot evaluate burn rates');
-    }
-    return LOOK_EVERY_MS;
-  });
+export class SloWatch extends PeriodicTask<TaskParts & { readonly apiUrl: string }> {
+  protected readonly schedule = { everyMs: 60_000 };
+  protected readonly failure = 'cannot evaluate burn rates';
   /** Up to when slow answers were looked for; before that, as far as they matter. */
   #lookedMs = -Infinity;
 
-  constructor(parts: SloWatchParts) {
-    this.#parts = parts;
-  }
-
-  start(): void {
+  override start(): void {
     this.#lookedMs = -Infinity;
-    this.#repeater.start();
+    super.start();
   }
 
-  stop(): Promise<void> {
-    return this.#repeater.stop();
-  }
-
-  /** Runs one evaluation. */
-  async look(): Promise<void> {
-    const { database, clock, apiUrl, log } = this.#parts;
+  async run(): Promise<void> {
+    const { database, clock, apiUrl, log } = this.parts;
     const nowMs = clock();
     const objectives = await loadObjectives(database, {});
     const stored = await selectBurns(database);
@@ -89,7 +61,7 @@ export class SloWatch implements Duty {
     stored: readonly StoredBurn[],
     nowMs: number,
   ): Promise<Measurable[]> {
-    const { database } = this.#parts;
+    const { database } = this.parts;
     const toMs = settledMs(nowMs);
     const since = Math.max(toMs - SUSPECT_MS, this.#lookedMs - LATE_MS);
     const limits = objectives.flatMap(limitsOf);

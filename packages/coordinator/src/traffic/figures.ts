@@ -1,9 +1,10 @@
 /** Sums of requests in the API's words. */
-import { countOf, mergeHistograms, quantile } from '@trustmonitor/alerting';
+import { countOf, mergeHistograms, quantile, type Observed } from '@trustmonitor/alerting';
 import {
   TRAFFIC_STEP_MS,
   TrustMonitorError,
   formatTimestamp,
+  PPM,
   type LatencySummary,
   type Traffic,
   type TrafficFigures,
@@ -12,6 +13,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import { selectTraffic, selectTrafficStages, type TrafficRow } from './traffic-table.ts';
+import { grouped } from '../history/rollup/summary.ts';
 
 type Step = Traffic['step'];
 
@@ -25,8 +27,25 @@ const MOST_BUCKETS = 1_500;
 /** `auto` takes the finest step that makes no more than a chart can show. */
 const ENOUGH_BUCKETS = 400;
 const DEFAULT_SPAN_MS = 86_400_000;
-const PPM = 1_000_000;
 const RECENT_MS = 300_000;
+/** Agents report a step a second after its end. */
+const REPORTED_AFTER_MS = 3_000;
+
+/** The end of the latest step that agents have reported. */
+export const reportedUntilMs = (nowMs: number): number =>
+  Math.floor((nowMs - REPORTED_AFTER_MS) / TRAFFIC_STEP_MS) * TRAFFIC_STEP_MS;
+
+/** `spanMs` covers only the steps that were reported. */
+export function sumTraffic(rows: readonly TrafficRow[]): Observed {
+  const full = rows.flatMap(({ saturationPpm }) => saturationPpm ?? []);
+  return {
+    requests: rows.reduce((sum, { requests }) => sum + requests, 0),
+    errors: rows.reduce((sum, { errors }) => sum + errors, 0),
+    ...mergeHistograms(rows),
+    saturationPpm: full.length === 0 ? null : Math.max(...full),
+    spanMs: new Set(rows.map(({ at }) => at.getTime())).size * TRAFFIC_STEP_MS,
+  };
+}
 
 export type AskedTraffic = Pick<TrafficQuery, 'step'> & {
   readonly fromMs: number | null;
@@ -51,11 +70,7 @@ export async function trafficOf(
   if (count > MOST_BUCKETS)
     throw refused('/step', `this step makes more than ${MOST_BUCKETS} buckets`);
   const rows = await selectTraffic(db, { service, fromMs, toMs, stepMs });
-  const byTime = new Map<number, TrafficRow[]>();
-  for (const row of rows) {
-    const at = row.at.getTime();
-    byTime.set(at, [...(byTime.get(at) ?? []), row]);
-  }
+  const byTime = grouped(rows, ({ at }) => at.getTime());
   return {
     service,
     step,
@@ -79,44 +94,35 @@ export async function trafficSources(db: Queryable, nowMs: number): Promise<Traf
     const span = { service, fromMs: toMs - RECENT_MS, toMs, stepMs: TRAFFIC_STEP_MS };
     recent.set(service, byStage(await selectTraffic(db, span)));
   }
-  return stages.map(({ service, stage, agents, lastAt }) => ({
-    service,
-    stage,
-    agents,
-    lastAt: lastAt.toISOString(),
-    recent: recent.get(service)?.[stage] ?? null,
+  return stages.map((source) => ({
+    ...source,
+    lastAt: source.lastAt.toISOString(),
+    recent: recent.get(source.service)?.[source.stage] ?? null,
   }));
 }
 
 function byStage(rows: readonly TrafficRow[]): Record<string, TrafficFigures> {
-  const stages = new Set(rows.map(({ stage }) => stage));
-  return Object.fromEntries(
-    [...stages].map((stage) => [stage, figuresOf(rows.filter((row) => row.stage === stage))]),
-  );
+  const stages = grouped(rows, ({ stage }) => stage);
+  return Object.fromEntries([...stages].map(([stage, some]) => [stage, figuresOf(some)]));
 }
 
 function figuresOf(rows: readonly TrafficRow[]): TrafficFigures {
-  const sum = (valueOf: (row: TrafficRow) => number): number =>
-    rows.reduce((total, row) => total + valueOf(row), 0);
-  const requests = sum((row) => row.requests);
-  const errors = sum((row) => row.errors);
-  const full = rows.flatMap(({ saturationPpm }) => (saturationPpm === null ? [] : [saturationPpm]));
+  const sum = (key: 'clientErrors' | 'totalUs' | 'unread'): number =>
+    rows.reduce((total, row) => total + row[key], 0);
+  const total = sumTraffic(rows);
+  const { requests, errors, saturationPpm } = total;
   return {
     requests,
     errors,
-    clientErrors: sum((row) => row.clientErrors),
+    clientErrors: sum('clientErrors'),
     errorRate: requests === 0 ? null : errors / requests,
-    latency: latencyOf(
-      rows,
-      sum((row) => row.totalUs),
-    ),
-    saturation: full.length === 0 ? null : Math.max(...full) / PPM,
-    unread: sum((row) => row.unread),
+    latency: latencyOf(total, sum('totalUs')),
+    saturation: saturationPpm === null ? null : saturationPpm / PPM,
+    unread: sum('unread'),
   };
 }
 
-function latencyOf(rows: readonly TrafficRow[], totalUs: number): LatencySummary | null {
-  const histogram = mergeHistograms(rows);
+function latencyOf(histogram: Observed, totalUs: number): LatencySummary | null {
   const count = countOf(histogram);
   if (count === 0) return null;
   const at = (q: number): number => quantile(histogram, q) ?? 0;

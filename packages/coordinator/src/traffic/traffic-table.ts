@@ -1,5 +1,5 @@
 /** Sums of users' requests: written as they come, rolled up by hour, read in steps of any width. */
-import type { Monitor, TrafficReport } from '@trustmonitor/protocol';
+import { HOUR_MS, type Monitor, type TrafficReport } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
 /**
@@ -103,8 +103,6 @@ export interface TrafficSpan {
   readonly stepMs: number;
 }
 
-const HOUR_MS = 3_600_000;
-
 /**
  * Buckets with anything in them, in order of time and stage. By the hour and wider they are read from hours,
  * and from steps where an hour is not written yet.
@@ -125,18 +123,7 @@ export async function selectTraffic(
          union all
          select h.at, ${columns} from traffic_hour h
           where service = $1 and at >= $2 and at < $3 and not ${isDue('h.at')}`;
-  const { rows } = await db.query<{
-    at: Date;
-    stage: string;
-    requests: number;
-    errors: number;
-    client_errors: number;
-    unread: number;
-    total_us: number;
-    saturation_ppm: number | null;
-    buckets: number[] | null;
-    counts: number[] | null;
-  }>(
+  const { rows } = await db.query<TrafficRow>(
     `with part as materialized (
        select date_bin($4 * interval '1 millisecond', at, 'epoch') as bucket_at, p.*
          from (${source}) as p),
@@ -146,42 +133,30 @@ export async function selectTraffic(
          from (select bucket_at, stage, bucket, sum(n)::float8 as n
                  from part, unnest(buckets, counts) as b (bucket, n) group by 1, 2, 3) as b
         group by 1, 2)
-     select bucket_at as at, stage, c.*, h.buckets, h.counts
+     select bucket_at as at, stage, requests, errors, client_errors as "clientErrors", unread,
+            total_us as "totalUs", saturation_ppm as "saturationPpm",
+            coalesce(h.buckets, '[]') as buckets, coalesce(h.counts, '[]') as counts
        from (select bucket_at, stage, ${sumsAs('float8')} from part group by 1, 2) as c
        left join histogram h using (bucket_at, stage)
       order by 1, 2`,
     [service, new Date(fromMs), new Date(toMs), stepMs],
   );
-  return rows.map((row) => ({
-    at: row.at,
-    stage: row.stage,
-    requests: row.requests,
-    errors: row.errors,
-    clientErrors: row.client_errors,
-    unread: row.unread,
-    totalUs: row.total_us,
-    buckets: row.buckets ?? [],
-    counts: row.counts ?? [],
-    saturationPpm: row.saturation_ppm,
-  }));
+  return rows;
 }
 
 /** Services with reports since that time, and the latest report of each stage. */
-export async function selectTrafficStages(
-  db: Queryable,
-  since: Date,
-): Promise<{ service: string; stage: string; agents: string[]; lastAt: Date }[]> {
+export async function selectTrafficStages(db: Queryable, since: Date) {
   const { rows } = await db.query<{
     service: string;
     stage: string;
     agents: string[];
-    last_at: Date;
+    lastAt: Date;
   }>(
-    `select service, stage, array_agg(distinct agent order by agent) as agents, max(at) as last_at
+    `select service, stage, array_agg(distinct agent order by agent) as agents, max(at) as "lastAt"
        from traffic_step where at >= $1 group by 1, 2 order by 1, 2`,
     [since],
   );
-  return rows.map(({ last_at: lastAt, ...row }) => ({ ...row, lastAt }));
+  return rows;
 }
 
 /** Whether requests of this stage were read since, be it that there were none. */

@@ -1,9 +1,10 @@
 /** What users' own requests say of an incident: the best evidence for it, or against it. */
-import { usersFound, type UsersRequests } from '@trustmonitor/alerting';
+import { usersFound } from '@trustmonitor/alerting';
 import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import type { Explanation } from '../store/incidents.ts';
 import { selectFloods, selectTraffic, type TrafficRow } from './traffic-table.ts';
+import { sumTraffic } from './figures.ts';
 
 /** The baseline period. */
 const BEFORE_MS = 30 * 60_000;
@@ -30,8 +31,8 @@ export async function usersFindings(
   const isDuring = ({ at }: TrafficRow): boolean =>
     at.getTime() >= beganMs && at.getTime() < newestMs;
   const found = usersFound(
-    summed(rows.filter(isDuring)),
-    summed(rows.filter(({ at }) => at.getTime() < beganMs)),
+    sumTraffic(rows.filter(isDuring)),
+    sumTraffic(rows.filter(({ at }) => at.getTime() < beganMs)),
   );
   const flood = (await selectFloods(db, beganMs - FLOOD_BEFORE_MS, toMs)).get(service);
   const values = { service: [service] };
@@ -39,14 +40,4 @@ export async function usersFindings(
     ...(found === null ? [] : [{ region: null, ...found, values }]),
     ...(flood === undefined ? [] : [{ region: null, code: 'users_flood', detail: flood, values }]),
   ];
-}
-
-/** Over the steps that were read: without one nothing is known. */
-function summed(rows: readonly TrafficRow[]): UsersRequests {
-  const steps = new Set(rows.map(({ at }) => at.getTime()));
-  return {
-    requests: rows.reduce((sum, row) => sum + row.requests, 0),
-    errors: rows.reduce((sum, row) => sum + row.errors, 0),
-    spanMs: steps.size * TRAFFIC_STEP_MS,
-  };
 }

@@ -73,11 +73,8 @@ function timesOf({ alert, since, at }: Story): { startsAt: string; endsAt?: stri
   return alert === 'pulse' ? { startsAt } : { startsAt, endsAt: new Date(endMs).toISOString() };
 }
 
-function credentials({
-  username,
-  password,
-  token,
-}: OpenedChannel<'alertmanager'>): Record<string, string> {
+function credentials(channel: OpenedChannel<'alertmanager'>): Record<string, string> {
+  const { username, password, token } = channel;
   if (token !== undefined) return { authorization: `Bearer ${token}` };
   if (username === undefined || password === undefined) return {};
   const basic = Buffer.from(`${username}:${password}`).toString('base64');

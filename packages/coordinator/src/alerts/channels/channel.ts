@@ -22,16 +22,20 @@ export interface Message {
  * `refusedFor`: the recipients that failed while others got the message, now or earlier. Only they
  * are retried.
  */
-export type Delivery =
-  | { readonly ok: true }
-  | {
-      readonly ok: false;
-      readonly retry: 'soon' | 'slowly' | 'never';
-      /** The retry delay that the receiver asked for, if any. */
-      readonly retryAfterSeconds: number | null;
-      readonly error: string;
-      readonly refusedFor?: readonly string[];
-    };
+export type Delivery = { readonly ok: true } | FailedDelivery;
+
+export interface FailedDelivery {
+  readonly ok: false;
+  readonly retry: 'soon' | 'slowly' | 'never';
+  /** The retry delay that the receiver asked for, if any. */
+  readonly retryAfterSeconds: number | null;
+  readonly error: string;
+  readonly refusedFor?: readonly string[];
+}
+
+export function failedDelivery(retry: FailedDelivery['retry'], error: string): FailedDelivery {
+  return { ok: false, retry, retryAfterSeconds: null, error };
+}
 
 /** Delivers one message, before `signal` aborts. Never throws for what the receiver does. */
 export type Deliver<T extends ChannelType> = (

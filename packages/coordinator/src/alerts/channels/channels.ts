@@ -3,10 +3,8 @@ import { createHmac } from 'node:crypto';
 import { canonicalText } from '@trustmonitor/evidence';
 import {
   TrustMonitorError,
-  isTrustMonitorError,
   openChannel,
   publishChannel,
-  type Channel,
   type ChannelInput,
   type KeptSecret,
   type OpenedChannel,
@@ -17,6 +15,7 @@ import { digestOfState } from '../../runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
 import { upsertChannel, type StoredChannel } from '../../store/channels.ts';
 import type { Queryable } from '../../store/database.ts';
+import { isSealedValue } from '../../monitors/monitor-secrets.ts';
 
 /** The fields that determine where a channel's secret is sent. */
 const DESTINATION = ['type', 'url', 'apiUrl', 'host', 'port', 'security', 'ca'] as const;
@@ -59,7 +58,8 @@ export function sealChannel(
   const { channel, secrets } = publishChannel(input, keep);
   const sealedSecrets = Object.entries(secrets).map(([name, value]) => {
     const before = stored?.sealedSecrets[name];
-    const isSame = before !== undefined && holds(box, channel, name, before, value);
+    const isSame =
+      before !== undefined && isSealedValue(box, ownerOf(channel), name, before, value);
     return [name, isSame ? before : box.seal(ownerOf(channel), name, value)] as const;
   });
   return { definition: channel, sealedSecrets: Object.fromEntries(sealedSecrets) };
@@ -87,22 +87,6 @@ function refuseOtherPlace(
 function refused({ pointer }: KeptSecret, message: string, hint: string): TrustMonitorError {
   const fields = [{ pointer, detail: message }];
   return new TrustMonitorError('input.invalid', message, { where: pointer, hint, fields });
-}
-
-/** Whether this value is already sealed. An unreadable one must be sealed again. */
-function holds(
-  box: SecretBox,
-  channel: Channel,
-  name: string,
-  sealed: string,
-  value: string,
-): boolean {
-  try {
-    return box.open(ownerOf(channel), name, sealed) === value;
-  } catch (error) {
-    if (isTrustMonitorError(error, 'key.invalid')) return false;
-    throw error;
-  }
 }
 
 /** Throws `key.invalid` when the secrets cannot be read. */

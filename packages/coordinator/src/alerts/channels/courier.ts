@@ -21,8 +21,8 @@ import {
   selectOutboxDue,
   type OutboxRow,
 } from './outbox-table.ts';
-import { Wakeup } from '../../runtime/wakeup.ts';
-import type { Delivery } from './channel.ts';
+import { Repeater } from '../../runtime/repeater.ts';
+import { failedDelivery, type Delivery, type FailedDelivery } from './channel.ts';
 import { deliver } from './registry.ts';
 import { vapidKeysOf, type VapidKeys } from './vapid.ts';
 
@@ -60,12 +60,11 @@ export class Courier {
   readonly #database: Database;
   readonly #secretBox: SecretBox;
   readonly #log: Logger;
-  readonly #wakeup = new Wakeup();
+  readonly #repeater = new Repeater(() => this.#startWorkers());
   readonly #workers = new Map<string, Promise<void>>();
   readonly #stop = new AbortController();
   readonly #vapid: VapidKeys;
   #givenUp = 0;
-  #running: Promise<void> = Promise.resolve();
 
   constructor({ database, secretBox, log }: CourierParts) {
     this.#database = database;
@@ -80,28 +79,19 @@ export class Courier {
   }
 
   start(): void {
-    this.#running = this.#run();
+    this.#repeater.start();
   }
 
   /** Something was written to the outbox. */
   wake(): void {
-    this.#wakeup.wake();
+    this.#repeater.wake();
   }
 
   /** Breaks off deliveries in progress; they are tried again after the next start. */
   async stop(): Promise<void> {
     this.#stop.abort();
-    this.#wakeup.wake();
-    await this.#running;
+    await this.#repeater.stop();
     await Promise.all(this.#workers.values());
-  }
-
-  async #run(): Promise<void> {
-    let waitMs = 0;
-    while (!this.#stop.signal.aborted) {
-      await this.#wakeup.wait(waitMs);
-      waitMs = await this.#startWorkers();
-    }
   }
 
   /** Starts a worker for each channel with something due; returns when to look again. */
@@ -128,7 +118,7 @@ export class Courier {
         if (row === null) break;
         await this.#deliver(row);
       }
-      this.#wakeup.wake();
+      this.#repeater.wake();
     } catch (error) {
       // Retried at the next poll, to avoid a busy loop while the database is down.
       this.#log.error({ err: error, channel }, 'cannot process the messages of a channel');
@@ -160,13 +150,11 @@ export class Courier {
 
   async #attempt(row: OutboxRow): Promise<Delivery> {
     const stored = await selectChannel(this.#database, row.channel);
-    if (stored === null) return failed('never', 'the channel is gone');
+    if (stored === null) return failedDelivery('never', 'the channel is gone');
     const signal = timeLimit(SEND_TIMEOUT_MS, this.#stop.signal);
     const { id, createdAt, recipients } = row;
-    const message = {
-      ...{ id, createdAt, payload: row.payload as Payload },
-      ...(recipients === null ? {} : { recipients }),
-    };
+    const payload = row.payload as Payload;
+    const message = { id, createdAt, payload, ...(recipients !== null && { recipients }) };
     try {
       const channel = unsealChannel(stored, this.#secretBox);
       return await deliver(channel, message, signal, this.#vapid);
@@ -174,20 +162,13 @@ export class Courier {
       // One message that cannot be sent must not keep the channel's others waiting.
       this.#log.error({ err: error, ...namesOf(row) }, 'message not sent');
       const isKey = isTrustMonitorError(error, 'key.invalid');
-      return failed('slowly', isKey ? error.message : 'internal error, see the log');
+      return failedDelivery('slowly', isKey ? error.message : 'internal error, see the log');
     }
   }
 }
 
-interface Names {
-  readonly channel: string;
-  readonly message: string;
-  readonly traceId?: string;
-  readonly traceIds?: readonly string[];
-}
-
 /** Log fields for a message, with the trace ids of its rounds. */
-function namesOf({ id, channel, payload }: OutboxRow): Names {
+function namesOf({ id, channel, payload }: OutboxRow): object {
   const [traceId, ...others] = traceIdsOf(payload as Payload);
   if (traceId === undefined) return { channel, message: id };
   if (others.length === 0) return { channel, message: id, traceId };
@@ -201,28 +182,18 @@ function traceIdsOf(payload: Payload): string[] {
 }
 
 /** The delay in seconds; null to give up. */
-function nextTryOf(
-  { recipients, attempts }: OutboxRow,
-  delivery: Delivery & { ok: false },
-): number | null {
+function nextTryOf({ recipients, attempts }: OutboxRow, delivery: FailedDelivery): number | null {
   if (delivery.refusedFor === undefined) return retryInSeconds(attempts, delivery);
   // The first partial failure is always retried, regardless of earlier attempts.
   if (recipients !== null && attempts >= MAX_ATTEMPTS_IN_PART) return null;
   return retryInSeconds(attempts, { ...delivery, retry: 'soon' });
 }
 
-function failed(retry: (Delivery & { ok: false })['retry'], error: string): Delivery {
-  return { ok: false, retry, retryAfterSeconds: null, error };
-}
-
 /**
  * Capped exponential backoff, half of it jitter; null to give up. Honours the receiver's delay, up to
  * an hour.
  */
-export function retryInSeconds(
-  attempts: number,
-  delivery: Delivery & { ok: false },
-): number | null {
+export function retryInSeconds(attempts: number, delivery: FailedDelivery): number | null {
   const { retry, retryAfterSeconds } = delivery;
   const isSlow = retry === 'slowly' && attempts > QUICK_ATTEMPTS;
   if (retry === 'never' || attempts >= (isSlow ? MAX_SLOW_ATTEMPTS : MAX_ATTEMPTS)) return null;

@@ -2,9 +2,10 @@
 import { domainToASCII } from 'node:url';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import { createTransport } from 'nodemailer';
-import type { Deliver, Delivery, Message } from './channel.ts';
+import { failedDelivery, type Deliver, type Delivery, type Message } from './channel.ts';
 import { storyOf } from './story.ts';
 import { cut, linesOf, oneLine } from './text.ts';
+import { errorText } from '../../errors.ts';
 
 const MAX_SUBJECT = 200;
 /** Shorter than the courier's deadline, whose error is less specific. */
@@ -31,7 +32,7 @@ export const deliverEmail: Deliver<'email'> = async (channel, message, signal) =
     const isRest = message.recipients !== undefined;
     if (isRest && refusals.length > 0) return refusedInPart(refusals);
     const retry = retryOf(refusals.length > 0 ? refusals : [error]);
-    return { ok: false, retry, retryAfterSeconds: null, error: wordsOf(error) };
+    return failedDelivery(retry, wordsOf(error));
   } finally {
     transport.close();
   }
@@ -66,21 +67,14 @@ function refusalsIn(outcome: unknown): readonly Refusal[] {
 function refusedInPart(refusals: readonly Refusal[]): Delivery {
   const words = refusals.map((one) => `${one.recipient}: ${wordsOf(one)}`);
   return {
-    ...{ ok: false, retry: retryOf(refusals), retryAfterSeconds: null },
-    error: `refused for ${words.join('; ')}`,
+    ...failedDelivery(retryOf(refusals), `refused for ${words.join('; ')}`),
     refusedFor: refusals.map(({ recipient }) => recipient),
   };
 }
 
 /** A transport to the channel's server. The caller closes it. */
-export function transportOf({
-  host,
-  port,
-  security = 'starttls',
-  ca,
-  ...login
-}: OpenedChannel<'email'>) {
-  const { username, password } = login;
+export function transportOf(channel: OpenedChannel<'email'>) {
+  const { host, port, security = 'starttls', ca, username, password } = channel;
   return createTransport({
     host,
     port: port ?? PORTS[security],
@@ -138,6 +132,4 @@ function retryOf(errors: readonly unknown[]): 'soon' | 'slowly' {
   return isPermanent ? 'slowly' : 'soon';
 }
 
-function wordsOf(error: unknown): string {
-  return oneLine(error instanceof Error ? error.message : String(error));
-}
+const wordsOf = (error: unknown): string => oneLine(errorText(error));

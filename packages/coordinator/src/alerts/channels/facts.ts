@@ -72,8 +72,10 @@ export function inWords(at: Timestamp): string {
   return `${at.slice(0, 10)} ${at.slice(11, 19)} UTC`;
 }
 
-export const duration = (since: Timestamp, until: Timestamp): string =>
-  formatSpan(Date.parse(until) - Date.parse(since));
+export function timeFacts({ since, at }: Pick<Story, 'since' | 'at'>, isOver: boolean): Fact[] {
+  const start = fact('Since', inWords(since));
+  return isOver ? [start, fact('Lasted', formatSpan(Date.parse(at) - Date.parse(since)))] : [start];
+}
 
 /** Messages from older coordinators have no runbook. */
 export function withRunbook(link: Link, { runbook }: { readonly runbook?: string }): Link[] {

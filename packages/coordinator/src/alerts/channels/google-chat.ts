@@ -3,10 +3,9 @@ import { createHash } from 'node:crypto';
 import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf, type Story } from './facts.ts';
-import { escapeHtml } from './html.ts';
 import { post } from './post.ts';
 import { storyOf } from './story.ts';
-import { cut, oneLine, plainUrl } from './text.ts';
+import { cut, oneLine, plainUrl, escapeHtml } from './text.ts';
 
 /** 32,000 bytes in all (https://developers.google.com/workspace/chat/api/reference/rest/v1/spaces.messages/create). */
 const MAX = { title: 300, value: 300, facts: 12, links: 5 };

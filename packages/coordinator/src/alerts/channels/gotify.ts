@@ -1,5 +1,4 @@
 /** Gotify: https://gotify.net/api-docs. */
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { post, under } from './post.ts';
 import { storyOf } from './story.ts';
@@ -10,14 +9,9 @@ const MAX = { title: 250, message: 10_000 };
 const PRIORITY = { critical: 10, error: 8, warning: 5, info: 5 } as const;
 
 export const deliverGotify: Deliver<'gotify'> = (channel, { payload }, signal) => {
-  const headers = { 'x-gotify-key': channel.token };
-  return post({ url: under(channel.url, '/message'), body: bodyOf(payload), headers }, signal);
-};
-
-function bodyOf(payload: Payload): object {
   const story = storyOf(payload);
   const [first] = story.links;
-  return {
+  const body = {
     title: cut(oneLine(story.title), MAX.title),
     message: cut(linesOf(story).join('\n'), MAX.message),
     priority: story.alert === 'close' ? PRIORITY.info : PRIORITY[story.severity],
@@ -28,4 +22,6 @@ function bodyOf(payload: Payload): object {
         : { 'client::notification': { click: { url: plainUrl(first.url) } } }),
     },
   };
-}
+  const headers = { 'x-gotify-key': channel.token };
+  return post({ url: under(channel.url, '/message'), body, headers }, signal);
+};

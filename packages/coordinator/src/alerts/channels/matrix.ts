@@ -2,10 +2,9 @@
 import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf } from './facts.ts';
-import { escapeHtml } from './html.ts';
 import { post, under } from './post.ts';
 import { storyOf } from './story.ts';
-import { cut, linesOf, oneLine, plainUrl } from './text.ts';
+import { cut, linesOf, oneLine, plainUrl, escapeHtml } from './text.ts';
 
 /** An event has 65,536 bytes at most (https://spec.matrix.org/latest/client-server-api/#size-limits). */
 const MAX = { title: 600, value: 500, facts: 20, text: 12_000 };

@@ -1,6 +1,4 @@
 /** ntfy: published as JSON, so that no text has to pass through a header. */
-import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { post } from './post.ts';
 import { storyOf } from './story.ts';
@@ -14,15 +12,10 @@ const PRIORITY = { critical: 5, error: 4, warning: 3, info: 3 } as const;
 export const deliverNtfy: Deliver<'ntfy'> = async (channel, { payload }, signal) => {
   const { token } = channel;
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const url = channel.url ?? SERVER;
-  return post({ url, body: payloadOf(payload, channel), headers }, signal);
-};
-
-function payloadOf(payload: Payload, channel: OpenedChannel<'ntfy'>): object {
   const story = storyOf(payload);
   const isOver = story.alert === 'close';
   const [first] = story.links;
-  return {
+  const body = {
     topic: channel.topic,
     title: cutBytes(oneLine(story.title), MAX_BYTES.title),
     message: cutBytes(linesOf(story).join('\n'), MAX_BYTES.message),
@@ -33,4 +26,5 @@ function payloadOf(payload: Payload, channel: OpenedChannel<'ntfy'>): object {
       return { action: 'view', label, url: plainUrl(url) };
     }),
   };
-}
+  return post({ url: channel.url ?? SERVER, body, headers }, signal);
+};

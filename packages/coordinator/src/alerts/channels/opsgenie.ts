@@ -1,41 +1,26 @@
-/** Opsgenie, Alert API: alerts are created and closed by alias. */
-import type { Message as Payload } from '../announce.ts';
-import type { Deliver, Delivery } from './channel.ts';
+/** Opsgenie and Jira Service Management: alerts are created and closed by alias. */
+import type { Deliver } from './channel.ts';
 import type { Story } from './facts.ts';
 import { postAll, under } from './post.ts';
 import { storiesOf } from './story.ts';
 import { cut, linesOf, oneLine } from './text.ts';
 
-const API = 'https://api.opsgenie.com';
+const OPSGENIE_API = 'https://api.opsgenie.com';
+/** https://developer.atlassian.com/cloud/jira/service-desk-ops/rest/v1/api-group-integration-events/ */
+const JSM_API = 'https://api.atlassian.com/jsm/ops/integration';
 /** https://docs.opsgenie.com/docs/alert-api */
 const MAX = { message: 130, alias: 512, description: 15_000, entity: 512, note: 25_000 };
 const PRIORITY = { critical: 'P1', error: 'P2', warning: 'P3', info: 'P5' } as const;
 const SOURCE = 'TrustMonitor';
 
-export const deliverOpsgenie: Deliver<'opsgenie'> = (
-  { apiUrl = API, ...channel },
-  message,
-  signal,
-) => sendAlerts({ ...channel, apiUrl }, message.payload, signal);
-
-export interface AlertService {
-  readonly apiUrl: string;
-  readonly apiKey: string;
-  readonly tags?: readonly string[];
-}
-
-/** Sends to any service that implements Opsgenie's Alert API. */
-export function sendAlerts(
-  service: AlertService,
-  payload: Payload,
-  signal: AbortSignal,
-): Promise<Delivery> {
-  const headers = { authorization: `GenieKey ${service.apiKey}` };
-  const posts = requestsOf(payload, service).map(({ path, body }) => {
-    return { url: under(service.apiUrl, path), body, headers };
-  });
+export const deliverOpsgenie: Deliver<'opsgenie' | 'jsm'> = (channel, { payload }, signal) => {
+  const api = channel.apiUrl ?? (channel.type === 'jsm' ? JSM_API : OPSGENIE_API);
+  const headers = { authorization: `GenieKey ${channel.apiKey}` };
+  const posts = storiesOf(payload)
+    .flatMap((story) => requestsOf(story, channel.tags ?? []))
+    .map(({ path, body }) => ({ url: under(api, path), body, headers }));
   return postAll(posts, signal);
-}
+};
 
 interface AlertRequest {
   readonly path: string;
@@ -43,14 +28,10 @@ interface AlertRequest {
 }
 
 /** One for each alert. A test opens one and closes it. */
-function requestsOf(payload: Payload, channel: AlertService): AlertRequest[] {
-  return storiesOf(payload).flatMap((story) => requestsFor(story, channel));
-}
-
-function requestsFor(story: Story, channel: AlertService): AlertRequest[] {
+function requestsOf(story: Story, tags: readonly string[]): AlertRequest[] {
   return story.keys.flatMap((key) => {
     const alias = cut(key, MAX.alias);
-    const create = { path: '/v2/alerts', body: alertOf(story, alias, channel.tags ?? []) };
+    const create = { path: '/v2/alerts', body: alertOf(story, alias, tags) };
     const doing = (action: 'acknowledge' | 'close'): AlertRequest => ({
       path: `/v2/alerts/${encodeURIComponent(alias)}/${action}?identifierType=alias`,
       body: { source: SOURCE, note: cut(oneLine(story.title), MAX.note) },

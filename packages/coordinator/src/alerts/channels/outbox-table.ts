@@ -57,27 +57,17 @@ export async function claimOutbox(
   channel: string,
   claimSeconds: number,
 ): Promise<OutboxRow | null> {
-  const { rows } = await db.query<{
-    id: string;
-    channel: string;
-    payload: unknown;
-    attempts: number;
-    created_at: Date;
-    recipients: string[] | null;
-  }>(
+  const { rows } = await db.query<OutboxRow>(
     `update outbox set attempts = attempts + 1,
             next_attempt_at = now() + make_interval(secs => $2)
       where id = (
         select w.id from outbox w
          where w.channel = $1 and w.next_attempt_at <= now() and ${HAS_TURN}
          order by w.next_attempt_at, w.number limit 1 for update of w skip locked)
-      returning id, channel, payload, attempts, created_at, recipients`,
+      returning id, channel, payload, attempts, created_at as "createdAt", recipients`,
     [channel, claimSeconds],
   );
-  const row = rows[0];
-  if (row === undefined) return null;
-  const { id, payload, attempts, created_at: createdAt, recipients } = row;
-  return { id, channel: row.channel, payload, attempts, createdAt, recipients };
+  return rows[0] ?? null;
 }
 
 /** Gives up a claim whose message was not sent: it is due at once, and nothing was tried. */

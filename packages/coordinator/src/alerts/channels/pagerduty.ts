@@ -2,7 +2,6 @@
  * PagerDuty, Events API v2: alerts are triggered, acknowledged and resolved under the incident's id.
  */
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { factsWithin, type Story } from './facts.ts';
 import { postAll, under } from './post.ts';
@@ -15,15 +14,12 @@ const MAX = { summary: 1_024, source: 255, detail: 4_000 };
 
 export const deliverPagerduty: Deliver<'pagerduty'> = async (channel, { payload }, signal) => {
   const url = under(channel.apiUrl ?? EVENTS, '/v2/enqueue');
-  const posts = payloadsOf(payload, channel).map((body) => ({ url, body }));
+  const events = storiesOf(payload).flatMap((story) => eventsOf(story, channel));
+  const posts = events.map((body) => ({ url, body }));
   return postAll(posts, signal);
 };
 
 /** One event for each alert. A test opens one and closes it. */
-function payloadsOf(payload: Payload, channel: OpenedChannel<'pagerduty'>): object[] {
-  return storiesOf(payload).flatMap((story) => eventsOf(story, channel));
-}
-
 function eventsOf(story: Story, channel: OpenedChannel<'pagerduty'>): object[] {
   return story.keys.flatMap((key) => {
     const event = { routing_key: channel.routingKey, dedup_key: cut(key, 255) };

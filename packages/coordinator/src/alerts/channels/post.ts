@@ -1,7 +1,7 @@
 /** One HTTP request to a receiver, and what its answer means. */
 import { STATUS_CODES } from 'node:http';
 import { fetch, type Headers } from 'undici';
-import type { Delivery } from './channel.ts';
+import { failedDelivery, type Delivery, type FailedDelivery } from './channel.ts';
 import { oneLine } from './text.ts';
 
 export interface Post {
@@ -20,13 +20,11 @@ export interface Answer {
   readonly words: string;
 }
 
-type Refusal = Delivery & { readonly ok: false };
-
 /**
  * Overrides what the status code implies; `delivered` for an error that means success; null for no
  * override.
  */
-export type Judgement = Partial<Omit<Refusal, 'ok'>> | 'delivered' | null;
+export type Judgement = Partial<Omit<FailedDelivery, 'ok'>> | 'delivered' | null;
 
 /** Headers of a body that is a form. */
 export const FORM = { 'content-type': 'application/x-www-form-urlencoded' } as const;
@@ -73,7 +71,7 @@ export async function post(request: Post, signal: AbortSignal): Promise<Delivery
     if (judgement === 'delivered' || (response.ok && judgement === null)) return { ok: true };
     return { ...refusalOf(answer, response.headers), ...judgement };
   } catch (error) {
-    return { ok: false, retry: 'soon', retryAfterSeconds: null, error: wordsOf(error) };
+    return failedDelivery('soon', wordsOf(error));
   }
 }
 
@@ -86,7 +84,7 @@ export async function postAll(posts: readonly Post[], signal: AbortSignal): Prom
   return { ok: true };
 }
 
-function retryAfterStatus(status: number): Refusal['retry'] {
+function retryAfterStatus(status: number): FailedDelivery['retry'] {
   if (status === GONE) return 'never';
   return status >= 400 && status < 500 && !PASSING.includes(status) ? 'slowly' : 'soon';
 }
@@ -109,7 +107,7 @@ async function startOf(body: AsyncIterable<Uint8Array> | null): Promise<string> 
   return Buffer.concat(chunks).subarray(0, MAX_ANSWER_BYTES).toString('utf8');
 }
 
-function refusalOf({ status, words }: Answer, headers: Headers): Refusal {
+function refusalOf({ status, words }: Answer, headers: Headers): FailedDelivery {
   return {
     ok: false,
     retry: retryAfterStatus(status),

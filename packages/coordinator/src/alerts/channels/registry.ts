@@ -7,7 +7,6 @@ import { deliverDiscord } from './discord.ts';
 import { deliverEmail } from './email.ts';
 import { deliverGoogleChat } from './google-chat.ts';
 import { deliverGotify } from './gotify.ts';
-import { deliverJsm } from './jsm.ts';
 import { deliverMatrix } from './matrix.ts';
 import { deliverNtfy } from './ntfy.ts';
 import { deliverOpsgenie } from './opsgenie.ts';
@@ -40,7 +39,7 @@ const DELIVER: { readonly [T in ChannelType]: Deliver<T> } = {
   apprise: deliverApprise,
   googlechat: deliverGoogleChat,
   gotify: deliverGotify,
-  jsm: deliverJsm,
+  jsm: deliverOpsgenie,
   matrix: deliverMatrix,
   pushover: deliverPushover,
   template: deliverTemplate,

@@ -14,15 +14,20 @@ interface Mail {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+export async function openEmailChannel(db: Queryable, secretBox: SecretBox, id: string) {
+  const stored = await selectChannel(db, id);
+  const channel = stored && unsealChannel(stored, secretBox);
+  if (channel?.type !== 'email') throw new Error(`there is no email channel ${id}`);
+  return channel;
+}
+
 /** Throws if the channel is gone or its server refuses the mail. */
 export async function sendMail(
   { database, secretBox }: { readonly database: Queryable; readonly secretBox: SecretBox },
   channelId: string,
   { senderName, headers, ...mail }: Mail,
 ): Promise<void> {
-  const stored = await selectChannel(database, channelId);
-  const channel = stored && unsealChannel(stored, secretBox);
-  if (channel?.type !== 'email') throw new Error(`there is no email channel ${channelId}`);
+  const channel = await openEmailChannel(database, secretBox, channelId);
   const transport = transportOf(channel);
   try {
     await transport.sendMail({

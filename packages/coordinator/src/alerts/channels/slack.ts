@@ -5,7 +5,7 @@ import { factsWithin, markOf } from './facts.ts';
 import { post } from './post.ts';
 import { isSlackCompatible, markdownPayloadOf } from './slack-compatible.ts';
 import { storyOf } from './story.ts';
-import { cut, oneLine, plainUrl } from './text.ts';
+import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
 
 /** https://docs.slack.dev/reference/block-kit/blocks */
 const MAX = { header: 150, text: 3_000, field: 2_000, fields: 10 };
@@ -25,7 +25,7 @@ function payloadOf(payload: Payload): object {
   );
   return {
     // Read in notifications, and by what shows no blocks.
-    text: escape(cut(title, MAX.text)),
+    text: escapeTags(cut(title, MAX.text)),
     unfurl_links: false,
     unfurl_media: false,
     blocks: [
@@ -47,9 +47,4 @@ function section(text: object): object {
 
 function plain(text: string, limit: number): object {
   return { type: 'plain_text', text: cut(text, limit), emoji: false };
-}
-
-/** The three characters that Slack's markup, and so every mention, is made of. */
-function escape(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

@@ -14,7 +14,7 @@ import type { SloMessage } from '../../slo/message.ts';
 import type { FlagMessage } from '../../fleet/trust/message.ts';
 import {
   commonOf,
-  duration,
+  timeFacts,
   fact,
   inWords,
   isHttp,
@@ -66,10 +66,10 @@ export function storyOf(message: Message): Story {
 }
 
 function ofIncident(message: IncidentMessage): Story {
-  const { monitor, verdict, reason, since, links, runbook, trace, type } = message;
+  const { monitor, verdict, reason, links, runbook, trace, type } = message;
   const isOver = type === 'incident.resolved';
   return {
-    title: message.summary,
+    ...commonOf(message, isOver),
     facts: [
       fact('Monitor', monitor.name),
       fact('Target', monitor.target),
@@ -80,8 +80,7 @@ function ofIncident(message: IncidentMessage): Story {
       ...((message.cause ?? null) === null ? [] : [fact('Cause', message.cause ?? '')]),
       ...((message.users ?? null) === null ? [] : [fact('Users', message.users ?? '')]),
       ...changed(message),
-      fact('Since', inWords(since)),
-      ...(isOver ? [fact('Lasted', duration(since, message.at))] : []),
+      ...timeFacts(message, isOver),
       ...runbookFacts(runbook),
     ],
     links: [
@@ -91,15 +90,12 @@ function ofIncident(message: IncidentMessage): Story {
       { label: 'Dashboard', url: links.dashboard ?? '' },
       { label: 'Trace', url: trace?.url ?? '' },
     ].filter(({ url }) => isHttp(url)),
-    unnamed: 0,
     command: message.verify,
     severity: severityOf(verdict),
     alert: isOver ? 'close' : type === 'incident.acknowledged' ? 'acknowledge' : 'open',
     keys: [message.incident],
     thread: `Incident: ${monitor.name}`,
     subject: monitor.id,
-    at: message.at,
-    since,
   };
 }
 
@@ -230,8 +226,7 @@ function ofSlo(message: SloMessage): Story {
         ? []
         : [fact('Promised', `${objective.target} % ${sli} in ${objective.window}`)]),
       ...(objective === null ? [] : [fact('Burn rate', rates)]),
-      fact('Since', inWords(message.since)),
-      ...(isOver ? [fact('Lasted', duration(message.since, message.at))] : []),
+      ...timeFacts(message, isOver),
     ],
     links: withRunbook({ label: 'Objective', url: message.links.slo }, message.links),
     severity,
@@ -260,7 +255,7 @@ function ofFlags(message: FlagMessage): Story {
 }
 
 function ofAnomaly(message: AnomalyMessage): Story {
-  const { kind, monitor, reason, regions, since, runbook, links } = message;
+  const { kind, monitor, reason, regions, runbook, links } = message;
   const isOver = message.type === 'monitor.normal';
   return {
     ...commonOf(message, isOver),
@@ -269,8 +264,7 @@ function ofAnomaly(message: AnomalyMessage): Story {
       fact('Target', monitor.target),
       fact(isOver ? 'Over, as' : 'Seen', reason),
       ...(regions.length === 0 ? [] : [fact('Regions', regions.join(', '))]),
-      fact('Since', inWords(since)),
-      ...(isOver ? [fact('Lasted', duration(since, message.at))] : []),
+      ...timeFacts(message, isOver),
       ...runbookFacts(runbook),
     ],
     links: [

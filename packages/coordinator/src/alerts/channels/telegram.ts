@@ -1,22 +1,15 @@
 /** Telegram, by a bot: `sendMessage` with HTML. */
-import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf } from './facts.ts';
 import { post, under } from './post.ts';
 import { storyOf } from './story.ts';
-import { cut, oneLine, plainUrl } from './text.ts';
+import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
 
 const API = 'https://api.telegram.org';
 /** A message has 4096 characters at most; what escaping adds is not counted, and stays below. */
 const MAX = { title: 600, value: 300, facts: 9 };
 
 export const deliverTelegram: Deliver<'telegram'> = async (channel, { payload }, signal) => {
-  const url = under(channel.apiUrl ?? API, `/bot${channel.botToken}/sendMessage`);
-  return post({ url, body: payloadOf(payload, channel) }, signal);
-};
-
-function payloadOf(payload: Payload, channel: OpenedChannel<'telegram'>): object {
   const story = storyOf(payload);
   const facts = factsWithin(story, MAX.facts).map(
     ({ label, value }) => `${escape(label)}: ${escape(cut(oneLine(value), MAX.value))}`,
@@ -30,23 +23,21 @@ function payloadOf(payload: Payload, channel: OpenedChannel<'telegram'>): object
     links.join(' · '),
     story.command === null ? '' : `<code>${escape(cut(story.command, MAX.value))}</code>`,
   ];
-  return {
+  const body = {
     chat_id: channel.chatId,
     ...(channel.threadId === undefined ? {} : { message_thread_id: channel.threadId }),
     text: lines.filter((line) => line !== '').join('\n'),
     parse_mode: 'HTML',
     link_preview_options: { is_disabled: true },
   };
-}
+  const url = under(channel.apiUrl ?? API, `/bot${channel.botToken}/sendMessage`);
+  return post({ url, body }, signal);
+};
 
 /**
  * Telegram turns plain text into mentions, commands and tags. An invisible joiner after the sign
  * prevents that.
  */
 function escape(text: string): string {
-  return text
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replace(/[@#]|(?<=^|\s)\//g, '$&\u2060');
+  return escapeTags(text).replace(/[@#]|(?<=^|\s)\//g, '$&\u2060');
 }

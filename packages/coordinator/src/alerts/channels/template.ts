@@ -1,11 +1,16 @@
 /** A webhook whose body is a Liquid template. */
-import { cleanText } from '@trustmonitor/protocol';
-import { TrustMonitorError, type ChannelInput, type OpenedChannel } from '@trustmonitor/protocol';
-import type { Deliver, Message } from './channel.ts';
+import {
+  TrustMonitorError,
+  cleanText,
+  type ChannelInput,
+  type OpenedChannel,
+} from '@trustmonitor/protocol';
+import { failedDelivery, type Deliver, type Message } from './channel.ts';
 import { storyOf } from './story.ts';
 import { linesOf, oneLine } from './text.ts';
 import { render } from './liquid.ts';
 import { post } from './post.ts';
+import { errorText } from '../../errors.ts';
 
 type Template = Pick<OpenedChannel<'template'>, 'body' | 'headers' | 'token'>;
 
@@ -22,8 +27,7 @@ export const deliverTemplate: Deliver<'template'> = async (channel, message, sig
     request = requestOf(channel, valuesOf(message));
   } catch (error) {
     // Nothing was sent, and rendering fails the same way until the template is changed.
-    const words = error instanceof Error ? error.message : String(error);
-    return { ok: false, retry: 'slowly', retryAfterSeconds: null, error: `template: ${words}` };
+    return failedDelivery('slowly', `template: ${errorText(error)}`);
   }
   return post({ url: channel.url, method: channel.method ?? 'POST', ...request }, signal);
 };
@@ -58,9 +62,8 @@ function requireJson(text: string): void {
   try {
     JSON.parse(text);
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
     const hint = 'Write {{ title | json }}, which adds the quotes, not "{{ title }}"';
-    throw new Error(`it makes no valid JSON (${why}). ${hint}`, { cause });
+    throw new Error(`it makes no valid JSON (${errorText(cause)}). ${hint}`, { cause });
   }
 }
 
@@ -81,7 +84,7 @@ export function checkTemplate(input: ChannelInput & { readonly type: 'template' 
   try {
     requestOf({ body, headers, token: 'token' }, valuesOf(SAMPLE));
   } catch (cause) {
-    const detail = cause instanceof Error ? cause.message : String(cause);
+    const detail = errorText(cause);
     throw new TrustMonitorError('input.invalid', `the template cannot be used: ${detail}`, {
       ...{ where: '/body', cause, fields: [{ pointer: '/body', detail }] },
       hint: 'Write the body in Liquid, such as {"text": {{ title | json }}}.',

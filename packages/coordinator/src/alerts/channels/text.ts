@@ -15,6 +15,19 @@ export function cutBytes(text: string, limit: number): string {
   return `${bytes.toString('utf8').replace(/\uFFFD+$/, '')}…`;
 }
 
+/** The first `limit` names, then "and N more". */
+export function listSome(names: readonly string[], limit = 5): string {
+  const more = names.length - limit;
+  return names.slice(0, limit).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+/** For the content of an HTML element. Slack's markup and mentions use the same three characters. */
+export const escapeTags = (text: string): string =>
+  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+
+/** Also safe in a quoted attribute. */
+export const escapeHtml = (text: string): string => escapeTags(text).replaceAll('"', '&quot;');
+
 /** Escapes characters that would end a link in any format. */
 export function plainUrl(url: string): string {
   return new URL(url).href.replace(

@@ -3,10 +3,9 @@ import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver } from './channel.ts';
 import { sendToEach } from './each.ts';
 import type { Story } from './facts.ts';
-import { escapeHtml } from './html.ts';
 import { FORM, formOf, post, under, type Answer, type Judgement } from './post.ts';
 import { storyOf } from './story.ts';
-import { cut, oneLine, plainUrl } from './text.ts';
+import { cut, oneLine, plainUrl, escapeHtml } from './text.ts';
 
 const API = 'https://api.twilio.com';
 /** 1600 characters are billed as ten SMS, so keep it short. */

@@ -17,12 +17,8 @@ const [INK, MUTED, RULE] = ['#111827', '#4b5563', '#d1d5db'];
 
 type Pdf = PDFKit.PDFDocument;
 
-export async function renderPdf({
-  title,
-  asOf,
-  sections,
-  evidence,
-}: EvidenceDocument): Promise<Buffer> {
+export async function renderPdf(document: EvidenceDocument): Promise<Buffer> {
+  const { title, asOf, sections, evidence } = document;
   // Loaded on first use: most coordinators never make a document.
   const [{ default: PdfDocument }, fontkit] = await Promise.all([
     import('pdfkit'),
@@ -41,13 +37,8 @@ export async function renderPdf({
     font: fontFile,
     info: { Title: shown(title), Creator: 'TrustMonitor', CreationDate: asOf },
   });
-  writeText(
-    pdf.fontSize(16).fillColor(INK),
-    shown(title),
-    MARGIN,
-    MARGIN,
-    pdf.page.width - 2 * MARGIN,
-  );
+  const width = pdf.page.width - 2 * MARGIN;
+  writeText(pdf.fontSize(16).fillColor(INK), shown(title), MARGIN, MARGIN, width);
   for (const { heading, rows } of sections) {
     writeHeading(pdf, heading);
     for (const [label, text] of rows) writeRow(pdf, [shown(label), shown(text)]);

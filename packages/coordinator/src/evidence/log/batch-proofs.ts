@@ -23,13 +23,9 @@ export async function proofsOfBatches(
   size: number,
 ): Promise<WitnessRequest['batches']> {
   if (digests.length === 0) return [];
-  const indexes = [...(await selectLogIndexes(db, digests))];
+  const indexes = [...(await selectLogIndexes(db, digests))].filter(([, index]) => index < size);
   const batches = indexes.map(([digest, index]) => ({ digest, index }));
-  return prove(
-    db,
-    batches.filter(({ index }) => index < size),
-    size,
-  );
+  return prove(db, batches, size);
 }
 
 async function prove(

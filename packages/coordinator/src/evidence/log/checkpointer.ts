@@ -20,9 +20,6 @@ import {
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { onWitnessReply, sendSeen, sendWitnessRequest, type Bus } from '@trustmonitor/bus';
 import type { WitnessReply } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
-import type { Clock } from '../../runtime/clock.ts';
-import type { Database } from '../../store/database.ts';
 import {
   insertCheckpoint,
   selectLogTree,
@@ -30,13 +27,14 @@ import {
   updateCosigned,
   updateRefused,
 } from '../../store/log.ts';
-import { Wakeup } from '../../runtime/wakeup.ts';
+import { Repeater } from '../../runtime/repeater.ts';
 import { batchProofsFor, proofsOfBatches } from './batch-proofs.ts';
 import { HttpWitnesses } from './http-witnesses.ts';
 import { isCheckpointDue } from './pace.ts';
 import { consistencyPath } from './proofs.ts';
 import type { Transparency } from './transparency.ts';
 import { isEnough, nameOfKey, signerOf, type Council, type Witness } from './witnesses.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
 
 /** A busy log gets one head a second at most (`pace.ts`). */
 const HEAD_EVERY_MS = 1_000;
@@ -45,11 +43,8 @@ const LINGER_MS = 300;
 /** A head that is not cosigned by then gives way to a newer one. */
 const GIVE_WAY_MS = 5_000;
 
-export interface CheckpointerParts {
-  readonly database: Database;
+export interface CheckpointerParts extends TaskParts {
   readonly bus: Bus;
-  readonly clock: Clock;
-  readonly log: Logger;
   readonly transparency: Pick<Transparency, 'signer' | 'council'>;
   /** Where public witnesses answer, by their names in the policy, if not where that says. */
   readonly witnessUrls: ReadonlyMap<string, string>;
@@ -73,15 +68,13 @@ interface Asking {
 
 export class Checkpointer {
   readonly #parts: CheckpointerParts;
-  readonly #wakeup = new Wakeup();
+  readonly #repeater = new Repeater(() => this.#turn());
   #public: HttpWitnesses;
   /** Size of the newest tree that each witness is known to have cosigned. */
   readonly #known = new Map<string, number>();
   #asking: Asking | null = null;
   #newestSize = 0;
   #publishedAtMs = -Infinity;
-  #stopping = false;
-  #running: Promise<void> = Promise.resolve();
   #subscription: { unsubscribe(): void } | null = null;
 
   constructor(parts: CheckpointerParts) {
@@ -94,7 +87,6 @@ export class Checkpointer {
     const newest = await selectNewestCheckpoint(database, { cosigned: true });
     this.#newestSize = newest?.size ?? 0;
     this.#asking = null;
-    this.#stopping = false;
     this.#public = new HttpWitnesses(this.#parts);
     this.#subscription = onWitnessReply(
       bus,
@@ -103,37 +95,29 @@ export class Checkpointer {
     );
     const note = newest?.cosigned ?? null;
     if (note !== null) sendSeen(bus, { v: 1, note });
-    this.#running = this.#run();
+    this.#repeater.start();
   }
 
   async stop(): Promise<void> {
-    this.#stopping = true;
     this.#public.stop();
     this.#subscription?.unsubscribe();
-    this.#wakeup.wake();
-    await this.#running;
+    await this.#repeater.stop();
   }
 
   /** The log grew. */
   wake(): void {
-    this.#wakeup.wake();
+    this.#repeater.wake();
   }
 
-  async #run(): Promise<void> {
-    while (!this.#stopping) {
-      try {
-        await this.#turn();
-      } catch (error) {
-        this.#parts.log.error({ err: error }, 'no checkpoint could be made');
-      }
-      await this.#wakeup.wait(this.#asking === null ? HEAD_EVERY_MS : LINGER_MS);
+  async #turn(): Promise<number> {
+    try {
+      const asking = this.#asking;
+      if (asking !== null && this.#isDone(asking)) await this.#publish(asking);
+      if (this.#asking === null) await this.#askAboutNewest();
+    } catch (error) {
+      this.#parts.log.error({ err: error }, 'no checkpoint could be made');
     }
-  }
-
-  async #turn(): Promise<void> {
-    const asking = this.#asking;
-    if (asking !== null && this.#isDone(asking)) await this.#publish(asking);
-    if (this.#asking === null) await this.#askAboutNewest();
+    return this.#asking === null ? HEAD_EVERY_MS : LINGER_MS;
   }
 
   #isDone(asking: Asking): boolean {
@@ -177,15 +161,15 @@ export class Checkpointer {
 
   #askPublic(asking: Asking): void {
     const { witnessUrls } = this.#parts;
-    const witnesses = asking.council.others.flatMap(({ name, key, url: stated }) => {
+    for (const { name, url: stated } of asking.council.others) {
       const url = witnessUrls.get(name) ?? stated?.replace(/\/+$/, '');
-      return url === undefined ? [] : [{ name, key, url }];
-    });
-    this.#public.ask(witnesses, asking, (witness, lines) => {
-      if (this.#asking !== asking) return;
-      this.#takeLines(asking, witness.name, lines);
-      this.#wakeup.wake();
-    });
+      if (url === undefined) continue;
+      void this.#public.ask({ name, url }, asking, (lines) => {
+        if (this.#asking !== asking) return;
+        this.#takeLines(asking, name, lines);
+        this.#repeater.wake();
+      });
+    }
   }
 
   /** `missing` are batches that it has asked to be shown, besides those since the older tree. */
@@ -229,7 +213,7 @@ export class Checkpointer {
       this.#known.set(witness.agent, asking.size);
       this.#takeLines(asking, witness.name, [reply.line]);
     } else void this.#alarm(witness, reply);
-    this.#wakeup.wake();
+    this.#repeater.wake();
   }
 
   /** It knows another tree than we thought, as after a restart of either of us. */

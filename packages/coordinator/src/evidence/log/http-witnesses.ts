@@ -8,19 +8,16 @@
  *     asked -- no answer, 5xx, 429 ------------> left alone, twice as long each time
  *     asked -- any other refusal --------------> an alarm, and left alone
  */
-import { formatAddCheckpoint, type NoteKey } from '@trustmonitor/evidence';
-import type { Logger } from 'pino';
+import { formatAddCheckpoint } from '@trustmonitor/evidence';
 import { timeLimit } from '@trustmonitor/timeouts';
-import type { Clock } from '../../runtime/clock.ts';
-import type { Queryable } from '../../store/database.ts';
 import { boundedBody } from '../bounded-body.ts';
 import { consistencyPath } from './proofs.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
 
 /** A witness that is no agent, and where it answers. */
 export interface HttpWitness {
   /** Its name in the policy. */
   readonly name: string;
-  readonly key: NoteKey;
   readonly url: string;
 }
 
@@ -28,12 +25,6 @@ export interface HttpWitness {
 export interface Head {
   readonly size: number;
   readonly note: string;
-}
-
-export interface HttpWitnessesParts {
-  readonly database: Queryable;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 const TIMEOUT_MS = 5_000;
@@ -58,11 +49,11 @@ interface Answered {
 }
 
 export class HttpWitnesses {
-  readonly #parts: HttpWitnessesParts;
+  readonly #parts: TaskParts;
   readonly #standing = new Map<string, Standing>();
   readonly #stop = new AbortController();
 
-  constructor(parts: HttpWitnessesParts) {
+  constructor(parts: TaskParts) {
     this.#parts = parts;
   }
 
@@ -70,20 +61,8 @@ export class HttpWitnesses {
     this.#stop.abort();
   }
 
-  /** Asks those that can be asked now; `onLines` is called with what each cosigned. */
-  ask(
-    witnesses: readonly HttpWitness[],
-    head: Head,
-    onLines: (witness: HttpWitness, lines: readonly string[]) => void,
-  ): void {
-    for (const witness of witnesses) void this.#askOne(witness, head, onLines);
-  }
-
-  async #askOne(
-    witness: HttpWitness,
-    head: Head,
-    onLines: (witness: HttpWitness, lines: readonly string[]) => void,
-  ): Promise<void> {
+  /** Skips a witness that is busy or backing off. `onLines` receives its cosignatures. */
+  async ask(witness: HttpWitness, head: Head, onLines: (lines: string[]) => void): Promise<void> {
     const standing = this.#standingOf(witness);
     const { clock, log } = this.#parts;
     if (standing.busy || clock() < standing.notBeforeMs) return;
@@ -94,7 +73,7 @@ export class HttpWitnesses {
       if (answer.status === 200) {
         standing.size = head.size;
         standing.pauseMs = 0;
-        onLines(witness, linesOf(answer.body));
+        onLines(linesOf(answer.body));
         return;
       }
       this.#pause(standing);
@@ -142,9 +121,12 @@ export class HttpWitnesses {
   }
 
   #standingOf({ name }: HttpWitness): Standing {
-    const known = this.#standing.get(name);
-    if (known !== undefined) return known;
-    const standing = { size: 0, busy: false, notBeforeMs: 0, pauseMs: 0 };
+    const standing = this.#standing.get(name) ?? {
+      size: 0,
+      busy: false,
+      notBeforeMs: 0,
+      pauseMs: 0,
+    };
     this.#standing.set(name, standing);
     return standing;
   }

@@ -26,10 +26,8 @@ export async function inclusionPaths(
   indexes: readonly number[],
   size: number,
 ): Promise<Uint8Array[][]> {
-  return buildProofs(
-    db,
-    indexes.map((index) => planInclusion(index, size, sha256)),
-  );
+  const plans = indexes.map((index) => planInclusion(index, size, sha256));
+  return buildProofs(db, plans);
 }
 
 /** Proof that the tree of `oldSize` leaves is the beginning of that of `size`. */

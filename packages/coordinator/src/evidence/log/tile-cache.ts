@@ -20,7 +20,8 @@ export async function loadTiles(
   db: Queryable,
   ids: readonly TileId[],
 ): Promise<(id: TileId) => Tile> {
-  const cache = cacheOf(db);
+  const cache = caches.get(db) ?? new Map<string, Tile>();
+  caches.set(db, cache);
   const at = new Map<string, Tile>();
   for (const { level, index } of ids) {
     const known = cache.get(tileKey(level, index));
@@ -40,21 +41,10 @@ export async function loadTiles(
   };
 }
 
-function cacheOf(db: Queryable): Map<string, Tile> {
-  const known = caches.get(db);
-  if (known !== undefined) return known;
-  const cache = new Map<string, Tile>();
-  caches.set(db, cache);
-  return cache;
-}
-
 /** A Map keeps the order of insertion: the tile goes to its end, and the one at its front goes. */
 function keep(cache: Map<string, Tile>, key: string, tile: Tile): void {
   cache.delete(key);
   cache.set(key, tile);
-  if (cache.size <= MAX_TILES) return;
-  for (const oldest of cache.keys()) {
-    cache.delete(oldest);
-    return;
-  }
+  const [oldest = key] = cache.keys();
+  if (cache.size > MAX_TILES) cache.delete(oldest);
 }

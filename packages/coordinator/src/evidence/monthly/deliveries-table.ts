@@ -41,27 +41,26 @@ export async function updateDelivery(
   );
 }
 
+type Row = Pick<ReportDelivery, 'from' | 'to' | 'recipient'> & {
+  sentAt: Date | null;
+  error: string | null;
+};
+
 export async function selectReportDeliveries(
   db: Queryable,
   monitor: string,
   limit: number,
 ): Promise<SlaResource['deliveries']> {
-  const { rows } = await db.query<{
-    starts_at: Date;
-    ends_at: Date;
-    recipient: string;
-    sent_at: Date | null;
-    error: string | null;
-  }>(
-    `select starts_at, ends_at, recipient, sent_at, error from sla_delivery
+  const { rows } = await db.query<Row>(
+    `select starts_at as "from", ends_at as "to", recipient, sent_at as "sentAt", error from sla_delivery
       where monitor = $1 order by starts_at desc, recipient limit $2`,
     [monitor, limit],
   );
-  return rows.map(({ starts_at, ends_at, recipient, sent_at, error }) => ({
-    from: starts_at.toISOString(),
-    to: ends_at.toISOString(),
+  return rows.map(({ from, to, recipient, sentAt, error }) => ({
+    from: from.toISOString(),
+    to: to.toISOString(),
     recipient,
-    sentAt: sent_at?.toISOString() ?? null,
+    sentAt: sentAt?.toISOString() ?? null,
     error,
   }));
 }

@@ -1,16 +1,16 @@
 /** One monthly report to one recipient: its figures as text, with the PDF and the signed file attached. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { unsealChannel } from '../../alerts/channels/channels.ts';
 import { transportOf } from '../../alerts/channels/email.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
-import { selectChannel } from '../../store/channels.ts';
 import type { Queryable } from '../../store/database.ts';
 import { reportDocument, textOf } from '../document/content.ts';
 import { renderPdf } from '../document/pdf.ts';
 import { reportFileOf } from '../uptime/report-file.ts';
 import { selectReport } from '../uptime/reports-table.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
+import { openEmailChannel } from '../../alerts/channels/send-mail.ts';
+import { errorText } from '../../errors.ts';
 
 interface EmailParts {
   readonly database: Queryable;
@@ -23,11 +23,7 @@ export async function emailReport(
   { monitor, from, to, recipient, channel: id }: ReportDelivery,
   { database, keyRings, secretBox }: EmailParts,
 ): Promise<void> {
-  const stored = await selectChannel(database, id);
-  const channel = stored && unsealChannel(stored, secretBox);
-  if (channel?.type !== 'email') {
-    throw new TrustMonitorError('not_found', `there is no email channel ${id}`);
-  }
+  const channel = await openEmailChannel(database, secretBox, id);
   const report = await selectReport(database, monitor, {
     fromMs: from.getTime(),
     toMs: to.getTime(),
@@ -53,7 +49,7 @@ export async function emailReport(
     });
   } catch (cause) {
     // A server may repeat the password in its refusal.
-    const words = cause instanceof Error ? cause.message : String(cause);
+    const words = errorText(cause);
     throw new Error(channel.password ? words.replaceAll(channel.password, '***') : words, {
       cause,
     });

@@ -9,8 +9,6 @@
  */
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../fleet/keyrings.ts';
-import type { Duty } from '../../lease/duties.ts';
-import { Repeater } from '../../runtime/repeater.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { SYSTEM } from '../../store/audit.ts';
 import { DAY_MS } from '../../store/partitions.ts';
@@ -26,8 +24,9 @@ import {
   updateSlaError,
   type StoredSla,
 } from './sla-table.ts';
+import { PeriodicTask } from '../../lease/periodic-task.ts';
+import { errorText } from '../../errors.ts';
 
-const LOOK_EVERY_MS = 60_000;
 /** By then the last round of a day has closed, whatever its timeout and retries. */
 const SETTLE_MS = 3_600_000;
 /** Time for witnesses and time-stamping authorities, whose signatures go into the file. */
@@ -40,51 +39,31 @@ interface ReporterParts extends Omit<ReportingParts, 'signer'> {
   readonly log: Logger;
 }
 
-export class MonthlyReporter implements Duty {
-  readonly #parts: ReporterParts;
-  #isStopping = false;
-  readonly #repeater = new Repeater(async () => {
-    await this.work().catch((error: unknown) => {
-      this.#parts.log.warn({ err: error }, 'cannot look for monthly reports');
-    });
-    return LOOK_EVERY_MS;
-  });
-
-  constructor(parts: ReporterParts) {
-    this.#parts = parts;
-  }
-
-  start(): void {
-    this.#isStopping = false;
-    this.#repeater.start();
-  }
-
-  stop(): Promise<void> {
-    this.#isStopping = true;
-    return this.#repeater.stop();
-  }
+export class MonthlyReporter extends PeriodicTask<ReporterParts> {
+  protected readonly schedule = { everyMs: 60_000 };
+  protected readonly failure = 'cannot check for due monthly reports';
 
   /** Does all that is due. One monitor or recipient that fails holds up no other. */
-  async work(): Promise<void> {
-    const { database, clock, log } = this.#parts;
+  async run(): Promise<void> {
+    const { database, clock, log } = this.parts;
     for (const sla of await selectRunningSlas(database)) {
-      if (this.#isStopping) return;
+      if (this.isStopping) return;
       await this.#advance(sla).catch((error: unknown) => {
         log.error({ err: error, monitor: sla.monitor }, 'cannot make a monthly report');
-        return updateSlaError(database, sla.monitor, reasonOf(error));
+        return updateSlaError(database, sla.monitor, errorText(error));
       });
     }
-    while (!this.#isStopping) {
+    while (!this.isStopping) {
       const delivery = await claimDelivery(database, clock());
       if (delivery === null) return;
-      const error = await emailReport(delivery, this.#parts).then(() => null, reasonOf);
+      const error = await emailReport(delivery, this.parts).then(() => null, errorText);
       if (error !== null) log.warn({ monitor: delivery.monitor, error }, 'cannot email a report');
       await updateDelivery(database, delivery, error, clock());
     }
   }
 
   async #advance(sla: StoredSla): Promise<void> {
-    const { database, clock, reportKey } = this.#parts;
+    const { database, clock, reportKey } = this.parts;
     const { monitor, revision, next: period } = sla;
     const settledMs = clock() - SETTLE_MS;
     for (let fromMs = sla.savedUntilMs; fromMs + DAY_MS <= settledMs; fromMs += DAY_MS) {
@@ -93,10 +72,7 @@ export class MonthlyReporter implements Duty {
     }
     if (period.toMs > settledMs) return;
     const request = { monitor, revision, period, actor: SYSTEM };
-    await makeReport(request, { ...this.#parts, signer: reportKey.inForce() });
+    await makeReport(request, { ...this.parts, signer: reportKey.inForce() });
     await closeMonth(database, sla, clock() + SEND_AFTER_MS);
   }
 }
-
-const reasonOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);

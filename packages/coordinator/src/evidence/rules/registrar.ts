@@ -13,13 +13,7 @@ import {
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
 import { formatTimestamp, PAYLOAD_TYPES } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
-import { RingSuperseded, underNewestRing, type KeyRings } from '../../fleet/keyrings.ts';
-import type { Duty } from '../../lease/duties.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import { Repeater } from '../../runtime/repeater.ts';
-import type { Database } from '../../store/database.ts';
-import { selectNewestVersion } from '../../store/keyrings.ts';
+import { underNewestRing, requireNewestRing, type KeyRings } from '../../fleet/keyrings.ts';
 import { selectCosignedPlaces } from '../../store/log.ts';
 import { appendToLog } from '../log/append.ts';
 import type { ReportKey } from '../report-key.ts';
@@ -30,48 +24,31 @@ import {
   type StoredRule,
   type UnloggedRevision,
 } from './rules-table.ts';
+import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
 
-const LOOK_EVERY_MS = 1_000;
-const RETRY_MS = 10_000;
 /** Decisions wait while the log is locked. */
 const AT_ONCE = 200;
 
-interface RegistrarParts {
-  readonly database: Database;
+interface RegistrarParts extends TaskParts {
   readonly keyRings: Pick<KeyRings, 'ring' | 'refresh'>;
   readonly reportKey: Pick<ReportKey, 'current'>;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
-export class Registrar implements Duty {
-  readonly #parts: RegistrarParts;
-  readonly #repeater = new Repeater(async () => {
-    const { database, keyRings, log } = this.#parts;
-    try {
+export class Registrar extends PeriodicTask<RegistrarParts> {
+  protected readonly schedule = { everyMs: 1_000, retryMs: 10_000 };
+  protected readonly failure = 'cannot log the rules and markers of monitors';
+
+  async run(): Promise<void> {
+    const { database, keyRings } = this.parts;
+    while (!this.isStopping) {
       const count = await underNewestRing(database, keyRings, () => this.#logNext());
-      return count < AT_ONCE ? LOOK_EVERY_MS : 0;
-    } catch (error) {
-      log.warn({ err: error }, 'cannot log the rules and markers of monitors');
-      return RETRY_MS;
+      if (count < AT_ONCE) return;
     }
-  });
-
-  constructor(parts: RegistrarParts) {
-    this.#parts = parts;
-  }
-
-  start(): void {
-    this.#repeater.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#repeater.stop();
   }
 
   /** Returns how many leaves were added. */
   async #logNext(): Promise<number> {
-    const { database, keyRings, reportKey, clock } = this.#parts;
+    const { database, keyRings, reportKey, clock } = this.parts;
     // Before the first agent joins, no witness could date a rule.
     if (!logsRules(keyRings.ring) || keyRings.ring.policy?.quorum === null) return 0;
     const revisions = await selectUnloggedRevisions(database, AT_ONCE);
@@ -97,7 +74,7 @@ export class Registrar implements Duty {
         ...rules.map((rule) => ({ ...rule, kind: 'rule' as const, publicKeys })),
         ...markers.map((marker) => ({ ...marker, kind: 'marker' as const, publicKeys })),
       ]);
-      if ((await selectNewestVersion(tx)) > ring.version) throw new RingSuperseded();
+      await requireNewestRing(tx, ring);
     });
     return rules.length + markers.length;
   }

@@ -2,35 +2,28 @@
  * Has one RFC 3161 authority time-stamp the log's newest checkpoint: when that holds a new incident record or
  * report, and otherwise once an hour. The authority sees a hash and nothing else.
  */
+import { HOUR_MS } from '@trustmonitor/protocol';
 import { encodeUtf8, parseNote } from '@trustmonitor/evidence';
 import { openTimestamp, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
-import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
 import type { Duty } from '../../lease/duties.ts';
-import type { Clock } from '../../runtime/clock.ts';
 import { Repeater } from '../../runtime/repeater.ts';
-import type { Queryable } from '../../store/database.ts';
 import { selectNewestCheckpoint } from '../../store/log.ts';
 import { boundedBody } from '../bounded-body.ts';
 import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
+import { fetchErrorText } from '../../errors.ts';
 
 const LOOK_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */
 const PAUSE_MS = 15_000;
 const RETRY_MS = 60_000;
-const HOUR_MS = 3_600_000;
 const TIMEOUT_MS = 30_000;
 const MAX_ANSWER_BYTES = 32 * 1024;
 
-interface TimestamperParts {
-  readonly database: Queryable;
-  readonly clock: Clock;
-  readonly log: Logger;
-}
-
 export class Timestamper implements Duty {
   readonly #url: string;
-  readonly #parts: TimestamperParts;
+  readonly #parts: TaskParts;
   #stopping = new AbortController();
   readonly #repeater = new Repeater(async () => {
     try {
@@ -42,7 +35,7 @@ export class Timestamper implements Duty {
     }
   });
 
-  constructor(url: string, parts: TimestamperParts) {
+  constructor(url: string, parts: TaskParts) {
     this.#url = url;
     this.#parts = parts;
   }
@@ -67,7 +60,7 @@ export class Timestamper implements Duty {
     if (!(await isTimestampDue(database, this.#url, size, clock() - HOUR_MS))) return false;
     const checkpoint = parseNote(note).text;
     const token = await this.#ask(encodeUtf8(checkpoint)).catch(async (error: unknown) => {
-      await countFailure(database, this.#url, reasonOf(error));
+      await countFailure(database, this.#url, fetchErrorText(error));
       throw error;
     });
     await insertTimestamp(database, this.#url, { size, checkpoint, token }, clock());
@@ -88,10 +81,4 @@ export class Timestamper implements Duty {
     openTimestamp(token, data);
     return token;
   }
-}
-
-/** `fetch` says only "fetch failed"; its cause says why. */
-function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return (error.cause instanceof Error && error.cause.message) || error.message;
 }

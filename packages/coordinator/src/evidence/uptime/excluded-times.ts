@@ -7,12 +7,11 @@
  * A report of uptime has to prove the same to strangers, so it takes time out only from when witnesses
  * had seen the announcement, some seconds later (`maintenance.ts`).
  */
+import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Span } from '@trustmonitor/evidence';
 import type { Queryable } from '../../store/database.ts';
 import { selectExcludedTimes } from '../../maintenance/occurrences-table.ts';
 import type { ExcludedTime } from '../../slo/slo-sums-table.ts';
-
-const MINUTE_MS = 60_000;
 
 /** Of these monitors, as far as it lies in the span; what overlaps is one. */
 export async function excludedTimes(

@@ -26,6 +26,7 @@ import {
   type StoredOccurrence,
   type StoredStatement,
 } from '../../maintenance/occurrences-table.ts';
+import { tooLarge } from '../../errors.ts';
 
 /**
  * What was announced for the monitor and lies in the period, in order of time. Nothing is taken out
@@ -41,16 +42,10 @@ export async function maintenanceOfPeriod(
 ): Promise<UptimeMaintenance[]> {
   const found = await selectOccurrencesWithin(db, monitor, period, MAX_MAINTENANCE + 1);
   if (found.length > MAX_MAINTENANCE) {
-    throw new TrustMonitorError(
-      'input.too_large',
-      `the period has more than ${MAX_MAINTENANCE} windows of maintenance`,
-      { where: '/to', hint: 'Ask for reports of shorter periods.' },
-    );
+    const message = `the period has more than ${MAX_MAINTENANCE} windows of maintenance`;
+    throw tooLarge('/to', message, 'Ask for reports of shorter periods.');
   }
-  const statements = await selectStatements(
-    db,
-    found.map(({ id }) => id),
-  );
+  const statements = await selectStatements(db, found);
   const stated: UptimeMaintenance[] = [];
   for (const occurrence of found) {
     const own = statements.filter((statement) => statement.occurrence === occurrence.id);
@@ -117,10 +112,8 @@ export async function maintenanceEvidence(
   maintenance: readonly UptimeMaintenance[],
   newest: TrustedKeyRing,
 ): Promise<MaintenanceEvidence[]> {
-  const stored = await selectStatements(
-    db,
-    maintenance.map(({ occurrence }) => occurrence),
-  );
+  const occurrences = maintenance.map(({ occurrence }) => ({ id: occurrence }));
+  const stored = await selectStatements(db, occurrences);
   const proven: MaintenanceEvidence[] = [];
   for (const { statements } of maintenance) {
     const [plan, end] = statements.map((digest) => stored.find((one) => one.digest === digest));

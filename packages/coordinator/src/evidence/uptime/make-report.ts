@@ -25,24 +25,20 @@ import {
   UPTIME_PREDICATE_TYPE,
   formatTimestamp,
   targetOf,
-  type UptimeIncident,
   type UptimeMaintenance,
   type UptimePolicy,
-  type UptimePredicate,
   type UptimeStatement,
   type UptimeTime,
 } from '@trustmonitor/protocol';
 import type { Clock } from '../../runtime/clock.ts';
-import { predicateOf } from '../evidence.ts';
-import { RingSuperseded, underNewestRing } from '../../fleet/keyrings.ts';
+import { predicateOf, storedCheck } from '../evidence.ts';
+import { underNewestRing, requireNewestRing } from '../../fleet/keyrings.ts';
 import { appendToLog } from '../log/append.ts';
 import { basisOf, type Basis } from '../monthly/basis.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
 import type { Database, Queryable } from '../../store/database.ts';
 import { selectRecords } from '../../store/incidents.ts';
-import { selectNewestVersion } from '../../store/keyrings.ts';
 import { lockLogTree } from '../../store/log.ts';
-import { selectRevision } from '../../store/revisions.ts';
 import {
   insertReport,
   selectIncidentsWithin,
@@ -50,6 +46,7 @@ import {
   type StoredReport,
 } from './reports-table.ts';
 import { excludedSpans, maintenanceOfPeriod } from './maintenance.ts';
+import { tooLarge } from '../../errors.ts';
 
 /** As many as the statement may name. */
 const MAX_INCIDENTS = 256;
@@ -105,15 +102,10 @@ async function writeReport(
   const earlier = await selectReport(tx, monitor, period);
   if (earlier !== null) return earlier;
   const { ring } = parts.keyRings.current;
-  if ((await selectNewestVersion(tx)) > ring.version) throw new RingSuperseded();
+  await requireNewestRing(tx, ring);
   const incidents = await incidentsOf(tx, monitor, period);
-  const maintenance = await maintenanceOfPeriod(
-    tx,
-    monitor,
-    period,
-    ring,
-    incidents.map(({ steps }) => steps),
-  );
+  const steps = incidents.map((incident) => incident.steps);
+  const maintenance = await maintenanceOfPeriod(tx, monitor, period, ring, steps);
   const statement: UptimeStatement = {
     _type: STATEMENT_TYPE,
     subject: measured.subject,
@@ -154,10 +146,7 @@ function accounted(
   incidents: readonly ReportedIncident[],
   { spans, credits }: Basis,
   maintenance: readonly UptimeMaintenance[],
-): Pick<
-  UptimePredicate,
-  'from' | 'to' | 'policy' | 'time' | 'figure' | 'incidents' | 'maintenance' | 'sla'
-> {
+) {
   const standings = incidents.map(({ steps }) => standingsOf(steps));
   const excluded = excludedSpans(maintenance);
   const time = accountTime(period, standings, spans, excluded);
@@ -171,7 +160,9 @@ function accounted(
     figure,
     ...(credits.length === 0 ? {} : { sla: { credits, creditPpm: creditOf(credits, figure) } }),
     incidents: incidents.map(({ steps, records }) => ({
-      ...timesOf(steps),
+      incident: steps[0].incident,
+      openedAt: steps[0].openedAt,
+      resolvedAt: (steps.at(-1) ?? steps[0]).resolvedAt,
       ...measuredIncident(standingsOf(steps), period, spans, excluded),
       records: [...records],
     })),
@@ -188,14 +179,6 @@ function policyFor(
   return hasFailed ? UPTIME_POLICY : { ...UPTIME_POLICY, downtime: 'incident-down' };
 }
 
-function timesOf(
-  steps: IncidentSteps,
-): Pick<UptimeIncident, 'incident' | 'openedAt' | 'resolvedAt'> {
-  const { incident, openedAt } = steps[0];
-  const { resolvedAt } = steps.at(-1) ?? steps[0];
-  return { incident, openedAt, resolvedAt };
-}
-
 async function incidentsOf(
   tx: Queryable,
   monitor: string,
@@ -203,11 +186,8 @@ async function incidentsOf(
 ): Promise<ReportedIncident[]> {
   const ids = await selectIncidentsWithin(tx, monitor, period, MAX_INCIDENTS + 1);
   if (ids.length > MAX_INCIDENTS) {
-    throw new TrustMonitorError(
-      'input.too_large',
-      `the period has more than ${MAX_INCIDENTS} incidents`,
-      { where: '/to', hint: 'Ask for reports of shorter periods.' },
-    );
+    const message = `the period has more than ${MAX_INCIDENTS} incidents`;
+    throw tooLarge('/to', message, 'Ask for reports of shorter periods.');
   }
   const incidents: ReportedIncident[] = [];
   for (const id of ids) {
@@ -235,11 +215,8 @@ async function subjectsOf(
 ): Promise<UptimeStatement['subject']> {
   const subjects = new Map<string, string>();
   for (const number of revisions.length === 0 ? [revision] : revisions.slice(-256)) {
-    const stored = await selectRevision(db, monitor, number);
-    if (stored === null) {
-      throw new TrustMonitorError('internal', `revision ${number} of ${monitor} is not stored`);
-    }
-    subjects.set(checkDigest(stored.check), targetOf(stored.check));
+    const check = await storedCheck(db, monitor, number);
+    subjects.set(checkDigest(check), targetOf(check));
   }
   return [...subjects].map(([sha256, name]) => ({ name, digest: { sha256 } }));
 }

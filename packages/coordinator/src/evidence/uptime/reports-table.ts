@@ -4,6 +4,7 @@ import type { Span, VerdictSpan } from '@trustmonitor/evidence';
 import { selectPackedRounds } from '../../store/blocks/blocks-table.ts';
 import type { Queryable } from '../../store/database.ts';
 import { endedAfter, standsUntil } from '../../store/verdict-time.ts';
+import { epochMs } from '../../sql-time.ts';
 
 export interface StoredReport {
   /** SHA-256 of the report's payload, in hex. */
@@ -14,16 +15,11 @@ export interface StoredReport {
 }
 
 export async function insertReport(tx: Queryable, report: StoredReport): Promise<void> {
+  const { digest, monitor, period, envelope } = report;
   await tx.query(
     `insert into report (digest, monitor, starts_at, ends_at, envelope)
      values (decode($1, 'hex'), $2, $3, $4, $5)`,
-    [
-      report.digest,
-      report.monitor,
-      new Date(report.period.fromMs),
-      new Date(report.period.toMs),
-      report.envelope,
-    ],
+    [digest, monitor, new Date(period.fromMs), new Date(period.toMs), envelope],
   );
 }
 
@@ -92,7 +88,7 @@ export async function selectVerdictSpans(
   period: Span,
 ): Promise<VerdictSpan[]> {
   const { fromMs, toMs } = period;
-  const { rows } = await db.query<{ verdict: Verdict; starts_at: Date; ends_at: Date }>(
+  const { rows } = await db.query<VerdictSpan>(
     `with near as (
        select r.verdict, r.revision, uuid7_time(r.id) as starts_at,
               lead(uuid7_time(r.id)) over later as next, lead(r.revision) over later as next_revision
@@ -116,15 +112,11 @@ export async function selectVerdictSpans(
                       then 0 else 1 end as is_new
          from within window w as (order by starts_at)),
      numbered as (select *, sum(is_new) over (order by starts_at) as island from marked)
-     select verdict, min(starts_at) as starts_at, max(ends_at) as ends_at
-       from numbered group by island, verdict order by 2`,
+     select verdict, ${epochMs('min(starts_at)')} as "fromMs", ${epochMs('max(ends_at)')} as "toMs"
+       from numbered group by island, verdict order by island`,
     [monitor, new Date(fromMs), new Date(toMs), ...(await packedWithin(db, monitor, period))],
   );
-  return rows.map(({ verdict, starts_at, ends_at }) => ({
-    verdict,
-    fromMs: starts_at.getTime(),
-    toMs: ends_at.getTime(),
-  }));
+  return rows;
 }
 
 /** Rounds that closed within the period, and the revisions that they were of. */
@@ -174,12 +166,9 @@ export async function selectReportedMonitor(
   db: Queryable,
   id: string,
 ): Promise<ReportedMonitor | null> {
-  const { rows } = await db.query<{ revision: number; created_at: Date }>(
-    'select revision, created_at from monitor where id = $1',
+  const { rows } = await db.query<ReportedMonitor>(
+    `select revision, ${epochMs('created_at')} as "createdAtMs" from monitor where id = $1`,
     [id],
   );
-  const [row] = rows;
-  return row === undefined
-    ? null
-    : { revision: row.revision, createdAtMs: row.created_at.getTime() };
+  return rows[0] ?? null;
 }

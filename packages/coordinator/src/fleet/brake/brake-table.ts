@@ -14,9 +14,7 @@ export async function selectHeldFleets(db: Queryable, since: Date): Promise<Held
     'select since, flipped, settled from fleet_brake where noted_at >= $1 order by coordinator',
     [since],
   );
-  return rows.map(({ since: from, flipped, settled }) => ({
-    ...{ sinceMs: from.getTime(), flipped, settled },
-  }));
+  return rows.map(({ since: from, ...counts }) => ({ sinceMs: from.getTime(), ...counts }));
 }
 
 export async function upsertHeldFleet(

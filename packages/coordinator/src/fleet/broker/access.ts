@@ -6,14 +6,12 @@
  * reloaded or been cut off gets it too.
  */
 import { connectionLister, type Bus, type Revoker } from '@trustmonitor/bus';
-import type { Logger } from 'pino';
-import type { Clock } from '../../runtime/clock.ts';
 import { Repeater } from '../../runtime/repeater.ts';
-import type { Queryable } from '../../store/database.ts';
 import type { KeyRings } from '../keyrings.ts';
 import { EXPOSED_MS, Revocations } from '../revocations.ts';
 import { BrokerConnections } from './connections.ts';
 import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
 
 const EVERY_MS = 1_000;
 /** While no agent has been revoked lately. */
@@ -21,16 +19,13 @@ const IDLE_EVERY_MS = 60_000;
 const NO_KEYS =
   'nats-operator.nk and nats-system.nk are not beside TM_NATS_ACCOUNT_SEED_FILE (see docs/keys.md)';
 
-interface Parts {
+interface Parts extends TaskParts {
   readonly bus: Bus;
   /** This coordinator's name at the broker. */
   readonly client: string;
   /** Null without the operator's and the system account's seeds. */
   readonly revoker: Revoker | null;
   readonly keyRings: Pick<KeyRings, 'ring' | 'refresh'>;
-  readonly database: Queryable;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 export class BrokerAccess {

@@ -28,12 +28,12 @@ import {
   deleteDrain,
   selectDrains,
   upsertDrain,
+  selectJuries,
   type Drain,
   type DrainKind,
   type Drains,
 } from './drains-table.ts';
 import { insertEvents } from '../../store/events.ts';
-import { selectJuries } from './juries-table.ts';
 import { lockQuarantine } from '../quarantine/quarantine-table.ts';
 import { undecidedWithout, type Undecided } from './rule.ts';
 

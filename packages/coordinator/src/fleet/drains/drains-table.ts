@@ -1,5 +1,6 @@
 /** Regions and agents that operators have taken out for planned work. */
 import type { Queryable } from '../../store/database.ts';
+import type { Jury } from './rule.ts';
 
 export interface Drain {
   readonly sinceMs: number;
@@ -15,13 +16,9 @@ export type DrainKind = 'region' | 'agent';
 export type Drains = Readonly<Record<DrainKind, ReadonlyMap<string, Drain>>>;
 
 export async function selectDrains(db: Queryable): Promise<Drains> {
-  const { rows } = await db.query<{
-    kind: DrainKind;
-    name: string;
-    since: Date;
-    by: string;
-    reason: string;
-  }>('select * from drain order by kind, name');
+  const { rows } = await db.query<
+    Omit<Drain, 'sinceMs'> & { kind: DrainKind; name: string; since: Date }
+  >('select * from drain order by kind, name');
   const of = (kind: DrainKind): Map<string, Drain> =>
     new Map(
       rows
@@ -52,4 +49,19 @@ export async function deleteDrain(tx: Queryable, kind: DrainKind, name: string):
     name,
   ]);
   return rowCount === 1;
+}
+
+/** Of all monitors that agents check and that are not paused. */
+export async function selectJuries(db: Queryable): Promise<Jury[]> {
+  const { rows } = await db.query<Jury>(
+    `select r.definition -> 'regions' as regions, r.definition -> 'policy' ->> 'quorum' as quorum,
+            count(*)::int as monitors, min(m.id) as example
+       from monitor m
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.deleted_at is null and (r.definition ->> 'enabled')::boolean
+        and r.definition -> 'check' ->> 'type' <> 'heartbeat'
+      group by 1, 2
+      order by 4`,
+  );
+  return rows;
 }

@@ -2,20 +2,14 @@
  * Knows which regions and agents are drained. The table is where that comes together: what an operator
  * has asked of one coordinator, all of them do within seconds.
  */
-import type { Logger } from 'pino';
 import { Repeater } from '../../runtime/repeater.ts';
-import type { Database } from '../../store/database.ts';
 import { selectDrains } from './drains-table.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
 
 const LOOK_EVERY_MS = 2_000;
 
-export interface DrainKeeperParts {
-  readonly database: Database;
-  readonly log: Logger;
-}
-
 export class DrainKeeper {
-  readonly #parts: DrainKeeperParts;
+  readonly #parts: TaskParts;
   readonly #repeater = new Repeater(async () => {
     await this.look();
     return LOOK_EVERY_MS;
@@ -23,7 +17,7 @@ export class DrainKeeper {
   #regions: ReadonlySet<string> = new Set();
   #agents: ReadonlySet<string> = new Set();
 
-  constructor(parts: DrainKeeperParts) {
+  constructor(parts: TaskParts) {
     this.#parts = parts;
   }
 

@@ -35,9 +35,9 @@ export function undecidedWithout(
   return juries.flatMap((jury): Undecided[] => {
     const members = matchRegions(jury.regions, probing);
     if (members.every((member) => member.region !== region)) return [];
-    const required = requiredOf(jury, groupsOf(members));
+    const required = requiredOf(jury, countGroups(members));
     const others = members.filter((one) => one.region !== region && !silent.has(one.region));
-    const left = groupsOf(others);
+    const left = countGroups(others);
     return left < required ? [{ ...jury, required, left }] : [];
   });
 }
@@ -51,6 +51,6 @@ function requiredOf({ quorum }: Jury, groups: number): number {
   }
 }
 
-function groupsOf(members: readonly Member[]): number {
+export function countGroups(members: readonly Member[]): number {
   return new Set(members.map(({ group }) => group)).size;
 }

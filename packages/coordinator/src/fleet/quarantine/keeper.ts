@@ -13,14 +13,12 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { Bus } from '@trustmonitor/bus';
-import type { Logger } from 'pino';
-import type { Clock } from '../../runtime/clock.ts';
 import { dispatch, type Sender } from '../../loop/dispatch.ts';
 import type { AgentRoster } from '../agents.ts';
 import type { KeyRings } from '../keyrings.ts';
 import { selectAliveAgents } from '../../store/agents.ts';
 import { SYSTEM, insertAudit } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../store/database.ts';
 import { selectDrains } from '../drains/drains-table.ts';
 import { insertEvents } from '../../store/events.ts';
 import { lockQuarantine, selectQuarantine, upsertQuarantine } from './quarantine-table.ts';
@@ -35,11 +33,11 @@ import { findLostRegions } from './lost-regions.ts';
 import { changedRecords, settled, type Candidate, type RegionRecord } from './plan.ts';
 import { ASK_EVERY_MS, Probation, type ProbationAnswer } from './probation.ts';
 import { CanaryWatch, candidatesOf } from './symptoms.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
 
 const LOOK_EVERY_MS = 2_000;
 
-export interface QuarantineParts {
-  readonly database: Database;
+export interface QuarantineParts extends TaskParts {
   readonly bus: Bus;
   readonly sender: Sender;
   readonly keyRings: Pick<KeyRings, 'members' | 'ring' | 'voters'>;
@@ -53,8 +51,6 @@ export interface QuarantineParts {
   readonly newRoundId: (atMs: number) => Uuid7;
   /** Receives answers in probation: they are how an agent is believed again. */
   readonly onSeen: (seen: readonly Observation[]) => void;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 export class QuarantineKeeper {

@@ -17,6 +17,7 @@
  * us, and not those regions: none of them is added.
  */
 import type { Member, QuarantineReason } from '@trustmonitor/protocol';
+import { countGroups } from '../drains/rule.ts';
 
 /** Answers in a row that must agree, and over how long. */
 export const AGREEING = 5;
@@ -64,7 +65,7 @@ export function planEntries(
   const news = candidates.filter(({ region }) => !isOut(region));
   const out = new Set(news.map(({ region }) => region));
   const rest = members.filter(({ region }) => !isOut(region) && !out.has(region));
-  const canDecide = groupsOf(rest) * 2 > groupsOf(members);
+  const canDecide = countGroups(rest) * 2 > countGroups(members);
   if (canDecide) return { enter: news.map((one) => entered(one, records, nowMs)), withheld: [] };
   const withheld = news.map((one) => ({
     ...(records.get(one.region) ?? NEVER),
@@ -93,10 +94,6 @@ function entered(
   const isAgain = releasedAtMs !== null && nowMs - releasedAtMs < OFFENCES_FORGOTTEN_MS;
   const offence = isAgain ? (before?.offence ?? 0) + 1 : 1;
   return { ...NEVER, ...candidate, sinceMs: nowMs, offence, releasedAtMs };
-}
-
-function groupsOf(members: readonly Member[]): number {
-  return new Set(members.map(({ group }) => group)).size;
 }
 
 /** That a region is kept in although it should go is noted again after this time. */

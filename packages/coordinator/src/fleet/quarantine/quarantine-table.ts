@@ -1,8 +1,8 @@
 /** Regions that are not asked in rounds, and those that were. */
-import type { QuarantineReason } from '@trustmonitor/protocol';
 import type { RegionRecord } from './plan.ts';
 import { lock } from '../../store/advisory-locks.ts';
 import type { Queryable } from '../../store/database.ts';
+import { epochMs, dateOf } from '../../sql-time.ts';
 
 /** Locked, so that two who add regions wait for each other: together they might be too many. */
 export async function lockQuarantine(tx: Queryable): Promise<Map<string, RegionRecord>> {
@@ -11,31 +11,13 @@ export async function lockQuarantine(tx: Queryable): Promise<Map<string, RegionR
 }
 
 export async function selectQuarantine(db: Queryable): Promise<Map<string, RegionRecord>> {
-  const { rows } = await db.query<{
-    region: string;
-    reason: QuarantineReason;
-    since: Date | null;
-    agreeing: number;
-    agreeing_since: Date | null;
-    offence: number;
-    released_at: Date | null;
-    withheld_at: Date | null;
-  }>('select * from quarantine order by region');
-  return new Map(
-    rows.map((row) => [
-      row.region,
-      {
-        region: row.region,
-        reason: row.reason,
-        sinceMs: row.since?.getTime() ?? null,
-        agreeing: row.agreeing,
-        agreeingSinceMs: row.agreeing_since?.getTime() ?? null,
-        offence: row.offence,
-        releasedAtMs: row.released_at?.getTime() ?? null,
-        withheldAtMs: row.withheld_at?.getTime() ?? null,
-      },
-    ]),
+  const { rows } = await db.query<RegionRecord>(
+    `select region, reason, agreeing, offence, ${epochMs('since')} as "sinceMs",
+            ${epochMs('agreeing_since')} as "agreeingSinceMs",
+            ${epochMs('released_at')} as "releasedAtMs", ${epochMs('withheld_at')} as "withheldAtMs"
+       from quarantine order by region`,
   );
+  return new Map(rows.map((row) => [row.region, row]));
 }
 
 export async function upsertQuarantine(
@@ -62,8 +44,4 @@ export async function upsertQuarantine(
       records.map(({ withheldAtMs }) => dateOf(withheldAtMs)),
     ],
   );
-}
-
-function dateOf(atMs: number | null): Date | null {
-  return atMs === null ? null : new Date(atMs);
 }

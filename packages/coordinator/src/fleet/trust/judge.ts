@@ -61,13 +61,8 @@ export function judge(monitor: string, round: ClosedRound): Observation[] {
   });
 }
 
-function decidedBy({
-  members,
-  votes,
-  required,
-  phase,
-  verdict,
-}: ClosedRound): 'up' | 'down' | null {
+function decidedBy(round: ClosedRound): 'up' | 'down' | null {
+  const { members, votes, required, phase, verdict } = round;
   if (phase === 'primary' && verdict === 'up') return 'up';
   const groupOf = new Map(members.map(({ region, group }) => [region, group]));
   const groupsOf = (wanted: string): Set<string | undefined> =>

@@ -6,18 +6,18 @@
  * People are notified once of all agents that are found at the same time, whatever they vote on.
  */
 import { PUSH, formatTimestamp, isTrustMonitorError, type LiveEvent } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
-import type { Clock } from '../../runtime/clock.ts';
 import type { KeyRings } from '../keyrings.ts';
 import { enqueue } from '../../alerts/channels/enqueue.ts';
 import { insertAudit, SYSTEM } from '../../store/audit.ts';
 import { selectChannels } from '../../store/channels.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../store/database.ts';
 import { insertEvents } from '../../store/events.ts';
 import { lockTrust, upsertTrust, type StoredTrust } from './trust-table.ts';
 import type { Observation } from './judge.ts';
 import { flagMessageOf } from './message.ts';
 import { doubtfulMonitors, rescore, unknownScore } from './score.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
+import { grouped } from '../../history/rollup/summary.ts';
 
 const WRITE_EVERY_MS = 5_000;
 /** While the database is away, what was seen first is forgotten beyond this. */
@@ -25,15 +25,12 @@ const MAX_WAITING = 100_000;
 /** An agent that is flagged again and again is reported once in this time. */
 const QUIET_MS = 3_600_000;
 
-export interface TrustKeeperParts {
-  readonly database: Database;
-  readonly clock: Clock;
+export interface TrustKeeperParts extends TaskParts {
   readonly apiUrl: string;
   /** Nothing is kept of agents that are not the network's. */
   readonly keyRings: Pick<KeyRings, 'ring'>;
   /** Called when there is a message to send. */
   readonly onQueued: () => void;
-  readonly log: Logger;
 }
 
 /** What a write changed: agents that are flagged now and were not, and the other way round. */
@@ -101,7 +98,7 @@ export class TrustKeeper {
   async #add(tx: Queryable, seen: readonly Observation[]): Promise<StoredTrust[]> {
     const nowMs = this.#parts.clock();
     const known = await lockTrust(tx);
-    const changes = [...byAgent(seen)].map(([agent, of]): Change => {
+    const changes = [...grouped(seen, ({ agent }) => agent)].map(([agent, of]): Change => {
       const before = known.get(agent);
       const score = rescore(before?.score ?? unknownScore(nowMs), of, nowMs);
       const wasFlagged = (before?.score.flaggedAtMs ?? null) !== null;
@@ -132,16 +129,6 @@ export class TrustKeeper {
     }
     await insertEvents(tx, events);
   }
-}
-
-function byAgent(seen: readonly Observation[]): Map<string, Observation[]> {
-  const groups = new Map<string, Observation[]>();
-  for (const observation of seen) {
-    const group = groups.get(observation.agent);
-    if (group === undefined) groups.set(observation.agent, [observation]);
-    else group.push(observation);
-  }
-  return groups;
 }
 
 function isFlagged({ score }: StoredTrust): boolean {

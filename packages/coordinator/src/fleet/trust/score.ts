@@ -107,18 +107,10 @@ function mustFlag({ doubts, forged }: TrustScore, isFlagged: boolean): boolean {
   return forged >= (isFlagged ? 1 : FLAG_FORGED - 0.5);
 }
 
-interface Draft {
-  atMs: number;
-  agreed: number;
-  disagreed: number;
-  abstained: number;
-  forged: number;
-  totals: { refused: number; forged: number; replayed: number };
-  doubts: Map<string, Doubt>;
-}
+type Draft = ReturnType<typeof draftOf>;
 
 /** Everything that halves, as of now. A clock that was set back halves nothing. */
-function draftOf(before: TrustScore, nowMs: number): Draft {
+function draftOf(before: TrustScore, nowMs: number) {
   const atMs = Math.max(before.atMs, nowMs);
   const rest = 2 ** -((atMs - before.atMs) / HALF_LIFE_MS);
   return {

@@ -2,6 +2,7 @@
 import type { TrustScore } from './score.ts';
 import { lock } from '../../store/advisory-locks.ts';
 import type { Queryable } from '../../store/database.ts';
+import { epochMs, dateOf } from '../../sql-time.ts';
 
 export interface StoredTrust {
   readonly agent: string;
@@ -16,25 +17,14 @@ export async function lockTrust(tx: Queryable): Promise<Map<string, StoredTrust>
   return selectTrust(tx);
 }
 
-export async function selectTrust(db: Queryable): Promise<Map<string, StoredTrust>> {
-  return readTrust(db, 'select agent, score, told_at from agent_trust');
-}
+export const selectTrust = (db: Queryable) => selectWhere(db, 'true');
+export const selectFlagged = (db: Queryable) => selectWhere(db, 'flagged_at is not null');
 
-async function readTrust(db: Queryable, sql: string): Promise<Map<string, StoredTrust>> {
-  const { rows } = await db.query<{ agent: string; score: TrustScore; told_at: Date | null }>(sql);
-  return new Map(
-    rows.map(({ agent, score, told_at: toldAt }) => [
-      agent,
-      { agent, score, toldAtMs: toldAt?.getTime() ?? null },
-    ]),
+async function selectWhere(db: Queryable, condition: string): Promise<Map<string, StoredTrust>> {
+  const { rows } = await db.query<StoredTrust>(
+    `select agent, score, ${epochMs('told_at')} as "toldAtMs" from agent_trust where ${condition}`,
   );
-}
-
-export async function selectFlagged(db: Queryable): Promise<Map<string, StoredTrust>> {
-  return readTrust(
-    db,
-    'select agent, score, told_at from agent_trust where flagged_at is not null',
-  );
+  return new Map(rows.map((row) => [row.agent, row]));
 }
 
 export async function upsertTrust(tx: Queryable, rows: readonly StoredTrust[]): Promise<void> {
@@ -50,8 +40,4 @@ export async function upsertTrust(tx: Queryable, rows: readonly StoredTrust[]): 
       rows.map(({ toldAtMs }) => dateOf(toldAtMs)),
     ],
   );
-}
-
-function dateOf(atMs: number | null): Date | null {
-  return atMs === null ? null : new Date(atMs);
 }

@@ -3,7 +3,6 @@ import type { Monitor } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import type { Queryable } from '../../store/database.ts';
 import type { StoredMonitor } from '../../store/monitors.ts';
-import { dueAfter } from './expected.ts';
 import { deleteHeartbeats, renewHeartbeat, startHeartbeat } from './heartbeats-table.ts';
 
 /**
@@ -35,12 +34,11 @@ async function expectReport(
   if (check.type !== 'heartbeat') return;
   const expected = check.heartbeat;
   const before = stored?.definition;
-  const dueOf = (nowMs: number) => dueAfter(expected, nowMs);
   if (before?.check.type !== 'heartbeat') {
-    await startHeartbeat(tx, id, dueOf);
+    await startHeartbeat(tx, id, expected);
     return;
   }
   const isSame = isDeepStrictEqual(before.check.heartbeat, expected);
   const isAnew = !isSame || (enabled && !before.enabled);
-  if (isAnew && stored?.openIncident === null) await renewHeartbeat(tx, id, dueOf);
+  if (isAnew && stored?.openIncident === null) await renewHeartbeat(tx, id, expected);
 }

@@ -2,6 +2,7 @@
 import type { HeartbeatCheck } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import { dueAfter } from './expected.ts';
+import { epochMs } from '../../sql-time.ts';
 
 type Expected = HeartbeatCheck['heartbeat'];
 
@@ -63,6 +64,7 @@ export async function storePing(
   const expected = await selectExpected(db, monitor);
   if (expected === null) return null;
   const { set, changes } = EFFECTS[kind];
+  const dueAt = new Date(dueAfter(expected, atMs));
   const runDueAt = expected.maxRunMs === undefined ? null : new Date(atMs + expected.maxRunMs);
   const { rows } = await db.query<{ changes: boolean }>(
     `with given as (
@@ -77,10 +79,7 @@ export async function storePing(
          from before, given)
      update heartbeat h set ${set} from before, given where h.monitor = before.monitor
      returning ${changes} as changes`,
-    [
-      ...[monitor, new Date(atMs), message, exitCode],
-      ...[new Date(dueAfter(expected, atMs)), runDueAt, kind, output],
-    ],
+    [monitor, new Date(atMs), message, exitCode, dueAt, runDueAt, kind, output],
   );
   await dropOldPings(db, monitor);
   return rows[0] ?? null;
@@ -108,44 +107,18 @@ async function dropOldPings(db: Queryable, monitor: string): Promise<void> {
   );
 }
 
-export interface StoredPing {
-  readonly atMs: number;
-  readonly kind: PingKind;
-  readonly exitCode: number | null;
+export interface StoredPing extends Omit<Ping, 'monitor' | 'message'> {
   readonly runMs: number | null;
-  readonly output: string | null;
 }
 
 /** Those that are kept of a monitor, the newest first. */
 export async function selectPings(db: Queryable, monitor: string): Promise<StoredPing[]> {
-  const { rows } = await db.query<{
-    at: Date;
-    kind: PingKind;
-    exit_code: number | null;
-    run_ms: string | null;
-    output: string | null;
-  }>('select at, kind, exit_code, run_ms, output from ping where monitor = $1 order by id desc', [
-    monitor,
-  ]);
-  return rows.map((row) => ({
-    atMs: row.at.getTime(),
-    kind: row.kind,
-    exitCode: row.exit_code,
-    runMs: row.run_ms === null ? null : Number(row.run_ms),
-    output: row.output,
-  }));
-}
-
-interface Row {
-  monitor: string;
-  due_at: Date;
-  run_due_at: Date | null;
-  failing: boolean;
-  message: string | null;
-  exit_code: number | null;
-  last_ok_at: Date | null;
-  last_fail_at: Date | null;
-  last_start_at: Date | null;
+  const { rows } = await db.query<StoredPing>(
+    `select ${epochMs('at')} as "atMs", kind, exit_code as "exitCode", run_ms::float8 as "runMs", output
+       from ping where monitor = $1 order by id desc`,
+    [monitor],
+  );
+  return rows;
 }
 
 /** Those of these monitors that have one. */
@@ -153,56 +126,49 @@ export async function selectHeartbeats(
   db: Queryable,
   monitors: readonly string[],
 ): Promise<Map<string, StoredHeartbeat>> {
-  const { rows } = await db.query<Row>(
-    `select monitor, due_at, run_due_at, failing, message, exit_code,
-            last_ok_at, last_fail_at, last_start_at
+  const { rows } = await db.query<StoredHeartbeat & { monitor: string }>(
+    `select monitor, failing, message, exit_code as "exitCode",
+            ${epochMs('due_at')} as "dueAtMs", ${epochMs('run_due_at')} as "runDueAtMs",
+            ${epochMs('last_ok_at')} as "lastOkAtMs", ${epochMs('last_fail_at')} as "lastFailAtMs",
+            ${epochMs('last_start_at')} as "lastStartAtMs"
        from heartbeat where monitor = any($1::text[])`,
     [monitors],
   );
-  return new Map(
-    rows.map((row) => [
-      row.monitor,
-      {
-        dueAtMs: row.due_at.getTime(),
-        runDueAtMs: row.run_due_at?.getTime() ?? null,
-        exitCode: row.exit_code,
-        failing: row.failing,
-        message: row.message,
-        lastOkAtMs: row.last_ok_at?.getTime() ?? null,
-        lastFailAtMs: row.last_fail_at?.getTime() ?? null,
-        lastStartAtMs: row.last_start_at?.getTime() ?? null,
-      },
-    ]),
-  );
+  return new Map(rows.map(({ monitor, ...heartbeat }) => [monitor, heartbeat]));
 }
 
-/** When a report is due, of one that is expected since `nowMs`. */
-type DueOf = (nowMs: number) => number;
-
 /** A monitor's first heartbeat, or its first after it was deleted: nothing is known of its job. */
-export async function startHeartbeat(tx: Queryable, monitor: string, dueOf: DueOf): Promise<void> {
+export async function startHeartbeat(
+  tx: Queryable,
+  monitor: string,
+  expected: Expected,
+): Promise<void> {
   await deleteHeartbeats(tx, [monitor]);
   await tx.query(
     `insert into heartbeat (monitor, window_ms, due_at)
      select $1, greatest(1, extract(epoch from $2::timestamptz - now()) * 1000), $2`,
-    [monitor, await dueNow(tx, dueOf)],
+    [monitor, await dueNow(tx, expected)],
   );
 }
 
 /** What is expected has changed: a report is due again. */
-export async function renewHeartbeat(tx: Queryable, monitor: string, dueOf: DueOf): Promise<void> {
+export async function renewHeartbeat(
+  tx: Queryable,
+  monitor: string,
+  expected: Expected,
+): Promise<void> {
   await tx.query(
     `update heartbeat
         set due_at = $2, run_due_at = null,
             window_ms = greatest(1, extract(epoch from $2::timestamptz - now()) * 1000)
       where monitor = $1`,
-    [monitor, await dueNow(tx, dueOf)],
+    [monitor, await dueNow(tx, expected)],
   );
 }
 
-async function dueNow(tx: Queryable, dueOf: DueOf): Promise<Date> {
+async function dueNow(tx: Queryable, expected: Expected): Promise<Date> {
   const { rows } = await tx.query<{ now: Date }>('select now() as now');
-  return new Date(dueOf(rows[0]?.now.getTime() ?? Date.now()));
+  return new Date(dueAfter(expected, rows[0]?.now.getTime() ?? Date.now()));
 }
 
 export async function deleteHeartbeats(tx: Queryable, monitors: readonly string[]): Promise<void> {

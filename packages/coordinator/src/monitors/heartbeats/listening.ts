@@ -10,28 +10,20 @@
  * short gap, so that a restart delays an alarm by no more than it lasted. In a longer one the
  * ping of a daily job may have been lost permanently, and the next comes in a day.
  */
-import type { Logger } from 'pino';
-import type { Clock } from '../../runtime/clock.ts';
-import type { Database } from '../../store/database.ts';
 import { forgiveSilence, noteListening } from './heartbeats-table.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
 
 const NOTE_EVERY_MS = 5_000;
 /** A note that comes two seconds late: a slow statement alone is no gap. */
 const GAP_MS = NOTE_EVERY_MS + 2_000;
 const LONG_GAP_MS = 240_000;
 
-export interface ListeningParts {
-  readonly database: Database;
-  readonly clock: Clock;
-  readonly log: Logger;
-}
-
 export class Listening {
-  readonly #parts: ListeningParts;
+  readonly #parts: TaskParts;
   #timer: NodeJS.Timeout | null = null;
   #noting: Promise<void> = Promise.resolve();
 
-  constructor(parts: ListeningParts) {
+  constructor(parts: TaskParts) {
     this.#parts = parts;
   }
 

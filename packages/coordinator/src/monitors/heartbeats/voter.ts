@@ -24,13 +24,10 @@ import {
   DUTY_SHARD,
   PUSH,
   formatTimestamp,
-  type HeartbeatCheck,
   type Receipt,
   type ResultV1,
   type SeenCheckpoint,
 } from '@trustmonitor/protocol';
-import type { Logger } from 'pino';
-import type { Clock } from '../../runtime/clock.ts';
 import type { About, Ask } from '../../loop/decide.ts';
 import type { ReceivedBatch } from '../../loop/intake.ts';
 import type { Database } from '../../store/database.ts';
@@ -39,17 +36,15 @@ import { selectNewestCheckpoint } from '../../store/log.ts';
 import { selectNewestBatch } from '../../store/results.ts';
 import { judge } from './judge.ts';
 import type { Listening } from './listening.ts';
+import type { TaskParts } from '../../lease/periodic-task.ts';
 
 /** Far below what a batch may hold and weigh. */
 const MAX_RESULTS = 500;
 
-export interface PushVoterParts {
-  readonly database: Database;
+export interface PushVoterParts extends TaskParts {
   readonly listening: Listening;
   readonly signer: Signer;
   readonly network: string;
-  readonly clock: Clock;
-  readonly log: Logger;
   /** False when the batch is turned away: no receipt comes then. */
   readonly offer: (batch: ReceivedBatch) => boolean;
 }
@@ -159,6 +154,7 @@ export class PushVoter {
     const { id, check } = watched.definition;
     const heartbeat = heartbeats.get(id);
     if (check.type !== 'heartbeat' || heartbeat === undefined) return null;
+    const now = this.#parts.clock();
     return {
       v: 1,
       network: this.#parts.network,
@@ -167,13 +163,6 @@ export class PushVoter {
       monitor: id,
       check: watched.checkDigest,
       round: effect.round,
-      ...this.#seen(check, heartbeat),
-    };
-  }
-
-  #seen(check: HeartbeatCheck, heartbeat: StoredHeartbeat): typeof NOTHING_PROBED & Seen {
-    const now = this.#parts.clock();
-    return {
       ...NOTHING_PROBED,
       ...judge(check.heartbeat, heartbeat, now),
       startedAt: formatTimestamp(now),
@@ -188,8 +177,6 @@ async function newestSeen(database: Database): Promise<SeenCheckpoint | null> {
   const { size, root } = parseCheckpoint(parseNote(note).text);
   return { size, root: encodeHex(root), note: digestOf(encodeUtf8(note)) };
 }
-
-type Seen = Pick<ResultV1, 'outcome' | 'failure' | 'startedAt'>;
 
 const NOTHING_PROBED = {
   attempt: 1,

@@ -1,7 +1,7 @@
 /** What expires: certificates, keys that the key ring limits, credentials of leaf servers, and API tokens. */
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { parseTimestamp } from '@trustmonitor/protocol';
+import { parseTimestamp, DAY_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { CoordinatorConfig } from '../../config.ts';
 import type { ReportKey } from '../../evidence/report-key.ts';
@@ -13,7 +13,6 @@ import { certificateEnd, type Greeting, type Peer } from './peer-certificate.ts'
 
 const LOOK_EVERY_MS = 3_600_000;
 const TOKENS_EVERY_MS = 10_000;
-const DAY_MS = 86_400_000;
 
 /** Notify when this many days are left. */
 const DAYS_AHEAD = [30, 7, 1] as const;

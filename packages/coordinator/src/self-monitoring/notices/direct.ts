@@ -6,7 +6,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { Logger } from 'pino';
-import type { Delivery, Message } from '../../alerts/channels/channel.ts';
+import { failedDelivery, type Delivery, type Message } from '../../alerts/channels/channel.ts';
 import { unsealChannel } from '../../alerts/channels/channels.ts';
 import { deliver } from '../../alerts/channels/registry.ts';
 import { vapidKeysOf } from '../../alerts/channels/vapid.ts';
@@ -41,16 +41,12 @@ export interface NotifiedOutage {
 
 export class DirectNotifier {
   readonly #parts: DirectParts;
-  #channels: readonly StoredChannel[] = [];
+  /** The channels as last read from the database. */
+  channels: readonly StoredChannel[] = [];
   #outage: Outage | null = null;
 
   constructor(parts: DirectParts) {
     this.#parts = parts;
-  }
-
-  /** The channels as last read from the database. */
-  set channels(channels: readonly StoredChannel[]) {
-    this.#channels = channels;
   }
 
   /** Called by each check that cannot reach the database. `sinceMs` is the start of the outage. */
@@ -61,9 +57,7 @@ export class DirectNotifier {
     outage.triedAtMs = nowMs;
     const [payload] = failingMessages([this.#troubleOf(outage)], nowMs, this.#parts.apiUrl);
     if (payload === undefined) return;
-    const remaining = this.#channels.filter(
-      ({ definition }) => !outage.notified.has(definition.id),
-    );
+    const remaining = this.channels.filter(({ definition }) => !outage.notified.has(definition.id));
     await Promise.all(remaining.map((channel) => this.#send(channel, outage, payload)));
   }
 
@@ -94,14 +88,10 @@ export class DirectNotifier {
     try {
       const { secretBox } = this.#parts;
       const signal = AbortSignal.timeout(SEND_TIMEOUT_MS);
-      return await deliver(
-        unsealChannel(channel, secretBox),
-        message,
-        signal,
-        vapidKeysOf(secretBox),
-      );
+      const opened = unsealChannel(channel, secretBox);
+      return await deliver(opened, message, signal, vapidKeysOf(secretBox));
     } catch (error) {
-      return { ok: false, retry: 'soon', retryAfterSeconds: null, error: String(error) };
+      return failedDelivery('soon', String(error));
     }
   }
 

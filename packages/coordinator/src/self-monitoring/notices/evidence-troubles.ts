@@ -3,11 +3,11 @@ import { selectUnreportedMonitors } from '../../evidence/monthly/deliveries-tabl
 import { selectFailingAuthorities } from '../../evidence/timestamps/timestamps-table.ts';
 import type { Queryable } from '../../store/database.ts';
 import type { Trouble } from './notices.ts';
+import { listSome } from '../../alerts/channels/text.ts';
 
 /** Both are about 15 minutes of retries. */
 const TIMESTAMP_ATTEMPTS = 15;
 const EMAIL_ATTEMPTS = 3;
-const MOST_NAMED = 5;
 
 export async function findEvidenceTroubles(
   database: Queryable,
@@ -29,9 +29,8 @@ export async function findEvidenceTroubles(
 function failingReports(monitors: readonly string[]): Trouble[] {
   const [first] = monitors;
   if (first === undefined) return [];
-  const more = monitors.length > MOST_NAMED ? ` and ${monitors.length - MOST_NAMED} more` : '';
   const detail =
-    `The monthly report of ${monitors.slice(0, MOST_NAMED).join(', ')}${more} cannot be signed or emailed. ` +
+    `The monthly report of ${listSome(monitors)} cannot be signed or emailed. ` +
     `For the reason, run: trustmonitor sla show ${first}`;
   return [{ topic: 'report.failing', subject: '', detail, blinds: false }];
 }

@@ -7,21 +7,14 @@ import { UNKNOWN_MONITORS, isSame, type Failing } from './notices.ts';
 import { unknownTroubles } from './unknown-table.ts';
 import { OVERDUE } from '../../loop/punctuality.ts';
 import type { Queryable } from '../../store/database.ts';
+import { epochMs } from '../../sql-time.ts';
 
-export interface StoredNotice extends Readonly<Omit<Row, 'began_at' | 'ended_at'>> {
+export interface StoredNotice extends Pick<Failing, 'subject' | 'detail' | 'blinds'> {
+  readonly id: Uuid7;
+  readonly topic: NoticeTopic;
+  readonly told: boolean;
   readonly beganAt: Date;
   readonly endedAt: Date | null;
-}
-
-interface Row {
-  id: Uuid7;
-  topic: NoticeTopic;
-  subject: string;
-  detail: string;
-  blinds: boolean;
-  told: boolean;
-  began_at: Date;
-  ended_at: Date | null;
 }
 
 /** Locked until the end of the transaction, so that two coordinators cannot both notify. */
@@ -32,18 +25,11 @@ export async function lockNotices(tx: Queryable): Promise<Failing[]> {
 }
 
 export async function selectFailing(db: Queryable): Promise<Failing[]> {
-  const { rows } = await db.query<Row>(
-    'select * from notice where ended_at is null order by topic, subject',
+  const { rows } = await db.query<Failing>(
+    `select topic, subject, detail, blinds, told as "isNotified", ${epochMs('began_at')} as "sinceMs"
+       from notice where ended_at is null order by topic, subject`,
   );
-  const listed = rows.map(({ topic, subject, detail, blinds, told, began_at: beganAt }) => ({
-    topic,
-    subject,
-    detail,
-    blinds,
-    isNotified: told,
-    sinceMs: beganAt.getTime(),
-  }));
-  return [...listed, ...(await selectUnknownNotice(db))];
+  return [...rows, ...(await selectUnknownNotice(db))];
 }
 
 async function selectUnknownNotice(db: Queryable): Promise<Failing[]> {
@@ -113,18 +99,15 @@ export async function selectNoticePage(
   filter: { readonly state: 'open' | 'ended' | null; readonly before: Uuid7 | null },
   limit: number,
 ): Promise<StoredNotice[]> {
-  const { rows } = await db.query<Row>(
-    `select * from notice
+  const { rows } = await db.query<StoredNotice>(
+    `select id, topic, subject, detail, blinds, told, began_at as "beganAt", ended_at as "endedAt"
+       from notice
       where ($1::text is null or ($1 = 'open') = (ended_at is null))
         and ($2::uuid is null or id < $2)
       order by id desc limit $3`,
     [filter.state, filter.before, limit],
   );
-  return rows.map(({ began_at: beganAt, ended_at: endedAt, ...row }) => ({
-    ...row,
-    beganAt,
-    endedAt,
-  }));
+  return rows;
 }
 
 /** Deletes notices that ended more than `days` ago. */

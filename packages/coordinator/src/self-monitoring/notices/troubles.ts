@@ -47,7 +47,11 @@ export async function findTroubles(
   const lost = await findLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs);
   const overdue = await countOverdue(database, nowMs);
   const { region: drained } = await selectDrains(database);
-  const isNews = isNewsUnless(drained, known);
+  // Drained regions raise no new notices. An open one stays open, since ending it would announce a recovery.
+  const isNews = ({ topic, subject }: Trouble): boolean =>
+    !ABOUT_REGIONS.includes(topic) ||
+    !drained.has(subject) ||
+    known.some((one) => one.topic === topic && one.subject === subject);
   const quarantine = [...(await selectQuarantine(database)).values()];
   const held = await selectHeldFleets(database, new Date(nowMs - HELD_FOR_MS));
   const stuck = await selectStuckChannels(database, new Date(nowMs - STUCK_AFTER_MS));
@@ -68,20 +72,6 @@ export async function findTroubles(
       return { topic: 'outbox.growing', subject: channel, detail, blinds: false };
     }),
   ];
-}
-
-/**
- * Drained regions raise no new notices. An open one stays open, since ending it would announce a
- * recovery.
- */
-function isNewsUnless(
-  drained: ReadonlyMap<string, unknown>,
-  known: readonly Failing[],
-): (trouble: Trouble) => boolean {
-  return ({ topic, subject }) =>
-    !ABOUT_REGIONS.includes(topic) ||
-    !drained.has(subject) ||
-    known.some((one) => one.topic === topic && one.subject === subject);
 }
 
 function lostMessages({ channel, messages, error }: GivenUp): Trouble {
