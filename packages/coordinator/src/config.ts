@@ -34,8 +34,8 @@ import {
   type Environment,
 } from './runtime/environment.ts';
 import { invalid } from './runtime/setting-problem.ts';
-import { MONITOR_PLACE } from './alerts/links.ts';
-import { TRACE_ID_PLACE } from './alerts/trace-url.ts';
+import { MONITOR_PLACEHOLDER } from './alerts/links.ts';
+import { TRACE_ID_PLACEHOLDER } from './alerts/trace-url.ts';
 
 export interface CoordinatorConfig extends TrustSettings {
   readonly databaseUrl: string;
@@ -58,7 +58,7 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly keyringFile: string;
   /** Private key of role `log`; null for a network whose key ring names no log. */
   readonly logKeyFile: string | null;
-  /** Where public witnesses answer, by their names in the key ring's policy. */
+  /** URLs of public witnesses, by their names in the key ring's policy. */
   readonly witnessUrls: ReadonlyMap<string, string>;
   /** RFC 3161 authorities that time-stamp the log. */
   readonly timestampUrls: readonly string[];
@@ -72,17 +72,17 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly trustedProxies: readonly string[];
   /** Private networks that webhooks of status page subscribers may be in. */
   readonly subscriberNetworks: readonly string[];
-  /** Origins whose pages may ask the API with a token. */
+  /** Origins that may call the API with a token. */
   readonly corsOrigins: readonly string[];
-  /** How much the API takes, by the names of docs/api.md. */
+  /** API limits, named as in docs/api.md. */
   readonly apiLimits: ApiLimits;
-  /** What links in messages start with. */
+  /** The base URL of links in notifications. */
   readonly publicUrl: string;
-  /** Where the admin token is kept; made at the first start. */
+  /** Created at the first start. */
   readonly adminTokenFile: string;
-  /** Key that encrypts monitors' secrets at rest; made at the first start. */
+  /** The key that encrypts secrets at rest; created at the first start. */
   readonly secretKeyFile: string;
-  /** The network grows to so many shards; it never shrinks. */
+  /** The target number of shards. It never decreases. */
   readonly shards: number;
   readonly retention: Retention;
   readonly metrics: MetricsSettings;
@@ -91,11 +91,11 @@ export interface CoordinatorConfig extends TrustSettings {
   readonly traceUrlTemplate: string | null;
   /** URL of a monitor's dashboard, with `{monitor}` in it; null: no links to one. */
   readonly dashboardUrlTemplate: string | null;
-  /** Where traces are posted to, over OTLP/HTTP; null: nowhere. */
+  /** The OTLP/HTTP endpoint; null disables tracing. */
   readonly tracesUrl: string | null;
   /** The dead man's switch; null if it is off. */
   readonly deadMan: DeadManSettings | null;
-  /** Which stages there are, and who decides about deployments. */
+  /** Deployment stages, and the policy that decides about them. */
   readonly gate: GateSettings;
   /** Single sign-on for the console; null if users sign in with tokens only. */
   readonly oidc: OidcSettings | null;
@@ -150,13 +150,13 @@ export function readConfig(env: Environment): CoordinatorConfig {
         hourDays: () => days(env, 'TM_RETENTION_HOUR_DAYS', 180),
         deliveryDays: () => days(env, 'TM_RETENTION_DELIVERY_DAYS', 90),
       }),
-    traceUrlTemplate: () => urlTemplate(env, 'TM_TRACE_URL_TEMPLATE', TRACE_ID_PLACE),
-    dashboardUrlTemplate: () => urlTemplate(env, 'TM_DASHBOARD_URL_TEMPLATE', MONITOR_PLACE),
+    traceUrlTemplate: () => urlTemplate(env, 'TM_TRACE_URL_TEMPLATE', TRACE_ID_PLACEHOLDER),
+    dashboardUrlTemplate: () => urlTemplate(env, 'TM_DASHBOARD_URL_TEMPLATE', MONITOR_PLACEHOLDER),
     tracesUrl: () => tracesUrl(env),
     metrics: () =>
       readAll({
         isPublic: () => oneOf(env, 'TM_METRICS_PUBLIC', ['0', '1'], '0') === '1',
-        monitors: () => wholeNumber(env, 'TM_METRICS_MONITORS', 2_000, MOST_SHOWN_MONITORS),
+        monitors: () => wholeNumber(env, 'TM_METRICS_MONITORS', 2_000, MAX_METRICS_MONITORS),
       }),
     remoteWrite: () => remoteWrite(env),
     deadMan: () => deadMan(env),
@@ -171,13 +171,13 @@ export function readConfig(env: Environment): CoordinatorConfig {
   });
 }
 
-/** With its password, so it may be given as a file. */
+/** It contains a password, so it may also come from a file. */
 function databaseUrl(env: Environment): string {
   const file = optionalFile(env, 'DATABASE_URL_FILE');
   return given(env, 'DATABASE_URL') ?? file ?? required(env, 'DATABASE_URL');
 }
 
-/** They lie beside the account's seed, as the key ceremony leaves them. */
+/** The key ceremony writes them next to the account's seed. */
 function revocationSeeds(env: Environment): { operator: string; system: string } | null {
   const account = given(env, 'TM_NATS_ACCOUNT_SEED_FILE');
   if (account === undefined) return null;
@@ -185,33 +185,33 @@ function revocationSeeds(env: Environment): { operator: string; system: string }
     try {
       return decodeText(readFileSync(join(dirname(account), file))).trim();
     } catch {
-      // Kept offline, or from this user: that is logged when an agent is revoked.
+      // Kept offline or unreadable. This is logged when an agent is revoked.
       return '';
     }
   });
   return operator && system ? { operator, system } : null;
 }
 
-/** Rollups are made of what is younger, and have to catch up after a pause: not below 3. */
-const FEWEST_DAYS = 3;
-const MOST_DAYS = 36_500;
+/** Rollups need a few days of raw data to catch up after a pause. */
+const MIN_DAYS = 3;
+const MAX_DAYS = 36_500;
 
 function days(env: Environment, name: string, fallback: number): number {
   const value = given(env, name) ?? `${fallback}`;
   const count = /^\d{1,5}$/.test(value) ? Number(value) : Number.NaN;
-  if (count >= FEWEST_DAYS && count <= MOST_DAYS) return count;
-  throw invalid(name, `is "${value}", not a number of days from ${FEWEST_DAYS} to ${MOST_DAYS}`);
+  if (count >= MIN_DAYS && count <= MAX_DAYS) return count;
+  throw invalid(name, `is "${value}", not a number of days from ${MIN_DAYS} to ${MAX_DAYS}`);
 }
 
-/** Prometheus itself suffers from more than these times some twelve series and the regions. */
-const MOST_SHOWN_MONITORS = 100_000;
+/** Each monitor has about twelve series per region; more would overload Prometheus. */
+const MAX_METRICS_MONITORS = 100_000;
 
 function inUrl(host: string): string {
   return host.includes(':') ? `[${host}]` : host;
 }
 
 const LONGEST_BEAT_S = 86_400;
-/** Prometheus takes a series for gone after five minutes. */
+/** Prometheus marks a series stale after five minutes. */
 const LONGEST_WRITE_S = 240;
 
 function deadMan(env: Environment): DeadManSettings | null {
@@ -236,7 +236,7 @@ function replicaUrl(env: Environment): string | null {
   throw invalid('TM_DATABASE_REPLICA_URL', 'is not a URL such as postgres://user@host/database');
 }
 
-/** As it is given: it names a document of OPA's, and nothing is appended to it. */
+/** The URL names an OPA document, and is used unchanged. */
 function opa(env: Environment): GateSettings['opa'] {
   const name = 'TM_OPA_URL';
   const url = given(env, name);
@@ -245,26 +245,26 @@ function opa(env: Environment): GateSettings['opa'] {
     throw invalid(name, 'is not an http or https URL');
   }
   const { username, password, pathname } = new URL(url);
-  // fetch refuses such URLs, and the gate would stay closed for that.
+  // fetch rejects such URLs, which would keep the gate closed.
   if (username !== '' || password !== '') {
     throw invalid(name, 'has a user in it: give a token as TM_OPA_TOKEN or TM_OPA_TOKEN_FILE');
   }
   if (!/^\/v1\/data\/./.test(pathname)) {
     throw invalid(
       name,
-      'names no document of OPA, such as http://host:8181/v1/data/trustmonitor/gate',
+      'must name an OPA document, such as http://host:8181/v1/data/trustmonitor/gate',
     );
   }
   return { url, token: opaToken(env) };
 }
 
-/** What no header can hold, `fetch` refuses in words that name it. */
+/** Validated here because `fetch` would repeat an invalid header value in its error. */
 function opaToken(env: Environment): string | null {
   const text = given(env, 'TM_OPA_TOKEN');
   const token = text ?? optionalFile(env, 'TM_OPA_TOKEN_FILE');
   if (token === null || /^[\x21-\x7e]+$/.test(token)) return token;
   const name = text === undefined ? 'TM_OPA_TOKEN_FILE' : 'TM_OPA_TOKEN';
-  throw invalid(name, 'is no bearer token: it has a line break, a space, or what is not ASCII');
+  throw invalid(name, 'is not a valid bearer token: use ASCII without spaces or line breaks');
 }
 
 function authorityUrls(env: Environment): string[] {
@@ -273,7 +273,7 @@ function authorityUrls(env: Environment): string[] {
   const urls = [...new Set(text.split(',').map((part) => part.trim()))].filter(Boolean);
   for (const [i, url] of urls.entries()) {
     if (/^https?:\/\/[^/@\s]+(?:\/\S*)?$/.test(url) && URL.canParse(url)) continue;
-    // By its number: it may hold a password.
+    // Report the position only: the URL may contain a password.
     throw invalid(
       name,
       `has an invalid entry ${i + 1}: write URLs without a user, such as https://tsa.example/tsr`,

@@ -1,4 +1,4 @@
-/** The coordinator, put together: read it from top to bottom as the data flow. */
+/** The composition root. `start` follows the data flow from top to bottom. */
 import { hostname } from 'node:os';
 import { openTracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
@@ -10,7 +10,7 @@ import { Closing } from './runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { DrainKeeper } from './fleet/drains/keeper.ts';
 import { openDecisionLoop } from './loop/decision-loop.ts';
-import { layFoundations, launch, type Foundations } from './foundations.ts';
+import { openFoundations, launch, type Foundations } from './foundations.ts';
 import { Duties, type Duty } from './lease/duties.ts';
 import { GateStats } from './gate/stats.ts';
 import type { LeaseTimes } from './lease/keeper.ts';
@@ -52,14 +52,14 @@ import type { TaskParts } from './lease/periodic-task.ts';
 export interface RunningCoordinator {
   /** Where the API listens. */
   readonly url: string;
-  /** Finishes the decision in progress, gives its shards to others, closes everything. */
+  /** Finishes the current decision, releases its shards and closes everything. */
   stop(): Promise<void>;
 }
 
 export interface CoordinatorOptions {
   /** How long a lease lasts and how often it is renewed. */
   readonly leaseTimes?: LeaseTimes;
-  /** When a statement is given up. */
+  /** The timeout of SQL statements. */
   readonly statementTimeoutMs?: number;
 }
 
@@ -94,7 +94,7 @@ async function start(
   { leaseTimes, statementTimeoutMs }: CoordinatorOptions,
 ): Promise<string> {
   const clock = createClock();
-  const foundations = await layFoundations(config, clock, log, closing, statementTimeoutMs);
+  const foundations = await openFoundations(config, clock, log, closing, statementTimeoutMs);
   const { database, bus, me, transparency } = foundations;
   const { network, databaseUrl, shards, retention, publicUrl: apiUrl } = config;
   const isLogged = transparency !== null;
@@ -250,7 +250,7 @@ async function startDeadMan(
   await launch(new DeadMan({ ...settings, whyIdle: () => whyIdle(parts), log }), closing);
 }
 
-/** Null where there are no heartbeat monitors. Any coordinator takes pings, so each listens. */
+/** Null without a push key. Every coordinator accepts pings, so each tracks its availability. */
 async function openPush(
   { pushSigner: signer, ...common }: Common,
   closing: Closing,

@@ -1,4 +1,4 @@
-/** What must be there before anything runs: the schema, the keys, the broker, a name. */
+/** The prerequisites of everything else: schema, keys, broker connection and identity. */
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import {
@@ -38,13 +38,13 @@ import { migrate } from './store/migrate.ts';
 import type { Duty } from './lease/duties.ts';
 
 /**
- * The coordinator's name at the broker, which owns its inbox. Sharing it and the key is safe:
- * each takes its replies at a random subject.
+ * The coordinator's name at the broker, which owns its inbox. Coordinators can share it and the
+ * key, because each receives replies on a random subject.
  */
 const CLIENT = 'coordinator';
-/** Shorter than a lease: a statement that hangs is given up and tried again. */
+/** Shorter than a lease, so that a hanging statement is retried in time. */
 const LEASE_TIMEOUT_MS = 4_000;
-/** An index over what a year has left takes longer than any decision may. */
+/** Indexing a year of data takes far longer than a normal statement. */
 const MIGRATION_TIMEOUT_MS = 600_000;
 
 export interface Foundations {
@@ -54,10 +54,10 @@ export interface Foundations {
   readonly reportKey: ReportKey;
   /** The transparency log of the network; null while its key ring names none. */
   readonly transparency: Transparency | null;
-  /** The key that the coordinator votes with on heartbeat monitors; null where it takes none. */
+  /** The vote key for heartbeat monitors; null if they are disabled. */
   readonly pushSigner: Signer | null;
   readonly secretBox: SecretBox;
-  /** Where jobs report in. */
+  /** Ping URLs of heartbeat monitors. */
   readonly pings: PingAddresses;
   readonly enrolment: Enrolment;
   /** Issues agents' broker credentials; null if the broker has a static user list. */
@@ -65,11 +65,11 @@ export interface Foundations {
   /** Certificates and keys that expire. */
   readonly endings: Endings;
   readonly bus: Bus;
-  /** Whether that can be relied on. */
+  /** The health of the broker connection. */
   readonly brokerLink: BrokerLink;
-  /** For the leases alone: a renewal must not wait for decisions. */
+  /** Reserved for leases: a renewal must not wait for decisions. */
   readonly leaseDatabase: Database;
-  /** This coordinator among the others. */
+  /** This coordinator's identity. */
   readonly me: Registration;
 }
 
@@ -80,7 +80,7 @@ export async function launch<T extends Duty>(component: T, closing: Closing): Pr
   return component;
 }
 
-export async function layFoundations(
+export async function openFoundations(
   config: CoordinatorConfig,
   clock: Clock,
   log: Logger,
@@ -124,7 +124,7 @@ export async function layFoundations(
   const leaseDatabase = await openLeaseDatabase(config);
   closing.add(() => leaseDatabase.close());
 
-  // Registering ends an earlier process on this port, so whatever can fail must have failed before.
+  // Registering evicts an earlier process on this port, so it comes after everything that can fail.
   await requireFreePort(config.httpHost, config.httpPort);
   const me = registrationOf(config);
   const pings = new PingAddresses(secretBox, config.publicUrl);
@@ -146,7 +146,7 @@ export async function layFoundations(
   };
 }
 
-/** Returns the leaf servers that the broker reports. One with a list of users is left alone. */
+/** Returns the broker's leaf servers. Does nothing if the broker has a static user list. */
 async function guardBroker(
   { natsUrl, natsAccountSeed: account, natsRevocationSeeds: seeds, network }: CoordinatorConfig,
   parts: Pick<Foundations, 'bus' | 'keyRings' | 'database'> & { clock: Clock; log: Logger },

@@ -1,4 +1,4 @@
-/** The coordinator's process: settings in, signals handled, an exit code out. */
+/** The coordinator's entry point: reads settings and handles signals. */
 import { readAll, isTrustMonitorError } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { readConfig } from './config.ts';
@@ -8,7 +8,7 @@ import { readTrustSettings } from './server/tls-settings.ts';
 
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
-/** A stop that takes longer is broken off: what is not committed is nowhere half done. */
+/** A slower shutdown is aborted, which is safe because all writes are transactional. */
 const STOP_GRACE_MS = 10_000;
 
 async function main(): Promise<void> {

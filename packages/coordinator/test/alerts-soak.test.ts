@@ -42,14 +42,14 @@ const sql = new Sql(url);
 afterAll(() => sql.close());
 const box = new SecretBox(Buffer.alloc(32, 1));
 
-/** The same deeds to the model and to the system. */
+/** Applies each action to both the model and the system. */
 class World {
   atMs: number;
   readonly #prefix: string;
   readonly #model = Array.from({ length: MONITORS }, () => new Modelled());
   readonly #teams = Array.from({ length: TEAMS }, (): Team => ({ receiver: 1, silentUntilMs: 0 }));
   readonly #incidents = new Map<number, Uuid7>();
-  /** How each receiver's channel is called now. */
+  /** Each receiver's current channel id. */
   readonly #names = [...RECEIVERS];
   readonly #router: AlertRouter;
   readonly got: string[] = [];
@@ -122,7 +122,7 @@ class World {
         if (model.isPaused) model.turns = 0;
         return this.#write(i);
       case 'delete':
-        // What others depend on cannot be deleted.
+        // A dependency cannot be deleted.
         if (this.#model.some(({ dependency }) => dependency === model)) return;
         model.dependency = null;
         model.isDeleted = true;
@@ -225,7 +225,7 @@ class World {
 
   #write = (i: number): Promise<void> => this.#change(i, this.#definition(i));
 
-  /** As the API does it: the incident of what is paused or deleted ends with that. */
+  /** Like the API, closes the incident of a paused or deleted monitor. */
   #change(i: number, definition: Monitor | null): Promise<void> {
     return database.transaction(async (tx) => {
       const closings = new Closings(tx, SYSTEM, {

@@ -1,4 +1,4 @@
-/** Alerts from what happened to the outbox on a real database: whole or not at all, and once. */
+/** Routing from alert events to the outbox on a real database: atomic, and exactly once. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, beforeEach, expect, test } from 'vitest';
@@ -42,7 +42,7 @@ beforeEach(async () => {
   );
 });
 
-/** An incident that is in the database, over so that there may be many. */
+/** A stored incident, resolved so that a monitor can have many. */
 async function incident(): Promise<Uuid7> {
   const row = incidentRow();
   await insertIncident(database, row);
@@ -69,7 +69,7 @@ const notified = () =>
     `select channel, payload ->> 'type' as type, incident, payload from outbox order by number`,
   );
 
-/** Looks until nothing is left to be done now. */
+/** Routes until no work is due. */
 async function route(router: AlertRouter): Promise<void> {
   while (await router.look()) continue;
 }
@@ -89,7 +89,7 @@ test('events are notified with their messages, in order, and shown on their inci
   expect(await router.look()).toBe(false);
 });
 
-test('a transaction that is broken off writes nothing, and all of it comes again', async () => {
+test('an aborted transaction writes nothing, and its events are routed again', async () => {
   const id = await incident();
   await insertAlertEvents(database, [eventOf(id)]);
   const release = await sql.lock('outbox');
@@ -111,7 +111,7 @@ test('a transaction that is broken off writes nothing, and all of it comes again
   expect(await notified()).toMatchObject([{ type: 'incident.opened', incident: id }]);
 });
 
-test('two that route at once say everything once', async () => {
+test('concurrent routers notify once', async () => {
   await sql.rows(`insert into routing (definition) values ('{"groupIntervalMs": 0}')`);
   const routers = [routerOn(database), routerOn(other)];
   const ids: Uuid7[] = [];
@@ -144,7 +144,7 @@ test('a router reloads its state after another has routed', async () => {
   ]);
 });
 
-test('a thousand incidents of one second are a handful of messages about each of them', async () => {
+test('a thousand simultaneous incidents fit in a few messages', async () => {
   const router = routerOn(database);
   const ids = Array.from({ length: 1_000 }, () => newId());
   await sql.rows(
@@ -190,7 +190,7 @@ test('flapping is notified once, and shown until the monitor is stable', async (
     links: { runbook: 'https://tm.example/runbooks/monitor.flapping.md' },
   });
   expect(await notified()).toHaveLength(3);
-  // As after 90 days of it: what it began with is forgotten.
+  // Simulate retention pruning the first events.
   const last = 'select max(id) from alert_event';
   await sql.rows(`delete from alert_event where id < (${last})`);
   // Stable for half an hour, and an hour after the flapping was notified.
@@ -209,31 +209,31 @@ test('flapping is notified once, and shown until the monitor is stable', async (
 test('acknowledging a lesser incident does not cover a worse one', async () => {
   const id = await incident();
   const router = routerOn(database);
-  const hear = async (...event: Parameters<typeof eventOf>): Promise<boolean> => {
+  const emit = async (...event: Parameters<typeof eventOf>): Promise<boolean> => {
     await insertAlertEvents(database, [eventOf(...event)]);
     await route(router);
     return hasAckLapsed(database, id);
   };
-  await hear(id, 'opened', 'partial');
-  expect(await hear(id, 'acknowledged', 'partial')).toBe(false);
-  expect(await hear(id, 'updated')).toBe(true);
+  await emit(id, 'opened', 'partial');
+  expect(await emit(id, 'acknowledged', 'partial')).toBe(false);
+  expect(await emit(id, 'updated')).toBe(true);
   await insertAlertEvents(database, [eventOf(id, 'acknowledged')]);
-  // It is on its way.
+  // The acknowledgement is not routed yet.
   expect(await hasAckLapsed(database, id)).toBe(false);
   await route(router);
   expect(await hasAckLapsed(database, id)).toBe(false);
 });
 
-test('an alert whose words are gone is left out, and does not keep back the others', async () => {
+test('an alert whose message was pruned is skipped, and does not block others', async () => {
   const [lost, kept] = [await incident(), await incident()];
   const router = routerOn(database);
-  const onItsOwn = (id: Uuid7): NewAlertEvent => {
+  const withOwnMonitor = (id: Uuid7): NewAlertEvent => {
     const event = eventOf(id);
     return { ...event, facts: { ...event.facts, monitor: { id, group: null, labels: {} } } };
   };
-  await insertAlertEvents(database, [onItsOwn(await incident())]);
+  await insertAlertEvents(database, [withOwnMonitor(await incident())]);
   await route(router);
-  await insertAlertEvents(database, [onItsOwn(lost), onItsOwn(kept)]);
+  await insertAlertEvents(database, [withOwnMonitor(lost), withOwnMonitor(kept)]);
   await route(router);
   await sql.rows('delete from alert_event where key = $1', [lost]);
   nowMs += 60_000;

@@ -1,4 +1,4 @@
-/** Most of the fleet fails at once: held until canaries answer again, and opened if they do. */
+/** The fleet brake holds incidents until the agents' canaries pass again. */
 import type { Job, NoticeResource, Result } from '@trustmonitor/protocol';
 import { beforeEach, expect, test } from 'vitest';
 import type { HandAgent } from './support/hand-agent.ts';
@@ -13,7 +13,7 @@ beforeEach(() => network.showLogsOnFailure());
 
 const FLEET = Array.from({ length: 12 }, (_, i) => `shop-${i}`);
 
-/** What an agent says whose canaries do not answer. */
+/** The result of an agent whose canaries fail. */
 function offline(job: Job, agent: HandAgent): Result[] {
   const failure = { class: 'agent_offline', attribution: 'self', detail: 'no canary' } as const;
   return [agent.resultOf(job, { outcome: 'abstain', failure })];
@@ -30,7 +30,7 @@ const heldGauge = async (): Promise<boolean> => {
   return text.includes('\ntrustmonitor_fleet_held 1\n');
 };
 
-test('a fleet that fails at once opens nothing unless canaries that are asked again answer', async () => {
+test('a fleet-wide failure opens incidents only after canaries pass a recheck', async () => {
   let world: 'up' | 'blind' | 'down' = 'up';
   for (const id of FLEET) {
     network.behave(id, (job, agent) => {
@@ -44,15 +44,15 @@ test('a fleet that fails at once opens nothing unless canaries that are asked ag
   await Promise.all(FLEET.map((id) => network.api.verdict(id, 'up')));
 
   world = 'blind';
-  await until('people are told', async () => (await notices('open')).length > 0, 30_000);
+  await until('a notice', async () => (await notices('open')).length > 0);
   expect(await heldGauge()).toBe(true);
   await Promise.all(FLEET.map((id) => network.api.verdict(id, 'unknown')));
   expect(await opened()).toBe(0);
-  const [told] = await notices('open');
-  expect(told).toMatchObject({ told: true, detail: expect.stringContaining('of 12 monitors') });
+  const [notice] = await notices('open');
+  expect(notice).toMatchObject({ told: true, detail: expect.stringContaining('of 12 monitors') });
 
   world = 'up';
-  await until('it is over', async () => (await notices('ended')).length > 0, 30_000);
+  await until('it is over', async () => (await notices('ended')).length > 0);
   expect(await opened()).toBe(0);
   expect(await heldGauge()).toBe(false);
   expect(await sql.count('notice', `topic = 'fleet.held'`)).toBe(1);
@@ -67,7 +67,7 @@ test('a fleet that fails at once opens nothing unless canaries that are asked ag
     );
     const failed = data.findIndex(({ verdict }) => verdict !== 'down');
     const confirmed = data.findIndex((round) => round.id === id);
-    // Two would do: each has one more, and the record lists what the policy asks for.
+    // The policy needs two rounds, and the brake adds one.
     expect(failed - confirmed).toBeGreaterThanOrEqual(3);
   }
   await expectVerified(network, incidents[0]!.id);

@@ -141,7 +141,7 @@ test('the key of another operator is reported', async () => {
   await revoker.close();
 });
 
-test('a coordinator without the operator’s key says so, and still watches what expires', async () => {
+test('a coordinator without the operator’s key warns, and still tracks expiries', async () => {
   await network.sql.rows(
     `insert into token (name, hash, scopes, created_at, expires_at, revoked_at)
      select name, sha256(name::bytea), '{read}', now() - age * interval '1 day', now() + rest * interval '1 day', revoked
@@ -176,7 +176,7 @@ test('a coordinator without the operator’s key says so, and still watches what
     .toEqual(['API token ci, 30 days', 'API token ci, 7 days', 'credential of leaf-eu, 30 days']);
 });
 
-test('of a region’s leaf servers the first to expire counts, until it is renewed or retired', () => {
+test('a region’s earliest leaf expiry counts, until it is renewed or retired', () => {
   const connections = new BrokerConnections();
   const list = (day: number, ...expiries: number[]) => {
     connections.beginListing(day * DAY_MS);

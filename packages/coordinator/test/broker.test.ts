@@ -22,13 +22,13 @@ test('a paused broker fails readiness, and monitors only turn unknown', async ()
   try {
     await api.verdict('through-it-all', 'unknown');
     // The connection stays open; pings detect that it is dead.
-    await until('readiness to say so', async () => (await brokerCheck())?.ok === false);
+    await until('readiness to fail', async () => (await brokerCheck())?.ok === false);
     const { status, body } = await health();
     expect(status).toBe(503);
     expect(body.checks.filter(({ ok }) => !ok)).toEqual([
       { name: 'broker', ok: false, detail: 'away' },
     ]);
-    // What needs no broker works.
+    // The API works without the broker.
     expect((await api.monitor('through-it-all')).openIncident).toBeNull();
   } finally {
     process.kill(network.brokerPid, 'SIGCONT');

@@ -56,7 +56,7 @@ const delivered = (channel: string) =>
   });
 
 describe.concurrent('a receiver that', () => {
-  test('takes it gets it once, with its id and its time', async () => {
+  test('accepts gets the message once, with its id and timestamp', async () => {
     const incident = await incidentFor('good');
     const [message] = await attempts('good', 1);
     expect(await delivered('good')).toMatchObject({ attempts: 1 });
@@ -74,7 +74,7 @@ describe.concurrent('a receiver that', () => {
     );
   });
 
-  test('answers 500 is tried again under the same id', async () => {
+  test('answers 500 is retried with the same id', async () => {
     receiver.react('/failing', status(500), status(404));
     await incidentFor('failing');
     const all = await attempts('failing', 3);
@@ -110,7 +110,7 @@ describe.concurrent('a receiver that', () => {
     expect(receiver.of('/hook-elsewhere')).toEqual([]);
   });
 
-  test('wants no more gets no more', async () => {
+  test('answers 410 is not retried', async () => {
     receiver.react('/gone', status(410));
     await incidentFor('gone');
     await until('it to be given up', async () => (await rowOf('gone'))?.given_up);
@@ -120,7 +120,7 @@ describe.concurrent('a receiver that', () => {
     const { text } = await network.api.call('GET', '/metrics');
     expect(text).toMatch(/^trustmonitor_messages_given_up_total [1-9]/m);
     network.voteAll('gone', 'up');
-    // The next message is another one.
+    // The next message is still attempted.
     const all = await attempts('gone', 2);
     expect(all.map(({ body }) => body['type'])).toEqual(['incident.opened', 'incident.resolved']);
   });
@@ -152,7 +152,7 @@ describe.concurrent('a receiver that', () => {
   });
 });
 
-test('a message that is in progress when the coordinator stops comes again, under its id', async () => {
+test('a delivery interrupted by a shutdown is retried with the same id', async () => {
   receiver.always('/restarted', hang);
   await incidentFor('restarted');
   const [before] = await attempts('restarted', 1);
@@ -161,11 +161,11 @@ test('a message that is in progress when the coordinator stops comes again, unde
   await network.start();
   const all = await attempts('restarted', 2);
   expect(all.every(({ id }) => id === before?.id)).toBe(true);
-  // An attempt that was broken off by us says nothing about the receiver.
+  // An aborted attempt does not count.
   expect(await delivered('restarted')).toMatchObject({ attempts: 1 });
 });
 
-test('a channel that is gone is given up on', async () => {
+test('messages to a deleted channel are given up', async () => {
   receiver.always('/removed', status(500));
   await incidentFor('removed');
   await attempts('removed', 1);
@@ -175,7 +175,7 @@ test('a channel that is gone is given up on', async () => {
   expect(await rowOf('removed')).toMatchObject({ last_error: 'the channel is gone' });
 });
 
-test('a recipient who is refused is tried again alone, and holds the others up for a while only', async () => {
+test('only a refused recipient is retried, and for a limited time', async () => {
   let onRcptTo = refuse(451, 'b@example.com');
   const server = await startSmtp({ onRcptTo: (...args) => onRcptTo(...args) });
   onTestFinished(server.close);

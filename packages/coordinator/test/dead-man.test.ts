@@ -1,4 +1,4 @@
-/** The heartbeat outside: there while the coordinator decides, and gone when it does not. */
+/** The dead man's switch pings only while the coordinator is deciding. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -39,7 +39,7 @@ async function nextBeats(count: number): Promise<void> {
   await until(`${count} heartbeats`, () => beats.length >= before + count);
 }
 
-test('it is sent while decisions can be made, and not while they cannot', async () => {
+test('pings are sent only while decisions can be made', async () => {
   const { port } = outside.address() as AddressInfo;
   const url = `http://127.0.0.1:${port}/ping/secret`;
   await network.start({ deadMan: { url, authorization: 'Basic dTpw', intervalMs: 100 } });
@@ -64,7 +64,7 @@ test('it is sent while decisions can be made, and not while they cannot', async 
 });
 
 test.each([
-  ['nobody answers at', 'http://127.0.0.1:9/planted', { error: 'TypeError' }],
+  ['has a blocked port', 'http://127.0.0.1:9/planted', { error: 'TypeError' }],
   // An unvalidated setting: fetch repeats it in its error.
   ['fetch refuses', 'http://user:planted@127.0.0.1/', { error: 'TypeError', code: null }],
 ])('an address that %s is logged without the address', async (_what, url, reason) => {

@@ -16,7 +16,7 @@ beforeEach(() => network.showLogsOnFailure());
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
-/** One instant for all of a run: two readings of the clock would differ. */
+/** Read once, so that all times in the run are consistent. */
 const NOW = Date.now();
 const ago = (ms: number): string => new Date(NOW - ms).toISOString();
 
@@ -24,26 +24,28 @@ const add = (body: object, headers: Record<string, string> = {}) =>
   api.call<DeploymentResource>('POST', '/v1/deployments', { body, headers });
 
 test('a deployment is recorded once, listed and audited', async () => {
-  const reported = { service: 'told', version: 'v1', committedAt: '2026-01-31T12:00:00+02:00' };
+  const reported = { service: 'billing', version: 'v1', committedAt: '2026-01-31T12:00:00+02:00' };
   const first = await add(reported, { 'idempotency-key': 'run-1' });
   expect([first.status, first.text]).toEqual([201, expect.any(String)]);
   expect(first.body).toMatchObject({
-    ...{ service: 'told', version: 'v1', outcome: 'succeeded', createdBy: 'admin' },
+    ...{ service: 'billing', version: 'v1', outcome: 'succeeded', createdBy: 'admin' },
     committedAt: '2026-01-31T10:00:00.000Z',
   });
   const again = await add(reported, { 'idempotency-key': 'run-1' });
   expect(again.body).toEqual(first.body);
   const { id } = first.body;
   expect(await api.get(first.headers.get('location')!)).toEqual(first.body);
-  const second = await add({ service: 'told', version: 'v2', outcome: 'rolled_back' });
+  const second = await add({ service: 'billing', version: 'v2', outcome: 'rolled_back' });
   await add({ service: 'other', version: 'v1' });
   const list = (query: string) => api.get<List<DeploymentResource>>(`/v1/deployments?${query}`);
-  const page = await list('service=told&limit=1');
+  const page = await list('service=billing&limit=1');
   expect(page.data).toEqual([second.body]);
-  expect((await list(`service=told&limit=1&cursor=${page.nextCursor}`)).data).toEqual([first.body]);
-  expect((await list(`service=told&to=${ago(HOUR)}`)).data).toEqual([]);
+  expect((await list(`service=billing&limit=1&cursor=${page.nextCursor}`)).data).toEqual([
+    first.body,
+  ]);
+  expect((await list(`service=billing&to=${ago(HOUR)}`)).data).toEqual([]);
   const audit = await api.get<List<AuditResource>>(
-    '/v1/audit?action=deployment.added&subject=told',
+    '/v1/audit?action=deployment.added&subject=billing',
   );
   expect(audit.data.map(({ detail }) => detail['version'])).toEqual(['v2', 'v1']);
   expect(audit.data[1]?.detail).toEqual({ id, version: 'v1', outcome: 'succeeded' });
@@ -52,13 +54,9 @@ test('a deployment is recorded once, listed and audited', async () => {
 test.each([
   ['in the future', { deployedAt: ago(-HOUR) }, '/deployedAt'],
   ['before its commit', { deployedAt: ago(HOUR), committedAt: ago(HOUR - 1) }, '/committedAt'],
-  ['on a day that there is none of', { deployedAt: '2026-02-31T12:00:00Z' }, '/deployedAt'],
-  [
-    'with an offset that there is none of',
-    { committedAt: '2026-01-31T12:00:00+99:00' },
-    '/committedAt',
-  ],
-  ['of no service', { service: 'a service' }, '/service'],
+  ['with an invalid date', { deployedAt: '2026-02-31T12:00:00Z' }, '/deployedAt'],
+  ['with an invalid offset', { committedAt: '2026-01-31T12:00:00+99:00' }, '/committedAt'],
+  ['with an invalid service name', { service: 'a service' }, '/service'],
 ])('a deployment %s is refused', async (_what, changes, pointer) => {
   const { status, body } = await add({ service: 'refused', version: '1', ...changes });
   expect(status).toBe(422);
@@ -79,12 +77,12 @@ test('a token for deployments can do only that', async () => {
   }
 });
 
-test('the metrics are of the deployments and of the incidents of monitors with the label', async () => {
+test('DORA metrics use the deployments, and the incidents of labelled monitors', async () => {
   const labels = { service: 'shop' };
   await api.create('shop-web', { enabled: false, labels });
   await api.create('shop-api', { enabled: false, labels });
   await api.create('stranger', { enabled: false, labels: { service: 'shop-2' } });
-  // Deleted, and what it saw stays.
+  // A deleted monitor's incidents still count.
   await api.call('DELETE', '/v1/monitors/shop-api');
   const outage = (monitor: string, fromMs: number, lastedMs: number | null) =>
     sql.rows(

@@ -17,21 +17,21 @@ const agentOf = (name: string) => api.get<AgentResource>(`/v1/agents/${name}`);
 const drain = (path: string, body: object = {}) => api.call('PUT', `${path}/drain`, { body });
 const undrain = (path: string) => api.call('DELETE', `${path}/drain`);
 
-/** The newest round of the monitor, as soon as it is one that was asked for like this. */
-const roundWith = (monitor: string, isMeant: (voters: string[]) => boolean) =>
+/** Waits until the voters of the monitor's latest round match. */
+const roundWith = (monitor: string, matches: (voters: string[]) => boolean) =>
   until(`a round of ${monitor}`, async () => {
     const [newest] = (await api.rounds(monitor)).data;
-    return newest !== undefined && isMeant(newest.votes.map(({ region }) => region)) && newest;
+    return newest !== undefined && matches(newest.votes.map(({ region }) => region)) && newest;
   });
 
-/** Coordinators that did not hear of a drain themselves see it with their next look. */
+/** Other coordinators see a drain at their next poll. */
 const knownElsewhere = (region: string, isDrained: boolean) =>
   until(`${region} to be known everywhere`, async () => {
     const { text } = await other.call('GET', '/metrics');
     return text.includes(`trustmonitor_region_drained{region="${region}"} ${Number(isDrained)}`);
   });
 
-test('a region is drained in the middle of an incident, which nobody hears of, and votes again', async () => {
+test('draining a region during an incident raises no notice, and it can vote again', async () => {
   network.voteAll('shop', 'up');
   await api.create('shop');
   await api.verdict('shop', 'up');
@@ -43,7 +43,7 @@ test('a region is drained in the middle of an incident, which nobody hears of, a
   });
   await knownElsewhere('eu', true);
 
-  // What it would say is not asked, and k stays.
+  // It gets no jobs, and k is unchanged.
   network.vote('shop', { ap: 'down', us: 'down', eu: 'up' });
   const round = await roundWith('shop', (voters) => voters.toSorted().join() === 'ap,us');
   expect(round).toMatchObject({ verdict: 'down', required: 2 });
@@ -52,14 +52,14 @@ test('a region is drained in the middle of an incident, which nobody hears of, a
   expect((await agentOf('eu-2')).regionDrained).toBe(true);
   expect((await api.get<{ regions: object }>('/v1/status')).regions).toMatchObject({ drained: 1 });
 
-  // A check that is run once leaves it out, too, unless it is named.
+  // One-off checks skip it too, unless they name it.
   network.voteAll(ONE_OFF, 'up');
   const checked = async (regions?: string[]) =>
     (await api.call('POST', '/v1/checks', { body: { url: 'https://a.example/', regions } })).text;
   expect(await checked()).toContain('"abstained":["eu"]');
   expect(await checked(['eu', 'us'])).toContain('"abstained":[]');
 
-  // The two that are left are needed: only who insists takes another out, and then nobody can judge.
+  // Draining another region needs force, and leaves no quorum.
   expect(await drain('/v1/regions/us')).toMatchObject({
     status: 409,
     body: {
@@ -90,33 +90,33 @@ test('a region is drained in the middle of an incident, which nobody hears of, a
   }
 });
 
-test('an agent is told with its next beat to take no jobs, while another stands in for it', async () => {
+test('an agent learns of its drain with its next keepalive, and its region keeps one agent', async () => {
   const [first, second] = [network.agent('eu-1'), network.agent('eu-2')];
-  const hear = (agent: string) =>
+  const markSeen = (agent: string) =>
     sql.rows(
       `insert into agent_status (agent, region, version, started_at, last_seen_at, spooled_batches)
        values ($1, 'eu', '1', now(), now(), 0)
        on conflict (agent) do update set last_seen_at = now()`,
       [agent],
     );
-  await hear('eu-1');
+  await markSeen('eu-1');
   expect((await first.beat()).drained).toBe(false);
   const alone = await drain('/v1/agents/eu-1');
   expect(alone).toMatchObject({ status: 409, body: { code: 'drain.too_few' } });
   expect(alone.text).toContain('Drain the region eu instead');
-  await hear('eu-2');
+  await markSeen('eu-2');
   expect((await drain('/v1/agents/eu-1', { reason: 'reboot' })).status).toBe(200);
-  await until('it to be told', async () => (await first.beat()).drained === true);
+  await until('the agent to learn of it', async () => (await first.beat()).drained === true);
   expect((await second.beat()).drained).toBe(false);
   expect((await agentOf('eu-1')).drain).toMatchObject({ reason: 'reboot', confirmed: false });
   await first.beat({ drained: true });
-  await until('it to have said so', async () => (await agentOf('eu-1')).drain?.confirmed === true);
-  // The last that takes jobs stays, unless nobody waits for the region's vote.
-  await hear('eu-2');
+  await until('its confirmation', async () => (await agentOf('eu-1')).drain?.confirmed === true);
+  // The last active agent cannot be drained unless its region is.
+  await markSeen('eu-2');
   expect((await drain('/v1/agents/eu-2')).status).toBe(409);
   expect((await undrain('/v1/agents/eu-1')).status).toBe(204);
   expect((await agentOf('eu-1')).drain).toBeNull();
-  await until('it to be told', async () => (await first.beat()).drained === false);
+  await until('the agent to learn of it', async () => (await first.beat()).drained === false);
   for (const action of ['agent.drained', 'agent.undrained']) {
     expect(await sql.count('audit', 'subject = $1 and action = $2', ['eu-1', action])).toBe(1);
   }

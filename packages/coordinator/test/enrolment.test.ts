@@ -47,7 +47,7 @@ async function invite(region: string, agent?: string): Promise<string> {
     body,
   });
   expect(answer.status, answer.text).toBe(201);
-  // Command lines are there for everybody on the machine to see.
+  // Command lines are visible to all users of a machine.
   expect(answer.body.command).not.toContain(answer.body.token);
   return answer.body.token;
 }
@@ -72,7 +72,7 @@ const revoke = (agent: string) => network.api.call('POST', `/v1/agents/${agent}/
 
 describe('an agent with a join token', () => {
   test('is enrolled once; its votes count at once, and its evidence verifies', async () => {
-    // As an earlier release has made and stored it.
+    // A token in the format of an earlier release.
     const token = `tmj_${'A'.repeat(43)}_00000000`;
     await network.sql.rows(
       `update join_token set hash = decode($1, 'hex') where hash = decode($2, 'hex')`,
@@ -137,7 +137,7 @@ describe('an agent with a join token', () => {
     expect((await join(forAnother, 'us-2')).status).toBe(201);
   });
 
-  test('needs a region that the root has given away, and a caller who may invite', async () => {
+  test('needs a delegated region, and an authorised inviter', async () => {
     const unknown = await network.api.call('POST', '/v1/agents/join-tokens', {
       body: { region: 'mars' },
     });
@@ -151,7 +151,7 @@ describe('an agent with a join token', () => {
 });
 
 describe('an agent that is revoked', () => {
-  test('is heard no more from the next batch on; what it said before still verifies', async () => {
+  test('has new batches refused, while its earlier evidence still verifies', async () => {
     network.voteAll('before', 'down');
     await network.api.create('before', { quorum: 'all' });
     const incident = await network.api.incidentOf('before', 'open');
@@ -162,10 +162,10 @@ describe('an agent that is revoked', () => {
       `insert into drain (kind, name, since, by, reason) values ('agent', 'ap-1', now(), 'a', '')`,
     );
     expect((await revoke('ap-1')).status).toBe(200);
-    // Whoever joins under its name is another agent.
+    // A new agent with its name must not inherit the drain.
     expect(await network.sql.count('drain', 'true')).toBe(0);
     const ap = network.agent('ap-1');
-    // Nobody asks it any more; it speaks all the same.
+    // It gets no more jobs, but sends a result anyway.
     const { digest } = ap.answer(ap.lastJob('after')!, 'up');
     const receipt = await until('a receipt', () =>
       ap.receipts.find(({ batch }) => batch === digest),
@@ -183,7 +183,7 @@ describe('an agent that is revoked', () => {
     expect((await revoke('push')).body).toMatchObject({ status: 404, code: 'not_found' });
   });
 
-  test('gets no credential, nor does anybody who cannot prove who it is', async () => {
+  test('gets no credential, nor does an unauthenticated caller', async () => {
     const { keys } = network.agent('eu-2');
     const ask = (at: string) => {
       const text = encodeUtf8(credentialRequestText('test', 'eu-2', at));
@@ -221,7 +221,7 @@ describe('a machine that stays connected', () => {
     expect(overheard.filter((job) => job.includes('private'))).toEqual([]);
   });
 
-  test('is drained once another has joined under its name, and no longer speaks for it', async () => {
+  test('is drained and ignored once another joins under its name', async () => {
     const beat = (machine: string) =>
       network.agent('eu-2').beat({
         version: machine,
@@ -249,7 +249,7 @@ describe('a key ring version that was signed elsewhere', () => {
     return { ...newest, version: newest.version + 1, prev: stored!.digest, ...changes };
   };
 
-  test('comes into force when the root has signed it, and not otherwise', async () => {
+  test('takes effect only if the root signed it', async () => {
     const wider = await next();
     const forged = await publish(signKeyRing(wider, [network.keys.stranger]));
     expect(forged.body).toMatchObject({ status: 422, code: 'input.invalid' });

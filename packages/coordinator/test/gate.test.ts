@@ -1,4 +1,4 @@
-/** The gate over the API: what it decides, what it writes down, and who may ask. */
+/** The gate's decisions, records and permissions. */
 import { DEFAULT_STAGES } from '@trustmonitor/alerting';
 import {
   parseGateStatement,
@@ -57,7 +57,7 @@ describe('the gate', () => {
     network.voteAll('shop', 'up');
     await api.create('shop', { labels });
     await api.create('asleep', { labels, enabled: false });
-    // Nothing is known yet, or only just: that is no leave to go on.
+    // There may be no verdict yet.
     expect(['allowed', 'indeterminate']).toContain((await ask({ service: 'shop' })).body.outcome);
     await api.verdict('shop', 'up');
     const good = await until('it to be allowed', async () => {
@@ -199,8 +199,8 @@ describe('the gate', () => {
   });
 });
 
-describe('what it rests on', () => {
-  test('incidents and the size of the log are of one moment; deleted monitors are left out', async () => {
+describe('its data', () => {
+  test('incidents and the log size come from one snapshot, without deleted monitors', async () => {
     await insertMonitor(database, 'checkout');
     await database.query(
       `update monitor_revision set definition = jsonb_set(definition, '{labels}', '{"service":"pay"}')`,
@@ -213,7 +213,7 @@ describe('what it rests on', () => {
     ]);
   });
 
-  test('objectives are its monitors’ own and those about several, and no more than can be named', async () => {
+  test('SLOs include per-monitor and shared ones, up to a limit', async () => {
     await database.query(
       `insert into slo (id, definition)
        select 'about-' || n, jsonb_build_object(
@@ -242,7 +242,7 @@ describe('what it rests on', () => {
     await database.query('delete from slo');
   });
 
-  test('latencies are of probes that succeeded, in rounds of the window', async () => {
+  test('latencies come from successful probes in the window', async () => {
     const nowMs = Date.now();
     const round = async (agoMs: number, totalUs: number, outcome: 'up' | 'down' = 'up') => {
       const closedAtMs = nowMs - agoMs;

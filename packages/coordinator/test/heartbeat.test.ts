@@ -30,9 +30,9 @@ const QUICK = {
   confirm: { rounds: 2, after: '0s' },
   heartbeat: { period: '1s', grace: '1s' },
 };
-/** For a job that is to be in time on a busy machine too. */
+/** Enough grace for a busy machine. */
 const PATIENT = { period: '1s', grace: '3s' };
-/** Nothing but a report changes anything while the test runs. */
+/** Only pings change its state during the test. */
 const DAILY = { ...QUICK, interval: '1h', heartbeat: { period: '1d' } };
 
 async function write(id: string, settings: Record<string, unknown>): Promise<MonitorResource> {
@@ -42,7 +42,7 @@ async function write(id: string, settings: Record<string, unknown>): Promise<Mon
   return answer.body;
 }
 
-/** The public address leads to a proxy; behind it is the coordinator that runs now. */
+/** Drops the public origin, so that pings go to the running coordinator. */
 const pathOf = ({ pingUrl }: MonitorResource): string => new URL(pingUrl ?? '').pathname;
 
 async function ping(path: string, init: RequestInit = {}): Promise<number> {
@@ -58,7 +58,7 @@ async function dueAt(id: string): Promise<number> {
   return row!.due_at.getTime();
 }
 
-/** Waits for as many more rounds, and returns what they said. */
+/** Waits for `count` more rounds, and returns their verdicts. */
 async function nextVerdicts(id: string, count: number): Promise<string[]> {
   const seen = (await network.api.rounds(id)).data.length;
   const rounds = await until(`${count} rounds of ${id}`, async () => {
@@ -112,7 +112,7 @@ describe('a job', () => {
     await expectVerified(network, incident.id);
   });
 
-  test('that says it failed is down at once, with its words, until it says ok', async () => {
+  test('that reports a failure is down at once, with its message, until its next success', async () => {
     const path = pathOf(await write('failing', DAILY));
     await network.api.verdict('failing', 'up');
     expect(await ping(`${path}/start`)).toBe(200);
@@ -129,7 +129,7 @@ describe('a job', () => {
     await expectVerified(network, incident.id);
   });
 
-  test('that reports its exit code is down by it, with its last lines kept and not signed', async () => {
+  test('that reports a non-zero exit code is down, with its output stored but not signed', async () => {
     const path = pathOf(await write('scripted', DAILY));
     await network.api.verdict('scripted', 'up');
     expect(await ping(`${path}/start`)).toBe(200);
@@ -152,7 +152,7 @@ describe('a job', () => {
     expect(await ping(`${path}/256`)).toBe(422);
   });
 
-  test('that starts and does not end in its time is down, long before its next run', async () => {
+  test('that exceeds its maximum runtime is down before its next run', async () => {
     const heartbeat = { cron: '0 3 * * *', timezone: 'Europe/Berlin', maxRuntime: '1s' };
     const path = pathOf(await write('hanging', { ...QUICK, heartbeat }));
     await network.api.verdict('hanging', 'up');
@@ -181,8 +181,8 @@ describe('a job', () => {
   });
 });
 
-describe('an address', () => {
-  test('is known only from the monitor, and to those who may write', async () => {
+describe('a ping URL', () => {
+  test('is specific to its monitor, and cannot be guessed', async () => {
     const shown = await write('addressed', DAILY);
     expect(shown.pingUrl).toMatch(/^https:\/\/tm\.example\/ping\/addressed\/[\w-]{32}$/);
     expect((await network.api.monitor('addressed')).pingUrl).toBe(shown.pingUrl);
@@ -212,7 +212,7 @@ describe('an address', () => {
     expect(await ping(`${path}/fail`)).toBe(200);
     await network.api.call('DELETE', '/v1/monitors/short-lived');
     expect(await ping(path)).toBe(404);
-    // One of the same name begins with nothing known of its job.
+    // A recreated monitor starts with a clean state.
     await write('short-lived', DAILY);
     expect(await sql.count('heartbeat', "monitor = 'short-lived' and failing")).toBe(0);
     await network.api.call('PUT', '/v1/monitors/short-lived', {
@@ -266,7 +266,7 @@ describe('the voter', () => {
     }
   });
 
-  test('is needed: without its key such a monitor is refused', async () => {
+  test('needs its key, or heartbeat monitors are refused', async () => {
     await network.stop();
     await network.start({ pushKeyFile: null });
     const body = { name: 'refused', ...DAILY };
@@ -298,7 +298,7 @@ describe('a restart', () => {
     await ping(`${path}/fail`, { method: 'POST', body: 'no' });
     const incident = await network.api.incidentOf('kept', 'open');
     await network.restart();
-    // A machine that is slow to start has a round of which nothing can be said.
+    // A slow start can cause an unknown round.
     expect(await nextVerdicts('kept', 2)).not.toContain('up');
     expect((await network.api.incident(incident.id)).state).toBe('open');
     await network.api.verdict('kept', 'down');
@@ -306,7 +306,7 @@ describe('a restart', () => {
     expect((await network.api.incidentOf('kept', 'resolved')).id).toBe(incident.id);
   });
 
-  test('gives jobs the time in which nobody listened, and no more', async () => {
+  test('extends deadlines by the downtime, and no more', async () => {
     const settings = { ...QUICK, heartbeat: { period: '1h', grace: '0s' } };
     await write('lucky', settings);
     await write('late-before', settings);
@@ -328,7 +328,7 @@ describe('a restart', () => {
     expect((await network.api.incident(incident.id)).state).toBe('open');
   });
 
-  test('after longer than jobs try again begins a whole period', async () => {
+  test('that outlasts the retries of jobs restarts the full period', async () => {
     await write('lost', { ...QUICK, heartbeat: { period: '1h', grace: '0s' } });
     await network.api.verdict('lost', 'up');
     await stopFor(600_000);
@@ -368,7 +368,7 @@ test('a token that may only read does not see the address', async () => {
   expect(data.map(({ pingUrl }) => pingUrl)).toEqual(data.map(() => null));
 });
 
-test('a change of the period begins a whole one, except in an incident', async () => {
+test('changing the period restarts the deadline, except during an incident', async () => {
   const path = pathOf(await write('edited', { ...DAILY, interval: '1s' }));
   await write('edited', { ...QUICK, heartbeat: { period: '1h', grace: '0s' } });
   expect(await dueAt('edited')).toBeLessThan(Date.now() + 3_700_000);

@@ -25,7 +25,7 @@ async function opened(id: string, settings: Record<string, unknown> = {}) {
   return network.api.incidentOf(id, 'open');
 }
 
-/** Waits for as many new rounds of a monitor. */
+/** Waits for `count` new rounds of a monitor. */
 async function nextRounds(id: string, count: number): Promise<void> {
   const seen = new Set<string | undefined>([network.agent('eu-1').lastJob(id)?.round]);
   await until(`${count} rounds of ${id}`, () => {
@@ -47,7 +47,7 @@ const stepsOf = async (incident: string) =>
   (await network.api.incident(incident)).records.map(({ step }) => step);
 
 describe('a restart', () => {
-  test('in the middle of an incident goes on with it', async () => {
+  test('continues an open incident', async () => {
     const incident = await opened('restarted');
     await network.restart();
     const before = (await network.api.rounds('restarted')).data.length;
@@ -108,7 +108,7 @@ describe('a restart', () => {
     await expectVerified(network, incident.id);
   });
 
-  test('does not start without a secret key that fits, for that monitor alone', async () => {
+  test('with the wrong secret key affects only monitors that have secrets', async () => {
     network.voteAll('has-secret', 'up');
     await put('has-secret', { http: { headers: { authorization: 'Bearer hunter2' } } });
     await network.api.verdict('has-secret', 'up');
@@ -149,7 +149,7 @@ describe('an edit', () => {
     ]);
   });
 
-  test('between two rounds makes votes for the old check count no more', async () => {
+  test('invalidates votes for the old check', async () => {
     const eu = network.agent('eu-1');
     eu.behave('rechecked', () => null);
     for (const name of ['ap-1', 'us-1']) network.agent(name).behave('rechecked', () => 'up');
@@ -176,7 +176,7 @@ describe('an edit', () => {
     expect(await closedWith(incident.id)).toMatch(/^paused: /);
     await expectVerified(network, incident.id);
     const eu = network.agent('eu-1');
-    // A decision in progress may still ask once; another monitor of the same interval tells the time.
+    // A running decision may send one more job; another monitor serves as a clock.
     network.voteAll('ticker', 'up');
     await put('ticker');
     await nextRounds('ticker', 2);
@@ -215,13 +215,13 @@ describe('an edit', () => {
 });
 
 describe('a deleted monitor', () => {
-  test('takes its open incident with it in one step, and its history stays', async () => {
+  test('closes its open incident atomically, and keeps its history', async () => {
     const incident = await opened('deleted');
     expect((await network.api.call('DELETE', '/v1/monitors/deleted')).status).toBe(204);
     expect((await network.api.call('GET', '/v1/monitors/deleted')).status).toBe(404);
     expect(await closedWith(incident.id)).toMatch(/^deleted: /);
     await expectVerified(network, incident.id);
-    // An id is never given a second past: the next revision goes on counting.
+    // Revisions continue if the id is reused.
     expect(await put('deleted')).toMatchObject({ revision: 2 });
   });
 
@@ -253,7 +253,7 @@ describe('a deleted monitor', () => {
   });
 });
 
-test('one that cannot listen takes no shard from anybody', async () => {
+test('a coordinator that cannot bind its port takes no shards', async () => {
   const port = Number(new URL(network.coordinator.url).port);
   const running = network.coordinator;
   await expect(network.start({ httpPort: port })).rejects.toMatchObject({
@@ -264,12 +264,12 @@ test('one that cannot listen takes no shard from anybody', async () => {
   expect((await network.api.call('GET', '/readyz')).status).toBe(200);
 });
 
-describe('when nobody can say anything', () => {
+describe('when monitors have no quorum', () => {
   const hook = { id: 'ops', type: 'webhook', url: receiver.url };
   const aboutMonitoring = () =>
     receiver.messages.filter(({ body }) => String(body['type']).startsWith('monitoring.'));
 
-  test('people are notified once for all monitors, and once when it is over', async () => {
+  test('one notification covers all monitors, and one the recovery', async () => {
     await until('all to be known', async () => (await unknownMonitors()).length === 0);
     await network.api.call('PUT', '/v1/channels/ops', { body: hook });
     const ids = ['gap-1', 'gap-2', 'gap-3', 'gap-4'];
@@ -280,7 +280,7 @@ describe('when nobody can say anything', () => {
     for (const id of ids) await network.api.verdict(id, 'up');
     for (const id of ids) network.vote(id, { eu: 'up' });
     for (const id of ids) await network.api.verdict(id, 'unknown');
-    const [unknown] = await until('to be told', () => {
+    const [unknown] = await until('the notification', () => {
       const found = aboutMonitoring();
       return found.length > 0 ? found : null;
     });
@@ -294,7 +294,7 @@ describe('when nobody can say anything', () => {
 
     for (const id of ids) network.voteAll(id, 'up');
     for (const id of ids) await network.api.verdict(id, 'up');
-    await until('to be told that it is over', () =>
+    await until('the recovery', () =>
       aboutMonitoring().some(({ body }) => body['type'] === 'monitoring.restored'),
     );
     expect(aboutMonitoring().map(({ body }) => body['type'])).toEqual([

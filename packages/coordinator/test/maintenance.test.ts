@@ -74,14 +74,14 @@ describe('over the API', () => {
     const status = await api.get<StatusResource>('/v1/status');
     expect(status.monitors.inMaintenance).toBe(1);
 
-    // What has begun stays as it was announced.
+    // A started window cannot be changed.
     const again = await api.call('POST', '/v1/maintenance', { body: window });
     expect([again.status, again.body.code]).toEqual([409, 'maintenance.exists']);
     const changed = { ...window, until: inMs(90 * MINUTE) };
     const late = await api.call('PUT', '/v1/maintenance/upgrade', { body: changed });
     expect([late.status, late.body.code]).toEqual([409, 'maintenance.begun']);
 
-    // An incident in it is recorded, and its time taken out from when it was announced.
+    // An incident is still recorded, and its time is excluded from the announcement on.
     network.voteAll('shop', 'down');
     const incident = await api.incidentOf('shop', 'open');
     network.voteAll('shop', 'up');
@@ -98,7 +98,7 @@ describe('over the API', () => {
       const answer = await api.call('GET', `/v1/monitors/shop/report?${period}`);
       return answer.status === 422 ? null : answer;
     };
-    const file = await until('the period to be settled', settled, 15_000, IN_VAIN_MS);
+    const file = await until('the period to be settled', settled, undefined, IN_VAIN_MS);
     const root = JSON.parse(await readFile(network.keys.rootFile, 'utf8')) as RootFile;
     const bytes = new TextEncoder().encode(file.text);
     const report = verifyReport(bytes, root, { verifier: nodeVerifier });
@@ -115,7 +115,7 @@ describe('over the API', () => {
     expect(data.map(({ action }) => action)).toEqual(['maintenance.ended', 'maintenance.created']);
   });
 
-  test('a window that is announced into an outage takes none of it out', async () => {
+  test('a window announced during an outage does not exclude it', async () => {
     const fromMs = Date.now() - MINUTE;
     network.voteAll('late', 'down');
     await api.create('late');
@@ -157,12 +157,20 @@ describe('over the API', () => {
   });
 
   test.each<[string, object, string]>([
-    ['over already', { from: inMs(-2 * MINUTE), until: inMs(-MINUTE) }, '/until'],
+    ['in the past', { from: inMs(-2 * MINUTE), until: inMs(-MINUTE) }, '/until'],
     ['without an end', { from: inMs(0) }, '/until'],
-    ['of no time', {}, '/from'],
-    ['of both kinds', { cron: '0 3 * * 0', from: inMs(0) }, '/from'],
-    ['by no cron', { cron: '0 99 * * 0', duration: '1h', timezone: 'UTC' }, '/cron'],
-    ['in no zone', { cron: '0 3 * * 0', duration: '1h', timezone: 'Mars/Rim' }, '/timezone'],
+    ['without a schedule', {}, '/from'],
+    ['both one-off and recurring', { cron: '0 3 * * 0', from: inMs(0) }, '/from'],
+    [
+      'on an invalid cron schedule',
+      { cron: '0 99 * * 0', duration: '1h', timezone: 'UTC' },
+      '/cron',
+    ],
+    [
+      'in an unknown time zone',
+      { cron: '0 3 * * 0', duration: '1h', timezone: 'Mars/Rim' },
+      '/timezone',
+    ],
   ])('one that is %s is refused', async (_, when, pointer) => {
     const body = { id: 'bad', selector: {}, reason: 'x', ...when };
     const answer = await api.call('POST', '/v1/maintenance', { body });
@@ -221,7 +229,7 @@ describe('in the log', () => {
     );
   }
 
-  test('occurrences are announced a day ahead, across the change of the clock, and once', async () => {
+  test('occurrences are announced once, a day ahead, across a DST change', async () => {
     await insertMonitor(database, 'checkout');
     const window = prepareWindow(
       {
@@ -271,7 +279,7 @@ describe('in the log', () => {
       [startsAtMs, endsAtMs].map((ms) => (ms - day(20)) / MINUTE),
     );
 
-  test('what was ended stays ended when its window is changed', async () => {
+  test('an ended occurrence stays ended when its window changes', async () => {
     const restarts = {
       ...{ id: 'restarts', selector: { monitors: ['check*'] }, reason: 'restart' },
       ...{ cron: '0 3 * * *', duration: '1h', timezone: 'UTC' },
@@ -283,7 +291,7 @@ describe('in the log', () => {
       [180, 200],
       [1620, 1740],
     ]);
-    // One that should run by the new times does.
+    // An occurrence that is due under the new schedule starts.
     await write(day(20) + 215 * MINUTE, { ...restarts, cron: '25 3 * * *' });
     expect((await spans('restarts')).slice(1)).toEqual([
       [205, 265],
@@ -310,7 +318,7 @@ describe('in the log', () => {
     }),
   });
 
-  test('a window that runs goes to another owner as it is', async () => {
+  test('a running window can change its owner', async () => {
     const nowMs = day(30) + 190 * MINUTE;
     await change(nowMs, (tx, all) => applyWindows(tx, applied('a', ['shared']), all));
     await change(nowMs, (tx, all) => applyWindows(tx, applied('b', ['shared']), all));

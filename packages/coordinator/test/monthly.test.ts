@@ -1,4 +1,4 @@
-/** A month of an SLA on a clock of its own: rounds expire, the report is signed, and emails arrive. */
+/** An SLA's month on a fake clock: rounds expire, the report is signed, and emails arrive. */
 import { creditOf, verifyReport } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Verdict } from '@trustmonitor/protocol';
@@ -60,7 +60,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
 
   const { root, ring, envelopes } = network();
   const keyRings = new KeyRings(root, ring, envelopes);
-  /** Two coordinators that both believe to be in charge. */
+  /** Two coordinators run the duty at once. */
   const workAt = (nowMs: number, inForce = () => REPORT) => {
     const parts = {
       database,
@@ -144,7 +144,7 @@ test('the first report begins where the rounds are still kept', () => {
   expect(restOfMonth(Date.UTC(2026, 11, 31)).toMs).toBe(Date.UTC(2027, 0));
 });
 
-test('an uptime at the threshold has met the SLA, and none has no credit', () => {
+test('uptime at the threshold meets the SLA, and unknown uptime has no credit', () => {
   const table = [{ belowPpm: 999_000, creditPpm: 100_000 }];
   expect(
     [999_000, 998_999, null].map((availabilityPpm) => creditOf(table, { availabilityPpm })),

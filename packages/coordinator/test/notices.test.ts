@@ -43,7 +43,7 @@ const watch = (on = database): NoticeWatch =>
     log: pino({ level: 'silent' }),
   });
 
-async function heardFrom(...regions: string[]): Promise<void> {
+async function keepalive(...regions: string[]): Promise<void> {
   const rows = regions.map((region) => {
     const agent = `${region}-1`;
     const times = { startedAtMs: T0, lastSeenAtMs: now };
@@ -54,11 +54,11 @@ async function heardFrom(...regions: string[]): Promise<void> {
 
 const notified = () => takeMessages(database);
 
-/** One look every five seconds; regions that are named are heard from before each. */
-async function looks(by: NoticeWatch, seconds: number, ...alive: string[]): Promise<string[]> {
+/** Runs a check every five seconds, each after a keepalive from the `alive` regions. */
+async function runChecks(by: NoticeWatch, seconds: number, ...alive: string[]): Promise<string[]> {
   for (let passed = 0; passed < seconds; passed += 5) {
     now += 5_000;
-    await heardFrom(...alive);
+    await keepalive(...alive);
     await by.look();
   }
   return notified();
@@ -67,37 +67,37 @@ async function looks(by: NoticeWatch, seconds: number, ...alive: string[]): Prom
 const ALL = ['ap', 'eu', 'us'];
 
 test('lost regions send one notification, which another coordinator does not repeat', async () => {
-  await heardFrom(...ALL, 'elsewhere');
+  await keepalive(...ALL, 'elsewhere');
   const first = watch();
-  expect(await looks(first, 40, ...ALL)).toEqual([]);
-  expect(await looks(first, 120, 'us')).toEqual(['monitoring.failing region.lost ap eu']);
+  expect(await runChecks(first, 40, ...ALL)).toEqual([]);
+  expect(await runChecks(first, 120, 'us')).toEqual(['monitoring.failing region.lost ap eu']);
   expect(await hasBlindingNotice(database)).toBe(false);
   const second = watch();
-  expect(await looks(second, 60, 'us')).toEqual([]);
-  expect(await looks(second, 5, 'us', 'eu')).toEqual(['monitoring.recovered region.lost eu']);
-  expect(await looks(second, 60, ...ALL)).toEqual(['monitoring.recovered region.lost ap']);
+  expect(await runChecks(second, 60, 'us')).toEqual([]);
+  expect(await runChecks(second, 5, 'us', 'eu')).toEqual(['monitoring.recovered region.lost eu']);
+  expect(await runChecks(second, 60, ...ALL)).toEqual(['monitoring.recovered region.lost ap']);
 });
 
-test('a region that has joined and was never heard is lost too, unless it sends results', async () => {
+test('a region that joined but never connected is lost, unless it sends results', async () => {
   const by = watch();
   const joined = { sinceMs: now, region: 'us' };
   await database.query(`delete from agent_status where region = 'us'`);
   voters = ['us-1', 'us-2'].map((agent) => ({ ...joined, agent }));
   const found = async () =>
     (await findLostRegions(database, { voters }, 15_000, now)).filter((one) => one !== 'elsewhere');
-  expect(await looks(watch(), 55, 'ap', 'eu')).toEqual([]);
+  expect(await runChecks(watch(), 55, 'ap', 'eu')).toEqual([]);
   expect(await found()).toEqual([]);
-  expect(await looks(watch(), 60, 'ap', 'eu')).toEqual(['monitoring.failing region.lost us']);
+  expect(await runChecks(watch(), 60, 'ap', 'eu')).toEqual(['monitoring.failing region.lost us']);
   expect(await found()).toEqual(['us']);
   await database.query(
     `insert into batch (digest, agent, seq, envelope, leaf_hashes) values ($1, 'us-2', 1, '{}', '')`,
     [Buffer.alloc(32)],
   );
   expect(await found()).toEqual([]);
-  expect(await looks(by, 5, 'ap', 'eu')).toEqual(['monitoring.recovered region.lost us']);
+  expect(await runChecks(by, 5, 'ap', 'eu')).toEqual(['monitoring.recovered region.lost us']);
   await database.query('delete from batch');
   voters = [];
-  await heardFrom('us');
+  await keepalive('us');
 });
 
 test('a drained region is not notified, unless its notice was already open', async () => {
@@ -108,57 +108,57 @@ test('a drained region is not notified, unless its notice was already open', asy
       ['region', region, new Date(now)],
     );
   await drain('eu');
-  expect(await looks(by, 60, 'ap', 'us')).toEqual([]);
-  // Nor of what it alone saw.
+  expect(await runChecks(by, 60, 'ap', 'us')).toEqual([]);
+  // Failures that only it saw are not notified either.
   const { regionsOut } = await readRoutingConfig(database, now);
   expect([...regionsOut]).toEqual([['eu', 'it is drained']]);
-  expect(await looks(by, 60, 'us')).toEqual(['monitoring.failing region.lost ap']);
+  expect(await runChecks(by, 60, 'us')).toEqual(['monitoring.failing region.lost ap']);
   await drain('ap');
-  expect(await looks(by, 60, 'us')).toEqual([]);
-  expect(await looks(by, 5, 'ap', 'us')).toEqual(['monitoring.recovered region.lost ap']);
+  expect(await runChecks(by, 60, 'us')).toEqual([]);
+  expect(await runChecks(by, 5, 'ap', 'us')).toEqual(['monitoring.recovered region.lost ap']);
   // All voting regions are lost, which blinds regardless of drained ones.
   await database.query(`delete from drain where name = 'ap'`);
-  expect(await looks(by, 60)).toEqual(['monitoring.failing region.lost ap us']);
+  expect(await runChecks(by, 60)).toEqual(['monitoring.failing region.lost ap us']);
   expect(await hasBlindingNotice(database)).toBe(true);
   await database.query('delete from drain');
-  expect(await looks(by, 40, 'ap', 'us')).toEqual([
+  expect(await runChecks(by, 40, 'ap', 'us')).toEqual([
     'monitoring.recovered region.lost ap us',
     'monitoring.failing region.lost eu',
   ]);
-  await heardFrom(...ALL);
-  expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost eu']);
-  // Agents that take no jobs say nothing, though they are heard.
+  await keepalive(...ALL);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost eu']);
+  // Drained agents cannot vote, even though they are connected.
   await database.query(
     `insert into drain (kind, name, since, by, reason) values ('agent', 'eu-1', $1, 'a', '')`,
     [new Date(now)],
   );
-  expect(await looks(by, 60, ...ALL)).toEqual(['monitoring.failing region.lost eu']);
+  expect(await runChecks(by, 60, ...ALL)).toEqual(['monitoring.failing region.lost eu']);
   await database.query('delete from drain');
-  expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost eu']);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost eu']);
 });
 
 test('two coordinators that check at once notify once', async () => {
   const both = [watch(), watch()];
   for (let passed = 0; passed < 60; passed += 5) {
     now += 5_000;
-    await heardFrom('ap', 'eu');
+    await keepalive('ap', 'eu');
     await Promise.all(both.map((one) => one.look()));
   }
   expect(await notified()).toEqual(['monitoring.failing region.lost us']);
-  expect(await looks(both[0]!, 5, ...ALL)).toHaveLength(1);
+  expect(await runChecks(both[0]!, 5, ...ALL)).toHaveLength(1);
 });
 
 test('a broker outage is one notice that hides no other, and a short gap is ignored', async () => {
   const by = watch();
   bus.connected = false;
-  expect(await looks(by, 25)).toEqual([]);
+  expect(await runChecks(by, 25)).toEqual([]);
   bus.connected = true;
-  expect(await looks(by, 60, 'ap', 'eu')).toEqual(['monitoring.failing region.lost us']);
+  expect(await runChecks(by, 60, 'ap', 'eu')).toEqual(['monitoring.failing region.lost us']);
   bus.connected = false;
-  expect(await looks(by, 120)).toEqual(['monitoring.failing broker.away']);
+  expect(await runChecks(by, 120)).toEqual(['monitoring.failing broker.away']);
   expect(await hasBlindingNotice(database)).toBe(true);
   bus.connected = true;
-  expect(await looks(by, 5, ...ALL)).toEqual([
+  expect(await runChecks(by, 5, ...ALL)).toEqual([
     'monitoring.recovered broker.away',
     'monitoring.recovered region.lost us',
   ]);
@@ -170,21 +170,21 @@ test('one coordinator without the broker is notified by name, and inhibits nothi
   await isRegistered('host-1:7070', 'there');
   await isRegistered('host-2:7070', 'away');
   const by = watch();
-  expect(await looks(by, 60, ...ALL)).toEqual(['monitoring.failing broker.away host-2:7070']);
+  expect(await runChecks(by, 60, ...ALL)).toEqual(['monitoring.failing broker.away host-2:7070']);
   // The checking coordinator has just lost it too, but the other still reports on the agents.
   await isRegistered('host-2:7070', 'there');
   bus.connected = false;
-  expect(await looks(by, 60, 'ap', 'eu')).toEqual([
+  expect(await runChecks(by, 60, 'ap', 'eu')).toEqual([
     'monitoring.recovered broker.away host-2:7070',
     'monitoring.failing region.lost us',
   ]);
   await isRegistered('host-1:7070', 'away');
   await isRegistered('host-2:7070', 'doubtful');
-  expect(await looks(by, 60)).toEqual(['monitoring.failing broker.away']);
+  expect(await runChecks(by, 60)).toEqual(['monitoring.failing broker.away']);
   expect(await hasBlindingNotice(database)).toBe(true);
   bus.connected = true;
   await database.query('delete from coordinator');
-  expect(await looks(by, 5, ...ALL)).toEqual([
+  expect(await runChecks(by, 5, ...ALL)).toEqual([
     'monitoring.recovered broker.away',
     'monitoring.recovered region.lost us',
   ]);
@@ -192,23 +192,23 @@ test('one coordinator without the broker is notified by name, and inhibits nothi
 
 test('unknown monitors inhibit other notices about an outage of the whole network', async () => {
   await insertUnknownMonitor(database, now);
-  expect(await looks(watch(), 5)).toEqual(['monitoring.unknown']);
+  expect(await runChecks(watch(), 5)).toEqual(['monitoring.unknown']);
   // Coordinators of earlier releases read and write the same row.
   expect((await database.query('select unknown from self_alert')).rows).toEqual([{ unknown: 1 }]);
   const by = watch();
-  expect(await looks(by, 60)).toEqual([]);
+  expect(await runChecks(by, 60)).toEqual([]);
   const shown = await selectNoticePage(database, { state: 'open', before: null }, 10);
   expect(shown.map(({ subject, told: notified }) => [subject, notified]).toSorted()).toEqual(
     ALL.map((region) => [region, false]),
   );
   // No monitor is unknown any more, but the agents are still lost: now that is notified.
   await database.query('update monitor set deleted_at = now()');
-  expect(await looks(by, 5)).toEqual(['monitoring.restored']);
-  expect(await looks(by, 5)).toEqual(['monitoring.failing region.lost ap eu us']);
-  expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost ap eu us']);
+  expect(await runChecks(by, 5)).toEqual(['monitoring.restored']);
+  expect(await runChecks(by, 5)).toEqual(['monitoring.failing region.lost ap eu us']);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost ap eu us']);
 });
 
-test('rounds that are overdue and messages that wait are reported, each once', async () => {
+test('overdue rounds and stuck messages are each reported once', async () => {
   await database.query(`
     insert into monitor (id, revision, shard) values ('slow', 1, 0), ('paused', 1, 0), ('new', 1, 0)`);
   await database.query(
@@ -223,8 +223,8 @@ test('rounds that are overdue and messages that wait are reported, each once', a
     [new Date(now)],
   );
   const by = watch();
-  expect(await looks(by, 90, ...ALL)).toEqual([]);
-  expect(await looks(by, 60, ...ALL)).toEqual(['monitoring.failing rounds.overdue']);
+  expect(await runChecks(by, 90, ...ALL)).toEqual([]);
+  expect(await runChecks(by, 60, ...ALL)).toEqual(['monitoring.failing rounds.overdue']);
   const [overdue] = await selectNoticePage(database, { state: 'open', before: null }, 1);
   expect(overdue?.detail).toMatch(/^2 monitors were/);
   await database.query(
@@ -232,15 +232,15 @@ test('rounds that are overdue and messages that wait are reported, each once', a
      on conflict (monitor) do update set last_round_at = excluded.last_round_at`,
     [new Date(now + 3_600_000)],
   );
-  expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered rounds.overdue']);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered rounds.overdue']);
 
   await database.query(
     `insert into outbox (channel, payload, created_at) values ('pager', '{}', $1)`,
     [new Date(now - 300_000)],
   );
-  expect(await looks(by, 60, ...ALL)).toEqual(['monitoring.failing outbox.growing pager']);
+  expect(await runChecks(by, 60, ...ALL)).toEqual(['monitoring.failing outbox.growing pager']);
   await database.query(`update outbox set delivered_at = now()`);
-  expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered outbox.growing pager']);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered outbox.growing pager']);
 });
 
 test('messages that were given up are reported, except test messages', async () => {
@@ -254,40 +254,40 @@ test('messages that were given up are reported, except test messages', async () 
       [payload, new Date(now)],
     );
   await giveUp({ type: 'incident.opened' });
-  expect(await looks(by, 60, ...ALL)).toEqual([]);
+  expect(await runChecks(by, 60, ...ALL)).toEqual([]);
   await database.query(
     `insert into channel (id, definition) values ('broken', '{"id": "broken", "type": "webhook"}')`,
   );
-  expect(await looks(by, 60, ...ALL)).toEqual(['monitoring.failing outbox.given_up broken']);
+  expect(await runChecks(by, 60, ...ALL)).toEqual(['monitoring.failing outbox.given_up broken']);
   const [shown] = await selectNoticePage(database, { state: 'open', before: null }, 1);
   expect(shown?.detail).toBe(
     '1 message to the channel broken given up within a day, the last as it answered 410',
   );
-  // What says so is given up as well, and does not make it last.
+  // Giving up this notice's own message does not prolong it.
   now += 43_200_000;
   await giveUp({ type: 'monitoring.failing', topic: 'outbox.given_up' });
   await giveUp({ type: 'channel.test' });
   now += 43_200_000;
-  expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered outbox.given_up broken']);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered outbox.given_up broken']);
   await database.query(`delete from channel where id = 'broken'`);
 });
 
-test('regions in quarantine are reported at once, those that are lost as such only', async () => {
+test('quarantined regions are reported at once, except lost ones', async () => {
   await database.query(`insert into quarantine (region, reason, since)
     values ('ap', 'canaries', now()), ('eu', 'lost', now())`);
   const by = watch();
-  expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.failing region.quarantined ap']);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.failing region.quarantined ap']);
   const shown = await selectNoticePage(database, { state: 'open', before: null }, 10);
   expect(shown.map(({ subject }) => subject).toSorted()).toEqual(['ap', 'eu']);
   await database.query(`update quarantine set since = null, withheld_at = $1`, [
     new Date(now + 3_600_000),
   ]);
-  expect(await looks(by, 60, ...ALL)).toEqual([
+  expect(await runChecks(by, 60, ...ALL)).toEqual([
     'monitoring.recovered region.quarantined ap',
     'monitoring.failing quarantine.withheld',
   ]);
   await database.query(`update quarantine set withheld_at = null`);
-  expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.recovered quarantine.withheld']);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered quarantine.withheld']);
 });
 
 test('a held fleet is notified once for all coordinators, until the last releases it', async () => {
@@ -300,21 +300,21 @@ test('a held fleet is notified once for all coordinators, until the last release
     );
   const by = watch();
   await note('a');
-  expect(await looks(by, 5, ...ALL)).toEqual(['monitoring.failing fleet.held']);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.failing fleet.held']);
   await note('b');
   await deleteHeldFleets(database, 'a', new Date(0));
-  expect(await looks(by, 25, ...ALL)).toEqual([]);
+  expect(await runChecks(by, 25, ...ALL)).toEqual([]);
   const [shown] = await selectNoticePage(database, { state: 'open', before: null }, 1);
   expect(shown?.detail).toContain('20 of 40 monitors');
   // The coordinator died, so its row is not refreshed.
-  expect(await looks(by, 10, ...ALL)).toEqual(['monitoring.recovered fleet.held']);
+  expect(await runChecks(by, 10, ...ALL)).toEqual(['monitoring.recovered fleet.held']);
 });
 
 test('a database outage is sent directly to the channels once, followed by its recovery', async () => {
   const proxy = await startPostgresProxy(url);
   const far = await openDatabase({ url: proxy.url, poolSize: 1 });
   const by = watch(far);
-  expect(await looks(by, 5, ...ALL)).toEqual([]);
+  expect(await runChecks(by, 5, ...ALL)).toEqual([]);
   receiver.react('/hook', status(503));
   proxy.cut();
   for (let passed = 0; passed < 120; passed += 5) {
@@ -328,7 +328,7 @@ test('a database outage is sent directly to the channels once, followed by its r
   expect(messages[0]?.body['summary']).toContain('here:8080 cannot reach the database');
   expect(new Set(messages.map(({ id }) => id)).size).toBe(1);
   proxy.mend();
-  expect(await looks(by, 10, ...ALL)).toEqual(['monitoring.recovered database.away here:8080']);
+  expect(await runChecks(by, 10, ...ALL)).toEqual(['monitoring.recovered database.away here:8080']);
   const [notice] = await selectNoticePage(database, { state: 'ended', before: null }, 1);
   expect(notice).toMatchObject({ topic: 'database.away', told: true });
 
@@ -341,12 +341,12 @@ test('a database outage is sent directly to the channels once, followed by its r
   expect(messages).toHaveLength(3);
   await by.stop();
   proxy.mend();
-  const end = await until('the end to be told', async () => {
-    const heard = await notified();
-    return heard.length > 0 ? heard : null;
+  const end = await until('the recovery', async () => {
+    const sent = await notified();
+    return sent.length > 0 ? sent : null;
   });
   expect(end).toEqual(['monitoring.recovered database.away here:8080']);
-  // With nothing owed there is nothing to come back for.
+  // The recovery task starts only if a recovery is outstanding.
   const begun = vi.spyOn(Repeater.prototype, 'start');
   await by.start();
   await by.stop();
@@ -363,7 +363,7 @@ test('a certificate that expires is notified 30, 7 and 1 days ahead, and once wh
   const by = watch();
   const left = async (days: number) => {
     endings.known = [{ name: 'key ring', endsAtMs: now + days * 86_400_000 }];
-    return looks(by, 10, ...ALL);
+    return runChecks(by, 10, ...ALL);
   };
   expect(await left(40)).toEqual([]);
   expect(await left(29)).toEqual([notice('30 days')]);

@@ -15,7 +15,7 @@ await network.start();
 const { api, sql } = network;
 beforeEach(() => network.showLogsOnFailure());
 
-const asleep = (id: string, settings = {}) => ({ ...quick(id), id, enabled: false, ...settings });
+const paused = (id: string, settings = {}) => ({ ...quick(id), id, enabled: false, ...settings });
 
 async function changes(path: 'plan' | 'apply', body: object): Promise<string[]> {
   const answer = await api.call<PlanResult>('POST', `/v1/${path}`, { body });
@@ -32,19 +32,19 @@ const ownedBy = async (owner: string) =>
   (await api.get<List<{ id: string }>>(`/v1/monitors?owner=${owner}`)).data.map(({ id }) => id);
 
 describe('pruning', () => {
-  test('deletes what this owner has applied and left out, and nothing else', async () => {
+  test('deletes only this owner’s omitted monitors', async () => {
     await api.create('by-hand', { enabled: false });
-    await changes('apply', { owner: 'other', monitors: [asleep('others')] });
-    await changes('apply', { monitors: [asleep('unnamed')] });
-    const both = { owner: 'acme/shop', monitors: [asleep('kept'), asleep('dropped')] };
+    await changes('apply', { owner: 'other', monitors: [paused('others')] });
+    await changes('apply', { monitors: [paused('unnamed')] });
+    const both = { owner: 'acme/shop', monitors: [paused('kept'), paused('dropped')] };
     expect(await changes('apply', both)).toEqual(['kept create -', 'dropped create -']);
-    const one = { owner: 'acme/shop', prune: true, monitors: [asleep('kept')] };
-    const said = ['kept unchanged acme/shop', 'dropped delete acme/shop'];
-    expect(await changes('plan', one)).toEqual(said);
+    const one = { owner: 'acme/shop', prune: true, monitors: [paused('kept')] };
+    const expected = ['kept unchanged acme/shop', 'dropped delete acme/shop'];
+    expect(await changes('plan', one)).toEqual(expected);
     expect(await ownedBy('acme/shop')).toEqual(['dropped', 'kept']);
-    expect(await changes('apply', { ...one, prune: false })).toEqual(said.slice(0, 1));
-    expect(await changes('apply', one)).toEqual(said);
-    expect(await changes('apply', one)).toEqual(said.slice(0, 1));
+    expect(await changes('apply', { ...one, prune: false })).toEqual(expected.slice(0, 1));
+    expect(await changes('apply', one)).toEqual(expected);
+    expect(await changes('apply', one)).toEqual(expected.slice(0, 1));
     expect(await ownedBy('acme/shop')).toEqual(['kept']);
     for (const id of ['by-hand', 'others', 'unnamed']) expect((await api.monitor(id)).id).toBe(id);
     const audited = await sql.rows<{ action: string; detail: object }>(
@@ -57,8 +57,8 @@ describe('pruning', () => {
     ]);
   });
 
-  test('must say whose monitors, of which those without a name are the default owner’s', async () => {
-    const monitors = [asleep('nameless')];
+  test('requires an explicit owner, even the default one', async () => {
+    const monitors = [paused('nameless')];
     await changes('apply', { monitors });
     expect((await api.monitor('nameless')).owner).toBe('default');
     for (const path of ['plan', 'apply'] as const) {
@@ -73,29 +73,29 @@ describe('pruning', () => {
     network.voteAll('burning', 'down');
     const burning = { ...quick('burning'), id: 'burning' };
     const owner = 'fire';
-    await changes('apply', { owner, monitors: [burning, asleep('ash')] });
+    await changes('apply', { owner, monitors: [burning, paused('ash')] });
     await api.incidentOf('burning', 'open');
-    await changes('apply', { owner, prune: true, monitors: [asleep('fresh')] });
+    await changes('apply', { owner, prune: true, monitors: [paused('fresh')] });
     expect(await ownedBy(owner)).toEqual(['fresh']);
     await api.incidentOf('burning', 'resolved');
   });
 });
 
-describe('what others depend on', () => {
-  test('is not deleted, by hand or by pruning, but with them', async () => {
-    const base = { owner: 'base', monitors: [asleep('power'), asleep('lamp')] };
+describe('a dependency', () => {
+  test('can be deleted only together with its dependents', async () => {
+    const base = { owner: 'base', monitors: [paused('power'), paused('lamp')] };
     await changes('apply', base);
-    const light = asleep('light', { dependsOn: ['power'] });
+    const light = paused('light', { dependsOn: ['power'] });
     await changes('apply', { owner: 'room', monitors: [light] });
     const deleted = await api.call('DELETE', '/v1/monitors/power', {
       headers: { 'if-match': '*' },
     });
     expect([deleted.status, deleted.body.code]).toEqual([409, 'monitor.needed']);
-    const rest = { owner: 'base', prune: true, monitors: [asleep('lamp')] };
+    const rest = { owner: 'base', prune: true, monitors: [paused('lamp')] };
     for (const path of ['plan', 'apply'] as const) {
       const problem = await refused(path, rest);
       expect(problem).toMatchObject({ code: 'monitor.needed', detail: 'power is needed by light' });
-      const monitors = [asleep('lamp', { dependsOn: ['power'] })];
+      const monitors = [paused('lamp', { dependsOn: ['power'] })];
       expect(await refused(path, { ...rest, monitors })).toMatchObject({
         code: 'input.invalid',
         errors: [{ pointer: '/monitors/0/dependsOn/0' }],
@@ -110,8 +110,8 @@ describe('what others depend on', () => {
 
 describe('a monitor', () => {
   test('of another owner is refused by name, and left as it is', async () => {
-    await changes('apply', { owner: 'first', monitors: [asleep('contested')] });
-    const monitors = [asleep('mine'), asleep('contested', { name: 'Mine now' })];
+    await changes('apply', { owner: 'first', monitors: [paused('contested')] });
+    const monitors = [paused('mine'), paused('contested', { name: 'Mine now' })];
     for (const path of ['plan', 'apply'] as const) {
       for (const owner of [undefined, 'second']) {
         const problem = await refused(path, { monitors, ...(owner && { owner }) });
@@ -125,17 +125,17 @@ describe('a monitor', () => {
     expect(await sql.count('monitor', "id = 'mine'")).toBe(0);
 
     const taking = { owner: 'second', takeOver: true, monitors };
-    const said = ['mine create -', 'contested update first'];
-    expect(await changes('plan', taking)).toEqual(said);
-    expect(await changes('apply', taking)).toEqual(said);
+    const expected = ['mine create -', 'contested update first'];
+    expect(await changes('plan', taking)).toEqual(expected);
+    expect(await changes('apply', taking)).toEqual(expected);
     expect(await ownedBy('second')).toEqual(['contested', 'mine']);
     const left = { owner: 'first', prune: true, monitors: [] };
     expect(await changes('apply', left)).toEqual([]);
   });
 
-  test('that nobody has applied is adopted, with no new revision', async () => {
+  test('without an owner is adopted, with no new revision', async () => {
     await api.create('found', { enabled: false });
-    const body = { owner: 'finder', monitors: [asleep('found')] };
+    const body = { owner: 'finder', monitors: [paused('found')] };
     expect(await changes('plan', body)).toEqual(['found unchanged -']);
     expect(await changes('apply', body)).toEqual(['found unchanged -']);
     expect(await api.monitor('found')).toMatchObject({ owner: 'finder', revision: 1 });
@@ -143,8 +143,8 @@ describe('a monitor', () => {
     expect(await changes('plan', body)).toEqual(['found update finder']);
   });
 
-  test('that was deleted and is made again over the API is nobody’s', async () => {
-    await changes('apply', { owner: 'past', monitors: [asleep('reborn')] });
+  test('that is recreated through the API has no owner', async () => {
+    await changes('apply', { owner: 'past', monitors: [paused('reborn')] });
     await api.call('DELETE', '/v1/monitors/reborn');
     await api.create('reborn', { enabled: false });
     expect((await api.monitor('reborn')).owner).toBeNull();
@@ -152,21 +152,21 @@ describe('a monitor', () => {
   });
 });
 
-test('two that prune under one name at a time: the later file is what stays', async () => {
+test('concurrent prunes by one owner leave exactly one file’s monitors', async () => {
   const file = (ids: readonly string[]) =>
-    changes('apply', { owner: 'twins', prune: true, monitors: ids.map((id) => asleep(id)) });
+    changes('apply', { owner: 'twins', prune: true, monitors: ids.map((id) => paused(id)) });
   await Promise.all([file(['t-a', 't-b']), file(['t-b', 't-c']), file(['t-c', 't-a'])]);
-  const there = await ownedBy('twins');
+  const remaining = await ownedBy('twins');
   expect([
     ['t-a', 't-b'],
     ['t-b', 't-c'],
     ['t-a', 't-c'],
-  ]).toContainEqual(there);
+  ]).toContainEqual(remaining);
 });
 
-test('what is in force, written as a person would, plans as unchanged: every kind', async () => {
+test('exported monitors of every type plan as unchanged', async () => {
   const inputs = [
-    asleep('w-http', {
+    paused('w-http', {
       http: { auth: { bearer: 'planted' }, headers: { 'x-k': { secret: 's' } } },
     }),
     { id: 'w-tcp', name: 'T', type: 'tcp', host: 'a.example', port: 1, enabled: false },

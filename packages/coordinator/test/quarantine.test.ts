@@ -1,4 +1,4 @@
-/** A region whose network fails, on a real coordinator: not asked, proved, and asked again. */
+/** Quarantine, probation and release on a real coordinator. */
 import type { Job, RegionResource, Result } from '@trustmonitor/protocol';
 import { beforeEach, expect, test } from 'vitest';
 import type { HandAgent } from './support/hand-agent.ts';
@@ -15,7 +15,7 @@ const regionOf = async (name: string): Promise<RegionResource> => {
   return data.find(({ region }) => region === name)!;
 };
 
-/** What an agent says whose canaries do not answer. */
+/** The result of an agent whose canaries fail. */
 function offline(job: Job, agent: HandAgent): Result[] {
   const failure = { class: 'agent_offline', attribution: 'self', detail: 'no canary' } as const;
   return [agent.resultOf(job, { outcome: 'abstain', failure })];
@@ -41,7 +41,7 @@ test('a region without a network is quarantined in two rounds, proves itself, an
     quarantined: 1,
   });
 
-  // It is asked beside the rounds only, and stays a member: what it says is kept and not counted.
+  // It stays a member but gets only probation jobs, whose results are stored and not counted.
   const asked = await until('rounds without it', async () => {
     const { data } = await network.api.rounds('shop');
     const [newest] = data;
@@ -61,7 +61,7 @@ test('a region without a network is quarantined in two rounds, proves itself, an
   expect(shadow.counted).toBe(false);
   expect(rounds).toContain(shadow.round);
 
-  // After a restart it is still out, and votes only when it has proved itself for a while.
+  // The quarantine survives a restart, and ends only after probation.
   await network.restart();
   isBroken = false;
   expect((await regionOf('eu')).quarantine).toMatchObject({ reason: 'canaries' });
@@ -78,7 +78,7 @@ test('a region without a network is quarantined in two rounds, proves itself, an
   }
 });
 
-test('where too few would be left, nobody is quarantined, and that is told', async () => {
+test('a quarantine is withheld if too few regions would remain', async () => {
   network.behave('blog', (job, agent) => (agent.keys.region === 'us' ? 'up' : offline(job, agent)));
   network.behave('shop', (job, agent) => (agent.keys.region === 'us' ? 'up' : offline(job, agent)));
   await network.api.create('blog', { mode: 'all' });

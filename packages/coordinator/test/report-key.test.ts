@@ -56,7 +56,7 @@ async function incidentOf(monitor: string): Promise<string> {
   return (await api.incidentOf(monitor, 'open')).id;
 }
 
-test('a new key is used without a restart; without one nothing is signed, and people are notified', async () => {
+test('a new key is used without a restart; without one nothing is signed, but alerts are sent', async () => {
   const before = await reportKey();
   expect(before).toMatchObject({ endsAt: null, missing: [] });
 

@@ -8,7 +8,7 @@ import { storiesOf, storyOf } from '../src/alerts/channels/story.ts';
 import { RUNBOOK_BY_TYPE, RUNBOOK_NAMES } from '../src/alerts/runbooks.ts';
 import { PAYLOADS } from './support/messages.ts';
 
-test('every type of message says which is its own', () => {
+test('every message type declares its runbook', () => {
   // Does not compile where a type is left out.
   const all: Readonly<Record<Message['type'], string | null>> = RUNBOOK_BY_TYPE;
   const named = Object.values(all).filter((name) => name !== null);
@@ -18,7 +18,7 @@ test('every type of message says which is its own', () => {
 test('every message that has one links to it, in every readable format', () => {
   const types = new Set<Message['type']>(PAYLOADS.map(({ type }) => type));
   expect(Object.keys(RUNBOOK_BY_TYPE).filter((type) => !types.has(type as never))).toEqual([
-    // The same as when it began.
+    // Shares the runbook of `slo.burning`.
     'slo.recovered',
   ]);
   for (const payload of PAYLOADS) {
@@ -32,7 +32,7 @@ test('every message that has one links to it, in every readable format', () => {
       expect(links).toEqual([[`https://tm.example/runbooks/${expected}.md`]]);
     }
   }
-  // A monitor's own comes first, also where it is no address.
+  // A monitor's own runbook takes precedence, and may be plain text.
   const [anomaly] = PAYLOADS.filter(({ type }) => type === 'monitor.anomalous');
   const [flapping] = PAYLOADS.filter(({ type }) => type === 'monitor.flapping');
   for (const payload of [anomaly, flapping]) {

@@ -1,4 +1,4 @@
-/** Two coordinators on one database and one broker: they share, take over, and hear of each other. */
+/** Two coordinators on one database and broker: sharing shards, takeovers and notifications. */
 import { DUTY_SHARD, PUSH, SHARD_COUNT, shardOf } from '@trustmonitor/protocol';
 import { beforeEach, expect, test } from 'vitest';
 import { testNetwork } from './support/network.ts';
@@ -21,7 +21,7 @@ const ownerOf = async (shard: number) =>
   (await sql.rows<{ owner: string | null }>('select owner from shard where id = $1', [shard]))[0]
     ?.owner;
 
-test('they come to hold half of the shards each, one step at a time', async () => {
+test('they converge to half of the shards each', async () => {
   await until(
     'equal shares',
     async () => {
@@ -32,7 +32,7 @@ test('they come to hold half of the shards each, one step at a time', async () =
   );
 });
 
-test('what is written through either API is decided about by whoever has it, and seen in both', async () => {
+test('a monitor written through either API is checked by its owner, and visible in both', async () => {
   const ids = ['edited-a', 'edited-b', 'edited-c', 'edited-d', 'edited-e', 'edited-f'];
   for (const id of ids) network.voteAll(id, 'up');
   for (const [i, id] of ids.entries()) await (i % 2 === 0 ? firstApi : secondApi).create(id);
@@ -51,7 +51,7 @@ test('what is written through either API is decided about by whoever has it, and
   }
 });
 
-test('one that is stopped hands over at once, and an open incident goes on', async () => {
+test('a stopped coordinator hands over at once, and open incidents continue', async () => {
   const ids = ['handed-a', 'handed-b', 'handed-c', 'handed-d', 'handed-e', 'handed-f'];
   for (const id of ids) network.voteAll(id, 'down');
   for (const id of ids) await firstApi.create(id);
@@ -70,7 +70,7 @@ test('one that is stopped hands over at once, and an open incident goes on', asy
   expect(network.coordinator).toBe(second);
 });
 
-/** Free, under a new epoch, while its owner takes it for its own: as after a pause past the lease. */
+/** Frees a shard without its owner noticing, as after a pause longer than the lease. */
 const freeShard = (shard: number) =>
   sql.rows(
     `with locked as (select id from shard where id = $1 for update)
@@ -97,10 +97,10 @@ test('a monitor that changes kind moves to the shard of its new kind, and back',
   };
   const shardNow = async () =>
     (await sql.rows<{ shard: number }>("select shard from monitor where id = 'mover'"))[0]?.shard;
-  // From now on there are two again, and the shards between which it moves are not of one.
+  // Start a second coordinator, so that the two shards get different owners.
   await network.start();
   await freeShard(shardOf('mover'));
-  await until('its shards to be of two', async () => {
+  await until('different owners', async () => {
     const [own, duty] = [await ownerOf(shardOf('mover')), await ownerOf(DUTY_SHARD)];
     return typeof own === 'string' && typeof duty === 'string' && own !== duty;
   });
@@ -116,7 +116,7 @@ test('a monitor that changes kind moves to the shard of its new kind, and back',
   await nextRoundBy('mover', 'eu');
 });
 
-test('the batches of heartbeats stay one chain, whoever seals the next', async () => {
+test('heartbeat batches stay one chain across handovers', async () => {
   const body = {
     name: 'beating',
     type: 'heartbeat',
@@ -144,14 +144,14 @@ test('the batches of heartbeats stay one chain, whoever seals the next', async (
   await network.stop();
 });
 
-test('one whose shard is taken writes nothing more about it, and goes on with the others', async () => {
+test('a coordinator that loses a shard stops writing for it, and continues with the rest', async () => {
   const ids = ['kept', 'lost'];
   for (const id of ids) network.voteAll(id, 'up');
   for (const id of ids) await secondApi.create(id);
   for (const id of ids) await secondApi.verdict(id, 'up');
   const shard = shardOf('lost');
   expect(shard).not.toBe(shardOf('kept'));
-  // For longer than this test: a coordinator that is not there.
+  // An absent owner, whose lease outlasts the test.
   await sql.rows(
     `with locked as (select id from shard where id = $1 for update)
      update shard set owner = 'nobody', epoch = epoch + 1, expires_at = now() + interval '1 hour'

@@ -76,8 +76,8 @@ beforeAll(async () => {
   });
 });
 
-/** Rounds of all monitors until `untilMs`, and what they came to. */
-async function goOn(untilMs: number, verdicts: Record<string, Verdict> = {}, slowMs = 100) {
+/** Stores and rolls up rounds of all monitors until `untilMs`. */
+async function advanceTo(untilMs: number, verdicts: Record<string, Verdict> = {}, slowMs = 100) {
   for (const monitor of ['shop', 'cart', 'quiet']) {
     const rounds = [];
     for (let at = now; at < untilMs; at += INTERVAL) {
@@ -117,20 +117,20 @@ async function messages(): Promise<{ channel: string; payload: SloMessage }[]> {
   );
 }
 
-/** Minute by minute, with one look in each. */
+/** Advances minute by minute, evaluating after each. */
 async function minutes(by: SloWatch, count: number, verdicts?: Record<string, Verdict>) {
   for (let i = 0; i < count; i += 1) {
-    await goOn(now + MINUTE, verdicts);
+    await advanceTo(now + MINUTE, verdicts);
     await by.run();
   }
 }
 
 test('a burning budget is notified once, with the arithmetic, and so is its recovery', async () => {
-  await goOn(T0 + 3 * HOUR);
+  await advanceTo(T0 + 3 * HOUR);
   const first = watch();
   await first.run();
   expect(await notified()).toEqual([]);
-  // 14.4 x 0.5 % of an hour are 259 s. The longer windows are by all of their time, measured or not.
+  // 14.4 x 0.5 % of an hour is 259 s. Longer windows count their full length, measured or not.
   await minutes(first, 8, { shop: 'down' });
   const began = (await messages()).filter(({ channel }) => channel === 'ops');
   expect(began.map(({ payload }) => payload.burn.pair)).toEqual(['14.4x']);
@@ -153,12 +153,12 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
     ...['open', 'critical', ['slo/monitor:shop/availability']],
   ]);
 
-  // Another coordinator says nothing again; two at once say the end once.
+  // Another coordinator does not repeat the alert, and two at once send one recovery.
   const both = [watch(), watch(await testing.open())];
   await both[0]!.run();
   expect(await notified()).toEqual([]);
   for (let i = 0; i < 40; i += 1) {
-    await goOn(now + MINUTE);
+    await advanceTo(now + MINUTE);
     await Promise.all(both.map((one) => one.run()));
   }
   const end = await messages();
@@ -171,7 +171,7 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
   expect(end.filter(({ payload }) => payload.slo === 'web')).toHaveLength(1);
 });
 
-test('the status says what was measured, what is left and what is not known', async () => {
+test('the status reports measured, remaining and unknown time', async () => {
   const [shop, ...rest] = await statusesFor({ id: 'monitor:shop' });
   expect(rest).toEqual([]);
   const [status] = shop!.indicators;
@@ -189,7 +189,7 @@ test('the status says what was measured, what is left and what is not known', as
   expect([web.spentMs, web.totalMs]).toEqual([8 * MINUTE, Math.round(0.001 * 7 * DAY * 2)]);
 });
 
-test('what is bad in maintenance is left out, unless that says that it counts', async () => {
+test('downtime in maintenance is excluded, unless the window counts it', async () => {
   const monitors = ['shop', 'quiet'];
   const span = { fromMs: now, toMs: now + 30 * MINUTE };
   await insertMaintenance(database, { monitors: ['quiet'], ...span, uptime: 'excluded' });
@@ -216,10 +216,10 @@ test('what is bad in maintenance is left out, unless that says that it counts', 
   );
   expect(held).toEqual([
     { key: 'slo/monitor:shop/availability', held: 'maintenance' },
-    // By what holds the monitors that spent the budget.
+    // Muted like the monitors that spent the budget.
     { key: 'slo/web/availability', held: 'maintenance' },
   ]);
-  await goOn(now + 3 * HOUR);
+  await advanceTo(now + 3 * HOUR);
   await one.run();
   expect(await notified()).toEqual([]);
 });
@@ -241,7 +241,7 @@ test('slow responses spend a separate budget, and deleting or pausing ends the a
   const one = watch();
   // 6 x 10 % of six hours are 216 minutes; of the seven that the window may begin before, 252.
   for (let i = 0; i < 30; i += 1) {
-    await goOn(now + 10 * MINUTE, {}, 900);
+    await advanceTo(now + 10 * MINUTE, {}, 900);
     await one.run();
   }
   const burning = (await notified()).filter((line) => line.includes('cart'));
@@ -255,7 +255,7 @@ test('slow responses spend a separate budget, and deleting or pausing ends the a
   await one.run();
   const [gone] = await messages();
   expect(gone!.payload).toMatchObject({ type: 'slo.recovered', slo: 'monitor:cart', budget: null });
-  expect(gone!.payload.summary).toContain('is not watched any more');
+  expect(gone!.payload.summary).toContain('is no longer tracked');
   expect(await sql.count('slo_alert', "slo = 'monitor:cart'")).toBe(0);
 });
 

@@ -21,7 +21,7 @@ async function grow(kind: LogKind): Promise<void> {
   await insertCheckpoint(database, { ...head, note: signCheckpoint(head, signer) });
 }
 
-test('each hour and for each record, by each authority; a bad answer is never stored', async ({
+test('each authority stamps hourly and after each record; an invalid token is never stored', async ({
   skip,
 }) => {
   skip(!hasOpenssl, NEEDS_OPENSSL);

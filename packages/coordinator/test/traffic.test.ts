@@ -1,4 +1,4 @@
-/** Users' requests as agents report them: stored once, shown, and asked by the gate. */
+/** Traffic reports: storage, the API, alerts and the gate. */
 import { requestTraffic } from '@trustmonitor/bus';
 import { histogramOf } from '@trustmonitor/alerting';
 import { sealTraffic } from '@trustmonitor/evidence';
@@ -90,15 +90,15 @@ test('stores a report once, and shows it by stage', async () => {
   expect((await network.api.get<Traffic>('/v1/traffic/nobody')).total).toEqual({});
 });
 
-test('refuses what no key of the ring has signed, or is not whole', async () => {
+test('refuses forged and incomplete reports', async () => {
   const sum = sumOf('stable', Date.now(), { requests: 5 });
   const forged = network.agent('us-1').keys.signer;
   expect(await send(reportOf([sum]), forged)).toMatchObject({ status: 'refused' });
   expect(await send(reportOf([{ ...sum, counts: [] }]))).toMatchObject({
     status: 'refused',
-    reason: expect.stringContaining('not whole'),
+    reason: expect.stringContaining('incomplete'),
   });
-  // A key that joins in a moment may be known then: no answer, and the agent sends it again.
+  // An unknown key may be about to join: there is no reply, so the agent retries.
   const { bus } = network.agent('eu-1');
   const unknown = sealTraffic(reportOf([sum]), generateSigner());
   await expect(requestTraffic(bus, 'eu-1', unknown, 500)).rejects.toThrow();
@@ -114,7 +114,7 @@ test('the gate compares the requests of the canary with all others', async () =>
   const found = ({ rules }: GateDecision) =>
     rules.filter(({ rule }) => rule.startsWith('traffic.')).map(({ result }) => result);
 
-  // Known from the hour before, and silent: that is no leave to go on.
+  // The stage reported an hour ago and is silent now, so the gate stays closed.
   const silent = await ask({ stage: 'canary' });
   expect([silent.outcome, ...found(silent)]).toEqual(['indeterminate', 'unknown', 'unknown']);
   expect(found(await ask())).toEqual([]);
@@ -154,7 +154,7 @@ test('hourly rollups equal the sum of their steps', async () => {
   await rollUpTraffic(database, now);
   await database.query('delete from traffic_step where at < $1', [new Date(now - 3 * HOUR)]);
   expect(await read()).toEqual(before);
-  // What comes late counts too.
+  // Late reports count too.
   await add(now - 2 * HOUR, 10);
   expect((await read()).buckets[3]!.stages['stable']?.requests).toBe(12);
   await rollUpTraffic(database, now);

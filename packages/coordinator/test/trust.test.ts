@@ -1,4 +1,4 @@
-/** A liar among the agents, on a real coordinator: found, told of once, and remembered. */
+/** A lying agent on a real coordinator is flagged, reported once, and remembered. */
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { unknownScore } from '../src/fleet/trust/score.ts';
 import { testNetwork } from './support/network.ts';
@@ -18,7 +18,7 @@ const show = async (name: string) =>
 test('a liar is flagged after its rounds, with one notice, over a restart', async () => {
   const hook = { id: 'ops', type: 'webhook', url: receiver.url };
   await network.api.call('PUT', '/v1/channels/ops', { body: hook });
-  // What thirteen rounds of lies leave behind, so that the test needs not wait for them.
+  // Start from the score after thirteen lies, to save time.
   const doubts = { lied: { agreement: 0.9 ** 13, atMs: Date.now() } };
   await sql.rows('insert into agent_trust (agent, score) values ($1, $2)', [
     'eu-1',
@@ -39,7 +39,7 @@ test('a liar is flagged after its rounds, with one notice, over a restart', asyn
   network.voteAll('lied', 'up');
   await sql.rows(`update agent_trust set score = jsonb_set(score, '{doubts,lied,agreement}', '0.74')
       where agent = 'eu-1'`);
-  await until('eu-1 is believed again', async () => (await show('eu-1'))?.flagged === false);
+  await until('eu-1 is cleared', async () => (await show('eu-1'))?.flagged === false);
   expect(await sql.count('audit', `subject = 'eu-1' and action = 'agent.flagged'`)).toBe(1);
   expect(await sql.count('audit', `subject = 'eu-1' and action = 'agent.cleared'`)).toBe(1);
   expect(receiver.messages.filter(isFlag)).toHaveLength(1);

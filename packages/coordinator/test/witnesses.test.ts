@@ -75,7 +75,7 @@ async function serve(handle: Handle): Promise<{ url: string; asked: string[] }> 
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
 }
 
-/** A witness as the specification has it, with a memory that a test can take away. */
+/** A witness that follows the specification. */
 async function goodWitness(name: string) {
   const signer = generateSigner();
   let tree: KnownTree = { size: 0, root: new Uint8Array(32) };
@@ -122,7 +122,7 @@ const grow = async (count: number): Promise<string[]> => {
   return digests;
 };
 
-test('public witnesses make the quorum, whatever the others do', async () => {
+test('one good public witness meets the quorum despite misbehaving ones', async () => {
   const good = await goodWitness('good');
   const hung: ServerResponse[] = [];
   const witnesses = [
@@ -178,24 +178,24 @@ test('public witnesses make the quorum, whatever the others do', async () => {
   const newest = await selectNewestCheckpoint(database, { cosigned: true });
   const note = parseNote(newest?.cosigned ?? '');
   expect(cosignatureTime(note, good.key, nodeVerifier)).toBe(1_800_000_000);
-  // When that was, our own clock says.
+  // The time is by our clock, not the witness's.
   const [published] = await selectCheckpointPage(database, null, 1);
   expect(published).toMatchObject({ size: 3, cosigned: newest?.cosigned });
   expect(published!.cosignedAtMs).toBeGreaterThanOrEqual(grownMs);
   expect(published!.cosignedAtMs).toBeLessThanOrEqual(Date.now());
-  // Only what its key signed is kept of an answer: the log's line and one cosignature.
+  // Only the log's signature and the known witness's are kept.
   expect(note.signatures).toHaveLength(2);
-  const saysOf = (name: string) => lines.filter(({ witness }) => witness === name);
-  for (const [name, says] of [
+  const logsOf = (name: string) => lines.filter(({ witness }) => witness === name);
+  for (const [name, expected] of [
     ['endless', 'cannot be reached'],
     ['forger', 'does not verify'],
     ['elsewhere', 'refuses'],
     ['ahead', 'refuses'],
-    ['busy-500', 'cannot answer now'],
-    ['busy-503', 'cannot answer now'],
-    ['busy-429', 'cannot answer now'],
+    ['busy-500', 'temporarily unavailable'],
+    ['busy-503', 'temporarily unavailable'],
+    ['busy-429', 'temporarily unavailable'],
   ] as const) {
-    await until(name, () => saysOf(name).some(({ msg }) => msg.includes(says)));
+    await until(name, () => logsOf(name).some(({ msg }) => msg.includes(expected)));
   }
   await grow(2);
   first.wake();
@@ -203,13 +203,13 @@ test('public witnesses make the quorum, whatever the others do', async () => {
   expect(good.asked.at(-1)).toMatch(/^old 3\n/);
   // Overload is no alarm.
   for (const { name } of witnesses.filter((each) => each.name.startsWith('busy'))) {
-    expect([name, saysOf(name).filter(({ msg }) => msg.includes('refuses'))]).toEqual([name, []]);
+    expect([name, logsOf(name).filter(({ msg }) => msg.includes('refuses'))]).toEqual([name, []]);
   }
-  // It still has our first request: nobody asks it twice at once.
+  // The first request still hangs, so no second is sent.
   expect(hung).toHaveLength(1);
   await first.stop();
 
-  // After a restart nothing is known of what the witness knows, and it says so itself.
+  // After a restart, the witness reports its tree size.
   await grow(1);
   const second = await start();
   await until('a head after the restart', async () => (await cosignedSize()) === 6);
@@ -217,7 +217,7 @@ test('public witnesses make the quorum, whatever the others do', async () => {
   await second.stop();
 });
 
-test('an agent that misses a batch is shown it once, and cosigns; or the log stands accused', async () => {
+test('a witness gets one proof of a missing batch, and a second refusal raises an alarm', async () => {
   const [early] = await grow(1);
   const agentBus = await connectBus({ url: nats.url, client: 'stern', seed: agentSeed });
   afterAll(() => agentBus.close());
@@ -280,7 +280,7 @@ test('an agent that misses a batch is shown it once, and cosigns; or the log sta
   expect(asked.map(({ batches }) => batches.map(({ index }) => index))).toEqual([[], [size - 1]]);
   expect(lines).toEqual([]);
 
-  // A batch that is nowhere in the log cannot be shown: asked about again, and then an alarm.
+  // A batch that is not in the log cannot be proven: one retry, then an alarm.
   missing = 'ab'.repeat(32);
   await grow(1);
   checkpointer.wake();

@@ -15,7 +15,6 @@ import type { Queryable } from '../store/database.ts';
 export interface NewAlertEvent {
   readonly step: News['step'];
   readonly facts: AlertFacts;
-  /** The notification for this event. */
   readonly message: AlertMessage;
 }
 
@@ -48,7 +47,6 @@ export async function isAlertOpen(tx: Queryable, key: string): Promise<boolean> 
   return rows[0] !== undefined && rows[0].step !== 'resolved';
 }
 
-/** Whether something is to be routed. */
 export async function hasAlertEvents(db: Queryable): Promise<boolean> {
   const { rows } = await db.query<{ there: boolean }>(
     'select exists (select 1 from alert_event where routed_at is null) as there',
@@ -56,7 +54,7 @@ export async function hasAlertEvents(db: Queryable): Promise<boolean> {
   return rows[0]?.there ?? false;
 }
 
-/** Not routed yet, in the order that they were written in. */
+/** Unrouted events, oldest first. */
 export async function selectAlertEvents(tx: Queryable, limit: number): Promise<News[]> {
   const { rows } = await tx.query<{ id: string; step: News['step']; facts: AlertFacts }>(
     `select id, step, facts from alert_event where routed_at is null order by id limit $1`,
@@ -105,19 +103,19 @@ export async function selectRoutingState(tx: Queryable): Promise<RoutingState> {
     alerts: byKey(alerts.rows),
     groups: byKey(groups.rows),
     monitors: byKey(
-      monitors.rows.map(({ key, state }) => ({ key, state: { ...WRITTEN_LATER, ...state } })),
+      monitors.rows.map(({ key, state }) => ({ key, state: { ...MONITOR_DEFAULTS, ...state } })),
     ),
   };
 }
 
 /** Defaults for fields that earlier releases did not store. */
-const WRITTEN_LATER = { lastTurn: null, changes: [] } satisfies Partial<MonitorMemory>;
+const MONITOR_DEFAULTS = { lastTurn: null, changes: [] } satisfies Partial<MonitorMemory>;
 
 function byKey<T>(rows: readonly { key: string; state: T }[]): Map<string, T> {
   return new Map(rows.map(({ key, state }) => [key, state]));
 }
 
-/** Whether anything had to be written. */
+/** Writes the changed parts of the router's state. Returns whether there were any. */
 export async function writeChanges(
   tx: Queryable,
   before: RoutingState,
@@ -205,7 +203,6 @@ export async function selectRouting(db: Queryable): Promise<Routing | null> {
   return rows[0]?.definition ?? null;
 }
 
-/** Monitors that flap. */
 export async function countFlapping(db: Queryable): Promise<number> {
   const { rows } = await db.query<{ n: number }>(
     `select count(*)::int as n from alert_monitor f join monitor m on m.id = f.monitor

@@ -26,7 +26,7 @@ import { traceUrlOf } from './trace-url.ts';
 import type { FlagMessage } from '../fleet/trust/message.ts';
 import type { StoredResult } from '../store/results.ts';
 
-/** The body of a notification, the same for every channel; a channel gives it its own form. */
+/** The body of a notification. Each channel renders it in its own format. */
 export type Message =
   | IncidentMessage
   | FlappingMessage
@@ -38,7 +38,6 @@ export type Message =
   | AnomalyMessage
   | TestMessage;
 
-/** A test notification for a channel. */
 export interface TestMessage {
   readonly type: 'channel.test';
   readonly at: Timestamp;
@@ -51,11 +50,11 @@ const TYPES = {
   resolve: 'incident.resolved',
 } as const;
 
-const NO_REASON = 'no region said why';
+const NO_REASON = 'no reason reported';
 
 /**
- * What the step's last round showed, for lists and messages. `good`: what its regions saw when the
- * monitor was last up.
+ * Summarises the step's last round for lists and messages. `good`: the regions' results from when
+ * the monitor was last up.
  */
 export function summarise(
   { watched, effect }: About<IncidentEffect>,
@@ -84,7 +83,7 @@ function reasonOf(results: readonly StoredResult[], round: Uuid7 | undefined): s
   return mostFrequent(reasons) ?? NO_REASON;
 }
 
-/** `summary` is of this step's round; `opened` of the one that opened the incident. */
+/** `summary` describes this step's round, `opened` the round that opened the incident. */
 export function announcementOf(
   { watched, effect }: About<IncidentEffect>,
   summary: IncidentSummary,
@@ -114,7 +113,7 @@ export function announcementOf(
     regions: summary.regions,
     runbook: definition.runbook,
     trace: last === undefined ? null : traceOf(last.id, traceUrlTemplate),
-    ...waysIn(effect.incident.id, effect.verdict, {
+    ...incidentLinks(effect.incident.id, effect.verdict, {
       apiUrl,
       dashboard: dashboardUrlOf(definition.id, dashboardUrlTemplate),
     }),
@@ -131,7 +130,7 @@ function traceOf(round: Uuid7, template: string | null): IncidentMessage['trace'
 function sentenceOf(name: string, effect: IncidentEffect, summary: IncidentSummary): string {
   const total = summary.regions.length;
   if (effect.step === 'resolve') {
-    // Those that abstain, or are not asked, confirm nothing.
+    // Regions that abstain or were not asked do not count.
     const votes = effect.rounds.at(-1)?.votes.filter(({ vote }) => vote === 'up') ?? [];
     const up = new Set(votes.map(({ region }) => region)).size;
     return `${name} is up again, confirmed from ${up} of ${total} regions`;
@@ -139,19 +138,21 @@ function sentenceOf(name: string, effect: IncidentEffect, summary: IncidentSumma
   return `${name} is ${effect.verdict}: ${summary.regionsDown.length} of ${total} regions agree`;
 }
 
-export interface ByHandSettings {
+export interface MessageSettings {
   readonly apiUrl: string;
   readonly runbook: string | null;
 }
 
 /** Why an incident is closed: a user's reason, or a change of its monitor. */
-export type Why = { readonly by: 'hand'; readonly reason: string } | { readonly by: Closing };
+export type CloseReason =
+  | { readonly by: 'hand'; readonly reason: string }
+  | { readonly by: Closing };
 
 /** The notification for an incident that ends without a recovery: manually, or with its monitor. */
 export function closingMessageOf(
   incident: StoredIncident,
-  why: Why,
-  settings: ByHandSettings,
+  why: CloseReason,
+  settings: MessageSettings,
 ): IncidentMessage {
   const { summary, openedAtMs, resolvedAtMs } = incident;
   return {
@@ -162,17 +163,16 @@ export function closingMessageOf(
   };
 }
 
-function closingSentence(name: string, why: Why): string {
+function closingSentence(name: string, why: CloseReason): string {
   return why.by === 'hand'
     ? `The incident of ${name} was resolved manually: ${why.reason}`
     : `${name} was ${why.by}: its incident is closed, and notifications end`;
 }
 
-/** The notification of an acknowledgement. */
 export function acknowledgedMessageOf(
   incident: StoredIncident,
   { actor, at, note }: Pick<IncidentNote, 'actor' | 'at' | 'note'>,
-  settings: ByHandSettings,
+  settings: MessageSettings,
 ): IncidentMessage {
   const words = note === null ? '' : `: ${note}`;
   return {
@@ -185,7 +185,7 @@ export function acknowledgedMessageOf(
 
 function storedMessageOf(
   { id, monitor, verdict, summary, openedAtMs }: StoredIncident,
-  { apiUrl, runbook }: ByHandSettings,
+  { apiUrl, runbook }: MessageSettings,
 ): Omit<IncidentMessage, 'type' | 'at' | 'summary'> {
   return {
     incident: id,
@@ -202,12 +202,11 @@ function storedMessageOf(
     failureClass: summary.insight?.failureClass ?? null,
     dissent: [],
     changes: [],
-    ...waysIn(id, verdict, { apiUrl, dashboard: null }),
+    ...incidentLinks(id, verdict, { apiUrl, dashboard: null }),
   };
 }
 
-/** The message's links and its verify command. */
-function waysIn(
+function incidentLinks(
   incident: Uuid7,
   verdict: Verdict,
   { apiUrl, dashboard }: { readonly apiUrl: string; readonly dashboard: string | null },

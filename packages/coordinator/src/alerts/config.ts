@@ -13,17 +13,17 @@ import { selectSubjects } from './subjects-table.ts';
 
 /** The most alerts in one message. */
 const MAX_ITEMS = 100;
-/** These are sent a request for each alert, and all of them must be done in 10 s. */
-const KEEPING_ALERTS: readonly ChannelType[] = ['pagerduty', 'opsgenie'];
-const MAX_ITEMS_KEPT = 20;
+/** These need one request per alert, and all requests must finish within 10 s. */
+const ONE_REQUEST_PER_ALERT: readonly ChannelType[] = ['pagerduty', 'opsgenie'];
+const MAX_REQUESTS = 20;
 
 const REASONS: Readonly<Record<QuarantineReason, string>> = {
   canaries: 'its canaries fail',
-  flagged: 'its agents are in doubt',
+  flagged: 'its agents are unreliable',
   lost: 'none of its agents is connected',
 };
 
-/** `keys`: what alerts are about, see `selectSubjects`. */
+/** `keys`: the subjects of the alerts, see `selectSubjects`. */
 export async function readRoutingConfig(
   db: Queryable,
   atMs: number,
@@ -40,7 +40,7 @@ export async function readRoutingConfig(
     channels: new Map(
       channels.map(({ id, type, receiver }) => [
         id,
-        { maxItems: KEEPING_ALERTS.includes(type) ? MAX_ITEMS_KEPT : MAX_ITEMS, receiver },
+        { maxItems: ONE_REQUEST_PER_ALERT.includes(type) ? MAX_REQUESTS : MAX_ITEMS, receiver },
       ]),
     ),
     subjects: await selectSubjects(db, keys),

@@ -12,7 +12,6 @@ export interface FaultyDependency {
   readonly detail: string;
 }
 
-/** The monitors being written and removed. */
 export interface DependencyChange {
   readonly written: readonly Dependent[];
   /** Ids. */
@@ -25,13 +24,13 @@ export async function faultyDependencies(
   change: DependencyChange,
 ): Promise<FaultyDependency[]> {
   if (change.written.every(isIndependent)) return [];
-  return faultsOf(change, afterwards(await selectDependents(db), change));
+  return faultsOf(change, afterChange(await selectDependents(db), change));
 }
 
-/** Throws `monitor.needed` where a monitor that stays as it is depends on one that is removed. */
+/** Throws `monitor.needed` if an unchanged monitor depends on a removed one. */
 export async function requireUnneeded(db: Queryable, change: DependencyChange): Promise<void> {
   if (change.removed.length === 0) return;
-  refuseNeeded(change, afterwards(await selectDependents(db), change));
+  refuseNeeded(change, afterChange(await selectDependents(db), change));
 }
 
 /**
@@ -41,7 +40,7 @@ export async function requireUnneeded(db: Queryable, change: DependencyChange): 
 export async function requireDependencies(tx: Queryable, change: DependencyChange): Promise<void> {
   if (change.removed.length === 0 && change.written.every(isIndependent)) return;
   await lock(tx, 'dependencies');
-  const all = afterwards(await selectDependents(tx), change);
+  const all = afterChange(await selectDependents(tx), change);
   refuseNeeded(change, all);
   const [first] = faultsOf(change, all);
   if (first === undefined) return;
@@ -57,7 +56,7 @@ const isIndependent = ({ dependsOn = [] }: Dependent): boolean => dependsOn.leng
 
 type Dependents = ReadonlyMap<string, Dependent>;
 
-function afterwards(
+function afterChange(
   stored: readonly Dependent[],
   { written, removed }: DependencyChange,
 ): Dependents {
@@ -100,26 +99,26 @@ function faultsOf({ written, removed }: DependencyChange, all: Dependents): Faul
 
 function faultOfSelector(id: string, selector: Selector, all: Dependents): string | null {
   const isFound = [...all.values()].some((one) => one.id !== id && isSelected(one, selector));
-  return isFound ? null : 'fits no other monitor';
+  return isFound ? null : 'matches no other monitor';
 }
 
 function faultOf(id: string, other: string, all: Dependents): string | null {
   if (!all.has(other)) return `there is no monitor ${other}`;
-  const way = wayFrom(other, id, all);
-  return way === null ? null : `goes in a circle: ${[id, ...way].join(' -> ')}`;
+  const path = pathBetween(other, id, all);
+  return path === null ? null : `forms a cycle: ${[id, ...path].join(' -> ')}`;
 }
 
 /** A path of dependencies between two monitors, or null. */
-function wayFrom(from: string, to: string, all: Dependents): string[] | null {
+function pathBetween(from: string, to: string, all: Dependents): string[] | null {
   const seen = new Set([from]);
-  let ways: string[][] = [[from]];
-  while (ways.length > 0) {
-    const found = ways.find((way) => way.at(-1) === to);
+  let paths: string[][] = [[from]];
+  while (paths.length > 0) {
+    const found = paths.find((path) => path.at(-1) === to);
     if (found !== undefined) return found;
-    ways = ways.flatMap((way) =>
-      idsOf(all.get(way.at(-1) ?? '') ?? {})
+    paths = paths.flatMap((path) =>
+      idsOf(all.get(path.at(-1) ?? '') ?? {})
         .filter((next) => !seen.has(next) && seen.add(next))
-        .map((next) => [...way, next]),
+        .map((next) => [...path, next]),
     );
   }
   return null;

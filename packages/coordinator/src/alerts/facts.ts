@@ -3,7 +3,7 @@ import { severityOf, type AlertFacts, type OwnRoute, type Severity } from '@trus
 import type { AnomalyKind, Monitor, Selectable, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { StoredIncident } from '../store/incidents.ts';
 
-/** A round is asked, answered, and decided in less than that. */
+/** An upper bound for the duration of a round. */
 const ROUND_MS = 5_000;
 
 export function incidentFacts(
@@ -27,7 +27,7 @@ type Unusual = AnomalyKind | 'traffic' | 'flood' | 'ban';
 
 export const anomalyKey = (kind: Unusual, monitor: string): string => `anomaly/${kind}/${monitor}`;
 
-/** Held back like an incident, by what the monitor depends on too: that may be why it is slow. */
+/** Inhibited like an incident, including by dependencies, which may cause the slowness. */
 export function anomalyFacts(monitor: Monitor, kind: Unusual): AlertFacts {
   return {
     ...{ key: anomalyKey(kind, monitor.id), kind: 'anomaly', severity: 'warning' },
@@ -41,11 +41,11 @@ export interface Burning {
   readonly slo: string;
   readonly sli: string;
   readonly severity: Severity;
-  /** What it is about; see `commonOf` where that is several. Null where it is gone. */
+  /** Its monitor, or `commonOf` its monitors; null if the SLO was deleted. */
   readonly monitor: Selectable | null;
-  /** The monitors that spend the budget: what holds all of them holds the alert. */
+  /** The monitors that spend the budget. The alert is muted if all of them are. */
   readonly about: readonly string[];
-  /** How long the budget burns on by its windows, after the cause is over. */
+  /** How long the burn rate stays high after the cause has ended. */
   readonly settleMs: number;
   readonly alerts: readonly StoredRoute[] | null;
 }

@@ -17,19 +17,19 @@ export interface IncidentMessage {
   readonly verdict: Verdict;
   /** One sentence: what happened and who agrees. */
   readonly summary: string;
-  /** Failure in words, from the regions that saw it. */
+  /** The failure that the regions saw. */
   readonly reason: string;
-  /** Why it is likely down, in one sentence; null where that is not known. */
+  /** The likely cause in one sentence, if known. */
   readonly cause: string | null;
-  /** Whether users' own requests fail too; null where too few are read. */
+  /** Whether users' requests fail too; null if there are too few to tell. */
   readonly users: string | null;
   readonly since: Timestamp;
   readonly regionsDown: readonly string[];
   readonly regions: readonly string[];
   readonly runbook: string | null;
-  /** The class of that failure; null where no region says why. */
+  /** Null if no region reported a failure class. */
   readonly failureClass: string | null;
-  /** Regions that do not say down, and what they saw. */
+  /** The regions that did not vote down, and what they saw. */
   readonly dissent: readonly Dissent[];
   /** What changed since these regions last saw it up. */
   readonly changes: readonly string[];

@@ -8,7 +8,7 @@ export interface IncidentNote {
   readonly kind: 'ack' | 'note';
   readonly actor: string;
   readonly at: Date;
-  /** An acknowledgement may come without words. */
+  /** Optional for an acknowledgement. */
   readonly note: string | null;
   /** Whether public status pages show it. An acknowledgement is never public. */
   readonly isPublic: boolean;
@@ -28,7 +28,7 @@ export async function insertIncidentNote(
   return row === undefined ? null : { ...row, incident, kind, actor, note, isPublic };
 }
 
-/** All of these incidents, oldest first. */
+/** The notes of these incidents, oldest first. */
 export async function selectIncidentNotes(
   db: Queryable,
   incidents: readonly Uuid7[],

@@ -1,4 +1,4 @@
-/** What a round showed beyond its verdict: who dissents, how it fails, and what changed. */
+/** Details of a round: dissenting regions, the failure class, and what changed. */
 import { changesSince, type Seen } from '@trustmonitor/alerting';
 import { failureSeen, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import type { Insight } from '../store/incidents.ts';

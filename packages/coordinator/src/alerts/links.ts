@@ -1,6 +1,6 @@
 /** Where links in messages lead. */
 export interface LinkSettings {
-  /** What links in messages start with. */
+  /** The base URL of links. */
   readonly apiUrl: string;
   /** URL of a trace, with `{traceId}` in it; null: no such links. */
   readonly traceUrlTemplate: string | null;
@@ -8,12 +8,13 @@ export interface LinkSettings {
   readonly dashboardUrlTemplate: string | null;
 }
 
-/** What a template of TM_DASHBOARD_URL_TEMPLATE must have in it. */
-export const MONITOR_PLACE = '{monitor}';
+/** The required placeholder in TM_DASHBOARD_URL_TEMPLATE. */
+export const MONITOR_PLACEHOLDER = '{monitor}';
 
-/** Null without a template. */
 export function dashboardUrlOf(monitor: string, template: string | null): string | null {
-  return template === null ? null : template.replaceAll(MONITOR_PLACE, encodeURIComponent(monitor));
+  return template === null
+    ? null
+    : template.replaceAll(MONITOR_PLACEHOLDER, encodeURIComponent(monitor));
 }
 
 export function linksOf(

@@ -14,7 +14,7 @@ export type AlertMessage = IncidentMessage | FlappingMessage | AnomalyMessage | 
 export interface GroupMessage {
   readonly type: 'alerts.grouped';
   readonly at: Timestamp;
-  /** How many of which kind. */
+  /** The number of alerts of each type. */
   readonly summary: string;
   readonly alerts: readonly AlertMessage[];
 }
@@ -24,14 +24,14 @@ export interface FlappingMessage {
   readonly type: 'monitor.flapping' | 'monitor.settled';
   readonly at: Timestamp;
   readonly monitor: IncidentMessage['monitor'];
-  /** How it is now: `down` or `partial` while an incident is open. */
+  /** The current verdict: `down` or `partial` while an incident is open. */
   readonly verdict: Verdict;
   readonly summary: string;
-  /** When it was known to flap. */
+  /** When flapping was detected. */
   readonly since: Timestamp;
   readonly runbook: string | null;
   readonly links: {
-    /** The incident that is open now, or was last. */
+    /** The open or most recent incident. */
     readonly incident: string;
     /** The built-in runbook, for monitors without one. */
     readonly runbook: string;
@@ -39,7 +39,7 @@ export interface FlappingMessage {
 }
 
 /** The context that an item needs in addition to its message. */
-export interface Circumstances {
+export interface ItemContext {
   readonly atMs: number;
   /** When the alert began. */
   readonly sinceMs: number;
@@ -49,32 +49,32 @@ export interface Circumstances {
   readonly apiUrl: string;
 }
 
-export function messageOf(item: Item, message: AlertMessage, around: Circumstances): AlertMessage {
-  if (!isIncident(message)) return { ...message, ...again(item, message, around) };
-  if (item.alert !== message.incident) return flappingMessage(item, message, around);
+export function messageOf(item: Item, message: AlertMessage, context: ItemContext): AlertMessage {
+  if (!isIncident(message)) return { ...message, ...repeated(item, message, context) };
+  if (item.alert !== message.incident) return flappingMessage(item, message, context);
   const type = `incident.${item.step}` as const;
   if (type === message.type) return message;
-  return { ...message, type, ...again(item, message, around) };
+  return { ...message, type, ...repeated(item, message, context) };
 }
 
 /** Repeats the original message. */
-function again(
+function repeated(
   { step }: Item,
   { summary, since }: Pick<AlertMessage, 'summary' | 'since'>,
-  { atMs }: Circumstances,
+  { atMs }: ItemContext,
 ): Partial<Pick<AlertMessage, 'at' | 'summary'>> {
   if (step !== 'reminder' && step !== 'escalated') return {};
   const why =
     step === 'reminder'
-      ? `Still so since ${since.slice(0, 16).replace('T', ' ')} UTC`
-      : 'Nobody has acknowledged it';
+      ? `Ongoing since ${since.slice(0, 16).replace('T', ' ')} UTC`
+      : 'Not acknowledged';
   return { at: formatTimestamp(atMs), summary: `${why}: ${summary}` };
 }
 
 function flappingMessage(
   { step }: Item,
   { monitor, verdict: last, runbook, links }: IncidentMessage,
-  { atMs, sinceMs, isDown, life, apiUrl }: Circumstances,
+  { atMs, sinceMs, isDown, life, apiUrl }: ItemContext,
 ): FlappingMessage {
   const isOver = step === 'resolved';
   // An incident may have opened since the message was written.
@@ -92,7 +92,7 @@ function flappingMessage(
   };
 }
 
-export function together(
+export function groupMessages(
   messages: readonly AlertMessage[],
   atMs: number,
 ): AlertMessage | GroupMessage {
@@ -114,11 +114,11 @@ const WORDS: Readonly<Record<AlertMessage['type'], string>> = {
   'incident.reminder': 'still open',
   'incident.resolved': 'resolved',
   'monitor.flapping': 'flapping',
-  'monitor.settled': 'not flapping any more',
-  'monitor.anomalous': 'not as usual',
-  'monitor.normal': 'as usual again',
+  'monitor.settled': 'no longer flapping',
+  'monitor.anomalous': 'anomalous',
+  'monitor.normal': 'back to normal',
   'slo.burning': 'burning',
-  'slo.recovered': 'not burning any more',
+  'slo.recovered': 'no longer burning',
 };
 
 /** `12 alerts: 10 opened, 2 resolved (Checkout, Search and 10 more)` */
@@ -130,7 +130,6 @@ function countsOf(messages: readonly AlertMessage[]): string {
   return `${messages.length} alerts: ${parts.join(', ')} (${listSome(names)})`;
 }
 
-/** The name of its monitor or SLO. */
 function nameOf(message: AlertMessage): string {
   return 'slo' in message ? message.name : message.monitor.name;
 }

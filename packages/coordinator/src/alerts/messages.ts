@@ -6,7 +6,7 @@ import { enqueue } from './channels/enqueue.ts';
 import { selectAlertMessages } from './alerts-table.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectOpenMonitors } from '../store/incidents.ts';
-import { isIncident, messageOf, together, type AlertMessage } from './message.ts';
+import { isIncident, messageOf, groupMessages, type AlertMessage } from './message.ts';
 
 /** The router's inputs in this turn. */
 interface Turn {
@@ -43,7 +43,7 @@ export async function writeMessages(
     tx,
     incidents.map(({ incident }) => incident),
   );
-  const words = (item: Item): AlertMessage[] => {
+  const render = (item: Item): AlertMessage[] => {
     const message = stored.get(item.news);
     if (message === undefined) return [];
     const alert = state.alerts.get(item.alert) ?? before.alerts.get(item.alert);
@@ -55,9 +55,9 @@ export async function writeMessages(
   };
   let written = 0;
   for (const { channel, items: some } of sends) {
-    const messages = some.flatMap(words);
+    const messages = some.flatMap(render);
     if (messages.length === 0) continue;
-    await enqueue(tx, [channel], together(messages, atMs));
+    await enqueue(tx, [channel], groupMessages(messages, atMs));
     written += 1;
   }
   return written;

@@ -22,7 +22,7 @@ export function reasonIn(result: Result): string | null {
   }
 }
 
-/** `Order: ` for a journey, whose failures begin with their step; empty for all else. */
+/** The failed step of a journey as a prefix, such as `Order: `; otherwise empty. */
 function stepIn(result: Result): string {
   const steps = result.v === 1 ? [] : (result.steps ?? []);
   const begins = ({ name }: { readonly name: string }): boolean =>

@@ -38,7 +38,7 @@ function refused(fields: readonly FieldError[], hint: string): TrustMonitorError
   return new TrustMonitorError('input.invalid', message, { where, fields, hint });
 }
 
-/** The patterns that match nothing, each with the nearest that there is. */
+/** The patterns that match nothing, each with a suggestion. */
 function faultsOf(
   { monitors: names = [], groups = [], labels = {} }: Selector,
   monitors: readonly Selectable[],

@@ -31,7 +31,7 @@ import { writeMessages } from './messages.ts';
 import type { TaskParts } from '../lease/periodic-task.ts';
 
 /** Polled this often, even without a wake-up. */
-const LOOK_EVERY_MS = 1_000;
+const POLL_EVERY_MS = 1_000;
 /** Holds on open alerts (a region, a window) are re-evaluated this often. */
 const SWEEP_EVERY_MS = 5_000;
 const MAX_EVENTS_PER_TURN = 500;
@@ -70,7 +70,7 @@ export class AlertRouter implements Duty {
     return this.#repeater.stop();
   }
 
-  /** Something happened, or was silenced. */
+  /** Call after a new alert event or silence. */
   wake(): void {
     this.#sweptAtMs = 0;
     this.#repeater.wake();
@@ -83,7 +83,7 @@ export class AlertRouter implements Duty {
     } catch (error) {
       this.#known = UNREAD;
       this.#parts.log.warn({ err: error }, 'alerts cannot be routed now');
-      return LOOK_EVERY_MS;
+      return POLL_EVERY_MS;
     }
   }
 
@@ -105,7 +105,7 @@ export class AlertRouter implements Duty {
   }
 
   #waitMs(): number {
-    return Math.max(1, Math.min(LOOK_EVERY_MS, this.#known.nextAtMs - this.#parts.clock()));
+    return Math.max(1, Math.min(POLL_EVERY_MS, this.#known.nextAtMs - this.#parts.clock()));
   }
 
   async #turn(tx: Queryable): Promise<{ known: Known; messages: number; isMore: boolean }> {

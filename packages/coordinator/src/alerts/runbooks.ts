@@ -1,7 +1,6 @@
 /**
- * The runbook of each alert that the system itself can raise: one page in docs/runbooks, served at
- * `/runbooks/NAME.md`. A type of message that is added has to be entered here, or the tests do not
- * compile; and a test asks for its page.
+ * The runbooks of built-in alerts: pages in docs/runbooks, served at `/runbooks/NAME.md`. Tests
+ * check that every message type is listed here and has its page.
  */
 import { NOTICE_TOPICS, type NoticeTopic, type Verdict } from '@trustmonitor/protocol';
 
@@ -39,7 +38,6 @@ const OTHERS = ['traffic.flood', 'dora.change_failure_rate', 'dora.time_to_resto
 type OfType = Exclude<(typeof RUNBOOK_BY_TYPE)[keyof typeof RUNBOOK_BY_TYPE], null>;
 export type RunbookName = OfType | NoticeTopic | (typeof BY_VERDICT | typeof OTHERS)[number];
 
-/** Each once, sorted. */
 export const RUNBOOK_NAMES: readonly RunbookName[] = [
   ...new Set<RunbookName>([
     ...Object.values(RUNBOOK_BY_TYPE).filter((name): name is OfType => name !== null),
@@ -54,7 +52,6 @@ export function incidentRunbook(verdict: Verdict): RunbookName {
   return BY_VERDICT.find((name) => name === `incident.${verdict}`) ?? 'incident.down';
 }
 
-/** The URL at which the coordinator serves a runbook. */
 export function runbookUrl(apiUrl: string, name: RunbookName): string {
   return `${apiUrl}/runbooks/${name}.md`;
 }

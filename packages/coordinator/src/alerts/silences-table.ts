@@ -31,7 +31,7 @@ export async function insertSilence(tx: Queryable, silence: NewSilence): Promise
   return stored;
 }
 
-/** One page, newest first, also of those that are over. */
+/** One page, newest first. */
 export async function selectSilencePage(
   db: Queryable,
   filter: { readonly state: 'open' | 'ended' | null; readonly before: Uuid7 | null },
@@ -54,7 +54,7 @@ export async function selectSilence(db: Queryable, id: Uuid7): Promise<StoredSil
   return rows[0] ?? null;
 }
 
-/** Those that are not over at this time, begun or not. */
+/** Active and upcoming silences. */
 export async function selectOpenSilences(db: Queryable, at: Date): Promise<StoredSilence[]> {
   const { rows } = await db.query<StoredSilence>(
     `select ${COLUMNS} from silence where ended_at is null and ends_at > $1 order by id`,
@@ -63,7 +63,7 @@ export async function selectOpenSilences(db: Queryable, at: Date): Promise<Store
   return rows;
 }
 
-/** False for one that is over. */
+/** False if it has already ended. */
 export async function endSilence(tx: Queryable, id: Uuid7, by: string): Promise<boolean> {
   const { rowCount } = await tx.query(
     `update silence set ended_at = now(), ended_by = $2

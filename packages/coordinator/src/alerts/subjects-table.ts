@@ -22,7 +22,7 @@ interface SloRow {
   readonly alerts: readonly Pick<OwnRoute, 'notify' | 'onResolve'>[] | null;
 }
 
-/** `keys`: of monitors and, as `slo/ID`, of SLOs. What was never there is left out. */
+/** `keys` are monitor ids, or `slo/ID`. Unknown keys are omitted. */
 export async function selectSubjects(
   db: Queryable,
   keys: readonly string[],

@@ -1,8 +1,8 @@
-/** What findings say of users and their requests, in one text. */
+/** Joins the findings about users' requests into one text. */
 import type { Explanation } from '../store/incidents.ts';
 
-/** Null where they say nothing. */
+/** Null if there are none. */
 export function usersSentence(findings: Explanation['findings']): string | null {
-  const said = findings.filter(({ code }) => code.startsWith('users_'));
-  return said.length === 0 ? null : said.map(({ detail }) => detail).join('. ');
+  const relevant = findings.filter(({ code }) => code.startsWith('users_'));
+  return relevant.length === 0 ? null : relevant.map(({ detail }) => detail).join('. ');
 }

@@ -17,9 +17,9 @@ interface Row extends Required<Selectable> {
 }
 
 /** In a total outage, the newest are a sufficient sample. */
-const MOST = 200;
+const MAX_ROWS = 200;
 
-/** Those that are open, or opened from then on; the newest first. */
+/** Incidents that are open or were opened since `sinceMs`, newest first. */
 export async function selectOthers(db: Queryable, sinceMs: number): Promise<OtherIncident[]> {
   const { rows } = await db.query<Row>(
     `select i.monitor as id, i.summary ->> 'monitorName' as name,
@@ -35,7 +35,7 @@ export async function selectOthers(db: Queryable, sinceMs: number): Promise<Othe
        join monitor m on m.id = i.monitor
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       order by i.id desc`,
-    [new Date(sinceMs), MOST],
+    [new Date(sinceMs), MAX_ROWS],
   );
   return rows.map(({ id, name, group, labels, ...row }) => ({
     monitor: { id, name, group, labels },

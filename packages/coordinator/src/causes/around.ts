@@ -15,13 +15,13 @@ export interface Around {
 /** Related failures are confirmed within a few minutes of each other. */
 const BEFORE_MS = 5 * 60_000;
 
-/** Read once for all that fail at that time. */
+/** Read once for all monitors that fail at that time. */
 export async function lookAround(db: Queryable, atMs: number): Promise<Around> {
   const others = await selectOthers(db, atMs - BEFORE_MS);
   return { others, windows: await runningWindows(db, atMs) };
 }
 
-/** `addresses`: where the monitor was looked for. */
+/** `addresses`: the IP addresses that were probed. */
 export function neighboursOf(
   monitor: Monitor,
   addresses: readonly string[],
@@ -61,7 +61,7 @@ function networkOf(address: string): string | null {
   return `${kind.networkAddressFromCIDR(cidr).toString()}/${bits}`;
 }
 
-/** Planned work on the monitor that had begun by then. */
+/** The monitor's maintenance in progress at that time. */
 export function plannedFor(monitor: Monitor, atMs: number, { windows }: Around): PlannedWork[] {
   return windows
     .filter(({ fromMs, untilMs }) => fromMs <= atMs && untilMs > atMs)

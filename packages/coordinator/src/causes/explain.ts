@@ -18,7 +18,7 @@ import { usersFindings } from '../traffic/users.ts';
 import { neighboursOf, plannedFor, type Around } from './around.ts';
 import { selectFirstFailed, selectWithFindings } from './findings-table.ts';
 
-/** Deployments of the last half hour are shown; how near one has to be to be blamed is for the rules. */
+/** Deployments this recent are listed; the cause rules decide whether one is to blame. */
 const DEPLOYED_WITHIN_MS = 30 * 60_000;
 const MAX_DEPLOYMENTS = 20;
 const MAX_FINDINGS = 64;
@@ -36,7 +36,7 @@ export interface Opened {
   readonly good: readonly Result[];
 }
 
-/** By what is stored, within the transaction that opens the incident or later. */
+/** Uses stored data only, so it can run in the opening transaction or later. */
 export async function explain(db: Queryable, opened: Opened, around: Around): Promise<Explanation> {
   const { id, monitor, votes, regions } = opened;
   const first = await selectFirstFailed(db, monitor.id, id);
@@ -75,7 +75,10 @@ function witnessOf(region: string, { monitor, votes, good }: Opened): Witness {
   };
 }
 
-/** An edit, a redirect or another step leads to another host: its address and certificate are not new. */
+/**
+ * An edit, a redirect or another step may reach another host, whose address and certificate are not
+ * comparable.
+ */
 function isSameServer({ check }: Monitor, before: Result, now: Result): boolean {
   if (before.check !== now.check) return false;
   if (check.type !== 'http' && check.type !== 'journey') return true;
@@ -103,7 +106,7 @@ async function deploymentsBefore(
   const service = labels[SERVICE_LABEL];
   if (service === undefined) return [];
   const from = new Date(failedAtMs - DEPLOYED_WITHIN_MS);
-  // Up to, and not including, that time.
+  // The end is exclusive.
   const to = new Date(failedAtMs + 1);
   const all = await selectDeploymentsWithin(db, service, from, to, MAX_DEPLOYMENTS);
   return all

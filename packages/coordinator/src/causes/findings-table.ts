@@ -1,10 +1,10 @@
-/** What regions found beside their votes, and since when a monitor fails. */
+/** The regions' diagnostic findings, and the start of a failure. */
 import { DAY_MS, resultParser, uuid7Time, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import { selectPacked, selectPackedRounds } from '../store/blocks/blocks-table.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectRound, selectRoundPage } from '../store/rounds.ts';
 
-/** An incident is confirmed within a few rounds; more are there where regions disagreed for long. */
+/** Confirmation takes a few rounds, or more if regions disagree for long. */
 const ROUNDS_BACK = 32;
 const MAX_RESULTS = 200;
 
@@ -22,7 +22,7 @@ export async function selectFirstFailed(
   return (well === -1 ? rounds : rounds.slice(0, well)).at(-1)?.id ?? last;
 }
 
-/** Results with findings, of the rounds of a monitor from `first` on; the newest last. */
+/** A monitor's results with findings from round `first` on, oldest first. */
 export async function selectWithFindings(
   db: Queryable,
   monitor: string,

@@ -1,7 +1,7 @@
 /**
- * Explains incidents again, as some findings come after they have opened: paths take seconds, and
- * neighbours fail in the same minute. The incident's page and the next message have the newest
- * sentence.
+ * Updates explanations after incidents open, since some findings arrive late: path traces take
+ * seconds, and neighbours fail within the minute. The incident page and the next notification use
+ * the latest explanation.
  *
  * Runs outside the decision loop. Nothing waits for it, and a restart loses at most a better
  * explanation.
@@ -20,22 +20,22 @@ import type { TaskParts } from '../lease/periodic-task.ts';
 
 /** Batches the findings of several regions. */
 const GATHER_MS = 500;
-/** Monitors that fail with another are confirmed by then. */
+/** Related failures are confirmed by then. */
 const NEIGHBOURS_MS = [15_000, 75_000];
 const LONGEST_WAIT_MS = 60_000;
 /** In a total outage, incidents beyond this keep their first explanation. */
-const MOST = 500;
+const MAX_INCIDENTS = 500;
 
 interface Due {
   readonly incident: Uuid7;
-  /** The next time first. */
+  /** In ascending order. */
   readonly times: readonly number[];
 }
 
 export class CauseKeeper {
   readonly #parts: TaskParts;
   readonly #repeater = new Repeater(() => this.#turn());
-  /** By monitor, when its newest incident is to be explained again. */
+  /** When to explain each monitor's latest incident again. */
   readonly #due = new Map<string, Due>();
 
   constructor(parts: TaskParts) {
@@ -50,11 +50,10 @@ export class CauseKeeper {
     return this.#repeater.stop();
   }
 
-  /** Receives what was committed. */
   observe({ incidents, results }: Pick<Decisions, 'incidents' | 'results'>): void {
     const nowMs = this.#parts.clock();
     for (const { watched, effect } of incidents) {
-      if (effect.step !== 'open' || this.#due.size >= MOST) continue;
+      if (effect.step !== 'open' || this.#due.size >= MAX_INCIDENTS) continue;
       const times = NEIGHBOURS_MS.map((ms) => nowMs + ms);
       this.#due.set(watched.definition.id, { incident: effect.incident.id, times });
     }

@@ -44,7 +44,7 @@ export async function selectDeployment(db: Queryable, id: Uuid7): Promise<Stored
 
 export interface DeploymentFilter {
   readonly service: ServiceName | null;
-  /** Deployed from this time on, and before that one. */
+  /** The range [`from`, `to`) of the deployment time. */
   readonly from: Date | null;
   readonly to: Date | null;
   readonly before: Uuid7 | null;
@@ -105,7 +105,7 @@ export interface OpenedIncident {
   readonly resolvedAtMs: number | null;
 }
 
-/** Incidents of these monitors that opened from `from` on and before `to`, oldest first. */
+/** Incidents of these monitors that opened in [`from`, `to`), oldest first. */
 export async function selectIncidentsOpened(
   db: Queryable,
   monitors: readonly string[],
@@ -123,7 +123,7 @@ export async function selectIncidentsOpened(
   return rows;
 }
 
-/** Those deployed most recently come first. */
+/** Most recently deployed first. */
 export async function selectDeployedServices(
   db: Queryable,
   since: Date,

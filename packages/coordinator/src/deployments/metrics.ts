@@ -16,8 +16,8 @@ import {
 } from './deployments-table.ts';
 import { tooLarge } from '../errors.ts';
 
-/** More deployments, or incidents, than a service has in a year; all of them are held in memory. */
-const MOST = 20_000;
+/** Bounds memory; more deployments or incidents than a service has in a year. */
+const MAX_ROWS = 20_000;
 const FAILURES_SHOWN = 100;
 const ROLLED_BACK_WITHIN_MS = 30 * 86_400_000;
 
@@ -28,7 +28,7 @@ export interface DoraRequest {
   readonly windowMs: number;
 }
 
-/** Throws `input.too_large` for more deployments or incidents than are counted at once. */
+/** Throws `input.too_large` if there are too many deployments or incidents. */
 export async function doraMetricsOf(
   db: Queryable,
   request: DoraRequest,
@@ -37,12 +37,16 @@ export async function doraMetricsOf(
   const { service, fromMs, toMs, windowMs } = request;
   const monitors = await selectLabelled(db, SERVICE_LABEL, service);
   const last = new Date(toMs + windowMs);
-  // A roll-back of the period may be of a deployment before it.
+  // A rollback in the period may refer to an earlier deployment.
   const first = new Date(fromMs - Math.max(windowMs, ROLLED_BACK_WITHIN_MS));
-  const deployments = await selectDeploymentsWithin(db, service, first, last, MOST + 1);
-  const incidents = await selectIncidentsOpened(db, monitors, new Date(fromMs), last, MOST + 1);
-  if (deployments.length > MOST || incidents.length > MOST) {
-    throw tooLarge('/from', `the period has more than ${MOST} of them`, 'Ask for shorter periods.');
+  const deployments = await selectDeploymentsWithin(db, service, first, last, MAX_ROWS + 1);
+  const incidents = await selectIncidentsOpened(db, monitors, new Date(fromMs), last, MAX_ROWS + 1);
+  if (deployments.length > MAX_ROWS || incidents.length > MAX_ROWS) {
+    throw tooLarge(
+      '/from',
+      `the period has more than ${MAX_ROWS} deployments or incidents`,
+      'Ask for shorter periods.',
+    );
   }
   const dora = doraOf({ ...request, nowMs, deployments: deployments.map(asDeployed), incidents });
   return {
@@ -68,13 +72,9 @@ function measured(dora: Dora, windowMs: number) {
     deploymentFrequency: measure(
       dora.deploymentFrequency,
       'per_day',
-      'Deployments of the period that came into service, a day.',
+      'Deployments per day that went live in the period.',
     ),
-    leadTime: measure(
-      dora.leadTime,
-      'ms',
-      'Median time from commit to service, of deployments that came into service.',
-    ),
+    leadTime: measure(dora.leadTime, 'ms', 'Median time from commit to going live.'),
     changeFailureRate: measure(
       dora.changeFailureRate,
       'ratio',

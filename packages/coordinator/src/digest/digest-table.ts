@@ -25,7 +25,7 @@ export async function selectDigest(db: Queryable): Promise<WeeklyDigest> {
   };
 }
 
-/** Recipients who stay keep their marks. Null turns the digest off. */
+/** Existing recipients keep their delivery state. Null turns the digest off. */
 export async function replaceRecipients(
   tx: Queryable,
   spec: WeeklyDigestInput | null,
@@ -74,7 +74,7 @@ export async function markFailed(db: Queryable, address: string, error: string):
 export interface DigestMonitor {
   readonly id: string;
   readonly name: string;
-  /** Those that were open at any time of the week. */
+  /** The number that were open at any time in the week. */
   readonly incidents: number;
 }
 

@@ -6,7 +6,7 @@ import { markup, said, type Markup } from '../runtime/markup.ts';
 import { NO_TIME, totalOf, WEEK_MS, type MonitorWeek, type Time, type Week } from './week.ts';
 
 /** Gmail clips a message at about 100 kB. */
-const MOST_ROWS = 20;
+const MAX_ROWS = 20;
 const CHART_PIXELS = 80;
 const DAY_NAMES = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 const DATE = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' });
@@ -19,7 +19,7 @@ export function digestMail({ daysMs, monitors }: Week, publicUrl: string) {
   const incidents = monitors.reduce((sum, one) => sum + one.incidents, 0);
   const shown = monitors
     .toSorted((a, b) => totalOf(b.days).badMs - totalOf(a.days).badMs)
-    .slice(0, MOST_ROWS);
+    .slice(0, MAX_ROWS);
   const period = `${DATE.format(daysMs[0])} to ${DATE.format(daysMs.at(-1))}`;
   const summary =
     total.measuredMs === 0

@@ -22,7 +22,7 @@ export interface MonitorWeek extends DigestMonitor {
 
 export interface Week {
   readonly daysMs: readonly number[];
-  /** Those that were measured or had an incident. */
+  /** Only monitors with measurements or incidents. */
   readonly monitors: readonly MonitorWeek[];
 }
 

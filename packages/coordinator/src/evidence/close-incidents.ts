@@ -1,8 +1,8 @@
 /**
- * Closes incidents that no round resolves: by hand, or because their monitor is paused or deleted.
- * Each gets a signed `amend` record that gives the reason. What is known of the monitor is forgotten
- * with it: if it is still checked and still fails, another incident opens once that is confirmed.
- * The coordinator that decides about the monitor finds its incident closed at the next commit (`loop/commit.ts`).
+ * Closes incidents without a recovery: manually, or because the monitor is paused or deleted. Each
+ * gets a signed `amend` record with the reason. The monitor's state is reset, so a continuing
+ * failure opens a new incident. The monitor's coordinator notices at its next commit
+ * (`loop/commit.ts`).
  */
 import type { Closing } from '@trustmonitor/alerting';
 import { parseStatement, payloadOf, signRecord, type Signer } from '@trustmonitor/evidence';
@@ -14,7 +14,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { insertAlertEvents } from '../alerts/alerts-table.ts';
-import { closingMessageOf, type Why } from '../alerts/announce.ts';
+import { closingMessageOf, type CloseReason } from '../alerts/announce.ts';
 import { storedFacts } from '../alerts/facts.ts';
 import { requireNewestRing } from '../fleet/keyrings.ts';
 import type { Clock } from '../runtime/clock.ts';
@@ -37,24 +37,21 @@ import { appendToLog } from './log/append.ts';
 import type { RingReference } from './record.ts';
 
 export interface ClosingParts {
-  /** The ring in force. */
   readonly ring: RingReference;
-  /** Null while no key is in force: the incident is closed, and nothing is signed. */
+  /** Null without a valid key: the incident is then closed unsigned. */
   readonly signer: Signer | null;
   readonly clock: Clock;
-  /** Whether the network keeps a log. */
   readonly isLogged: boolean;
-  /** What links in messages start with. */
   readonly apiUrl: string;
 }
 
-/** What the signed record says of it. Nobody is named: outsiders read it. */
+/** Signed records are public, so these name no users. */
 const REASONS: Readonly<Record<Closing, string>> = {
   paused: 'paused: the monitor is not checked from this time on',
   deleted: 'deleted: the monitor was removed at this time',
 };
 
-const reasonOf = (why: Why): string => (why.by === 'hand' ? why.reason : REASONS[why.by]);
+const reasonOf = (why: CloseReason): string => (why.by === 'hand' ? why.reason : REASONS[why.by]);
 
 interface Closed {
   readonly incident: StoredIncident;
@@ -64,12 +61,12 @@ interface Closed {
 
 interface Locked {
   readonly incident: StoredIncident;
-  readonly why: Why;
+  readonly why: CloseReason;
 }
 
 /**
- * The incidents that one transaction closes. They are locked before their monitors, and signed at the
- * end, where the log is locked: in the order that the decision loop uses.
+ * The incidents that one transaction closes. Locks follow the decision loop's order: incidents,
+ * then monitors, then the log.
  */
 export class Closings {
   readonly #tx: Queryable;
@@ -83,16 +80,16 @@ export class Closings {
     this.#parts = parts;
   }
 
-  /** Of monitors that are about to be paused or deleted; before these are locked. */
+  /** Locks the open incidents of monitors about to be paused or deleted. Call before locking these. */
   expect(monitors: readonly string[]): Promise<void> {
     return lockOpenIncidents(this.#tx, monitors);
   }
 
   /**
-   * Throws `not_found`, and `incident.resolved` where somebody resolves one that is resolved already;
-   * one that has just recovered needs no closing with its monitor.
+   * Throws `not_found`, or `incident.resolved` when manually resolving a resolved incident. One
+   * that recovered just before its monitor changed is skipped.
    */
-  async add(id: Uuid7, why: Why): Promise<void> {
+  async add(id: Uuid7, why: CloseReason): Promise<void> {
     const incident = await lockIncident(this.#tx, id);
     if (incident === null) throw new TrustMonitorError('not_found', `there is no incident ${id}`);
     const { resolvedAtMs } = incident;
@@ -105,7 +102,7 @@ export class Closings {
     this.#locked.push({ incident, why });
   }
 
-  /** Throws `RingSuperseded` where the record would name a key ring that is not the newest. */
+  /** Throws `RingSuperseded` if the key ring is outdated. */
   async write(): Promise<void> {
     if (this.#locked.length === 0) return;
     const tx = this.#tx;
@@ -155,7 +152,7 @@ export class Closings {
     return { incident: closed, record };
   }
 
-  async #announce(incident: StoredIncident, why: Why): Promise<void> {
+  async #announce(incident: StoredIncident, why: CloseReason): Promise<void> {
     const { apiUrl } = this.#parts;
     const monitor = await selectMonitor(this.#tx, incident.monitor);
     const runbook = monitor?.definition.runbook ?? null;
@@ -166,8 +163,8 @@ export class Closings {
 }
 
 /**
- * What the newest record says, without its rounds and votes: no round decides this. Null while there is
- * no key to sign with, and for an incident whose beginning could not be signed.
+ * Copies the latest record without its rounds and votes. Null if there is no signing key, or no
+ * earlier record.
  */
 function amendmentOf(
   records: readonly StoredRecord[],

@@ -1,4 +1,4 @@
-/** An incident's records and votes as they are stored -> the bundle that an outsider gets. */
+/** Builds the evidence bundle from an incident's stored records and votes. */
 import {
   buildBundle,
   buildSigstoreBundle,
@@ -51,10 +51,8 @@ import { grouped } from '../history/rollup/summary.ts';
 const envelopeParser = parserOf(Envelope, 'internal');
 
 /**
- * The bundle's bytes; null when there is no such incident.
- *
- * Throws `evidence.pending` while a log is kept and the witnesses have not cosigned a checkpoint
- * over the newest record.
+ * The bundle's bytes; null for an unknown incident. Throws `evidence.pending` until the witnesses
+ * have cosigned the latest record.
  */
 export async function bundleOf(
   db: Queryable,
@@ -69,8 +67,8 @@ export async function bundleOf(
 }
 
 /**
- * The key rings as a file holds them: each that the witnesses before it had to see, with the proof. Throws
- * `evidence.pending` while they have not.
+ * The key rings, each with proof that the previous ring's witnesses saw it, if required. Throws
+ * `evidence.pending` until they have.
  */
 export async function keyRingEvidenceOf(
   db: Queryable,
@@ -82,15 +80,15 @@ export async function keyRingEvidenceOf(
   const keyringProofs: (string | null)[] = [];
   for (let ring: TrustedKeyRing | null = newest; ring !== null; ring = ring.previous) {
     const { previous, version, digest } = ring;
-    const isCalledFor = previous?.isWitnessed === true && version > (root.keyring?.version ?? 0);
-    keyringProofs.unshift(isCalledFor ? await proofOf(db, digest, previous) : null);
+    const isRequired = previous?.isWitnessed === true && version > (root.keyring?.version ?? 0);
+    keyringProofs.unshift(isRequired ? await proofOf(db, digest, previous) : null);
   }
   return { keyrings, keyringProofs };
 }
 
 /**
- * What proves these records: all of one incident, or its first ones, oldest first. Null when
- * there are none. Throws `evidence.pending`, as `bundleOf` does.
+ * The evidence for an incident's records, or a prefix of them; null if there are none. Throws
+ * `evidence.pending`.
  */
 export async function evidencePartsOf(
   db: Queryable,
@@ -100,7 +98,7 @@ export async function evidencePartsOf(
   const [first, ...later] = records.map(({ envelope }) => envelope);
   if (first === undefined) return null;
   const predicates = [first, ...later].map(predicateOf);
-  // Places are listed as the votes name them, so the votes come in their final order first.
+  // Log positions follow the order of the votes, so sort these first.
   const votes = inOrderOfRecords([first, ...later], await votesOf(db, predicates));
   const definitions = await definitionsOf(db, predicates);
   const unlogged = { records: [first, ...later] as const, votes, definitions };
@@ -126,8 +124,8 @@ export async function evidencePartsOf(
 }
 
 /**
- * The rules that were logged before the newest record. One whose proof does not hold, as after witnesses were
- * lost, is left out: it must not spoil the evidence of all later incidents.
+ * The rules logged before the latest record. A rule with an invalid proof, as after losing
+ * witnesses, is omitted so that it does not invalidate all later evidence.
  */
 async function rulesOf(
   db: Queryable,
@@ -159,14 +157,14 @@ export async function provenRule(
   return { envelope, tlogProof: await proofOf(db, digest, ring.at(keyring.version)) };
 }
 
-/** Where the earlier records and what revoked keys signed stand, in the same tree. */
+/** The log positions of earlier records and of batches signed by revoked keys, in the same tree. */
 async function placesIn(
   db: Queryable,
   earlier: readonly StoredRecord[],
   votes: readonly BundledVote[],
   { ring, tlogProof }: { ring: TrustedKeyRing; tlogProof: string },
 ): Promise<LogPlace[]> {
-  // Only digests matter here: whose keys they are is for the verifier to say.
+  // Only the digests matter here; the verifier checks the keys.
   const placed = ({ digest, envelope }: Pick<StoredRecord, 'digest' | 'envelope'>) => ({
     digest,
     envelope,
@@ -185,9 +183,9 @@ function isRevoked(ring: TrustedKeyRing, kid: string): boolean {
   return (ring.find(kid)?.revokedAtLogSize ?? null) !== null;
 }
 
-/** The evidence in the forms of others, for those who have their tools. */
+/** The evidence in third-party formats. */
 export interface ForeignEvidence {
-  /** The newest. */
+  /** The latest record. */
   readonly record: StoredRecord;
   /** c2sp.org/tlog-proof of the newest record. */
   readonly tlogProof: string;
@@ -195,7 +193,6 @@ export interface ForeignEvidence {
   readonly sigstore: object;
 }
 
-/** The keys that records are signed with, and the log that they stand in. */
 interface Signing {
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly transparency: Transparency | null;
@@ -223,10 +220,7 @@ export async function foreignEvidenceOf(
   return { record: newest, tlogProof, sigstore };
 }
 
-/**
- * Of the document with this payload digest, which is logged, with the witnesses that `ring` names. Throws
- * `evidence.pending`.
- */
+/** The log proof of a payload, cosigned by the witnesses of `ring`. Throws `evidence.pending`. */
 export async function proofOf(
   db: Queryable,
   digest: string,
@@ -239,11 +233,11 @@ export async function proofOf(
 
 export function pending(): TrustMonitorError {
   return new TrustMonitorError('evidence.pending', 'the witnesses have not cosigned it yet', {
-    hint: 'Ask again in a few seconds. If that goes on, see whether the agents are alive.',
+    hint: 'Retry in a few seconds. If this persists, check that the agents are online.',
   });
 }
 
-/** The cosigned checkpoints that the votes' batches say their agents had seen. */
+/** The cosigned checkpoints that the votes' batches refer to. */
 async function seenNotesOf(db: Queryable, votes: readonly BundledVote[]): Promise<string[]> {
   const digests = votes.flatMap(({ batch }) => seenBy(batch) ?? []);
   return [...(await selectNotes(db, [...new Set(digests)])).values()];
@@ -260,7 +254,7 @@ export function predicateOf(envelope: Envelope): IncidentPredicate {
   return parseStatement(payloadOf(envelope, PAYLOAD_TYPES.record)).predicate;
 }
 
-/** Those that the records rest on. */
+/** The rounds that the records refer to. */
 export function roundsOf(records: readonly { readonly envelope: Envelope }[]): Uuid7[] {
   const rounds = records.flatMap(({ envelope }) => predicateOf(envelope).rounds);
   return [...new Set(rounds.map(({ round }) => round))];

@@ -1,4 +1,4 @@
-/** An incident step -> the signed statement of it, from the votes as they are stored. */
+/** Builds the signed statement of an incident step from the stored votes. */
 import { signRecord as signStatement, type Signer } from '@trustmonitor/evidence';
 import {
   INCIDENT_PREDICATE_TYPE,

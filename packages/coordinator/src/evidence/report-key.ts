@@ -1,9 +1,9 @@
 /**
- * The key that this coordinator signs records with: of those on its disk, the newest that the key
- * ring has in force. Its file is read again when it changes, so a rotated key needs no restart.
+ * The key that signs records: the newest on disk that is valid in the key ring. Changed files are
+ * reloaded, so rotation needs no restart.
  *
  *     <file>          the key, or its successor, which may arrive before the ring that names it
- *     <file>.before   the one that `keys rotate` has put aside, good until the ring ends it
+ *     <file>.before   the previous key, kept by `keys rotate` and used until it expires
  */
 import { statSync } from 'node:fs';
 import { wasValid, type Signer, type TrustedKeyRing } from '@trustmonitor/evidence';
@@ -12,13 +12,12 @@ import { TrustMonitorError, formatTimestamp, type RingKey } from '@trustmonitor/
 import type { KeyRings } from '../fleet/keyrings.ts';
 import type { Clock } from '../runtime/clock.ts';
 
-/** The key in use, and until when it can be. */
 export interface ReportKeyState {
-  /** Null while no key on disk is in force: records cannot be signed. */
+  /** Null if no key on disk is valid, so records cannot be signed. */
   readonly kid: string | null;
-  /** When the ring ends it; null where it names no end. */
+  /** Its expiry, if any. */
   readonly endsAt: string | null;
-  /** Keys that the ring has in force and this coordinator does not have. */
+  /** Valid keys that this coordinator lacks. */
   readonly missing: readonly string[];
 }
 
@@ -26,7 +25,7 @@ export class ReportKey {
   readonly #file: string;
   readonly #keyRings: Pick<KeyRings, 'ring'>;
   readonly #clock: Clock;
-  /** By file, with what tells that the file has changed. */
+  /** By file. The stamp detects changes. */
   readonly #loaded = new Map<string, { readonly stamp: string; readonly signer: Signer }>();
 
   constructor(file: string, keyRings: Pick<KeyRings, 'ring'>, clock: Clock) {
@@ -35,7 +34,7 @@ export class ReportKey {
     this.#clock = clock;
   }
 
-  /** Reads what has changed on disk. Throws as `loadSigner` does; what was loaded stays in use. */
+  /** Reloads changed files. Throws like `loadSigner`, and then keeps the loaded keys. */
   refresh(): void {
     for (const file of [this.#file, `${this.#file}.before`]) {
       const stamp = stampOf(file);
@@ -44,13 +43,13 @@ export class ReportKey {
     }
   }
 
-  /** Null while no key that is here is in force. */
+  /** Null if no loaded key is valid. */
   get current(): Signer | null {
     const kid = this.#valid().findLast((key) => this.#has(key))?.kid;
     return this.#signers().find((signer) => signer.kid === kid) ?? null;
   }
 
-  /** The key to sign with. Throws `key.invalid`, saying what is missing, while there is none. */
+  /** The signing key. Throws `key.invalid` if there is none. */
   inForce(): Signer {
     const { current } = this;
     if (current !== null) return current;
@@ -66,10 +65,7 @@ export class ReportKey {
     );
   }
 
-  /**
-   * Records signed with a key that the ring does not name would verify nowhere. Throws `key.invalid`
-   * when it names none of those that are here.
-   */
+  /** Throws `key.invalid` if the ring has none of the loaded keys: their records would not verify. */
   requireNamedBy(ring: TrustedKeyRing): void {
     if (ring.standingKeysOf('coordinator-report').some((key) => this.#has(key))) return;
     throw new TrustMonitorError('key.invalid', `the key in ${this.#file} is not in the key ring`, {

@@ -1,4 +1,4 @@
-/** Who is alive, by heartbeats: in memory for decisions and the API, in the database for later. */
+/** Tracks agents by their keepalives: in memory for decisions and the API, and in the database. */
 import { onBeat, type Bus } from '@trustmonitor/bus';
 import {
   formatTimestamp,
@@ -66,15 +66,12 @@ export class AgentRoster {
         const reply = { v: 1 as const, receivedAt, coordinator: me.id, drained };
         return credential === undefined ? reply : { ...reply, credential };
       },
-      (subject, error) => log.warn({ subject, err: error }, 'malformed heartbeat'),
+      (subject, error) => log.warn({ subject, err: error }, 'malformed keepalive'),
     );
     this.#timer = setInterval(() => void this.#write(), WRITE_EVERY_MS);
   }
 
-  /**
-   * Names that are not in the key ring are answered and not kept: they could be without end. Nor
-   * is a beat that began on a date that is none.
-   */
+  /** Ignores agents outside the key ring, which could exhaust memory, and invalid start times. */
   #note(beat: Beat, nowMs: number): void {
     const startedAtMs = parseTimestamp(beat.startedAt);
     if (!this.#parts.keyRings.ring.hasAgent(beat.agent) || Number.isNaN(startedAtMs)) return;
@@ -103,7 +100,7 @@ export class AgentRoster {
     return this.#statuses.get(agent);
   }
 
-  /** Where the agents' checks may come from, by their own account. */
+  /** The source addresses that agents report for their checks. */
   addresses(): string[] {
     return [...this.#beats.values()].flatMap(({ addresses }) => addresses ?? []);
   }
@@ -113,14 +110,14 @@ export class AgentRoster {
     return status !== undefined && this.#parts.clock() - status.lastSeenAtMs <= LOST_AFTER_MS;
   }
 
-  /** Whether it has said that it takes no jobs, and is still heard. */
+  /** Whether the agent is online and has confirmed that it is drained. */
   isIdle(agent: string): boolean {
     return this.#beats.get(agent)?.drained === true && this.isAlive(agent);
   }
 
   /**
-   * The one agent that gets a job while a revoked one could read those of the region; null: the broker chooses.
-   * Agents of release 0.1.0 can only be reached through the region.
+   * Picks one agent for a job while a revoked agent could read the region's subject; null lets the
+   * broker choose. Agents of release 0.1.0 are reachable only through the region.
    */
   recipientOf({ region, round, issuedAt }: Job): string | null {
     if (!this.#revocations.isExposed(region)) return null;
@@ -135,7 +132,10 @@ export class AgentRoster {
     return among[fnv1a(round + issuedAt) % among.length] ?? null;
   }
 
-  /** Since when all agents of a region have been keeping definitions; Infinity where it needs whole jobs. */
+  /**
+   * Since when all of a region's agents have cached check definitions; Infinity if it needs full
+   * jobs.
+   */
   keepsChecksSince(region: string): number {
     if (this.#revocations.isExposed(region)) return Infinity;
     const starts = [...this.#statuses.values()]
@@ -146,14 +146,13 @@ export class AgentRoster {
     return starts.length === 0 ? Infinity : Math.max(...starts);
   }
 
-  /** Names of the plugins that an agent has said that it can run. */
   pluginsOf(agent: string): readonly string[] {
     return this.#beats.get(agent)?.plugins ?? [];
   }
 
   /**
-   * The regions with an agent that does not know this kind. It would drop a job without a word, and the
-   * broker may give it any job of its region.
+   * Regions with an agent too old for this check type. It would drop such jobs silently, and the
+   * broker may give it any of the region's jobs.
    */
   unaware(kind: CheckType): ReadonlySet<string> {
     const regions = new Set<string>();
@@ -165,7 +164,7 @@ export class AgentRoster {
     return regions;
   }
 
-  /** The regions of which no agent that is heard can run such a check. */
+  /** Regions in which no online agent can run this check. */
   unable(check: CheckDefinition): ReadonlySet<string> {
     if (check.type !== 'plugin' && this.#limited.size === 0) return NONE;
     const [able, unable] = [new Set<string>(), new Set<string>()];
@@ -188,7 +187,7 @@ export class AgentRoster {
     }
   }
 
-  /** An agent can send what no column takes (a NUL in its version); the others are written all the same. */
+  /** Retries row by row, so that one invalid status (a NUL in the version) does not block the rest. */
   async #writeApart(rows: readonly AgentStatus[], error: unknown): Promise<void> {
     if (isTrustMonitorError(error, 'postgres.unavailable')) {
       for (const { agent } of rows) this.#unwritten.add(agent);

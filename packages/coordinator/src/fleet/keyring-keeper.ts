@@ -1,14 +1,13 @@
 /**
- * Looks for new versions of the key ring that others have stored (another replica, or the API), and
- * for a new report key on disk. Keeps the ring's file beside the process equal to what is in force,
- * where it may be written.
+ * Polls for new key ring versions in the database, and for a new report key on disk. Keeps the key
+ * ring file current if it is writable.
  */
 import { rename, writeFile } from 'node:fs/promises';
 import type { ReportKey } from '../evidence/report-key.ts';
 import type { KeyRings } from './keyrings.ts';
 import type { TaskParts } from '../lease/periodic-task.ts';
 
-/** How long a revoked agent's votes may go on to be counted by a replica that did not revoke it. */
+/** Bounds how long other coordinators keep counting a revoked agent's votes. */
 const EVERY_MS = 1_000;
 
 interface KeyRingKeeperParts extends TaskParts {
@@ -22,7 +21,7 @@ export class KeyRingKeeper {
   #timer: NodeJS.Timeout | null = null;
   /** The version that the file holds, as far as we know. */
   #written = 0;
-  /** What was last logged of the report key. */
+  /** The last logged state of the report key. */
   #reported = '';
 
   constructor(parts: KeyRingKeeperParts) {
@@ -30,15 +29,15 @@ export class KeyRingKeeper {
   }
 
   start(): void {
-    this.#timer = setInterval(() => void this.#look(), EVERY_MS);
+    this.#timer = setInterval(() => void this.#poll(), EVERY_MS);
   }
 
   stop(): void {
     if (this.#timer !== null) clearInterval(this.#timer);
   }
 
-  async #look(): Promise<void> {
-    this.#lookForReportKey();
+  async #poll(): Promise<void> {
+    this.#reloadReportKey();
     try {
       await this.#parts.keyRings.refresh(this.#parts.database);
       const { ring, envelopes } = this.#parts.keyRings.current;
@@ -51,7 +50,7 @@ export class KeyRingKeeper {
     }
   }
 
-  #lookForReportKey(): void {
+  #reloadReportKey(): void {
     try {
       this.#parts.reportKey.refresh();
     } catch (error) {
@@ -66,7 +65,7 @@ export class KeyRingKeeper {
     else this.#parts.log.info(state, 'report key in use');
   }
 
-  /** A folder that may only be read is no fault: the database has the versions, too. */
+  /** A read-only folder is fine: the database also has all versions. */
   async #write(text: string): Promise<void> {
     const draft = `${this.#parts.file}.${process.pid}.tmp`;
     try {
@@ -75,7 +74,7 @@ export class KeyRingKeeper {
     } catch (error) {
       this.#parts.log.warn(
         { err: error, file: this.#parts.file },
-        'the key ring file stays as it was',
+        'cannot update the key ring file',
       );
     }
   }

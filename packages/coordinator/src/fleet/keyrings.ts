@@ -1,7 +1,6 @@
 /**
- * The key rings in force. Versions come from the file beside the process, from enrolment and from
- * the root's holder; each is verified from the pinned root before it counts, and from then on
- * counts for whatever is decided next, without a restart.
+ * The current key rings. Versions come from the key ring file, from enrolment and from the root's
+ * holder. Each is verified against the pinned root, and takes effect without a restart.
  */
 import { readFile } from 'node:fs/promises';
 import {
@@ -41,11 +40,11 @@ export interface KeyRingSnapshot {
   readonly ring: TrustedKeyRing;
   /** Every version as it was signed, oldest first. */
   readonly envelopes: readonly Envelope[];
-  /** Enrolled regions; the coordinator's own, `push`, only where it has the key. */
+  /** Enrolled regions. Includes `push` only if this coordinator has its key. */
   readonly members: readonly Member[];
 }
 
-/** A decision rests on a version that is not the newest: it is to be made again. */
+/** A decision used an outdated key ring, and must be retried. */
 export class RingSuperseded extends Error {}
 
 /** Call while the log is locked, so that no newer version can commit first (see `loop/commit.ts`). */
@@ -53,7 +52,7 @@ export async function requireNewestRing(tx: Queryable, ring: { version: number }
   if ((await selectNewestVersion(tx)) > ring.version) throw new RingSuperseded();
 }
 
-/** Does it again, under the newest key ring, for as long as that was superseded meanwhile. */
+/** Refreshes the key ring and retries `work` whenever it throws `RingSuperseded`. */
 export async function underNewestRing<T>(
   database: Queryable,
   keyRings: Pick<KeyRings, 'refresh'>,
@@ -96,7 +95,6 @@ export class KeyRings implements KeyRingSnapshot {
     return this.#current.members;
   }
 
-  /** Agents of these regions. */
   get voters(): readonly Voter[] {
     return this.ring.voters();
   }
@@ -110,7 +108,7 @@ export class KeyRings implements KeyRingSnapshot {
   /** Verifies and adopts newly stored versions, all or none. Returns whether there were any. */
   async refresh(database: Queryable): Promise<boolean> {
     const stored = await selectKeyRings(database, this.ring.version);
-    // Two refreshes at once find the same versions: the first adopts them.
+    // A concurrent refresh may have adopted some already.
     const later = stored
       .filter(({ version }) => version > this.ring.version)
       .map(({ envelope }) => envelope);
@@ -139,7 +137,7 @@ export async function loadKeyRings(
   const root = rootParser.parseJson(await read(files.rootFile), files.rootFile);
   const offered = ringsParser.parseJson(await read(files.keyringFile), files.keyringFile);
   requireNetwork(root.network, network, files.rootFile);
-  // What is offered is verified before it is stored, and what is stored before it is used.
+  // Verify the file before storing it, and the stored versions before using them.
   verifyKeyRings(offered, root, nodeVerifier);
   const rows = offered.map(rowOf);
   await insertKeyRings(database, rows);
@@ -154,7 +152,7 @@ export function rowOf(envelope: Envelope, index: number): StoredKeyRing {
   return { version: index + 1, digest, envelope };
 }
 
-/** Two versions of one number cannot both hold; the one that was logged stays. */
+/** If the file and the database disagree about a version, the logged one wins. */
 function requireSameHistory(
   offered: readonly StoredKeyRing[],
   stored: readonly StoredKeyRing[],

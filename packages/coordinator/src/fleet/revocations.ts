@@ -1,6 +1,6 @@
 /**
- * Machines that were revoked or replaced. They get no jobs and no new credentials, also where the broker
- * takes no revocations (broker/access.ts).
+ * Revoked or replaced agents. They get no jobs or new credentials, even if the broker does not
+ * support revocation (broker/access.ts).
  */
 import type { BrokerConnection } from '@trustmonitor/bus';
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
@@ -47,7 +47,7 @@ export class Revocations {
     return isReplaced(ring, this.#joined.nkeys, agent, credential.nkey) ? 'revoked' : 'enrolled';
   }
 
-  /** The NKeys of those that were revoked or replaced. */
+  /** The NKeys of revoked or replaced agents among these connections. */
   async revokedAmong(connections: readonly BrokerConnection[]): Promise<string[]> {
     const { ring } = this.#parts.keyRings;
     const removed = this.#removedNow().agents;
@@ -115,7 +115,7 @@ function isReplaced(
   return (joined.get(agent) ?? nkey) !== nkey && hasJoined(ring, agent);
 }
 
-/** Whether its newest keys came by a join. The root can add keys too, and names no broker key. */
+/** Whether its latest keys came from a join. Keys added by the root have no broker key. */
 function hasJoined(newest: TrustedKeyRing, agent: string): boolean {
   const kidIn = ({ ring }: TrustedKeyRing) => ring.keys.findLast((key) => key.agent === agent)?.kid;
   let first = newest;

@@ -31,14 +31,13 @@ const HELD_NOTED_MS = 60_000;
 
 export interface FactsParts {
   readonly database: Queryable;
-  /** Whether the network keeps a log. */
   readonly isLogged: boolean;
   readonly fleet: Fleet;
 }
 
 export type GateQuestion = StageQuestion & { readonly version: string | null };
 
-/** Throws `input.too_large` for a service of more monitors than a decision can name. */
+/** Throws `input.too_large` if the service has too many monitors. */
 export async function collectFacts(
   question: GateQuestion,
   nowMs: number,

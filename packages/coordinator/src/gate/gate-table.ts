@@ -1,4 +1,4 @@
-/** What the gate asks the database, and the decisions that it keeps there. */
+/** The gate's queries and stored decisions. */
 import type {
   Envelope,
   GateOutcome,
@@ -15,7 +15,7 @@ export interface GateViewMonitor {
   readonly monitor: Slug;
   readonly enabled: boolean;
   readonly intervalMs: number;
-  /** Kind of its check. */
+  /** The check type. */
   readonly kind: string;
   readonly verdict: Verdict | null;
   /** By the database's clock. */
@@ -30,7 +30,7 @@ export interface GateViewMonitor {
 export interface GateView {
   /** Leaves of the log at that moment. */
   readonly logSize: number;
-  /** By id; at most as many as were asked for. */
+  /** Sorted by id, up to the limit. */
   readonly monitors: readonly GateViewMonitor[];
 }
 
@@ -43,9 +43,8 @@ interface ViewRow extends Omit<GateViewMonitor, 'monitor' | 'incident'> {
 }
 
 /**
- * The monitors with this label, their incidents that are open, and the size of the log, all of one
- * moment: an incident is open here if and only if the log of that size says so, because its row and
- * its leaf are written together. That is why it is one statement.
+ * The monitors with this label, their open incidents, and the log's size. One statement gives one
+ * snapshot, so an incident is open here if and only if it is open in the log of that size.
  */
 export async function selectGateView(
   db: Queryable,
@@ -91,10 +90,10 @@ export interface LatencyDelta {
 }
 
 /**
- * What the latency histogram of these monitors has grown by within the window: the probes that
- * succeeded, of rounds that closed in it. Hours that are packed are read from their minutes.
+ * The latency histogram of successful probes in rounds that closed within the window. Packed hours
+ * are read from minute rollups.
  *
- * A round is stored under the time at which it opened; none is open for as long as an hour.
+ * Rounds are stored by their opening time, and last less than an hour.
  */
 export async function selectLatencyDelta(
   db: Queryable,
@@ -169,7 +168,7 @@ export async function selectDecision(db: Queryable, id: Uuid7): Promise<StoredDe
 export interface DecisionFilter {
   readonly service: ServiceName | null;
   readonly outcome: GateOutcome | null;
-  /** Decided from this time on, and before that one. */
+  /** The range [`from`, `to`) of the decision time. */
   readonly from: Date | null;
   readonly to: Date | null;
   readonly before: Uuid7 | null;

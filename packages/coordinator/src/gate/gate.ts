@@ -27,7 +27,7 @@ import { judgeFacts, type Judgement } from './policy.ts';
 import type { GateStats } from './stats.ts';
 
 export interface GateSettings {
-  /** What is asked at each stage. */
+  /** The thresholds of each stage. */
   readonly stages: Readonly<Record<string, GateThresholds>>;
   /** Null: the built-in rules decide. */
   readonly opa: OpaSettings | null;

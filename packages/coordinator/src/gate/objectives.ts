@@ -17,7 +17,6 @@ const MILLI = 1_000;
 /** All monitors, cached for at most a minute. */
 export type Fleet = Kept<readonly LevelledMonitor[]>;
 
-/** How long the list of monitors is cached. */
 export const FLEET_KEPT_MS = 60_000;
 
 export interface GateObjectives {

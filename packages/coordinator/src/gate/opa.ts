@@ -3,7 +3,7 @@
  * POST {"input": ...} to the document of the policy, which answers {"result": ..., "decision_id": ...}.
  * `result` is missing when the document is undefined.
  *
- * Whatever is not a clear answer is `undecided`, with the reason; the gate then stays closed.
+ * Anything but a clear decision is `undecided`, which keeps the gate closed.
  */
 import Type from 'typebox';
 import {
@@ -31,14 +31,14 @@ export type OpaAnswer =
     }
   | { readonly decided: false; readonly fault: OpaFault; readonly reason: string };
 
-/** Why there is no answer to rely on. */
+/** Reasons for an undecided result. */
 export const OPA_FAULTS = ['unreachable', 'timeout', 'status', 'undefined', 'malformed'] as const;
 export type OpaFault = (typeof OPA_FAULTS)[number];
 
 /** A policy normally responds in a millisecond, and a deployment is waiting. */
 const LIMIT_MS = 5_000;
 const MAX_ANSWER_BYTES = 262_144;
-const MOST_REASONS = 64;
+const MAX_REASONS = 64;
 const LONGEST_REASON = 1_000;
 
 /** Other fields of the response are ignored. */
@@ -96,7 +96,7 @@ function read(text: string): OpaAnswer {
   if (result === undefined) {
     return undecided('undefined', 'OPA knows no such policy, or it left the decision undefined');
   }
-  const reasons = (result.reasons ?? []).slice(0, MOST_REASONS).map(printable);
+  const reasons = (result.reasons ?? []).slice(0, MAX_REASONS).map(printable);
   if (result.allow && reasons.length > 0) {
     return undecided('malformed', `OPA allows and gives reasons against it: ${reasons.join('; ')}`);
   }
@@ -109,11 +109,11 @@ const undecided = (fault: OpaFault, reason: string): OpaAnswer => ({
   reason: printable(reason),
 });
 
-/** Reasons are signed, stored and shown: on one line, and of text that canonical JSON can spell. */
+/** Reasons are signed, stored and shown, so they must be one line of valid Unicode. */
 const printable = (text: string): string =>
   cut(oneLine(text).replace(/\p{Surrogate}/gu, '\ufffd'), LONGEST_REASON);
 
-/** What is signed is shown to all who may read decisions. */
+/** Signed reasons are visible to everyone who can read decisions. */
 function withoutToken(text: string, token: string | null): string {
   return token === null || token === '' ? text : text.replaceAll(token, '[token]');
 }

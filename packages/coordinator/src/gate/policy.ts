@@ -1,4 +1,4 @@
-/** Asks the policy in force: the built-in rules, or Open Policy Agent where the settings name one. */
+/** Evaluates the policy: the built-in rules, or Open Policy Agent if configured. */
 import { conclude, judge } from '@trustmonitor/alerting';
 import type { GateFacts, GatePredicate, GateThresholds } from '@trustmonitor/protocol';
 import { askOpa, type OpaFault, type OpaSettings } from './opa.ts';
@@ -7,13 +7,13 @@ export type Judgement = Pick<GatePredicate, 'policy' | 'outcome' | 'reasons' | '
 
 export interface Judged {
   readonly judgement: Judgement;
-  /** What was wrong with OPA's answer; null where it was asked and answered, or not asked. */
+  /** Null if OPA decided, or was not used. */
   readonly fault: OpaFault | null;
 }
 
 const BUILT_IN = { kind: 'built-in', version: 1 } as const;
 
-/** Never throws: a policy that cannot be asked leaves the gate closed. */
+/** Never throws: an unreachable policy keeps the gate closed. */
 export async function judgeFacts(
   facts: GateFacts,
   thresholds: GateThresholds,
@@ -47,7 +47,7 @@ export async function judgeFacts(
   };
 }
 
-/** Without what may be secret. */
+/** Omits parts that may be secret. */
 function shownUrl(url: string): string {
   const { origin, pathname } = new URL(url);
   return `${origin}${pathname}`;

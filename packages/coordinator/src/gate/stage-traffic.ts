@@ -1,4 +1,4 @@
-/** The requests of one stage against all others of its service, in the newest steps that are whole. */
+/** Compares a stage's requests with the service's other stages, over the latest complete steps. */
 import { trafficFacts } from '@trustmonitor/alerting';
 import { TRAFFIC_STEP_MS, type GateInput, type GateTraffic } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
@@ -6,7 +6,7 @@ import { hasTraffic, selectTraffic } from '../traffic/traffic-table.ts';
 import { sumTraffic, reportedUntilMs } from '../traffic/figures.ts';
 
 export type StageQuestion = Required<Pick<GateInput, 'service' | 'stage'>> & {
-  /** Null where the caller did not ask for users' requests: they count where there are any. */
+  /** Null if the caller does not require traffic, which then counts only if there is any. */
   readonly windowMs: number | null;
   readonly maxP99Us: number | null;
 };

@@ -1,4 +1,4 @@
-/** The stages of the gate, as an operator writes them. */
+/** Reads the gate's stages from TM_GATE_FILE. */
 import { readFileSync } from 'node:fs';
 import { DEFAULT_STAGES } from '@trustmonitor/alerting';
 import {
@@ -14,13 +14,13 @@ import {
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 
-/** What is left out is as for production. */
+/** Omitted fields default to those of production. */
 const WrittenStage = Strict({
   maxOpenIncidents: Type.Optional(Count),
-  /** Per cent of the budget; below 0 more may be overspent. */
+  /** A negative value allows overspending. */
   minBudgetLeftPercent: Type.Optional(Type.Number({ minimum: -1e6, maximum: 100 })),
   maxBurnRate: Type.Optional(Type.Number({ minimum: 0, maximum: 1e6 })),
-  /** Null: latency is not asked about. */
+  /** Null disables the latency rule. */
   maxP99Ms: Type.Optional(Nullable(Type.Number({ minimum: 0, maximum: 1e9 }))),
 });
 const StagesFile = Strict({

@@ -1,4 +1,4 @@
-/** What the gate has decided since this coordinator started. */
+/** Counts of the gate's decisions since this coordinator started. */
 import type { GateOutcome } from '@trustmonitor/protocol';
 import { OPA_FAULTS, type OpaFault } from './opa.ts';
 

@@ -1,35 +1,33 @@
 /**
- * Whether a coordinator's connection to the broker can be relied on: without it no agent is asked or
- * heard, and each round that it opens ends `unknown`. Pure: time is an argument.
+ * The health of a coordinator's broker connection. Without it, every round ends `unknown`. Pure.
  *
  *     there    -- connection lost ---------------------------> doubtful
- *     doubtful -- connected for SETTLED_MS on end -----------> there
- *     doubtful -- without connection for AWAY_MS on end -----> away
+ *     doubtful -- connected for SETTLED_MS ------------------> there
+ *     doubtful -- without connection for AWAY_MS ------------> away
  *     away     -- connected again ---------------------------> doubtful
  *
- * What each means for shards is described in `plan.ts`. The state between keeps them still: a link
- * that flaps is never lost for long nor there for long; one that was lost with everybody else's, as
- * when the broker itself is gone, is no reason to hand anything over to the first to reconnect.
+ * `plan.ts` describes the effect on shards. The middle state keeps them in place while a link
+ * flaps, and prevents a handover to the first coordinator that reconnects after a broker outage.
  */
 export type BrokerState = 'there' | 'doubtful' | 'away';
 
-/** So long monitors are unknown rather than moved: a broker that is started again is back earlier. */
+/** Monitors stay unknown this long before they move. A broker restarts faster. */
 export const AWAY_MS = 10_000;
-/** A connection that lasted so long is expected to last. */
+/** A connection counts as stable after this time. */
 export const SETTLED_MS = 10_000;
 
 export class BrokerLink {
   #connected: boolean;
-  /** Since when it is as it is. */
+  /** The time of the last change. */
   #sinceMs: number;
 
-  /** One that is connected from the start is relied on at once. Milliseconds of any steady clock. */
+  /** An initial connection is trusted at once. Times come from any monotonic clock. */
   constructor(connected: boolean, nowMs: number) {
     this.#connected = connected;
     this.#sinceMs = connected ? -Infinity : nowMs;
   }
 
-  /** It is connected, or not, from now on; said again, it changes nothing. */
+  /** Idempotent. */
   note(connected: boolean, nowMs: number): void {
     if (connected === this.#connected) return;
     this.#connected = connected;

@@ -5,14 +5,13 @@ import type { Queryable } from '../store/database.ts';
 
 export interface Registration {
   readonly id: string;
-  /** See the table. */
   readonly name: string;
 }
 
-/** After this long nothing of a dead coordinator is of use. */
+/** How long rows of dead coordinators are kept. */
 const FORGET_AFTER = '1 day';
 
-/** Registers a coordinator, or says that it lives, and how its broker stands. */
+/** Creates or renews a coordinator's registration, with its broker state. */
 export async function register(
   db: Queryable,
   { id, name }: Registration,
@@ -28,8 +27,8 @@ export async function register(
 }
 
 /**
- * Ends what an earlier process of the same name left: the caller knows that it is dead, since
- * it has its address. Were it not, it would find its epochs outdated and write nothing.
+ * Expires the leases of an earlier process with the same name, which must be dead since the caller
+ * has its address. If it were alive, its outdated epochs would fence it.
  */
 export async function evictNamesakes(db: Queryable, { id, name }: Registration): Promise<number> {
   const { rowCount } = await db.query(
@@ -42,7 +41,7 @@ export async function evictNamesakes(db: Queryable, { id, name }: Registration):
   return rowCount ?? 0;
 }
 
-/** Leaves in order: nobody waits for it any more. */
+/** For a graceful shutdown. */
 export async function deregister(db: Queryable, id: string): Promise<void> {
   await db.query(
     `with unnumbered as (delete from turn where coordinator = $1)
@@ -51,7 +50,7 @@ export async function deregister(db: Queryable, id: string): Promise<void> {
   );
 }
 
-/** Coordinators heard of in the last `withinSeconds`, for registrations of `ttlSeconds`. */
+/** Coordinators that renewed within `withinSeconds`, given registrations of `ttlSeconds`. */
 export async function selectLiveCoordinators(
   db: Queryable,
   ttlSeconds: number,
@@ -66,7 +65,7 @@ export async function selectLiveCoordinators(
   return rows;
 }
 
-/** How the broker stands for each coordinator whose registration holds, by name. */
+/** The broker state of each registered coordinator, by name. */
 export async function selectBrokerStates(
   db: Queryable,
 ): Promise<{ name: string; broker: BrokerState }[]> {
@@ -76,7 +75,6 @@ export async function selectBrokerStates(
   return rows;
 }
 
-/** Clears away what coordinators left that were killed long ago. */
 export async function forgetDeadCoordinators(db: Queryable): Promise<void> {
   await db.query(
     `with gone as (

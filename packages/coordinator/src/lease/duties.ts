@@ -1,14 +1,14 @@
 /**
- * What exists once among all coordinators: it runs where shard 0 is held. Begun before the
- * monitors of that shard are watched, and ended before it is given back.
+ * Singleton tasks, run by the holder of shard 0. They start before its monitors are loaded, and
+ * stop before it is released.
  *
- * A coordinator that has lost the shard without knowing it may go on for a while, so no duty
- * may rely on being alone: what two of them write at once must come to the same, or be fenced.
+ * A coordinator may keep running them briefly after losing the shard, so their writes must be
+ * idempotent or fenced.
  */
 import type { Logger } from 'pino';
 
 export interface Duty {
-  /** Begins, also again after `stop`. */
+  /** May be called again after `stop`. */
   start(): Promise<void> | void;
   stop(): Promise<void> | void;
 }
@@ -24,7 +24,7 @@ export class Duties {
     this.#log = log;
   }
 
-  /** All of them or none: throws what kept one of them from beginning. */
+  /** Starts all or none, and rethrows the failure. */
   start(): Promise<void> {
     return this.#next(async () => {
       if (this.#started.length > 0) return;
@@ -49,12 +49,12 @@ export class Duties {
       try {
         await duty.stop();
       } catch (error) {
-        this.#log.error({ err: error }, 'a duty did not end well');
+        this.#log.error({ err: error }, 'a duty failed to stop');
       }
     }
   }
 
-  /** One after the other: a shard can be lost and taken again before the first has ended. */
+  /** Serialised, because the shard can be lost and retaken before a stop has finished. */
   #next(work: () => Promise<void>): Promise<void> {
     const done = this.#last.then(work);
     this.#last = done.catch(() => undefined);

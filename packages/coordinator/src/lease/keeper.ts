@@ -1,26 +1,24 @@
 /**
- * Registers this coordinator among the others, and keeps its leases: every two seconds, and at
- * once when another comes, leaves or gives a shard back. What becomes of a shard is described in
- * `plan.ts`, what that means for its monitors in `tenancy.ts`.
+ * Registers this coordinator and maintains its leases: every two seconds, and at once when another
+ * joins, leaves or releases a shard. See `plan.ts` for shards and `tenancy.ts` for their monitors.
  *
  *     fresh -- no renewal succeeded for a lease's length, less a margin --> stale
  *     stale -- renewed --------------------------------------------------> fresh
  *
- * A stale coordinator dispatches and decides nothing: another may have its shards. It knows so by
- * its own monotonic clock, counted from before the renewal was asked for, and needs nobody to
- * tell it. That only saves work; what guarantees is the check in the deciding transaction.
+ * A stale coordinator neither dispatches nor decides, since another may hold its shards. It detects
+ * this by its monotonic clock, counted from before the renewal request. That only saves work:
+ * safety comes from the epoch check in the deciding transaction.
  *
- * A lease that ran out while nobody took it is simply renewed: nobody else decided meanwhile.
+ * An expired lease that no other coordinator took is simply renewed.
  *
- * Being alive is not enough: each renewal also registers how its broker stands (`broker-link.ts`),
+ * Each renewal also registers the broker state (`broker-link.ts`):
  *
- *     deciding -- broker away for 10 s, another's is there --> handing over: every shard is given
- *                 back as in a shutdown, after the turn in progress, and others take them at once
- *     handing over -- done --------------------------------> standing by: registered, no shard
- *     standing by -- broker there for 10 s ----------------> deciding: others give their surplus
- *     standing by -- nobody's broker is there -------------> deciding: what is free is taken
+ *     deciding     -- disconnected for 10 s, another is connected --> handing over
+ *     handing over -- all shards released after the current turn ---> standing by
+ *     standing by  -- connected for 10 s ---------------------------> deciding: gets others' surplus
+ *     standing by  -- no coordinator is connected ------------------> deciding: takes free shards
  *
- * and while nobody's broker is there, nothing is handed over.
+ * Nothing is handed over while no coordinator is connected.
  */
 import { SHARD_COUNT } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -53,9 +51,9 @@ export interface LeaseTimes {
 /** A killed coordinator's shards are free after 10 s, and taken within 2 s more. */
 const TIMES: LeaseTimes = { ttlMs: 10_000, stepMs: 2_000 };
 
-/** For clocks that do not run at the same rate, as a part of the lease. */
+/** The allowance for clock drift, as a fraction of the lease. */
 const MARGIN = 0.1;
-/** One that is silent for this part of a lease is not given anything. */
+/** A coordinator that is silent for this fraction of a lease gets no shards. */
 const LIVE = 0.5;
 
 export interface KeeperParts {
@@ -85,7 +83,7 @@ export class LeaseKeeper {
     }
     return this.#times.stepMs;
   });
-  /** What the tenant was asked to hold, under which epoch. */
+  /** The shards given to the tenant, with their epochs. */
   readonly #mine = new Map<number, number>();
   readonly #releasing = new Set<number>();
   #freshUntil = -Infinity;
@@ -96,17 +94,17 @@ export class LeaseKeeper {
     this.#times = parts.times ?? TIMES;
   }
 
-  /** Whether its leases are known to hold. */
+  /** Whether its leases are known to be valid. */
   get isFresh(): boolean {
     return performance.now() < this.#freshUntil;
   }
 
-  /** Of the whole network. */
+  /** The total in the network. */
   get shardCount(): number {
     return this.#shardCount;
   }
 
-  /** Takes its share of what is free, and resolves when that is watched. */
+  /** Takes its share of the free shards, and resolves once they are loaded. */
   async start(): Promise<void> {
     const { database, me } = this.#parts;
     await forgetDeadCoordinators(database);
@@ -122,7 +120,7 @@ export class LeaseKeeper {
     this.#repeater.wake();
   }
 
-  /** Only when nothing decides any more: gives everything back, so that others take it at once. */
+  /** Releases all shards for immediate takeover. Call only after the loop has stopped. */
   async stop(): Promise<void> {
     await this.#repeater.stop();
     const { database, me, log } = this.#parts;
@@ -131,11 +129,11 @@ export class LeaseKeeper {
       await deregister(database, me.id);
       await notify(database, 'lease', me.id);
     } catch (error) {
-      log.warn({ err: error }, 'leases could not be given back; they run out by themselves');
+      log.warn({ err: error }, 'cannot release the leases; they will expire');
     }
   }
 
-  /** `watched` resolves when the shards that were taken are; no renewal waits for that. */
+  /** `watched` resolves once new shards are loaded; renewals do not wait for it. */
   async #step(): Promise<{ watched: Promise<unknown> }> {
     const { database, me, brokerLink } = this.#parts;
     const ttlSeconds = this.#times.ttlMs / 1_000;
@@ -161,7 +159,7 @@ export class LeaseKeeper {
     if (!wasFresh) this.#parts.onFresh();
   }
 
-  /** Makes the tenant hold what the database says is ours. */
+  /** Syncs the tenant with the leases in the database. */
   #follow(owned: Epochs): Promise<unknown>[] {
     const { tenant, log } = this.#parts;
     for (const [shard, epoch] of this.#mine) {
@@ -190,7 +188,7 @@ export class LeaseKeeper {
       await notify(database, 'lease', me.id);
       log.info({ shard }, 'shard given to another coordinator');
     } catch (error) {
-      log.warn({ err: error, shard }, 'a shard could not be given back; it is kept');
+      log.warn({ err: error, shard }, 'cannot release a shard; keeping it');
     } finally {
       this.#releasing.delete(shard);
     }

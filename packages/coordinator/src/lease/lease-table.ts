@@ -1,4 +1,4 @@
-/** Shards and who may decide about them; all times by the database's clock. */
+/** Shard leases. All times are by the database's clock. */
 import type { LeaseRow } from './plan.ts';
 import type { Queryable } from '../store/database.ts';
 
@@ -13,10 +13,7 @@ interface EpochRow {
 const toEpochs = (rows: readonly EpochRow[]): Map<number, number> =>
   new Map(rows.map(({ id, epoch }) => [id, Number(epoch)]));
 
-/**
- * Makes all shards of this owner expire later, and returns them. One that has expired and that
- * nobody took is still the owner's: nobody else wrote anything.
- */
+/** Renews and returns the owner's shards, including expired ones that no other coordinator took. */
 export async function renewShards(
   db: Queryable,
   owner: string,
@@ -30,7 +27,7 @@ export async function renewShards(
   return toEpochs(rows);
 }
 
-/** All shards, and what time it is. */
+/** All shards, and the database's time. */
 export async function selectLeases(db: Queryable): Promise<{ leases: LeaseRow[]; nowMs: number }> {
   const { rows } = await db.query<
     EpochRow & { owner: string | null; expires: string; now: string }
@@ -49,11 +46,10 @@ export async function selectLeases(db: Queryable): Promise<{ leases: LeaseRow[];
 }
 
 /**
- * Takes those of these shards that are free, under a new epoch each.
+ * Takes the free shards among these, each with a new epoch.
  *
- * One that a transaction still decides about is passed over: waiting for it could take longer
- * than a lease lasts. `for update` is the lock that `holdShards` conflicts with; a renewal, which
- * changes no key, conflicts with neither.
+ * A shard locked by a deciding transaction is skipped, since waiting could outlast a lease. `for
+ * update` conflicts with `holdShards`; a renewal changes no key, and does not.
  */
 export async function takeShards(
   db: Queryable,
@@ -77,7 +73,7 @@ export async function takeShards(
   return toEpochs(rows);
 }
 
-/** Gives these shards back, or all (null); only when nothing decides about them any more. */
+/** Releases these shards, or all for null. Call only after their decisions have stopped. */
 export async function releaseShards(
   db: Queryable,
   owner: string,
@@ -90,10 +86,7 @@ export async function releaseShards(
   );
 }
 
-/**
- * Those of these shards that are still held under their epochs; nobody takes them before the
- * transaction ends.
- */
+/** Returns the shards still held under these epochs, and locks them until the transaction ends. */
 export async function holdShards(
   tx: Queryable,
   owner: string,
@@ -110,10 +103,7 @@ export async function holdShards(
   return new Set(rows.map(({ id }) => id));
 }
 
-/**
- * Notes a coordinator's turn in the transaction that writes it. False when this very turn was
- * committed before.
- */
+/** Records a coordinator's turn in its transaction. False if the turn was already committed. */
 export async function noteTurn(tx: Queryable, coordinator: string, turn: number): Promise<boolean> {
   const { rowCount } = await tx.query(
     `insert into turn as before (coordinator, last) values ($1, $2)

@@ -10,7 +10,7 @@ export interface Listener {
 
 export interface ListenerHandlers {
   readonly onNotice: (channel: Channel, payload: string) => void;
-  /** Called once when the connection is lost: nothing is heard any more. */
+  /** Called once when the connection is lost. */
   readonly onLost: () => void;
 }
 
@@ -19,7 +19,7 @@ export async function openListener(url: string, handlers: ListenerHandlers): Pro
   const client = new pg.Client({
     connectionString: driverUrl(url),
     connectionTimeoutMillis: 5_000,
-    // A connection on which nothing is sent would else never find out that it is dead.
+    // Otherwise an idle connection never detects that it is dead.
     keepAlive: true,
     keepAliveInitialDelayMillis: 5_000,
     application_name: 'trustmonitor-coordinator',

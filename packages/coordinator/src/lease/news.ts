@@ -1,11 +1,11 @@
 /**
- * What other processes did that concerns this one: a monitor written through another replica's
- * API, a coordinator that left. PostgreSQL notifies it on a dedicated connection.
+ * Listens for changes by other coordinators, such as a written monitor or a shutdown, through
+ * PostgreSQL notifications.
  *
  *     listening -- connection lost --> away -- connected again --> listening
  *
- * Notifications sent while it is away are lost, so monitors are also looked at every few seconds. A
- * transaction is seen by its start, so each look reaches back further than the one before.
+ * Notifications are lost while disconnected, so monitors are also polled. Rows carry the start time
+ * of their transaction, so polls overlap.
  */
 import type { Logger } from 'pino';
 import type { Database } from '../store/database.ts';
@@ -14,7 +14,7 @@ import { openListener, type Listener } from './listener.ts';
 import { selectChangedMonitors } from '../store/monitors.ts';
 import type { Channel } from '../store/notifications.ts';
 
-const LOOK_EVERY_MS = 5_000;
+const POLL_EVERY_MS = 5_000;
 /** Longer than a transaction that writes monitors takes. */
 const REACH_BACK_MS = 60_000;
 const RECONNECT_MS = 1_000;
@@ -23,7 +23,7 @@ export interface NewsParts {
   readonly database: Database;
   readonly databaseUrl: string;
   readonly held: () => Epochs;
-  /** The revision that is watched of a monitor; undefined when it is not watched. */
+  /** The loaded revision of a monitor, if any. */
   readonly revisionOf: (monitor: string) => number | undefined;
   readonly on: Readonly<Record<Channel, (payload: string) => void>>;
   readonly log: Logger;
@@ -32,7 +32,7 @@ export interface NewsParts {
 export class News {
   readonly #parts: NewsParts;
   #listener: Listener | null = null;
-  #lookedAtMs: number | null = null;
+  #polledAtMs: number | null = null;
   #timer: NodeJS.Timeout | null = null;
   #retry: NodeJS.Timeout | null = null;
   #looking: Promise<void> = Promise.resolve();
@@ -45,10 +45,10 @@ export class News {
 
   async start(): Promise<void> {
     await this.#connect();
-    await this.#look();
+    await this.#poll();
     this.#timer = setInterval(() => {
-      this.#looking = this.#look();
-    }, LOOK_EVERY_MS);
+      this.#looking = this.#poll();
+    }, POLL_EVERY_MS);
   }
 
   async stop(): Promise<void> {
@@ -68,7 +68,7 @@ export class News {
         onLost: () => this.#reconnect(),
       });
     } catch (error) {
-      log.warn({ err: error }, 'news of other coordinators cannot be heard now');
+      log.warn({ err: error }, 'cannot listen for database notifications');
       this.#reconnect();
     }
   }
@@ -81,18 +81,18 @@ export class News {
     }, RECONNECT_MS);
   }
 
-  /** Monitors that are not watched as they are written now. */
-  async #look(): Promise<void> {
+  /** Finds monitors whose loaded revision is outdated. */
+  async #poll(): Promise<void> {
     const { database, held, revisionOf, on, log } = this.#parts;
     try {
-      const sinceMs = (this.#lookedAtMs ?? Date.now()) - REACH_BACK_MS;
+      const sinceMs = (this.#polledAtMs ?? Date.now()) - REACH_BACK_MS;
       const found = await selectChangedMonitors(database, [...held().keys()], sinceMs);
-      this.#lookedAtMs = found.nowMs;
+      this.#polledAtMs = found.nowMs;
       for (const { id, revision, there } of found.changed) {
         if (revisionOf(id) !== (there ? revision : undefined)) on.monitor(id);
       }
     } catch (error) {
-      log.debug({ err: error }, 'changed monitors cannot be looked for now');
+      log.debug({ err: error }, 'cannot poll for changed monitors');
     }
   }
 }

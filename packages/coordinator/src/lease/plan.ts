@@ -1,5 +1,5 @@
 /**
- * Which shards a coordinator should take and give away: pure, and the same for all of them.
+ * Decides which shards a coordinator takes and releases. Pure, and the same on all coordinators.
  *
  * A shard, as every coordinator sees it by the database's clock:
  *
@@ -8,29 +8,27 @@
  *     held  -- released: owner cleared, expires now -------> free
  *     held  -- not renewed until it expires ---------------> free
  *
- * Nobody takes a shard that is held. The epoch is raised on taking and by a split, so that
- * an owner that was paused finds itself one behind in the transaction that would have decided.
+ * A held shard is never taken. Taking or splitting raises the epoch, which fences an owner that was
+ * paused.
  *
- * Shares are fair when they differ by one at most. Of `n` live coordinators, those that hold the
- * most keep the larger shares: nothing moves when shares are fair already, no matter who holds what.
- * A free shard goes to the coordinator that holds the fewest; each works out the same, so two
- * meet over a shard only when they looked at different moments, and the database then says who
- * has it. One surplus shard is given away at a time, and only while none is free: the taker's
- * turn comes before the next. The highest goes first, because shard 0 carries the duties that
- * exist once (log, heartbeats, partitions), and those should move least.
+ * Shares are fair if they differ by at most one. The coordinators that hold the most keep the
+ * larger shares, so a fair distribution never moves. A free shard goes to the coordinator with the
+ * fewest. All compute the same plan; if two saw different states, the database picks the winner.
+ * Surplus shards are released one at a time, and only while none is free. The highest goes first,
+ * because shard 0 carries the duties and should move least.
  *
- * A shard that stays free for long was meant for somebody who is dead and not yet known to be:
- * anybody takes it, beyond a fair share.
+ * If a shard stays free for long, its intended taker is probably dead, and any coordinator may take
+ * it beyond its fair share.
  *
- * Shards are shared among those whose broker is there (`broker-link.ts`), as long as it is for one:
+ * While at least one coordinator is connected, the broker state (`broker-link.ts`) decides:
  *
  *     there    -- its share, as above
  *     doubtful -- keeps what it holds, and takes nothing
  *     away     -- takes nothing and releases all, as one that shuts down does
  *
- * While nobody's broker is there, nobody could do better: each shard stays with its owner, and what
- * is free is taken as above. So an outage of the broker itself moves nothing, however it begins and
- * ends, and one whose connection is back takes its share again by the usual surplus.
+ * While none is connected, shards stay with their owners, and free ones are taken as above. So a
+ * broker outage moves nothing, and a reconnected coordinator regains its share from the others'
+ * surplus.
  */
 import type { BrokerState } from './broker-link.ts';
 
@@ -42,7 +40,6 @@ export interface LeaseRow {
   readonly expiresAtMs: number;
 }
 
-/** A coordinator as it registered itself. */
 export interface LiveCoordinator {
   readonly id: string;
   readonly broker: BrokerState;
@@ -57,13 +54,13 @@ export interface LeaseView {
   readonly nowMs: number;
 }
 
-/** All that is held and not released is renewed. */
+/** All other held shards are renewed. */
 export interface LeasePlan {
   readonly take: readonly number[];
   readonly release: readonly number[];
 }
 
-/** A free shard that its taker has left for two and a half steps is anybody's. */
+/** After two and a half steps, any coordinator may take a free shard. */
 const LEFT_FREE_MS = 5_000;
 
 /** A coordinator that is not among the live ones takes nothing and releases all it holds. */
@@ -97,7 +94,7 @@ interface Share {
   readonly fair: number;
 }
 
-/** What each of these coordinators holds, and how much would be fair. */
+/** Each coordinator's current and fair share. */
 function sharesOf(
   leases: readonly LeaseRow[],
   among: readonly LiveCoordinator[],

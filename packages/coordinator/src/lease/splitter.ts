@@ -1,5 +1,5 @@
 /**
- * Grows the network to `TM_SHARDS`, one shard at a time, while all others are decided about as usual.
+ * Grows the network to `TM_SHARDS`, one shard at a time, without pausing the others.
  *
  *     parent, epoch e -- split, in one transaction --> parent and child, same owner, epoch e + 1
  *

@@ -1,17 +1,16 @@
 /**
- * The shards that this coordinator decides about, as its loop knows them. Of one shard:
+ * The decision loop's view of this coordinator's shards. Each has these states:
  *
  *     away    -- taken in the database ---------------> loading
  *     loading -- monitors read, results subscribed ---> held
  *     held    -- to be released, or taken by another -> away   (between two turns)
  *     held    -- a commit finds it taken by another --> away   (in the middle of a turn: shed)
  *
- * Monitors are read only after the shard is taken: its previous owner can write no more, so
- * what is read is the last that was decided. What is not held is not watched, and results for it
- * are turned away without a receipt, so that their agents send them to its owner.
+ * Monitors are loaded only after the shard is taken, when the previous owner can no longer write.
+ * Results for other shards get no receipt, so agents resend them to the owner.
  *
- * Whatever changes what is watched waits here until the loop is between two turns: a turn under
- * way would overwrite it with what it began with.
+ * Changes to the watch list are queued until the loop is between turns, since a running turn would
+ * overwrite them.
  */
 import { DUTY_SHARD } from '@trustmonitor/protocol';
 import type { CycleStats } from '../loop/cycle-stats.ts';
@@ -26,7 +25,7 @@ const RETRY_MS = 500;
 
 export interface TenancyParts extends TaskParts {
   readonly watchList: WatchList;
-  /** What exists once among all coordinators; bound to one of the shards. */
+  /** Run while the duty shard is held. */
   readonly duties: Pick<Duties, 'start' | 'stop'>;
   /** Subscribes to the results of a shard. */
   readonly subscribe: (shard: number) => { unsubscribe(): void };
@@ -35,20 +34,20 @@ export interface TenancyParts extends TaskParts {
 
 interface Handover {
   readonly shard: number;
-  /** Null: it is to be dropped. */
+  /** Null to drop the shard. */
   readonly epoch: number | null;
   readonly done: () => void;
 }
 
-/** What a commit found to have changed hands. */
+/** The losses that a commit detected. */
 export interface Lost {
   readonly shards: readonly number[];
-  /** Monitors that moved to another shard, or whose incident was closed by hand. */
+  /** Monitors that moved to another shard, or whose incident was closed manually. */
   readonly monitors: readonly string[];
 }
 
 export class Tenancy {
-  /** Called when there is something to settle. */
+  /** Called when a change is queued. */
   onNews: () => void = () => undefined;
   readonly #parts: TenancyParts;
   readonly #held = new Map<number, number>();
@@ -61,7 +60,6 @@ export class Tenancy {
     this.#parts = parts;
   }
 
-  /** Shards that are decided about, with the epochs that they are held under. */
   get held(): Epochs {
     return this.#held;
   }
@@ -70,12 +68,12 @@ export class Tenancy {
     return this.#handovers.length + this.#changed.size + this.#hastened.size > 0;
   }
 
-  /** Resolves when the shard is held; or is not to be held any more. */
+  /** Resolves once the shard is loaded, or the request is cancelled. */
   take(shard: number, epoch: number): Promise<void> {
     return this.#handOver(shard, epoch);
   }
 
-  /** Resolves when nothing decides about the shard any more. */
+  /** Resolves once decisions for the shard have stopped. */
   drop(shard: number): Promise<void> {
     const earlier = this.#handovers.filter((handover) => handover.shard === shard);
     this.#handovers = this.#handovers.filter((handover) => handover.shard !== shard);
@@ -89,27 +87,27 @@ export class Tenancy {
     this.onNews();
   }
 
-  /** Something is known of a monitor that its next round should not wait for. */
+  /** Brings a monitor's next round forward. */
   hasten(id: string): void {
     this.#hastened.add(id);
     this.onNews();
   }
 
-  /** In the middle of a turn: what is lost is forgotten at once, and nothing waits for it. */
+  /** Drops lost shards and monitors immediately, during a turn. */
   shed({ shards, monitors }: Lost): void {
     for (const shard of shards) void this.#forget(shard);
     for (const id of monitors) this.#parts.watchList.forget(id);
-    // Those that are still ours are taken up again as they are stored, after the turn.
+    // Monitors that are still ours are reloaded after the turn.
     this.monitorsChanged(monitors);
-    this.#parts.log.warn({ shards, monitors }, 'these were taken away in the middle of a turn');
+    this.#parts.log.warn({ shards, monitors }, 'lost shards or monitors during a turn');
   }
 
-  /** Between two turns: takes up all that waits, as far as the database is there. */
+  /** Applies queued changes between turns. Database failures are retried. */
   async settle(): Promise<void> {
     if (!this.hasNews) return;
     try {
       await this.#settleHandover();
-      await this.#takeUpChanges();
+      await this.#reloadChanged();
     } catch (error) {
       this.#parts.log.error({ err: error }, 'monitors cannot be read yet');
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
@@ -119,7 +117,7 @@ export class Tenancy {
     this.#hastened.clear();
   }
 
-  /** The loop has ended: nothing arrives any more, and nobody waits in vain. */
+  /** Call after the loop has ended. Resolves all pending handovers. */
   close(): void {
     for (const subscription of this.#subscriptions.values()) subscription.unsubscribe();
     this.#subscriptions.clear();
@@ -145,7 +143,7 @@ export class Tenancy {
 
   async #load(shard: number, epoch: number): Promise<void> {
     const { watchList, database, duties, subscribe, clock, stats, log } = this.#parts;
-    // Those who vote on its monitors must be there when the first round opens.
+    // The heartbeat voter must be running before the first round opens.
     if (shard === DUTY_SHARD) await duties.start();
     const stored = await selectShardMonitors(database, shard);
     watchList.forgetShard(shard);
@@ -166,8 +164,8 @@ export class Tenancy {
     if (shard === DUTY_SHARD) await this.#parts.duties.stop();
   }
 
-  /** Reads changed monitors; a failure keeps them marked and is tried again. */
-  async #takeUpChanges(): Promise<void> {
+  /** Reloads changed monitors. After a failure they stay marked for a retry. */
+  async #reloadChanged(): Promise<void> {
     const { watchList, database, clock, stats, log } = this.#parts;
     const ids = [...this.#changed].slice(0, MAX_CHANGES_PER_PASS);
     if (ids.length === 0) return;

@@ -7,9 +7,8 @@
  *                                                   v            v
  *                                                  over         over
  *
- * What was announced never changes: `end` only brings the end forward, to the start for what is
- * cancelled. A window that is written after it should have begun is announced late, and takes no time
- * out of uptime figures from before that.
+ * Announcements are immutable: `end` only brings the end forward, to the start for a cancellation.
+ * A window written after its start is announced late, and excludes no earlier time from uptime.
  *
  * The caller holds the window's lock. The lock order is always window, then log.
  */
@@ -34,7 +33,7 @@ import { selectSelectable } from './selectable-table.ts';
 import {
   insertOccurrence,
   insertStatement,
-  selectComing,
+  selectUnfinished,
   selectStatements,
   updateOccurrenceEnd,
   type StoredOccurrence,
@@ -45,9 +44,7 @@ import { tooLarge } from '../errors.ts';
 export interface Announcer {
   readonly network: string;
   readonly signer: Signer;
-  /** The ring in force. */
   readonly ring: RingReference;
-  /** Whether the network keeps a log. */
   readonly isLogged: boolean;
 }
 
@@ -81,37 +78,37 @@ export async function announceDue(
       monitors,
     }));
     for (const occurrence of planned) await insertOccurrence(tx, occurrence);
-    await stateAll(tx, 'plan', planned, nowMs, announcer);
+    await signAndLog(tx, 'plan', planned, nowMs, announcer);
   }
   if (!isOnce) await updatePlannedUntil(tx, window.id, untilMs);
 }
 
 /** Ends a window's running occurrence, cancels its announced ones, or both. Returns how many. */
-export async function endComing(
+export async function endUnfinished(
   tx: Queryable,
   window: string,
   which: { readonly running: boolean; readonly announced: boolean },
   nowMs: number,
   announcer: Announcer,
 ): Promise<number> {
-  const ended = (await selectComing(tx, window, nowMs))
+  const ended = (await selectUnfinished(tx, window, nowMs))
     .filter(({ startsAtMs }) => (startsAtMs <= nowMs ? which.running : which.announced))
     .map((occurrence) => ({ ...occurrence, endsAtMs: Math.max(occurrence.startsAtMs, nowMs) }));
   for (const { id, endsAtMs } of ended) await updateOccurrenceEnd(tx, id, endsAtMs);
-  await stateAll(tx, 'end', ended, nowMs, announcer);
+  await signAndLog(tx, 'end', ended, nowMs, announcer);
   return ended.length;
 }
 
-/** Bound by the announcement: a monitor that is made later is not among them. */
+/** Fixed at the announcement: monitors created later are not included. */
 async function monitorsOf(tx: Queryable, { id, selector }: MaintenanceWindow): Promise<string[]> {
   const monitors = (await selectSelectable(tx)).filter((monitor) => isSelected(monitor, selector));
   if (monitors.length <= MAX_MAINTAINED) return monitors.map((monitor) => monitor.id).toSorted();
-  const message = `${id} is about ${monitors.length} monitors; a window may be about ${MAX_MAINTAINED}`;
+  const message = `${id} selects ${monitors.length} monitors; the limit per window is ${MAX_MAINTAINED}`;
   throw tooLarge('/selector', message, 'Write several windows, each for some of them.');
 }
 
-/** Signs and logs one step of each, in the transaction of what it is about. */
-async function stateAll(
+/** Signs and logs one step of each occurrence. */
+async function signAndLog(
   tx: Queryable,
   step: 'plan' | 'end',
   occurrences: readonly StoredOccurrence[],

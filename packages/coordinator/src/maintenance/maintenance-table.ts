@@ -7,7 +7,7 @@ export interface StoredWindow {
   readonly definition: MaintenanceWindow;
   /** The owner that manages it as code, or null. */
   readonly owner: OwnerName | null;
-  /** Occurrences that begin before this are announced, or were never to be. */
+  /** Occurrences that start earlier are announced or skipped. */
   readonly plannedUntilMs: number;
   readonly createdAtMs: number;
 }
@@ -57,7 +57,7 @@ export async function selectWindowsToPlan(db: Queryable, untilMs: number): Promi
   return rows.map(({ id }) => id);
 }
 
-/** Also brings back one that was removed. */
+/** Also restores a removed window. */
 export async function upsertWindow(
   tx: Queryable,
   definition: MaintenanceWindow,

@@ -55,8 +55,8 @@ export async function updateOccurrenceEnd(
   ]);
 }
 
-/** Those of a window that are not over, in order of time. */
-export async function selectComing(
+/** A window's running and upcoming occurrences, in time order. */
+export async function selectUnfinished(
   db: Queryable,
   window: string,
   nowMs: number,
@@ -79,7 +79,7 @@ export async function selectBegunUntil(
   return rows[0]?.until?.getTime() ?? null;
 }
 
-/** The newest of a window, also those that are over, in order of time. */
+/** A window's latest occurrences, including past ones, in time order. */
 export async function selectNewestOccurrences(
   db: Queryable,
   window: string,

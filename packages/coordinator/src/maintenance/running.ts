@@ -5,7 +5,7 @@ import type { Queryable } from '../store/database.ts';
 import { selectRunning, type StoredOccurrence } from './occurrences-table.ts';
 import { selectSelectable } from './selectable-table.ts';
 
-/** The occurrences that run, as `maintenanceOf` takes them. */
+/** Running occurrences, in the form that `maintenanceOf` expects. */
 export async function runningWindows(db: Queryable, nowMs: number): Promise<PlannedWindow[]> {
   return (await selectRunning(db, nowMs)).map(planned);
 }

@@ -1,4 +1,4 @@
-/** What selectors look at: of all monitors, also those that are paused. */
+/** The fields that selectors match, for all monitors including paused ones. */
 import type { Selectable } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 

@@ -1,4 +1,4 @@
-/** A window as it is stored -> as the API shows it. */
+/** Converts a stored window to its API resource. */
 import { nextOccurrence } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
@@ -36,7 +36,7 @@ export async function showWindow(
   };
 }
 
-/** One that comes once may have been cancelled; a recurring one goes on. */
+/** A one-off window may have been cancelled; a recurring one continues. */
 function nextStart(
   { schedule }: StoredWindow['definition'],
   occurrences: readonly StoredOccurrence[],

@@ -23,9 +23,8 @@ import {
   type StoredWindow,
 } from './maintenance-table.ts';
 import { selectBegunUntil } from './occurrences-table.ts';
-import { announceDue, endComing, type Announcer } from './announce.ts';
+import { announceDue, endUnfinished, type Announcer } from './announce.ts';
 
-/** The author and time of a change. */
 export interface Change {
   readonly actor: Actor;
   readonly nowMs: number;
@@ -58,7 +57,7 @@ export async function writeWindow(
   const { id } = window;
   const begunUntilMs = stored === null ? null : await selectBegunUntil(tx, id, nowMs);
   if (stored?.definition.schedule.type === 'once') requireAfter(window, begunUntilMs, nowMs);
-  await endComing(tx, id, { running: false, announced: true }, nowMs, announcer);
+  await endUnfinished(tx, id, { running: false, announced: true }, nowMs, announcer);
   const plannedUntilMs = plannedFrom(window, begunUntilMs, nowMs);
   await upsertWindow(tx, window, owner, plannedUntilMs);
   await announceDue(tx, window, plannedUntilMs, nowMs, announcer);
@@ -83,7 +82,7 @@ async function changeOwner(
   await insertAudit(tx, { actor, action: 'maintenance.owner_changed', subject: id, detail });
 }
 
-/** What runs, or was ended before its time, is not announced a second time. */
+/** An occurrence that is running or was ended early must not be announced again. */
 function requireAfter(window: MaintenanceWindow, begunUntilMs: number | null, nowMs: number): void {
   const { id, schedule } = window;
   if (begunUntilMs === null) return;
@@ -93,9 +92,8 @@ function requireAfter(window: MaintenanceWindow, begunUntilMs: number | null, no
 }
 
 /**
- * From when on occurrences are looked for: one that should be running is, unless the last that began
- * is still running, which goes on as it was announced, or was ended since then. `begunUntilMs`: the
- * end of that one; null where none has begun.
+ * Where the search for occurrences starts. It includes one that should be running now, unless that
+ * overlaps the last started occurrence, which ends at `begunUntilMs`.
  */
 function plannedFrom(
   { schedule }: MaintenanceWindow,
@@ -117,7 +115,7 @@ export async function endWindow(
   { actor, nowMs, announcer }: Change,
 ): Promise<void> {
   const which = { running: true, announced: schedule.type === 'once' };
-  const ended = await endComing(tx, id, which, nowMs, announcer);
+  const ended = await endUnfinished(tx, id, which, nowMs, announcer);
   if (ended === 0) {
     throw new TrustMonitorError('maintenance.idle', `no occurrence of ${id} runs now`, {
       hint: `To stop future occurrences, delete the window: DELETE /v1/maintenance/${id}.`,
@@ -133,7 +131,7 @@ export async function removeWindow(
   { actor, nowMs, announcer }: Change,
 ): Promise<void> {
   const { id } = definition;
-  const ended = await endComing(tx, id, { running: true, announced: true }, nowMs, announcer);
+  const ended = await endUnfinished(tx, id, { running: true, announced: true }, nowMs, announcer);
   await markWindowRemoved(tx, id);
   const before = digestOfState(definition);
   const detail = { ended };
@@ -191,7 +189,7 @@ export function exists(id: string, where: string, owner: OwnerName | null): Trus
   return new TrustMonitorError('maintenance.exists', detail, {
     where,
     fields: [{ pointer: where, detail }],
-    hint: 'Choose another id, or change the window that is there.',
+    hint: 'Choose another id, or change the existing window.',
   });
 }
 

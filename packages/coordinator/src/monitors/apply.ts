@@ -1,4 +1,4 @@
-/** Monitors as code: what a whole plan would change, and the change itself, all or nothing. */
+/** Monitors as code: previews a plan, or applies it atomically. */
 import type { MonitorChange, OwnerName } from '@trustmonitor/protocol';
 import {
   requireDependencies,
@@ -16,11 +16,11 @@ import { selectOwnedBeside, selectOwners, updateOwners } from './ownership-table
 import { prunes, requireWritable, type Ownership } from './ownership.ts';
 
 export interface PreparedPlan extends Ownership {
-  /** In the order of the file; no id comes twice. */
+  /** In file order, with unique ids. */
   readonly monitors: readonly PreparedMonitor[];
 }
 
-/** The stored monitors that the plan writes again, by id. */
+/** The stored versions of these monitors, by id. */
 export async function storedOf(
   db: Queryable,
   monitors: readonly PreparedMonitor[],
@@ -29,7 +29,7 @@ export async function storedOf(
   return new Map(stored.map((monitor) => [monitor.definition.id, monitor]));
 }
 
-/** What applying would change. Throws what applying would. For `box` see `changeOf`. */
+/** A dry run, which throws the same errors. For `box`, see `changeOf`. */
 export async function planChanges(
   db: Queryable,
   plan: PreparedPlan,
@@ -50,10 +50,8 @@ export async function planChanges(
 }
 
 /**
- * Applies the plan. Whatever it throws, the transaction must be given up.
- *
- * Throws `monitor.owned` for monitors of others, and `monitor.needed` for one that would be deleted
- * and that others depend on.
+ * Applies the plan; roll back after any error. Throws `monitor.owned` for another owner's monitors,
+ * and `monitor.needed` for deleting a dependency.
  */
 export async function applyChanges(
   tx: Queryable,
@@ -62,7 +60,7 @@ export async function applyChanges(
   by: Writer,
   onWritten: (count: number) => void = () => undefined,
 ): Promise<MonitorChange[]> {
-  // Two that prune under one name wait for each other: neither deletes what the other has added.
+  // Serialises plans of one owner, so that neither prunes what the other adds.
   await lockById(tx, 'owner', plan.owner);
   const { pruned } = await survey(tx, plan);
   await requireDependencies(tx, dependencyChange(plan, pruned));
@@ -82,7 +80,7 @@ export async function applyChanges(
   return [...monitors.keys(), ...pruned].flatMap((id) => changes.get(id) ?? []);
 }
 
-/** As many as a statement can be about without holding up what else the process does. */
+/** Monitors per statement: few enough not to block the process. */
 const PART = 500;
 
 export function partsOf<T>(all: readonly T[]): T[][] {
@@ -98,7 +96,7 @@ async function writePart(
 ): Promise<MonitorChange[]> {
   const { owner } = plan;
   const ids = monitors.map(idOf);
-  // Somebody may have applied them since the survey; from here on nobody can.
+  // Check again under the lock: owners may have changed since the survey.
   const owners = await selectOwners(tx, ids);
   requireWritable(plan, [...owners.values()], () => '/id');
   const actions = await writeLocked(tx, monitors, writing);
@@ -117,7 +115,7 @@ async function writePart(
   return changes;
 }
 
-/** Returns those that were deleted: others were deleted or taken over since the survey. */
+/** Returns the deleted ids. Skips monitors deleted or taken over since the survey. */
 async function prune(
   tx: Queryable,
   ids: readonly string[],

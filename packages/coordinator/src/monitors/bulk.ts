@@ -1,4 +1,4 @@
-/** One change of all monitors that a selector names: all or none, or only what it would be. */
+/** Previews or atomically applies one change to all monitors that a selector matches. */
 import {
   TrustMonitorError,
   isEverything,
@@ -19,17 +19,17 @@ import { removeMonitors, writeLocked, type Writer } from './monitors.ts';
 
 type Changes = BulkResult['monitors'];
 
-/** Ids of the monitors that are selected, in order. */
+/** Sorted. */
 export async function selectedIds(db: Queryable, match: Selector): Promise<string[]> {
   const all = await selectSelectable(db);
   const ids = all.filter((monitor) => isSelected(monitor, match)).map(({ id }) => id);
   return ids.toSorted();
 }
 
-/** Throws `input.invalid` for what does not go together. */
+/** Throws `input.invalid` for an empty selector or inconsistent fields. */
 export function requireMeant({ match, action, labels }: BulkInput): void {
   if (match.monitors === undefined && isEverything(match)) {
-    throw misfit('/match', 'names no monitors', 'Say { "monitors": ["*"] } for all of them.');
+    throw misfit('/match', 'names no monitors', 'Use { "monitors": ["*"] } for all of them.');
   }
   if ((action === 'label') !== (labels !== undefined)) {
     const detail = labels === undefined ? 'is required by label' : `is not used by ${action}`;

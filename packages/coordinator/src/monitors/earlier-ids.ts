@@ -1,6 +1,6 @@
 /**
- * Monitors without an id that an earlier release stored under another one than their name makes now:
- * they keep it, with their history. The name tells which they are.
+ * Earlier releases derived ids from names differently. A stored monitor with such an id keeps it,
+ * and its history.
  */
 import {
   earlierSlugOf,
@@ -16,7 +16,7 @@ interface Written {
   readonly maintenance?: readonly MaintenanceInput[];
 }
 
-/** The same plan, with the ids written out that stored monitors have. */
+/** Returns the plan with those ids made explicit. */
 export async function withEarlierIds<T extends Written>(db: Queryable, plan: T): Promise<T> {
   const earlier = new Map(
     plan.monitors.flatMap(({ id, name }) => {
@@ -42,7 +42,7 @@ export async function withEarlierIds<T extends Written>(db: Queryable, plan: T):
   };
 }
 
-/** Windows that stand inside a monitor name it by the id that its name makes. */
+/** A window nested in a monitor refers to it by the derived id. */
 function aboutKept(window: MaintenanceInput, ids: ReadonlyMap<string, string>): MaintenanceInput {
   const { monitors } = window.selector;
   if (monitors === undefined) return window;

@@ -1,7 +1,4 @@
-/**
- * Closes incidents that were left open when their monitor was paused by a release that did not close
- * them: nothing would ever resolve these. One of the duties that exist once; it looks when it begins.
- */
+/** Closes incidents that earlier releases left open when their monitor was paused. */
 import { DAY_MS } from '@trustmonitor/protocol';
 import { Closings } from '../evidence/close-incidents.ts';
 import type { ReportKey } from '../evidence/report-key.ts';

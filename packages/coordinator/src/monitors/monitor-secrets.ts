@@ -1,8 +1,7 @@
 /**
- * Secrets of a monitor from one revision to the next. A reference keeps the value that is stored,
- * but only where that was written for: else anyone who may write monitors, and never saw the secret,
- * could have it sent to themselves. Redirects decide nothing here: agents take no secret to another
- * host.
+ * Carries a monitor's secrets across revisions. A reference keeps its stored value only for the
+ * same destination; otherwise anyone who can edit monitors could send a secret to themselves.
+ * Redirects do not matter, since agents never forward secrets to another host.
  */
 import {
   TrustMonitorError,
@@ -24,11 +23,11 @@ import type { StoredMonitor } from '../store/monitors.ts';
 
 export interface PreparedMonitor {
   readonly definition: Monitor;
-  /** New values; secrets that the definition keeps from before are not among them. */
+  /** New values only, not those kept from the previous revision. */
   readonly secrets: Secrets;
 }
 
-/** New values sealed, and those that the definition still refers to carried over. */
+/** Seals new values, and carries over those still referenced. */
 export function sealSecrets(
   prepared: PreparedMonitor,
   stored: StoredMonitor | null,
@@ -38,7 +37,7 @@ export function sealSecrets(
   return { ...sealedOf(prepared, stored), ...box.sealAll(definition.id, secrets) };
 }
 
-/** For a check that is run once: what it is given, and what it keeps of a stored monitor, opened. */
+/** The plaintext secrets for a one-off check: new values, and those kept from a stored monitor. */
 export function openSecrets(
   prepared: PreparedMonitor,
   stored: StoredMonitor | null,
@@ -77,7 +76,7 @@ export function requireKept(
   throw new TrustMonitorError('input.invalid', first.detail, {
     where: first.pointer,
     fields,
-    hint: 'Write its value as { secret: VALUE }: a stored secret goes only where it was written for.',
+    hint: 'Write its value as { secret: VALUE }: a stored secret is sent only to its original destination.',
   });
 }
 
@@ -104,7 +103,7 @@ function whyNotKept(
 
 interface Reference {
   readonly name: string;
-  /** Of its place in the check. */
+  /** Its location in the check. */
   readonly pointer: string;
 }
 
@@ -125,20 +124,20 @@ function stepAt(check: CheckDefinition, pointer: string): JourneyStep | undefine
   return check.type === 'journey' ? check.journey.steps[Number(index)] : undefined;
 }
 
-/** Names of a place: a step may be moved or renamed, and keeps its secrets. */
+/** Identifies a location by index and by name, so that a moved or renamed step keeps its secrets. */
 function namesOfPlace(check: CheckDefinition, pointer: string): string[] {
   const step = stepAt(check, pointer);
   const [, , rest = ''] = IN_STEP.exec(pointer) ?? [];
   return step === undefined ? [pointer] : [pointer, `${slugOf(step.name)}${rest}`];
 }
 
-/** Every host that a step names: what one answers may be sent to each of them. */
+/** The origins of all steps, each of which may receive data from any other. */
 function originsOf({ journey }: JourneyCheck): string[] {
   const origins = journey.steps.flatMap(({ url }) => /^https?:\/\/[^/?#]+/.exec(url)?.[0] ?? []);
   return origins.map(originOf);
 }
 
-/** By the field as it is written: all that decides who gets what is sent, and who can read it. */
+/** All fields that determine who receives a request, or can read it. */
 type Destination = Readonly<Record<string, unknown>>;
 
 function destinationOf(check: CheckDefinition, pointer: string): Destination {
@@ -185,10 +184,10 @@ function destinationOfRequest({ url, http }: Pick<HttpCheck, 'url' | 'http'>): D
   return { ...origin, ...virtualHost('http', headers), ...proof('http', tls) };
 }
 
-/** What a step answers may hold what a secret was good for, and any other step can be sent it. */
+/** A step's response may hold data obtained with a secret, and can be sent to any other step. */
 const REACHED = 'steps that reach ';
 
-/** Any argument may say whom the program tells its secret. */
+/** Any argument may determine where the plugin sends its secret. */
 function pluginDestination({ type, plugin }: PluginCheck): Destination {
   const open = Object.entries(plugin.arguments).filter(([, value]) => typeof value === 'string');
   const known = open.map(([name, value]) => [`arguments/${name}`, value] as const);
@@ -205,14 +204,14 @@ function originOf(url: string): string {
   return URL.canParse(url) ? new URL(url).origin : url;
 }
 
-/** One address serves many, and this header says whom. */
+/** This header selects the recipient on a shared address. */
 function virtualHost(type: string, headers: Readonly<Record<string, unknown>>): Destination {
   return { [`${type}/headers/host`]: headers['host'] };
 }
 
 type Tls = { verify: boolean; serverName: string | null; ca: string | null } | null;
 
-/** What a server must prove before it is told anything. */
+/** The settings that authenticate the server. */
 function proof(type: string, tls: Tls, block = '/tls'): Destination {
   const at = `${type}${block}`;
   if (tls === null) return { [at]: 'none' };
@@ -220,7 +219,7 @@ function proof(type: string, tls: Tls, block = '/tls'): Destination {
   return { [`${at}/verify`]: verify, [`${at}/serverName`]: serverName, [`${at}/ca`]: ca };
 }
 
-/** The first field that differs; to ask for more proof than before is no other destination. */
+/** The first field that differs. Stricter settings do not count as a change. */
 function movedBetween(before: Destination, now: Destination): string | null {
   const fields = [...new Set([...Object.keys(before), ...Object.keys(now)])];
   const isStricter = (field: string): boolean =>

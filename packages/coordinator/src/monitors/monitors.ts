@@ -1,4 +1,4 @@
-/** What somebody wrote -> a new revision of a monitor, checked as far as it can be before it runs. */
+/** Validates monitors, and writes their revisions. */
 import { LIVES, closingOf, lifeOf, type Life } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import {
@@ -37,9 +37,8 @@ import { countGroups } from '../fleet/drains/rule.ts';
 export type Change = 'create' | 'update' | 'unchanged';
 
 /**
- * Completes a monitor and checks it against the network as it is: kinds, regions, quorum.
- *
- * Errors carry the pointer of the field, relative to the monitor.
+ * Fills in defaults, and validates the type, regions and quorum against the current network. Error
+ * pointers are relative to the monitor.
  */
 export function prepareMonitor(
   input: MonitorInput,
@@ -50,13 +49,13 @@ export function prepareMonitor(
   if (isOneOff({ monitor: prepared.definition.id })) {
     throw new TrustMonitorError('input.invalid', `/id ${ONE_OFF} is reserved`, {
       where: '/id',
-      hint: 'Checks that are run once have it. Choose another.',
+      hint: 'One-off checks use this id. Choose another.',
     });
   }
   return prepared;
 }
 
-/** The same for a check that is run once, under the id that no monitor may have. */
+/** Like `prepareMonitor`, but allows the reserved id of one-off checks. */
 export function prepareCheck(
   input: MonitorInput,
   defaults: MonitorDefaults,
@@ -70,7 +69,7 @@ export function prepareCheck(
   return { definition: monitor, secrets };
 }
 
-/** Channels that the monitor names must be there: an alert to nobody is worse than none. */
+/** A reference to a missing channel would lose alerts silently. */
 export function requireChannels(
   { definition }: PreparedMonitor,
   channels: readonly { readonly id: string }[],
@@ -84,7 +83,7 @@ export function requireChannels(
   }
 }
 
-/** Without a key of its own the coordinator cannot vote, and nobody else sees a report. */
+/** Only the coordinator sees pings, and it needs a key to vote. */
 function requirePushKey({ check }: Monitor, enrolled: readonly Member[]): void {
   if (check.type !== 'heartbeat' || enrolled.some(isPush)) return;
   throw new TrustMonitorError('input.invalid', 'this server takes no heartbeat monitors', {
@@ -110,8 +109,8 @@ function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): 
 }
 
 /**
- * What writing the monitor would do. Without the box, for who may only read, a secret that is
- * written counts as changed: else "unchanged" would tell a right guess.
+ * What writing the monitor would do. For read-only callers `box` is null and every given secret
+ * counts as changed, so that "unchanged" cannot confirm a guess.
  */
 export function changeOf(
   { definition, secrets }: PreparedMonitor,
@@ -130,22 +129,20 @@ export function changeOf(
   return isSame ? 'unchanged' : 'update';
 }
 
-/** Who changes monitors, and what ends with that. */
 export interface Writer {
   readonly actor: Actor;
-  /** Takes the open incident of a monitor that is paused or deleted. */
+  /** Closes the incidents of paused or deleted monitors. */
   readonly closings: Closings;
 }
 
 export interface WriteOptions extends Writer {
-  /** The revision that the caller saw; anything newer is a conflict. Null: whatever is there. */
+  /** The revision that the caller saw; null skips the conflict check. */
   readonly expectedRevision: number | null;
 }
 
 /**
- * Writes a new revision, unless nothing changed. The lock makes two writers wait for each other.
- *
- * Throws `conflict` when the monitor is not at the revision that the caller expects.
+ * Locks the monitor, and writes a revision if it changed. Throws `conflict` for an unexpected
+ * revision.
  */
 export async function writeMonitor(
   tx: Queryable,
@@ -158,7 +155,7 @@ export async function writeMonitor(
   const seen = locked.get(id);
   const revision = seen?.deleted === false ? seen.revision : 0;
   if (expectedRevision !== null && expectedRevision !== revision) {
-    throw new TrustMonitorError('conflict', `${id} was changed by somebody else`, {
+    throw new TrustMonitorError('conflict', `${id} was changed by another request`, {
       hint: `It is at revision ${revision}: read it again, then write.`,
     });
   }
@@ -172,7 +169,7 @@ export interface Writing extends Writer {
   readonly box: SecretBox;
 }
 
-/** Writes a new revision of each that changed. All are locked, and no id comes twice. */
+/** Writes a revision of each changed monitor. All must be locked, with unique ids. */
 export async function writeLocked(
   tx: Queryable,
   monitors: readonly PreparedMonitor[],
@@ -244,7 +241,7 @@ export async function removeMonitors(
   await insertAudits(tx, entries);
 }
 
-/** What ends with the states that monitors come to: open incidents, and the time that is measured. */
+/** Ends the open incidents and the measured time of paused or deleted monitors. */
 async function endWith(
   tx: Queryable,
   monitors: readonly (readonly [StoredMonitor, Life])[],

@@ -1,8 +1,8 @@
-/** Under which name monitors as code were applied. */
+/** The owners of monitors that are managed as code. */
 import type { OwnerName } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
-/** Who applied each of these monitors that is there, by id; null for nobody. */
+/** The owner of each existing monitor, by id; null if it has none. */
 export async function selectOwners(
   db: Queryable,
   ids: readonly string[],
@@ -14,7 +14,7 @@ export async function selectOwners(
   return new Map(rows.map(({ id, owner }) => [id, owner]));
 }
 
-/** Ids of what `owner` has applied, but for the monitors in `ids`, in order. */
+/** The sorted ids of the owner's monitors, except `ids`. */
 export async function selectOwnedBeside(
   db: Queryable,
   owner: OwnerName,
@@ -28,7 +28,6 @@ export async function selectOwnedBeside(
   return rows.map(({ id }) => id);
 }
 
-/** Marks monitors as applied by `owner`. */
 export async function updateOwners(
   tx: Queryable,
   ids: readonly string[],

@@ -1,24 +1,23 @@
 /**
- * Who may apply what, alike for monitors, SLOs and maintenance windows.
+ * Ownership rules for monitors, SLOs and maintenance windows.
  *
- * Whatever was applied bears the name of its owner, and is applied again or pruned only under that name.
- * What has no owner (it was made over the API) is adopted by the first plan that names it; what has
- * another is taken over only where the plan says so.
+ * Only its owner can apply or prune a resource. One without an owner (created through the API) is
+ * adopted by the first plan that lists it. Another owner's resource requires `takeOver`.
  */
 import { DEFAULT_OWNER, TrustMonitorError, type OwnerName } from '@trustmonitor/protocol';
 
 export interface Ownership {
   readonly owner: OwnerName;
-  /** Delete what the owner has applied and the plan leaves out. */
+  /** Delete the owner's resources that the plan omits. */
   readonly prune: boolean;
   readonly takeOver: boolean;
 }
 
-/** Whose plan it is. Throws `input.invalid` for one that prunes and does not say whose monitors. */
+/** Throws `input.invalid` if a plan prunes without naming its owner. */
 export function ownerOf(plan: { owner?: OwnerName; prune?: boolean }): OwnerName {
   if (plan.owner !== undefined) return plan.owner;
   if (plan.prune !== true) return DEFAULT_OWNER;
-  throw new TrustMonitorError('input.invalid', 'pruning must say whose monitors it is about', {
+  throw new TrustMonitorError('input.invalid', 'pruning requires an owner', {
     where: '/owner',
     fields: [{ pointer: '/owner', detail: 'is required with prune' }],
     hint: `Name the owner; what was applied without a name has the owner ${DEFAULT_OWNER}.`,
@@ -34,7 +33,7 @@ export function prunes({ owner, prune }: Ownership, current: OwnerName | null): 
   return prune && current === owner;
 }
 
-/** Throws `monitor.owned` for all that the plan may not write. `pointerOf` names each by its place. */
+/** Throws `monitor.owned`, listing every resource that the plan may not write. */
 export function requireWritable(
   plan: Ownership,
   owners: readonly (OwnerName | null)[],

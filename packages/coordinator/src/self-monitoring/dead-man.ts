@@ -31,7 +31,7 @@ export class DeadMan {
     this.#parts = parts;
   }
 
-  /** Sends one at once, so that a wrong address shows at the start. */
+  /** Pings at once, so that a wrong URL shows at startup. */
   start(): void {
     const beat = (): void => {
       this.#sending ??= this.#beat().finally(() => {
@@ -56,7 +56,7 @@ export class DeadMan {
     else log.warn({ why: idle }, 'no heartbeat is sent outside: this coordinator does not decide');
   }
 
-  /** The address can hold a secret: it is not logged, nor what an error says of it. */
+  /** The URL may contain a secret, so neither it nor error messages are logged. */
   async #send(): Promise<void> {
     const { url, authorization, log } = this.#parts;
     try {

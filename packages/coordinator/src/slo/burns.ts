@@ -14,9 +14,9 @@ import { ratesOf } from './status.ts';
 export interface BurnChange {
   readonly slo: string;
   readonly sli: Sli;
-  /** Null for one that is gone. */
+  /** Null if the SLO was deleted. */
   readonly objective: Objective | null;
-  /** None for what is not watched any more. */
+  /** Empty if it is no longer evaluated. */
   readonly rates: readonly BurnRates[];
   readonly before: StoredBurn | null;
   readonly step: BurnStep;
@@ -55,7 +55,6 @@ function isChange({ before, step }: BurnChange): boolean {
   return firing.join() !== state.firing.join() || told !== state.told || known !== state.known;
 }
 
-/** As it is to be stored. */
 export function storedAfter({ slo, sli, before, step }: BurnChange, nowMs: number): StoredBurn {
   const isNotified = step.state.told !== null;
   return { slo, sli, state: step.state, sinceMs: isNotified ? (before?.sinceMs ?? nowMs) : null };

@@ -33,7 +33,7 @@ const ROLLING_MS = 60_000;
 
 export type Sli = SliStatus['sli'];
 
-/** The end of every window: what came later is not rolled up yet. */
+/** The end of every window: later data is not rolled up yet. */
 export function settledMs(nowMs: number): number {
   return Math.floor((nowMs - ROLLING_MS) / MINUTE_MS) * MINUTE_MS;
 }
@@ -44,7 +44,7 @@ export function slisOf({ latency }: ServiceLevel): Sli[] {
 
 export interface MeasureOptions {
   readonly nowMs: number;
-  /** Whether the objectives' own windows are read too, and not only those that burn rates are of. */
+  /** Whether to read the SLOs' full windows as well as the burn rate windows. */
   readonly withBudgets: boolean;
 }
 
@@ -91,7 +91,7 @@ export class Measurement {
     return (spanMs) => measured(spanMs).good + measured(spanMs).bad;
   }
 
-  /** Milliseconds that were not down: those that answers were given in. */
+  /** The time in which the target responded. */
   #answeredMs(objective: Objective): (spanMs: number) => number {
     const level = { ...objective.level, degraded: 'good', partial: 'good' } as const;
     const measured = this.measured({ ...objective, level }, 'availability');
@@ -137,7 +137,7 @@ export class Measurement {
   }
 }
 
-/** An objective, and what is to be measured of it. */
+/** An SLO, and the indicators to measure. */
 export interface Measurable {
   readonly objective: Objective;
   readonly slis: readonly Sli[];
@@ -194,7 +194,7 @@ function limitOf({ latency }: ServiceLevel): number | null {
 
 const NOTHING: Measured = { good: 0, bad: 0, badRounds: 0 };
 
-/** The verdicts whose time is spent of the budget. */
+/** The verdicts that spend the error budget. */
 export function badVerdictsOf({ degraded, partial }: ServiceLevel): Counted[] {
   const bad: Counted[] = ['down'];
   if (degraded === 'bad') bad.push('degraded');

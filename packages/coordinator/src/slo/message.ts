@@ -18,11 +18,11 @@ export interface SloMessage {
   readonly slo: string;
   readonly name: string;
   readonly sli: SliStatus['sli'];
-  /** The one monitor that it belongs to; null for one about several. */
+  /** Null for an SLO of several monitors. */
   readonly monitor: string | null;
   readonly severity: 'critical' | 'warning';
   readonly summary: string;
-  /** Null for an objective that is gone. */
+  /** Null if the SLO was deleted. */
   readonly objective: {
     /** Per cent. */
     readonly target: number;
@@ -37,7 +37,7 @@ export interface SloMessage {
     readonly longRate: number | null;
     readonly shortRate: number | null;
   };
-  /** Milliseconds; null for an objective that is gone. */
+  /** Null if the SLO was deleted. */
   readonly budget: {
     readonly totalMs: number;
     readonly spentMs: number;
@@ -46,7 +46,7 @@ export interface SloMessage {
   readonly links: { readonly slo: string; readonly runbook: string };
 }
 
-/** `spent`: of the objective's own window; null for one that is gone. */
+/** `spent` covers the SLO's full window; null if it was deleted. */
 export function sloMessage(
   change: BurnChange,
   news: BurnNews,
@@ -91,7 +91,7 @@ function summaryOf(
   const name = objective?.name ?? slo;
   const which = `error budget of ${sli}`;
   if (objective === null || spent === null || rates.length === 0) {
-    return `${name}: its ${which} is not watched any more`;
+    return `${name}: its ${which} is no longer tracked`;
   }
   const { windowMs } = objective.level;
   if (type === 'recovered') {

@@ -54,7 +54,7 @@ function factsOf(
     measurement.measured({ ...objective, members: [member] }, sli)(longMs).bad > 0;
   return burnFacts({
     ...{ ...burning, alerts },
-    // A silence of a monitor that is called like the objective is not meant for it.
+    // Must not match the silences of a monitor that has the SLO's name.
     monitor: commonOf(monitor ?? burnKey(slo, sli), members),
     about: members.filter(spends).map(({ id }) => id),
   });

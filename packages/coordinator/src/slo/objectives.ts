@@ -1,4 +1,4 @@
-/** The objectives that there are: of monitors, by their definitions, and of several, by selectors. */
+/** Loads SLOs: those defined on a monitor, and those that select several. */
 import {
   isSelected,
   type OwnerName,
@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import {
-  selectEverLevelled,
+  selectMonitorsWithSlo,
   selectLevelledMonitors,
   selectSlos,
   type LevelledMonitor,
@@ -19,20 +19,20 @@ import {
 export interface Objective {
   readonly id: SloId;
   readonly name: string;
-  /** The one monitor that it belongs to; null for one about several. */
+  /** Null for an SLO of several monitors. */
   readonly monitor: string | null;
   readonly selector: Selector | null;
   readonly level: ServiceLevel;
   readonly alerts: Slo['alerts'];
   readonly owner: OwnerName | null;
-  /** What it is about now. */
+  /** The monitors that it currently covers. */
   readonly members: readonly LevelledMonitor[];
 }
 
-/** All that is given must fit; `{}` is all there are. */
+/** All given fields must match; `{}` selects everything. */
 export interface SloSelection {
   readonly id?: SloId;
-  /** Its own objective, and those about several that it is one of. */
+  /** Selects every SLO that covers this monitor. */
   readonly monitor?: string;
 }
 
@@ -45,7 +45,7 @@ export async function loadObjectives(db: Queryable, selection: SloSelection): Pr
   const { id, monitor } = selection;
   const isOwn = id?.startsWith(OWN) === true;
   const slos = isOwn ? [] : await selectSlos(db);
-  const ids = isOwn ? [id.slice(OWN.length)] : await selectEverLevelled(db);
+  const ids = isOwn ? [id.slice(OWN.length)] : await selectMonitorsWithSlo(db);
   // A selector may match any monitor.
   const monitors = await selectLevelledMonitors(db, slos.length === 0 ? ids : null);
   return objectivesOf(monitors, slos).filter(
@@ -55,10 +55,7 @@ export async function loadObjectives(db: Queryable, selection: SloSelection): Pr
   );
 }
 
-/**
- * Those that are about any of these monitors. The whole fleet is read only where one of them is about
- * several.
- */
+/** The SLOs that cover any of these monitors. Reads the whole fleet only if one has a selector. */
 export async function objectivesAbout(
   db: Queryable,
   monitors: readonly string[],

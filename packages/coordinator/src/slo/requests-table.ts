@@ -8,7 +8,7 @@ export interface RequestSlice {
   readonly service: string;
   readonly fromMs: number;
   readonly widthMs: number;
-  /** For how much of it an agent reported. */
+  /** The time that agents' reports cover. */
   readonly readMs: number;
   readonly requests: number;
   readonly errors: number;
@@ -19,7 +19,7 @@ export interface RequestSlice {
 
 export interface RequestsAsked {
   readonly service: string;
-  /** The last bucket of the histogram that is in time; null if latency does not matter. */
+  /** The highest histogram bucket that meets the threshold; null if latency does not matter. */
   readonly bucket: number | null;
   readonly excluded: readonly { readonly fromMs: number; readonly toMs: number }[];
 }

@@ -29,7 +29,7 @@ export async function lockBurns(tx: Queryable): Promise<StoredBurn[]> {
   return selectBurns(tx);
 }
 
-/** Replaces the rows of these; those with nothing to remember are gone. */
+/** Replaces their rows; inactive alerts get none. */
 export async function replaceBurns(tx: Queryable, burns: readonly StoredBurn[]): Promise<void> {
   await tx.query(
     `delete from slo_alert a using unnest($1::text[], $2::text[]) as b (slo, sli)

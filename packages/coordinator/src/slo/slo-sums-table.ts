@@ -1,11 +1,9 @@
 /**
- * What was measured of many monitors in several windows that end together, in one statement: rows of
- * minutes, hours and days between each two beginnings, added up. The windows are made in
- * `alerting/src/slo/windows.ts`.
+ * Sums minute, hour and day rollups for many monitors in one statement, over several windows with a
+ * common end (`alerting/src/slo/windows.ts`).
  *
- * A bucket that is due is read from its parts, as everywhere; so is one that excluded time touches,
- * because only its minutes can be left out. Where minutes are not kept any more, the whole of it is
- * left out.
+ * A bucket is read from its parts if it is due for a rollup, or overlaps excluded time. If its
+ * minutes have expired, the whole bucket is omitted.
  */
 import type { Grid, BadSlice } from '@trustmonitor/alerting';
 import type { MeasuredTime } from '@trustmonitor/evidence';
@@ -14,7 +12,7 @@ import type { Queryable } from '../store/database.ts';
 import { DAY_MS } from '../store/partitions.ts';
 import { epochMs } from '../sql-time.ts';
 
-/** Time of a monitor that counts for nothing, in whole minutes: good and bad alike. */
+/** Whole minutes that count as neither good nor bad. */
 export interface ExcludedTime {
   readonly monitor: string;
   readonly fromMs: number;
@@ -35,7 +33,7 @@ export type VerdictSums = {
   readonly segment: number;
 } & Readonly<Record<Verdict | `${Verdict}_ms`, number>>;
 
-/** As `measuredOf` takes it. */
+/** Converts sums for `measuredOf`. */
 export const timeOf = (sums: VerdictSums): MeasuredTime => ({
   up: sums.up_ms,
   degraded: sums.degraded_ms,
@@ -81,14 +79,14 @@ export async function selectBadSlices(
   return rows;
 }
 
-/** Answers that were good, and those of them that came in time. */
+/** Counts of successful responses, and of the slow ones among them. */
 export interface AnswerSums {
   readonly monitor: string;
   readonly bucket: number;
   readonly segment: number;
   readonly all: number;
   readonly slow: number;
-  /** Minutes, or hours, with a slow answer: no more than there were rounds with one. */
+  /** Rollup rows with a slow response: a lower bound for the number of slow rounds. */
   readonly slowRows: number;
 }
 
@@ -122,7 +120,7 @@ export async function selectAnswerSums(
   return rows;
 }
 
-/** Buckets are in ascending order: one look at the last says of most rows that nothing was slow. */
+/** Buckets ascend, so checking the last one skips most rows. */
 const slowIn = (row: string): string => `
   case when ${row}.buckets[cardinality(${row}.buckets)] > l.bucket
        then (select sum(n) from unnest(${row}.buckets, ${row}.counts) as b (b, n) where b > l.bucket)
@@ -201,7 +199,7 @@ export async function selectSuspects(
   return new Set(rows.map(({ monitor }) => monitor));
 }
 
-/** Those with an answer between the two that was slower than its limit. */
+/** Monitors with a response above their latency limit in the span. */
 export async function selectSlowMonitors(
   db: Queryable,
   limits: readonly LatencyLimit[],

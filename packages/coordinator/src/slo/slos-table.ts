@@ -1,9 +1,9 @@
-/** Service level objectives, and the monitors that they are about. */
+/** Stored SLOs, and their monitors. */
 import type { Monitor, OwnerName, ServiceLevel, Slo, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import { epochMs } from '../sql-time.ts';
 
-/** What an objective needs of a monitor. */
+/** The monitor fields that SLOs need. */
 export interface LevelledMonitor extends Pick<
   Monitor,
   'id' | 'name' | 'group' | 'labels' | 'intervalMs' | 'enabled' | 'alerts'
@@ -14,7 +14,7 @@ export interface LevelledMonitor extends Pick<
   readonly createdAtMs: number;
 }
 
-/** Every monitor that there is, or those of these ids, in order of id. */
+/** All monitors, or those with these ids, sorted by id. */
 export async function selectLevelledMonitors(
   db: Queryable,
   ids: readonly string[] | null = null,
@@ -35,7 +35,7 @@ export async function selectLevelledMonitors(
 }
 
 /** Monitors with an `slo` in any revision. */
-export async function selectEverLevelled(db: Queryable): Promise<string[]> {
+export async function selectMonitorsWithSlo(db: Queryable): Promise<string[]> {
   const { rows } = await db.query<{ monitor: string }>(
     `select distinct monitor from monitor_revision where definition -> 'slo' <> 'null'`,
   );
@@ -82,12 +82,12 @@ export interface BudgetIncident {
   readonly incident: Uuid7;
   readonly monitor: string;
   readonly reason: string;
-  /** The first round that its opening record names, which is before it was opened. */
+  /** The start of the first failing round, which precedes the opening. */
   readonly from: Date;
   readonly resolvedAt: Date | null;
 }
 
-/** Incidents of these monitors that were open between the two, the newest first. */
+/** Incidents of these monitors that were open in the span, newest first. */
 export async function selectBudgetIncidents(
   db: Queryable,
   monitors: readonly string[],

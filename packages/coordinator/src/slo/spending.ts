@@ -1,4 +1,4 @@
-/** What spent an objective's budget of availability: its incidents, and what was never confirmed. */
+/** Attributes the spent availability budget to incidents and to unconfirmed failures. */
 import { spendingOf, type BadSlice, type Grid } from '@trustmonitor/alerting';
 import { formatTimestamp, type SloDetail } from '@trustmonitor/protocol';
 import { firstKeptMs, type Retention } from '../history/retention.ts';
@@ -10,20 +10,20 @@ import { badVerdictsOf, settledMs } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests, readRequests, serviceOf } from './requests.ts';
 
-/** Far more than a budget lasts for. */
+/** Far more than it takes to exhaust a budget. */
 const MAX_INCIDENTS = 1_000;
 const MAX_SHOWN = 200;
 
 export interface SpendingOptions {
   readonly nowMs: number;
-  /** Where the window was read from, in milliseconds. */
+  /** The start of the window. */
   readonly fromMs: number;
   /** The whole budget. */
   readonly totalMs: number;
   readonly retention: Pick<Retention, 'minuteDays' | 'hourDays'>;
 }
 
-/** By the minute for as long as minutes are kept, then by the hour, then by the day. */
+/** Uses the finest retained rollups: minutes, then hours, then days. */
 export async function budgetSpending(
   db: Queryable,
   objective: Objective,
@@ -67,7 +67,7 @@ export async function budgetSpending(
   return { incidents: shown.slice(0, MAX_SHOWN), besideMs: Math.round(besideMs) };
 }
 
-/** By service. Each request weighs the same part of the measured time. */
+/** By service. Each request represents an equal share of the measured time. */
 async function failedRequests(
   db: Queryable,
   objective: Objective,

@@ -44,7 +44,6 @@ export async function statusesOf(
   });
 }
 
-/** Measures all its indicators. */
 export function inFull(objective: Objective): Measurable {
   return { objective, slis: slisOf(objective.level) };
 }

@@ -18,17 +18,17 @@ import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
 
 /** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
 const SUSPECT_MS = 7 * 3_600_000;
-/** Results come within seconds, but may be late. A look that failed is made up for by the next. */
+/** Scans overlap by this much, to catch late results. */
 const LATE_MS = 10 * 60_000;
 
 export class SloWatch extends PeriodicTask<TaskParts & { readonly apiUrl: string }> {
   protected readonly schedule = { everyMs: 60_000 };
   protected readonly failure = 'cannot evaluate burn rates';
-  /** Up to when slow answers were looked for; before that, as far as they matter. */
-  #lookedMs = -Infinity;
+  /** The end of the last scan for slow responses. */
+  #scannedUntilMs = -Infinity;
 
   override start(): void {
-    this.#lookedMs = -Infinity;
+    this.#scannedUntilMs = -Infinity;
     super.start();
   }
 
@@ -39,23 +39,23 @@ export class SloWatch extends PeriodicTask<TaskParts & { readonly apiUrl: string
     const stored = await selectBurns(database);
     const suspects = await this.#suspectsOf(objectives, stored, nowMs);
     const measurement = await measure(database, suspects, { nowMs, withBudgets: false });
-    const looked = suspects.map(({ objective }) => objective);
-    if (burnChanges(looked, stored, measurement).length > 0) {
-      const ids = new Set([...looked.map(({ id }) => id), ...stored.map(({ slo }) => slo)]);
+    const measured = suspects.map(({ objective }) => objective);
+    if (burnChanges(measured, stored, measurement).length > 0) {
+      const ids = new Set([...measured.map(({ id }) => id), ...stored.map(({ slo }) => slo)]);
       const notified = await database.transaction(async (tx) => {
         // Alerts that another coordinator started meanwhile wait for the next evaluation.
         const locked = (await lockBurns(tx)).filter(({ slo }) => ids.has(slo));
-        const changes = burnChanges(looked, locked, measurement);
+        const changes = burnChanges(measured, locked, measurement);
         const burns = changes.map((change) => storedAfter(change, nowMs));
         await replaceBurns(tx, burns);
         return notifyOfBurns(tx, changes, { nowMs, apiUrl });
       });
-      if (notified > 0) log.info({ notified }, 'alerts of error budgets');
+      if (notified > 0) log.info({ notified }, 'burn rate alerts changed');
     }
-    this.#lookedMs = settledMs(nowMs);
+    this.#scannedUntilMs = settledMs(nowMs);
   }
 
-  /** Budgets that may begin to burn, and those that do. */
+  /** Budgets that are burning, or could start to. */
   async #suspectsOf(
     objectives: readonly Objective[],
     stored: readonly StoredBurn[],
@@ -63,7 +63,7 @@ export class SloWatch extends PeriodicTask<TaskParts & { readonly apiUrl: string
   ): Promise<Measurable[]> {
     const { database } = this.parts;
     const toMs = settledMs(nowMs);
-    const since = Math.max(toMs - SUSPECT_MS, this.#lookedMs - LATE_MS);
+    const since = Math.max(toMs - SUSPECT_MS, this.#scannedUntilMs - LATE_MS);
     const limits = objectives.flatMap(limitsOf);
     const found: Readonly<Record<Sli, ReadonlySet<string>>> = {
       availability: await selectSuspects(database, toMs - SUSPECT_MS, toMs),

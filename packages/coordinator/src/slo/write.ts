@@ -1,4 +1,4 @@
-/** Writing objectives about several monitors: over the API, and as code. */
+/** Writes SLOs of several monitors, through the API or as code. */
 import { TrustMonitorError, type Slo, type SloChange } from '@trustmonitor/protocol';
 import { prunes, requireWritable, type Ownership } from '../monitors/ownership.ts';
 import { digestOfState } from '../runtime/state-digest.ts';
@@ -6,7 +6,7 @@ import { insertAudit, type Actor } from '../store/audit.ts';
 import type { Queryable } from '../store/database.ts';
 import { deleteSlo, selectSlos, upsertSlo, type StoredSlo } from './slos-table.ts';
 
-/** Writes it unless nothing changed. `stored` is what is there, and locked. */
+/** Writes the SLO if it has changed. `stored` must be locked. */
 export async function writeSlo(
   tx: Queryable,
   slo: StoredSlo,
@@ -47,17 +47,17 @@ export function requireSloChannels(
   }
 }
 
-/** What a plan says of objectives; null where it says nothing, which prunes none. */
+/** `slos` is null if the plan has no such section, which prunes none. */
 export interface SloPlan extends Ownership {
   readonly slos: readonly Slo[] | null;
 }
 
-/** What applying would change; in the order of the file, then what is deleted. */
+/** A dry run: changes in file order, then deletions. */
 export async function planSlos(db: Queryable, plan: SloPlan): Promise<SloChange[]> {
   return changesOf(plan, await selectSlos(db)).map(({ change }) => change);
 }
 
-/** The table of objectives must be locked. Throws `monitor.owned` for those of others. */
+/** The SLO table must be locked. Throws `monitor.owned` for another owner's SLOs. */
 export async function applySlos(tx: Queryable, plan: SloPlan, actor: Actor): Promise<SloChange[]> {
   const changes = changesOf(plan, await selectSlos(tx));
   for (const { slo, stored } of changes) {
@@ -68,7 +68,7 @@ export async function applySlos(tx: Queryable, plan: SloPlan, actor: Actor): Pro
 }
 
 interface PlannedSlo {
-  /** Null: it is to be deleted. */
+  /** Null for a deletion. */
   readonly slo: Slo | null;
   readonly stored: StoredSlo | null;
   readonly change: SloChange;

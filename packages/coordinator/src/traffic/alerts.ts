@@ -23,7 +23,7 @@ export interface NotifyParts {
   readonly nowMs: number;
 }
 
-/** Once when it begins, and once when it is over. Returns whether anything was new. */
+/** Notifies once at the start and once at the end. Returns whether it did. */
 export function notifyOfTraffic(news: TrafficNews, parts: NotifyParts): Promise<boolean> {
   return parts.database.transaction(async (tx) => {
     const isOpen = await isAlertOpen(tx, anomalyKey(news.kind, news.monitor.id));

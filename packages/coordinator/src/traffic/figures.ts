@@ -1,4 +1,4 @@
-/** Sums of requests in the API's words. */
+/** Sums up traffic for the API, alerts and the gate. */
 import { countOf, mergeHistograms, quantile, type Observed } from '@trustmonitor/alerting';
 import {
   TRAFFIC_STEP_MS,
@@ -23,8 +23,8 @@ const STEP_MS: Readonly<Record<Step, number>> = {
   '1h': 3_600_000,
   '1d': 86_400_000,
 };
-const MOST_BUCKETS = 1_500;
-/** `auto` takes the finest step that makes no more than a chart can show. */
+const MAX_BUCKETS = 1_500;
+/** `auto` picks the finest step that fits a chart. */
 const ENOUGH_BUCKETS = 400;
 const DEFAULT_SPAN_MS = 86_400_000;
 const RECENT_MS = 300_000;
@@ -52,7 +52,7 @@ export type AskedTraffic = Pick<TrafficQuery, 'step'> & {
   readonly toMs: number | null;
 };
 
-/** Throws `input.invalid` for a time that is empty or has too many buckets. */
+/** Throws `input.invalid` for an empty range or too many buckets. */
 export async function trafficOf(
   db: Queryable,
   service: string,
@@ -67,8 +67,8 @@ export async function trafficOf(
   const fromMs = Math.floor(startMs / stepMs) * stepMs;
   const toMs = Math.ceil(askedMs / stepMs) * stepMs;
   const count = (toMs - fromMs) / stepMs;
-  if (count > MOST_BUCKETS)
-    throw refused('/step', `this step makes more than ${MOST_BUCKETS} buckets`);
+  if (count > MAX_BUCKETS)
+    throw refused('/step', `this step makes more than ${MAX_BUCKETS} buckets`);
   const rows = await selectTraffic(db, { service, fromMs, toMs, stepMs });
   const byTime = grouped(rows, ({ at }) => at.getTime());
   return {
@@ -84,7 +84,7 @@ export async function trafficOf(
   };
 }
 
-/** Which services are read, and how they are. */
+/** The services with traffic reports, and their recent figures. */
 export async function trafficSources(db: Queryable, nowMs: number): Promise<TrafficSource[]> {
   const stages = await selectTrafficStages(db, new Date(nowMs - DEFAULT_SPAN_MS));
   const services = [...new Set(stages.map(({ service }) => service))];
@@ -144,6 +144,6 @@ function stepOf(asked: NonNullable<TrafficQuery['step']>, spanMs: number): Step 
 function refused(where: string, message: string): TrustMonitorError {
   return new TrustMonitorError('input.invalid', message, {
     where,
-    hint: `Ask for a shorter time or a wider step; at most ${MOST_BUCKETS} buckets are given.`,
+    hint: `Ask for a shorter time or a wider step; at most ${MAX_BUCKETS} buckets are given.`,
   });
 }

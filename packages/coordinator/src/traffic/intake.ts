@@ -32,14 +32,14 @@ export interface TrafficIntakeParts extends BanDeskParts {
 const STORED: TrafficReceipt = { v: 1, status: 'stored', reason: '' };
 const MAX_REASON = 300;
 
-/** Until the returned function is called. */
+/** Returns a function that unsubscribes. */
 export function takeTraffic(parts: TrafficIntakeParts): () => void {
   const desk = new BanDesk(parts);
   const taking = onTraffic(parts.bus, (agent, message) => take(agent, message, desk, parts));
   return () => taking.unsubscribe();
 }
 
-/** Null: not now, so that the agent sends it again. */
+/** Returns null for a temporary failure, so that the agent retries. */
 async function take(
   agent: string,
   message: Uint8Array,
@@ -50,7 +50,7 @@ async function take(
   try {
     report = open(agent, message, keyRings.ring);
   } catch (error) {
-    log.warn({ agent, err: error }, 'a report of requests cannot be opened');
+    log.warn({ agent, err: error }, 'cannot verify a traffic report');
     return isTrustMonitorError(error) && isFinal(error) ? refusalOf(error) : null;
   }
   try {
@@ -58,7 +58,7 @@ async function take(
     if (report.bans === undefined) return STORED;
     return { ...STORED, bans: await desk.take(report, report.bans) };
   } catch (error) {
-    log.warn({ agent, err: error }, 'a report of requests cannot be stored now');
+    log.warn({ agent, err: error }, 'cannot store a traffic report');
     return null;
   }
 }
@@ -85,7 +85,7 @@ function open(agent: string, message: Uint8Array, ring: KeyRings['ring']): Traff
 function requireWhole({ at, buckets, counts }: TrafficSum): void {
   const atMs = parseTimestamp(at);
   if (buckets.length === counts.length && atMs % TRAFFIC_STEP_MS === 0) return;
-  throw new TrustMonitorError('message.malformed', `the sum of ${at} is of no step, or not whole`);
+  throw new TrustMonitorError('message.malformed', `the sum of ${at} is misaligned or incomplete`);
 }
 
 /** A report that the database rejects would be resent indefinitely, blocking later ones. */

@@ -3,7 +3,7 @@ import type { Database } from '../store/database.ts';
 import { rollTrafficHours } from './traffic-table.ts';
 import { PeriodicTask } from '../lease/periodic-task.ts';
 
-/** An hour and a few minutes: agents report within seconds, and what comes later makes the hour due again. */
+/** Agents report within seconds, and a late report makes its hour due again. */
 const SETTLES_MS = 65 * 60_000;
 const HOURS_AT_ONCE = 200;
 
@@ -16,7 +16,7 @@ export class TrafficRoller extends PeriodicTask {
   }
 }
 
-/** All hours that are due and over. */
+/** Rolls up all finished hours that are due. */
 export async function rollUpTraffic(database: Database, nowMs: number): Promise<void> {
   const before = new Date(nowMs - SETTLES_MS);
   let written: number;

@@ -2,10 +2,7 @@
 import { HOUR_MS, type Monitor, type TrafficReport } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
-/**
- * Adds a report. The same one again changes nothing. Sums from before `since` are left out: their partition
- * is gone.
- */
+/** Idempotent. Skips sums from before `since`, whose partition is gone. */
 export async function insertReport(
   db: Queryable,
   { id, agent, sums }: TrafficReport,
@@ -104,8 +101,8 @@ export interface TrafficSpan {
 }
 
 /**
- * Buckets with anything in them, in order of time and stage. By the hour and wider they are read from hours,
- * and from steps where an hour is not written yet.
+ * Non-empty buckets, by time and stage. Buckets of an hour or more are read from hourly rollups, or
+ * from steps if the rollup is pending.
  */
 export async function selectTraffic(
   db: Queryable,
@@ -159,7 +156,7 @@ export async function selectTrafficStages(db: Queryable, since: Date) {
   return rows;
 }
 
-/** Whether requests of this stage were read since, be it that there were none. */
+/** Whether the stage has any report since then, even one with zero requests. */
 export async function hasTraffic(
   db: Queryable,
   { service, stage, since }: { service: string; stage: string; since: Date },
@@ -176,7 +173,7 @@ const ALERTED_ON_TRAFFIC = `select substr(key, length('anomaly/traffic/') + 1) f
   where ended_at is null and key like 'anomaly/traffic/%'`;
 
 /** Monitors with traffic assertions, or with a traffic alert still open. */
-export async function selectAsking(db: Queryable): Promise<Monitor[]> {
+export async function selectTrafficMonitors(db: Queryable): Promise<Monitor[]> {
   const { rows } = await db.query<{ definition: Monitor }>(
     `select r.definition from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision

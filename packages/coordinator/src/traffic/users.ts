@@ -1,4 +1,4 @@
-/** What users' own requests say of an incident: the best evidence for it, or against it. */
+/** Findings from users' requests, which confirm or contradict an incident. */
 import { usersFound } from '@trustmonitor/alerting';
 import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
@@ -8,12 +8,12 @@ import { sumTraffic } from './figures.ts';
 
 /** The baseline period. */
 const BEFORE_MS = 30 * 60_000;
-/** A flood comes before what it brings down. */
+/** A flood precedes the outage that it causes. */
 const FLOOD_BEFORE_MS = 5 * 60_000;
 /** For a long incident, the first hours are enough. */
 const LONGEST_MS = 6 * 3_600_000;
 
-/** Until now, or until the failure ended. Empty where no agent reads requests of the monitor's service. */
+/** Covers the failure until its end, or now. Empty if the service has no traffic reports. */
 export async function usersFindings(
   db: Queryable,
   { labels }: Pick<Monitor, 'labels'>,
@@ -26,7 +26,7 @@ export async function usersFindings(
   const beganMs = Math.floor(failedAtMs / stepMs) * stepMs;
   const toMs = Math.min(endedAtMs ?? Infinity, beganMs + LONGEST_MS);
   const rows = await selectTraffic(db, { service, fromMs: beganMs - BEFORE_MS, toMs, stepMs });
-  // The newest step is not whole yet.
+  // The latest step is incomplete.
   const newestMs = Math.max(...rows.map(({ at }) => at.getTime()));
   const isDuring = ({ at }: TrafficRow): boolean =>
     at.getTime() >= beganMs && at.getTime() < newestMs;

@@ -4,15 +4,20 @@ import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/prot
 import type { Queryable } from '../store/database.ts';
 import { notifyOfTraffic, type TrafficNews } from './alerts.ts';
 import { notifyOfBans } from './bans/notify.ts';
-import { selectAlerting, selectAsking, selectFloods, selectTraffic } from './traffic-table.ts';
+import {
+  selectAlerting,
+  selectTrafficMonitors,
+  selectFloods,
+  selectTraffic,
+} from './traffic-table.ts';
 import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
 import { sumTraffic, reportedUntilMs } from './figures.ts';
 
 const WINDOW_MS = 60_000;
-/** Two steps, and the time that they take to come. */
+/** Two steps, plus the reporting delay. */
 const FLOOD_MS = 35_000;
 /** An alert ends after this long healthy, so that an intermittent problem is one alert. */
-const WELL_FOR_MS = 120_000;
+const HEALTHY_FOR_MS = 120_000;
 
 export class TrafficWatch extends PeriodicTask<TaskParts & { readonly apiUrl: string }> {
   protected readonly schedule = { everyMs: TRAFFIC_STEP_MS, firstInMs: TRAFFIC_STEP_MS };
@@ -28,7 +33,7 @@ export class TrafficWatch extends PeriodicTask<TaskParts & { readonly apiUrl: st
   async run(): Promise<void> {
     const { database, clock } = this.parts;
     const nowMs = clock();
-    for (const monitor of await selectAsking(database)) {
+    for (const monitor of await selectTrafficMonitors(database)) {
       const problem = await problemOf(database, monitor, nowMs);
       await this.#notify({ kind: 'traffic', monitor, problem }, nowMs);
     }
@@ -46,14 +51,14 @@ export class TrafficWatch extends PeriodicTask<TaskParts & { readonly apiUrl: st
     const { kind, monitor, problem } = news;
     const key = `${kind}/${monitor.id}`;
     if (problem !== null) this.#badAt.set(key, nowMs);
-    const isSettling = nowMs - (this.#badAt.get(key) ?? -Infinity) < WELL_FOR_MS;
+    const isSettling = nowMs - (this.#badAt.get(key) ?? -Infinity) < HEALTHY_FOR_MS;
     if (problem === null && isSettling) return;
     const isNews = await notifyOfTraffic(news, { database, apiUrl, nowMs });
-    if (isNews) log.info({ monitor: monitor.id, kind, problem }, 'alert of users’ requests');
+    if (isNews) log.info({ monitor: monitor.id, kind, problem }, 'traffic alert changed');
   }
 }
 
-/** All assertions that are broken, in words. */
+/** Describes all failing assertions. */
 async function problemOf(db: Queryable, monitor: Monitor, nowMs: number): Promise<string | null> {
   const service = monitor.labels[SERVICE_LABEL];
   if (service === undefined || !monitor.enabled) return null;

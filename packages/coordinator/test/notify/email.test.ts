@@ -23,25 +23,22 @@ const inTime = () => AbortSignal.timeout(10_000);
 const headerOf = ({ text }: Mail, name: string) =>
   new RegExp(`^${name}: (.*(?:\\r\\n .*)*)`, 'im').exec(text)?.[1];
 
-test.each([['starttls'], ['tls']] as const)(
-  'is handed over by %s, after a login',
-  async (security) => {
-    const { channel, mails } = await startServer({ secure: security === 'tls' });
-    const sent = messageOf(incidentMessage());
-    expect(await deliver({ ...channel, security }, sent, inTime())).toEqual({ ok: true });
-    const [mail] = mails;
-    expect(mail).toMatchObject({ from: channel.from, to: channel.to, secure: true });
-    expect(headerOf(mail!, 'message-id')).toBe(`<${sent.id}@example.com>`);
-    expect(headerOf(mail!, 'auto-submitted')).toBe('auto-generated');
-    expect(headerOf(mail!, 'references')).toContain(INCIDENT);
-    expect(headerOf(mail!, 'subject')).toBe('Incident: Checkout');
-    const text = mail!.text.replaceAll('=\r\n', '').replaceAll('=3D', '=');
-    expect(text).toContain('Dissent: af: it is up (84 ms)\r\n');
-    expect(text).toContain('Quorum: 4 of 5 regions agree: ap, eu, sa, us\r\n');
-  },
-);
+test.each([['starttls'], ['tls']] as const)('is sent over %s, after a login', async (security) => {
+  const { channel, mails } = await startServer({ secure: security === 'tls' });
+  const sent = messageOf(incidentMessage());
+  expect(await deliver({ ...channel, security }, sent, inTime())).toEqual({ ok: true });
+  const [mail] = mails;
+  expect(mail).toMatchObject({ from: channel.from, to: channel.to, secure: true });
+  expect(headerOf(mail!, 'message-id')).toBe(`<${sent.id}@example.com>`);
+  expect(headerOf(mail!, 'auto-submitted')).toBe('auto-generated');
+  expect(headerOf(mail!, 'references')).toContain(INCIDENT);
+  expect(headerOf(mail!, 'subject')).toBe('Incident: Checkout');
+  const text = mail!.text.replaceAll('=\r\n', '').replaceAll('=3D', '=');
+  expect(text).toContain('Dissent: af: it is up (84 ms)\r\n');
+  expect(text).toContain('Quorum: 4 of 5 regions agree: ap, eu, sa, us\r\n');
+});
 
-test('holds every message, and nothing of it becomes a header', async () => {
+test('delivers every message type without header injection', async () => {
   const { channel, mails } = await startServer();
   for (const payload of PAYLOADS) {
     expect(await deliver(channel, messageOf(payload), inTime())).toEqual({ ok: true });
@@ -56,16 +53,16 @@ test('holds every message, and nothing of it becomes a header', async () => {
 
 test.each([
   ['refuses the addresses', { onRcptTo: refuse(550) }, {}, 'slowly', '550'],
-  ['has no time', { onRcptTo: refuse(451) }, {}, 'soon', '451'],
+  ['fails temporarily', { onRcptTo: refuse(451) }, {}, 'soon', '451'],
   ['refuses the login', {}, { password: 'Other Secret' }, 'slowly', '535'],
   [
-    'speaks in the clear only',
+    'does not support TLS',
     { hideSTARTTLS: true, disabledCommands: ['STARTTLS'] },
     {},
     'slowly',
     'STARTTLS',
   ],
-  ['proves to be nobody', {}, { ca: makeAuthority().certificate }, 'soon', 'certificate'],
+  ['has an untrusted certificate', {}, { ca: makeAuthority().certificate }, 'soon', 'certificate'],
   ['is silent', { onConnect: () => undefined }, {}, 'soon', 'in time'],
 ] as const)('a server that %s gets nothing', async (_name, options, changes, retry, words) => {
   const { channel, mails } = await startServer(options as SMTPServerOptions);
@@ -111,7 +108,7 @@ test.each([
   },
 );
 
-test('one refusal of several that is over soon brings the mail back soon', async () => {
+test('one temporary refusal among several causes an early retry', async () => {
   const codes = new Map([
     ['a@example.com', 550],
     ['b@example.com', 451],

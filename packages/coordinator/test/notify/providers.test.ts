@@ -20,7 +20,7 @@ import {
 } from '../support/messages.ts';
 import { PROVIDERS, type Provider } from '../support/providers.ts';
 
-interface Asked {
+interface Received {
   readonly path: string;
   readonly authorization: string | undefined;
   readonly bytes: number;
@@ -32,10 +32,10 @@ type React = (request: IncomingMessage, response: ServerResponse, text: string) 
 const accept: React = (_request, response) => response.writeHead(202).end('{"ok":true}');
 
 let react = accept;
-let asked: Asked[] = [];
+let received: Received[] = [];
 afterEach(() => {
   react = accept;
-  asked = [];
+  received = [];
 });
 
 /** JSON or a form. */
@@ -50,7 +50,7 @@ const onRequest = (request: IncomingMessage, response: ServerResponse): void => 
     const { url: path = '', headers } = request;
     const { authorization } = headers;
     const bytes = Buffer.byteLength(text);
-    asked.push({ path, authorization, bytes, text, body: bodyIn(text) });
+    received.push({ path, authorization, bytes, text, body: bodyIn(text) });
     react(request, response, text);
   });
 };
@@ -79,7 +79,7 @@ const half: React = (_request, response) => void response.writeHead(500).write('
 const silent: React = () => undefined;
 
 const inTime = () => AbortSignal.timeout(60_000);
-/** The reaction, and the signal of a sender who waits a while for more, counted from the request. */
+/** Wraps a reaction with a signal that aborts shortly after the request arrives. */
 function withoutEnd(reaction: React): { react: React; signal: AbortSignal } {
   const controller = new AbortController();
   return {
@@ -93,13 +93,13 @@ function withoutEnd(reaction: React): { react: React; signal: AbortSignal } {
 const kinds = Object.entries(PROVIDERS) as [string, Provider][];
 
 describe.each(kinds)('%s', (kind, provider) => {
-  test('sends what the provider documents, whatever a message says', async () => {
+  test('sends the documented format for every message', async () => {
     for (const payload of PAYLOADS) {
-      asked = [];
+      received = [];
       const delivery = await deliver(provider.channel(url), messageOf(payload), inTime());
       expect([payload.type, delivery]).toEqual([payload.type, { ok: true }]);
-      expect(asked.length).toBeGreaterThan(0);
-      for (const { path, authorization, bytes, body } of asked) {
+      expect(received.length).toBeGreaterThan(0);
+      for (const { path, authorization, bytes, body } of received) {
         expect(path).toMatch(provider.path);
         expect(authorization).toBe(provider.authorization);
         expect(bytes).toBeLessThanOrEqual(provider.maxBytes);
@@ -108,9 +108,9 @@ describe.each(kinds)('%s', (kind, provider) => {
     }
   });
 
-  test('says who agrees, who does not, why, and where to look', async () => {
+  test('includes the quorum, the dissent, the reason and links', async () => {
     await deliver(provider.channel(url), messageOf(incidentMessage()), inTime());
-    const text = asked
+    const text = received
       .map((one) => JSON.stringify(one.body))
       .join()
       .replaceAll('\\', '');
@@ -160,19 +160,19 @@ describe.each(kinds)('%s', (kind, provider) => {
     const { error } = delivery as { error: string };
     for (const secret of provider.secrets) expect(error).not.toContain(secret);
     // Neither followed nor repeated at once.
-    expect(asked).toHaveLength(1);
+    expect(received).toHaveLength(1);
   });
 
-  test('is not sent to who cannot prove to be the provider', async () => {
+  test('is not sent to a server with an untrusted certificate', async () => {
     const channel = provider.channel(`https://127.0.0.1:${portOf(tlsServer)}`);
     const delivery = await deliver(channel, messageOf(TEST), inTime());
     expect(delivery).toMatchObject({ ok: false, retry: 'soon' });
-    expect(asked).toEqual([]);
+    expect(received).toEqual([]);
   });
 });
 
 test('receivers that track alerts get each alert of a group under a separate key', async () => {
-  const keysOf: Readonly<Record<string, (one: Asked) => unknown>> = {
+  const keysOf: Readonly<Record<string, (one: Received) => unknown>> = {
     pagerduty: ({ body }) => {
       const { event_action: action, dedup_key: key } = body as Record<string, unknown>;
       return `${String(action)} ${String(key)}`;
@@ -185,12 +185,12 @@ test('receivers that track alerts get each alert of a group under a separate key
   };
   const [first, second, third] = GROUP.alerts.map((one) => (one as IncidentMessage).incident);
   for (const [kind, keyOf] of Object.entries(keysOf)) {
-    asked = [];
+    received = [];
     const channel = kinds.find(([name]) => name === kind)![1].channel(url);
     await deliver(channel, messageOf(GROUP), inTime());
     await deliver(channel, messageOf(incidentMessage({ type: 'incident.acknowledged' })), inTime());
     const end = kind === 'pagerduty' ? 'resolve' : 'close';
-    expect(asked.map(keyOf)).toEqual([
+    expect(received.map(keyOf)).toEqual([
       ...[`${end} ${first}`, `trigger ${second}`, `trigger ${third}`],
       `acknowledge ${first}`,
     ]);
@@ -198,24 +198,24 @@ test('receivers that track alerts get each alert of a group under a separate key
 });
 
 test.each(['slack', 'discord', 'telegram', 'teams'] as const)(
-  '%s says how much it leaves out, and where that is',
+  '%s reports how many facts it omits, and where to find them',
   async (kind) => {
     await deliver(PROVIDERS[kind].channel(url), messageOf(flagsOf(40)), inTime());
-    const text = asked[0]?.text.replaceAll('\\', '') ?? '';
+    const text = received[0]?.text.replaceAll('\\', '') ?? '';
     const named = new Set(text.match(/probe\d\d/g)).size;
     expect(named).toBeGreaterThan(5);
     expect(text).toContain(`${40 - named} more: see the agents`);
-    asked = [];
+    received = [];
     await deliver(PROVIDERS[kind].channel(url), messageOf(flagsOf(8)), inTime());
-    expect(asked[0]?.text).not.toContain('more');
+    expect(received[0]?.text).not.toContain('more');
   },
 );
 
-test('what has no end opens an alert and closes it', async () => {
+test('a one-off event opens an alert and closes it', async () => {
   await deliver(PROVIDERS.pagerduty.channel(url), messageOf(flagsOf(1)), inTime());
   await deliver(PROVIDERS.opsgenie.channel(url), messageOf(flagsOf(1)), inTime());
   expect(
-    asked.map(({ path, body }) => (body as { event_action?: string }).event_action ?? path),
+    received.map(({ path, body }) => (body as { event_action?: string }).event_action ?? path),
   ).toEqual([
     ...['trigger', 'resolve'],
     ...['/v2/alerts', '/v2/alerts/agent%2Fprobe10/close?identifierType=alias'],
@@ -223,15 +223,15 @@ test('what has no end opens an alert and closes it', async () => {
 });
 
 test.each(kinds)('%s: an invalid address is refused, and leaks nothing', async (_kind, of) => {
-  // What each of them takes for granted; alertmanager and apprise put their own path behind it.
+  // Channels assume a valid URL; alertmanager and apprise append their own path.
   for (const host of ['[', 'x.example:99999']) {
     const channel = of.channel(`https://${host}`);
     expect(() => channelParser.parse(channel, 'the channel')).toThrow(
       expect.objectContaining({ code: 'input.invalid' }),
     );
     const outcome = await deliver(channel, messageOf(TEST), inTime()).catch((e: unknown) => e);
-    const said = JSON.stringify(outcome, Object.getOwnPropertyNames(outcome)) + String(outcome);
+    const logged = JSON.stringify(outcome, Object.getOwnPropertyNames(outcome)) + String(outcome);
     expect(outcome).not.toMatchObject({ ok: true });
-    for (const secret of of.secrets) expect(said).not.toContain(secret);
+    for (const secret of of.secrets) expect(logged).not.toContain(secret);
   }
 });

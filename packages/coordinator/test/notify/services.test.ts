@@ -1,4 +1,4 @@
-/** What services make of what they get, where that is more than to take it: by models of their source. */
+/** How services process our requests, tested against models of their source code. */
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { deliver } from '../support/deliver.ts';
@@ -14,7 +14,7 @@ const DAY = 86_400_000;
 const ago = (ms: number) => new Date(Date.now() - ms).toISOString();
 
 test.each([0, -10 * MINUTE, 10 * MINUTE, -14 * 60 * MINUTE, 14 * 60 * MINUTE])(
-  'an Alertmanager whose clock is %i ms ahead fires from the beginning to the end, and no longer',
+  'an Alertmanager whose clock is %i ms ahead fires only during the incident',
   async (aheadMs) => {
     const { url, firing } = await startAlertmanager(aheadMs);
     const channel: OpenedChannel = { id: 'am', type: 'alertmanager', url };
@@ -36,7 +36,7 @@ test.each([0, -10 * MINUTE, 10 * MINUTE, -14 * 60 * MINUTE, 14 * 60 * MINUTE])(
   },
 );
 
-test('Apprise: who has got a message is not sent it again, and who has not is named', async () => {
+test('Apprise: only failed targets are reported and retried', async () => {
   const { url, inbox } = await startApprise();
   const send = (target: object, recipients?: readonly string[]) => {
     const channel = { id: 'a', type: 'apprise', url, ...target } as OpenedChannel;

@@ -8,7 +8,7 @@ import { startService, type Asked } from '../support/services/service.ts';
 
 const inTime = () => AbortSignal.timeout(30_000);
 
-/** `ended`: the answer to subscriptions that are no more. */
+/** `ended`: the status for expired subscriptions. */
 async function startPushService(ended = 410) {
   const browser = new Browser();
   const asked: Asked[] = [];
@@ -55,7 +55,7 @@ test('every message arrives encrypted, signed and small enough', async () => {
   }
 });
 
-test('a beginning is urgent, and its end takes its place', async () => {
+test('an alert is urgent, and its recovery replaces it', async () => {
   const { browser, asked, channel } = await startPushService();
   await deliver(channel, messageOf(incidentMessage()), inTime());
   await deliver(channel, messageOf(incidentMessage({ type: 'incident.resolved' })), inTime());
@@ -70,14 +70,11 @@ test('a beginning is urgent, and its end takes its place', async () => {
   expect(url).toContain(INCIDENT);
 });
 
-test.each([404, 410])(
-  'a subscription that has ended (%i) is not written to again',
-  async (ended) => {
-    const { origin, channel } = await startPushService(ended);
-    const gone = { ...channel, url: `${origin}/push/gone` };
-    expect(await deliver(gone, messageOf(incidentMessage()), inTime())).toMatchObject({
-      ...{ ok: false, retry: 'never' },
-      error: expect.stringContaining('subscribe in the console again') as string,
-    });
-  },
-);
+test.each([404, 410])('an expired subscription (%i) is not retried', async (ended) => {
+  const { origin, channel } = await startPushService(ended);
+  const gone = { ...channel, url: `${origin}/push/gone` };
+  expect(await deliver(gone, messageOf(incidentMessage()), inTime())).toMatchObject({
+    ...{ ok: false, retry: 'never' },
+    error: expect.stringContaining('subscribe in the console again') as string,
+  });
+});

@@ -26,7 +26,7 @@ const stored = (region: string, status: number, counted = true, of = round.id): 
   }) as StoredResult;
 
 describe('the summary of a step', () => {
-  test('names the regions that see it down, all members, and what most of them say', () => {
+  test('lists the down regions, all members, and the most common reason', () => {
     const results = [stored('eu', 503), stored('us', 500), stored('ap', 500)];
     expect(summarise(incidentStep('open', round), results)).toMatchObject({
       monitorName: 'The checkout',
@@ -42,17 +42,17 @@ describe('the summary of a step', () => {
     });
   });
 
-  test('listens only to counted results of its last round', () => {
+  test('uses only counted results of its last round', () => {
     const other = roundOf({}).id;
     const results = [stored('eu', 500, false), stored('us', 500, true, other)];
-    expect(summarise(incidentStep('open', round), results).reason).toBe('no region said why');
+    expect(summarise(incidentStep('open', round), results).reason).toBe('no reason reported');
   });
 });
 
 describe('the message', () => {
   const opened = summarise(incidentStep('open', round), [stored('eu', 503)]);
 
-  test('says why, from where, and with what evidence', () => {
+  test('includes the reason, the regions and the evidence', () => {
     const step = incidentStep('open', round);
     const message = announcementOf(step, opened, opened, LINKS);
     const incident = `${URL_}/incidents/${round.id}`;
@@ -76,8 +76,8 @@ describe('the message', () => {
     expect(message.verify).toContain('trustmonitor verify');
   });
 
-  test('of a recovery says what is over', () => {
-    // Of those that are asked one abstains, and one is in quarantine and silent.
+  test('of a recovery repeats the original reason', () => {
+    // One region abstains, and one is quarantined.
     const members = ['af', 'ap', 'eu', 'sa', 'us'].map((region) => ({ region, group: region }));
     const votes = { eu: 'up', us: 'up', ap: 'abstain', sa: 'up' } as const;
     const up = roundOf(votes, { verdict: 'up', members });
@@ -100,7 +100,7 @@ describe('the message about the monitoring itself', () => {
     silentRegions: ['eu', 'us'],
   } as const;
 
-  test('counts, names a few, and says who is silent', () => {
+  test('counts the monitors, names a few, and lists silent regions', () => {
     const message = monitoringMessageOf(alert, T0 + 9, URL_);
     expect(message).toMatchObject({
       type: 'monitoring.unknown',

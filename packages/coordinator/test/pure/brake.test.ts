@@ -1,4 +1,4 @@
-/** When the fleet changes as a whole, and until when that holds. */
+/** When the fleet brake starts and ends a hold. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { initialState, type MonitorState } from '@trustmonitor/quorum';
@@ -30,7 +30,7 @@ test('more than 30 % and at least 10 are a flip; a tenth of ten thousand is none
   expect(holdOf(fleet([30, failing], [70, up]))).toBeNull();
   expect(holdOf(fleet([31, failing], [69, up]))).toBe(T0);
   expect(holdOf(fleet([1_000, failing], [9_000, up]))).toBeNull();
-  // What never had a verdict, and what only shows as partial, changes nothing.
+  // Monitors without a verdict, and partial failures, do not count.
   expect(holdOf(fleet([10, { ...failing, standing: null }]))).toBeNull();
   const partial: MonitorState = { ...failing, streak: { ...failing.streak!, towards: 'partial' } };
   expect(holdOf(fleet([10, partial]))).toBeNull();
@@ -38,19 +38,19 @@ test('more than 30 % and at least 10 are a flip; a tenth of ten thousand is none
   expect(holdOf(fleet([10, { ...partial, config: opens }]))).toBe(T0);
 });
 
-test('incidents of the last minute belong to it; when none waits there is nothing to hold', () => {
+test('incidents of the last minute count, but a hold needs a pending one', () => {
   const [open, failing] = [openSince(T0 - 60_000), failingSince(T0)];
   expect(holdOf(fleet([9, open], [1, failing]))).toBe(T0);
   expect(holdOf(fleet([10, open]))).toBeNull();
   expect(holdOf(fleet([10, open]), T0 - 1_000)).toBe(T0 - 1_000);
   expect(holdOf(fleet([10, open]), T0 - 1_000, T0 + 1)).toBeNull();
-  // Failures that were long there are no flip, but while it holds they are waited for.
+  // Old failures start no hold, but prolong one.
   const old = fleet([10, failingSince(T0 - 60_001)]);
   expect(holdOf(old)).toBeNull();
   expect(holdOf(old, T0 - 50_000)).toBe(T0 - 50_000);
 });
 
-test('whatever the fleet: it begins only where some wait, keeps its beginning, and ends', () => {
+test('a hold starts only with pending incidents, keeps its start time, and ends', () => {
   const since = fc.integer({ min: T0 - 120_000, max: T0 });
   const state = fc.oneof(fc.constant(up), since.map(failingSince), since.map(openSince));
   const states = fc.array(state, { maxLength: 60 });
@@ -66,7 +66,7 @@ test('whatever the fleet: it begins only where some wait, keeps its beginning, a
         expect(hold).toBe(before ?? T0);
         if (before === null) expect(flip.waiting).toBeGreaterThan(0);
       }
-      // More failures never let go; a fleet that is up again always does.
+      // More failures never end a hold; a full recovery always does.
       const worse = [...some, ...fleet([10 + some.length, failingSince(T0)])];
       expect(holdOf(worse, before)).not.toBeNull();
       expect(

@@ -35,7 +35,7 @@ test('every bad setting is named at once, and each of them once', () => {
   );
 });
 
-test('has a default for everything that has one', () => {
+test('applies defaults', () => {
   expect(readConfig(GOOD)).toMatchObject({
     natsSeed: null,
     httpHost: '127.0.0.1',
@@ -53,7 +53,7 @@ test('has a default for everything that has one', () => {
   });
 });
 
-test.each(Object.keys(GOOD))('%s is needed', (name) => {
+test.each(Object.keys(GOOD))('%s is required', (name) => {
   for (const value of [undefined, '']) {
     expect(faultOf({ [name]: value })).toEqual({ where: name, message: `${name} is not set` });
   }
@@ -122,7 +122,7 @@ test('proxies are trusted by address or by block', () => {
   expect(trusted('10.0.0.0/8, ::1,fd00::/8')).toEqual(['10.0.0.0/8', '::1', 'fd00::/8']);
 });
 
-test('sends a user of the heartbeat outside as Basic, and leaves the URL alone without one', () => {
+test('moves credentials in TM_DEADMAN_URL to Basic authentication', () => {
   const deadMan = (url: string) => readConfig({ ...GOOD, TM_DEADMAN_URL: url }).deadMan;
   expect(deadMan('https://us%40er:p%3Ass@beats.example/ping?k=%2f')).toEqual({
     url: 'https://beats.example/ping?k=%2f',
@@ -133,7 +133,7 @@ test('sends a user of the heartbeat outside as Basic, and leaves the URL alone w
   expect(deadMan(plain)).toMatchObject({ url: plain, authorization: null });
 });
 
-test('refuses a token that no header can hold, and does not repeat it', () => {
+test('refuses an invalid OPA token without repeating it', () => {
   const url = { TM_OPA_URL: 'http://opa:8181/v1/data/gate' };
   expect(readConfig({ ...GOOD, ...url, TM_OPA_TOKEN: 's3cret' }).gate.opa?.token).toBe('s3cret');
   for (const token of ['s3\ncret', 's3 cret', 's3crét']) {
@@ -143,7 +143,7 @@ test('refuses a token that no header can hold, and does not repeat it', () => {
   }
 });
 
-test('reads the stages of the gate from a file, and says what is wrong with it', async () => {
+test('reads and validates the gate’s stages file', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tm-gate-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const path = join(folder, 'gate.json');

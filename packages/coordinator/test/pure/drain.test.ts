@@ -1,4 +1,4 @@
-/** Whom monitors can do without. */
+/** Whether monitors keep their quorum without a region. */
 import { PUSH } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { undecidedWithout, type Jury } from '../../src/fleet/drains/rule.ts';
@@ -18,7 +18,7 @@ const without = (region: string, one: Jury, ...silent: string[]): boolean =>
 
 test.each<[string, Jury, string[], boolean]>([
   ['ap', jury('majority', '*'), [], false],
-  // Two of three groups are needed, and none of those that are left has another fault to spare.
+  // Two of three groups are needed, and only one would remain.
   ['ap', jury('majority', '*'), ['us'], true],
   ['ap', jury('any', '*'), ['us'], false],
   ['ap', jury('all', '*'), [], true],
@@ -27,14 +27,14 @@ test.each<[string, Jury, string[], boolean]>([
   ['eu-north', jury('all', '*'), ['eu-west'], true],
   ['eu-north', jury('1', 'eu-*'), ['eu-west'], true],
   ['ap', jury('1', 'ap'), [], true],
-  // Whom nobody asks, nobody misses; nor where it could not be judged by all of them together.
+  // Monitors that do not use the region, or can never reach their quorum, do not block it.
   ['ap', jury('all', 'eu-*', 'us'), ['us'], false],
   ['ap', jury('9', '*'), [], false],
 ])('without %s, %o, %s silent', (region, one, silent, isUndecided) => {
   expect(without(region, one, ...silent)).toBe(isUndecided);
 });
 
-test('it is said what would be missing', () => {
+test('reports the required and the remaining groups', () => {
   expect(undecidedWithout('us', [jury('2', '*')], enrolled, new Set(['ap']))).toEqual([
     { ...jury('2', '*'), required: 2, left: 1 },
   ]);

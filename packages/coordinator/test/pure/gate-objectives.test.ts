@@ -1,4 +1,4 @@
-/** What the gate takes of an objective: integers, and the pair of windows that burns fastest. */
+/** The gate's view of an SLO: integers, and the fastest-burning pair of windows. */
 import type { SliStatus } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { objectiveFactOf } from '../../src/gate/objectives.ts';
@@ -12,7 +12,7 @@ const STATUS: SliStatus = {
   ...{ sli: 'availability', target: 99.9, ratio: 0.9991, measuredMs: 9, unknownMs: 0 },
   ...{ from: '2026-01-01T00:00:00.000Z', to: '2026-01-31T00:00:00.000Z', answers: null },
   budget: { totalMs: 9, spentMs: 8, leftMs: 1, leftRatio: 0.1000019 },
-  // A fault an hour ago that is over burns no more; one that just began does not matter yet.
+  // A pair counts only if both its windows burn.
   burn: [burn(HOUR, 20, 0), burn(6 * HOUR, 1.2341, 30), burn(72 * HOUR, null, 40)],
   alert: { state: 'quiet', pair: null, severity: null, since: null },
 };

@@ -16,7 +16,7 @@ const NOTHING = {
   lastStartAtMs: null,
 };
 
-test('nothing is late up to the last instant', () => {
+test('a job is not late until its deadline has passed', () => {
   expect(judge(HOURLY, NOTHING, T0)).toEqual({ outcome: 'up', failure: null });
   expect(judge(HOURLY, NOTHING, T0 + 1).outcome).toBe('down');
 });
@@ -43,7 +43,7 @@ test.each([
     { ...NOTHING, dueAtMs: T0 * 2, runDueAtMs: T0, lastStartAtMs: T0 - 7_200_000 },
     'started at 2026-01-31T10:00:00.000Z and has not ended; a run may take 2h; no ok ping ever',
   ],
-])('says when the job was heard last, and what was expected', (heartbeat, detail) => {
+])('reports the last ping and the expected schedule', (heartbeat, detail) => {
   expect(judge(HOURLY, heartbeat, T0 + 1).failure?.detail).toBe(detail);
 });
 
@@ -54,7 +54,7 @@ test.each([
   ['half \ud800', 'half \ufffd'],
   [' \n', null],
   ['x'.repeat(300), `${'x'.repeat(199)}…`],
-])('a message of a job becomes one harmless line: %j', (text, line) => {
+])('a job’s message is sanitised to one line: %j', (text, line) => {
   expect(cleanMessage(text)).toBe(line);
 });
 
@@ -64,14 +64,14 @@ test('the longest message fits a result', () => {
   expect(judge(HOURLY, long, T0).failure!.detail.length).toBeLessThanOrEqual(500);
 });
 
-test('what a job printed is kept as text: its last lines, and nothing that steers a terminal', () => {
+test('a job’s output is cut to its last lines, without control codes', () => {
   expect(lastLinesOf('\u001b[31mred\u001b[0m\r\n\tdone\0\n\n')).toBe('red\n\tdone');
   expect(lastLinesOf(' \n')).toBeNull();
   const lines = Array.from({ length: 80 }, (_, i) => `line ${i}`);
   expect(lastLinesOf(lines.join('\n'))).toBe(lines.slice(-50).join('\n'));
 });
 
-describe('a schedule is read by the clock of its zone', () => {
+describe('a schedule follows its time zone', () => {
   const weekdays = { cron: '*/15 9-17 * * 1-5', timezone: 'Europe/Berlin', graceMs: 300_000 };
   const nightly = { cron: '30 2 * * *', timezone: 'Europe/Berlin', graceMs: 0 };
   const due = (schedule: typeof weekdays, after: string) =>
@@ -83,7 +83,7 @@ describe('a schedule is read by the clock of its zone', () => {
     [weekdays, '2026-07-06T07:00:04Z', '2026-07-06T07:20:00.000Z'],
     // A clock that is a second ahead reports the run at nine, not one before it.
     [weekdays, '2026-07-06T06:59:59Z', '2026-07-06T07:20:00.000Z'],
-    // 2:30 is not there on the day that the clock is put forward; twice on the day it is put back.
+    // 2:30 is skipped when DST starts, and occurs twice when it ends.
     [nightly, '2026-03-28T01:31:00Z', '2026-03-29T01:00:00.000Z'],
     [nightly, '2026-10-24T00:31:00Z', '2026-10-25T00:30:00.000Z'],
     [nightly, '2026-10-25T00:31:00Z', '2026-10-26T01:30:00.000Z'],

@@ -5,7 +5,7 @@ import { planLeases, type LeaseRow, type LiveCoordinator } from '../../src/lease
 
 const NOW = 1_000_000;
 const TTL_MS = 10_000;
-/** One that has not been heard of for this long is not counted on, although it holds its shards. */
+/** A coordinator that is silent this long gets no new shards, but keeps its own. */
 const LIVE_MS = 5_000;
 const STEP_MS = 2_000;
 
@@ -27,7 +27,7 @@ function leasesOf(text: string): LeaseRow[] {
 
 const BROKERS: Readonly<Record<string, BrokerState>> = { '?': 'doubtful', '-': 'away' };
 
-/** `A`: its broker is there; `A?`: doubtful; `A-`: away. */
+/** The broker state: `A` connected, `A?` doubtful, `A-` away. */
 const liveOf = (text: string): LiveCoordinator[] =>
   [...text.matchAll(/(.)([?-]?)/g)].map(([, id = '', mark = '']) => {
     return { id, broker: BROKERS[mark] ?? 'there' };
@@ -38,26 +38,26 @@ const plan = (text: string, live: string, me = 'A') =>
 
 describe('planLeases', () => {
   test.each([
-    ['alone it takes all that is free', '________', 'A', [0, 1, 2, 3, 4, 5, 6, 7], []],
-    ['alone it waits for what is held', 'BBBB....', 'A', [4, 5, 6, 7], []],
-    ['alone it takes what has expired', 'bbbbAAAA', 'A', [0, 1, 2, 3], []],
-    ['what it let expire itself is free too', 'aaaaAAAA', 'A', [0, 1, 2, 3], []],
+    ['alone, takes all free shards', '________', 'A', [0, 1, 2, 3, 4, 5, 6, 7], []],
+    ['alone, leaves held shards', 'BBBB....', 'A', [4, 5, 6, 7], []],
+    ['alone, takes expired shards', 'bbbbAAAA', 'A', [0, 1, 2, 3], []],
+    ['retakes its own expired shards', 'aaaaAAAA', 'A', [0, 1, 2, 3], []],
     ['two that begin together share', '........', 'AB', [0, 2, 4, 6], []],
     ['a fair share moves nothing', 'AABBABBA', 'AB', [], []],
     ['nor does the larger one', 'AAABBCCC', 'ABC', [], []],
-    ['of a surplus the highest is given away', 'AAAAAAAA', 'AB', [], [7]],
+    ['releases the highest surplus shard', 'AAAAAAAA', 'AB', [], [7]],
     ['but not while the one before is free', 'AAAAAAA.', 'AB', [], []],
     ['one too many is given away too', 'AAAAABBB', 'AB', [], [4]],
-    ['who has too few waits', 'BBBBBBBB', 'AB', [], []],
-    ['and takes what is let go', 'BBBBBBB.', 'AB', [7], []],
-    ['what is left lying is anybody’s', 'AAAA_BBB', 'AB', [4], []],
-    ['who shuts down lets all go', 'AABBAABB', 'B', [], [0, 1, 4, 5]],
-    ['so does one whose broker is away', 'AABBAABB', 'A-B', [], [0, 1, 4, 5]],
-    ['which takes nothing, however long it lies', 'AA__BBBB', 'A-B', [], [0, 1]],
-    ['what another lets go so is taken at once', '....AAAA', 'AB-', [0, 1, 2, 3], []],
-    ['in doubt it keeps what it has, and no more', 'AA__BBBB', 'A?B', [], []],
+    ['waits when below its share', 'BBBBBBBB', 'AB', [], []],
+    ['and takes released shards', 'BBBBBBB.', 'AB', [7], []],
+    ['takes a long-free shard beyond its share', 'AAAA_BBB', 'AB', [4], []],
+    ['releases all at shutdown', 'AABBAABB', 'B', [], [0, 1, 4, 5]],
+    ['releases all without a broker', 'AABBAABB', 'A-B', [], [0, 1, 4, 5]],
+    ['takes nothing without a broker', 'AA__BBBB', 'A-B', [], [0, 1]],
+    ['takes over from one without a broker', '....AAAA', 'AB-', [0, 1, 2, 3], []],
+    ['with an unstable link, only keeps its shards', 'AA__BBBB', 'A?B', [], []],
     ['even beyond a share', 'AAAAAAAA', 'A?B', [], []],
-    ['nobody waits for one in doubt', 'AAAA....', 'AB?', [4, 5, 6, 7], []],
+    ['reserves nothing for one with an unstable link', 'AAAA....', 'AB?', [4, 5, 6, 7], []],
     ['without any broker all keep what they have', 'AAAAAAAA', 'A-B?', [], []],
     ['and share what is free', '........', 'A-B-', [0, 2, 4, 6], []],
   ])('%s', (_title, leases, live, take, release) => {
@@ -65,14 +65,14 @@ describe('planLeases', () => {
   });
 });
 
-/** Coordinators on one table, each looking and writing at moments of its own, as the store does. */
+/** Coordinators that read and write one table at different moments. */
 class World {
   now = NOW;
   rows: LeaseRow[];
   readonly seenAt = new Map<string, number>();
-  /** Of those that are not named the broker is there. */
+  /** The default is connected. */
   readonly brokers = new Map<string, BrokerState>();
-  /** What each may write by: as it was when it looked. */
+  /** How many shards each has taken. */
   readonly #moves = new Map<string, number>();
 
   constructor(shards: number) {
@@ -129,7 +129,7 @@ class World {
 const fleet = fc.subarray(['A', 'B', 'C', 'D', 'E'], { minLength: 1 });
 
 describe('a fleet that plans', () => {
-  test('shares fairly whoever comes, goes and dies, and then moves nothing', () => {
+  test('converges to fair shares as coordinators join, leave and die', () => {
     fc.assert(
       fc.property(fc.array(fleet, { minLength: 1, maxLength: 4 }), (fleets) => {
         const world = new World(16);
@@ -147,7 +147,7 @@ describe('a fleet that plans', () => {
     );
   });
 
-  test('is where a broker is, and moves nothing where there is none', () => {
+  test('moves shards to connected coordinators, and none in a broker outage', () => {
     const states = fc.record({
       A: fc.constantFrom<BrokerState>('there', 'doubtful', 'away'),
       B: fc.constantFrom<BrokerState>('there', 'doubtful', 'away'),
@@ -178,7 +178,7 @@ describe('a fleet that plans', () => {
     );
   });
 
-  test('settles from old views too, and raises the epoch with every change of owner', () => {
+  test('converges from stale views, and raises the epoch with every change of owner', () => {
     const action = fc.record({ owner: fc.constantFrom('A', 'B', 'C'), old: fc.boolean() });
     fc.assert(
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
@@ -206,7 +206,7 @@ describe('a fleet that plans', () => {
   test('leaves no shard without an owner for more than a step when one dies and one leaves', () => {
     const world = new World(16);
     for (let step = 0; step < 30; step++) world.step(['A', 'B', 'C']);
-    // C shuts down in order; B is dead and not known to be.
+    // C shuts down gracefully; B has died unnoticed.
     world.rows = world.rows.map((row) =>
       row.owner === 'C' ? { ...row, owner: null, expiresAtMs: world.now } : row,
     );
@@ -225,14 +225,14 @@ describe('a fleet that plans', () => {
 describe('a link to the broker', () => {
   const link = new BrokerLink(true, NOW);
   let now = NOW;
-  /** As it stands after so long; `up` and `down`: what became of the connection before. */
+  /** Applies a change of the connection, and returns the state `ms` later. */
   const after = (ms: number, news?: 'up' | 'down'): BrokerState => {
     if (news !== undefined) link.note(news === 'up', now);
     now += ms;
     return link.at(now);
   };
 
-  test('is relied on from the start, given up after a while, and trusted again after another', () => {
+  test('starts healthy, and changes state only after a delay', () => {
     expect(after(0)).toBe('there');
     expect(after(AWAY_MS - 1, 'down')).toBe('doubtful');
     expect(after(1, 'down')).toBe('away');
@@ -243,7 +243,7 @@ describe('a link to the broker', () => {
     expect(new BrokerLink(false, NOW).at(NOW + AWAY_MS)).toBe('away');
   });
 
-  test('is in doubt while it flaps, however long', () => {
+  test('stays doubtful while it flaps', () => {
     const seen = Array.from({ length: 400 }, (_, i) => after(1_500, i % 2 === 0 ? 'down' : 'up'));
     expect(new Set(seen)).toEqual(new Set(['doubtful']));
     expect(after(SETTLED_MS)).toBe('there');

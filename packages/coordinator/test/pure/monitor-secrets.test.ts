@@ -1,4 +1,4 @@
-/** Where a stored secret may go on being sent, and where it must be written again. */
+/** Which edits keep a stored secret, and which require entering it again. */
 import { completeMonitorWithSecrets, type MonitorInput } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { requireKept } from '../../src/monitors/monitor-secrets.ts';
@@ -42,7 +42,7 @@ const TCP: Input = {
   port: 25,
   tcp: { script: [{ startTls: true }, { send: SECRET }] },
 };
-const said = { send: kept('tcp.script.1.send') };
+const sendKept = { send: kept('tcp.script.1.send') };
 const GRPC: Input = { type: 'grpc', host: 'g.example', grpc: { headers: { 'x-key': SECRET } } };
 const keyed = { headers: { 'x-key': kept('grpc.headers.x-key') } };
 const WS: Input = { type: 'websocket', url: 'wss://w.example/', websocket: { send: SECRET } };
@@ -64,7 +64,7 @@ const password = kept('steps.sign-in.json.password');
 test.each<[string, Input, Input, string]>([
   ['the host of a step', JOURNEY, journey(stepAt('https://evil.example/', password)), '/url'],
   [
-    'whom another step reaches',
+    'the host of another step',
     JOURNEY,
     journey(stepAt(url, password), ELSEWHERE),
     'steps that reach https://evil.example',
@@ -86,14 +86,14 @@ test.each<[string, Input, Input, string]>([
     '/http/proxy',
   ],
   [
-    'that proof is asked for',
+    'certificate verification',
     HTTP,
     { url, http: { auth, tls: { verify: false } } },
     '/http/tls/verify',
   ],
-  ['who is trusted', HTTP, { url, http: { auth, tls: { ca: PEM } } }, '/http/tls/ca'],
+  ['the CA', HTTP, { url, http: { auth, tls: { ca: PEM } } }, '/http/tls/ca'],
   [
-    'the name to prove',
+    'the server name',
     HTTP,
     { url, http: { auth, tls: { serverName: 'e' } } },
     '/http/tls/serverName',
@@ -112,30 +112,20 @@ test.each<[string, Input, Input, string]>([
     'another place',
   ],
   [
-    'the host of a conversation',
+    'the host of a TCP script',
     TCP,
-    { ...TCP, host: 'evil.example', tcp: { script: [{ startTls: true }, said] } },
+    { ...TCP, host: 'evil.example', tcp: { script: [{ startTls: true }, sendKept] } },
     '/host',
   ],
   [
-    'the port of a conversation',
+    'the port of a TCP script',
     TCP,
-    { ...TCP, port: 26, tcp: { script: [{ startTls: true }, said] } },
+    { ...TCP, port: 26, tcp: { script: [{ startTls: true }, sendKept] } },
     '/port',
   ],
-  [
-    'that it is encrypted',
-    TCP,
-    { ...TCP, tcp: { script: [{ expect: 'x' }, said] } },
-    '/tcp/script',
-  ],
+  ['STARTTLS', TCP, { ...TCP, tcp: { script: [{ expect: 'x' }, sendKept] } }, '/tcp/script'],
   ['the host of a service', GRPC, { ...GRPC, host: 'evil.example', grpc: keyed }, '/host'],
-  [
-    'that a service is asked over TLS',
-    GRPC,
-    { ...GRPC, port: 443, grpc: { ...keyed, tls: false } },
-    '/grpc/tls',
-  ],
+  ['TLS for gRPC', GRPC, { ...GRPC, port: 443, grpc: { ...keyed, tls: false } }, '/grpc/tls'],
   [
     'the origin of a socket',
     WS,
@@ -164,7 +154,7 @@ test.each<[string, Input, Input, string]>([
   expect(found[0]?.[1]).toContain(why);
 });
 
-test('it is kept through any other change, and by stricter proof', () => {
+test('it is kept through other changes, including stricter verification', () => {
   const loose = { tls: { verify: false } };
   const before: Input = {
     url,
@@ -175,7 +165,7 @@ test('it is kept through any other change, and by stricter proof', () => {
   const now: Input = { url: path, interval: '5m', http: { auth, headers, method: 'POST' } };
   expect(faults(before, now)).toEqual([]);
   expect(
-    faults(TCP, { ...TCP, tcp: { script: [{ startTls: true }, said, { expect: 'x' }] } }),
+    faults(TCP, { ...TCP, tcp: { script: [{ startTls: true }, sendKept, { expect: 'x' }] } }),
   ).toEqual([]);
 });
 
@@ -188,7 +178,7 @@ test('it is kept by a step that is moved or renamed', () => {
   );
 });
 
-test('what is written again may go anywhere; what nothing is stored for is named where it is written', () => {
+test('a new value may go anywhere, and a missing secret is reported with its pointer', () => {
   const evil = 'https://evil.example/';
   expect(faults(HTTP, { url: evil, http: { auth: { bearer: 'planted' } } })).toEqual([]);
   const names = ['toString', 'http.headers.b'];

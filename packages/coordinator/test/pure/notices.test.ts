@@ -7,7 +7,7 @@ const BROKER: Trouble = {
   subject: '',
   detail: '',
   blinds: true,
-  isSure: true,
+  isConfirmed: true,
 };
 
 /** What each check notifies (+) and ends (-), with `stepMs` between checks. */

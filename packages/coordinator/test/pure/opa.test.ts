@@ -1,4 +1,4 @@
-/** A policy engine over HTTP that answers as documented, and in every other way. */
+/** OPA's valid and invalid responses. */
 import { DEFAULT_STAGES } from '@trustmonitor/alerting';
 import { GATE_RULES, type GateFacts } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
@@ -27,8 +27,8 @@ test('is queried through the Data API, and its decision applies', async () => {
       body: { input: { ...FACTS, thresholds } },
     },
   ]);
-  const said = ['not on\nFridays', `half \ud83d a pair`, 'x'.repeat(5_000)];
-  answer({ body: { result: { allow: false, reasons: said } } });
+  const given = ['not on\nFridays', `half \ud83d a pair`, 'x'.repeat(5_000)];
+  answer({ body: { result: { allow: false, reasons: given } } });
   const { judgement, fault } = await judgeFacts(FACTS, thresholds, {
     url: `${url}?token=hidden`,
     token: null,
@@ -79,7 +79,7 @@ test.each<[string, string, PolicyAnswer]>([
   expect(asked).toHaveLength(1);
 });
 
-test('what is signed never holds the token, whatever fetch says of it', async () => {
+test('signed reasons never contain the token', async () => {
   const { url } = await policyServer();
   const token = 'line\nbreak';
   const found = await askOpa({ url, token }, { ...FACTS, thresholds });
@@ -103,7 +103,7 @@ test('the gate stays closed if OPA is unreachable, or the service has no monitor
   expect(asked).toEqual([]);
 });
 
-test('the shipped policy and the page know every rule', async () => {
+test('the shipped policy and the docs cover every rule', async () => {
   const root = new URL('../../../../', import.meta.url);
   const [rego, tests, page] = await Promise.all(
     ['deploy/policy/gate.rego', 'deploy/policy/gate_test.rego', 'docs/gate.md'].map((path) =>

@@ -13,12 +13,12 @@ test.each([
   ['fra', 50.1],
   ['fra1', 50.1],
   ['tokyo-basement', 35.7],
-])('%s is where its name says', (region, latitude) => {
+])('%s is located by its name', (region, latitude) => {
   expect(placeNamed(region)?.latitude).toBe(latitude);
 });
 
 test.each(['rack-7', 'office', 'western', 'in-house', 'constructor', 'euro', '1'])(
-  '%s is nowhere',
+  '%s has no known location',
   (region) => {
     expect(placeNamed(region)).toBeNull();
   },

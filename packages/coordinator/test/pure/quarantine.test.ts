@@ -1,4 +1,4 @@
-/** Who is not asked, until when, and by what it shows. */
+/** Entering and leaving quarantine. */
 import type { Result } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import {
@@ -25,14 +25,14 @@ function enter(region: string, before = recordsOf(), nowMs = T0): RegionRecord {
   return record;
 }
 
-test('only as many are quarantined as the others can do without', () => {
+test('regions are quarantined only if the rest have a majority', () => {
   const [ap, eu] = [enter('ap'), lost('eu')];
   expect(namesOf(planEntries(eu, recordsOf(ap), MEMBERS, T0).withheld)).toEqual(['eu']);
-  // Two at once: it is not those regions that fail.
+  // Two at once point to a common cause.
   const both = planEntries(lost('ap', 'eu'), recordsOf(), MEMBERS, T0);
   expect([namesOf(both.enter), namesOf(both.withheld)]).toEqual([[], ['ap', 'eu']]);
   expect(both.withheld.map(({ sinceMs }) => sinceMs)).toEqual([null, null]);
-  // One that is out already is no news; and one group's regions are one vote.
+  // A quarantined region does not enter again; a group's regions share one vote.
   expect(planEntries(lost('ap'), recordsOf(ap), MEMBERS, T0)).toEqual({ enter: [], withheld: [] });
   const grouped = ['a', 'b', 'c', 'd'].map((region) => ({
     region,
@@ -43,7 +43,7 @@ test('only as many are quarantined as the others can do without', () => {
   expect(planEntries(lost('c', 'd'), recordsOf(), grouped, T0).enter).toEqual([]);
 });
 
-test('a region that is drained is not judged, and is one less to decide', () => {
+test('a drained region is not evaluated, and does not count towards the majority', () => {
   const drained = new Set(['eu']);
   const plan = (...regions: string[]) => {
     const { enter: out, withheld } = planEntries(
@@ -60,7 +60,7 @@ test('a region that is drained is not judged, and is one less to decide', () => 
   expect(plan('ap', 'eu')).toEqual([[], ['ap']]);
 });
 
-test('it votes again after enough answers in a row over the whole while, longer each time', () => {
+test('a region is released after its probation, which grows with each offence', () => {
   let record = enter('ap');
   const answer = (agrees: boolean, atMs: number): void => {
     record = afterAnswer(record, agrees, atMs);
@@ -72,7 +72,7 @@ test('it votes again after enough answers in a row over the whole while, longer 
   expect([record.agreeing, record.sinceMs]).toEqual([1, T0]);
   for (let i = 1; i < AGREEING; i++) answer(true, T0 + 60_000 + i * 15_000);
   expect([record.sinceMs, record.releasedAtMs]).toEqual([null, T0 + 120_000]);
-  // What comes later, of a question from before, changes nothing.
+  // A late result changes nothing.
   expect(afterAnswer(record, true, T0 + 130_000)).toBe(record);
 
   const again = enter('ap', recordsOf(record), T0 + 200_000);
@@ -82,7 +82,7 @@ test('it votes again after enough answers in a row over the whole while, longer 
   expect(enter('ap', recordsOf(released), T0 + 86_400_000).offence).toBe(1);
 });
 
-test('canaries that fail in two rounds count, if no other agent of the region does well', () => {
+test('two rounds of failing canaries count, unless another agent of the region is healthy', () => {
   const watch = new CanaryWatch();
   const note = (agent: string, round: string, failure: 'agent_offline' | 'server_error' | null) => {
     const outcome = failure === 'agent_offline' ? 'abstain' : failure === null ? 'up' : 'down';
@@ -106,7 +106,7 @@ test('canaries that fail in two rounds count, if no other agent of the region do
   expect(watch.offline(T0 + 120_001)).toEqual([]);
 });
 
-test('flagged agents count when they are wrong at large, and all of their region', () => {
+test('flags count only if all of a region’s agents are generally wrong', () => {
   const score = { ...unknownScore(T0), agreed: 4, disagreed: 6, flaggedAtMs: T0 };
   const trust = (agent: string, changes = {}) =>
     [agent, { agent, toldAtMs: null, score: { ...score, ...changes } }] as const;
@@ -117,22 +117,22 @@ test('flagged agents count when they are wrong at large, and all of their region
     candidatesOf({ offline: [], lost: [], alive, flagged: new Map(flagged) }, MEMBERS);
   expect(signs(trust('ap-1'), trust('eu-1'))).toEqual([{ region: 'ap', reason: 'flagged' }]);
   expect(signs(trust('eu-1'), trust('eu-2'))).toEqual([{ region: 'eu', reason: 'flagged' }]);
-  // Wrong about one monitor of many, or not often enough: its flag says so, and it votes.
+  // An agent that is rarely wrong stays flagged, but its region votes.
   expect(signs(trust('ap-1', { agreed: 500 }))).toEqual([]);
   expect(signs(trust('ap-1', { agreed: 0, disagreed: 1 }))).toEqual([]);
   expect(signs(trust('ap-1', { disagreed: 0, forged: 3 }))).toHaveLength(1);
-  // Each region once, by what explains the most.
+  // Each region appears once, with its most fundamental reason.
   const all = { offline: ['ap'], lost: ['ap'], alive, flagged: new Map([trust('ap-1')]) };
   expect(candidatesOf(all, MEMBERS)).toEqual([{ region: 'ap', reason: 'lost' }]);
 });
 
-test('probation asks about what is sure, a few at a time, and takes an answer to the question only', () => {
-  const sure = ['a', 'b', 'c', 'd'].map((id) => {
+test('probation uses a few stable monitors at a time, and accepts only matching results', () => {
+  const stable = ['a', 'b', 'c', 'd'].map((id) => {
     const watched = watchedOf(id);
     return { ...watched, state: { ...watched.state, verdict: 'up' as const } };
   });
   const doubtful = watchedOf('unjudged');
-  const list = new Map([...sure, doubtful].map((one) => [one.definition.id, one]));
+  const list = new Map([...stable, doubtful].map((one) => [one.definition.id, one]));
   const watchList = { all: () => list.values(), get: (id: string) => list.get(id) };
   const probation = new Probation();
   let made = 0;
@@ -142,16 +142,16 @@ test('probation asks about what is sure, a few at a time, and takes an answer to
   expect(first.map(({ watched, effect }) => [watched.definition.id, effect.regions])).toEqual(
     ['a', 'b', 'c'].map((id) => [id, ['eu']]),
   );
-  // Those that waited longest come next; none is asked about again too soon.
+  // Least recently used first, and none again too soon.
   expect(ask(T0 + 10_000).map(({ watched }) => watched.definition.id)).toEqual(['d']);
 
   const answer = (i: number, changes: Partial<Result>) => {
     const { watched, effect } = first[i]!;
     const { round } = effect;
     const place = { agent: 'eu-1', region: 'eu', round, monitor: watched.definition.id };
-    const said = { ...place, check: watched.checkDigest, final: true, outcome: 'up', ...changes };
+    const result = { ...place, check: watched.checkDigest, final: true, outcome: 'up', ...changes };
     return probation
-      .take([{ result: said as Result }], watchList, T0 + 1)
+      .take([{ result: result as Result }], watchList, T0 + 1)
       .map(({ stance }) => stance);
   };
   expect(probation.has(first[0]!.effect.round)).toBe(true);

@@ -7,7 +7,7 @@ const failed = (
   retry: 'soon' | 'slowly' | 'never' = 'soon',
 ) => ({ ok: false, retry, retryAfterSeconds, error: 'x' }) as const;
 
-test('waits longer each time, up to ten minutes, half of it at random', () => {
+test('backs off exponentially with jitter, up to ten minutes', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 439 }), (attempts) => {
       const full = Math.min(600, 2 * 2 ** (attempts - 1));
@@ -24,7 +24,7 @@ test("honours the receiver's delay, up to an hour", () => {
   expect(retryInSeconds(1, failed(0))).toBeGreaterThanOrEqual(1);
 });
 
-test('ends when it is of no use, and after about three days', () => {
+test('gives up on permanent failures, and after about three days', () => {
   expect(retryInSeconds(1, failed(null, 'never'))).toBeNull();
   expect(retryInSeconds(440, failed())).toBeNull();
   const total = Array.from({ length: 439 }, (_, i) => retryInSeconds(i + 1, failed())!);

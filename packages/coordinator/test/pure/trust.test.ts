@@ -1,4 +1,4 @@
-/** How far agents can be believed: what a round says of its voters, and what becomes of it. */
+/** Observations from rounds, and the resulting trust scores. */
 import fc from 'fast-check';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
@@ -68,16 +68,16 @@ describe('a round', () => {
       {},
       ['agrees', 'disagrees', 'agrees'],
     ],
-    ['who abstains', { eu: 'up', us: 'abstain', ap: 'up' }, {}, ['agrees', 'abstains', 'agrees']],
-    ['nobody, without k', { eu: 'up', us: 'down', ap: 'abstain' }, {}, ['abstains']],
+    ['an abstention', { eu: 'up', us: 'abstain', ap: 'up' }, {}, ['agrees', 'abstains', 'agrees']],
+    ['no vote without a quorum', { eu: 'up', us: 'down', ap: 'abstain' }, {}, ['abstains']],
     ['a lone up of the primary', { eu: 'up' }, { phase: 'primary', verdict: 'up' }, ['agrees']],
-    ['nobody by a lone up of a widened round', { eu: 'up' }, { verdict: 'unknown' }, []],
-    ['nobody, when either side has enough', { eu: 'up', us: 'down' }, { required: 1 }, []],
+    ['no lone up of a widened round', { eu: 'up' }, { verdict: 'unknown' }, []],
+    ['no vote if both sides have a quorum', { eu: 'up', us: 'down' }, { required: 1 }, []],
   ] as const)('judges %s', (_what, votes, changes, expected) => {
     expect(stances(votes, changes).map(([, stance]) => stance)).toEqual(expected);
   });
 
-  test('counts a group once, and one of two minds for neither side', () => {
+  test('counts a group once, and a split group for neither side', () => {
     const members = ['eu', 'us', 'ap'].map((region) => ({ region, group: 'one' }));
     expect(stances({ eu: 'down', us: 'down' }, { members })).toEqual([]);
     expect(stances({ eu: 'down', us: 'up', ap: 'up' }, { members, required: 1 })).toEqual([]);
@@ -85,14 +85,14 @@ describe('a round', () => {
 });
 
 describe('a flag', () => {
-  test('comes for always the opposite within 20 rounds', () => {
+  test('is raised after 14 consecutive disagreements', () => {
     expect(after(times(13, 'disagrees')).flaggedAtMs).toBeNull();
     const score = after(times(14, 'disagrees'));
     expect(score.flaggedAtMs).toBe(score.atMs);
     expect(doubtfulMonitors(score)).toEqual(['web']);
   });
 
-  test('comes for lies about one monitor among thousands of honest votes', () => {
+  test('is raised for lies about one monitor among thousands of honest votes', () => {
     let score = unknownScore(T0);
     for (let i = 1; i <= 20; i++) {
       const atMs = T0 + i * MINUTE;
@@ -107,7 +107,7 @@ describe('a flag', () => {
   test.each([
     ['1 % of failures', 0.01, 100_000],
     ['10 % of failures', 0.1, 50_000],
-  ])('does not come from %s that are independent', (_what, p, votes) => {
+  ])('is not raised by %s that are independent', (_what, p, votes) => {
     const numbers = chance(20_260_131);
     let score = unknownScore(T0);
     for (let i = 0; i < votes; i++) {
@@ -119,7 +119,7 @@ describe('a flag', () => {
     expect(agreementOf(score)).toBeCloseTo(1 - p, 2);
   });
 
-  test('goes when the agent agrees again for a while, or the monitor is gone', () => {
+  test('is cleared by renewed agreement, or when the monitor is gone', () => {
     const flagged = after(times(20, 'disagrees'));
     expect(after(times(5, 'agrees'), 'web', flagged).flaggedAtMs).toBe(
       after(times(14, 'disagrees')).flaggedAtMs,
@@ -128,7 +128,7 @@ describe('a flag', () => {
     expect(rescore(flagged, [], flagged.atMs + 25 * HOUR).flaggedAtMs).toBeNull();
   });
 
-  test('comes for forged batches, not for others that were turned away', () => {
+  test('is raised for forged batches, but not for other rejected ones', () => {
     const refused = (forged: boolean): Observation => ({
       type: 'refused',
       agent: 'eu-1',
@@ -148,7 +148,7 @@ describe('a flag', () => {
   });
 });
 
-test('whatever is seen, shares stay shares, memory stays bounded, and JSON keeps it all', () => {
+test('shares stay within 0 and 1, memory is bounded, and scores survive JSON', () => {
   const stance = fc.constantFrom<Stance[]>('agrees', 'disagrees', 'abstains');
   const step = fc.tuple(stance, fc.nat(3_000), fc.integer({ min: -HOUR, max: HOUR }));
   fc.assert(
@@ -174,7 +174,7 @@ test('whatever is seen, shares stay shares, memory stays bounded, and JSON keeps
   expect(Object.keys(rescore(unknownScore(T0), many, T0).doubts)).toHaveLength(2_000);
 });
 
-test('a batch that does not verify is a forgery; one of a clock that is off is not', () => {
+test('an invalid batch counts as forgery, but clock skew does not', () => {
   const received = { agent: 'eu-1', shard: 0, message: new Uint8Array(0), arrivedAtMs: T0 };
   const codes = ['signature.invalid', 'batch.invalid', 'batch.time', 'message.malformed'] as const;
   const forged = codes.map((code) => refusalOf(received, new TrustMonitorError(code, 'no')));

@@ -1,4 +1,4 @@
-/** Who may decide: fencing between coordinators, also of one that is paused in a transaction. */
+/** Fencing between coordinators, including one that is paused in a transaction. */
 import { describe, expect, test } from 'vitest';
 import {
   deregister,
@@ -25,11 +25,11 @@ const take = (db: typeof first, owner: string, ...shards: number[]) =>
   takeShards(db, owner, shards, TTL_SECONDS);
 const held = (db: typeof first, owner: string, epochs: ReadonlyMap<number, number>) =>
   db.transaction(async (tx) => [...(await holdShards(tx, owner, epochs))]);
-/** As if nobody had renewed for long. */
+/** Expires these leases. */
 const expire = (...shards: number[]) =>
   first.query(`update shard set expires_at = now() where id = any($1::smallint[])`, [shards]);
 
-test('only what is free is taken, and each taking raises the epoch of its shard alone', async () => {
+test('only free shards are taken, and each takeover raises that shard’s epoch', async () => {
   const a = await take(first, 'a', 1, 2, 3);
   expect([...a.keys()].toSorted()).toEqual([1, 2, 3]);
   expect((await take(second, 'b', 2, 3, 4)).size).toBe(1);
@@ -43,7 +43,7 @@ test('only what is free is taken, and each taking raises the epoch of its shard 
   expect(await held(second, 'b', new Map([[2, a.get(2) ?? 0]]))).toEqual([]);
 });
 
-test('what ran out and nobody took is renewed under its epoch', async () => {
+test('an expired shard that was not taken is renewed with the same epoch', async () => {
   const a = await take(first, 'renewing', 5, 6);
   await expire(5, 6);
   await take(second, 'b', 6);
@@ -57,7 +57,7 @@ test('what ran out and nobody took is renewed under its epoch', async () => {
   expect(leases[5]?.expiresAtMs).toBeGreaterThan(nowMs);
 });
 
-test('a takeover passes over what a transaction decides about, and a renewal does not wait', async () => {
+test('a takeover skips a locked shard, and a renewal does not wait for it', async () => {
   const a = await take(first, 'a', 7);
   await expire(7);
   await first.transaction(async (tx) => {
@@ -70,7 +70,7 @@ test('a takeover passes over what a transaction decides about, and a renewal doe
   expect(await held(first, 'a', a)).toEqual([]);
 });
 
-test('one that is paused inside its transaction is broken off, and its writes with it', async () => {
+test('the transaction of a paused coordinator is aborted and rolled back', async () => {
   const paused = await store.open({ idleInTransactionMs: 300 });
   const epochs = await take(paused, 'paused', 8);
   await store.database.query('create table if not exists written (by_whom text)');
@@ -78,7 +78,7 @@ test('one that is paused inside its transaction is broken off, and its writes wi
   const writing = paused.transaction(async (tx) => {
     await holdShards(tx, 'paused', epochs);
     await tx.query("insert into written values ('paused')");
-    // Paused here: the takeover can only come through once the server has had enough.
+    // The takeover succeeds only after the server's idle timeout.
     while ((await take(second, 'b', 8)).size === 0);
     await tx.query("insert into written values ('paused, later')");
   });
@@ -110,13 +110,13 @@ describe('a turn', () => {
   });
 });
 
-test('a coordinator lives while it renews, and ends an earlier one of its name', async () => {
+test('a coordinator is live while it renews, and evicts an earlier one with its name', async () => {
   const registered = () => selectLiveCoordinators(first, TTL_SECONDS, TTL_SECONDS / 2);
   const live = async () => (await registered()).map(({ id }) => id);
   await register(first, { id: 'x', name: 'host:7070' }, 'there', TTL_SECONDS);
   await register(first, { id: 'y', name: 'other:7070' }, 'there', TTL_SECONDS);
   await register(first, { id: 'y', name: 'other:7070' }, 'away', TTL_SECONDS);
-  // As a release that says nothing of its broker registers: by its silence it has one.
+  // An earlier release registers no broker state, and counts as connected.
   await first.query(
     `insert into coordinator (id, name, expires_at)
      values ('older', 'older:7070', now() + interval '10 s')`,
@@ -136,7 +136,7 @@ test('a coordinator lives while it renews, and ends an earlier one of its name',
   expect(await live()).toEqual([]);
 });
 
-test('a split fences what was decided about the parent, and its owner keeps both halves', async () => {
+test('a split fences decisions for the parent, and its owner keeps both halves', async () => {
   await expire(0);
   const before = await take(first, 'splitting', 0);
   expect(await second.transaction((tx) => splitNextShard(tx, 17))).toBe(16);

@@ -1,4 +1,4 @@
-/** The outbox under two couriers: each message once at a time, in the order of what it is about. */
+/** The outbox with two couriers: exclusive claims, and ordering by key. */
 import { cleanText } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { enqueue } from '../../src/alerts/channels/enqueue.ts';
@@ -31,7 +31,7 @@ beforeEach(async () => {
   await sql.rows('delete from outbox');
 });
 
-/** A message that says `n`, about all of `keys`. */
+/** Queues a message with payload `n` and these ordering keys. */
 async function write(n: number | string, keys: readonly string[] = [], channels = ['ops']) {
   await insertOutbox(database, { channels, incidents: [], keys, payload: { n } });
 }
@@ -53,13 +53,13 @@ async function drain(db: typeof database, channel: string): Promise<string[]> {
 test('two couriers never claim one message twice', async () => {
   for (let n = 0; n < 60; n++) await write(n, n % 2 === 0 ? ['even'] : [String(n)]);
   const claimed = (await Promise.all([database, other].map((db) => drain(db, 'ops')))).flat();
-  // One of them may see the head of the line taken and stop; what is left is the other's.
+  // A courier stops when the head of the queue is claimed, so drain the rest.
   claimed.push(...(await drain(database, 'ops')));
   expect(claimed).toHaveLength(60);
   expect(new Set(claimed).size).toBe(60);
 });
 
-test('a claim runs out, and the message comes again under its id', async () => {
+test('a message is retried with the same id after its claim expires', async () => {
   await write(1);
   const first = await claimOutbox(database, 'ops', 60);
   expect(await claimOutbox(other, 'ops', 60)).toBeNull();
@@ -68,14 +68,14 @@ test('a claim runs out, and the message comes again under its id', async () => {
   expect(again).toMatchObject({ id: first?.id, attempts: 2, createdAt: first?.createdAt });
 });
 
-test('a claim that was given back was no attempt', async () => {
+test('a released claim does not count as an attempt', async () => {
   await write(1);
   const first = await claimOutbox(database, 'ops', 60);
   await releaseClaim(database, first!.id);
   expect(await claimOutbox(other, 'ops', 60)).toMatchObject({ id: first?.id, attempts: 1 });
 });
 
-test('an end waits for its beginning, and for no other', async () => {
+test('a recovery waits only for its own alert', async () => {
   await write('opened', [one.id], ['ops', 'team']);
   await write('resolved', [one.id]);
   await write('other', [two.id]);
@@ -93,7 +93,7 @@ test('an end waits for its beginning, and for no other', async () => {
   expect(await claim('team')).toEqual({ n: 'opened' });
 });
 
-test('a message about several waits for each of them, and each later one for it', async () => {
+test('a message with several keys is ordered by each of them', async () => {
   await write('a opened', ['a']);
   await write('both', ['b', 'a']);
   await write('b resolved', ['b']);
@@ -107,7 +107,7 @@ test('a message about several waits for each of them, and each later one for it'
   expect(await claim()).toBeNull();
 });
 
-test('what is refused for days holds back nothing but what is about the same', async () => {
+test('a failing message blocks only messages with the same key', async () => {
   const kinds = PAYLOADS.filter(({ type }) => !type.startsWith('incident.'));
   for (const message of kinds) await enqueue(database, ['ops'], message);
   // Every one of them is refused.
@@ -123,7 +123,7 @@ test('what is refused for days holds back nothing but what is about the same', a
   ]);
 });
 
-test('what the release before writes, and has written, has its place too', async () => {
+test('messages from the previous release get the same ordering keys', async () => {
   const messages = [...PAYLOADS, incidentMessage({ type: 'incident.updated' })];
   for (const message of messages) await enqueue(database, ['now'], message);
   for (const message of messages) {
@@ -145,7 +145,7 @@ test('what the release before writes, and has written, has its place too', async
   expect(group?.keys).toEqual(group?.incidents);
 });
 
-test('a message that is given up makes way for the next', async () => {
+test('a message that is given up unblocks the next', async () => {
   await write('opened', ['a']);
   await write('resolved', ['a']);
   const opened = await claimOutbox(database, 'ops', 60);

@@ -1,4 +1,4 @@
-/** What objectives measure from rollups, against a reading of every single round and answer. */
+/** SLO measurements from rollups, compared with a brute-force count of rounds and responses. */
 import { BURN_WINDOWS_MS, startOf, bucketOf } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import { uuid7Time, type Result, type Verdict } from '@trustmonitor/protocol';
@@ -76,7 +76,7 @@ let made = 0;
 /** Totals over all windows, to prove that no figure was always zero. */
 const compared = { good: 0, bad: 0, slow: 0 };
 
-test('the same, whenever it is looked at and whatever is left out', async () => {
+test('rollups match the raw data at any time, with any maintenance', async () => {
   await fc.assert(
     fc.asyncProperty(history, async ({ steps, looksAt, excluded }) => {
       made += 1;
@@ -158,7 +158,7 @@ async function writeMonitor(id: string): Promise<void> {
   }
 }
 
-/** Its own of the first, and one about both, for which degraded is bad and partial good. */
+/** The first monitor's SLO, and a shared one for which degraded is bad and partial is good. */
 async function objectives(monitors: readonly string[]): Promise<Objective[]> {
   const stored = (await selectLevelledMonitors(database)).filter(({ id }) => monitors.includes(id));
   const level = { ...stored[0]!.level!, degraded: 'bad', partial: 'good' } as const;
@@ -275,7 +275,7 @@ function bruteForce(seen: readonly Seen[], { level }: Objective, within: Within)
   return sums;
 }
 
-/** A stretch, cut at every whole minute. */
+/** Splits a span at whole minutes. */
 function minutesOf(fromMs: number, toMs: number): [number, number][] {
   const parts: [number, number][] = [];
   for (let at = fromMs; at < toMs;) {

@@ -1,4 +1,4 @@
-/** Alertmanager, API v2: an alert with a beginning, and an end once it is over. */
+/** Alertmanager, API v2. */
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
@@ -14,9 +14,9 @@ import { linesOf, oneLine, plainUrl } from './text.ts';
  */
 const HOLDS_MS = 7 * 86_400_000;
 /**
- * An alert is over only if `endsAt` is past by Alertmanager's own clock; otherwise the later end that it
- * knows stays in force (`Alert.Merge` in its alert/alert.go), and the alert fires for days. So an end is
- * sent this much too early, which is more than clocks differ by, even with a wrong time zone.
+ * An alert resolves only if `endsAt` is in the past by Alertmanager's clock. Otherwise the later
+ * end wins (`Alert.Merge` in alert/alert.go), and the alert fires for days. So the end is backdated
+ * by more than any clock skew or wrong time zone.
  */
 const PAST_MS = 86_400_000;
 

@@ -23,19 +23,19 @@ export const deliverApprise: Deliver<'apprise'> = (channel, message, signal) => 
   return sendToEach(targets, message.recipients, ({ urls }) => send('/notify', { urls }));
 };
 
-/** The log of what it did comes as JSON, with what was sent (`info`) and what was not. */
+/** Asks for Apprise's log as JSON, which shows what was sent. */
 const headers = { accept: 'application/json', 'x-apprise-log-level': 'INFO' };
 
-/** Whatever plugin has sent something logs "Sent Slack notification." or the like. */
+/** Plugins log a success as "Sent Slack notification." or similar. */
 const SENT = /"Sent [^"]*notification/i;
 
-function judge({ status, words }: Answer): Judgement {
+function judge({ status, text }: Answer): Judgement {
   if (status === 204) {
     const error = 'Apprise has no configuration under this key, so nobody was notified (HTTP 204)';
     return { retry: 'slowly', error };
   }
   // A partial delivery, and Apprise cannot retry only the failed targets.
-  if (status === 424 && SENT.test(words)) return { retry: 'never' };
+  if (status === 424 && SENT.test(text)) return { retry: 'never' };
   return null;
 }
 

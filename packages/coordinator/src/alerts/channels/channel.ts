@@ -37,7 +37,7 @@ export function failedDelivery(retry: FailedDelivery['retry'], error: string): F
   return { ok: false, retry, retryAfterSeconds: null, error };
 }
 
-/** Delivers one message, before `signal` aborts. Never throws for what the receiver does. */
+/** Delivers one message before `signal` aborts. Receiver failures are returned, not thrown. */
 export type Deliver<T extends ChannelType> = (
   channel: OpenedChannel<T>,
   message: Message,

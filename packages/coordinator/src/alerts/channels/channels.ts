@@ -21,8 +21,8 @@ import { isSealedValue } from '../../monitors/monitor-secrets.ts';
 const DESTINATION = ['type', 'url', 'apiUrl', 'host', 'port', 'security', 'ca'] as const;
 
 /**
- * Writes the channel unless nothing changed. `stored` is what is there, and locked. A reference
- * keeps its stored value.
+ * Writes the channel if it has changed. `stored` must be locked. A secret reference keeps its
+ * stored value.
  */
 export async function writeChannel(
   tx: Queryable,
@@ -51,7 +51,7 @@ export function sealChannel(
     if (sealed === undefined) {
       throw refused(secret, `there is no stored secret ${secret.name}`, 'Write its value.');
     }
-    refuseOtherPlace(secret, input, stored);
+    requireSameDestination(secret, input, stored);
     return box.open(ownerOf(input), secret.name, sealed);
   };
   if (input.type === 'template') checkTemplate(input);
@@ -66,12 +66,12 @@ export function sealChannel(
 }
 
 /** Otherwise anyone who may edit channels could redirect a stored secret to themselves. */
-function refuseOtherPlace(
+function requireSameDestination(
   secret: KeptSecret,
   input: ChannelInput,
   stored: StoredChannel | null,
 ): void {
-  // The secrets of webhooks sign, and are not sent.
+  // Webhook secrets are only used for signing, and never sent.
   if (input.type === 'webhook' && stored?.definition.type === 'webhook') return;
   const now: Readonly<Record<string, unknown>> = input;
   const before: Readonly<Record<string, unknown>> = stored?.definition ?? {};
@@ -80,7 +80,7 @@ function refuseOtherPlace(
     (field) => typeof now[field] !== 'object' && now[field] !== before[field],
   );
   if (moved === undefined) return;
-  const hint = 'Write its value: a stored secret goes only where it was written for.';
+  const hint = 'Write its value: a stored secret is sent only to its original destination.';
   throw refused(secret, `/${moved} changes, so ${secret.name} cannot be kept`, hint);
 }
 

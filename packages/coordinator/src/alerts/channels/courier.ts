@@ -30,18 +30,18 @@ const SEND_TIMEOUT_MS = 10_000;
 /** Longer than sending one message can take, so that none is sent twice at once. */
 const CLAIM_SECONDS = 20;
 /** The outbox is polled this often, even without a wake-up. */
-const LOOK_EVERY_MS = 5_000;
-/** `timestamptz` is finer than a timer: looking a little late finds the message due. */
-const LOOK_LATE_MS = 2;
+const POLL_EVERY_MS = 5_000;
+/** `timestamptz` is finer than a timer, so polling slightly late ensures that the message is due. */
+const POLL_LATE_MS = 2;
 const FIRST_RETRY_SECONDS = 2;
 const LONGEST_RETRY_SECONDS = 600;
-/** About three days of trying. */
+/** About three days of retries. */
 const MAX_ATTEMPTS = 440;
 /** Failures caused by a gateway or a deployment clear quickly; others do not. */
 const QUICK_ATTEMPTS = 3;
 const FIRST_SLOW_SECONDS = 60;
 const LONGEST_SLOW_SECONDS = 3_600;
-/** About three days of trying, too. */
+/** Also about three days. */
 const MAX_SLOW_ATTEMPTS = 100;
 /**
  * After a partial delivery, failed recipients are retried for about 15 minutes, longer than
@@ -87,14 +87,14 @@ export class Courier {
     this.#repeater.wake();
   }
 
-  /** Breaks off deliveries in progress; they are tried again after the next start. */
+  /** Aborts running deliveries; they are retried after the next start. */
   async stop(): Promise<void> {
     this.#stop.abort();
     await this.#repeater.stop();
     await Promise.all(this.#workers.values());
   }
 
-  /** Starts a worker for each channel with something due; returns when to look again. */
+  /** Starts a worker for each channel with due messages. Returns the delay until the next poll. */
   async #startWorkers(): Promise<number> {
     try {
       const due = await selectOutboxDue(this.#database);
@@ -103,14 +103,14 @@ export class Courier {
         this.#workers.set(channel, this.#work(channel));
       }
       const idle = due.filter(({ channel }) => !this.#workers.has(channel));
-      return Math.min(LOOK_EVERY_MS, ...idle.map(({ dueInMs }) => dueInMs + LOOK_LATE_MS));
+      return Math.min(POLL_EVERY_MS, ...idle.map(({ dueInMs }) => dueInMs + POLL_LATE_MS));
     } catch (error) {
       this.#log.error({ err: error }, 'the outbox cannot be read');
-      return LOOK_EVERY_MS;
+      return POLL_EVERY_MS;
     }
   }
 
-  /** Delivers what is due for a channel, one message after the other. */
+  /** Delivers a channel's due messages in order. */
   async #work(channel: string): Promise<void> {
     try {
       while (!this.#stop.signal.aborted) {
@@ -175,7 +175,7 @@ function namesOf({ id, channel, payload }: OutboxRow): object {
   return { channel, message: id, traceIds: [traceId, ...others] };
 }
 
-/** Each once; a group has those of its alerts. */
+/** Deduplicated; for a group, the trace ids of its alerts. */
 function traceIdsOf(payload: Payload): string[] {
   const all = payload.type === 'alerts.grouped' ? payload.alerts : [payload];
   return [...new Set(all.flatMap((one) => ('trace' in one ? (one.trace?.id ?? []) : [])))];

@@ -1,4 +1,4 @@
-/** Discord, by a webhook of a channel: one embed. */
+/** Discord: one embed, sent to a channel webhook. */
 import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf, type Story } from './facts.ts';
@@ -42,7 +42,7 @@ function descriptionOf({ links, command }: Story): string {
   return whole.length <= MAX.description ? whole : (shown[0] ?? '').slice(0, MAX.description);
 }
 
-/** Every sign that Discord's Markdown, mentions and links are made of. */
+/** Escapes Discord's Markdown, mentions and links. */
 function escape(text: string): string {
   return oneLine(text).replace(/[\\`*_~|<>@#:[\]()-]/g, '\\$&');
 }

@@ -5,7 +5,7 @@ import type { Delivery } from './channel.ts';
 const RETRIES = ['soon', 'slowly', 'never'];
 
 interface Recipient {
-  /** As errors and the outbox name it: no secret. */
+  /** Appears in errors and in the outbox, so it must not be secret. */
   readonly name: string;
 }
 

@@ -32,13 +32,12 @@ export const deliverEmail: Deliver<'email'> = async (channel, message, signal) =
     const isRest = message.recipients !== undefined;
     if (isRest && refusals.length > 0) return refusedInPart(refusals);
     const retry = retryOf(refusals.length > 0 ? refusals : [error]);
-    return failedDelivery(retry, wordsOf(error));
+    return failedDelivery(retry, describeError(error));
   } finally {
     transport.close();
   }
 };
 
-/** All, or the rest of them. */
 function recipientsOf({ to }: OpenedChannel<'email'>, { recipients }: Message): readonly string[] {
   if (recipients === undefined) return to;
   const rest = new Set(recipients.map(normalised));
@@ -63,9 +62,9 @@ function refusalsIn(outcome: unknown): readonly Refusal[] {
   return (outcome as { rejectedErrors?: readonly Refusal[] }).rejectedErrors ?? [];
 }
 
-/** The other recipients have got it. */
+/** The other recipients received the mail. */
 function refusedInPart(refusals: readonly Refusal[]): Delivery {
-  const words = refusals.map((one) => `${one.recipient}: ${wordsOf(one)}`);
+  const words = refusals.map((one) => `${one.recipient}: ${describeError(one)}`);
   return {
     ...failedDelivery(retryOf(refusals), `refused for ${words.join('; ')}`),
     refusedFor: refusals.map(({ recipient }) => recipient),
@@ -132,4 +131,4 @@ function retryOf(errors: readonly unknown[]): 'soon' | 'slowly' {
   return isPermanent ? 'slowly' : 'soon';
 }
 
-const wordsOf = (error: unknown): string => oneLine(errorText(error));
+const describeError = (error: unknown): string => oneLine(errorText(error));

@@ -29,7 +29,7 @@ export interface Story {
   readonly keys: readonly string[];
   /** A title that stays the same for the alert's whole life. */
   readonly thread: string;
-  /** What it is about, for lists that are sorted by it. */
+  /** The monitor or SLO that it concerns, for sorting. */
   readonly subject: string;
   readonly at: Timestamp;
   readonly since: Timestamp;
@@ -42,7 +42,6 @@ const MARKS: Readonly<Record<Severity, string>> = {
   info: '🔵',
 };
 
-/** A symbol for the severity. */
 export function markOf({ alert, severity }: Story): string {
   return alert === 'close' ? '🟢' : MARKS[severity];
 }
@@ -68,12 +67,12 @@ export function fact(label: string, value: string): Fact {
 }
 
 /** `2026-01-31 12:00:00 UTC` */
-export function inWords(at: Timestamp): string {
+export function formatUtc(at: Timestamp): string {
   return `${at.slice(0, 10)} ${at.slice(11, 19)} UTC`;
 }
 
 export function timeFacts({ since, at }: Pick<Story, 'since' | 'at'>, isOver: boolean): Fact[] {
-  const start = fact('Since', inWords(since));
+  const start = fact('Since', formatUtc(since));
   return isOver ? [start, fact('Lasted', formatSpan(Date.parse(at) - Date.parse(since)))] : [start];
 }
 
@@ -82,7 +81,7 @@ export function withRunbook(link: Link, { runbook }: { readonly runbook?: string
   return [link, { label: 'Runbook', url: runbook ?? '' }].filter(({ url }) => isHttp(url));
 }
 
-/** Where to click: the monitor's own runbook, or that of the system; empty for none. */
+/** The URL of the monitor's runbook, or else of the built-in one; empty if there is none. */
 export function runbookOf(of: {
   readonly runbook: string | null;
   readonly links: { readonly runbook?: string };
@@ -95,7 +94,6 @@ export function runbookFacts(runbook: string | null): Fact[] {
   return runbook === null || isHttp(runbook) ? [] : [fact('Runbook', runbook)];
 }
 
-/** A monitor's runbook is any text. */
 export function isHttp(url: string): boolean {
   return /^https?:\/\/[^\s]+$/.test(url) && URL.canParse(url);
 }

@@ -1,4 +1,4 @@
-/** Google Chat, by a webhook of a space: one card, in one thread for each alert. */
+/** Google Chat: one card per message, and one thread per alert. */
 import { createHash } from 'node:crypto';
 import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
@@ -23,7 +23,7 @@ function messageOf(payload: Payload): object {
   const title = `${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`;
   const key = createHash('sha256').update(story.keys.join('\n')).digest('hex').slice(0, 32);
   return {
-    // Read in notifications; unlike `text` it knows neither markup nor mentions.
+    // Shown in notifications. Unlike `text`, it supports neither markup nor mentions.
     fallbackText: title,
     thread: { threadKey: `trustmonitor-${key}` },
     cardsV2: [{ cardId: 'alert', card: { header: { title }, sections: sectionsOf(story) } }],

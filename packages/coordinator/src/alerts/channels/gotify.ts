@@ -5,7 +5,7 @@ import { storyOf } from './story.ts';
 import { cut, linesOf, oneLine, plainUrl } from './text.ts';
 
 const MAX = { title: 250, message: 10_000 };
-/** Android sounds from 4 on, and shows from 8 on above everything else. */
+/** Android plays a sound from priority 4, and shows a pop-up from 8. */
 const PRIORITY = { critical: 10, error: 8, warning: 5, info: 5 } as const;
 
 export const deliverGotify: Deliver<'gotify'> = (channel, { payload }, signal) => {

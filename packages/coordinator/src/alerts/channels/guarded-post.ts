@@ -34,7 +34,7 @@ export async function guardedPost(
   }
 }
 
-/** The connection goes to the very addresses that were checked, so a name cannot change in between. */
+/** Connects to exactly the addresses that were checked, which prevents DNS rebinding. */
 function guardedLookup(guard: Guard): LookupFunction {
   return (host, options, done) => {
     lookup(host, { ...options, all: true }, (error, found) => {

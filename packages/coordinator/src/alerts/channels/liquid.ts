@@ -1,6 +1,6 @@
 /**
- * Templates that operators write, in Liquid (https://liquidjs.com). They see the values that they are
- * given and nothing else: no files, no other templates, no prototypes.
+ * Operators' Liquid templates (https://liquidjs.com). They can access only the given values: no
+ * files, other templates or prototypes.
  */
 import { Liquid } from 'liquidjs';
 
@@ -18,7 +18,7 @@ const MAX_CHARS = 256_000;
 
 const engine = new Liquid({
   ...LIMITS,
-  // Partials and layouts are looked up here alone.
+  // Keeps partials and layouts from being loaded from disk.
   templates: {},
   ownPropertyOnly: true,
   strictFilters: true,

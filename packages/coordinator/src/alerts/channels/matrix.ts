@@ -11,7 +11,7 @@ const MAX = { title: 600, value: 500, facts: 20, text: 12_000 };
 
 export const deliverMatrix: Deliver<'matrix'> = (channel, { id, payload }, signal) => {
   const room = encodeURIComponent(channel.roomId);
-  // The same transaction id is the same message, however often it is sent.
+  // The transaction id makes retries idempotent.
   const path = `/_matrix/client/v3/rooms/${room}/send/m.room.message/${encodeURIComponent(id)}`;
   const headers = { authorization: `Bearer ${channel.accessToken}` };
   const url = under(channel.url, path);

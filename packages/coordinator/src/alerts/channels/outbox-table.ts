@@ -1,13 +1,12 @@
-/** Messages to be delivered, written in the transaction that they are about. */
+/** The outbox: messages are queued in the transaction that causes them. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 
 export interface NewMessage {
-  /** Each gets one. */
   readonly channels: readonly string[];
-  /** Incidents that it is about: none for what is about the monitoring itself. */
+  /** Empty for messages about the monitoring itself. */
   readonly incidents: readonly Uuid7[];
-  /** What it is about. Messages of a channel that share one of these arrive in their order. */
+  /** A channel's messages that share a key are delivered in order. */
   readonly keys: readonly string[];
   readonly payload: unknown;
 }
@@ -49,8 +48,8 @@ const HAS_TURN = `
       join outbox_turn e on e.channel = w.channel and e.key = own.key and e.number < w.number)`;
 
 /**
- * Claims the next due message of a channel by moving its next attempt to `claimSeconds` ahead:
- * if this process dies, another takes it up again after that. Null when nothing is due.
+ * Claims a channel's next due message by postponing it for `claimSeconds`, after which another
+ * process retries it if this one dies. Null if none is due.
  */
 export async function claimOutbox(
   db: Queryable,
@@ -70,7 +69,7 @@ export async function claimOutbox(
   return rows[0] ?? null;
 }
 
-/** Gives up a claim whose message was not sent: it is due at once, and nothing was tried. */
+/** Makes an unsent message due again, without counting the attempt. */
 export async function releaseClaim(db: Queryable, id: string): Promise<void> {
   await db.query(
     `update outbox set attempts = attempts - 1, next_attempt_at = now()

@@ -1,4 +1,4 @@
-/** One HTTP request to a receiver, and what its answer means. */
+/** Sends one HTTP request to a receiver, and interprets the response. */
 import { STATUS_CODES } from 'node:http';
 import { fetch, type Headers } from 'undici';
 import { failedDelivery, type Delivery, type FailedDelivery } from './channel.ts';
@@ -6,18 +6,17 @@ import { oneLine } from './text.ts';
 
 export interface Post {
   readonly url: string;
-  /** POST, unless it says otherwise. */
   readonly method?: 'POST' | 'PUT';
   readonly body: unknown;
   readonly headers?: Readonly<Record<string, string>>;
-  /** For a service whose answers mean something else than their status alone says. */
+  /** For services whose status code alone is misleading. */
   readonly judge?: (answer: Answer) => Judgement;
 }
 
 export interface Answer {
   readonly status: number;
-  /** How its body begins. */
-  readonly words: string;
+  /** The start of the body. */
+  readonly text: string;
 }
 
 /**
@@ -26,14 +25,13 @@ export interface Answer {
  */
 export type Judgement = Partial<Omit<FailedDelivery, 'ok'>> | 'delivered' | null;
 
-/** Headers of a body that is a form. */
 export const FORM = { 'content-type': 'application/x-www-form-urlencoded' } as const;
 
 export function formOf(fields: Readonly<Record<string, string>>): string {
   return new URLSearchParams(fields).toString();
 }
 
-/** A path below a base URL, whose own path is kept: proxies and successors of a service have one. */
+/** Appends to the base URL's own path, which proxies and compatible services may have. */
 export function under(base: string, path: string): string {
   return base.replace(/\/+$/, '') + path;
 }
@@ -44,7 +42,7 @@ const MAX_ANSWER_BYTES = 16_384;
 /** "The receiver wants no more of this" (Standard Webhooks). */
 const GONE = 410;
 /** Temporary failures. */
-const PASSING: readonly number[] = [408, 421, 423, 425, 429];
+const TEMPORARY_STATUSES: readonly number[] = [408, 421, 423, 425, 429];
 
 /** Posts JSON; a string body is sent unchanged. */
 export async function post(request: Post, signal: AbortSignal): Promise<Delivery> {
@@ -66,12 +64,12 @@ export async function post(request: Post, signal: AbortSignal): Promise<Delivery
       await response.body?.cancel();
       return { ok: true };
     }
-    const answer = { status: response.status, words: await startOf(response.body) };
+    const answer = { status: response.status, text: await startOf(response.body) };
     const judgement = judge?.(answer) ?? null;
     if (judgement === 'delivered' || (response.ok && judgement === null)) return { ok: true };
     return { ...refusalOf(answer, response.headers), ...judgement };
   } catch (error) {
-    return failedDelivery('soon', wordsOf(error));
+    return failedDelivery('soon', describeError(error));
   }
 }
 
@@ -86,7 +84,7 @@ export async function postAll(posts: readonly Post[], signal: AbortSignal): Prom
 
 function retryAfterStatus(status: number): FailedDelivery['retry'] {
   if (status === GONE) return 'never';
-  return status >= 400 && status < 500 && !PASSING.includes(status) ? 'slowly' : 'soon';
+  return status >= 400 && status < 500 && !TEMPORARY_STATUSES.includes(status) ? 'slowly' : 'soon';
 }
 
 /** The start of a response body. Read errors are ignored. */
@@ -107,27 +105,27 @@ async function startOf(body: AsyncIterable<Uint8Array> | null): Promise<string> 
   return Buffer.concat(chunks).subarray(0, MAX_ANSWER_BYTES).toString('utf8');
 }
 
-function refusalOf({ status, words }: Answer, headers: Headers): FailedDelivery {
+function refusalOf({ status, text }: Answer, headers: Headers): FailedDelivery {
   return {
     ok: false,
     retry: retryAfterStatus(status),
-    retryAfterSeconds: retryAfter(headers.get('retry-after')) ?? retryAfterIn(words),
-    error: sentenceOf(status, words),
+    retryAfterSeconds: retryAfter(headers.get('retry-after')) ?? retryAfterIn(text),
+    error: sentenceOf(status, text),
   };
 }
 
-function sentenceOf(status: number, words: string): string {
+function sentenceOf(status: number, text: string): string {
   const isRedirect = status >= 300 && status < 400;
-  const said = oneLine(words).trim();
+  const found = oneLine(text).trim();
   return [
     `HTTP ${status} ${STATUS_CODES[status] ?? ''}`.trim(),
     isRedirect ? '; redirects are not followed' : '',
     // A short excerpt of an HTML page is useless.
-    said === '' || said.startsWith('<') ? '' : `: ${said}`,
+    found === '' || found.startsWith('<') ? '' : `: ${found}`,
   ].join('');
 }
 
-/** `Retry-After` in seconds: given so, or as a date (RFC 9110 section 10.2.3). */
+/** Converts `Retry-After`, a number or a date (RFC 9110 section 10.2.3), to seconds. */
 function retryAfter(value: string | null): number | null {
   if (value === null) return null;
   if (/^\d{1,6}(?:\.\d{1,6})?$/.test(value)) return Math.ceil(Number(value));
@@ -135,14 +133,14 @@ function retryAfter(value: string | null): number | null {
   return untilMs > 0 ? Math.ceil(untilMs / 1_000) : null;
 }
 
-/** Telegram and Discord say it in the answer's body, and Matrix in milliseconds. */
-function retryAfterIn(words: string): number | null {
-  const said = /"retry_after(_ms)?"\s*:\s*(\d{1,9}(?:\.\d{1,6})?)/.exec(words);
-  if (said === null) return null;
-  return Math.ceil(Number(said[2]) / (said[1] === undefined ? 1 : 1_000));
+/** Telegram and Discord put the delay in the body; so does Matrix, in milliseconds. */
+function retryAfterIn(text: string): number | null {
+  const found = /"retry_after(_ms)?"\s*:\s*(\d{1,9}(?:\.\d{1,6})?)/.exec(text);
+  if (found === null) return null;
+  return Math.ceil(Number(found[2]) / (found[1] === undefined ? 1 : 1_000));
 }
 
-function wordsOf(error: unknown): string {
+function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   return error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message;
 }

@@ -9,7 +9,7 @@ import { cut, linesOf, oneLine, plainUrl } from './text.ts';
 
 const API = 'https://api.pushover.net';
 const MAX = { title: 250, message: 1_024, url: 512 };
-/** How often an emergency sounds until it is confirmed, and for how long: three hours at most. */
+/** An emergency repeats every minute until it is confirmed, for at most three hours. */
 const EMERGENCY = { priority: '2', retry: '60', expire: '10800' };
 
 export const deliverPushover: Deliver<'pushover'> = (channel, { payload }, signal) => {
@@ -58,7 +58,7 @@ function priorityOf(
   return { ...EMERGENCY, tags: keys.map(tagOf).join(',') };
 }
 
-/** Tags are words, and a key can hold anything. */
+/** Hashed because a key may contain characters that a tag cannot. */
 function tagOf(key: string): string {
   return createHash('sha256').update(key).digest('hex').slice(0, 20);
 }

@@ -4,7 +4,7 @@ import { secretFieldsOf, type OpenedChannel } from '@trustmonitor/protocol';
 /** Redacting shorter values would mangle ordinary words. */
 const SHORTEST = 4;
 
-/** Receivers repeat what they were sent, and errors of the network name addresses. */
+/** Receivers may echo the request, and network errors contain URLs. */
 export function withoutSecrets(text: string, channel: OpenedChannel): string {
   // A webhook's URL is hidden from read-only users.
   const fields = channel.type === 'webhook' ? ['url'] : [];

@@ -1,4 +1,4 @@
-/** Kinds of channels. Adding one is a file beside this and a line here. */
+/** Channel types. To add one, add a file to this folder and a line here. */
 import { TrustMonitorError, type ChannelType, type OpenedChannel } from '@trustmonitor/protocol';
 import { deliverAlertmanager } from './alertmanager.ts';
 import { deliverApprise } from './apprise.ts';

@@ -1,4 +1,4 @@
-/** Slack, by an incoming webhook: Block Kit. */
+/** Slack: Block Kit, sent to an incoming webhook. */
 import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf } from './facts.ts';
@@ -15,7 +15,7 @@ export const deliverSlack: Deliver<'slack'> = async ({ url }, { payload }, signa
   return post({ url, body }, signal);
 };
 
-/** All words from outside are in `plain_text`, which knows neither markup nor mentions. */
+/** Untrusted text goes into `plain_text`, which supports neither markup nor mentions. */
 function payloadOf(payload: Payload): object {
   const story = storyOf(payload);
   const title = `${markOf(story)} ${oneLine(story.title)}`;
@@ -24,13 +24,13 @@ function payloadOf(payload: Payload): object {
     plain(`${label}\n${oneLine(value)}`, MAX.field),
   );
   return {
-    // Read in notifications, and by what shows no blocks.
+    // Shown in notifications, and by clients without block support.
     text: escapeTags(cut(title, MAX.text)),
     unfurl_links: false,
     unfurl_media: false,
     blocks: [
       { type: 'header', text: plain(title, MAX.header) },
-      // A header is short: nothing of the sentence may be lost.
+      // Repeat a title that the header truncates.
       ...(title.length > MAX.header ? [section(plain(title, MAX.text))] : []),
       { type: 'section', fields },
       ...(links === '' ? [] : [section({ type: 'mrkdwn', text: cut(links, MAX.text) })]),

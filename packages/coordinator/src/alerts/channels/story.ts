@@ -16,7 +16,7 @@ import {
   commonOf,
   timeFacts,
   fact,
-  inWords,
+  formatUtc,
   isHttp,
   markOf,
   runbookFacts,
@@ -75,7 +75,7 @@ function ofIncident(message: IncidentMessage): Story {
       fact('Target', monitor.target),
       fact('Verdict', verdict),
       ...(isOver ? [] : agreement(message)),
-      fact(isOver ? 'It was' : 'Reason', reason),
+      fact(isOver ? 'Original reason' : 'Reason', reason),
       // Missing in messages from older coordinators.
       ...((message.cause ?? null) === null ? [] : [fact('Cause', message.cause ?? '')]),
       ...((message.users ?? null) === null ? [] : [fact('Users', message.users ?? '')]),
@@ -111,7 +111,7 @@ function ofFlapping(message: OlderFlapping): Story {
       fact('Monitor', monitor.name),
       fact('Target', monitor.target),
       fact('Verdict', verdict),
-      fact('Since', inWords(since)),
+      fact('Since', formatUtc(since)),
       ...runbookFacts(runbook),
     ],
     links: [
@@ -147,7 +147,7 @@ function ofGroup(message: GroupMessage): Story {
   };
 }
 
-/** The list of incidents; where none is among them, the place of the first. */
+/** Links to the incident list, or to the first alert if none is an incident. */
 function placesOf(stories: readonly Story[]): Link[] {
   const links = stories.flatMap((story) => story.links);
   const incident = links.find(({ label }) => label === 'Incident');
@@ -185,7 +185,7 @@ function ofUnknown(message: MonitoringMessage): Story {
         ? []
         : [fact('Monitors', monitors.join(', ') + (unnamed > 0 ? ` and ${unnamed} more` : ''))]),
       ...(silentRegions.length === 0 ? [] : [fact('No answer from', silentRegions.join(', '))]),
-      fact('Since', inWords(message.since)),
+      fact('Since', formatUtc(message.since)),
     ],
     links: withRunbook({ label: 'Agents', url: message.links.agents }, message.links),
     severity: 'error',
@@ -202,7 +202,7 @@ function ofNotice(message: NoticeMessage): Story {
     facts: [
       fact('Topic', topic),
       ...(subjects.length === 0 ? [] : [fact('About', subjects.join(', '))]),
-      fact('Since', inWords(message.since)),
+      fact('Since', formatUtc(message.since)),
     ],
     links: withRunbook({ label: 'Notices', url: message.links.notices }, message.links),
     severity: 'error',
@@ -224,7 +224,7 @@ function ofSlo(message: SloMessage): Story {
       fact('Objective', name),
       ...(objective === null
         ? []
-        : [fact('Promised', `${objective.target} % ${sli} in ${objective.window}`)]),
+        : [fact('Target', `${objective.target} % ${sli} in ${objective.window}`)]),
       ...(objective === null ? [] : [fact('Burn rate', rates)]),
       ...timeFacts(message, isOver),
     ],
@@ -262,7 +262,7 @@ function ofAnomaly(message: AnomalyMessage): Story {
     facts: [
       fact('Monitor', monitor.name),
       fact('Target', monitor.target),
-      fact(isOver ? 'Over, as' : 'Seen', reason),
+      fact(isOver ? 'Ended because' : 'Seen', reason),
       ...(regions.length === 0 ? [] : [fact('Regions', regions.join(', '))]),
       ...timeFacts(message, isOver),
       ...runbookFacts(runbook),
@@ -285,7 +285,7 @@ function ofAnomaly(message: AnomalyMessage): Story {
 function ofTest(message: { type: string; at: Timestamp; summary: string }): Story {
   return {
     ...commonOf({ ...message, since: message.at }, false),
-    facts: [fact('Sent at', inWords(message.at))],
+    facts: [fact('Sent at', formatUtc(message.at))],
     links: [],
     severity: 'info',
     alert: 'pulse',

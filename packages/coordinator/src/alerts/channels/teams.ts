@@ -1,4 +1,4 @@
-/** Microsoft Teams, by a workflow's webhook: an Adaptive Card. */
+/** Microsoft Teams: an Adaptive Card, sent to a workflow webhook. */
 import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf } from './facts.ts';
@@ -47,7 +47,7 @@ function payloadOf(payload: Payload): object {
   };
 }
 
-/** Text blocks understand Markdown; runs of a rich text block show what they are given. */
+/** Text blocks interpret Markdown; the runs of a rich text block do not. */
 function line(...inlines: object[]): object {
   return { type: 'RichTextBlock', inlines };
 }

@@ -1,4 +1,4 @@
-/** Telegram, by a bot: `sendMessage` with HTML. */
+/** Telegram: the Bot API's `sendMessage`, with HTML. */
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf } from './facts.ts';
 import { post, under } from './post.ts';
@@ -6,7 +6,7 @@ import { storyOf } from './story.ts';
 import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
 
 const API = 'https://api.telegram.org';
-/** A message has 4096 characters at most; what escaping adds is not counted, and stays below. */
+/** A message holds at most 4096 characters, not counting escapes. */
 const MAX = { title: 600, value: 300, facts: 9 };
 
 export const deliverTelegram: Deliver<'telegram'> = async (channel, { payload }, signal) => {

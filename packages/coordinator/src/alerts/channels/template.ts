@@ -63,11 +63,11 @@ function requireJson(text: string): void {
     JSON.parse(text);
   } catch (cause) {
     const hint = 'Write {{ title | json }}, which adds the quotes, not "{{ title }}"';
-    throw new Error(`it makes no valid JSON (${errorText(cause)}). ${hint}`, { cause });
+    throw new Error(`the output is not valid JSON (${errorText(cause)}). ${hint}`, { cause });
   }
 }
 
-/** With quotes and lines, as names and reasons can have them. */
+/** Contains characters that need escaping, as real names and reasons may. */
 const SAMPLE: Message = {
   id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
   createdAt: new Date(0),
@@ -78,7 +78,7 @@ const SAMPLE: Message = {
   },
 };
 
-/** Throws `input.invalid` for templates that could not make a message. */
+/** Throws `input.invalid` if the template cannot render a sample message. */
 export function checkTemplate(input: ChannelInput & { readonly type: 'template' }): void {
   const { body, headers = {} } = input;
   try {

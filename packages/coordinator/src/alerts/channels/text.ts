@@ -1,8 +1,8 @@
-/** Text within the bounds that receivers set. */
+/** Truncates and escapes text for receivers. */
 import { cleanText } from '@trustmonitor/protocol';
 import { factsWithin, type Story } from './facts.ts';
 
-/** At most `limit` UTF-16 units; what is cut off is marked, and no character is cut in two. */
+/** Truncates to `limit` UTF-16 units without splitting a character, and marks the cut. */
 export function cut(text: string, limit: number): string {
   if (text.length <= limit) return text;
   return `${text.slice(0, limit - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
@@ -50,7 +50,7 @@ const RTL = String.raw`[\u0590-\u08FF\uFB1D-\uFDFF\uFE70-\uFEFC]`;
 const RTL_RUN = new RegExp(String.raw`${RTL}(?:\P{L}*?${RTL})*`, 'gu');
 
 /**
- * Without line breaks and what steers text, so that a name cannot pretend to be a fact. Right-to-left words are
- * isolated (UAX #9): chats take the direction of a whole line from its first letter.
+ * Removes line breaks and control characters, so that a name cannot forge a fact. Right-to-left
+ * words are isolated (UAX #9), because chat clients take a line's direction from its first letter.
  */
 export const oneLine = (text: string): string => cleanText(text).replace(RTL_RUN, '\u2068$&\u2069');

@@ -12,8 +12,8 @@ const API = 'https://api.twilio.com';
 const MAX = { text: 300, spoken: 500, url: 150 };
 
 /**
- * Numbers that cannot be written to or called, whatever is tried: not a number, not in this country,
- * unsubscribed, not a mobile (https://www.twilio.com/docs/api/errors).
+ * Permanent errors: invalid number, country not enabled, unsubscribed, not a mobile number
+ * (https://www.twilio.com/docs/api/errors).
  */
 const UNREACHABLE: readonly number[] = [21_211, 21_214, 21_215, 21_408, 21_610, 21_614];
 
@@ -56,7 +56,7 @@ function spoken({ title }: Story): string {
   return `<Response><Say loop="2">TrustMonitor. ${words}.</Say></Response>`;
 }
 
-function judge({ words }: Answer): Judgement {
-  const code = Number(/"code"\s*:\s*(\d+)/.exec(words)?.[1]);
+function judge({ text }: Answer): Judgement {
+  const code = Number(/"code"\s*:\s*(\d+)/.exec(text)?.[1]);
   return UNREACHABLE.includes(code) ? { retry: 'never' } : null;
 }

@@ -1,6 +1,6 @@
 /**
- * The key by which push services know this network (VAPID, RFC 8292). It follows from the coordinators'
- * secret key, so all of them have the same, and a restored backup keeps the subscriptions.
+ * The key that identifies this network to push services (VAPID, RFC 8292). It is derived from the
+ * secret key, so all coordinators share it, and subscriptions survive a restore.
  */
 import { createECDH } from 'node:crypto';
 import type { SecretBox } from '../../runtime/secret-box.ts';
@@ -12,7 +12,7 @@ export interface VapidKeys {
 }
 
 export function vapidKeysOf(box: SecretBox): VapidKeys {
-  // One number in four billion is no key of the curve.
+  // About one value in four billion is not a valid key for the curve.
   for (let attempt = 1; ; attempt++) {
     const privateKey = box.deriveKey(`web push ${attempt}`);
     const curve = createECDH('prime256v1');

@@ -10,7 +10,7 @@ import { cutBytes, linesOf, oneLine, plainUrl } from './text.ts';
 
 /** A push service takes 4096 bytes, encrypted (RFC 8030 section 7.2). */
 const MAX_BYTES = { title: 400, body: 1_800, url: 1_000 };
-/** A phone that was off for longer learns from the console. */
+/** A device that is offline for longer misses the notification. */
 const KEPT_SECONDS = 86_400;
 
 export const deliverWebPush: Deliver<'webpush'> = async (channel, { payload }, signal, vapid) => {

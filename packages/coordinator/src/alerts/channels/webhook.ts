@@ -19,7 +19,7 @@ interface Attempt {
   readonly body: string;
 }
 
-/** One signature for each secret, so that a receiver can change to the next at any time. */
+/** One signature per secret, so that receivers can rotate at any time. */
 export function webhookHeaders(
   { id, atSeconds, body }: Attempt,
   secrets: readonly string[] = [],

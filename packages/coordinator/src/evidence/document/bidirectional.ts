@@ -1,4 +1,4 @@
-/** Text with right-to-left words. PDFKit shapes such a word, but knows nothing of the order of words (UAX #9). */
+/** Bidirectional text. PDFKit shapes right-to-left words, but does not reorder them (UAX #9). */
 import bidiFactory, { type Bidi } from 'bidi-js';
 
 type Pdf = PDFKit.PDFDocument;
@@ -9,7 +9,7 @@ const WORDS = ['Hebrew', 'Arabic', 'Nko']
   .map((script) => String.raw`(?:(?=\p{L})\p{scx=${script}}\p{M}*)+`)
   .join('|');
 const WORD = new RegExp(WORDS, 'u');
-/** What is drawn in one go: a right-to-left word or another character. A non-joiner only ends a word. */
+/** A unit of drawing: a right-to-left word or one other character. A non-joiner only ends a word. */
 const PIECE = new RegExp(String.raw`${WORDS}|[^\u200C]\p{M}*`, 'gu');
 
 /** Writes wrapped text, and leaves `pdf.y` below it. */
@@ -32,7 +32,7 @@ export function writeText(pdf: Pdf, text: string, left: number, top: number, wid
   pdf.y = y;
 }
 
-/** Breaks at spaces, and elsewhere in what is longer than a line. */
+/** Breaks at spaces, and inside words that are longer than a line. */
 function wrap(pdf: Pdf, paragraph: string, width: number): string[] {
   const widthOf = (text: string): number =>
     [...text.matchAll(PIECE)].reduce((sum, [piece]) => sum + pdf.widthOfString(piece), 0);

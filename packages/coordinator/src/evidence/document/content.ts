@@ -1,4 +1,4 @@
-/** What the document of an incident or a report says. All of it is read from the signed file that it carries. */
+/** The content of an incident's or report's document, taken entirely from the attached signed file. */
 import {
   asOfFile,
   creditInWords,

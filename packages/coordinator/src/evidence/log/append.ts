@@ -1,4 +1,4 @@
-/** Appends to the transparency log, in the transaction of what is recorded. */
+/** Appends to the transparency log, in the transaction that stores the documents. */
 import { appendLeaves, leafHash, logLeafOf } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Envelope } from '@trustmonitor/protocol';
@@ -20,10 +20,7 @@ export interface Loggable {
   readonly publicKeys: readonly Uint8Array[];
 }
 
-/**
- * Appends in the order given and returns the place of each, by digest. What must not be logged
- * twice must not be given twice: the table refuses it.
- */
+/** Appends in order, and returns each leaf's index by digest. The table rejects duplicates. */
 export async function appendToLog(
   tx: Queryable,
   items: readonly Loggable[],

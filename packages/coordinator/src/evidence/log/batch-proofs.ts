@@ -1,11 +1,11 @@
-/** What an agent, as a witness, demands: that its own batches stand in the tree. */
+/** Inclusion proofs of an agent's own batches, which it requires before it cosigns. */
 import { encodeBase64 } from '@trustmonitor/evidence';
 import type { WitnessRequest } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import { selectAgentBatchIndexes, selectLogIndexes } from '../../store/log.ts';
 import { inclusionPaths } from './proofs.ts';
 
-/** As many as one message may carry; the witness names the others once it misses them. */
+/** The limit per message. The witness asks for any that are missing. */
 const MAX_PROOFS = 1_024;
 
 export async function batchProofsFor(
@@ -16,7 +16,7 @@ export async function batchProofsFor(
   return prove(db, await selectAgentBatchIndexes(db, agent, from, size, MAX_PROOFS), size);
 }
 
-/** Those of these batches that stand in the tree of `size` leaves. */
+/** Skips batches that are not in the tree of `size` leaves. */
 export async function proofsOfBatches(
   db: Queryable,
   digests: readonly string[],

@@ -1,13 +1,13 @@
 /**
  * Signs tree heads and has them cosigned.
  *
- *     idle -- the log grew --> asking -- all answered, or enough did and some lingered --> idle
- *                                |
- *                                +-- nobody answers for long: a newer head takes its place
+ *     idle   -- the log grew ---------------------------------> asking
+ *     asking -- all replied, or a quorum did LINGER_MS ago ---> idle
+ *     asking -- no quorum in time ----------------------------> idle, then a newer head
  *
- * One head is asked about at a time. A head that is never cosigned is no loss: a later one
- * covers its leaves too. What is cosigned is stored, then sent to all agents, whose next batches
- * name it: so votes cannot be made before it.
+ * Only one head is pending at a time. Losing one is harmless, since a later head covers its leaves.
+ * A cosigned head is stored and sent to all agents. Their next batches refer to it, which proves
+ * that those votes are newer.
  */
 import {
   addSignatureLines,
@@ -40,28 +40,28 @@ import type { TaskParts } from '../../lease/periodic-task.ts';
 const HEAD_EVERY_MS = 1_000;
 /** Once the policy is met, the slower witnesses get this long. */
 const LINGER_MS = 300;
-/** A head that is not cosigned by then gives way to a newer one. */
-const GIVE_WAY_MS = 5_000;
+/** A head without a quorum is replaced after this time. */
+const COSIGN_TIMEOUT_MS = 5_000;
 
 export interface CheckpointerParts extends TaskParts {
   readonly bus: Bus;
   readonly transparency: Pick<Transparency, 'signer' | 'council'>;
-  /** Where public witnesses answer, by their names in the policy, if not where that says. */
+  /** Overrides the policy's URLs of public witnesses, by name. */
   readonly witnessUrls: ReadonlyMap<string, string>;
 }
 
-/** The head that is being asked about. */
-interface Asking {
-  /** Who is asked, and who must answer: as it was when the head was signed. */
+/** The head that awaits cosignatures. */
+interface PendingHead {
+  /** The witnesses and policies at the time of signing. */
   readonly council: Council;
   readonly size: number;
   readonly note: string;
   readonly askedAtMs: number;
   /** Signature lines by the key that made them. */
   readonly lines: Map<string, string>;
-  /** Agents that said no, or whose answer is in. */
+  /** Agents that cosigned or refused. */
   readonly answered: Set<string>;
-  /** Agents that have been shown the batches that they said are missing. */
+  /** Agents that were sent proofs of the batches that they reported missing. */
   readonly shown: Set<string>;
   enoughAtMs: number | null;
 }
@@ -72,7 +72,7 @@ export class Checkpointer {
   #public: HttpWitnesses;
   /** Size of the newest tree that each witness is known to have cosigned. */
   readonly #known = new Map<string, number>();
-  #asking: Asking | null = null;
+  #pending: PendingHead | null = null;
   #newestSize = 0;
   #publishedAtMs = -Infinity;
   #subscription: { unsubscribe(): void } | null = null;
@@ -86,7 +86,7 @@ export class Checkpointer {
     const { bus, database, log } = this.#parts;
     const newest = await selectNewestCheckpoint(database, { cosigned: true });
     this.#newestSize = newest?.size ?? 0;
-    this.#asking = null;
+    this.#pending = null;
     this.#public = new HttpWitnesses(this.#parts);
     this.#subscription = onWitnessReply(
       bus,
@@ -111,25 +111,25 @@ export class Checkpointer {
 
   async #turn(): Promise<number> {
     try {
-      const asking = this.#asking;
-      if (asking !== null && this.#isDone(asking)) await this.#publish(asking);
-      if (this.#asking === null) await this.#askAboutNewest();
+      const head = this.#pending;
+      if (head !== null && this.#isDone(head)) await this.#publish(head);
+      if (this.#pending === null) await this.#askAboutNewest();
     } catch (error) {
-      this.#parts.log.error({ err: error }, 'no checkpoint could be made');
+      this.#parts.log.error({ err: error }, 'cannot create a checkpoint');
     }
-    return this.#asking === null ? HEAD_EVERY_MS : LINGER_MS;
+    return this.#pending === null ? HEAD_EVERY_MS : LINGER_MS;
   }
 
-  #isDone(asking: Asking): boolean {
+  #isDone(head: PendingHead): boolean {
     const now = this.#parts.clock();
-    if (asking.enoughAtMs === null) {
-      if (now - asking.askedAtMs < GIVE_WAY_MS) return false;
-      this.#parts.log.warn({ size: asking.size }, 'too few witnesses answered; asking again');
-      this.#asking = null;
+    if (head.enoughAtMs === null) {
+      if (now - head.askedAtMs < COSIGN_TIMEOUT_MS) return false;
+      this.#parts.log.warn({ size: head.size }, 'too few witnesses answered; asking again');
+      this.#pending = null;
       return false;
     }
-    const all = asking.answered.size === asking.council.witnesses.length;
-    return all || now - asking.enoughAtMs >= LINGER_MS;
+    const all = head.answered.size === head.council.witnesses.length;
+    return all || now - head.enoughAtMs >= LINGER_MS;
   }
 
   async #askAboutNewest(): Promise<void> {
@@ -138,13 +138,13 @@ export class Checkpointer {
     const elapsedMs = Math.abs(clock() - this.#publishedAtMs);
     const growth = { cosignedSize: this.#newestSize, size: tree.size, elapsedMs };
     if (!(await isCheckpointDue(database, growth))) return;
-    // After the tree: the policy must be no older than what the tree holds.
+    // Read after the tree, so that the policy is at least as new as its leaves.
     const council = await transparency.council(database, this.#newestSize);
     const { signer } = transparency;
     const root = headOf(tree, nodeVerifier.sha256);
     const note = signCheckpoint({ origin: council.origin, size: tree.size, root }, signer);
     await insertCheckpoint(database, { size: tree.size, root, note });
-    this.#asking = {
+    this.#pending = {
       council,
       size: tree.size,
       note,
@@ -154,27 +154,27 @@ export class Checkpointer {
       shown: new Set(),
       enoughAtMs: isEnough(council, new Set()) ? clock() : null,
     };
-    const asking = this.#asking;
-    this.#askPublic(asking);
-    for (const witness of council.witnesses) await this.#ask(asking, witness);
+    const head = this.#pending;
+    this.#askPublic(head);
+    for (const witness of council.witnesses) await this.#ask(head, witness);
   }
 
-  #askPublic(asking: Asking): void {
+  #askPublic(head: PendingHead): void {
     const { witnessUrls } = this.#parts;
-    for (const { name, url: stated } of asking.council.others) {
+    for (const { name, url: stated } of head.council.others) {
       const url = witnessUrls.get(name) ?? stated?.replace(/\/+$/, '');
       if (url === undefined) continue;
-      void this.#public.ask({ name, url }, asking, (lines) => {
-        if (this.#asking !== asking) return;
-        this.#takeLines(asking, name, lines);
+      void this.#public.ask({ name, url }, head, (lines) => {
+        if (this.#pending !== head) return;
+        this.#takeLines(head, name, lines);
         this.#repeater.wake();
       });
     }
   }
 
-  /** `missing` are batches that it has asked to be shown, besides those since the older tree. */
+  /** `missing`: batches that the witness wants proven, besides those added since its last tree. */
   async #ask(
-    { size, note }: Asking,
+    { size, note }: PendingHead,
     { agent }: Witness,
     missing: readonly string[] = [],
   ): Promise<void> {
@@ -194,58 +194,58 @@ export class Checkpointer {
   }
 
   #take(reply: WitnessReply): void {
-    const asking = this.#asking;
-    const witness = asking?.council.witnesses.find(({ agent }) => agent === reply.agent);
-    if (asking === null || witness === undefined || reply.checkpoint !== asking.size) return;
-    // It knows a larger tree than we ever signed, by our own account: that is a refusal.
-    const isBehind = reply.size <= asking.size;
-    if (reply.status === 409 && isBehind && !asking.answered.has(reply.agent)) {
-      this.#askAgain(asking, witness, reply.size);
+    const head = this.#pending;
+    const witness = head?.council.witnesses.find(({ agent }) => agent === reply.agent);
+    if (head === null || witness === undefined || reply.checkpoint !== head.size) return;
+    // A witness that has seen a larger tree than ours is refusing.
+    const isBehind = reply.size <= head.size;
+    if (reply.status === 409 && isBehind && !head.answered.has(reply.agent)) {
+      this.#askAgain(head, witness, reply.size);
       return;
     }
-    if (reply.missing.length > 0 && !asking.shown.has(reply.agent)) {
-      asking.shown.add(reply.agent);
-      this.#askOnceMore(asking, witness, reply.missing);
+    if (reply.missing.length > 0 && !head.shown.has(reply.agent)) {
+      head.shown.add(reply.agent);
+      this.#resend(head, witness, reply.missing);
       return;
     }
-    asking.answered.add(reply.agent);
+    head.answered.add(reply.agent);
     if (reply.status === 200 && reply.line !== null) {
-      this.#known.set(witness.agent, asking.size);
-      this.#takeLines(asking, witness.name, [reply.line]);
+      this.#known.set(witness.agent, head.size);
+      this.#takeLines(head, witness.name, [reply.line]);
     } else void this.#alarm(witness, reply);
     this.#repeater.wake();
   }
 
-  /** It knows another tree than we thought, as after a restart of either of us. */
-  #askAgain(asking: Asking, witness: Witness, size: number): void {
+  /** The witness has a different tree size than expected, as after a restart. */
+  #askAgain(head: PendingHead, witness: Witness, size: number): void {
     if (this.#known.get(witness.agent) === size) {
-      asking.answered.add(witness.agent);
+      head.answered.add(witness.agent);
       return;
     }
     this.#known.set(witness.agent, size);
-    this.#askOnceMore(asking, witness, []);
+    this.#resend(head, witness, []);
   }
 
-  #askOnceMore(asking: Asking, witness: Witness, missing: readonly string[]): void {
-    this.#ask(asking, witness, missing).catch((error: unknown) => {
-      this.#parts.log.error({ err: error, witness: witness.name }, 'a witness cannot be asked');
+  #resend(head: PendingHead, witness: Witness, missing: readonly string[]): void {
+    this.#ask(head, witness, missing).catch((error: unknown) => {
+      this.#parts.log.error({ err: error, witness: witness.name }, 'cannot contact a witness');
     });
   }
 
-  /** One of the lines must be by a witness's key; those by others are left out. */
-  #takeLines(asking: Asking, witness: string, lines: readonly string[]): void {
+  /** Ignores lines that no known witness signed. */
+  #takeLines(head: PendingHead, witness: string, lines: readonly string[]): void {
     const { clock, log } = this.#parts;
-    const { council, note } = asking;
+    const { council, note } = head;
     const signed = lines.flatMap((line) => {
       const key = signerOf(note, line, council);
       return key === undefined ? [] : [[nameOfKey(key), line] as const];
     });
     if (signed.length === 0) log.error({ witness }, 'a cosignature does not verify');
-    for (const [name, line] of signed) asking.lines.set(name, line);
-    if (isEnough(council, new Set(asking.lines.keys()))) asking.enoughAtMs ??= clock();
+    for (const [name, line] of signed) head.lines.set(name, line);
+    if (isEnough(council, new Set(head.lines.keys()))) head.enoughAtMs ??= clock();
   }
 
-  /** A witness refuses a head: somebody lost data, or somebody lies. Never to be passed over. */
+  /** A refusal means data loss or tampering, and must never be ignored. */
   async #alarm(
     witness: Witness,
     { status, reason, checkpoint, size }: WitnessReply,
@@ -264,19 +264,19 @@ export class Checkpointer {
     });
   }
 
-  async #publish(asking: Asking): Promise<void> {
+  async #publish(head: PendingHead): Promise<void> {
     const { database, bus, clock } = this.#parts;
-    const note = addSignatureLines(asking.note, [...asking.lines.values()]);
+    const note = addSignatureLines(head.note, [...head.lines.values()]);
     const isFirst = await updateCosigned(database, {
-      size: asking.size,
+      size: head.size,
       cosigned: note,
       noteDigest: digestOf(encodeUtf8(note)),
-      cosignedAtMs: asking.enoughAtMs ?? clock(),
+      cosignedAtMs: head.enoughAtMs ?? clock(),
     });
-    this.#newestSize = asking.size;
+    this.#newestSize = head.size;
     this.#publishedAtMs = clock();
-    this.#asking = null;
-    // Another coordinator's checkpointer was earlier, and has sent its checkpoint.
+    this.#pending = null;
+    // Otherwise another coordinator has already sent its checkpoint.
     if (isFirst) sendSeen(bus, { v: 1, note });
   }
 }

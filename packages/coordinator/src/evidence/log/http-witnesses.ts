@@ -1,12 +1,11 @@
 /**
- * Public witnesses of the policy, asked over HTTP (https://c2sp.org/tlog-witness). All at once, each
- * with a deadline and at most one request in progress; one that fails is left alone for a while. The
- * agents on the bus are never waited for by these, nor these by them.
+ * Public witnesses, contacted over HTTP (https://c2sp.org/tlog-witness) in parallel and
+ * independently of the agents. Each has a deadline and at most one request in flight.
  *
- *     asked -- 200, a signature line ----------> given to the checkpointer
- *     asked -- 409, another size --------------> asked again, from there
- *     asked -- no answer, 5xx, 429 ------------> left alone, twice as long each time
- *     asked -- any other refusal --------------> an alarm, and left alone
+ *     200 with a signature ----> passed to the checkpointer
+ *     409 with another size ---> retried from that size
+ *     no response, 5xx, 429 ---> exponential backoff
+ *     any other refusal -------> logged as an error, then backoff
  */
 import { formatAddCheckpoint } from '@trustmonitor/evidence';
 import { timeLimit } from '@trustmonitor/timeouts';
@@ -14,14 +13,13 @@ import { boundedBody } from '../bounded-body.ts';
 import { consistencyPath } from './proofs.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
 
-/** A witness that is no agent, and where it answers. */
+/** A witness that is not an agent. */
 export interface HttpWitness {
   /** Its name in the policy. */
   readonly name: string;
   readonly url: string;
 }
 
-/** A checkpoint as the log signed it. */
 export interface Head {
   readonly size: number;
   readonly note: string;
@@ -31,26 +29,25 @@ const TIMEOUT_MS = 5_000;
 const MAX_ANSWER_BYTES = 16 * 1024;
 const FIRST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 60_000;
-/** A witness may sign with several keys; ours is among the first lines or nowhere. */
+/** A witness may sign with several keys; only the first lines are read. */
 const MAX_LINES = 16;
 
-/** What is known of one witness. */
-interface Standing {
-  /** Size of the tree that it is thought to know. */
+interface WitnessState {
+  /** The last tree size that the witness is known to have. */
   size: number;
   busy: boolean;
   notBeforeMs: number;
   pauseMs: number;
 }
 
-interface Answered {
+interface Reply {
   readonly status: number;
   readonly body: string;
 }
 
 export class HttpWitnesses {
   readonly #parts: TaskParts;
-  readonly #standing = new Map<string, Standing>();
+  readonly #states = new Map<string, WitnessState>();
   readonly #stop = new AbortController();
 
   constructor(parts: TaskParts) {
@@ -63,23 +60,23 @@ export class HttpWitnesses {
 
   /** Skips a witness that is busy or backing off. `onLines` receives its cosignatures. */
   async ask(witness: HttpWitness, head: Head, onLines: (lines: string[]) => void): Promise<void> {
-    const standing = this.#standingOf(witness);
+    const state = this.#stateOf(witness);
     const { clock, log } = this.#parts;
-    if (standing.busy || clock() < standing.notBeforeMs) return;
-    standing.busy = true;
+    if (state.busy || clock() < state.notBeforeMs) return;
+    state.busy = true;
     try {
-      const answer = await this.#askTwice(witness, standing, head);
+      const answer = await this.#askTwice(witness, state, head);
       if (this.#stop.signal.aborted) return;
       if (answer.status === 200) {
-        standing.size = head.size;
-        standing.pauseMs = 0;
+        state.size = head.size;
+        state.pauseMs = 0;
         onLines(linesOf(answer.body));
         return;
       }
-      this.#pause(standing);
+      this.#pause(state);
       const fields = { witness: witness.name, status: answer.status, checkpoint: head.size };
-      if (isPassing(answer.status)) {
-        log.warn(fields, 'a public witness cannot answer now');
+      if (isTemporary(answer.status)) {
+        log.warn(fields, 'a public witness is temporarily unavailable');
       } else {
         log.error(
           { ...fields, reason: answer.body.slice(0, 300) },
@@ -88,29 +85,29 @@ export class HttpWitnesses {
       }
     } catch (error) {
       if (this.#stop.signal.aborted) return;
-      this.#pause(standing);
+      this.#pause(state);
       log.warn({ err: error, witness: witness.name }, 'a public witness cannot be reached');
     } finally {
-      standing.busy = false;
+      state.busy = false;
     }
   }
 
-  /** It knows another tree than we thought, as after a restart: then it says which. */
-  async #askTwice(witness: HttpWitness, standing: Standing, head: Head): Promise<Answered> {
-    const first = await this.#post(witness, Math.min(standing.size, head.size), head);
+  /** Retries once if the witness reports a different tree size, as after a restart. */
+  async #askTwice(witness: HttpWitness, state: WitnessState, head: Head): Promise<Reply> {
+    const first = await this.#post(witness, Math.min(state.size, head.size), head);
     const known = /^(0|[1-9]\d{0,15})\n$/.exec(first.body)?.[1];
-    // A larger tree than was ever signed, by our own account, is a refusal.
+    // A witness that has seen a larger tree than ours is refusing.
     if (first.status !== 409 || known === undefined || Number(known) > head.size) return first;
-    standing.size = Number(known);
-    const second = await this.#post(witness, standing.size, head);
+    state.size = Number(known);
+    const second = await this.#post(witness, state.size, head);
     return second.status === 409 ? { ...second, status: 503 } : second;
   }
 
-  async #post({ url }: HttpWitness, oldSize: number, { size, note }: Head): Promise<Answered> {
+  async #post({ url }: HttpWitness, oldSize: number, { size, note }: Head): Promise<Reply> {
     const proof = await consistencyPath(this.#parts.database, oldSize, size);
     const response = await fetch(`${url}/add-checkpoint`, {
       method: 'POST',
-      // Not followed: whom the log trusts with its heads is for the operator to say.
+      // The operator chooses the witnesses, so redirects are not followed.
       redirect: 'manual',
       headers: { 'content-type': 'text/plain; charset=utf-8', 'user-agent': 'TrustMonitor' },
       body: formatAddCheckpoint({ oldSize, proof, note }),
@@ -120,25 +117,25 @@ export class HttpWitnesses {
     return { status: response.status, body: body.toString('utf8') };
   }
 
-  #standingOf({ name }: HttpWitness): Standing {
-    const standing = this.#standing.get(name) ?? {
+  #stateOf({ name }: HttpWitness): WitnessState {
+    const state = this.#states.get(name) ?? {
       size: 0,
       busy: false,
       notBeforeMs: 0,
       pauseMs: 0,
     };
-    this.#standing.set(name, standing);
-    return standing;
+    this.#states.set(name, state);
+    return state;
   }
 
-  #pause(standing: Standing): void {
-    standing.pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(FIRST_PAUSE_MS, standing.pauseMs * 2));
-    standing.notBeforeMs = this.#parts.clock() + standing.pauseMs;
+  #pause(state: WitnessState): void {
+    state.pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(FIRST_PAUSE_MS, state.pauseMs * 2));
+    state.notBeforeMs = this.#parts.clock() + state.pauseMs;
   }
 }
 
-/** Will pass by itself: overload, or somebody else who asked in between. */
-const isPassing = (status: number): boolean => status >= 500 || status === 429;
+/** Overload, or a race with another request. */
+const isTemporary = (status: number): boolean => status >= 500 || status === 429;
 
 const linesOf = (body: string): string[] =>
   body

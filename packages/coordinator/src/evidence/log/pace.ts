@@ -5,10 +5,10 @@
 import type { Queryable } from '../../store/database.ts';
 
 export const QUIET_HEAD_EVERY_MS = 10_000;
-/** A checkpoint for each leaf of such a log takes 20 MB at most. */
+/** Up to this size, one checkpoint per leaf takes at most 20 MB. */
 const SMALL_LOG_LEAVES = 20_000;
 /** Well below the proofs that one request to a witness can carry. */
-const MOST_WAITING_LEAVES = 256;
+const MAX_WAITING_LEAVES = 256;
 
 interface Growth {
   readonly cosignedSize: number;
@@ -23,7 +23,7 @@ export async function isCheckpointDue(
 ): Promise<boolean> {
   if (size === cosignedSize) return false;
   if (size < SMALL_LOG_LEAVES || elapsedMs >= QUIET_HEAD_EVERY_MS) return true;
-  if (size - cosignedSize >= MOST_WAITING_LEAVES) return true;
+  if (size - cosignedSize >= MAX_WAITING_LEAVES) return true;
   const { rows } = await db.query(
     "select from log_entry where idx >= $1 and idx < $2 and kind <> 'batch'",
     [cosignedSize, size],

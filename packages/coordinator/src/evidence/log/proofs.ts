@@ -18,8 +18,8 @@ import { loadTiles } from './tile-cache.ts';
 const { sha256 } = nodeVerifier;
 
 /**
- * Audit paths of these leaves in the tree of `size` leaves. Together they read each tile once, and hash
- * what they share once: the newest tile is in nearly all of them, and is not full yet.
+ * Audit paths of these leaves in the tree of `size` leaves. Each tile is read and hashed once:
+ * nearly all paths share the latest, partial tile.
  */
 export async function inclusionPaths(
   db: Queryable,
@@ -30,7 +30,7 @@ export async function inclusionPaths(
   return buildProofs(db, plans);
 }
 
-/** Proof that the tree of `oldSize` leaves is the beginning of that of `size`. */
+/** Proof that the tree of `oldSize` leaves is a prefix of the tree of `size`. */
 export async function consistencyPath(
   db: Queryable,
   oldSize: number,
@@ -67,9 +67,8 @@ export async function placesOf(
 }
 
 /**
- * Proof of one payload in the smallest cosigned checkpoint that covers it, as a
- * c2sp.org/tlog-proof with the signatures that `policy` knows. Null while no such checkpoint exists: the
- * witnesses have not answered.
+ * A c2sp.org/tlog-proof against the first cosigned checkpoint that covers the payload, with the
+ * signatures that `policy` accepts. Null until such a checkpoint exists.
  */
 export async function tlogProofOf(
   db: Queryable,

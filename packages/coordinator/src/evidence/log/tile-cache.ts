@@ -1,7 +1,6 @@
 /**
- * Tiles for proofs, out of memory where they were read before. A full tile never changes, and with
- * it the heads that were computed over its hashes are kept: at a million leaves a proof then reads
- * one row or none, and hashes a third of what it would.
+ * Caches full tiles, which never change, with their computed subtree hashes. At a million leaves, a
+ * proof then reads at most one row, and hashes a third as much.
  */
 import { TILE_WIDTH, Tile, type TileId } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
@@ -12,7 +11,7 @@ import { selectTiles, tileKey } from '../../store/log.ts';
 /** About 40 kB each with all heads: 10 MB. */
 const MAX_TILES = 256;
 
-/** By what they were read through: what a transaction reads may be rolled back with it. */
+/** One cache per `Queryable`: tiles read in a transaction may be rolled back. */
 const caches = new WeakMap<Queryable, Map<string, Tile>>();
 
 /** All these tiles, in one query at most. Throws `internal` for one that is not stored. */
@@ -41,7 +40,7 @@ export async function loadTiles(
   };
 }
 
-/** A Map keeps the order of insertion: the tile goes to its end, and the one at its front goes. */
+/** LRU eviction, using the Map's insertion order. */
 function keep(cache: Map<string, Tile>, key: string, tile: Tile): void {
   cache.delete(key);
   cache.set(key, tile);

@@ -1,4 +1,4 @@
-/** Opens the network's log: whose it is, and that every key ring stands in it. */
+/** Opens the network's transparency log, and ensures that every key ring is logged. */
 import {
   digestOf,
   payloadOf,
@@ -20,7 +20,7 @@ export class Transparency {
   readonly signer: Signer;
   readonly #keyRings: Pick<KeyRings, 'ring' | 'root' | 'refresh'>;
   #known: { readonly version: number; readonly identity: LogIdentity } | null = null;
-  /** The newest version that the witnesses before it have seen. */
+  /** The latest key ring version that its predecessor's witnesses have seen. */
   #seenVersion = 0;
   #sigstore: SigstoreInstance | null = null;
 
@@ -29,10 +29,7 @@ export class Transparency {
     this.#keyRings = keyRings;
   }
 
-  /**
-   * Origin, policy and witnesses as the newest key ring has them. Throws `keyring.invalid` when it
-   * has taken the log's key out of the policy.
-   */
+  /** From the latest key ring. Throws `keyring.invalid` if its policy no longer has the log's key. */
   get identity(): LogIdentity {
     const { ring } = this.#keyRings;
     if (this.#known?.version !== ring.version) {
@@ -42,8 +39,8 @@ export class Transparency {
   }
 
   /**
-   * Whose cosignatures the next checkpoint needs, no older than what the database held when this was
-   * called. Where a key ring stands from `cosignedSize` on, the witnesses of the one before must see it.
+   * The witnesses for the next checkpoint, refreshed from the database. A key ring logged at or
+   * after `cosignedSize` also needs the witnesses of its predecessor.
    */
   async council(database: Queryable, cosignedSize: number): Promise<Council> {
     await this.#keyRings.refresh(database);
@@ -113,7 +110,7 @@ export async function openTransparency(
   return transparency;
 }
 
-/** Every version is logged, once: a ring that only some people are shown would stand out. */
+/** Every version is logged once, so that a ring shown to only some parties can be detected. */
 async function logKeyRings(tx: Queryable, { envelopes, ring }: KeyRings): Promise<void> {
   const rings = envelopes.map((envelope, i) => loggableRing(envelope, ring.at(i + 1)));
   const known = await selectLogIndexes(
@@ -126,7 +123,6 @@ async function logKeyRings(tx: Queryable, { envelopes, ring }: KeyRings): Promis
   );
 }
 
-/** A version of the key ring, as the log takes it. */
 export function loggableRing(envelope: Envelope, ring: TrustedKeyRing | undefined): Loggable {
   if (ring === undefined) throw new TrustMonitorError('internal', 'a key ring is not verified');
   return {

@@ -15,7 +15,6 @@ import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
 export interface Witness {
-  /** The agent that is this witness. */
   readonly agent: string;
   /** Its name in the policy. */
   readonly name: string;
@@ -23,13 +22,13 @@ export interface Witness {
 }
 
 export interface LogIdentity {
-  /** What checkpoints call the log. */
+  /** The log's name in checkpoints. */
   readonly origin: string;
   readonly logKey: NoteKey;
   readonly policy: WitnessPolicy;
   /** The witnesses that are agents of this network: asked over the bus. */
   readonly witnesses: readonly Witness[];
-  /** The others, by their names in the policy: asked over HTTP where an address is known. */
+  /** Public witnesses, contacted over HTTP if their URL is known. */
   readonly others: readonly PolicyWitness[];
 }
 
@@ -52,9 +51,9 @@ export function logIdentityOf(ring: TrustedKeyRing, logKid: string): LogIdentity
   return { origin: log.name, logKey: log, policy, witnesses, others };
 }
 
-/** Who is asked about a head, and who must answer. */
+/** The witnesses to ask about a head, and the policies to meet. */
 export interface Council extends Pick<LogIdentity, 'origin' | 'witnesses' | 'others'> {
-  /** Each must be met: that of the newest key ring, and those that have yet to see their successor. */
+  /** The latest ring's policy, and those whose witnesses have not yet seen the next ring. */
   readonly policies: readonly WitnessPolicy[];
 }
 
@@ -70,7 +69,7 @@ export function councilOf(newest: LogIdentity, before: readonly LogIdentity[]): 
   };
 }
 
-/** The key of the council that made this signature line; undefined for a stranger's or a wrong one. */
+/** The key that signed this line; undefined if the signature is unknown or invalid. */
 export function signerOf(
   note: string,
   line: string,

@@ -1,4 +1,4 @@
-/** What a report is computed from. The month of an SLA has saved days and credits, however it is requested. */
+/** The inputs of a report. An SLA's current month always uses its saved days and credits. */
 import type { Span } from '@trustmonitor/evidence';
 import { PPM, type UptimeSla } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';

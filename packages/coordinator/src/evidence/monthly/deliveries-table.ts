@@ -10,7 +10,7 @@ export interface ReportDelivery {
   readonly channel: string;
 }
 
-/** The next that is due, to somebody who is still a recipient. Its retry is set: from 5 minutes up to 21 hours. */
+/** Claims the next due email to a current recipient. Retries back off from 5 minutes to 21 hours. */
 export async function claimDelivery(db: Queryable, nowMs: number): Promise<ReportDelivery | null> {
   const { rows } = await db.query<ReportDelivery>(
     `with next as materialized (
@@ -27,7 +27,7 @@ export async function claimDelivery(db: Queryable, nowMs: number): Promise<Repor
   return rows[0] ?? null;
 }
 
-/** Without an error it was sent. */
+/** A null error means success. */
 export async function updateDelivery(
   db: Queryable,
   { monitor, from, recipient }: ReportDelivery,

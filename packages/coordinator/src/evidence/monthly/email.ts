@@ -18,7 +18,7 @@ interface EmailParts {
   readonly secretBox: SecretBox;
 }
 
-/** Throws, in words that may be shown, unless the server has taken it. */
+/** Throws unless the server accepts the mail. The error message is safe to show. */
 export async function emailReport(
   { monitor, from, to, recipient, channel: id }: ReportDelivery,
   { database, keyRings, secretBox }: EmailParts,

@@ -9,7 +9,7 @@ function startOfMonth(ms: number, later = 0): number {
 
 export const restOfMonth = (fromMs: number): Span => ({ fromMs, toMs: startOfMonth(fromMs, 1) });
 
-/** The first report is of this month, or of the part of it whose rounds are still kept. */
+/** The first report covers this month, or the part whose rounds are still retained. */
 export function firstReportFromMs(bounds: PeriodBounds): number {
   const monthMs = startOfMonth(bounds.nowMs);
   const keptMs = keptFromMs(bounds);

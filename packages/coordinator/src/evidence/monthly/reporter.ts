@@ -1,11 +1,11 @@
 /**
  * Signs a report for each month of each SLA, and emails it.
  *
- *     a day is over   -> what its rounds said is saved, because they expire before the month ends
+ *     a day is over   -> its verdicts are saved, because rounds expire before the month ends
  *     a month is over -> its report is signed and logged, and one email is queued for each recipient
  *     an email is due -> sent, or retried with backoff
  *
- * Each step is stored before the next, and takes effect once where two coordinators make it.
+ * Each step is stored before the next, and is idempotent across coordinators.
  */
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../fleet/keyrings.ts';
@@ -43,7 +43,7 @@ export class MonthlyReporter extends PeriodicTask<ReporterParts> {
   protected readonly schedule = { everyMs: 60_000 };
   protected readonly failure = 'cannot check for due monthly reports';
 
-  /** Does all that is due. One monitor or recipient that fails holds up no other. */
+  /** A failing monitor or recipient does not block the others. */
   async run(): Promise<void> {
     const { database, clock, log } = this.parts;
     for (const sla of await selectRunningSlas(database)) {

@@ -7,7 +7,7 @@ import { restOfMonth } from './months.ts';
 
 export interface StoredSla {
   readonly monitor: string;
-  /** The monitor's newest. */
+  /** The monitor's latest revision. */
   readonly revision: number;
   readonly definition: Sla;
   /** The period of the next report. */
@@ -40,7 +40,7 @@ export async function selectRunningSlas(db: Queryable): Promise<StoredSla[]> {
   return rows.map(toSla);
 }
 
-/** `fromMs` is where the first report of a new one begins. */
+/** `fromMs` is the start of a new SLA's first report. */
 export async function upsertSla(
   tx: Queryable,
   monitor: string,
@@ -91,7 +91,7 @@ export async function selectDays(
   return rows.map(({ measured }) => measured);
 }
 
-/** Goes on to the next month and queues the emails of this one; only the first call has an effect. */
+/** Advances to the next month and queues this month's emails. Idempotent. */
 export async function closeMonth(
   db: Queryable,
   { monitor, next }: StoredSla,

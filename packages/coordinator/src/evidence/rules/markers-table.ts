@@ -32,7 +32,7 @@ export async function selectUnmarked(
   return rows;
 }
 
-/** Throws where another coordinator has written one of them. */
+/** Throws if another coordinator has written any of them. */
 export async function insertMarkers(
   tx: Queryable,
   markers: readonly (Marked & { readonly digest: string; readonly envelope: Envelope })[],
@@ -46,7 +46,7 @@ export async function insertMarkers(
   );
 }
 
-/** The records and reports that the monitor's markers after number `after` stand for. */
+/** The records and reports of the monitor's markers after number `after`. */
 export async function selectMarkedDocuments(
   db: Queryable,
   monitor: string,

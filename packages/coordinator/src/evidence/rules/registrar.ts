@@ -55,9 +55,10 @@ export class Registrar extends PeriodicTask<RegistrarParts> {
     const unmarked = await selectUnmarked(database, AT_ONCE);
     if (revisions.length + unmarked.length === 0) return 0;
     const [ring, signer, nowMs] = [keyRings.ring, reportKey.current, clock()];
-    // A rule that does not verify would spoil the evidence of every incident under it.
+    // An invalid rule would invalidate the evidence of every incident under it.
     if (signer === null || !ring.inForceAt(nowMs)) return 0;
-    // Agents that have joined may not run yet, and those that join next would cosign in their place.
+    // Wait until the ring is cosigned: its agents may not be running yet, and later ones would
+    // cosign instead.
     const place = (await selectCosignedPlaces(database, [ring.digest])).get(ring.digest);
     if (place?.checkpoint === null) return 0;
     const rules = revisions.map((revision) => ruleOf(revision, ring, signer, nowMs));

@@ -28,7 +28,7 @@ export async function selectUnloggedRevisions(
   return rows;
 }
 
-/** Throws where another coordinator has written one of them. */
+/** Throws if another coordinator has written any of them. */
 export async function insertRules(tx: Queryable, rules: readonly StoredRule[]): Promise<void> {
   await tx.query(
     `with written as (
@@ -42,7 +42,7 @@ export async function insertRules(tx: Queryable, rules: readonly StoredRule[]): 
   );
 }
 
-/** Those of these revisions that stand in the log before leaf `before`, oldest first. */
+/** The rules of these revisions that were logged before leaf `before`, oldest first. */
 export async function selectRules(
   db: Queryable,
   monitor: string,

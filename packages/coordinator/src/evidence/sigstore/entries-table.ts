@@ -1,7 +1,7 @@
 /** The entries of the log that Sigstore's verifiers check. */
 import type { Queryable } from '../../store/database.ts';
 
-/** Until the transaction ends. Readers go on. */
+/** Blocks other writers until the transaction ends. */
 export async function lockEntries(tx: Queryable): Promise<void> {
   await tx.query('lock table sigstore_entry in share row exclusive mode');
 }

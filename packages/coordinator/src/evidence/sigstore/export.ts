@@ -1,4 +1,7 @@
-/** A record or a report for cosign and Sigstore's libraries: made when first asked for, and the same from then on. */
+/**
+ * Exports a record or report for cosign and Sigstore's libraries. Built on first request, then
+ * stored.
+ */
 import { verifySoleSignature } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { SigstoreInstance } from '@trustmonitor/evidence/sigstore';

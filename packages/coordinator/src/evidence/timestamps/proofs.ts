@@ -6,7 +6,7 @@ import { selectLogIndexes } from '../../store/log.ts';
 import { placesOf } from '../log/proofs.ts';
 import { selectTimestampsOver } from './timestamps-table.ts';
 
-/** Of the documents with these payload digests, in the order of the log. */
+/** The time-stamps of these payloads, in log order. */
 export async function timestampsOf(
   db: Queryable,
   digests: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * Has one RFC 3161 authority time-stamp the log's newest checkpoint: when that holds a new incident record or
- * report, and otherwise once an hour. The authority sees a hash and nothing else.
+ * Gets RFC 3161 time-stamps of the latest checkpoint from one authority: after each new record or
+ * report, and otherwise hourly. The authority sees only a hash.
  */
 import { HOUR_MS } from '@trustmonitor/protocol';
 import { encodeUtf8, parseNote } from '@trustmonitor/evidence';
@@ -14,7 +14,7 @@ import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-tabl
 import type { TaskParts } from '../../lease/periodic-task.ts';
 import { fetchErrorText } from '../../errors.ts';
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */
 const PAUSE_MS = 15_000;
 const RETRY_MS = 60_000;
@@ -27,7 +27,7 @@ export class Timestamper implements Duty {
   #stopping = new AbortController();
   readonly #repeater = new Repeater(async () => {
     try {
-      return (await this.stampIfDue()) ? PAUSE_MS : LOOK_EVERY_MS;
+      return (await this.stampIfDue()) ? PAUSE_MS : POLL_EVERY_MS;
     } catch (error) {
       const fields = { err: error, authority: new URL(this.#url).host };
       if (!this.#stopping.signal.aborted) this.#parts.log.warn(fields, 'cannot get a time-stamp');
@@ -53,7 +53,8 @@ export class Timestamper implements Duty {
   /** Returns whether it was due. Stores only a token that verifies. */
   async stampIfDue(): Promise<boolean> {
     const { database, clock } = this.#parts;
-    // Cosigned or not: the clock outside matters most while witnesses are away.
+    // Includes checkpoints without cosignatures: an external clock matters most while witnesses are
+    // offline.
     const newest = await selectNewestCheckpoint(database, { cosigned: false });
     if (newest === null) return false;
     const { size, note } = newest;

@@ -22,7 +22,7 @@ export async function insertTimestamp(
   );
 }
 
-/** Whether a checkpoint of `size` is new to the authority, and has new evidence or follows none since `sinceMs`. */
+/** Due if the log has grown, and either has new evidence or was last stamped by `sinceMs`. */
 export async function isTimestampDue(
   db: Queryable,
   authority: string,

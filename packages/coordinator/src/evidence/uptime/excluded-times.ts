@@ -1,11 +1,10 @@
 /**
- * Maintenance with `uptime: excluded`, as figures leave it out: from its start, or from when it was
- * announced if that was later, to its end, but for an outage that had begun by then.
- * Only minutes that lie in it as a whole: figures know no
- * smaller ones, and no minute of service is ever taken out.
+ * The time that maintenance with `uptime: excluded` removes from uptime figures: from its start or
+ * its announcement, whichever is later, to its end. An outage that had already begun still counts.
+ * Only whole minutes are removed, the resolution of the figures.
  *
- * A report of uptime has to prove the same to strangers, so it takes time out only from when witnesses
- * had seen the announcement, some seconds later (`maintenance.ts`).
+ * A signed report must prove this to outsiders, so it excludes time only from when witnesses saw
+ * the announcement, a few seconds later (`maintenance.ts`).
  */
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Span } from '@trustmonitor/evidence';
@@ -13,7 +12,7 @@ import type { Queryable } from '../../store/database.ts';
 import { selectExcludedTimes } from '../../maintenance/occurrences-table.ts';
 import type { ExcludedTime } from '../../slo/slo-sums-table.ts';
 
-/** Of these monitors, as far as it lies in the span; what overlaps is one. */
+/** Clipped to the span, with overlaps merged. */
 export async function excludedTimes(
   db: Queryable,
   monitors: readonly string[],

@@ -1,4 +1,4 @@
-/** The maintenance of a period, as a report of uptime states and proves it. */
+/** The maintenance that an uptime report lists, and its proofs. */
 import {
   endOfOutageAt,
   payloadOf,
@@ -29,9 +29,9 @@ import {
 import { tooLarge } from '../../errors.ts';
 
 /**
- * What was announced for the monitor and lies in the period, in order of time. Nothing is taken out
- * from before witnesses had seen it announced. Throws `evidence.pending` while they have not, and
- * `input.too_large` for more than a report may name.
+ * The monitor's announced maintenance in the period, in time order. Time is excluded only after
+ * witnesses saw the announcement. Throws `evidence.pending` until they have, and `input.too_large`
+ * for too many windows.
  */
 export async function maintenanceOfPeriod(
   db: Queryable,
@@ -69,7 +69,7 @@ export function excludedSpans(maintenance: readonly UptimeMaintenance[]): Span[]
   );
 }
 
-/** Null where the time counts, or nothing is left of it after its announcement and the outage of that time. */
+/** Null if the time counts, or none remains after the announcement and any ongoing outage. */
 async function excludedFromMs(
   db: Queryable,
   { id, definition, startsAtMs, endsAtMs }: StoredOccurrence,
@@ -85,7 +85,7 @@ async function excludedFromMs(
   return fromMs < endsAtMs ? fromMs : null;
 }
 
-/** When witnesses had seen the plan in the log; 0 where nobody says. */
+/** When witnesses saw the plan in the log; 0 if unknown. */
 async function seenMs(
   db: Queryable,
   plan: StoredStatement,
@@ -98,7 +98,7 @@ async function seenMs(
   return witnessedByMs(place.checkpoint.cosigned, ring, newest, nodeVerifier) ?? 0;
 }
 
-/** The ring that a statement was signed under: where that names no log, it is in none. */
+/** The ring that the statement was signed under, which determines whether it is logged. */
 function ringOf({ envelope, digest }: StoredStatement, newest: TrustedKeyRing): TrustedKeyRing {
   const { predicate } = parseMaintenance(payloadOf(envelope, PAYLOAD_TYPES.record));
   const ring = newest.at(predicate.keyring.version);

@@ -1,9 +1,8 @@
 /**
- * Makes the signed report of a monitor's uptime: once for each period.
+ * Creates a monitor's signed uptime report, once per period.
  *
- * The incidents and the maintenance are read while the log is locked, and the report is appended before it is let
- * go: so every record of an incident that stands in the log before the report is one that the
- * report had to name. An audit of the log holds it to that.
+ * The log stays locked from reading incidents and maintenance until the report is appended. So the
+ * report must list every relevant record that precedes it in the log, which an audit checks.
  */
 import {
   UPTIME_POLICY,
@@ -48,7 +47,7 @@ import {
 import { excludedSpans, maintenanceOfPeriod } from './maintenance.ts';
 import { tooLarge } from '../../errors.ts';
 
-/** As many as the statement may name. */
+/** The limit of the statement's schema. */
 const MAX_INCIDENTS = 256;
 
 export interface ReportingParts {
@@ -60,7 +59,6 @@ export interface ReportingParts {
   readonly signer: Signer;
   readonly clock: Clock;
   readonly network: string;
-  /** Whether the network keeps a log. */
   readonly isLogged: boolean;
 }
 
@@ -72,14 +70,14 @@ export interface ReportRequest {
   readonly actor: Actor;
 }
 
-/** The report as it was signed first. Throws `input.too_large` for too many incidents. */
+/** Returns the existing report if there is one. Throws `input.too_large` for too many incidents. */
 export async function makeReport(
   request: ReportRequest,
   parts: ReportingParts,
 ): Promise<StoredReport> {
   const { database, keyRings } = parts;
   const { monitor, period } = request;
-  // Settled, so read before the log is locked: everybody's decisions wait for that lock.
+  // This data is final, so read it before taking the log's lock, which blocks all decisions.
   const basis = await basisOf(database, monitor, period);
   const measured = { ...basis, subject: await subjectsOf(database, request, basis.revisions) };
   return underNewestRing(database, keyRings, () =>
@@ -170,7 +168,7 @@ function accounted(
   };
 }
 
-/** Without any failure both rules come to the same, and older verifiers know only one of them. */
+/** Without failures both rules agree, and older verifiers support only one. */
 function policyFor(
   { unconfirmedDownMs }: UptimeTime,
   incidents: readonly ReportedIncident[],
@@ -199,7 +197,7 @@ async function incidentsOf(
   return incidents;
 }
 
-/** Never before what the report rests on, even when a clock was set back. */
+/** Never earlier than the records that it lists, even if the clock was set back. */
 function recordingTime(incidents: readonly ReportedIncident[], nowMs: number): number {
   const recorded = incidents.flatMap(({ steps }) =>
     steps.map((step) => Date.parse(step.recordedAt)),
@@ -207,7 +205,7 @@ function recordingTime(incidents: readonly ReportedIncident[], nowMs: number): n
   return Math.max(nowMs, ...recorded);
 }
 
-/** The checks that were run in the period; the newest where none was. */
+/** The checks that ran in the period, or the latest if none did. */
 async function subjectsOf(
   db: Queryable,
   { monitor, revision }: ReportRequest,

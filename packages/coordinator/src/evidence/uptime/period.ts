@@ -1,9 +1,9 @@
-/** Which periods a report can be made of. */
+/** Validates the period of a report. */
 import type { Span } from '@trustmonitor/evidence';
 import { TrustMonitorError, formatTimestamp } from '@trustmonitor/protocol';
 import { DAY_MS } from '../../store/partitions.ts';
 
-/** What ended that long ago is written: a decision is committed right after its round closes. */
+/** A decision is committed within this time after its round closes. */
 const SETTLE_MS = 3_000;
 
 /** Five years: a longer one is a mistake. */
@@ -13,7 +13,7 @@ export interface PeriodBounds {
   readonly nowMs: number;
   /** How many days rounds are kept. */
   readonly rawDays: number;
-  /** The monitor's birth: before it there was nothing to keep. */
+  /** The monitor's creation, before which no rounds can be missing. */
   readonly createdAtMs: number;
 }
 
@@ -21,20 +21,17 @@ export interface PeriodBounds {
 export const keptFromMs = ({ nowMs, rawDays }: PeriodBounds): number =>
   (Math.floor(nowMs / DAY_MS) - rawDays) * DAY_MS;
 
-/**
- * Throws `input.invalid` with the field, or `gone` for a period whose rounds are not all kept any
- * more: its figure would be of less than it says.
- */
+/** Throws `input.invalid`, or `gone` if some of the period's rounds have expired. */
 export function requirePeriod({ fromMs, toMs }: Span, bounds: PeriodBounds): void {
   if (fromMs >= toMs) throw invalid('/to', 'the period ends before it begins');
   if (toMs - fromMs > LONGEST_MS) throw invalid('/to', 'the period is longer than five years');
   if (toMs > bounds.nowMs - SETTLE_MS) {
-    throw invalid('/to', `${formatTimestamp(toMs)} is not over, or only just`, {
-      hint: `A report is of the past: until ${formatTimestamp(bounds.nowMs - SETTLE_MS)} at most.`,
+    throw invalid('/to', `${formatTimestamp(toMs)} is in the future or too recent`, {
+      hint: `A report covers the past: until ${formatTimestamp(bounds.nowMs - SETTLE_MS)} at most.`,
     });
   }
   if (Math.max(fromMs, bounds.createdAtMs) < keptFromMs(bounds)) {
-    throw new TrustMonitorError('gone', 'the rounds of this period are not all kept any more', {
+    throw new TrustMonitorError('gone', 'some results of this period have expired', {
       where: '/from',
       hint:
         `They are kept for ${bounds.rawDays} days (TM_RETENTION_RAW_DAYS): since ` +

@@ -1,4 +1,4 @@
-/** A signed report, with the evidence of its incidents: the file that an outsider gets. */
+/** Builds the file that holds a signed report and the evidence of its incidents. */
 import {
   buildReportFile,
   incidentEvidence,
@@ -14,10 +14,7 @@ import { timestampsOf } from '../timestamps/proofs.ts';
 import type { StoredReport } from './reports-table.ts';
 import { maintenanceEvidence } from './maintenance.ts';
 
-/**
- * The file's bytes. Throws `evidence.pending` while a log is kept and the witnesses have not
- * cosigned a checkpoint over the report.
- */
+/** Throws `evidence.pending` until the witnesses have cosigned the report. */
 export async function reportFileOf(
   db: Queryable,
   { digest, envelope }: StoredReport,
@@ -25,12 +22,12 @@ export async function reportFileOf(
 ): Promise<Uint8Array> {
   const { ring } = current;
   const { predicate } = parseUptimeStatement(payloadOf(envelope, PAYLOAD_TYPES.record));
-  // Under the ring that it was signed by: where that names no log, the report is in none.
+  // The report is logged only if the ring that it was signed under has a log.
   const named = ring.at(predicate.keyring.version);
   const tlogProof = named?.policy === null ? null : await proofOf(db, digest, named);
   const incidents: IncidentEvidence[] = [];
   for (const { incident, records } of predicate.incidents) {
-    // Records that came later are not what the report speaks of.
+    // Omit records that are newer than the report.
     const then = (await selectRecords(db, incident)).slice(0, records.length);
     const parts = await evidencePartsOf(db, then, ring);
     if (parts === null) throw new TrustMonitorError('internal', `${incident} has no records`);
@@ -41,7 +38,7 @@ export async function reportFileOf(
   return buildReportFile({
     report: envelope,
     incidents,
-    // Older reports have none, and keep the bytes that they had.
+    // Omitted if empty, so that older reports keep their bytes.
     ...(maintenance.length === 0 ? {} : { maintenance }),
     ...(await keyRingEvidenceOf(db, current, root)),
     tlogProof,

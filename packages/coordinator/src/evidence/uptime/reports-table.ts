@@ -1,4 +1,4 @@
-/** Signed reports of uptime, and what they are made of. */
+/** Signed uptime reports, and their inputs. */
 import type { Envelope, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { Span, VerdictSpan } from '@trustmonitor/evidence';
 import { selectPackedRounds } from '../../store/blocks/blocks-table.ts';
@@ -23,7 +23,6 @@ export async function insertReport(tx: Queryable, report: StoredReport): Promise
   );
 }
 
-/** The one report of this monitor and period. */
 export async function selectReport(
   db: Queryable,
   monitor: string,
@@ -53,7 +52,7 @@ export async function selectIncidentsWithin(
   return rows.map(({ id }) => id);
 }
 
-/** Those of monitor $1, in rows and (from $4 on) packed. */
+/** The rounds of monitor $1: table rows, and packed rounds passed as $4 to $7. */
 const ROUNDS = `
   select id, revision, verdict, closed_at from round where monitor = $1
   union all
@@ -77,10 +76,10 @@ async function packedWithin(
 }
 
 /**
- * How long what rounds said stood, within the period (`verdict-time.ts`). Neighbours that say the
- * same are one span, so that a period of any length is few rows.
+ * The verdicts' time spans within the period (`verdict-time.ts`). Adjacent equal verdicts are
+ * merged, so even a long period has few rows.
  *
- * A round is stored under the time at which it opened; no verdict stands for as long as two days.
+ * Rounds are stored by their opening time, and a verdict lasts less than two days.
  */
 export async function selectVerdictSpans(
   db: Queryable,
@@ -119,7 +118,7 @@ export async function selectVerdictSpans(
   return rows;
 }
 
-/** Rounds that closed within the period, and the revisions that they were of. */
+/** The number of rounds that closed in the period, and their revisions. */
 export async function selectRoundsWithin(
   db: Queryable,
   monitor: string,
@@ -140,7 +139,7 @@ export async function selectRoundsWithin(
   };
 }
 
-/** All that a report needs of the rounds of a period. Those of adjacent periods add up. */
+/** A report's summary of a period's rounds. Adjacent periods can be added. */
 export interface MeasuredRounds {
   readonly count: number;
   readonly revisions: readonly number[];
@@ -157,7 +156,7 @@ export async function measureRounds(
 }
 
 export interface ReportedMonitor {
-  /** The newest revision, of a deleted monitor too. */
+  /** The latest revision, even if the monitor is deleted. */
   readonly revision: number;
   readonly createdAtMs: number;
 }

@@ -3,12 +3,12 @@ import type { Queryable } from '../../store/database.ts';
 
 export interface HeldFleet {
   readonly sinceMs: number;
-  /** Monitors that were failing when it began, of those whose verdict was settled. */
+  /** The numbers of failing and of settled monitors when the hold began. */
   readonly flipped: number;
   readonly settled: number;
 }
 
-/** Those that said so at `since` or later. */
+/** Holds that were refreshed at or after `since`. */
 export async function selectHeldFleets(db: Queryable, since: Date): Promise<HeldFleet[]> {
   const { rows } = await db.query<{ since: Date; flipped: number; settled: number }>(
     'select since, flipped, settled from fleet_brake where noted_at >= $1 order by coordinator',
@@ -33,7 +33,7 @@ export async function upsertHeldFleet(
   );
 }
 
-/** Forgets what one coordinator said, and what others said before `before`: they are dead. */
+/** Deletes this coordinator's hold, and stale holds of dead coordinators. */
 export async function deleteHeldFleets(
   db: Queryable,
   coordinator: string,

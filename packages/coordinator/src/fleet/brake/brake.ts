@@ -1,4 +1,4 @@
-/** The brake of one coordinator: looks at what it watches, and says whether incidents are held. */
+/** The fleet brake: delays new incidents while many of this coordinator's monitors fail at once. */
 import { wouldOpen, type MonitorState } from '@trustmonitor/quorum';
 import type { Clock } from '../../runtime/clock.ts';
 import type { About, ClosedRoundEffect } from '../../loop/decide.ts';
@@ -11,7 +11,7 @@ export interface BrakeParts {
   readonly log: Readonly<Record<'info' | 'warn', (flip: Flip, words: string) => void>>;
 }
 
-/** What is held back, as it was when that began. */
+/** The counts at the start of the hold. */
 export interface Hold extends Flip {
   readonly sinceMs: number;
 }
@@ -33,10 +33,7 @@ export class FleetBrake {
     return this.#hold?.sinceMs ?? null;
   }
 
-  /**
-   * Called by the loop for what is committed and adopted. Counts only when it could begin: a look
-   * takes time for each monitor.
-   */
+  /** Receives committed rounds. Counting visits every monitor, so it runs only if a hold could start. */
   observe(rounds: readonly About<ClosedRoundEffect>[]): void {
     if (this.#hold !== null) return;
     const { watchList } = this.#parts;
@@ -47,7 +44,7 @@ export class FleetBrake {
     if (rounds.some(mayOpen)) this.look();
   }
 
-  /** Begins or ends, by what is known now. */
+  /** Starts or ends the hold. */
   look(): void {
     const { clock, log, watchList } = this.#parts;
     const { failing, settled } = watchList.census;
@@ -61,7 +58,7 @@ export class FleetBrake {
     else log.warn(flip, 'fleet-wide change: incidents are held back for one more round');
   }
 
-  /** Of what agents look at: their canaries say nothing of jobs that report in. */
+  /** Skips heartbeat monitors, which do not depend on the agents' network. */
   *#states(): Iterable<MonitorState> {
     for (const { definition, state } of this.#parts.watchList.all()) {
       if (definition.check.type !== 'heartbeat') yield state;

@@ -1,23 +1,23 @@
 /**
- * Whether so many monitors fail at once that it is more likely us than them. Pure.
+ * Detects when so many monitors fail at once that the monitoring is the likelier cause. Pure.
  *
- *     free -- a fleet-wide flip, and some wait ----> held   no incident opens without one more round,
- *                                                           before which agents ask their canaries again
- *     held -- no fleet-wide flip any more ---------> free
+ *     free -- fleet-wide flip with pending incidents --> held   incidents need one more round, before
+ *                                                               which agents recheck their canaries
+ *     held -- the flip is over ------------------------> free
  *
- * A monitor is part of the flip from its first failing round on, until it is found up again or a
- * minute has passed since its incident opened. While held, one that still waits stays part of it
- * however long ago it failed: its regions abstain, or are silent, and nothing is known of it.
+ * A monitor counts as flipped from its first failing round until it is up again, or a minute after
+ * its incident opened. During a hold, a monitor with a pending incident counts indefinitely, since
+ * its regions abstain or are silent.
  *
- * All of it follows from the monitors' states, so that neither a restart nor another coordinator
- * begins with nothing. Each coordinator counts what it watches itself.
+ * Everything is derived from the monitors' states, so it survives restarts and handovers. Each
+ * coordinator counts its own monitors.
  */
 import { wouldOpen, type MonitorState } from '@trustmonitor/quorum';
 
 const WINDOW_MS = 60_000;
-/** More than this share of what is settled. */
+/** The share of settled monitors to exceed. */
 const SHARE = 0.3;
-/** A few that fail together are more likely behind one door. */
+/** A few simultaneous failures more likely share a real cause. */
 const MIN_FLIPPED = 10;
 
 export interface Flip {
@@ -25,11 +25,11 @@ export interface Flip {
   readonly flipped: number;
   /** Of these, the ones whose incident would open next. */
   readonly waiting: number;
-  /** Monitors of which a verdict was ever settled. */
+  /** Monitors that have had a confirmed verdict. */
   readonly settled: number;
 }
 
-/** `isHeld`: whether those that wait count however long they do. */
+/** `isHeld`: whether pending incidents count regardless of their age. */
 export function countFlip(states: Iterable<MonitorState>, nowMs: number, isHeld: boolean): Flip {
   const flip = { flipped: 0, waiting: 0, settled: 0 };
   const since = nowMs - WINDOW_MS;
@@ -43,7 +43,7 @@ export function countFlip(states: Iterable<MonitorState>, nowMs: number, isHeld:
   return flip;
 }
 
-/** Since when incidents are held back, after one look; null when they are not. */
+/** The start of the hold after this evaluation; null if there is none. */
 export function nextHold(heldSince: number | null, flip: Flip, nowMs: number): number | null {
   if (!isFleetWide(flip)) return null;
   return heldSince ?? (flip.waiting > 0 ? nowMs : null);

@@ -1,10 +1,10 @@
-/** Looks every second whether the brake is to be let go, and notes in the database that it holds. */
+/** Re-evaluates the fleet brake every second, and stores its state. */
 import { deleteHeldFleets, upsertHeldFleet } from './brake-table.ts';
 import type { Registration } from '../../lease/coordinators-table.ts';
 import type { FleetBrake } from './brake.ts';
 import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
 
-/** Others take it for dead when it did not say so for 30 s. */
+/** Other coordinators ignore a hold that is not refreshed for 30 s. */
 const NOTE_EVERY_MS = 10_000;
 const FORGET_AFTER_MS = 3_600_000;
 
@@ -17,10 +17,10 @@ export class BrakeKeeper extends PeriodicTask<BrakeKeeperParts> {
   protected readonly schedule = { everyMs: 1_000, firstInMs: 1_000 };
   /** The brake still holds; only its notification is delayed. */
   protected readonly failure = 'cannot store the state of the fleet brake';
-  /** Which hold the database knows of, and when that was noted. */
+  /** The stored hold, and when it was written. */
   #noted: { readonly sinceMs: number; readonly atMs: number } | null = null;
 
-  /** What it held is for those to hold who take over its monitors. */
+  /** The coordinators that take over its monitors start their own holds. */
   override async stop(): Promise<void> {
     await super.stop();
     await this.#forget().catch((err: unknown) => this.parts.log.warn({ err }, this.failure));

@@ -14,7 +14,7 @@ import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
 
 const EVERY_MS = 1_000;
-/** While no agent has been revoked lately. */
+/** The interval without recent revocations. */
 const IDLE_EVERY_MS = 60_000;
 const NO_KEYS =
   'nats-operator.nk and nats-system.nk are not beside TM_NATS_ACCOUNT_SEED_FILE (see docs/keys.md)';
@@ -37,7 +37,7 @@ export class BrokerAccess {
   #revoked: ReadonlyMap<string, number> = new Map();
   #isListAtBroker = false;
   #loaded = { version: 0, atMs: 0 };
-  /** What was logged last. */
+  /** The last problem logged. */
   #problem: string | null = null;
 
   constructor(parts: Parts) {
@@ -62,7 +62,7 @@ export class BrokerAccess {
     if (!this.#isDue()) return EVERY_MS;
     this.connections.beginListing(clock());
     this.#askServers();
-    // Without the database, the list that was read last still holds.
+    // If the database is down, keep the previous list.
     await this.#load().catch((err: unknown) => log.debug({ err }, 'revocations cannot be read'));
     const problem = await this.#publish().catch((error: unknown) => String(error));
     if (problem !== null && problem !== this.#problem) {
@@ -84,7 +84,7 @@ export class BrokerAccess {
 
   async #load(): Promise<void> {
     const { keyRings, database, clock } = this.#parts;
-    // Connections first: the key ring then knows of every agent among them that has just joined.
+    // Read connections first, so that the key ring includes any of them that has just joined.
     const { agents } = this.connections;
     await keyRings.refresh(database);
     const { version } = keyRings.ring;
@@ -95,7 +95,7 @@ export class BrokerAccess {
     this.#loaded = { version, atMs: clock() };
   }
 
-  /** Returns why it cannot. */
+  /** Returns the reason for a failure, or null. */
   async #publish(): Promise<string | null> {
     const { revoker } = this.#parts;
     if (this.#revoked.size === 0 && !this.#isListAtBroker) return null;

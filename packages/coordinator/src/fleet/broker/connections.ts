@@ -1,7 +1,7 @@
 /** The agents and leaf servers that the broker has reported. */
 import type { BrokerConnection } from '@trustmonitor/bus';
 
-/** A leaf server that has been away for this long is taken to be retired. */
+/** A leaf server that is offline for this long counts as retired. */
 const RETIRED_AFTER_MS = 7 * 86_400_000;
 
 interface Leaf {

@@ -1,15 +1,14 @@
 /**
- * Takes regions and agents out of the rounds for planned work, and puts them in again.
+ * Drains regions and agents for planned work, and returns them to service.
  *
- *     voting  -- somebody drains it, and the others can judge, or it is forced --> drained
- *     drained -- somebody says that the work is done ----------------------------> voting, at once
+ *     voting  -- drained, if the rest can reach a quorum or with force --> drained
+ *     drained -- undrained ----------------------------------------------> voting, at once
  *
- * A drained region is a member that no round asks: it abstains, k stays, and nobody is notified that it
- * is lost or cannot judge. It gets no jobs of probation either, so that one that is in quarantine too
- * stays there until it was asked again.
+ * A drained region stays a member of rounds but gets no jobs: it abstains, k is unchanged, and it
+ * raises no notices. It gets no probation jobs either, so it cannot leave quarantine meanwhile.
  *
- * A drained agent learns with its next keepalive that it is to take no jobs. It stays connected,
- * delivers what it has, and cosigns; the other agents of its region take its jobs.
+ * A drained agent stops taking jobs after its next keepalive. It stays connected, delivers its
+ * results and cosigns; the region's other agents take its jobs.
  */
 import {
   TrustMonitorError,
@@ -42,7 +41,7 @@ export interface DrainParts {
   readonly keyRings: Pick<KeyRings, 'members' | 'voters'>;
 }
 
-/** What is drained; an agent with its region. */
+/** A region, or an agent with its region. */
 export interface Drainable {
   readonly kind: DrainKind;
   readonly name: string;
@@ -51,7 +50,7 @@ export interface Drainable {
 
 const SHOWN = 3;
 
-/** Again is well, and changes the reason. Throws `drain.too_few`, unless it is forced. */
+/** Repeating it only updates the reason. Throws `drain.too_few` unless forced. */
 export async function drain(
   what: Drainable,
   { reason = '', force = false }: DrainInput,
@@ -61,26 +60,26 @@ export async function drain(
 ): Promise<Drain> {
   const { kind, name } = what;
   return parts.database.transaction(async (tx) => {
-    // Held by those who put regions in quarantine, too: together they might be too many.
+    // Shares the quarantine's lock: together they could remove too many regions.
     const quarantine = await lockQuarantine(tx);
     const drains = await selectDrains(tx);
     const before = drains[kind].get(name);
     if (before?.reason === reason) return before;
     if (before === undefined && !force) {
-      const standing = { drains, quarantine, nowMs };
-      if (kind === 'agent') await requireOther(tx, what, standing);
-      else await requireQuorums(tx, name, parts, standing);
+      const state = { drains, quarantine, nowMs };
+      if (kind === 'agent') await requireOther(tx, what, state);
+      else await requireQuorums(tx, name, parts, state);
     }
     const now: Drain = { sinceMs: nowMs, by: actor.name, ...before, reason };
     await upsertDrain(tx, kind, name, now);
     const action = `${kind}.drained`;
     await insertAudit(tx, { actor, action, subject: name, detail: { reason, force } });
-    if (before === undefined) await tell(tx, what, 'drained', actor, nowMs);
+    if (before === undefined) await publishEvent(tx, what, 'drained', actor, nowMs);
     return now;
   });
 }
 
-/** Does nothing to what is not drained. */
+/** Idempotent. */
 export async function undrain(
   what: Drainable,
   actor: Actor,
@@ -91,11 +90,11 @@ export async function undrain(
   await database.transaction(async (tx) => {
     if (!(await deleteDrain(tx, kind, name))) return;
     await insertAudit(tx, { actor, action: `${kind}.undrained`, subject: name });
-    await tell(tx, what, 'undrained', actor, nowMs);
+    await publishEvent(tx, what, 'undrained', actor, nowMs);
   });
 }
 
-async function tell(
+async function publishEvent(
   tx: Queryable,
   { kind, name, region }: Drainable,
   change: 'drained' | 'undrained',
@@ -110,8 +109,8 @@ async function tell(
   await insertEvents(tx, [event]);
 }
 
-/** Who has no vote as it is. */
-interface Standing {
+/** The regions that already have no vote. */
+interface FleetState {
   readonly drains: Drains;
   readonly quarantine: ReadonlyMap<string, RegionRecord>;
   readonly nowMs: number;
@@ -121,7 +120,7 @@ async function requireQuorums(
   tx: Queryable,
   region: string,
   { keyRings }: DrainParts,
-  { drains, quarantine, nowMs }: Standing,
+  { drains, quarantine, nowMs }: FleetState,
 ): Promise<void> {
   const lost = await findLostRegions(tx, keyRings, NO_VOTE_AFTER_MS, nowMs);
   const quarantined = [...quarantine.values()].filter(({ sinceMs }) => sinceMs !== null);
@@ -146,11 +145,11 @@ function wordsOf({ example, required, left }: Undecided): string {
   return `${example} needs ${required} voting groups and would have ${left}`;
 }
 
-/** While its region votes, somebody must be left there to do so. */
+/** A voting region must keep at least one agent. */
 async function requireOther(
   tx: Queryable,
   { name, region }: Drainable,
-  { drains, nowMs }: Standing,
+  { drains, nowMs }: FleetState,
 ): Promise<void> {
   if (drains.region.has(region)) return;
   const alive = await selectAliveAgents(tx, new Date(nowMs - NO_VOTE_AFTER_MS));
@@ -159,6 +158,8 @@ async function requireOther(
   throw new TrustMonitorError(
     'drain.too_few',
     `no other agent of ${region} is alive to take the jobs of ${name}`,
-    { hint: `Drain the region ${region} instead: then nobody waits for its vote. Or force it.` },
+    {
+      hint: `Drain the region ${region} instead, so that checks do not wait for its vote, or force it.`,
+    },
   );
 }

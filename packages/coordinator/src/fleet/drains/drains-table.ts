@@ -4,7 +4,7 @@ import type { Jury } from './rule.ts';
 
 export interface Drain {
   readonly sinceMs: number;
-  /** The name of the token or of the person. */
+  /** The name of the token or user. */
   readonly by: string;
   /** Empty where none was given. */
   readonly reason: string;
@@ -28,7 +28,7 @@ export async function selectDrains(db: Queryable): Promise<Drains> {
   return { region: of('region'), agent: of('agent') };
 }
 
-/** One that is drained already stays so since then and by whom it was; the newer reason holds. */
+/** For an existing drain, only the reason changes. */
 export async function upsertDrain(
   tx: Queryable,
   kind: DrainKind,
@@ -51,7 +51,7 @@ export async function deleteDrain(tx: Queryable, kind: DrainKind, name: string):
   return rowCount === 1;
 }
 
-/** Of all monitors that agents check and that are not paused. */
+/** Groups all enabled, probed monitors by their regions and quorum. */
 export async function selectJuries(db: Queryable): Promise<Jury[]> {
   const { rows } = await db.query<Jury>(
     `select r.definition -> 'regions' as regions, r.definition -> 'policy' ->> 'quorum' as quorum,

@@ -1,18 +1,15 @@
-/**
- * Knows which regions and agents are drained. The table is where that comes together: what an operator
- * has asked of one coordinator, all of them do within seconds.
- */
+/** Polls the drained regions and agents, so that all coordinators follow a change within seconds. */
 import { Repeater } from '../../runtime/repeater.ts';
 import { selectDrains } from './drains-table.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
 
-const LOOK_EVERY_MS = 2_000;
+const POLL_EVERY_MS = 2_000;
 
 export class DrainKeeper {
   readonly #parts: TaskParts;
   readonly #repeater = new Repeater(async () => {
     await this.look();
-    return LOOK_EVERY_MS;
+    return POLL_EVERY_MS;
   });
   #regions: ReadonlySet<string> = new Set();
   #agents: ReadonlySet<string> = new Set();
@@ -29,17 +26,17 @@ export class DrainKeeper {
     return this.#agents;
   }
 
-  /** Resolves when it is known who is drained, if the database says so. */
+  /** Resolves after the first attempt to read them. */
   async start(): Promise<void> {
     await this.look();
-    this.#repeater.start(LOOK_EVERY_MS);
+    this.#repeater.start(POLL_EVERY_MS);
   }
 
   stop(): Promise<void> {
     return this.#repeater.stop();
   }
 
-  /** Never rejects. While the database is away, what was known last goes on. */
+  /** Never rejects. Keeps the last known state while the database is down. */
   async look(): Promise<void> {
     const { database, log } = this.#parts;
     try {
@@ -47,7 +44,7 @@ export class DrainKeeper {
       this.#regions = new Set(region.keys());
       this.#agents = new Set(agent.keys());
     } catch (error) {
-      log.warn({ err: error }, 'cannot tell now which regions and agents are drained');
+      log.warn({ err: error }, 'cannot read the drained regions and agents');
     }
   }
 }

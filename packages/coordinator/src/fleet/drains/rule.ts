@@ -1,12 +1,12 @@
 /**
- * What can be judged without whom. Pure.
+ * Whether a region can be drained. Pure.
  *
- * A drained region stays a member of every round, so that k stays: it abstains. So it can be done
- * without where as many voting groups as k are left that have a vote.
+ * A drained region abstains but stays a member, so k is unchanged: at least k voting groups must
+ * remain.
  */
 import { isPush, matchRegions, requiredVotes, type Member } from '@trustmonitor/protocol';
 
-/** Monitors that agents check, and that are judged by the same regions and the same quorum. */
+/** Probed monitors with the same regions and quorum. */
 export interface Jury {
   readonly regions: readonly string[];
   readonly quorum: string;
@@ -22,8 +22,8 @@ export interface Undecided extends Jury {
 }
 
 /**
- * The juries that could not judge any more without `region`. `enrolled`: all regions with their
- * groups; `silent`: those that have no vote as it is.
+ * The juries that would lose their quorum without `region`. `enrolled`: all regions; `silent`:
+ * those that already have no vote.
  */
 export function undecidedWithout(
   region: string,
@@ -42,7 +42,7 @@ export function undecidedWithout(
   });
 }
 
-/** A quorum that could never be reached is no reason to keep anybody. */
+/** An unreachable quorum does not block a drain. */
 function requiredOf({ quorum }: Jury, groups: number): number {
   try {
     return requiredVotes(quorum, groups);

@@ -1,6 +1,6 @@
 /**
- * Lets agents into the broker, for a while at a time. A credential goes to the agent with the
- * answer to a heartbeat, which the broker lets only that agent send and receive.
+ * Issues short-lived broker credentials. They are sent in keepalive replies, which only that agent
+ * can receive.
  */
 import { issueCredential, type BrokerUser } from '@trustmonitor/bus';
 import {
@@ -13,9 +13,9 @@ import type { Logger } from 'pino';
 import type { Clock } from '../../runtime/clock.ts';
 import type { KeyRings } from '../keyrings.ts';
 
-/** How long one lasts, and so how long a revoked agent can stay on a broker that takes no revocations. */
+/** Also bounds how long a revoked agent can stay on a broker that does not support revocation. */
 export const CREDENTIAL_MS = 3_600_000;
-/** Renewed with this much left: an agent has half an hour to hear of it. */
+/** Gives an agent half an hour to receive the renewal. */
 const RENEW_BEFORE_MS = CREDENTIAL_MS / 2;
 
 export interface CredentialParts {
@@ -35,7 +35,6 @@ export class Credentials {
     this.#parts = parts;
   }
 
-  /** A new credential for an agent in a region. */
   issue(agent: string, region: string, nkey: string): Promise<string> {
     const { accountSeed, clock } = this.#parts;
     const user: BrokerUser = {
@@ -47,7 +46,7 @@ export class Credentials {
     return issueCredential(accountSeed, user);
   }
 
-  /** What the answer to this heartbeat should bring; made by the time of the one after it. */
+  /** A renewed credential, if one is due. It is issued in the background, for the next keepalive. */
   forBeat({ agent, region, credential }: Beat): string | undefined {
     const { keyRings, clock } = this.#parts;
     if (credential === undefined || !keyRings.ring.hasAgent(agent)) return undefined;
@@ -71,7 +70,7 @@ export class Credentials {
         'credential renewed',
       );
     } catch (error) {
-      log.error({ err: error, agent }, 'a credential cannot be made');
+      log.error({ err: error, agent }, 'cannot issue a credential');
     }
   }
 }

@@ -3,7 +3,7 @@ import type { Queryable } from '../../store/database.ts';
 
 export interface JoinGrant {
   readonly region: string;
-  /** The only name that may use it; null for any that is free. */
+  /** The only agent name that may use it; null for any unused name. */
   readonly agent: string | null;
 }
 
@@ -20,7 +20,7 @@ export async function insertJoinToken(
   return rows[0]?.expires_at ?? new Date(0);
 }
 
-/** Uses a token up. Null for one that is unknown, used or expired. */
+/** Consumes a token. Null if it is unknown, used or expired. */
 export async function useJoinToken(
   tx: Queryable,
   hash: string,

@@ -1,4 +1,4 @@
-/** Agents come into the key ring and go out of it; the root stays where it is. */
+/** Adds agents to the key ring and revokes them, without the root key. */
 import { verifyWithNkey } from '@trustmonitor/bus';
 import {
   decodeBase64,
@@ -42,7 +42,6 @@ export interface EnrolmentParts {
   readonly keyRings: KeyRings;
   /** The enrolment key; null where this coordinator has none. */
   readonly signer: Signer | null;
-  /** What this coordinator signs records with. */
   readonly reportKey: Pick<ReportKey, 'requireNamedBy'>;
   readonly clock: Clock;
 }
@@ -63,7 +62,6 @@ export class Enrolment {
     this.#parts = parts;
   }
 
-  /** Regions that agents can join. */
   get regions(): readonly string[] {
     return (this.#parts.keyRings.ring.ring.delegation?.regions ?? []).map(({ region }) => region);
   }
@@ -81,9 +79,8 @@ export class Enrolment {
   }
 
   /**
-   * Enrols the agent that asks, and uses its token up; both or neither.
-   *
-   * Throws `join.refused`, `agent.exists`, `signature.invalid` and the like.
+   * Enrols the agent and consumes its token atomically. Throws `join.refused`, `agent.exists`,
+   * `signature.invalid` and others.
    */
   async join({ token, envelope, nkeySignature }: JoinRequest, actor: Actor): Promise<Enrolled> {
     const statement = this.#open(envelope, nkeySignature, token);
@@ -97,7 +94,7 @@ export class Enrolment {
     return enrolled;
   }
 
-  /** From now on nothing that the agent signs counts. Throws `not_found`. */
+  /** The agent's signatures are rejected from now on. Throws `not_found`. */
   async revoke(agent: string, actor: Actor): Promise<number> {
     const { database, keyRings, clock } = this.#parts;
     const version = await database.transaction(async (tx) => {
@@ -109,7 +106,7 @@ export class Enrolment {
       const next = revokeAgent(ring, agent, { logSize, nowMs: clock() });
       const stored = await storeNextRing(tx, signKeyRing(next, [signer]), ring, keyRings);
       await this.#revokeBrokerKey(tx, agent);
-      // A machine that joins under its name is another agent.
+      // A new machine under the same name must not inherit the drain.
       await deleteDrain(tx, 'agent', agent);
       await insertAudit(tx, { actor, action: 'agent.revoked', subject: agent });
       return stored.version;
@@ -119,8 +116,8 @@ export class Enrolment {
   }
 
   /**
-   * Versions that were signed elsewhere, as by the root. All or none. Throws `keyring.invalid`,
-   * also for a version under which this coordinator's own records would verify nowhere.
+   * Publishes externally signed versions atomically. Throws for an invalid version, or one that
+   * lacks this coordinator's report key.
    */
   async publish(envelopes: readonly Envelope[], actor: Actor): Promise<number> {
     const { database, keyRings, reportKey } = this.#parts;
@@ -189,7 +186,7 @@ export class Enrolment {
   }
 }
 
-/** Names of the policy's own lines would make it say something else. */
+/** These names have a special meaning in the key ring or the witness policy. */
 const RESERVED_NAMES: readonly string[] = [PUSH.agent, 'agents', 'none'];
 
 function requireName(agent: string, grant: JoinGrant, ring: TrustedKeyRing): void {
@@ -214,7 +211,7 @@ function refused(why: string): TrustMonitorError {
   });
 }
 
-/** Whether somebody outside is at fault: a request that was signed wrongly is no fault of ours. */
+/** Whether the error is the client's fault, such as a bad signature. */
 export function isBadRequest(error: unknown): boolean {
   const codes = [
     'signature.invalid',

@@ -1,6 +1,6 @@
 /**
- * Puts the next version of the key ring into force: verified, stored and logged in one
- * transaction, in which the log is locked, so that versions of two replicas stand in one line.
+ * Verifies, stores and logs the next key ring version in one transaction. The log's lock serialises
+ * concurrent versions.
  */
 import { verifyNextKeyRing, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
@@ -23,8 +23,8 @@ export async function lockKeyRings(
 }
 
 /**
- * Stores and logs the version after `previous`. Only after `lockKeyRings`, in the same
- * transaction. Throws `keyring.invalid` and what else makes a version void.
+ * Stores and logs the successor of `previous`. Call after `lockKeyRings` in the same transaction.
+ * Throws verification errors such as `keyring.invalid`.
  */
 export async function storeNextRing(
   tx: Queryable,

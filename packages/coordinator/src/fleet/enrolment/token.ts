@@ -7,5 +7,5 @@ export function newJoinToken(claims: JoinTokenClaims): string {
   return `tmj_${body}_${joinTokenHash(body).slice(0, 8)}`;
 }
 
-/** SHA-256 in hex: what is stored, and what the agent's request names. */
+/** The digest that is stored, and that the agent's request refers to. */
 export const joinTokenHash = hashToken;

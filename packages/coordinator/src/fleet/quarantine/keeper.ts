@@ -1,7 +1,7 @@
 /**
- * Keeps the regions that are not asked (see `plan.ts`). Each coordinator sees the answers to its own
- * rounds, and asks regions in probation about its own monitors; the table is where that comes
- * together, so a quarantine outlives every process and holds for all of them within seconds.
+ * Maintains the quarantine (see `plan.ts`). Each coordinator observes its own rounds, and sends
+ * probation jobs for its own monitors. The table merges these, so a quarantine survives restarts
+ * and reaches all coordinators within seconds.
  */
 import {
   formatTimestamp,
@@ -24,7 +24,7 @@ import { insertEvents } from '../../store/events.ts';
 import { lockQuarantine, selectQuarantine, upsertQuarantine } from './quarantine-table.ts';
 import type { ResultRow } from '../../store/results.ts';
 import { selectFlagged } from '../trust/trust-table.ts';
-import { believeAgain } from '../trust/believe-again.ts';
+import { resetTrust } from '../trust/reset.ts';
 import type { Observation } from '../trust/judge.ts';
 import type { WatchList } from '../../loop/watch-list.ts';
 import { Repeater } from '../../runtime/repeater.ts';
@@ -35,21 +35,21 @@ import { ASK_EVERY_MS, Probation, type ProbationAnswer } from './probation.ts';
 import { CanaryWatch, candidatesOf } from './symptoms.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
 
-const LOOK_EVERY_MS = 2_000;
+const POLL_EVERY_MS = 2_000;
 
 export interface QuarantineParts extends TaskParts {
   readonly bus: Bus;
   readonly sender: Sender;
   readonly keyRings: Pick<KeyRings, 'members' | 'ring' | 'voters'>;
   readonly watchList: Pick<WatchList, 'all' | 'get'>;
-  /** The regions that operators have taken out: neither judged nor asked. */
+  /** Drained regions are neither evaluated nor sent jobs. */
   readonly drains: { readonly regions: ReadonlySet<string> };
-  /** What agents say that they cannot run. */
+  /** The agents' capabilities. */
   readonly roster: Pick<AgentRoster, 'unable' | 'unaware' | 'recipientOf'>;
-  /** Whether this coordinator may decide just now. */
+  /** Whether this coordinator's leases are valid. */
   readonly isFresh: () => boolean;
   readonly newRoundId: (atMs: number) => Uuid7;
-  /** Receives answers in probation: they are how an agent is believed again. */
+  /** Receives probation results, through which an agent regains trust. */
   readonly onSeen: (seen: readonly Observation[]) => void;
 }
 
@@ -58,59 +58,59 @@ export class QuarantineKeeper {
   readonly #canaries = new CanaryWatch();
   readonly #probation = new Probation((region, check) => !this.unable(check).has(region));
   readonly #repeater = new Repeater(async () => {
-    await this.#look();
-    return LOOK_EVERY_MS;
+    await this.#poll();
+    return POLL_EVERY_MS;
   });
   #regions: ReadonlySet<string> = new Set();
   #answers: ProbationAnswer[] = [];
   #askAtMs = 0;
-  /** Since when the broker has been there without a gap; null while it is away. */
+  /** The start of the current broker connection; null while disconnected. */
   #connectedSinceMs: number | null = null;
-  /** Regions that may vote, and that had a reason not to at the last look. */
+  /** Voting regions that were candidates in the last evaluation. */
   #suspected: ReadonlySet<string> = new Set();
-  /** Regions whose canaries fail, as they were known when it was last woken for them. */
+  /** Regions with failing canaries at the last commit. */
   #offline: readonly string[] = [];
 
   constructor(parts: QuarantineParts) {
     this.#parts = parts;
   }
 
-  /** The regions that no round asks which can do without them. */
+  /** Quarantined regions, which rounds skip if they can. */
   get regions(): ReadonlySet<string> {
     return this.#regions;
   }
 
-  /** The regions that no round asks, however few are left. */
+  /** Drained regions, which rounds always skip. */
   get drained(): ReadonlySet<string> {
     return this.#parts.drains.regions;
   }
 
-  /** The regions that are no members of rounds of this check. */
+  /** Regions that cannot run this check, and are not members of its rounds. */
   unable(check: CheckDefinition): ReadonlySet<string> {
     return this.#parts.roster.unable(check);
   }
 
-  /** The regions that cannot be asked for checks of this kind at all. */
+  /** Regions with agents too old for this check type. */
   unaware(kind: CheckType): ReadonlySet<string> {
     return this.#parts.roster.unaware(kind);
   }
 
-  /** Whether a round is one of probation: no monitor has it open, and no vote in it counts. */
+  /** Probation rounds belong to no monitor's state, and their votes do not count. */
   isProbation(round: Uuid7): boolean {
     return this.#probation.has(round);
   }
 
-  /** Resolves when it is known who is in quarantine, if the database says so. */
+  /** Resolves after the first attempt to read the quarantine. */
   async start(): Promise<void> {
-    await this.#look();
-    this.#repeater.start(LOOK_EVERY_MS);
+    await this.#poll();
+    this.#repeater.start(POLL_EVERY_MS);
   }
 
   stop(): Promise<void> {
     return this.#repeater.stop();
   }
 
-  /** Called by the loop for what is committed. */
+  /** Receives committed results. */
   observe(results: readonly ResultRow[]): void {
     const { clock, watchList } = this.#parts;
     const now = clock();
@@ -132,8 +132,8 @@ export class QuarantineKeeper {
     );
   }
 
-  /** Never rejects. While the database is away, what was known last goes on. */
-  async #look(): Promise<void> {
+  /** Never rejects. Keeps the last known state while the database is down. */
+  async #poll(): Promise<void> {
     const { database, bus, isFresh, clock, log } = this.#parts;
     const now = clock();
     try {
@@ -146,7 +146,7 @@ export class QuarantineKeeper {
       await this.#judge(now);
       this.#ask(now);
     } catch (error) {
-      log.warn({ err: error }, 'cannot tell now which regions belong in quarantine');
+      log.warn({ err: error }, 'cannot evaluate the quarantine');
     }
   }
 
@@ -167,10 +167,12 @@ export class QuarantineKeeper {
 
   async #candidates(nowMs: number): Promise<Candidate[]> {
     const { database, keyRings } = this.#parts;
-    const isHeardLong = nowMs - (this.#connectedSinceMs ?? nowMs) >= NO_VOTE_AFTER_MS;
+    const isConnectionStable = nowMs - (this.#connectedSinceMs ?? nowMs) >= NO_VOTE_AFTER_MS;
     const signs = {
       offline: this.#canaries.offline(nowMs),
-      lost: isHeardLong ? await findLostRegions(database, keyRings, NO_VOTE_AFTER_MS, nowMs) : [],
+      lost: isConnectionStable
+        ? await findLostRegions(database, keyRings, NO_VOTE_AFTER_MS, nowMs)
+        : [],
       alive: await selectAliveAgents(database, new Date(nowMs - NO_VOTE_AFTER_MS)),
       flagged: await selectFlagged(database),
     };
@@ -188,7 +190,7 @@ export class QuarantineKeeper {
     nowMs: number,
   ): Promise<Map<string, RegionRecord>> {
     const records = await lockQuarantine(tx);
-    // As it stands now: draining a region takes the lock, too.
+    // Up to date, because draining takes the same lock.
     const { region: drained } = await selectDrains(tx);
     const members = this.#members();
     const changed = changedRecords(candidates, answers, records, members, nowMs, drained);
@@ -215,7 +217,7 @@ export class QuarantineKeeper {
       this.#parts.log.warn({ region, ...detail }, type);
       await insertAudit(tx, { actor: SYSTEM, action: type, subject: region, detail });
       if (!isOut && reason === 'flagged') {
-        events.push(...(await believeAgain(tx, this.#agentsOf(region), nowMs)));
+        events.push(...(await resetTrust(tx, this.#agentsOf(region), nowMs)));
       }
       events.push({ type, at: formatTimestamp(nowMs), region, reason });
     }

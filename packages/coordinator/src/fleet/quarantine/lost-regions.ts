@@ -1,30 +1,32 @@
 /**
- * Regions of which no agent is heard: not any more, or not once since it joined. Joining goes over
- * HTTPS, and all else over the broker, so that an agent can have joined and never be heard.
+ * Regions whose agents are all silent, or have never connected. Agents join over HTTPS, so one can
+ * join without ever reaching the broker.
  */
 import { isPush } from '@trustmonitor/protocol';
 import type { KeyRings } from '../keyrings.ts';
 import { selectHeardRegions, selectSenders } from '../../store/agents.ts';
 import type { Queryable } from '../../store/database.ts';
 
-/** An agent that has just joined is about to be heard. */
+/** The grace period for a new agent to connect. */
 const JOINED_FOR_MS = 60_000;
 
-/** `silentForMs`: after how long one is lost that was heard. Sorted. */
+/** Sorted. `silentForMs`: how long a region must be silent to count as lost. */
 export async function findLostRegions(
   db: Queryable,
   { voters }: Pick<KeyRings, 'voters'>,
   silentForMs: number,
   nowMs: number,
 ): Promise<string[]> {
-  const heard = await selectHeardRegions(db);
-  const silent = [...heard].filter(([, at]) => at.getTime() < nowMs - silentForMs);
-  const mute = voters.filter(
-    (voter) => !heard.has(voter.region) && !isPush(voter) && voter.sinceMs <= nowMs - JOINED_FOR_MS,
+  const lastSeen = await selectHeardRegions(db);
+  const silent = [...lastSeen].filter(([, at]) => at.getTime() < nowMs - silentForMs);
+  const neverSeen = voters.filter(
+    (voter) =>
+      !lastSeen.has(voter.region) && !isPush(voter) && voter.sinceMs <= nowMs - JOINED_FOR_MS,
   );
-  const senders = mute.length === 0 ? new Set() : await selectSenders(db, mute.map(agentOf));
-  const sending = new Set(mute.filter(({ agent }) => senders.has(agent)).map(regionOf));
-  const never = mute.map(regionOf).filter((region) => !sending.has(region));
+  const senders =
+    neverSeen.length === 0 ? new Set() : await selectSenders(db, neverSeen.map(agentOf));
+  const sending = new Set(neverSeen.filter(({ agent }) => senders.has(agent)).map(regionOf));
+  const never = neverSeen.map(regionOf).filter((region) => !sending.has(region));
   return [...new Set([...silent.map(([region]) => region), ...never])].toSorted();
 }
 

@@ -1,25 +1,23 @@
 /**
- * Which regions are not asked, because what they say is known to be worth nothing. Pure.
+ * Decides which regions are quarantined because their votes are unreliable. Pure.
  *
- *     voting      -- a reason, and the others can decide alone --> quarantined
- *     voting      -- a reason, and they could not ---------------> voting, and people are notified
- *     quarantined -- AGREEING answers in probation agree, in a
- *                    row and over a while -----------------------> voting
+ *     voting      -- unreliable, and the rest have a majority -------> quarantined
+ *     voting      -- unreliable, and the rest have none -------------> voting, with a notice
+ *     quarantined -- AGREEING results in a row over its probation ---> voting
  *
- * A region in quarantine stays a member of every round, so that k stays: it abstains by silence. It
- * is asked in probation only, beside the rounds, about monitors of which the others are sure. The
- * while doubles each time that it is back within a day.
+ * A quarantined region stays a member of every round and abstains, so k is unchanged. It gets only
+ * probation jobs, for monitors with a stable verdict. The probation period doubles each time it
+ * returns within a day.
  *
- * A region that is drained (see `drains/`) is not asked either, and not judged: it cannot enter, and
- * what is said of it counts for nothing.
+ * A drained region (see `drains/`) is not evaluated, and cannot enter quarantine.
  *
- * Where more regions have a reason than the rest could do without, it is the network that fails, or
- * us, and not those regions: none of them is added.
+ * If too many regions are unreliable at once, the fault is in the network or the coordinator, and
+ * none is quarantined.
  */
 import type { Member, QuarantineReason } from '@trustmonitor/protocol';
 import { countGroups } from '../drains/rule.ts';
 
-/** Answers in a row that must agree, and over how long. */
+/** Consecutive results that must agree, and the minimum period. */
 export const AGREEING = 5;
 const PROBATION_MS = 60_000;
 const LONGEST_PROBATION_MS = 3_600_000;
@@ -47,10 +45,10 @@ export interface EntryPlan {
   readonly withheld: readonly RegionRecord[];
 }
 
-/** Regions that operators have taken out themselves: they have no vote, and are not judged. */
+/** Drained regions have no vote, and are not evaluated. */
 export type Drained = Pick<ReadonlySet<string>, 'has'>;
 
-const NOBODY: Drained = new Set();
+const NONE_DRAINED: Drained = new Set();
 
 /** `members`: all regions that are enrolled, with their groups. */
 export function planEntries(
@@ -58,7 +56,7 @@ export function planEntries(
   records: ReadonlyMap<string, RegionRecord>,
   members: readonly Member[],
   nowMs: number,
-  drained = NOBODY,
+  drained = NONE_DRAINED,
 ): EntryPlan {
   const isOut = (region: string): boolean =>
     drained.has(region) || (records.get(region)?.sinceMs ?? null) !== null;
@@ -96,17 +94,17 @@ function entered(
   return { ...NEVER, ...candidate, sinceMs: nowMs, offence, releasedAtMs };
 }
 
-/** That a region is kept in although it should go is noted again after this time. */
+/** How often a withheld quarantine is refreshed. */
 const NOTE_AGAIN_MS = 10_000;
 
-/** The records that one look changes, by region: who enters, who is kept in, and what was answered. */
+/** The records that one evaluation changes, by region. */
 export function changedRecords(
   candidates: readonly Candidate[],
   answers: readonly { readonly region: string; readonly stance: string }[],
   records: ReadonlyMap<string, RegionRecord>,
   members: readonly Member[],
   nowMs: number,
-  drained = NOBODY,
+  drained = NONE_DRAINED,
 ): Map<string, RegionRecord> {
   const { enter, withheld } = planEntries(candidates, records, members, nowMs, drained);
   const changed = new Map(enter.map((record) => [record.region, record]));
@@ -122,9 +120,9 @@ export function changedRecords(
 }
 
 /**
- * The candidates that are judged now: none while another was found since the last look, as regions
- * that fail together are seen to one after the other, and must be judged together. `out`: those in
- * quarantine; `suspected`: what this returned the last time.
+ * Returns no candidates while new ones keep appearing: regions that fail together are detected one
+ * by one, but must be evaluated together. `out`: quarantined regions; `suspected`: the previous
+ * call's result.
  */
 export function settled(
   candidates: readonly Candidate[],
@@ -136,12 +134,12 @@ export function settled(
   return { candidates: isSettled ? candidates : [], suspected: new Set(now) };
 }
 
-/** How long it must agree before it votes again, in ms. */
+/** The length of the probation period. */
 export function probationMs({ offence }: Pick<RegionRecord, 'offence'>): number {
   return Math.min(LONGEST_PROBATION_MS, PROBATION_MS * 2 ** Math.min(offence - 1, 10));
 }
 
-/** After one answer in probation; one that did not come, or says nothing, does not agree. */
+/** Applies one probation result. Silence and abstention count as disagreement. */
 export function afterAnswer(before: RegionRecord, agrees: boolean, nowMs: number): RegionRecord {
   if (before.sinceMs === null) return before;
   if (!agrees) return { ...before, agreeing: 0, agreeingSinceMs: null };

@@ -1,29 +1,29 @@
 /**
- * Asks regions in quarantine about monitors of which the others are sure. Such a job is like any
- * other, under a separate round that no monitor has open: its result is stored and never counted.
+ * Tests quarantined regions on monitors with a stable verdict. These are ordinary jobs in separate
+ * rounds, whose results are stored but never counted.
  */
 import { isPush, type CheckDefinition, type Member, type Uuid7 } from '@trustmonitor/protocol';
 import type { About, Ask } from '../../loop/decide.ts';
 import { membersOf, type Watched, type WatchList } from '../../loop/watch-list.ts';
 import type { ResultRow } from '../../store/results.ts';
 
-/** Each region is asked about so many monitors, this often. */
+/** The number of monitors per region in each batch. */
 const MONITORS_AT_ONCE = 3;
 export const ASK_EVERY_MS = 10_000;
-/** No monitor is asked about more often than this, or than its interval if that is shorter. */
+/** The minimum pause per monitor, unless its interval is shorter. */
 const MONITOR_EVERY_MS = 60_000;
 const SETTLE_MS = 2_000;
 
-type Sure = 'up' | 'down' | null;
+type StableVerdict = 'up' | 'down' | null;
 
 interface Question {
   readonly region: string;
   readonly monitor: string;
-  readonly expected: Sure;
+  readonly expected: StableVerdict;
   readonly untilMs: number;
 }
 
-/** What became of one question. `agent` is null when nobody answered. */
+/** `agent` is null if the job timed out. */
 export interface ProbationAnswer {
   readonly region: string;
   readonly monitor: string;
@@ -43,7 +43,7 @@ export class Probation {
     this.#canRun = canRun;
   }
 
-  /** Jobs for these regions, if it is time for any. */
+  /** The jobs that are due for these regions. */
   ask(
     regions: ReadonlySet<string>,
     watchList: Pick<WatchList, 'all'>,
@@ -52,20 +52,20 @@ export class Probation {
     newRoundId: (atMs: number) => Uuid7,
   ): About<Ask>[] {
     if (regions.size === 0) return [];
-    const sure = [...watchList.all()].filter((watched) => surelyOf(watched) !== null);
+    const sure = [...watchList.all()].filter((watched) => stableVerdictOf(watched) !== null);
     return [...regions].flatMap((region) =>
       this.#choose(sure, region, members, nowMs).map((watched) => {
         const round = newRoundId(nowMs);
         const { id, check } = watched.definition;
         this.#askedAt.set(`${region}/${id}`, nowMs);
         const untilMs = nowMs + check.timeoutMs + SETTLE_MS;
-        this.#open.set(round, { region, monitor: id, expected: surelyOf(watched), untilMs });
+        this.#open.set(round, { region, monitor: id, expected: stableVerdictOf(watched), untilMs });
         return { watched, effect: askOf(round, region, check.timeoutMs, nowMs) };
       }),
     );
   }
 
-  /** A few, those first that were not asked about for the longest time. */
+  /** Picks the least recently used monitors. */
   #choose(
     sure: readonly Watched[],
     region: string,
@@ -84,12 +84,11 @@ export class Probation {
     return chosen;
   }
 
-  /** Whether a round is one of these. */
   has(round: Uuid7): boolean {
     return this.#open.has(round);
   }
 
-  /** What these results answer, and what was not answered by now. */
+  /** Evaluates these results, and expires overdue jobs. */
   take(
     results: readonly Pick<ResultRow, 'result'>[],
     watchList: Pick<WatchList, 'get'>,
@@ -102,8 +101,8 @@ export class Probation {
       this.#open.delete(result.round);
       const { region, monitor, expected } = question;
       const watched = watchList.get(monitor);
-      // What changed meanwhile, or was about another monitor or check, says nothing of the region.
-      if (watched === undefined || surelyOf(watched) !== expected) continue;
+      // The result proves nothing if the monitor's verdict has changed meanwhile.
+      if (watched === undefined || stableVerdictOf(watched) !== expected) continue;
       const isAnswer = result.monitor === monitor && result.check === watched.checkDigest;
       const { outcome, agent } = result;
       const stance = outcome === expected ? 'agrees' : 'disagrees';
@@ -120,16 +119,16 @@ export class Probation {
     return answers;
   }
 
-  /** Nothing is expected any more: what was asked may never have been sent. */
+  /** Drops pending jobs, which may never have been sent. */
   forget(): void {
     this.#open.clear();
     this.#askedAt.clear();
   }
 }
 
-/** What all who vote agree on, while nothing points away from it. */
-function surelyOf({ definition, state }: Watched): Sure {
-  // A journey does something there each time, and old agents do not know it.
+/** The monitor's verdict, if it is stable. */
+function stableVerdictOf({ definition, state }: Watched): StableVerdict {
+  // Journeys have side effects, and old agents do not support them.
   if (definition.check.type === 'heartbeat' || definition.check.type === 'journey') return null;
   const { verdict, streak, unknown, grey } = state;
   if (streak !== null || unknown !== null || grey.score !== 0) return null;

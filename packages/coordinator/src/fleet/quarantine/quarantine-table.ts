@@ -1,10 +1,10 @@
-/** Regions that are not asked in rounds, and those that were. */
+/** Current and past quarantines. */
 import type { RegionRecord } from './plan.ts';
 import { lock } from '../../store/advisory-locks.ts';
 import type { Queryable } from '../../store/database.ts';
 import { epochMs, dateOf } from '../../sql-time.ts';
 
-/** Locked, so that two who add regions wait for each other: together they might be too many. */
+/** Serialises writers, which together could quarantine too many regions. */
 export async function lockQuarantine(tx: Queryable): Promise<Map<string, RegionRecord>> {
   await lock(tx, 'quarantine');
   return selectQuarantine(tx);

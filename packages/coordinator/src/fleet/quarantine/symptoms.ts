@@ -1,30 +1,30 @@
-/** What shows that a region cannot judge: by its own answers, and by what the database holds. */
+/** Symptoms of an unreliable region, from its results and from the database. */
 import type { Member } from '@trustmonitor/protocol';
 import type { ResultRow } from '../../store/results.ts';
 import type { StoredTrust } from '../trust/trust-table.ts';
 import { agreementOf, type TrustScore } from '../trust/score.ts';
 import type { Candidate } from './plan.ts';
 
-/** Answers in a row, of all agents of a region together, that say that its network is gone. */
+/** Consecutive `agent_offline` results, summed over a region's agents. */
 const OFFLINE_ANSWERS = 2;
-/** What was said longer ago says nothing of now. */
+/** Older results are ignored. */
 const FRESH_MS = 120_000;
-/** Below this share of agreement an agent is wrong about the world, and not about one monitor. */
+/** Below this agreement, an agent is wrong in general rather than about one monitor. */
 const WRONG_BELOW = 0.5;
 const MIN_DISAGREED = 5;
 const MIN_FORGED = 2.5;
 
-interface Heard {
+interface CanaryState {
   readonly region: string;
-  /** Rounds in a row in which it said that its canaries fail. */
+  /** Consecutive rounds with failing canaries. */
   readonly offline: number;
   readonly round: string;
   readonly atMs: number;
 }
 
-/** Remembers of each agent for how many answers in a row its canaries have failed. */
+/** Counts each agent's consecutive canary failures. */
 export class CanaryWatch {
-  readonly #agents = new Map<string, Heard>();
+  readonly #agents = new Map<string, CanaryState>();
 
   note(results: readonly Pick<ResultRow, 'result'>[], nowMs: number): void {
     for (const { result } of results) {
@@ -38,7 +38,7 @@ export class CanaryWatch {
     }
   }
 
-  /** Regions of which every agent that was heard lately says so. */
+  /** Regions in which all recently seen agents report failing canaries. */
   offline(nowMs: number): string[] {
     const counts = new Map<string, number>();
     for (const [agent, { region, offline, atMs }] of this.#agents) {
@@ -53,15 +53,14 @@ export class CanaryWatch {
 export interface Signs {
   /** Regions whose canaries fail. */
   readonly offline: readonly string[];
-  /** Regions of which no agent is heard. */
+  /** Regions without a connected agent. */
   readonly lost: readonly string[];
-  /** Agents that are heard. */
+  /** Connected agents. */
   readonly alive: readonly { readonly agent: string; readonly region: string }[];
-  /** Agents that are flagged. */
   readonly flagged: ReadonlyMap<string, StoredTrust>;
 }
 
-/** Each region once, of those that vote. */
+/** At most one candidate per region. */
 export function candidatesOf(signs: Signs, members: readonly Member[]): Candidate[] {
   const { offline, lost, alive, flagged } = signs;
   return members.flatMap(({ region }): Candidate[] => {
@@ -70,14 +69,14 @@ export function candidatesOf(signs: Signs, members: readonly Member[]): Candidat
     const here = alive.filter((agent) => agent.region === region);
     const isWrong = ({ agent }: { agent: string }): boolean => {
       const score = flagged.get(agent)?.score;
-      return score !== undefined && isWrongAtLarge(score);
+      return score !== undefined && isGenerallyWrong(score);
     };
     return here.length > 0 && here.every(isWrong) ? [{ region, reason: 'flagged' }] : [];
   });
 }
 
-/** A target that is down for one region only flags its agents too, and is no reason. */
-function isWrongAtLarge(score: TrustScore): boolean {
+/** A flag alone is not enough: a target that is down for one region also flags its agents. */
+function isGenerallyWrong(score: TrustScore): boolean {
   if (score.forged >= MIN_FORGED) return true;
   return score.disagreed >= MIN_DISAGREED && (agreementOf(score) ?? 1) < WRONG_BELOW;
 }

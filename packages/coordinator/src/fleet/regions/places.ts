@@ -1,15 +1,15 @@
 /**
- * Where a region is, guessed from its name: regions are mostly called as clouds call theirs, or after a
- * city. For the map alone, and to be overruled: a name proves nothing. Pure.
+ * Guesses a region's location from its name, usually a cloud region or a city. Used only for the
+ * map, and can be overridden. Pure.
  *
- * What matches is the longest beginning of the name, in whole words (`eu-west-1` before `eu-west`, before
- * `eu`); digits and letters at the end of a word are left off where they only count (`europe-west4`).
+ * The longest prefix of whole words wins (`eu-west-1`, then `eu-west`, then `eu`). Trailing numbers
+ * and zone letters are ignored (`europe-west4`).
  */
 import type { Coordinates } from './region-locations-table.ts';
 
-/** Degrees of latitude and longitude: a city of the provider, or the middle of what the word means. */
+/** Latitude and longitude of the provider's site, or of the area's centre. */
 const PLACES: Readonly<Record<string, readonly [number, number]>> = {
-  // Parts of the world, and the words of AWS and its like
+  // AWS-style names
   'us-east': [39.0, -77.5],
   'us-east-2': [40.0, -83.0],
   'us-west': [37.4, -122.1],
@@ -58,7 +58,7 @@ const PLACES: Readonly<Record<string, readonly [number, number]>> = {
   'ap-east-2': [25.0, 121.5],
   ap: [1.4, 103.8],
   cn: [39.9, 116.4],
-  // Of Google Cloud and Azure
+  // Google Cloud and Azure
   northamerica: [45.5, -73.6],
   southamerica: [-23.5, -46.6],
   'southamerica-west': [-33.4, -70.7],
@@ -80,7 +80,7 @@ const PLACES: Readonly<Record<string, readonly [number, number]>> = {
   centralus: [41.6, -93.6],
   northeurope: [53.3, -6.3],
   westeurope: [52.4, 4.9],
-  // Countries, but for those whose code is an English word
+  // Countries, except those whose code is an English word
   au: [-33.9, 151.2],
   ch: [47.4, 8.5],
   cz: [50.1, 14.4],
@@ -101,7 +101,7 @@ const PLACES: Readonly<Record<string, readonly [number, number]>> = {
   sg: [1.4, 103.8],
   uk: [51.5, -0.1],
   za: [-26.2, 28.0],
-  // Cities, by name and as airports have them
+  // Cities, by name and airport code
   amsterdam: [52.4, 4.9],
   ams: [52.4, 4.9],
   ashburn: [39.0, -77.5],
@@ -172,7 +172,7 @@ const PLACES: Readonly<Record<string, readonly [number, number]>> = {
   zrh: [47.4, 8.5],
 };
 
-/** Null for a name that means nothing. */
+/** Null for an unknown name. */
 export function placeNamed(region: string): Coordinates | null {
   const words = region.split('-');
   for (let count = words.length; count > 0; count--) {

@@ -1,4 +1,4 @@
-/** Where regions are, as operators have said. */
+/** Region locations set by operators. */
 import type { Queryable } from '../../store/database.ts';
 
 /** In degrees. */
@@ -15,7 +15,7 @@ export async function selectRegionLocations(db: Queryable): Promise<Map<string, 
   return new Map(rows.map(({ region, ...coordinates }) => [region, coordinates]));
 }
 
-/** False if it was there already. */
+/** False if unchanged. */
 export async function upsertRegionLocation(
   tx: Queryable,
   region: string,
@@ -32,7 +32,7 @@ export async function upsertRegionLocation(
   return rowCount === 1;
 }
 
-/** False if nobody had said where it is. */
+/** False if no location was set. */
 export async function deleteRegionLocation(tx: Queryable, region: string): Promise<boolean> {
   const { rowCount } = await tx.query('delete from region_location where region = $1', [region]);
   return rowCount === 1;

@@ -1,10 +1,10 @@
-/** A closed round -> what it says of those who voted in it. */
+/** Derives observations about agents from closed rounds. */
 import type { TrustMonitorError } from '@trustmonitor/protocol';
 import type { ClosedRound } from '@trustmonitor/quorum';
 import type { Decisions } from '../../loop/decide.ts';
 import type { ReceivedBatch } from '../../loop/intake.ts';
 
-/** One thing that was seen of an agent, at a time of the coordinator's clock. */
+/** `atMs` is by the coordinator's clock. */
 export type Observation =
   | {
       readonly type: 'vote';
@@ -14,20 +14,19 @@ export type Observation =
       readonly stance: 'agrees' | 'disagrees' | 'abstains';
     }
   | {
-      /** A batch that was turned away permanently. `forged`: not signed by who sent it. */
+      /** A permanently rejected batch. `forged`: the sender did not sign it. */
       readonly type: 'refused';
       readonly agent: string;
       readonly atMs: number;
       readonly forged: boolean;
     }
   | {
-      /** A vote that was sent again, or for another round or check than is open. */
+      /** A duplicate vote, or one for the wrong round or check. */
       readonly type: 'replayed';
       readonly agent: string;
       readonly atMs: number;
     };
 
-/** What one commit shows of the agents. */
 export function observationsOf({ rounds, repeats }: Decisions): Observation[] {
   return [
     ...rounds.flatMap(({ watched, effect }) => judge(watched.definition.id, effect.round)),
@@ -35,10 +34,10 @@ export function observationsOf({ rounds, repeats }: Decisions): Observation[] {
   ];
 }
 
-/** A clock that is off is no lie: such a batch is refused as `batch.time`. */
+/** Clock skew is not forgery: such a batch is rejected as `batch.time`. */
 const FORGERIES = new Set<string>(['signature.invalid', 'batch.invalid']);
 
-/** The broker vouches for who sent it. */
+/** The broker authenticates the sender. */
 export function refusalOf(
   { agent, arrivedAtMs: atMs }: ReceivedBatch,
   { code }: TrustMonitorError,
@@ -47,9 +46,9 @@ export function refusalOf(
 }
 
 /**
- * Each vote against what k groups said. A round that k groups did not decide judges nobody, save
- * that a lone `up` of the primary region stands as agreement: were it not counted, a rotating
- * monitor would remember of an honest agent only the rounds in which its probe failed.
+ * Compares each vote with the quorum. Rounds without a quorum are ignored, except that a lone `up`
+ * from the primary region counts as agreement. Otherwise a rotating monitor would record only an
+ * honest agent's failed probes.
  */
 export function judge(monitor: string, round: ClosedRound): Observation[] {
   const decided = decidedBy(round);
@@ -68,7 +67,7 @@ function decidedBy(round: ClosedRound): 'up' | 'down' | null {
   const groupsOf = (wanted: string): Set<string | undefined> =>
     new Set(votes.filter(({ vote }) => vote === wanted).map(({ region }) => groupOf.get(region)));
   const [ups, downs] = [groupsOf('up'), groupsOf('down')];
-  // A group of two minds counts for neither side.
+  // A split group counts for neither side.
   const isUp = [...ups].filter((group) => !downs.has(group)).length >= required;
   const isDown = [...downs].filter((group) => !ups.has(group)).length >= required;
   if (isUp === isDown) return null;

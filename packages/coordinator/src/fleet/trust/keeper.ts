@@ -1,9 +1,8 @@
 /**
- * Keeps the scores of agents: what the loop saw is gathered in memory and added to the table every
- * few seconds. Each coordinator adds what it decided itself; the table is where it comes together,
- * so scores outlive every process. One that is killed loses what it saw in those seconds.
+ * Maintains agents' trust scores. Each coordinator buffers its observations and adds them to the
+ * table every few seconds, so a crash loses only those seconds.
  *
- * People are notified once of all agents that are found at the same time, whatever they vote on.
+ * Agents that are flagged together share one notification.
  */
 import { PUSH, formatTimestamp, isTrustMonitorError, type LiveEvent } from '@trustmonitor/protocol';
 import type { KeyRings } from '../keyrings.ts';
@@ -20,20 +19,19 @@ import type { TaskParts } from '../../lease/periodic-task.ts';
 import { grouped } from '../../history/rollup/summary.ts';
 
 const WRITE_EVERY_MS = 5_000;
-/** While the database is away, what was seen first is forgotten beyond this. */
+/** Bounds the buffer while the database is down; the oldest are dropped. */
 const MAX_WAITING = 100_000;
-/** An agent that is flagged again and again is reported once in this time. */
+/** An agent is reported at most once in this time. */
 const QUIET_MS = 3_600_000;
 
 export interface TrustKeeperParts extends TaskParts {
   readonly apiUrl: string;
-  /** Nothing is kept of agents that are not the network's. */
+  /** Agents outside the key ring are ignored. */
   readonly keyRings: Pick<KeyRings, 'ring'>;
   /** Called when there is a message to send. */
   readonly onQueued: () => void;
 }
 
-/** What a write changed: agents that are flagged now and were not, and the other way round. */
 interface Change {
   readonly trust: StoredTrust;
   readonly wasFlagged: boolean;
@@ -53,14 +51,14 @@ export class TrustKeeper {
     this.#timer = setInterval(() => void this.#write(), WRITE_EVERY_MS);
   }
 
-  /** Writes what waits, if the database takes it. */
+  /** Flushes the buffer if it can. */
   async stop(): Promise<void> {
     if (this.#timer !== null) clearInterval(this.#timer);
     await this.#writing;
     await this.#write();
   }
 
-  /** Called by the loop for what is committed: it only notes. */
+  /** Buffers committed observations. */
   observe(seen: readonly Observation[]): void {
     for (const observation of seen) this.#waiting.push(observation);
     const surplus = this.#waiting.length - MAX_WAITING;
@@ -87,14 +85,14 @@ export class TrustKeeper {
       onQueued();
     } catch (error) {
       log.warn({ err: error }, 'scores of agents are not written yet');
-      // What the database will never take is not tried again.
+      // Retry only temporary failures.
       if (isTrustMonitorError(error, 'postgres.unavailable')) {
         this.#waiting = [...seen, ...this.#waiting];
       }
     }
   }
 
-  /** Returns the agents that people are notified of. */
+  /** Returns the agents named in the notification. */
   async #add(tx: Queryable, seen: readonly Observation[]): Promise<StoredTrust[]> {
     const nowMs = this.#parts.clock();
     const known = await lockTrust(tx);
@@ -104,7 +102,9 @@ export class TrustKeeper {
       const wasFlagged = (before?.score.flaggedAtMs ?? null) !== null;
       return { trust: { agent, score, toldAtMs: before?.toldAtMs ?? null }, wasFlagged };
     });
-    const notified = changes.filter((change) => mustTell(change, nowMs)).map(({ trust }) => trust);
+    const notified = changes
+      .filter((change) => shouldNotify(change, nowMs))
+      .map(({ trust }) => trust);
     const rows = changes.map(({ trust }) =>
       notified.includes(trust) ? { ...trust, toldAtMs: nowMs } : trust,
     );
@@ -135,7 +135,7 @@ function isFlagged({ score }: StoredTrust): boolean {
   return score.flaggedAtMs !== null;
 }
 
-function mustTell({ trust, wasFlagged }: Change, nowMs: number): boolean {
+function shouldNotify({ trust, wasFlagged }: Change, nowMs: number): boolean {
   if (wasFlagged || !isFlagged(trust)) return false;
   return trust.toldAtMs === null || nowMs - trust.toldAtMs >= QUIET_MS;
 }

@@ -1,11 +1,11 @@
-/** Agents that vote against the quorum -> the one message that people get. */
+/** The notification about agents that vote against the quorum. */
 import { formatTimestamp, type Timestamp } from '@trustmonitor/protocol';
 import { pagesOf } from '../../alerts/links.ts';
 import { runbookUrl } from '../../alerts/runbooks.ts';
 import type { StoredTrust } from './trust-table.ts';
 import { agreementOf, doubtfulMonitors } from './score.ts';
 
-/** Agents whose votes are in doubt: they still count, and k of n is what holds against them. */
+/** Flagged agents' votes still count; the quorum protects against them. */
 export interface FlagMessage {
   readonly type: 'monitoring.agents_flagged';
   readonly at: Timestamp;
@@ -14,7 +14,7 @@ export interface FlagMessage {
     readonly agent: string;
     /** Share of its recent votes that agreed with the quorum. */
     readonly agreement: number | null;
-    /** Where it votes against the quorum, worst first; none when it forged batches. */
+    /** The monitors that it disagrees on, worst first; empty for forged batches. */
     readonly monitors: readonly string[];
   }[];
   readonly links: { readonly agents: string; readonly runbook: string };
@@ -30,8 +30,8 @@ export function flagMessageOf(
     type: 'monitoring.agents_flagged',
     at: formatTimestamp(nowMs),
     summary:
-      `Look at ${names}: what they report is not what the quorum sees. ` +
-      'Broken, lying, or a target that is down for them alone',
+      `Check ${names}: their results disagree with the quorum. ` +
+      'They may be broken or compromised, or a target is down only for them',
     agents: flagged.map(({ agent, score }) => ({
       agent,
       agreement: agreementOf(score),

@@ -1,20 +1,20 @@
 /**
- * How far an agent can be believed, worked out from what was seen of it. A pure reducer.
+ * An agent's trust score, as a pure reducer over observations.
  *
- * Two memories, for two questions. `agreed`, `disagreed`, `abstained` and `forged` are counts that
- * halve every hour: how an agent does on the whole. `doubts` is its agreement on single monitors,
- * weighted exponentially by vote: it finds who lies about one monitor among thousands.
+ * `agreed`, `disagreed`, `abstained` and `forged` are overall counts with a half-life of one hour.
+ * `doubts` is an exponential moving average of agreement per monitor, which catches an agent that
+ * lies about one monitor among thousands.
  *
  *     trusted -- its agreement on a monitor falls below FLAG_BELOW, ----> flagged
  *                or it forges FLAG_FORGED batches within about an hour
  *     flagged -- none of its doubts is below CLEAR_ABOVE, ------------> trusted
  *                and its forgeries are forgotten
  *
- * From full agreement, 14 votes in a row against the quorum flag. Failures that are independent
- * with p = 1 % would need 14 or more in about 20 votes: less than one in 10^20.
+ * From full agreement, 14 consecutive votes against the quorum raise a flag. Independent failures
+ * with p = 1 % would need 14 in about 20 votes: a chance below one in 10^20.
  *
- * A flag says that the agent sees something else than the quorum does, not why. That can be a
- * lie, a broken agent, or a target that is really down for one region only.
+ * A flag shows disagreement, not its cause: a lie, a broken agent, or a target that is down for
+ * only one region.
  */
 import type { Observation } from './judge.ts';
 
@@ -26,11 +26,11 @@ const CLEAR_ABOVE = 0.75;
 const FLAG_FORGED = 3;
 /** A doubt this small is forgotten. */
 const FORGET_ABOVE = 0.95;
-/** So is one of which nothing was heard for as long as this: its monitor is gone. */
+/** Doubts without new votes expire, since their monitor is gone. */
 const FORGET_AFTER_MS = 86_400_000;
-/** The largest doubts of an agent that are kept. */
+/** Only an agent's worst doubts are kept. */
 const MAX_DOUBTS = 2_000;
-/** So many of them are named to people. */
+/** The limit for notifications and the API. */
 const MAX_NAMED = 20;
 
 export interface Doubt {
@@ -40,7 +40,7 @@ export interface Doubt {
 }
 
 export interface TrustScore {
-  /** As of when the counts that halve are given. */
+  /** The reference time of the decaying counts. */
   readonly atMs: number;
   readonly agreed: number;
   readonly disagreed: number;
@@ -52,7 +52,7 @@ export interface TrustScore {
     readonly forged: number;
     readonly replayed: number;
   };
-  /** By monitor; one that is not named has full agreement. */
+  /** By monitor; an absent one has full agreement. */
   readonly doubts: Readonly<Record<string, Doubt>>;
   readonly flaggedAtMs: number | null;
 }
@@ -72,7 +72,7 @@ export function agreementOf({ agreed, disagreed }: TrustScore): number | null {
   return votes === 0 ? null : agreed / votes;
 }
 
-/** Share of answers that were no vote, from 0 to 1; null before the first. */
+/** The share of abstentions, from 0 to 1; null before the first result. */
 export function abstentionOf({ agreed, disagreed, abstained }: TrustScore): number | null {
   const answers = agreed + disagreed + abstained;
   return answers === 0 ? null : abstained / answers;
@@ -87,7 +87,7 @@ export function doubtfulMonitors({ doubts }: TrustScore): string[] {
     .map(([monitor]) => monitor);
 }
 
-/** What was seen of one agent, in the order of time; `nowMs` is not before the last of it. */
+/** Applies one agent's observations, which are in time order and no later than `nowMs`. */
 export function rescore(
   before: TrustScore,
   seen: readonly Observation[],
@@ -109,7 +109,7 @@ function mustFlag({ doubts, forged }: TrustScore, isFlagged: boolean): boolean {
 
 type Draft = ReturnType<typeof draftOf>;
 
-/** Everything that halves, as of now. A clock that was set back halves nothing. */
+/** Decays the counts to `nowMs`. A clock that was set back decays nothing. */
 function draftOf(before: TrustScore, nowMs: number) {
   const atMs = Math.max(before.atMs, nowMs);
   const rest = 2 ** -((atMs - before.atMs) / HALF_LIFE_MS);

@@ -1,4 +1,4 @@
-/** How far agents can be believed; see `trust/score.ts`. */
+/** Stored trust scores; see `score.ts`. */
 import type { TrustScore } from './score.ts';
 import { lock } from '../../store/advisory-locks.ts';
 import type { Queryable } from '../../store/database.ts';
@@ -7,11 +7,11 @@ import { epochMs, dateOf } from '../../sql-time.ts';
 export interface StoredTrust {
   readonly agent: string;
   readonly score: TrustScore;
-  /** When people were last notified that it is flagged; null: never. */
+  /** When its flag was last notified, if ever. */
   readonly toldAtMs: number | null;
 }
 
-/** Locked, so that two who add to scores wait for each other; also for those not stored yet. */
+/** An advisory lock, so that it also covers agents without a row. */
 export async function lockTrust(tx: Queryable): Promise<Map<string, StoredTrust>> {
   await lock(tx, 'trust');
   return selectTrust(tx);

@@ -1,4 +1,4 @@
-/** The addresses that jobs report to: public, and unguessable. */
+/** Ping URLs: public, but unguessable. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 
@@ -18,7 +18,7 @@ export class PingAddresses {
     return `${this.#publicUrl}/ping/${monitor}/${this.#secretOf(monitor)}`;
   }
 
-  /** Takes as long for a wrong secret as for the right one, whether there is such a monitor or not. */
+  /** Runs in constant time, whether or not the monitor exists. */
   isRight(monitor: string, secret: string): boolean {
     const given = Buffer.from(secret);
     const expected = Buffer.from(this.#secretOf(monitor));

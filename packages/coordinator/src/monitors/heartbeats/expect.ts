@@ -1,4 +1,4 @@
-/** A revision of a heartbeat monitor -> when its job has to report, in the same transaction. */
+/** Updates ping deadlines in the transaction that writes heartbeat monitors. */
 import type { Monitor } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import type { Queryable } from '../../store/database.ts';
@@ -6,10 +6,10 @@ import type { StoredMonitor } from '../../store/monitors.ts';
 import { deleteHeartbeats, renewHeartbeat, startHeartbeat } from './heartbeats-table.ts';
 
 /**
- * `stored` has the revisions before; a monitor that is new or was deleted is not among them.
+ * `stored` has the previous revisions, except for new or deleted monitors.
  *
- * A new period or schedule, or the end of a pause, begins a whole window: the job was not told before.
- * In an open incident it does not, because only a report of the job may end that.
+ * Changing the schedule or resuming restarts the deadline, unless an incident is open: only a ping
+ * may resolve that.
  */
 export async function expectReports(
   tx: Queryable,
@@ -39,6 +39,6 @@ async function expectReport(
     return;
   }
   const isSame = isDeepStrictEqual(before.check.heartbeat, expected);
-  const isAnew = !isSame || (enabled && !before.enabled);
-  if (isAnew && stored?.openIncident === null) await renewHeartbeat(tx, id, expected);
+  const isRestarted = !isSame || (enabled && !before.enabled);
+  if (isRestarted && stored?.openIncident === null) await renewHeartbeat(tx, id, expected);
 }

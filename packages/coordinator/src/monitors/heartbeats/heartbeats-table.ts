@@ -1,4 +1,4 @@
-/** What watched jobs reported, and until when their reports could be stored. */
+/** Stored pings and deadlines of heartbeat monitors. */
 import type { HeartbeatCheck } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import { dueAfter } from './expected.ts';
@@ -6,16 +6,15 @@ import { epochMs } from '../../sql-time.ts';
 
 type Expected = HeartbeatCheck['heartbeat'];
 
-/** `start` alone is no success: a job that starts has not ended yet. */
+/** `start` does not count as a success. */
 export type PingKind = 'ok' | 'fail' | 'start';
 
 export interface Ping {
   readonly monitor: string;
   readonly kind: PingKind;
   readonly atMs: number;
-  /** What the job says went wrong; kept for `fail` only, and signed. */
+  /** The job's error message; kept for `fail` only, and signed. */
   readonly message: string | null;
-  /** Null where the job gave none. */
   readonly exitCode: number | null;
   /** The last lines that it printed; never signed. */
   readonly output: string | null;
@@ -24,7 +23,7 @@ export interface Ping {
 export interface StoredHeartbeat {
   /** Silence beyond this is a failure. */
   readonly dueAtMs: number;
-  /** A run that has started and not ended by then is a failure; null where none runs, or may take long. */
+  /** The deadline of a started run; null if none is running, or there is no limit. */
   readonly runDueAtMs: number | null;
   readonly failing: boolean;
   readonly message: string | null;
@@ -34,7 +33,7 @@ export interface StoredHeartbeat {
   readonly lastStartAtMs: number | null;
 }
 
-/** Each takes what `storePing` gives it, and says whether the job's state changes. */
+/** SQL for `storePing`: the update for each kind, and whether it changes the job's state. */
 const EFFECTS = {
   ok: {
     set: `last_ok_at = given.at, failing = false, message = null, exit_code = null,
@@ -47,7 +46,7 @@ const EFFECTS = {
           exit_code = given.exit_code, run_due_at = null`,
     changes: 'not before.failing',
   },
-  // A run that began in time may take as long as it may: until then its report is not late.
+  // A run that starts on time is not late until its maximum duration has passed.
   start: {
     set: `last_start_at = given.at, run_due_at = given.run_due_at,
           due_at = case when before.due_at < given.at then before.due_at
@@ -56,7 +55,7 @@ const EFFECTS = {
   },
 } as const;
 
-/** Stores a report. Null when there is no such heartbeat monitor. */
+/** Null if there is no such heartbeat monitor. */
 export async function storePing(
   db: Queryable,
   { monitor, kind, atMs, message, exitCode, output }: Ping,
@@ -111,7 +110,7 @@ export interface StoredPing extends Omit<Ping, 'monitor' | 'message'> {
   readonly runMs: number | null;
 }
 
-/** Those that are kept of a monitor, the newest first. */
+/** Newest first. */
 export async function selectPings(db: Queryable, monitor: string): Promise<StoredPing[]> {
   const { rows } = await db.query<StoredPing>(
     `select ${epochMs('at')} as "atMs", kind, exit_code as "exitCode", run_ms::float8 as "runMs", output
@@ -121,7 +120,6 @@ export async function selectPings(db: Queryable, monitor: string): Promise<Store
   return rows;
 }
 
-/** Those of these monitors that have one. */
 export async function selectHeartbeats(
   db: Queryable,
   monitors: readonly string[],
@@ -137,7 +135,7 @@ export async function selectHeartbeats(
   return new Map(rows.map(({ monitor, ...heartbeat }) => [monitor, heartbeat]));
 }
 
-/** A monitor's first heartbeat, or its first after it was deleted: nothing is known of its job. */
+/** Resets the state of a new or recreated monitor. */
 export async function startHeartbeat(
   tx: Queryable,
   monitor: string,
@@ -151,7 +149,7 @@ export async function startHeartbeat(
   );
 }
 
-/** What is expected has changed: a report is due again. */
+/** Restarts the deadline after the schedule has changed. */
 export async function renewHeartbeat(
   tx: Queryable,
   monitor: string,
@@ -177,7 +175,7 @@ export async function deleteHeartbeats(tx: Queryable, monitors: readonly string[
   await tx.query('delete from heartbeat where monitor = any($1::text[])', [monitors]);
 }
 
-/** Notes that pings can be stored now, and returns since when that was last noted. */
+/** Records that pings can be stored now, and returns the time of the previous record. */
 export async function noteListening(tx: Queryable, nowMs: number): Promise<number> {
   const now = new Date(nowMs);
   await tx.query('insert into listening (heard_until) values ($1) on conflict do nothing', [now]);
@@ -189,12 +187,12 @@ export async function noteListening(tx: Queryable, nowMs: number): Promise<numbe
 }
 
 /**
- * Moves on what was not yet late at `fromMs`: by the time up to `toMs`, or, with `again`, to a
- * whole window from then. What was late before stays late.
+ * Postpones deadlines that had not passed at `fromMs`: by the gap up to `toMs`, or, with `restart`,
+ * to a full period after it.
  */
-export async function forgiveSilence(
+export async function postponeDeadlines(
   tx: Queryable,
-  { fromMs, toMs, anew }: { fromMs: number; toMs: number; anew: boolean },
+  { fromMs, toMs, restart }: { fromMs: number; toMs: number; restart: boolean },
 ): Promise<void> {
   const { rows } = await tx.query<{ monitor: string; due_at: Date; expected: Expected }>(
     `select h.monitor, h.due_at, r.definition -> 'check' -> 'heartbeat' as expected
@@ -208,7 +206,7 @@ export async function forgiveSilence(
   const dueAt = rows.map(({ due_at: due, expected }) => {
     const wasLate = due.getTime() <= fromMs;
     const later = wasLate ? due.getTime() : due.getTime() + gapMs;
-    return new Date(anew && !wasLate ? Math.max(later, dueAfter(expected, toMs)) : later);
+    return new Date(restart && !wasLate ? Math.max(later, dueAfter(expected, toMs)) : later);
   });
   await tx.query(
     `update heartbeat h

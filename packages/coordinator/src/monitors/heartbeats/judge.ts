@@ -1,9 +1,9 @@
 /**
- * What a job's reports say now: pure, and in words that go into the signed result.
+ * Derives a heartbeat monitor's vote from its pings. The text goes into the signed result. Pure.
  *
- *     up       nothing is late yet; a monitor that was just written waits for its first report
- *     failed   the latest report is a failure; only an ok ends it
- *     missed   silent beyond what is expected, or a run that does not end; only an ok ends it
+ *     up       no deadline has passed; a new monitor waits for its first ping
+ *     failed   the latest ping is a failure, until the next ok
+ *     missed   a ping is overdue or a run takes too long, until the next ok
  */
 import { formatDuration, formatTimestamp, type FailureV1, type Vote } from '@trustmonitor/protocol';
 import type { HeartbeatCheck } from '@trustmonitor/protocol';
@@ -52,15 +52,15 @@ function failedDetail(heartbeat: StoredHeartbeat): string {
     heartbeat.lastFailAtMs === null ? '' : ` at ${formatTimestamp(heartbeat.lastFailAtMs)}`;
   const { message, exitCode } = heartbeat;
   const code = exitCode === null ? null : `exit code ${exitCode}`;
-  const said = message === null ? (code ?? 'without a message') : `"${message}"`;
-  return `failed${at}: ${said}; ${lastOk(heartbeat)}`;
+  const reason = message === null ? (code ?? 'without a message') : `"${message}"`;
+  return `failed${at}: ${reason}; ${lastOk(heartbeat)}`;
 }
 
 function lastOk({ lastOkAtMs }: StoredHeartbeat): string {
   return lastOkAtMs === null ? 'no ok ping ever' : `last ok ping at ${formatTimestamp(lastOkAtMs)}`;
 }
 
-/** A start without an end tells a job that hangs from one that never ran. */
+/** Distinguishes a hanging job from one that never ran. */
 function started({ lastStartAtMs, lastOkAtMs }: StoredHeartbeat): string {
   if (lastStartAtMs === null || lastStartAtMs < (lastOkAtMs ?? 0)) return '';
   return `; it started at ${formatTimestamp(lastStartAtMs)} and has not ended`;

@@ -1,20 +1,19 @@
 /**
- * Times at which no report could be stored: the coordinator was stopped, or the database away.
- * Silence in such a time is ours and not the job's.
+ * Tracks gaps in which pings could not be stored because the coordinator or database was down. Jobs
+ * are not blamed for these.
  *
- *     listening -- nothing noted for a while ------> deaf
- *     deaf      -- noted again after a short gap --> listening; what is due is due later by the gap
- *     deaf      -- noted again after a long gap ---> listening; a whole window begins again
+ *     short gap --> deadlines are postponed by its length
+ *     long gap ---> deadlines restart with a full period
  *
- * A job that repeats its ping (`curl --retry 8` does for about four minutes) gets it through a
- * short gap, so that a restart delays an alarm by no more than it lasted. In a longer one the
- * ping of a daily job may have been lost permanently, and the next comes in a day.
+ * A job that retries (`curl --retry 8` does for about four minutes) outlasts a short gap, so a
+ * restart delays an alert only by its own length. In a long gap a daily job's ping may be lost, and
+ * the next comes a day later.
  */
-import { forgiveSilence, noteListening } from './heartbeats-table.ts';
+import { postponeDeadlines, noteListening } from './heartbeats-table.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
 
 const NOTE_EVERY_MS = 5_000;
-/** A note that comes two seconds late: a slow statement alone is no gap. */
+/** The margin keeps a slow statement from counting as a gap. */
 const GAP_MS = NOTE_EVERY_MS + 2_000;
 const LONG_GAP_MS = 240_000;
 
@@ -30,7 +29,7 @@ export class Listening {
   async start(): Promise<void> {
     await this.note();
     this.#timer = setInterval(() => {
-      // While the database is away there is nothing to say: the gap is found afterwards.
+      // A database outage shows up as a gap afterwards.
       this.#noting = this.note().catch(() => undefined);
     }, NOTE_EVERY_MS);
   }
@@ -40,17 +39,17 @@ export class Listening {
     await this.#noting;
   }
 
-  /** Called before each judgement too, so that none is made in ignorance of a gap. */
+  /** Also called before each vote, so that none misses a gap. */
   async note(): Promise<void> {
     const { database, clock, log } = this.#parts;
     const toMs = clock();
     const gapMs = await database.transaction(async (tx) => {
       const fromMs = await noteListening(tx, toMs);
       if (toMs - fromMs >= GAP_MS) {
-        await forgiveSilence(tx, { fromMs, toMs, anew: toMs - fromMs >= LONG_GAP_MS });
+        await postponeDeadlines(tx, { fromMs, toMs, restart: toMs - fromMs >= LONG_GAP_MS });
       }
       return toMs - fromMs;
     });
-    if (gapMs >= GAP_MS) log.warn({ gapMs }, 'pings could not be stored; jobs get that time');
+    if (gapMs >= GAP_MS) log.warn({ gapMs }, 'pings could not be stored; extending the deadlines');
   }
 }

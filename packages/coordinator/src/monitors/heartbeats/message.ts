@@ -1,4 +1,4 @@
-/** A job's own words -> text that can be kept and shown. */
+/** Sanitises text from jobs for storage and display. */
 
 const MAX_CHARACTERS = 200;
 
@@ -17,7 +17,7 @@ export function cleanMessage(text: string): string | null {
 const MAX_LINES = 50;
 const MAX_OUTPUT_CHARACTERS = 8_000;
 
-/** The last lines of what a job printed, without what steers terminals. Null when nothing is left. */
+/** The last lines of a job's output, without terminal control codes. Null if empty. */
 export function lastLinesOf(text: string): string | null {
   const plain = text
     // eslint-disable-next-line no-control-regex -- colours and cursor moves (ECMA-48)

@@ -1,7 +1,7 @@
 /**
- * The coordinator as a voter: what it was told by jobs becomes signed results, which go the way
- * of every agent's batch. It follows the rules of an agent: one chain of batches, and the next is
- * sealed only when the one before is stored or refused.
+ * The coordinator's votes on heartbeat monitors. Pings become signed results, which are processed
+ * like any agent's. As with an agent, batches form one chain, and the next is sealed only after the
+ * previous one is stored or refused.
  *
  *     idle    -- asked ----------------------------> judging (reads reports, seals a batch)
  *     judging -- offered to the cycle -------------> waiting for the receipt
@@ -9,7 +9,7 @@
  *     waiting -- committed: it is the chain's head --> idle
  *     waiting -- refused: the head stays ------------> idle
  *
- * From idle it goes on at once with what was asked meanwhile.
+ * Requests that arrived meanwhile are processed at once.
  */
 import {
   digestOf,
@@ -38,14 +38,14 @@ import { judge } from './judge.ts';
 import type { Listening } from './listening.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
 
-/** Far below what a batch may hold and weigh. */
+/** Well below the count and size limits of a batch. */
 const MAX_RESULTS = 500;
 
 export interface PushVoterParts extends TaskParts {
   readonly listening: Listening;
   readonly signer: Signer;
   readonly network: string;
-  /** False when the batch is turned away: no receipt comes then. */
+  /** False if the batch is not accepted; no receipt follows. */
   readonly offer: (batch: ReceivedBatch) => boolean;
 }
 
@@ -68,8 +68,8 @@ export class PushVoter {
   }
 
   /**
-   * Goes on with the chain as it is stored; only after the shard of the heartbeats is taken. Who
-   * had it before can store no more, so the chain never forks.
+   * Resumes the stored chain. Call only after taking the duty shard: its previous owner can no
+   * longer write, so the chain cannot fork.
    */
   async start(): Promise<void> {
     const newest = await selectNewestBatch(this.#parts.database, PUSH.agent);
@@ -170,7 +170,7 @@ export class PushVoter {
   }
 }
 
-/** As agents do: witnesses dated this checkpoint, and what is sealed with it is no older. */
+/** Like an agent's, the batch refers to a witnessed checkpoint to prove that it is newer. */
 async function newestSeen(database: Database): Promise<SeenCheckpoint | null> {
   const note = (await selectNewestCheckpoint(database, { cosigned: true }))?.cosigned ?? null;
   if (note === null) return null;

@@ -11,7 +11,7 @@ import type { Queryable } from '../../store/database.ts';
 import { selectExpiringTokens } from './tokens-table.ts';
 import { certificateEnd, type Greeting, type Peer } from './peer-certificate.ts';
 
-const LOOK_EVERY_MS = 3_600_000;
+const POLL_EVERY_MS = 3_600_000;
 const TOKENS_EVERY_MS = 10_000;
 
 /** Notify when this many days are left. */
@@ -21,11 +21,11 @@ export interface Ending {
   /** As in `certificate of nats.example:4222`. */
   readonly name: string;
   readonly endsAtMs: number;
-  /** Where people choose the lifetime: a step on the first day would be no news to them. */
+  /** Set if users choose the lifetime, so that they are not warned on the first day. */
   readonly issuedAtMs?: number;
 }
 
-/** The steps of `DAYS_AHEAD` that an ending has passed. */
+/** The thresholds in `DAYS_AHEAD` that have been reached. */
 export function stepsPassed({ endsAtMs, issuedAtMs = -Infinity }: Ending, nowMs: number): number[] {
   return DAYS_AHEAD.filter(
     (days) => endsAtMs - nowMs <= days * DAY_MS && endsAtMs - issuedAtMs > (days + 1) * DAY_MS,
@@ -53,7 +53,7 @@ export class Endings {
   readonly #certificates = new Map<string, number>();
   readonly #repeater = new Repeater(async () => {
     await this.look();
-    return LOOK_EVERY_MS;
+    return POLL_EVERY_MS;
   });
   #tokens: readonly Ending[] = [];
   readonly #tokenRepeater = new Repeater(async () => {
@@ -74,7 +74,7 @@ export class Endings {
     await Promise.all([this.#repeater.stop(), this.#tokenRepeater.stop()]);
   }
 
-  /** The one that ends first is first. */
+  /** Sorted by expiry. */
   get known(): readonly Ending[] {
     const certificates = [...this.#certificates].map(([name, endsAtMs]) => ({ name, endsAtMs }));
     const leaves = [...this.#parts.leaves].map(([name, { expiresAtMs }]) => ({
@@ -86,7 +86,7 @@ export class Endings {
     );
   }
 
-  /** Looks at all certificates. Never rejects. */
+  /** Checks all certificates. Never rejects. */
   async look(): Promise<void> {
     const { settings, authoritiesFile, log } = this.#parts;
     await Promise.all(
@@ -97,7 +97,7 @@ export class Endings {
           if (end === null) this.#certificates.delete(name);
           else this.#certificates.set(name, end);
         } catch (error) {
-          // An address for agents elsewhere may lead nowhere from here.
+          // An address advertised to agents may be unreachable from here.
           log.debug({ err: error }, `the ${name} cannot be read`);
         }
       }),

@@ -1,4 +1,4 @@
-/** The certificate that a server shows: over HTTPS, or after the greeting of NATS or PostgreSQL. */
+/** Reads a server's certificate: over HTTPS, or after the NATS or PostgreSQL greeting. */
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate } from 'node:tls';
 
@@ -18,7 +18,7 @@ export interface Peer {
  */
 export async function certificateEnd({ host, port, greeting }: Peer): Promise<number | null> {
   const socket = connectTcp({ host, port });
-  // Ends whatever is waited for below.
+  // Aborts any of the waits below.
   const limit = setTimeout(() => socket.destroy(new Error('no answer in time')), LIMIT_MS);
   try {
     if (!(await GREETINGS[greeting](socket))) return null;
@@ -42,11 +42,11 @@ function endOfChain(socket: Socket, host: string): Promise<number> {
   });
 }
 
-/** The last one vouches for itself. */
+/** A root certificate is its own issuer. */
 function chainOf(first: DetailedPeerCertificate): DetailedPeerCertificate[] {
   const chain = [first];
   for (let next = first.issuerCertificate; next !== chain.at(-1); next = next.issuerCertificate) {
-    // Not there where the server sends its own certificate alone.
+    // Missing if the server sends only its own certificate.
     if ((next as DetailedPeerCertificate | undefined) === undefined) break;
     chain.push(next);
   }
@@ -69,7 +69,7 @@ const GREETINGS: Readonly<Record<Greeting, (socket: Socket) => Promise<boolean>>
   },
 };
 
-/** What comes first, up to this end or all of the first packet. */
+/** Reads until `end` appears, or the first packet if `end` is empty. */
 function readUntil(socket: Socket, end: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = '';

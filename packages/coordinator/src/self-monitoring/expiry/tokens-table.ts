@@ -8,7 +8,7 @@ interface ExpiringToken {
   readonly expiresAt: Date;
 }
 
-/** Without those made for a day or two, and those that expired over a week ago. The first hundred to expire. */
+/** The first hundred to expire, except short-lived tokens and those that expired over a week ago. */
 export async function selectExpiringTokens(db: Queryable): Promise<ExpiringToken[]> {
   const { rows } = await db.query<ExpiringToken>(
     `select uid as id, name, created_at as "createdAt", expires_at as "expiresAt" from token

@@ -1,4 +1,4 @@
-/** Time-stamps and monthly reports that keep failing. Nobody would miss them before a dispute. */
+/** Failing time-stamps and monthly reports, which would otherwise go unnoticed until a dispute. */
 import { selectUnreportedMonitors } from '../../evidence/monthly/deliveries-table.ts';
 import { selectFailingAuthorities } from '../../evidence/timestamps/timestamps-table.ts';
 import type { Queryable } from '../../store/database.ts';

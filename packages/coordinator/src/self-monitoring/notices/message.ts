@@ -27,7 +27,7 @@ export interface NoticeMessage {
   readonly since: Timestamp;
   readonly topic: NoticeTopic;
   readonly summary: string;
-  /** The regions, channels or coordinators that it is about; none where there is one of it only. */
+  /** The affected regions, channels or coordinators; empty if the topic has a single instance. */
   readonly subjects: readonly string[];
   readonly links: { readonly notices: string; readonly runbook: string };
 }
@@ -74,7 +74,7 @@ export function monitoringMessageOf(
     type: isRestored ? 'monitoring.restored' : 'monitoring.unknown',
     at: formatTimestamp(nowMs),
     since: formatTimestamp(sinceMs ?? nowMs),
-    summary: isRestored ? 'Every monitor can be judged again' : gapSentence(count, silentRegions),
+    summary: isRestored ? 'All monitors have a verdict again' : gapSentence(count, silentRegions),
     unknown: count,
     monitors: monitors.slice(0, MAX_MONITORS_NAMED),
     silentRegions,
@@ -85,7 +85,7 @@ export function monitoringMessageOf(
 function gapSentence(unknown: number, silentRegions: readonly string[]): string {
   const who = unknown === 1 ? '1 monitor is' : `${unknown} monitors are`;
   const why = silentRegions.length === 0 ? '' : `; no answer from ${silentRegions.join(', ')}`;
-  return `${who} unknown: too few regions vote to say anything${why}`;
+  return `${who} unknown: too few regions are voting${why}`;
 }
 
 export function failingMessages(

@@ -135,7 +135,7 @@ export async function countOverdue(db: Queryable, nowMs: number): Promise<number
   return rows[0]?.count ?? 0;
 }
 
-/** Channels with messages that wait since before `before`, and how many. */
+/** Counts each channel's undelivered messages that were queued before `before`. */
 export async function selectStuckChannels(
   db: Queryable,
   before: Date,

@@ -33,7 +33,7 @@ export interface Trouble extends Key {
   /** Whether it is enough to stop monitors from being decided. */
   readonly blinds: boolean;
   /** Its source has confirmed it already: skip `HOLD_MS`. */
-  readonly isSure?: boolean;
+  readonly isConfirmed?: boolean;
   /** Shown but not notified, because another notification covers it. */
   readonly isQuiet?: boolean;
   /** How much is affected, so that a small lasting problem does not hide a large new one. */
@@ -77,7 +77,7 @@ export function evaluate(
   const confirmed = troubles.flatMap((trouble, i): Failing[] => {
     const stored = before.failing.find((one) => isSame(one, trouble));
     if (stored !== undefined) return [{ ...stored, ...trouble }];
-    if (trouble.isSure === true) return [{ ...trouble, sinceMs: nowMs, isNotified: false }];
+    if (trouble.isConfirmed === true) return [{ ...trouble, sinceMs: nowMs, isNotified: false }];
     const sinceMs = pending[i]?.sinceMs ?? nowMs;
     return nowMs - sinceMs < HOLD_MS ? [] : [{ ...trouble, sinceMs, isNotified: false }];
   });

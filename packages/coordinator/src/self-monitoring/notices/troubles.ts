@@ -1,4 +1,4 @@
-/** What fails in the monitoring just now, by what the database holds and this coordinator sees. */
+/** Finds the current problems of the monitoring itself. */
 import type { Bus } from '@trustmonitor/bus';
 import { isPush, type QuarantineReason } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../fleet/keyrings.ts';
@@ -37,7 +37,7 @@ export interface TroubleParts {
   readonly timestampUrls?: readonly string[];
 }
 
-/** The first explains those after it. `known`: what is known to fail. */
+/** Lists causes before their consequences. `known`: the open notices. */
 export async function findTroubles(
   parts: TroubleParts,
   known: readonly Failing[],
@@ -101,7 +101,7 @@ async function brokerTroubles(
   const away = states.filter(({ broker }) => broker === 'away');
   return [
     ...away.map(({ name: subject }): Trouble => {
-      const detail = `The coordinator ${subject} does not reach the broker: others judge its monitors`;
+      const detail = `The coordinator ${subject} does not reach the broker: others check its monitors`;
       return { topic: 'broker.away', subject, detail, blinds: false };
     }),
     ...lostRegions(parts, silent, drained),
@@ -136,7 +136,7 @@ function quarantinedRegions(records: readonly RegionRecord[]): Trouble[] {
       topic: 'region.quarantined',
       subject,
       detail: `${subject} is in quarantine and has no vote: ${REASONS[reason]}`,
-      ...{ blinds: false, isSure: true, isQuiet: reason === 'lost' },
+      ...{ blinds: false, isConfirmed: true, isQuiet: reason === 'lost' },
     }));
 }
 
@@ -146,7 +146,7 @@ function withheldRegions(records: readonly RegionRecord[], nowMs: number): Troub
     .map(({ region }) => region);
   if (regions.length === 0) return [];
   const detail =
-    `${regions.join(', ')} cannot judge, and the other regions are too few to decide without ` +
+    `${regions.join(', ')} cannot vote reliably, and the other regions are too few to decide without ` +
     'them: none is put in quarantine';
   return [{ topic: 'quarantine.withheld', subject: '', detail, blinds: true }];
 }
@@ -160,7 +160,7 @@ function heldFleet(held: readonly HeldFleet[]): Trouble[] {
   const detail =
     `Fleet-wide change held for confirmation: ${changed} of ${settled} monitors fail within a ` +
     'minute. Incidents open after one more round, before which agents ask their canaries again';
-  return [{ topic: 'fleet.held', subject: '', detail, blinds: false, isSure: true }];
+  return [{ topic: 'fleet.held', subject: '', detail, blinds: false, isConfirmed: true }];
 }
 
 /** One notice per threshold passed, so that each is notified. */
@@ -170,7 +170,7 @@ function endingSoon(endings: readonly Ending[], nowMs: number): Trouble[] {
     const detail = `The ${ending.name} ${ending.endsAtMs <= nowMs ? 'expired' : 'expires'} on ${at}`;
     return stepsPassed(ending, nowMs).map((days): Trouble => {
       const subject = `${ending.name}, ${days === 1 ? '1 day' : `${days} days`}`;
-      return { topic: 'credential.ending', subject, detail, blinds: false, isSure: true };
+      return { topic: 'credential.ending', subject, detail, blinds: false, isConfirmed: true };
     });
   });
 }
@@ -180,11 +180,11 @@ function refusedLog(refused: string | null): Trouble[] {
   const detail =
     `Witnesses refuse the transparency log: ${refused}. New incidents have no evidence. Stop the ` +
     'coordinators and restore the newest backup';
-  return [{ topic: 'log.refused', subject: '', detail, blinds: false, isSure: true }];
+  return [{ topic: 'log.refused', subject: '', detail, blinds: false, isConfirmed: true }];
 }
 
 function overdueRounds(overdue: number): Trouble {
   const what = overdue === 1 ? '1 monitor was' : `${overdue} monitors were`;
-  const detail = `${what} not judged for two intervals`;
+  const detail = `${what} not checked for two intervals`;
   return { topic: 'rounds.overdue', subject: '', detail, blinds: false };
 }

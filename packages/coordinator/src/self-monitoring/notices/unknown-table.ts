@@ -61,5 +61,7 @@ export async function hasUnknown(db: Queryable): Promise<boolean> {
 /** One problem for all of them. The engine has waited already before it marks a monitor. */
 export function unknownTroubles(size: number): Trouble[] {
   if (size === 0) return [];
-  return [{ topic: UNKNOWN_MONITORS, subject: '', detail: '', blinds: true, isSure: true, size }];
+  return [
+    { topic: UNKNOWN_MONITORS, subject: '', detail: '', blinds: true, isConfirmed: true, size },
+  ];
 }

@@ -55,7 +55,7 @@ export async function upsertBans(
   return new Set(rows.filter((row) => row.is_new).map((row) => row.id));
 }
 
-/** Returns those that were not confirmed before. */
+/** Returns the newly confirmed ids. */
 export async function confirmLifts(
   tx: Queryable,
   agent: string,
@@ -69,7 +69,7 @@ export async function confirmLifts(
   return rows.map(({ id }) => id);
 }
 
-/** False if it is over, or a lift was asked for already. */
+/** False if the ban has ended, or a lift was already requested. */
 export async function requestLift(tx: Queryable, id: Uuid7, by: string): Promise<boolean> {
   const { rowCount } = await tx.query(
     `update traffic_ban set lifted_by = $2 where id = $1 and lifted_by is null and ${IS_OPEN}`,

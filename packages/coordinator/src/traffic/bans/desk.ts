@@ -36,7 +36,7 @@ export class BanDesk {
     this.#parts = parts;
   }
 
-  /** The same report again changes nothing. */
+  /** Idempotent. */
   async take(report: Pick<TrafficReport, 'id' | 'agent'>, news: BanNews): Promise<BanOrders> {
     const { database } = this.#parts;
     if (news.changed.length + news.lifted.length > 0) {

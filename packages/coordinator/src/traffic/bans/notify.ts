@@ -1,4 +1,4 @@
-/** New bans -> one alert for each service, updated by every further ban and resolved when they stop. */
+/** One alert per service with new bans: updated by each further ban, and resolved when they stop. */
 import { SERVICE_LABEL, formatDuration, type TrafficBanResource } from '@trustmonitor/protocol';
 import { insertAlertEvents, isAlertOpen } from '../../alerts/alerts-table.ts';
 import { anomalyKey } from '../../alerts/facts.ts';

@@ -1,4 +1,4 @@
-/** Agents that have proved themselves begin again: what they said before is held against none. */
+/** Resets the trust scores of agents that have passed probation. */
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
 import { SYSTEM, insertAudit } from '../../store/audit.ts';
 import type { Queryable } from '../../store/database.ts';
@@ -6,7 +6,7 @@ import { lockTrust, upsertTrust } from './trust-table.ts';
 import { unknownScore } from './score.ts';
 
 /** Returns the events to publish. */
-export async function believeAgain(
+export async function resetTrust(
   tx: Queryable,
   agents: readonly string[],
   nowMs: number,
