@@ -59,8 +59,11 @@ class World {
     this.#prefix = prefix;
     this.atMs = atMs;
     this.#router = new AlertRouter({
-      ...{ database, clock: () => this.atMs, apiUrl: 'https://tm.example' },
-      ...{ onQueued: () => undefined, log: pino({ level: 'silent' }) },
+      database,
+      clock: () => this.atMs,
+      apiUrl: 'https://tm.example',
+      onQueued: () => undefined,
+      log: pino({ level: 'silent' }),
     });
   }
 
@@ -229,8 +232,11 @@ class World {
   #change(i: number, definition: Monitor | null): Promise<void> {
     return database.transaction(async (tx) => {
       const closings = new Closings(tx, SYSTEM, {
-        ...{ ring: { version: 1, digest: '00'.repeat(32) }, signer: null, isLogged: false },
-        ...{ clock: () => this.atMs, apiUrl: 'https://tm.example' },
+        ring: { version: 1, digest: '00'.repeat(32) },
+        signer: null,
+        isLogged: false,
+        clock: () => this.atMs,
+        apiUrl: 'https://tm.example',
       });
       const writer = { actor: SYSTEM, closings };
       await closings.expect([this.#id(i)]);
@@ -256,7 +262,9 @@ class World {
   async #name(receiver: number): Promise<void> {
     const id = this.#names[receiver];
     await sql.rows('insert into channel (id, definition, receiver) values ($1, $2, $3)', [
-      ...[id, JSON.stringify({ id, type: 'webhook' }), RECEIVERS[receiver]],
+      id,
+      JSON.stringify({ id, type: 'webhook' }),
+      RECEIVERS[receiver],
     ]);
   }
 }

@@ -26,7 +26,11 @@ function routerOn(db: Database): AlertRouter {
   const log = pino({ level: 'silent' });
   const apiUrl = 'https://tm.example';
   return new AlertRouter({
-    ...{ database: db, clock: () => nowMs, apiUrl, onQueued: () => undefined, log },
+    database: db,
+    clock: () => nowMs,
+    apiUrl,
+    onQueued: () => undefined,
+    log,
   });
 }
 
@@ -140,7 +144,8 @@ test('a router reloads its state after another has routed', async () => {
   nowMs += 10_000;
   await route(first);
   expect((await notified()).map(({ type }) => type)).toEqual([
-    ...['incident.opened', 'incident.resolved'],
+    'incident.opened',
+    'incident.resolved',
   ]);
 });
 
@@ -185,7 +190,8 @@ test('flapping is notified once, and shown until the monitor is stable', async (
   expect((await selectMonitor(database, 'checkout'))?.flappingSince).not.toBeNull();
   const [flapping] = (await notified()).slice(-1);
   expect(flapping?.payload).toMatchObject({
-    ...{ type: 'monitor.flapping', monitor: { id: 'checkout' } },
+    type: 'monitor.flapping',
+    monitor: { id: 'checkout' },
     summary: expect.stringContaining('is flapping, and is up now') as string,
     links: { runbook: 'https://tm.example/runbooks/monitor.flapping.md' },
   });
@@ -197,7 +203,8 @@ test('flapping is notified once, and shown until the monitor is stable', async (
   nowMs += 3_600_000;
   await route(router);
   expect((await notified()).slice(-1)[0]?.payload).toMatchObject({
-    ...{ type: 'monitor.settled', summary: 'Checkout has stopped flapping: it is up' },
+    type: 'monitor.settled',
+    summary: 'Checkout has stopped flapping: it is up',
   });
   expect((await selectMonitor(database, 'checkout'))?.flappingSince).toBeNull();
   const events = await sql.rows<{ type: string }>(

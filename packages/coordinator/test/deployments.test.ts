@@ -28,7 +28,10 @@ test('a deployment is recorded once, listed and audited', async () => {
   const first = await add(reported, { 'idempotency-key': 'run-1' });
   expect([first.status, first.text]).toEqual([201, expect.any(String)]);
   expect(first.body).toMatchObject({
-    ...{ service: 'billing', version: 'v1', outcome: 'succeeded', createdBy: 'admin' },
+    service: 'billing',
+    version: 'v1',
+    outcome: 'succeeded',
+    createdBy: 'admin',
     committedAt: '2026-01-31T10:00:00.000Z',
   });
   const again = await add(reported, { 'idempotency-key': 'run-1' });

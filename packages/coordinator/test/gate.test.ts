@@ -66,17 +66,20 @@ describe('the gate', () => {
       return body.outcome === 'allowed' ? body : null;
     });
     expect(good).toMatchObject({
-      ...{
-        service: 'shop',
-        stage: 'canary',
-        reasons: [],
-        policy: { kind: 'built-in', version: 1 },
-      },
+      service: 'shop',
+      stage: 'canary',
+      reasons: [],
+      policy: { kind: 'built-in', version: 1 },
       thresholds: DEFAULT_STAGES['canary'],
       facts: {
-        ...{ version: 'v1', logSize: null, incidents: [], disabledMonitors: ['asleep'] },
+        version: 'v1',
+        logSize: null,
+        incidents: [],
+        disabledMonitors: ['asleep'],
         monitors: [{ monitor: 'shop', verdict: 'up' }],
-        ...{ latency: { p99Us: expect.any(Number) }, incidentsHeld: false, objectives: [] },
+        latency: { p99Us: expect.any(Number) },
+        incidentsHeld: false,
+        objectives: [],
       },
     });
     expect(good.rules.map(({ rule, result }) => [rule, result])).toEqual([
@@ -116,7 +119,8 @@ describe('the gate', () => {
     expect(await api.get(`/v1/gate/decisions/${good.id}`)).toEqual(good);
     const audit = await api.get<List<AuditResource>>('/v1/audit?action=gate.decided&subject=shop');
     expect(audit.data[0]).toMatchObject({
-      ...{ actor: 'admin', after: bad.digest },
+      actor: 'admin',
+      after: bad.digest,
       detail: { decision: bad.id, outcome: 'refused', reasons: bad.reasons, policy: 'built-in' },
     });
     expect((await api.call('GET', '/metrics')).text).toMatch(
@@ -176,14 +180,17 @@ describe('the gate', () => {
     answer({ body: { result: { allow: true }, decision_id: 'd-1' } });
     const allowed = (await ask({ service: 'shop' })).body;
     expect(allowed).toMatchObject({
-      ...{ outcome: 'allowed', rules: [], policy: { kind: 'opa', url, decisionId: 'd-1' } },
+      outcome: 'allowed',
+      rules: [],
+      policy: { kind: 'opa', url, decisionId: 'd-1' },
     });
     expect(asked).toMatchObject([
       { body: { input: { ...allowed.facts, thresholds: allowed.thresholds } } },
     ]);
     answer({ body: { result: { allow: false, reasons: ['frozen'] } } });
     expect((await ask({ service: 'shop' })).body).toMatchObject({
-      ...{ outcome: 'refused', reasons: ['frozen'] },
+      outcome: 'refused',
+      reasons: ['frozen'],
     });
     answer({ status: 503, body: {} });
     expect((await ask({ service: 'shop' })).body).toMatchObject({
@@ -206,7 +213,8 @@ describe('its data', () => {
       `update monitor_revision set definition = jsonb_set(definition, '{labels}', '{"service":"pay"}')`,
     );
     expect(await selectGateView(database, 'service', 'nobody', 9)).toEqual({
-      ...{ logSize: 0, monitors: [] },
+      logSize: 0,
+      monitors: [],
     });
     expect((await selectGateView(database, 'service', 'pay', 9)).monitors).toMatchObject([
       { monitor: 'checkout', enabled: true, kind: 'http', decidedMsAgo: null, incident: null },
@@ -251,9 +259,7 @@ describe('its data', () => {
         roundRow({ id, openedAtMs: closedAtMs - 5, closedAtMs, verdict: 'up' }),
       ]);
       const known = resultOf({ round: id });
-      const result = resultOf({
-        ...{ round: id, outcome, phases: { ...known.phases, totalUs } },
-      });
+      const result = resultOf({ round: id, outcome, phases: { ...known.phases, totalUs } });
       await insertResults(database, batchOf(result).rows);
     };
     await round(5_000, 100_000);
@@ -270,7 +276,11 @@ describe('its data', () => {
 
   test('a decision is a leaf of the log, served by its digest, and never changed', async () => {
     const parts: GateParts = {
-      ...{ database, network: 'test', isLogged: true, clock: Date.now, stats: new GateStats() },
+      database,
+      network: 'test',
+      isLogged: true,
+      clock: Date.now,
+      stats: new GateStats(),
       keyRings: {
         current: { ring: { version: 1, digest: '00'.repeat(32) } },
         refresh: () => Promise.resolve(false),

@@ -58,8 +58,11 @@ describe('over the API', () => {
     await api.create('cart');
     await api.verdict('shop', 'up');
     const window = {
-      ...{ id: 'upgrade', selector: { labels: { team: '*' } }, reason: 'upgrade' },
-      ...{ from: inMs(-MINUTE), until: inMs(60 * MINUTE) },
+      id: 'upgrade',
+      selector: { labels: { team: '*' } },
+      reason: 'upgrade',
+      from: inMs(-MINUTE),
+      until: inMs(60 * MINUTE),
     };
     const made = await api.call<MaintenanceResource>('POST', '/v1/maintenance', { body: window });
     expect([made.status, made.body.state]).toEqual([201, 'running']);
@@ -181,8 +184,13 @@ describe('over the API', () => {
     const apply = (maintenance: readonly object[], owner = 'acme/shop') =>
       api.call('POST', '/v1/apply', { body: { owner, prune: true, monitors: [], maintenance } });
     const window = {
-      ...{ id: 'sundays', selector: {}, reason: 'restart' },
-      ...{ cron: '0 3 * * 0', duration: '1h', timezone: 'Europe/Berlin', uptime: 'counted' },
+      id: 'sundays',
+      selector: {},
+      reason: 'restart',
+      cron: '0 3 * * 0',
+      duration: '1h',
+      timezone: 'Europe/Berlin',
+      uptime: 'counted',
     };
     const old = { ...window, id: 'old', cron: undefined, duration: undefined };
     const past = { ...old, timezone: undefined, from: inMs(-2 * MINUTE), until: inMs(-MINUTE) };
@@ -201,8 +209,12 @@ describe('in the log', () => {
   const ring = { version: 1, digest: '00'.repeat(32) } as TrustedKeyRing;
   const signer = generateSigner();
   const parts = {
-    ...{ database, log: pino({ enabled: false }), network: 'test', isLogged: true },
-    ...{ signer, reportKey: { inForce: () => signer } },
+    database,
+    log: pino({ enabled: false }),
+    network: 'test',
+    isLogged: true,
+    signer,
+    reportKey: { inForce: () => signer },
     keyRings: {
       current: { ring, envelopes: [], members: [] },
       refresh: () => Promise.resolve(false),
@@ -233,8 +245,12 @@ describe('in the log', () => {
     await insertMonitor(database, 'checkout');
     const window = prepareWindow(
       {
-        ...{ id: 'nights', selector: { monitors: ['check*'] }, reason: 'restart' },
-        ...{ cron: '30 1 * * *', duration: '1h', timezone: 'Europe/Berlin' },
+        id: 'nights',
+        selector: { monitors: ['check*'] },
+        reason: 'restart',
+        cron: '30 1 * * *',
+        duration: '1h',
+        timezone: 'Europe/Berlin',
       },
       day(0),
     );
@@ -281,8 +297,12 @@ describe('in the log', () => {
 
   test('an ended occurrence stays ended when its window changes', async () => {
     const restarts = {
-      ...{ id: 'restarts', selector: { monitors: ['check*'] }, reason: 'restart' },
-      ...{ cron: '0 3 * * *', duration: '1h', timezone: 'UTC' },
+      id: 'restarts',
+      selector: { monitors: ['check*'] },
+      reason: 'restart',
+      cron: '0 3 * * *',
+      duration: '1h',
+      timezone: 'UTC',
     };
     await write(day(20), restarts);
     await endAt(day(20) + 200 * MINUTE, 'restarts');
@@ -311,7 +331,9 @@ describe('in the log', () => {
   });
 
   const applied = (owner: string, ids: readonly string[], prune = false) => ({
-    ...{ owner, prune, takeOver: true },
+    owner,
+    prune,
+    takeOver: true,
     windows: ids.map((id) => {
       const cron = { cron: '0 3 * * *', duration: '1h', timezone: 'UTC' };
       return prepareWindow({ id, selector: {}, reason: 'x', ...cron }, day(30));

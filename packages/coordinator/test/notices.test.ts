@@ -34,7 +34,10 @@ let voters: Voter[] = [];
 const endings = { known: [] as Ending[] };
 const watch = (on = database): NoticeWatch =>
   new NoticeWatch({
-    ...{ database: on, bus, clock: () => now, apiUrl: 'https://tm.example' },
+    database: on,
+    bus,
+    clock: () => now,
+    apiUrl: 'https://tm.example',
     keyRings: { members: MEMBERS, voters },
     endings,
     name: 'here:8080',

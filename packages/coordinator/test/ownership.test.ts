@@ -103,7 +103,9 @@ describe('a dependency', () => {
     }
     await changes('apply', { owner: 'base', monitors: [light], takeOver: true });
     expect(await changes('apply', rest)).toEqual([
-      ...['lamp unchanged base', 'light delete base', 'power delete base'],
+      'lamp unchanged base',
+      'light delete base',
+      'power delete base',
     ]);
   });
 });

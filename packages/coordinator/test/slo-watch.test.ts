@@ -37,11 +37,16 @@ const INTERVAL = 30_000;
 let now = T0;
 const watch = (on = database): SloWatch =>
   new SloWatch({
-    ...{ database: on, clock: () => now, apiUrl: 'https://tm.example' },
+    database: on,
+    clock: () => now,
+    apiUrl: 'https://tm.example',
     log: pino({ level: 'silent' }),
   });
 const router = new AlertRouter({
-  ...{ database, clock: () => now, apiUrl: 'https://tm.example', onQueued: () => undefined },
+  database,
+  clock: () => now,
+  apiUrl: 'https://tm.example',
+  onQueued: () => undefined,
   log: pino({ level: 'silent' }),
 });
 
@@ -68,7 +73,9 @@ beforeAll(async () => {
   const level = { target: 99.9, windowMs: 7 * DAY, degraded: 'good', partial: 'good' } as const;
   await upsertSlo(database, {
     definition: {
-      ...{ id: 'web', name: 'The web', selector: { groups: ['web'] } },
+      id: 'web',
+      name: 'The web',
+      selector: { groups: ['web'] },
       level: { ...level, latency: null },
       alerts: [{ notify: 'web', onResolve: true }],
     },
@@ -136,7 +143,10 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
   expect(began.map(({ payload }) => payload.burn.pair)).toEqual(['14.4x']);
   const paged = began.at(-1);
   expect(paged?.payload).toMatchObject({
-    ...{ type: 'slo.burning', slo: 'monitor:shop', monitor: 'shop', severity: 'critical' },
+    type: 'slo.burning',
+    slo: 'monitor:shop',
+    monitor: 'shop',
+    severity: 'critical',
     objective: { target: 99.5, window: '30d' },
     burn: { pair: '14.4x', long: '1h', short: '5m' },
     budget: { totalMs: 216 * MINUTE },
@@ -150,7 +160,9 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
   );
   const story = storyOf(paged!.payload);
   expect([story.alert, story.severity, story.keys]).toEqual([
-    ...['open', 'critical', ['slo/monitor:shop/availability']],
+    'open',
+    'critical',
+    ['slo/monitor:shop/availability'],
   ]);
 
   // Another coordinator does not repeat the alert, and two at once send one recovery.
@@ -165,7 +177,8 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
   const shop = end.filter(({ payload }) => payload.slo === 'monitor:shop');
   expect(shop.map(({ payload }) => payload.type)).toEqual(['slo.recovered']);
   expect(storyOf(shop[0]!.payload)).toMatchObject({
-    ...{ alert: 'close', keys: ['slo/monitor:shop/availability'] },
+    alert: 'close',
+    keys: ['slo/monitor:shop/availability'],
   });
   expect(shop[0]!.payload.summary).toMatch(/any more; 20\d minutes of the 216 minutes of this/);
   expect(end.filter(({ payload }) => payload.slo === 'web')).toHaveLength(1);
@@ -195,8 +208,11 @@ test('downtime in maintenance is excluded, unless the window counts it', async (
   await insertMaintenance(database, { monitors: ['quiet'], ...span, uptime: 'excluded' });
   await insertMaintenance(database, { monitors: ['shop'], ...span, uptime: 'counted' });
   await insertSilence(database, {
-    ...{ match: { groups: ['w*'] }, startsAt: new Date(now), endsAt: new Date(now + HOUR) },
-    ...{ reason: 'we know', createdBy: 'a test' },
+    match: { groups: ['w*'] },
+    startsAt: new Date(now),
+    endsAt: new Date(now + HOUR),
+    reason: 'we know',
+    createdBy: 'a test',
   });
   const before = await Promise.all(monitors.map(spentOf));
   const one = watch();
@@ -230,7 +246,9 @@ async function spentOf(monitor: string) {
   const [status] = (await statusesOf(database, [objective!], now))[0]!.indicators;
   const { budget, measuredMs, unknownMs, from } = status!;
   const { besideMs } = await budgetSpending(database, objective!, {
-    ...{ nowMs: now, fromMs: Date.parse(from), totalMs: budget.totalMs },
+    nowMs: now,
+    fromMs: Date.parse(from),
+    totalMs: budget.totalMs,
     retention: { minuteDays: 7, hourDays: 400 },
   });
   return { spentMs: budget.spentMs, besideMs, knownMs: measuredMs + unknownMs };

@@ -47,16 +47,28 @@ const sumOf = (
 ): TrafficSum => {
   const { buckets, counts } = histogramOf(Array.from({ length: requests }, () => ms * 1_000));
   return {
-    ...{ service: 'shop', stage, at: formatTimestamp(floorTo(atMs, STEP)), requests, errors },
-    ...{ clientErrors: 0, unread: 0, totalUs: requests * ms * 1_000, saturationPpm: null },
-    ...{ buckets: [...buckets], counts: [...counts] },
+    service: 'shop',
+    stage,
+    at: formatTimestamp(floorTo(atMs, STEP)),
+    requests,
+    errors,
+    clientErrors: 0,
+    unread: 0,
+    totalUs: requests * ms * 1_000,
+    saturationPpm: null,
+    buckets: [...buckets],
+    counts: [...counts],
   };
 };
 
 let seq = 0;
 const reportOf = (sums: TrafficSum[]): TrafficReport => ({
-  ...{ v: 1, network: NETWORK, agent: 'eu-1', id: makeUuid7(Date.now(), randomBytes(10)) },
-  ...{ seq: ++seq, sums },
+  v: 1,
+  network: NETWORK,
+  agent: 'eu-1',
+  id: makeUuid7(Date.now(), randomBytes(10)),
+  seq: ++seq,
+  sums,
 });
 
 async function send(report: TrafficReport, signer = network.agent('eu-1').keys.signer) {
@@ -149,7 +161,11 @@ test('hourly rollups equal the sum of their steps', async () => {
     trafficOf(database, 'shop', { fromMs: now - 5 * HOUR, toMs: now, step: '1h' }, now);
   const before = await read();
   expect(before.buckets.map(({ stages }) => stages['stable']?.requests)).toEqual([
-    ...[undefined, 4, 3, 2, 1],
+    undefined,
+    4,
+    3,
+    2,
+    1,
   ]);
   await rollUpTraffic(database, now);
   await database.query('delete from traffic_step where at < $1', [new Date(now - 3 * HOUR)]);
@@ -189,7 +205,8 @@ test('a failing traffic assertion is notified once, and so is its recovery', asy
   expect(await notified()).toEqual([]);
   await report({ requests: 100, errors: 20 });
   const opened = [
-    ...['opened', 'anomaly/traffic/asking'],
+    'opened',
+    'anomaly/traffic/asking',
     'traffic.errorRate < 1%, but it is 11% of 600 requests',
   ];
   expect(await notified()).toEqual([opened]);

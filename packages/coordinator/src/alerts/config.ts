@@ -46,8 +46,11 @@ export async function readRoutingConfig(
     subjects: await selectSubjects(db, keys),
     silences: (await selectOpenSilences(db, new Date(atMs))).map(
       ({ id, match, startsAt, endsAt, reason }) => ({
-        ...{ id, match, reason },
-        ...{ fromMs: startsAt.getTime(), untilMs: endsAt.getTime() },
+        id,
+        match,
+        reason,
+        fromMs: startsAt.getTime(),
+        untilMs: endsAt.getTime(),
       }),
     ),
     regionsOut: new Map([

@@ -15,7 +15,9 @@ export function incidentFacts(
   },
 ): AlertFacts {
   return {
-    ...{ key: incident.id, kind: 'incident', severity: severityOf(incident.verdict) },
+    key: incident.id,
+    kind: 'incident',
+    severity: severityOf(incident.verdict),
     verdict: incident.verdict,
     regionsDown: incident.regionsDown,
     ...factsOfMonitor(monitor),
@@ -30,8 +32,12 @@ export const anomalyKey = (kind: Unusual, monitor: string): string => `anomaly/$
 /** Inhibited like an incident, including by dependencies, which may cause the slowness. */
 export function anomalyFacts(monitor: Monitor, kind: Unusual): AlertFacts {
   return {
-    ...{ key: anomalyKey(kind, monitor.id), kind: 'anomaly', severity: 'warning' },
-    ...{ verdict: null, regionsDown: [], ...factsOfMonitor(monitor) },
+    key: anomalyKey(kind, monitor.id),
+    kind: 'anomaly',
+    severity: 'warning',
+    verdict: null,
+    regionsDown: [],
+    ...factsOfMonitor(monitor),
   };
 }
 
@@ -52,8 +58,13 @@ export interface Burning {
 
 export function burnFacts({ slo, sli, alerts, ...facts }: Burning): AlertFacts {
   return {
-    ...{ key: burnKey(slo, sli), kind: 'slo', subject: `slo/${slo}`, verdict: null },
-    ...{ regionsDown: [], dependsOn: [], alerts: ownRoutes(alerts) },
+    key: burnKey(slo, sli),
+    kind: 'slo',
+    subject: `slo/${slo}`,
+    verdict: null,
+    regionsDown: [],
+    dependsOn: [],
+    alerts: ownRoutes(alerts),
     ...facts,
   };
 }
@@ -113,7 +124,14 @@ export function storedFacts(incident: StoredIncident, monitor: Monitor | null): 
   const { regionsDown } = summary;
   if (monitor !== null) return incidentFacts(monitor, { id, verdict, regionsDown });
   return {
-    ...{ key: id, kind: 'incident', monitor: null, severity: severityOf(verdict), verdict },
-    ...{ regionsDown, dependsOn: [], settleMs: 0, alerts: null },
+    key: id,
+    kind: 'incident',
+    monitor: null,
+    severity: severityOf(verdict),
+    verdict,
+    regionsDown,
+    dependsOn: [],
+    settleMs: 0,
+    alerts: null,
   };
 }

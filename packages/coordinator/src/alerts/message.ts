@@ -82,7 +82,9 @@ function flappingMessage(
   return {
     type: isOver ? 'monitor.settled' : 'monitor.flapping',
     at: formatTimestamp(atMs),
-    ...{ monitor, verdict, runbook },
+    monitor,
+    verdict,
+    runbook,
     summary: isOver
       ? `${monitor.name} has stopped flapping: it is ${life === 'watched' ? verdict : life}`
       : `${monitor.name} is flapping, and is ${verdict} now: its incidents are recorded, and you are ` +

@@ -74,7 +74,11 @@ function subjectOfMonitor(row: MonitorRow): Subject {
 
 function subjectOfSlo({ revision, monitor, alerts }: SloRow): Subject {
   return {
-    ...{ revision, life: 'watched', monitor },
-    ...{ dependsOn: [], settleMs: null, alerts: ownRoutes(alerts) },
+    revision,
+    life: 'watched',
+    monitor,
+    dependsOn: [],
+    settleMs: null,
+    alerts: ownRoutes(alerts),
   };
 }

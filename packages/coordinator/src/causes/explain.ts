@@ -132,7 +132,8 @@ function knownIn({ deployments, neighbours, maintenance }: Scene): IncidentFindi
       const what = shares === 'dependency' ? 'which this depends on,' : `in ${place}`;
       const where = shares === 'address' ? `at ${place}` : what;
       return finding('neighbour', `${name}, ${where} failed: ${reason}`, failedAtMs, {
-        ...{ name, shares },
+        name,
+        shares,
         ...(place === null ? {} : { place }),
       });
     }),

@@ -95,7 +95,10 @@ export class CauseKeeper {
     const good = await selectLastGood(database, [{ monitor: definition.id, round: id }]);
     const votes = (await selectResults(database, [id])).filter(({ counted }) => counted);
     const opened = {
-      ...{ id, regions, monitor: definition, good: good.get(definition.id) ?? [] },
+      id,
+      regions,
+      monitor: definition,
+      good: good.get(definition.id) ?? [],
       votes: votes.map(({ result }) => result),
     };
     const around = await lookAround(database, explanation?.failedAtMs ?? incident.openedAtMs);

@@ -58,7 +58,9 @@ export async function collectFacts(
   const watched = monitors.filter(({ enabled }) => enabled);
   const held = await selectHeldFleets(database, new Date(nowMs - HELD_NOTED_MS));
   return {
-    ...{ service, stage, version },
+    service,
+    stage,
+    version,
     at: formatTimestamp(nowMs),
     logSize: isLogged ? logSize : null,
     monitors: watched.map(factOf),
@@ -108,7 +110,9 @@ async function latencyOf(
     const samples = delta.reduce((sum, { count }) => sum + count, 0);
     latency = {
       p99Us: p99Us === null ? null : Math.round(p99Us),
-      ...{ samples, windowMs, widened: windowMs !== windows[0] },
+      samples,
+      windowMs,
+      widened: windowMs !== windows[0],
     };
     const isWhole = answering.every(({ monitor }) => monitors.has(monitor));
     if (samples >= ENOUGH_SAMPLES && isWhole) break;

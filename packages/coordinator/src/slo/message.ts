@@ -60,15 +60,22 @@ export function sloMessage(
     type: `slo.${news.type}`,
     at: formatTimestamp(nowMs),
     since: formatTimestamp(before?.sinceMs ?? nowMs),
-    ...{ slo, name: objective?.name ?? slo, sli, monitor: objective?.monitor ?? null, severity },
+    slo,
+    name: objective?.name ?? slo,
+    sli,
+    monitor: objective?.monitor ?? null,
+    severity,
     summary: summaryOf(change, news, spent),
     objective:
       objective === null
         ? null
         : { target: targetOf(objective, sli), window: formatDuration(objective.level.windowMs) },
     burn: {
-      ...{ pair, long: formatDuration(longMs), short: formatDuration(shortMs) },
-      ...{ longRate: rate?.long ?? null, shortRate: rate?.short ?? null },
+      pair,
+      long: formatDuration(longMs),
+      short: formatDuration(shortMs),
+      longRate: rate?.long ?? null,
+      shortRate: rate?.short ?? null,
     },
     budget: spent === null ? null : budgetOf(spent),
     links: {

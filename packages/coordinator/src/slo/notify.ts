@@ -53,7 +53,8 @@ function factsOf(
   const spends = (member: Objective['members'][0]): boolean =>
     measurement.measured({ ...objective, members: [member] }, sli)(longMs).bad > 0;
   return burnFacts({
-    ...{ ...burning, alerts },
+    ...burning,
+    alerts,
     // Must not match the silences of a monitor that has the SLO's name.
     monitor: commonOf(monitor ?? burnKey(slo, sli), members),
     about: members.filter(spends).map(({ id }) => id),

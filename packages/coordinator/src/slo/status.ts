@@ -35,7 +35,14 @@ export async function statusesOf(
   return objectives.map((objective) => {
     const { id, name, monitor, selector, level, alerts, owner, members } = objective;
     return {
-      ...{ id, name, monitor, selector, level, alerts, owner, monitors: members.length },
+      id,
+      name,
+      monitor,
+      selector,
+      level,
+      alerts,
+      owner,
+      monitors: members.length,
       spec: selector === null ? null : writtenSlo({ id, name, selector, level, alerts }),
       indicators: slisOf(level).map((sli) =>
         statusOf(objective, sli, measurement, burns.get(`${sli} ${id}`) ?? null),
@@ -79,7 +86,8 @@ export function spentOf(objective: Objective, sli: Sli, measurement: Measurement
   const share = 1 - (indicatorOf(measured) ?? 1);
   const measuredMs = measurement.measuredMs(objective, sli)(windowMs);
   const target = {
-    ...{ targetPercent: targetOf(objective, sli), windowMs },
+    targetPercent: targetOf(objective, sli),
+    windowMs,
     monitors: unitsOf(objective).length,
   };
   // For indicators that count events, the time spent is the bad share of the measured time.
@@ -120,7 +128,11 @@ function statusOf(
 function shownBurn({ pair, long, short }: BurnRates, state: BurnAlertState): SliStatus['burn'][0] {
   const { name, longMs, shortMs } = pair;
   return {
-    ...{ pair: name, longMs, shortMs, longRate: long, shortRate: short },
+    pair: name,
+    longMs,
+    shortMs,
+    longRate: long,
+    shortRate: short,
     firing: state.firing.includes(name),
   };
 }

@@ -191,7 +191,9 @@ test('receivers that track alerts get each alert of a group under a separate key
     await deliver(channel, messageOf(incidentMessage({ type: 'incident.acknowledged' })), inTime());
     const end = kind === 'pagerduty' ? 'resolve' : 'close';
     expect(received.map(keyOf)).toEqual([
-      ...[`${end} ${first}`, `trigger ${second}`, `trigger ${third}`],
+      `${end} ${first}`,
+      `trigger ${second}`,
+      `trigger ${third}`,
       `acknowledge ${first}`,
     ]);
   }
@@ -217,8 +219,10 @@ test('a one-off event opens an alert and closes it', async () => {
   expect(
     received.map(({ path, body }) => (body as { event_action?: string }).event_action ?? path),
   ).toEqual([
-    ...['trigger', 'resolve'],
-    ...['/v2/alerts', '/v2/alerts/agent%2Fprobe10/close?identifierType=alias'],
+    'trigger',
+    'resolve',
+    '/v2/alerts',
+    '/v2/alerts/agent%2Fprobe10/close?identifierType=alias',
   ]);
 });
 

@@ -45,11 +45,13 @@ test('Apprise: only failed targets are reported and retried', async () => {
   };
   expect(await send({ key: 'good' })).toEqual({ ok: true });
   expect(await send({ key: 'missing' })).toMatchObject({
-    ...{ ok: false, retry: 'slowly' },
+    ok: false,
+    retry: 'slowly',
     error: expect.stringContaining('no configuration') as string,
   });
   expect(await send({ key: 'partly' })).toMatchObject({
-    ...{ ok: false, retry: 'never' },
+    ok: false,
+    retry: 'never',
     error: expect.stringContaining('Failed to send JSON POST') as string,
   });
   expect(await send({ key: 'bad' })).toMatchObject({ ok: false, retry: 'slowly' });

@@ -20,8 +20,12 @@ async function startPushService(ended = 410) {
     return { status: ttl === undefined || encoding !== 'aes128gcm' ? 400 : 201 };
   });
   const channel: OpenedChannel<'webpush'> = {
-    ...{ id: 'browser', type: 'webpush', site: 'https://tm.example/notifications' },
-    ...{ url: `${origin}/push/one`, p256dh: browser.p256dh, auth: browser.auth },
+    id: 'browser',
+    type: 'webpush',
+    site: 'https://tm.example/notifications',
+    url: `${origin}/push/one`,
+    p256dh: browser.p256dh,
+    auth: browser.auth,
   };
   return { browser, asked, origin, channel };
 }
@@ -74,7 +78,8 @@ test.each([404, 410])('an expired subscription (%i) is not retried', async (ende
   const { origin, channel } = await startPushService(ended);
   const gone = { ...channel, url: `${origin}/push/gone` };
   expect(await deliver(gone, messageOf(incidentMessage()), inTime())).toMatchObject({
-    ...{ ok: false, retry: 'never' },
+    ok: false,
+    retry: 'never',
     error: expect.stringContaining('subscribe in the console again') as string,
   });
 });

@@ -157,7 +157,9 @@ test('reads and validates the gate’s stages file', async () => {
   expect(readConfig({ ...GOOD, ...env }).gate.stages).toEqual({
     production: DEFAULT_STAGES['production'],
     edge: {
-      ...{ maxOpenIncidents: 2, minBudgetLeftPpm: 125_000, maxBurnRateMilli: 1_500 },
+      maxOpenIncidents: 2,
+      minBudgetLeftPpm: 125_000,
+      maxBurnRateMilli: 1_500,
       maxP99Us: null,
     },
   });

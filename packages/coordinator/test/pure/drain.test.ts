@@ -11,7 +11,10 @@ const enrolled = [
   { region: PUSH.region, group: PUSH.group },
 ];
 const jury = (quorum: string, ...regions: string[]): Jury => ({
-  ...{ quorum, regions, monitors: 1, example: `${quorum} of ${regions.join()}` },
+  quorum,
+  regions,
+  monitors: 1,
+  example: `${quorum} of ${regions.join()}`,
 });
 const without = (region: string, one: Jury, ...silent: string[]): boolean =>
   undecidedWithout(region, [one], enrolled, new Set(silent)).length > 0;

@@ -4,13 +4,24 @@ import { expect, test } from 'vitest';
 import { objectiveFactOf } from '../../src/gate/objectives.ts';
 
 const burn = (longMs: number, longRate: number | null, shortRate: number | null) => ({
-  ...{ pair: '6x' as const, longMs, shortMs: longMs / 12, longRate, shortRate, firing: false },
+  pair: '6x' as const,
+  longMs,
+  shortMs: longMs / 12,
+  longRate,
+  shortRate,
+  firing: false,
 });
 const HOUR = 3_600_000;
 
 const STATUS: SliStatus = {
-  ...{ sli: 'availability', target: 99.9, ratio: 0.9991, measuredMs: 9, unknownMs: 0 },
-  ...{ from: '2026-01-01T00:00:00.000Z', to: '2026-01-31T00:00:00.000Z', answers: null },
+  sli: 'availability',
+  target: 99.9,
+  ratio: 0.9991,
+  measuredMs: 9,
+  unknownMs: 0,
+  from: '2026-01-01T00:00:00.000Z',
+  to: '2026-01-31T00:00:00.000Z',
+  answers: null,
   budget: { totalMs: 9, spentMs: 8, leftMs: 1, leftRatio: 0.1000019 },
   // A pair counts only if both its windows burn.
   burn: [burn(HOUR, 20, 0), burn(6 * HOUR, 1.2341, 30), burn(72 * HOUR, null, 40)],
@@ -31,6 +42,8 @@ test.each<[string, Partial<SliStatus>, object]>([
   ],
 ])('an objective that is %s', (_what, changes, expected) => {
   expect(objectiveFactOf('shop', { ...STATUS, ...changes })).toMatchObject({
-    ...{ objective: 'shop', sli: 'availability', ...expected },
+    objective: 'shop',
+    sli: 'availability',
+    ...expected,
   });
 });

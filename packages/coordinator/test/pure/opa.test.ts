@@ -9,10 +9,17 @@ import { policyServer, type PolicyAnswer } from '../support/policy-server.ts';
 
 const thresholds = DEFAULT_STAGES['production']!;
 const FACTS: GateFacts = {
-  ...{ service: 'shop', stage: 'production', version: 'v1', logSize: null, latency: null },
+  service: 'shop',
+  stage: 'production',
+  version: 'v1',
+  logSize: null,
+  latency: null,
   at: '2026-01-31T12:00:00.000Z',
   monitors: [{ monitor: 'shop', verdict: 'up', decidedMsAgo: 9, staleAfterMs: 60_000 }],
-  ...{ disabledMonitors: [], incidents: [], incidentsHeld: false, objectives: [] },
+  disabledMonitors: [],
+  incidents: [],
+  incidentsHeld: false,
+  objectives: [],
 };
 const ask = (url: string, limitMs?: number) =>
   askOpa({ url, token: 's3cret' }, { ...FACTS, thresholds }, limitMs);
@@ -23,7 +30,9 @@ test('is queried through the Data API, and its decision applies', async () => {
   expect(await ask(url)).toEqual({ decided: true, allow: true, reasons: [], decisionId: 'd-1' });
   expect(asked).toEqual([
     {
-      ...{ method: 'POST', path: '/v1/data/trustmonitor/gate', authorization: 'Bearer s3cret' },
+      method: 'POST',
+      path: '/v1/data/trustmonitor/gate',
+      authorization: 'Bearer s3cret',
       body: { input: { ...FACTS, thresholds } },
     },
   ]);
@@ -35,7 +44,8 @@ test('is queried through the Data API, and its decision applies', async () => {
   });
   expect(fault).toBeNull();
   expect(judgement).toMatchObject({
-    ...{ outcome: 'refused', rules: [] },
+    outcome: 'refused',
+    rules: [],
     policy: { kind: 'opa', url, decisionId: null },
     reasons: ['not on Fridays', 'half \ufffd a pair', `${'x'.repeat(999)}…`],
   });

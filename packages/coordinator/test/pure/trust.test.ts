@@ -179,6 +179,9 @@ test('an invalid batch counts as forgery, but clock skew does not', () => {
   const codes = ['signature.invalid', 'batch.invalid', 'batch.time', 'message.malformed'] as const;
   const forged = codes.map((code) => refusalOf(received, new TrustMonitorError(code, 'no')));
   expect(forged.map((one) => one.type === 'refused' && one.forged)).toEqual([
-    ...[true, true, false, false],
+    true,
+    true,
+    false,
+    false,
   ]);
 });

@@ -118,8 +118,14 @@ test('a failing message blocks only messages with the same key', async () => {
     seen.push((row.payload as { type: string }).type);
   }
   expect(seen).toEqual([
-    ...['monitoring.unknown', 'monitoring.failing', 'monitoring.agents_flagged'],
-    ...['slo.burning', 'monitor.flapping', 'alerts.grouped', 'monitor.anomalous', 'channel.test'],
+    'monitoring.unknown',
+    'monitoring.failing',
+    'monitoring.agents_flagged',
+    'slo.burning',
+    'monitor.flapping',
+    'alerts.grouped',
+    'monitor.anomalous',
+    'channel.test',
   ]);
 });
 

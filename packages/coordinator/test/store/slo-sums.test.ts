@@ -100,7 +100,8 @@ test('rollups match the raw data at any time, with any maintenance', async () =>
         await rollUp(database, KEEP, nowMs);
         const [own, both] = await objectives(monitors);
         const measured = await measure(database, [own!, both!].map(inFull), {
-          ...{ nowMs, withBudgets: true },
+          nowMs,
+          withBudgets: true,
         });
         for (const objective of [own!, both!])
           compare(objective, measured, all, spans, { nowMs, looksMs });
@@ -122,11 +123,17 @@ async function maintained(
     const [fromMs, toMs] = [from, from + length].map((at) => T0 + at * 1_000) as [number, number];
     await insertMaintenance(database, { monitors: [monitor], fromMs, toMs });
     await insertMaintenance(database, {
-      ...{ monitors: [monitor], fromMs: fromMs - HOUR, toMs, uptime: 'counted' },
+      monitors: [monitor],
+      fromMs: fromMs - HOUR,
+      toMs,
+      uptime: 'counted',
     });
     // Announced late: before that it counts.
     await insertMaintenance(database, {
-      ...{ monitors: [monitor], fromMs: fromMs - HOUR, toMs, recordedAtMs: fromMs },
+      monitors: [monitor],
+      fromMs: fromMs - HOUR,
+      toMs,
+      recordedAtMs: fromMs,
     });
     for (let at = from; at < from + length; at += 1) seconds.add(at);
   }
@@ -135,9 +142,7 @@ async function maintained(
     .filter((minute) =>
       Array.from({ length: 60 }, (_, i) => minute * 60 + i).every((s) => seconds.has(s)),
     )
-    .map((minute) => ({
-      ...{ monitor, fromMs: T0 + minute * MINUTE, toMs: T0 + (minute + 1) * MINUTE },
-    }));
+    .map((minute) => ({ monitor, fromMs: T0 + minute * MINUTE, toMs: T0 + (minute + 1) * MINUTE }));
 }
 
 const LEVEL = { target: 99, window: `${WINDOW_DAYS}d`, partial: 'bad' } as const;
@@ -217,7 +222,9 @@ function compare(
     compared.bad += availability.bad;
     compared.slow += latency.bad;
     expect({ span, ...availability }).toEqual({
-      ...{ span, good: sum(({ good }) => good), bad: sum(({ bad }) => bad) },
+      span,
+      good: sum(({ good }) => good),
+      bad: sum(({ bad }) => bad),
       badRounds: sum(({ badRounds }) => badRounds),
     });
     expect([span, latency.good, latency.bad]).toEqual([

@@ -41,7 +41,13 @@ function valuesOf({ id, payload }: Message): Readonly<Record<string, unknown>> {
     title: oneLine(story.title),
     text: linesOf(story).join('\n'),
     status: STATUS[story.alert],
-    ...{ severity, subject, at, since, facts, links, command },
+    severity,
+    subject,
+    at,
+    since,
+    facts,
+    links,
+    command,
     key: keys[0] ?? id,
     message: payload,
   };
@@ -86,7 +92,9 @@ export function checkTemplate(input: ChannelInput & { readonly type: 'template' 
   } catch (cause) {
     const detail = errorText(cause);
     throw new TrustMonitorError('input.invalid', `the template cannot be used: ${detail}`, {
-      ...{ where: '/body', cause, fields: [{ pointer: '/body', detail }] },
+      where: '/body',
+      cause,
+      fields: [{ pointer: '/body', detail }],
       hint: 'Write the body in Liquid, such as {"text": {{ title | json }}}.',
     });
   }

@@ -107,7 +107,9 @@ export class Probation {
       const { outcome, agent } = result;
       const stance = outcome === expected ? 'agrees' : 'disagrees';
       answers.push({
-        ...{ region, monitor, agent },
+        region,
+        monitor,
+        agent,
         stance: isAnswer && outcome !== 'abstain' ? stance : 'abstains',
       });
     }

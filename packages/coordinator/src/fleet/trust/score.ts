@@ -59,7 +59,11 @@ export interface TrustScore {
 
 export function unknownScore(atMs: number): TrustScore {
   return {
-    ...{ atMs, agreed: 0, disagreed: 0, abstained: 0, forged: 0 },
+    atMs,
+    agreed: 0,
+    disagreed: 0,
+    abstained: 0,
+    forged: 0,
     totals: { refused: 0, forged: 0, replayed: 0 },
     doubts: {},
     flaggedAtMs: null,

@@ -136,7 +136,9 @@ function quarantinedRegions(records: readonly RegionRecord[]): Trouble[] {
       topic: 'region.quarantined',
       subject,
       detail: `${subject} is in quarantine and has no vote: ${REASONS[reason]}`,
-      ...{ blinds: false, isConfirmed: true, isQuiet: reason === 'lost' },
+      blinds: false,
+      isConfirmed: true,
+      isQuiet: reason === 'lost',
     }));
 }
 
