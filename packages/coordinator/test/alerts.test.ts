@@ -2,6 +2,7 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, beforeEach, expect, test } from 'vitest';
+import { readRoutingConfig } from '../src/alerts/config.ts';
 import { incidentFacts } from '../src/alerts/facts.ts';
 import type { IncidentMessage } from '../src/alerts/incident-message.ts';
 import { AlertRouter } from '../src/alerts/router.ts';
@@ -175,6 +176,15 @@ test('a thousand simultaneous incidents fit in a few messages', async () => {
   );
   expect(about).toEqual([{ n: 1_000 }]);
 });
+
+test.each(['pagerduty', 'opsgenie', 'jsm'])(
+  '%s gets small groups, since it needs a request per alert',
+  async (type) => {
+    await sql.rows('update channel set definition = $1', [{ id: 'ops', type }]);
+    const { channels } = await readRoutingConfig(database, nowMs);
+    expect(channels.get('ops')?.maxItems).toBe(20);
+  },
+);
 
 test('flapping is notified once, and shown until the monitor is stable', async () => {
   await sql.rows(`insert into routing (definition) values ('{"groupIntervalMs": 0}')`);

@@ -14,7 +14,7 @@ import { selectSubjects } from './subjects-table.ts';
 /** The most alerts in one message. */
 const MAX_ITEMS = 100;
 /** These need one request per alert, and all requests must finish within 10 s. */
-const ONE_REQUEST_PER_ALERT: readonly ChannelType[] = ['pagerduty', 'opsgenie'];
+const ONE_REQUEST_PER_ALERT: readonly ChannelType[] = ['pagerduty', 'opsgenie', 'jsm'];
 const MAX_REQUESTS = 20;
 
 const REASONS: Readonly<Record<QuarantineReason, string>> = {
