@@ -50,6 +50,7 @@ test('every message arrives encrypted, signed and small enough', async () => {
     expect(publicKey).toBe(VAPID.publicKey);
     expect(claims).toMatchObject({ aud: origin, sub: 'https://tm.example' });
     expect(claims.exp - Date.now() / 1_000).toBeLessThanOrEqual(86_400);
+    expect(headers['content-type']).toBe('application/octet-stream');
     expect(headers['topic']).toMatch(/^[\w-]{1,32}$/);
     expect(JSON.parse(browser.decrypt(bytes))).toMatchObject({
       type: payload.type,

@@ -29,8 +29,9 @@ export const deliverWebPush: Deliver<'webpush'> = async (channel, { payload }, s
       topic: tagOf(story),
     },
   );
+  // In lower case, so that its content type replaces the default instead of joining it.
   const headers = Object.fromEntries(
-    Object.entries(request.headers).map(([name, value]) => [name, value]),
+    Object.entries(request.headers).map(([name, value]) => [name.toLowerCase(), value]),
   );
   const sent = { url: endpoint, body: request.body, headers };
   return post({ ...sent, judge: ({ status }) => judge(status) }, signal);
