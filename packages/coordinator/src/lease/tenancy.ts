@@ -169,11 +169,15 @@ export class Tenancy {
     const { watchList, database, clock, stats, log } = this.#parts;
     const ids = [...this.#changed].slice(0, MAX_CHANGES_PER_PASS);
     if (ids.length === 0) return;
-    const stored = await selectMonitors(database, ids);
+    // Unmark first: a change during the read needs another one.
+    for (const id of ids) this.#changed.delete(id);
+    const stored = await selectMonitors(database, ids).catch((error: unknown) => {
+      for (const id of ids) this.#changed.add(id);
+      throw error;
+    });
     const ours = stored.filter(({ shard }) => this.#held.has(shard));
     const there = new Set(ours.map(({ definition }) => definition.id));
     for (const id of ids) if (!there.has(id)) watchList.forget(id);
     for (const monitor of ours) stats.missedRounds += takeUp(watchList, monitor, clock(), log);
-    for (const id of ids) this.#changed.delete(id);
   }
 }
