@@ -7,7 +7,9 @@ import { expectVerified } from './support/verify.ts';
 
 const network = await testNetwork();
 const { sql } = network;
-const first = await network.start();
+/** Shards move one per step. */
+const QUICK = { leaseTimes: { ttlMs: 10_000, stepMs: 250 } };
+const first = await network.start({}, QUICK);
 const firstApi = network.api;
 const second = await network.start();
 const secondApi = network.api;
@@ -22,14 +24,10 @@ const ownerOf = async (shard: number) =>
     ?.owner;
 
 test('they converge to half of the shards each', async () => {
-  await until(
-    'equal shares',
-    async () => {
-      const shares = await owners();
-      return shares.length === 2 && shares.every(({ shards }) => shards === SHARD_COUNT / 2);
-    },
-    60_000,
-  );
+  await until('equal shares', async () => {
+    const shares = await owners();
+    return shares.length === 2 && shares.every(({ shards }) => shards === SHARD_COUNT / 2);
+  });
 });
 
 test('a monitor written through either API is checked by its owner, and visible in both', async () => {

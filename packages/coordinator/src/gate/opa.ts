@@ -56,9 +56,8 @@ const answerParser = parserOf(Answer, 'message.malformed');
 export async function askOpa(
   { url, token }: OpaSettings,
   input: GateFacts & { readonly thresholds: GateThresholds },
-  limitMs = LIMIT_MS,
 ): Promise<OpaAnswer> {
-  const signal = AbortSignal.timeout(limitMs);
+  const signal = AbortSignal.timeout(LIMIT_MS);
   try {
     const response = await fetch(url, {
       method: 'POST',
@@ -81,7 +80,7 @@ export async function askOpa(
     return read(body.toString('utf8'));
   } catch (error) {
     if (signal.aborted)
-      return undecided('timeout', `OPA did not answer within ${limitMs / 1_000} s`);
+      return undecided('timeout', `OPA did not answer within ${LIMIT_MS / 1_000} s`);
     if (isTrustMonitorError(error)) return undecided('malformed', error.message);
     return undecided(
       'unreachable',

@@ -2,7 +2,7 @@
 import { DEFAULT_STAGES } from '@trustmonitor/alerting';
 import { GATE_RULES, type GateFacts } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { askOpa } from '../../src/gate/opa.ts';
 import { judgeFacts } from '../../src/gate/policy.ts';
 import { policyServer, type PolicyAnswer } from '../support/policy-server.ts';
@@ -21,8 +21,7 @@ const FACTS: GateFacts = {
   incidentsHeld: false,
   objectives: [],
 };
-const ask = (url: string, limitMs?: number) =>
-  askOpa({ url, token: 's3cret' }, { ...FACTS, thresholds }, limitMs);
+const ask = (url: string) => askOpa({ url, token: 's3cret' }, { ...FACTS, thresholds });
 
 test('is queried through the Data API, and its decision applies', async () => {
   const { url, asked, answer } = await policyServer();
@@ -84,7 +83,14 @@ test.each<[string, string, PolicyAnswer]>([
 ])('%s leaves the gate closed (%s)', async (_what, fault, how) => {
   const { url, asked, answer } = await policyServer();
   answer(how);
-  const found = await ask(url, fault === 'timeout' ? 100 : 10_000);
+  const deadline = new AbortController();
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(deadline.signal);
+  onTestFinished(() => timeout.mockRestore());
+  const asking = ask(url);
+  // The deadline passes only after the request has arrived, however busy the machine is.
+  await expect.poll(() => asked.length).toBe(1);
+  if (fault === 'timeout') deadline.abort();
+  const found = await asking;
   expect(found).toMatchObject({ decided: false, fault, reason: expect.stringContaining('OPA') });
   expect(asked).toHaveLength(1);
 });
