@@ -1,8 +1,6 @@
 /**
- * The agent, in the order of its data: job -> probe -> results -> batch -> spool -> report.
- *
- * This file is the table of contents. Each stage is a folder beside it that knows nothing of the
- * others' insides; they are wired here and nowhere else.
+ * Composition root of the agent: job -> probe -> results -> batch -> spool -> report. Each stage is
+ * a folder, and the stages are wired together only here.
  */
 import { join } from 'node:path';
 import { createGuard, runCheck, type PluginHost } from '@trustmonitor/probes';
@@ -48,27 +46,25 @@ import { startWitness, type RunningWitness } from './witness/start.ts';
 export interface RunningAgent {
   readonly identity: AgentIdentity;
   /**
-   * Takes no more jobs, lets probes end, seals what they saw and tries to deliver it. What has no
-   * receipt by then stays in the spool for the next start. Safe to call again.
+   * Stops taking jobs, lets probes finish, and tries to deliver their results. Batches without a
+   * receipt stay in the spool for the next start. Idempotent.
    */
   stop(): Promise<void>;
 }
 
-/** What an agent may be given otherwise than it has it. */
 export interface AgentOptions {
-  /** Probes; a benchmark of what comes behind them gives one that costs nothing. */
+  /** Replaces the probes, for benchmarks of the later stages. */
   readonly runCheck?: CheckRunner;
 }
 
-/** How long probes may take to end once the agent stops; the others are abandoned. */
+/** How long running probes may take at shutdown before they are abandoned. */
 const PROBE_GRACE_MS = 3_000;
 /** How long to wait for the last receipts. */
 const DRAIN_MS = 2_000;
 
 /**
- * Starts an agent; it takes jobs when this resolves. Waits for the broker as long as it takes.
- *
- * Throws `data.unwritable`, `key.invalid`, or `nats.unavailable` when the broker refuses the key.
+ * Starts an agent, waiting indefinitely for the broker. It is taking jobs when this resolves.
+ * Throws `data.unwritable`, `key.invalid`, or `nats.unavailable` if the broker refuses the key.
  */
 export async function startAgent(
   config: AgentConfig,
@@ -103,7 +99,7 @@ export async function startAgent(
     const parts = { config, keys, spool, credential, link, tracing, log, probes, sources };
     const stop = await assemble(parts);
     let stopped: Promise<void> | null = null;
-    // Once only: a second release of the folder could be of a lock that is another agent's.
+    // Unlock only once: a second call could remove another agent's lock.
     return { identity: keys.identity, stop: () => (stopped ??= stop().finally(unlock)) };
   } catch (error) {
     await unlock();
@@ -111,7 +107,6 @@ export async function startAgent(
   }
 }
 
-/** What every stage is made from. */
 interface Parts {
   readonly config: AgentConfig;
   readonly keys: AgentKeys;
@@ -124,7 +119,7 @@ interface Parts {
   readonly sources: Sources;
 }
 
-/** Wires the stages and opens the tap; the function it returns closes it, in order of the data. */
+/** Wires and starts the stages. The returned function stops them in data-flow order. */
 async function assemble(parts: Parts): Promise<() => Promise<void>> {
   const { config, credential, link, log } = parts;
   const { bus } = link;
@@ -174,7 +169,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
   const canReport = () => !attest.blocked;
   const intake = { ...config, bus, clock, queue, canReport, abstain, drained, log };
   const jobs = takeJobs({ ...intake, requestChecks: heartbeat.requestChecks });
-  // Ready is when the broker knows; one that is lost just now will be told when it is back.
+  // Wait until the broker has the subscriptions. If it is down, reconnecting restores them.
   await bus.flush().catch(() => undefined);
 
   return async () => {
@@ -199,7 +194,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
   };
 }
 
-/** access logs, metrics -> sums -> coordinator; null where none is named. */
+/** access logs, metrics -> sums -> coordinator; null if no source is configured. */
 async function assembleTraffic(
   { config, keys, link, log, sources }: Parts,
   clock: NetworkClock,
@@ -264,7 +259,7 @@ function assembleReporting(
 
 type OnResults = (job: AdmittedJob, results: readonly Result[]) => void;
 
-/** Counted, logged and signed. What was found beside a vote asked nobody, and is no attempt. */
+/** Findings-only results are signed, but not counted or logged as attempts. */
 function resultsTo(metrics: AgentMetrics, attest: Attest, log: Logger): OnResults {
   return (job, results) => {
     const attempts = results.filter(({ final, failure }) => final || failure !== null);
@@ -274,7 +269,7 @@ function resultsTo(metrics: AgentMetrics, attest: Attest, log: Logger): OnResult
   };
 }
 
-/** job -> queue -> probe -> results; what explains a failure comes after them */
+/** job -> queue -> probe -> results, followed by the investigation of failures */
 function assembleProbing(
   { config, tracing, log, probes: { runCheck } }: Parts,
   { onResults, onFound }: { readonly onResults: OnResults; readonly onFound: OnResults },
@@ -298,10 +293,10 @@ function assembleProbing(
   const queue = createQueue<AdmittedJob>(
     { concurrency, capacity: concurrency },
     async (job) => onResults(job, await runner.run(job)),
-    (job, error) => log.error({ err: error, ...namesOf(job) }, 'a job failed by our own fault'),
+    (job, error) => log.error({ err: error, ...namesOf(job) }, 'job failed with an internal error'),
   );
   const abstain = (job: AdmittedJob): void => {
-    const fitness = vitals.overloaded(`${queue.waiting} jobs wait already`);
+    const fitness = vitals.overloaded(`${queue.waiting} jobs are already queued`);
     onResults(job, [abstention(job, fitness, reporter)]);
   };
   return { queue, runner, abstain, investigations };

@@ -7,7 +7,7 @@ import { readPluginsFile } from './plugins.ts';
 import { readJoined, settingsOf } from './membership/joined.ts';
 import { Slug, TrustMonitorError, parserOf, readAll } from '@trustmonitor/protocol';
 
-/** A place whose answer shows that this agent's own network works. */
+/** An endpoint whose response shows that the agent's network works. */
 export type CanaryTarget =
   | { readonly kind: 'tcp'; readonly host: string; readonly port: number }
   | { readonly kind: 'http'; readonly url: string };
@@ -16,23 +16,22 @@ interface Setting<T> {
   readonly name: string;
   /** One sentence for `--help` and the documentation. */
   readonly what: string;
-  /** Text of the default; null when the setting must be given. */
+  /** The default; null if the setting is required. */
   readonly fallback: string | null;
-  /** Throws an `Error` whose message says what is wrong with the text. `env`: for what others change. */
+  /** Throws an `Error` that describes the problem. `env`: for settings that depend on others. */
   readonly parse: (text: string, env: Environment) => T;
 }
 
-/** Every setting, once: its variable, its documentation, its default and its check. */
 export const AGENT_SETTINGS = {
   natsUrl: {
     name: 'TM_NATS_URL',
-    what: 'Where the broker is: nats://host:port or tls://host:port, several separated by commas.',
+    what: 'Broker URLs, comma-separated: nats://host:port or tls://host:port.',
     fallback: null,
     parse: natsUrl,
   },
   network: {
     name: 'TM_NETWORK',
-    what: 'Name of the monitoring network; jobs of another one are refused.',
+    what: 'Name of the monitoring network; jobs from other networks are refused.',
     fallback: null,
     parse: slug,
   },
@@ -50,13 +49,13 @@ export const AGENT_SETTINGS = {
   },
   dataDirectory: {
     name: 'TM_DATA_DIR',
-    what: 'Folder for the agent’s own keys and its spool; made with mode 0700.',
+    what: 'Folder for the agent’s keys and spool; created with mode 0700.',
     fallback: null,
     parse: (text) => resolve(text),
   },
   allowTargets: {
     name: 'TM_ALLOW_TARGETS',
-    what: 'Private targets this agent may probe: CIDRs, addresses, names or *.name, by commas.',
+    what: 'Private targets this agent may probe: CIDRs, addresses, names or *.name, comma-separated.',
     fallback: '',
     parse: allowList,
   },
@@ -70,7 +69,7 @@ export const AGENT_SETTINGS = {
   },
   apiUrl: {
     name: 'TM_API_URL',
-    what: 'Where the coordinator’s API is: asked for a credential when no heartbeat brings one.',
+    what: 'URL of the coordinator’s API, used to renew the broker credential if keepalives fail.',
     fallback: '',
     parse: apiUrl,
   },
@@ -85,24 +84,24 @@ export const AGENT_SETTINGS = {
   witnessAddress: {
     name: 'TM_WITNESS_HTTP_ADDR',
     what:
-      'host:port where the agent also answers as a witness over HTTP (c2sp.org/tlog-witness); needs ' +
-      'TM_LOG_VKEY. Without it, it is asked over the broker only.',
+      'host:port on which to serve the witness API (c2sp.org/tlog-witness); needs ' +
+      'TM_LOG_VKEY. Default: the witness is reachable only through the broker.',
     fallback: '',
     parse: (text) => (text === '' ? null : address(text)),
   },
   metricsAddress: {
     name: 'TM_METRICS_ADDR',
     what:
-      'host:port where the agent shows its metrics to Prometheus, without a token: choose one that ' +
-      'only Prometheus reaches. Without it, nowhere.',
+      'host:port on which to serve Prometheus metrics, without authentication: choose one that ' +
+      'only Prometheus can reach. Default: off.',
     fallback: '',
     parse: (text) => (text === '' ? null : address(text)),
   },
   tracesUrl: {
     name: 'OTEL_EXPORTER_OTLP_ENDPOINT',
     what:
-      'Where traces are exported to, over OTLP/HTTP: http://collector:4318. Without it, nowhere. ' +
-      'OTEL_EXPORTER_OTLP_TRACES_ENDPOINT, OTEL_TRACES_EXPORTER and OTEL_SDK_DISABLED count too.',
+      'OTLP/HTTP endpoint for traces, such as http://collector:4318. Default: off. ' +
+      'OTEL_EXPORTER_OTLP_TRACES_ENDPOINT, OTEL_TRACES_EXPORTER and OTEL_SDK_DISABLED also apply.',
     fallback: '',
     parse: (_text, env) => tracesUrlIn(env),
   },
@@ -110,27 +109,27 @@ export const AGENT_SETTINGS = {
     name: 'TM_TRAFFIC_FILE',
     what:
       'YAML file that lists the access logs to count requests in, see docs/traffic.md. Default: ' +
-      'traffic.yaml in the data folder, where there is one.',
+      'traffic.yaml in the data folder, if it exists.',
     fallback: '',
     parse: (text) => (text === '' ? null : resolve(text)),
   },
   canaries: {
     name: 'TM_CANARIES',
     what:
-      'What must answer before a failure is believed to be the target’s: tcp://host:port or ' +
-      'http(s)://..., separated by commas; more than half of them must. Default: the broker.',
+      'Endpoints that must respond before a failure is blamed on the target: tcp://host:port or ' +
+      'http(s)://..., comma-separated; a majority is required. Default: the broker.',
     fallback: '',
     parse: canaries,
   },
   concurrency: {
     name: 'TM_CONCURRENCY',
-    what: 'Probes at one time; as many jobs again may wait.',
+    what: 'Maximum number of concurrent probes; the same number of jobs may be queued.',
     fallback: '512',
     parse: integer(1, 10_000),
   },
   spoolMaxBytes: {
     name: 'TM_SPOOL_MAX_BYTES',
-    what: 'Largest size of the results kept on disk until the coordinator has stored them.',
+    what: 'Maximum size of the results kept on disk until the coordinator has stored them.',
     fallback: String(256 * 1024 * 1024),
     parse: integer(1024 * 1024, Number.MAX_SAFE_INTEGER),
   },
@@ -155,7 +154,7 @@ export type AgentConfig = { readonly [K in keyof Settings]: ReturnType<Settings[
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** As `readConfig`, with what an agent that joined a network was told there. */
+/** Like `readConfig`, with the settings saved at join time as defaults. */
 export async function readSettings(env: Environment): Promise<AgentConfig> {
   const { dataDirectory } = AGENT_SETTINGS;
   const given = Object.entries(env).filter(([, value]) => value?.trim() !== '');
@@ -173,7 +172,7 @@ export function readConfig(env: Environment): AgentConfig {
   return readAll(Object.fromEntries(readers) as Record<string, () => unknown>) as AgentConfig;
 }
 
-/** An empty variable counts as one that is not set, as shells and compose files produce them. */
+/** An empty variable counts as unset: shells and compose files produce them. */
 function read<T>(env: Environment, setting: Setting<T>): T {
   const given = env[setting.name]?.trim() ?? '';
   const text = given === '' ? setting.fallback : given;
@@ -196,7 +195,7 @@ function invalid(pointer: string, detail: string): TrustMonitorError {
 
 function describe(name: string): string {
   const settings: readonly Setting<unknown>[] = Object.values(AGENT_SETTINGS);
-  // Some change what another does, and stand in its sentence.
+  // A variable that modifies another setting is described with that setting.
   return settings.find(({ name: own, what }) => own === name || what.includes(name))?.what ?? '';
 }
 
@@ -222,7 +221,7 @@ function natsUrl(text: string): string {
   return text;
 }
 
-/** An IPv6 host stands in brackets; port 0 is any free port. */
+/** An IPv6 host is in brackets; port 0 means any free port. */
 function address(text: string): { readonly host: string; readonly port: number } {
   const match = /^(\[[0-9a-fA-F:]+\]|[^:]+):(\d{1,5})$/.exec(text);
   const port = Number(match?.[2]);
@@ -263,7 +262,7 @@ function urlOf(text: string): URL | null {
   return URL.canParse(text) ? new URL(text) : null;
 }
 
-/** `[::1]` as a socket wants it: `::1`. */
+/** `[::1]` -> `::1`, as sockets expect. */
 export function bare(hostname: string): string {
   return hostname.replace(/^\[|\]$/g, '');
 }

@@ -8,21 +8,20 @@ const OWNER_ONLY_FOLDER = 0o700;
 const OWNER_ONLY_FILE = 0o600;
 
 /**
- * Makes a folder that only its owner can enter. One that exists keeps its mode: the operator may
- * have named a shared place, and what is private has folders of its own. Throws `data.unwritable`.
+ * Creates an owner-only folder. An existing one keeps its mode: it may be shared, and private data
+ * is in subfolders. Throws `data.unwritable`.
  */
 export async function ensureFolder(folder: string): Promise<void> {
   try {
     await mkdir(folder, { recursive: true, mode: OWNER_ONLY_FOLDER });
   } catch (cause) {
-    throw unwritable(folder, `folder ${folder} cannot be made`, cause);
+    throw unwritable(folder, `cannot create folder ${folder}`, cause);
   }
 }
 
 /**
- * The text of a private file, which is made with `make` if there is none. A link fails where a
- * file is already: of two processes that start at once, one makes the file and both use it.
- * Throws `data.unwritable`.
+ * Reads a private file, creating it with `make` if it is missing. If two processes race, one
+ * creates the file and both use it. Throws `data.unwritable`.
  */
 export async function readOrCreatePrivateFile(file: string, make: () => string): Promise<string> {
   try {
@@ -39,11 +38,10 @@ export async function readOrCreatePrivateFile(file: string, make: () => string):
 }
 
 /**
- * Takes the folder for this process; the returned function gives it back.
+ * Locks the folder for this process, and returns the function that unlocks it.
  *
- * Two processes on one folder would each continue the same chain of batches, and their forks
- * would look like an agent that rewrites its past. A lock left by a process that is gone, or
- * whose pid somebody else has now, is taken over. Throws `data.unwritable`.
+ * Two processes would fork the chain of batches, which looks like rewritten history. A stale lock
+ * (the process is gone, or its pid was reused) is taken over. Throws `data.unwritable`.
  */
 export async function lockDataDirectory(directory: string): Promise<() => Promise<void>> {
   const file = join(directory, 'agent.lock');
@@ -64,7 +62,7 @@ export async function lockDataDirectory(directory: string): Promise<() => Promis
   }
 }
 
-/** A pid and, where the system tells, when its process started: pids are used again. */
+/** The pid and, if available, the process start time, because pids are reused. */
 async function ownerOf(pid: number): Promise<string> {
   const stat = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
   // proc(5): field 22 is the start time; the command before it may hold spaces and brackets.

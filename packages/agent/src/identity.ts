@@ -1,11 +1,4 @@
-/**
- * Who the agent is: keys it makes itself at its first start, and which never leave this machine.
- *
- * - vote key (Ed25519): signs what the agent saw; the network's key ring binds it to a region.
- * - NKey: what the broker knows the agent by; it says which subjects the agent may use.
- *
- * - witness key (Ed25519): cosigns the log's checkpoints; never signs a vote.
- */
+/** The agent's keys. They are generated on first start and never leave this machine. */
 import { join } from 'node:path';
 import { createNkeySeed, publicNkey } from '@trustmonitor/bus';
 import { jwkOf, type Signer } from '@trustmonitor/evidence';
@@ -13,13 +6,13 @@ import { loadOrCreateSigner } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, type RingKey } from '@trustmonitor/protocol';
 import { ensureFolder, readOrCreatePrivateFile } from './data-directory.ts';
 
-/** The public half: what enrolment tells the broker and the key ring. */
+/** The public keys, which are enrolled with the broker and in the key ring. */
 export interface AgentIdentity {
-  /** Public NKey (`U...`). */
+  /** Public NKey (`U...`): identifies the agent to the broker and determines its permissions. */
   readonly nkeyPublic: string;
-  /** Public vote key as a JWK with its RFC 7638 thumbprint. */
+  /** Ed25519, with its RFC 7638 thumbprint. Signs results; the key ring binds it to a region. */
   readonly voteKey: PublicJwk;
-  /** Public key as a witness of the log. */
+  /** Ed25519. Cosigns the log's checkpoints, never votes. */
   readonly witnessKey: PublicJwk;
 }
 
@@ -34,9 +27,8 @@ export interface AgentKeys {
 }
 
 /**
- * The identity that lives in this data folder; makes folder and keys when there are none.
- *
- * Throws `data.unwritable`, or `key.invalid` for a key file that is damaged or readable by others.
+ * Loads the identity from the data folder, creating folder and keys if needed. Throws
+ * `data.unwritable`, or `key.invalid` for a key file that is damaged or readable by others.
  */
 export async function ensureIdentity(dataDirectory: string): Promise<AgentIdentity> {
   return (await ensureKeys(dataDirectory)).identity;

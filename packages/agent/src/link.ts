@@ -1,12 +1,12 @@
-/** The connection to the broker, and who is notified when it comes back. */
+/** The broker connection, with logging and reconnect listeners. */
 import { connectBus, type Bus, type BusStatus } from '@trustmonitor/bus';
 import type { Logger } from 'pino';
 
 export interface Link {
   readonly bus: Bus;
-  /** Calls `listener` each time the broker is back after it was away. */
+  /** Calls `listener` after each reconnect. */
   onBack(listener: () => void): void;
-  /** Goes over to the newest credential. */
+  /** Reconnects with the newest credential. */
   renew(): Promise<void>;
 }
 
@@ -20,15 +20,15 @@ export interface LinkOptions {
   readonly log: Logger;
 }
 
-/** A broker that is away at the start is worth a line only when it stays away. */
-const PATIENCE_MS = 3_000;
+/** At startup, an unreachable broker is logged only after this long. */
+const WARN_AFTER_MS = 3_000;
 
 /** Connects, however long it takes. Throws `nats.unavailable` when the broker refuses the key. */
 export async function connectLink(options: LinkOptions): Promise<Link> {
   const { url, ca, client, seed, credential, log } = options;
   const listeners: (() => void)[] = [];
-  let wasAway = false;
-  /** We have hung up ourselves, and are back at once. */
+  let wasDisconnected = false;
+  /** A deliberate reconnect is not logged. */
   let isRenewing = false;
 
   function onStatus(status: BusStatus): void {
@@ -36,12 +36,13 @@ export async function connectLink(options: LinkOptions): Promise<Link> {
       case 'connected':
         if (!isRenewing) log.info({ broker: status.server }, 'connected to the broker');
         isRenewing = false;
-        if (wasAway) for (const tell of listeners) tell();
-        wasAway = false;
+        if (wasDisconnected) for (const notify of listeners) notify();
+        wasDisconnected = false;
         return;
       case 'disconnected':
-        if (!wasAway && !isRenewing) log.warn('the broker is away; results stay in the spool');
-        wasAway = true;
+        if (!wasDisconnected && !isRenewing)
+          log.warn('disconnected from the broker; results stay in the spool');
+        wasDisconnected = true;
         return;
       case 'error':
         log.warn({ err: status.error }, 'the broker reports an error');
@@ -51,7 +52,10 @@ export async function connectLink(options: LinkOptions): Promise<Link> {
     }
   }
 
-  const notice = setTimeout(() => log.warn({ broker: url }, 'waiting for the broker'), PATIENCE_MS);
+  const notice = setTimeout(
+    () => log.warn({ broker: url }, 'waiting for the broker'),
+    WARN_AFTER_MS,
+  );
   try {
     const onRefused = (reason: string): void =>
       log.warn({ broker: url, reason }, `the broker cannot be used: ${reason}`);

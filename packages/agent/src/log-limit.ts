@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 
 type Level = 'warn' | 'error';
 
-/** Logs the first of each kind, then at most one line per `everyMs` with the number held back. */
+/** Logs each kind at most once per interval, with the number of suppressed lines. */
 export type LimitedLog = (kind: string, fields: object, message: string, level?: Level) => void;
 
 /** `kind` must come from a closed set: one entry is kept for each. */

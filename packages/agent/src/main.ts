@@ -1,8 +1,8 @@
 /**
- * The agent as a process: `node dist/main.js`, with its settings in `TM_*` variables; `join` joins.
+ * The agent process: `node dist/main.js`, configured by `TM_*` variables.
  *
- * Exit codes: 0 stopped by SIGTERM or SIGINT; 1 it could not start, or a fault of ours; 2 the
- * settings are not valid. A second signal does not wait for anything.
+ * Exit codes: 0 stopped by SIGTERM or SIGINT; 1 startup failure or internal error; 2 invalid
+ * settings. A second signal exits immediately.
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { pino, type Logger } from 'pino';
@@ -14,7 +14,7 @@ import { joinFromInput } from './join-command.ts';
 const EXIT_FAULT = 1;
 const EXIT_USAGE = 2;
 
-/** A stop that takes longer than probes, receipts and the broker may take together is stuck. */
+/** Longer than all shutdown timeouts together. */
 const STOP_LIMIT_MS = 10_000;
 
 if (process.argv[2] === 'join') await runAndExit(joinFromInput);
@@ -24,7 +24,7 @@ const config = await readConfigOrExit();
 const log = pino({ level: config.logLevel, base: { agent: config.agent } });
 
 /** Resolves at the first signal; the second one ends the process. */
-const stopAsked = new Promise<NodeJS.Signals>((resolve) => {
+const stopRequested = new Promise<NodeJS.Signals>((resolve) => {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.once(signal, () => {
       process.once(signal, () => process.exit(EXIT_FAULT));
@@ -42,10 +42,10 @@ try {
 }
 
 async function runUntilStopped(settings: AgentConfig, logger: Logger): Promise<void> {
-  const agent = await Promise.race([startAgent(settings, logger), stopAsked]);
-  // Stopped before the broker was there: nothing has been taken on.
+  const agent = await Promise.race([startAgent(settings, logger), stopRequested]);
+  // Stopped before connecting to the broker: there is nothing to finish.
   if (typeof agent === 'string') return;
-  const signal = await stopAsked;
+  const signal = await stopRequested;
   logger.info({ signal }, 'agent stops');
   setTimeout(() => {
     logger.fatal('the agent did not stop in time');

@@ -14,11 +14,11 @@ import { parse } from 'yaml';
 
 const WRITABLE_BY_ALL = 0o002;
 
-/** YAML, and so JSON too. Throws an `Error` that says what is wrong and where. */
+/** Reads YAML or JSON. Throws an `Error` with the problem and its location. */
 export function readPluginsFile(path: string): Plugins {
   try {
     if ((statSync(path).mode & WRITABLE_BY_ALL) !== 0) {
-      throw new Error('everybody may write it: chmod o-w');
+      throw new Error('it is world-writable: chmod o-w');
     }
     return readPlugins(parseNamingSlips(decodeText(readFileSync(path), path), parse));
   } catch (error) {
@@ -29,7 +29,7 @@ export function readPluginsFile(path: string): Plugins {
   }
 }
 
-/** Those that can be run here, and how; other regions are asked for the rest. */
+/** A host for the plugins that can run here; other regions run the rest. */
 export async function findPlugins(
   { plugins: listed, dataDirectory }: { readonly plugins: Plugins; readonly dataDirectory: string },
   log: Logger,
@@ -53,7 +53,7 @@ async function whyNotRun({ program }: Plugin): Promise<string | null> {
   try {
     await access(program, constants.X_OK);
     const { mode } = await stat(program);
-    return (mode & WRITABLE_BY_ALL) === 0 ? null : 'everybody may write it: chmod o-w';
+    return (mode & WRITABLE_BY_ALL) === 0 ? null : 'it is world-writable: chmod o-w';
   } catch (error) {
     return error instanceof Error ? error.message : String(error);
   }

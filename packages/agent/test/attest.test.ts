@@ -65,7 +65,7 @@ describe('batches', () => {
     expect(rounds(opened()).toSorted()).toEqual(results.map(({ round }) => round).toSorted());
   });
 
-  test('of a failure go at once and alone', async () => {
+  test('with a failure are sealed at once, without other results', async () => {
     const attest = attestTo(spool);
     const [early, failure, late] = [someResult(), aFailure(), someResult()];
     attest.add(alertAt(1), [early]);
@@ -76,7 +76,7 @@ describe('batches', () => {
     expect(rounds(opened().slice(1))).toEqual([early.round, late.round]);
   });
 
-  test('behind a backlog are few: even a failure waits for company', async () => {
+  test('are merged in a backlog, failures included', async () => {
     const attest = attestTo(spool, true);
     for (const result of [someResult(), aFailure(), someResult()]) attest.add(alertAt(1), [result]);
     await vi.waitFor(() => expect(kept).not.toEqual([]), 10_000);
@@ -96,7 +96,7 @@ describe('batches', () => {
     expect(opened().map(({ leaves }) => leaves.length)).toEqual([1, 3]);
   });
 
-  test('that began behind a backlog hold up nothing that comes after it', () => {
+  test('opened during a backlog do not delay later results', () => {
     const gather = new Gather(limits);
     gather.add(1, [aFailure()], 0, 'backlog');
     expect(gather.nextDueAt()).toBe(1_000);
@@ -104,18 +104,18 @@ describe('batches', () => {
     expect(gather.nextDueAt()).toBe(125);
     const parcels = gather.takeDue(125);
     expect(parcels.map(({ jobs }) => jobs.length)).toEqual([2]);
-    // What could not be kept is due at once, whatever came since.
+    // Requeued results are due at once, whatever arrived since.
     gather.add(1, [aFailure()], 200, 'backlog');
     gather.putBack(parcels);
     expect(gather.takeDue(201).map(({ jobs }) => jobs.length)).toEqual([3]);
   });
 
-  test('wait for company where all is calm, but not with what is not', () => {
+  test('linger longer only if all results are routine', () => {
     const gather = new Gather(limits);
     gather.add(1, [someResult()], 0, 'calm');
     gather.add(2, [someResult()], 8, 'calm');
     expect(gather.nextDueAt()).toBe(250);
-    // Asked of one region alone, but not simply up: others are to be asked next.
+    // A primary result that is not up triggers checks in other regions.
     gather.add(1, [someResult({ outcome: 'abstain' })], 10, 'calm');
     expect(gather.nextDueAt()).toBe(35);
     expect(gather.takeDue(35).map(({ shard, jobs }) => [shard, jobs.length])).toEqual([[1, 2]]);
@@ -133,7 +133,7 @@ describe('batches', () => {
     ['abstaining', { holdMs: 3_000 }, someResult({ outcome: 'abstain' }), 25],
     ['down', { holdMs: 3_000 }, aFailure(), -Infinity],
   ])(
-    'hold only what is plainly up, counted from when it was asked: %s',
+    'hold only healthy results, counting from when the job was issued: %s',
     (_, hold, result, dueAt) => {
       const definition = { ...httpCheck('http://127.0.0.1/'), degradedAfterMs: 100 };
       const job = {
@@ -161,7 +161,7 @@ describe('batches', () => {
     expectOneChain(opened());
   });
 
-  test('stay below what a broker takes in one message', async () => {
+  test('stay below the broker’s message limit', async () => {
     const attest = attestTo(spool);
     const long = 'x'.repeat(500);
     const headers = Object.fromEntries(Array.from({ length: 80 }, (_, i) => [`x-${i}`, long]));
@@ -174,7 +174,7 @@ describe('batches', () => {
     expectOneChain(opened());
   });
 
-  test('lose a job that cannot be sealed, and nothing else', async () => {
+  test('drop only the job that cannot be sealed', async () => {
     const attest = attestTo(spool);
     const redirects = Array.from({ length: 20 }, () => '\u{10FFFF}'.repeat(1_024));
     const tooLarge = someResult({ response: { ...emptyResponse(), redirects } });
@@ -188,8 +188,8 @@ describe('batches', () => {
   });
 });
 
-describe('when nothing can be kept', () => {
-  test('results wait in bounds, the chain stands still, and both go on later', async () => {
+describe('when the spool is unwritable', () => {
+  test('a bounded number of results wait, and the chain resumes later', async () => {
     let broken = true;
     const attest = attestTo({
       get head() {

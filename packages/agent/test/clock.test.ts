@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createNetworkClock } from '../src/vitals/clock.ts';
 
-describe('the clock of the network', () => {
+describe('the network clock', () => {
   test('the offset is the median of recent exchanges, whatever the wall clock does', () => {
     const local = { now: 1_000, wallNow: 5_000_000 };
     const clock = createNetworkClock({ monotonic: () => local.now, wall: () => local.wallNow });
@@ -25,7 +25,7 @@ describe('the clock of the network', () => {
     expect(clock.coordinatorNow()).toBe(3_000_000);
   });
 
-  test('coordinators whose clocks differ are kept apart', () => {
+  test('each coordinator has a separate offset', () => {
     const clock = createNetworkClock({ monotonic: () => 1_000, wall: () => 2_000_500 });
     for (let i = 0; i < 8; i += 1) clock.measured(1_000, 1_000, 2_000_000, 'one');
     clock.measured(1_000, 1_000, 2_600_000, 'two');

@@ -17,10 +17,10 @@ function faultOf(env: Environment): TrustMonitorError {
     if (error instanceof TrustMonitorError) return error;
     throw error;
   }
-  throw new Error('the settings were taken');
+  throw new Error('the settings were accepted');
 }
 
-test('what must be given is enough, and the rest has defaults', () => {
+test('optional settings have defaults', () => {
   expect(readConfig(NEEDED)).toEqual({
     natsUrl: 'nats://broker:4222',
     apiUrl: null,
@@ -58,7 +58,7 @@ test('lists and numbers are read', () => {
   expect(config.concurrency).toBe(64);
 });
 
-test('everything that is wrong is named at once', () => {
+test('all invalid settings are reported at once', () => {
   const fault = faultOf({ TM_REGION: 'EU', TM_CONCURRENCY: 'many' });
   expect(fault.code).toBe('config.invalid');
   expect(fault.fields.map(({ pointer }) => pointer)).toEqual([
@@ -71,7 +71,7 @@ test('everything that is wrong is named at once', () => {
   ]);
 });
 
-describe('is refused, by name:', () => {
+describe('the error names the setting:', () => {
   test.each([
     ['TM_NATS_URL', ''],
     ['TM_NATS_URL', 'broker:4222'],
@@ -106,7 +106,7 @@ describe('is refused, by name:', () => {
   });
 });
 
-test('every setting has a variable of its own and a sentence', () => {
+test('every setting has a unique variable and a description', () => {
   const settings = Object.values(AGENT_SETTINGS);
   expect(new Set(settings.map(({ name }) => name)).size).toBe(settings.length);
   for (const { name, what } of settings) {

@@ -15,7 +15,7 @@ beforeEach(async () => {
 
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-test('keys are made once, for their owner only, and stay', async () => {
+test('keys are created once, with owner-only permissions', async () => {
   const data = join(folder, 'data');
   const identity = await ensureIdentity(data);
   expect(identity.nkeyPublic).toMatch(/^U[A-Z2-7]{55}$/);
@@ -31,18 +31,18 @@ test('keys are made once, for their owner only, and stay', async () => {
   }
 });
 
-test('the public half holds nothing private', async () => {
+test('the identity contains no private keys', async () => {
   const keys = await ensureKeys(folder);
   expect(JSON.stringify(keys.identity)).not.toContain(keys.nkeySeed);
   expect(Object.keys(keys.identity.voteKey).toSorted()).toEqual(['alg', 'crv', 'kid', 'kty', 'x']);
 });
 
-test('two that start at once agree on one identity', async () => {
+test('concurrent starts agree on one identity', async () => {
   const all = await Promise.all(Array.from({ length: 8 }, () => ensureIdentity(folder)));
   for (const identity of all) expect(identity).toEqual(all[0]);
 });
 
-test('a damaged key is named, not replaced', async () => {
+test('a damaged key is reported, not replaced', async () => {
   await mkdir(join(folder, 'keys'));
   await writeFile(join(folder, 'keys', 'broker.nkey'), 'nonsense', { mode: 0o600 });
   await expect(ensureIdentity(folder)).rejects.toMatchObject({
@@ -57,14 +57,14 @@ test('a vote key that others can read is refused', async () => {
   await expect(ensureIdentity(folder)).rejects.toMatchObject({ code: 'key.invalid' });
 });
 
-test('a folder that cannot be made is named', async () => {
+test('a folder that cannot be created is reported', async () => {
   await writeFile(join(folder, 'file'), '');
   await expect(ensureIdentity(join(folder, 'file', 'data'))).rejects.toMatchObject({
     code: 'data.unwritable',
   });
 });
 
-test('a lock is given back, and one whose process is gone is taken over', async () => {
+test('a lock can be released, and a stale one is taken over', async () => {
   const unlock = await lockDataDirectory(folder);
   await expect(lockDataDirectory(folder)).rejects.toMatchObject({ code: 'data.unwritable' });
   await unlock();
@@ -72,7 +72,7 @@ test('a lock is given back, and one whose process is gone is taken over', async 
     await lockDataDirectory(folder)
   )();
 
-  // No process has this pid; and this very pid belongs to a process that started at another time.
+  // A pid that does not exist, and a reused pid with another start time.
   for (const stale of ['99999999 1', `${process.pid} 1`, 'nonsense', '']) {
     await writeFile(join(folder, 'agent.lock'), stale);
     await (

@@ -33,7 +33,7 @@ afterAll(async () => {
   await target.stop();
 });
 
-/** The results of a round, once its last one is there. */
+/** Waits for the final result of a round, and returns all its results. */
 function arrived(round: string): Promise<Result[]> {
   return vi.waitFor(
     () => {
@@ -59,14 +59,14 @@ async function handled(): Promise<void> {
 describe('a short job', () => {
   const short = (job: Job) => ({ ...job, check: job.check.digest });
 
-  test('runs the definition that an earlier job brought', async () => {
+  test('runs the definition from an earlier job', async () => {
     await arrived(send(httpCheck(target.url)).round);
     const job = network.job(httpCheck(target.url));
     sendShortJobs(raw, 'eu', [short(job)]);
     expect(await arrived(job.round)).toMatchObject([{ check: job.check.digest, outcome: 'up' }]);
   });
 
-  test('of a changed definition is asked for whole, and not run with the old one', async () => {
+  test('with a changed definition is requested in full, not run with the old one', async () => {
     await arrived(send(httpCheck(target.url), { monitor: 'changed' }).round);
     const job = network.job(httpCheck(`${target.url}?new`), { monitor: 'changed' });
     sendShortJobs(raw, 'eu', [short(job)]);
@@ -76,7 +76,7 @@ describe('a short job', () => {
     expect(await arrived(job.round)).toMatchObject([{ check: job.check.digest, outcome: 'up' }]);
   });
 
-  test('finds no definition that has made room for newer ones', () => {
+  test('cannot be completed after its definition was evicted', () => {
     const check = httpCheck(target.url);
     const jobs = ['a', 'b', 'c'].map((monitor) => network.job(check, { monitor }));
     const checks = createKnownChecks(2 * JSON.stringify(check).length);
@@ -86,7 +86,7 @@ describe('a short job', () => {
 });
 
 describe('a job', () => {
-  test('becomes one signed result that says what was seen', async () => {
+  test('becomes one signed result', async () => {
     const job = send(httpCheck(target.url));
     const [result, ...others] = await arrived(job.round);
     expect(others).toEqual([]);
@@ -106,7 +106,7 @@ describe('a job', () => {
     });
   });
 
-  test('that fails is believed when the canaries answer, and goes alone', async () => {
+  test('that fails counts as down if the canaries respond, and gets a separate batch', async () => {
     const job = send(httpCheck(`http://127.0.0.1:${await closedPort()}/`));
     const [result] = await arrived(job.round);
     expect(result).toMatchObject({
@@ -136,7 +136,7 @@ describe('a job', () => {
     expect(holders).toHaveLength(1);
   });
 
-  test('at a private address is refused without the operator’s leave', async () => {
+  test('for a private address is blocked unless the operator allows it', async () => {
     const job = send(httpCheck('http://10.0.0.1/'));
     const [result] = await arrived(job.round);
     expect(result).toMatchObject({ outcome: 'abstain', failure: { class: 'blocked_target' } });
@@ -162,7 +162,7 @@ describe('a job', () => {
     await guarded.stop();
   });
 
-  test('tells the target its round, as the trace, and its region', async () => {
+  test('sends the target its trace id and region', async () => {
     const headers: IncomingHttpHeaders[] = [];
     const curious = await startTarget((request, response) => {
       headers.push(request.headers);
@@ -246,8 +246,8 @@ describe('refused, without a probe or a result:', () => {
   });
 });
 
-describe('an agent that is drained', () => {
-  const said = (name: string, drained: boolean) =>
+describe('a drained agent', () => {
+  const reported = (name: string, drained: boolean) =>
     vi.waitFor(
       () => {
         const last = network.coordinator.beats.findLast(({ agent }) => agent === name);
@@ -256,30 +256,30 @@ describe('an agent that is drained', () => {
       { timeout: 120_000 },
     );
 
-  test('says so and takes no jobs, and takes them again when it is told', async () => {
+  test('reports its state, and takes no jobs until it is undrained', async () => {
     const second = await (await network.enrolAgent('eu-2')).start();
     network.coordinator.drained.add('eu-1');
-    await said('eu-1', true);
-    await said('eu-2', false);
+    await reported('eu-1', true);
+    await reported('eu-2', false);
     const jobs = Array.from({ length: 20 }, () => send(httpCheck(target.url)));
     for (const { round } of jobs) {
       expect((await arrived(round)).map(({ agent }) => agent)).toEqual(['eu-2']);
     }
     await second.stop();
     network.coordinator.drained.delete('eu-1');
-    await said('eu-1', false);
+    await reported('eu-1', false);
     const [result] = await arrived(send(httpCheck(target.url)).round);
     expect(result?.agent).toBe('eu-1');
   });
 
-  test('stays so while coordinators answer that know nothing of drains', () => {
+  test('stays drained when an older coordinator replies', () => {
     const drained = new Drained(logTo());
     const seen: boolean[] = [];
-    drained.tell(true);
+    drained.update(true);
     drained.follow((isDrained) => void seen.push(isDrained));
-    drained.tell(undefined);
-    drained.tell(true);
-    drained.tell(false);
+    drained.update(undefined);
+    drained.update(true);
+    drained.update(false);
     expect(seen).toEqual([true, false]);
   });
 });

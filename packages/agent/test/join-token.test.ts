@@ -54,7 +54,7 @@ test.each([
   expect(posted).toBe(2 * posts);
 });
 
-test('a damaged token is called so, and an older one needs an address', async () => {
+test('a damaged token is reported, and an older one needs an address', async () => {
   const claims = { url: 'https://monitor.example', region: 'eu', ca };
   const token = newJoinToken(claims);
   expect(claimsOf(token)).toEqual(claims);

@@ -16,7 +16,7 @@ afterAll(async () => {
   await target.stop();
 });
 
-test('probes are counted by class, names of monitors are not told, and the trace is logged', async () => {
+test('probes are counted by class without monitor names, and the trace id is logged', async () => {
   const lines: LogLine[] = [];
   const agent = await network.enrolAgent('eu-1', { TM_METRICS_ADDR: '127.0.0.1:0' });
   await agent.start(lines);

@@ -5,7 +5,7 @@ import { nameServerCanary } from '../src/vitals/name-servers.ts';
 const inTime = () => AbortSignal.timeout(5_000);
 
 describe('name servers', () => {
-  test('that are silent are ours, not the target’s; any answer shows that they live', async () => {
+  test('fail the canary only when silent; even a refusal passes', async () => {
     const server = createSocket('udp4');
     await new Promise<void>((resolve) => server.bind(0, '127.0.0.1', resolve));
     const canary = nameServerCanary([`127.0.0.1:${server.address().port}`]);

@@ -1,4 +1,4 @@
-/** The recipes of docs/plugins.md as they stand there, against real servers. */
+/** Runs the recipes of docs/plugins.md against real servers. */
 import { chmod, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ const blocks = [...(await readFile(DOCS, 'utf8')).matchAll(/^```(\w+)\n([\s\S]*?
   ([, language = '', text = '']) => ({ language, text }),
 );
 
-/** The operator's file that all recipes make together, with the scripts beside it. */
+/** Builds one plugins file, and the scripts, from all recipes. */
 async function hostOfDocs() {
   const plugins: Record<string, { program: string; environment?: object }> = {};
   for (const { language, text } of blocks) {
@@ -51,11 +51,11 @@ async function hostOfDocs() {
 
 const pluginHost = await hostOfDocs();
 
-type Given = NonNullable<MonitorInput['arguments']>;
+type Arguments = NonNullable<MonitorInput['arguments']>;
 
-async function check(plugin: string, given: Given, assertions: string[] = []): Promise<Attempt> {
+async function check(plugin: string, args: Arguments, assertions: string[] = []): Promise<Attempt> {
   const { monitor, secrets } = completeMonitorWithSecrets({
-    ...{ name: 'test', type: 'plugin', plugin, arguments: given, assertions },
+    ...{ name: 'test', type: 'plugin', plugin, arguments: args, assertions },
     timeout: '30s',
   });
   const attempts = await runCheck(monitor.check, {
@@ -68,15 +68,19 @@ async function check(plugin: string, given: Given, assertions: string[] = []): P
   return attempts.at(-1)!;
 }
 
-const saying = async (plugin: string, given: Given, assertions?: string[]): Promise<string> => {
-  const { outcome, failure } = await check(plugin, given, assertions);
+const summaryOf = async (
+  plugin: string,
+  args: Arguments,
+  assertions?: string[],
+): Promise<string> => {
+  const { outcome, failure } = await check(plugin, args, assertions);
   return failure === null ? outcome : `${outcome}: ${failure.detail}`;
 };
 
 const LOOPBACK = { host: '127.0.0.1' };
-/** Until a server that has just been started answers. */
-const becomesUp = (plugin: string, given: Given) =>
-  expect.poll(() => saying(plugin, given), { interval: 200 }).toBe('up');
+/** Waits for a newly started server. */
+const becomesUp = (plugin: string, args: Arguments) =>
+  expect.poll(() => summaryOf(plugin, args), { interval: 200 }).toBe('up');
 
 const needs = (...programs: string[]) =>
   test.skipIf(programs.some((program) => programOf(program) === null));
@@ -84,14 +88,14 @@ const needs = (...programs: string[]) =>
 describe('the recipe for', () => {
   needs('check_pgsql')('PostgreSQL logs in, and measures', async () => {
     const { hostname, port, username, password } = new URL(testPostgres().url);
-    const given = { host: hostname, port, user: username, database: 'postgres' };
+    const args = { host: hostname, port, user: username, database: 'postgres' };
     const login = password === '' ? {} : { password: decodeURIComponent(password) };
-    const attempt = await check('postgresql', { ...given, ...login });
+    const attempt = await check('postgresql', { ...args, ...login });
     expect(attempt.failure).toBeNull();
     expect(attempt.measurements).toMatchObject([{ name: 'time', unit: 's' }]);
-    const closed = { ...given, port: await freePort() };
-    expect(await saying('postgresql', closed)).toMatch(/^down: .*Connection refused/);
-    expect(await saying('postgresql', { ...given, database: 'none' })).toMatch(/^down: .*none/);
+    const closed = { ...args, port: await freePort() };
+    expect(await summaryOf('postgresql', closed)).toMatch(/^down: .*Connection refused/);
+    expect(await summaryOf('postgresql', { ...args, database: 'none' })).toMatch(/^down: .*none/);
   });
 
   needs('check_mysql', 'mariadbd')('MariaDB logs in, and measures', async () => {
@@ -109,34 +113,40 @@ describe('the recipe for', () => {
       return [...server, ...small, ...own, ...listen, `--init-file=${users}`];
     });
     onTestFinished(() => service.close());
-    const given = { ...LOOPBACK, port, user: 'monitor', password: 'right' };
-    await becomesUp('mysql', given);
-    expect(await saying('mysql', given, ['json($.Threads_connected) < 100'])).toBe('up');
-    expect(await saying('mysql', { ...given, password: 'wrong' })).toMatch(/^down: Access denied/);
+    const args = { ...LOOPBACK, port, user: 'monitor', password: 'right' };
+    await becomesUp('mysql', args);
+    expect(await summaryOf('mysql', args, ['json($.Threads_connected) < 100'])).toBe('up');
+    expect(await summaryOf('mysql', { ...args, password: 'wrong' })).toMatch(
+      /^down: Access denied/,
+    );
   });
 
   needs('redis-cli', 'redis-check-rdb')('Redis logs in, and measures', async () => {
     const port = await freePort();
     const service = await startService(async (at) => {
-      // Debian has one program for both; its name says what it is.
+      // Debian ships one binary for both; its name selects the mode.
       const server = join(at, 'redis-server');
       await symlink(programOf('redis-check-rdb')!, server);
       return [server, ...['--bind', '127.0.0.1', '--port', `${port}`, '--requirepass', 'right']];
     });
     onTestFinished(() => service.close());
-    const given = { ...LOOPBACK, port, password: 'right' };
-    await becomesUp('redis', given);
-    expect(await saying('redis', given, ['json($.clients) == 1', 'json($.memory) > 0'])).toBe('up');
-    expect(await saying('redis', { ...given, password: 'wrong' })).toMatch(/^down: .*WRONGPASS/);
-    expect(await saying('redis', { ...given, user: 'none' })).toMatch(/^down: .*WRONGPASS/);
-    expect(await saying('redis', { ...given, port: await freePort() })).toMatch(/^down: .*refused/);
+    const args = { ...LOOPBACK, port, password: 'right' };
+    await becomesUp('redis', args);
+    expect(await summaryOf('redis', args, ['json($.clients) == 1', 'json($.memory) > 0'])).toBe(
+      'up',
+    );
+    expect(await summaryOf('redis', { ...args, password: 'wrong' })).toMatch(/^down: .*WRONGPASS/);
+    expect(await summaryOf('redis', { ...args, user: 'none' })).toMatch(/^down: .*WRONGPASS/);
+    expect(await summaryOf('redis', { ...args, port: await freePort() })).toMatch(
+      /^down: .*refused/,
+    );
   });
 
   needs(
     'check_snmp',
     'snmpget',
     'snmpd',
-  )('SNMP reads a value, and knows silence', async () => {
+  )('SNMP reads a value, and detects a timeout', async () => {
     const port = await freePort();
     const service = await startService(async (at) => {
       const config = join(at, 'snmpd.conf');
@@ -145,12 +155,12 @@ describe('the recipe for', () => {
       return [programOf('snmpd')!, ...quietly, `udp:127.0.0.1:${port}`];
     });
     onTestFinished(() => service.close());
-    const given = { ...LOOPBACK, port, community: 'right', oid: '.1.3.6.1.2.1.1.7.0' };
-    await becomesUp('snmp', given);
-    expect(await saying('snmp', given, ['json($.value) == 72'])).toBe('up');
-    expect(await saying('snmp', { ...given, critical: '10:20' })).toMatch(/^down: .*72/);
-    const silent = { ...given, community: 'wrong' };
-    expect(await saying('snmp', silent)).toMatch(/^down: CRITICAL - Plugin timed out/);
+    const args = { ...LOOPBACK, port, community: 'right', oid: '.1.3.6.1.2.1.1.7.0' };
+    await becomesUp('snmp', args);
+    expect(await summaryOf('snmp', args, ['json($.value) == 72'])).toBe('up');
+    expect(await summaryOf('snmp', { ...args, critical: '10:20' })).toMatch(/^down: .*72/);
+    const silent = { ...args, community: 'wrong' };
+    expect(await summaryOf('snmp', silent)).toMatch(/^down: CRITICAL - Plugin timed out/);
   });
 
   needs(
@@ -167,10 +177,12 @@ describe('the recipe for', () => {
     onTestFinished(() => service.close());
     const retained = ['-t', 'sensors/state', '-m', 'all online', '-r'];
     const publish = [programOf('mosquitto_pub')!, '-h', '127.0.0.1', '-p', `${port}`, ...retained];
-    await expect.poll(() => attempted(() => runOnce(publish, ''))).toBe(true);
-    const given = { ...LOOPBACK, port, topic: 'sensors/state', user: 'a', password: 'b c' };
-    expect(await saying('mqtt', given, ['body contains "online"'])).toBe('up');
-    expect(await saying('mqtt', { ...given, port: await freePort() })).toMatch(/^down: .*refused/);
+    await expect.poll(() => succeeds(() => runOnce(publish, ''))).toBe(true);
+    const args = { ...LOOPBACK, port, topic: 'sensors/state', user: 'a', password: 'b c' };
+    expect(await summaryOf('mqtt', args, ['body contains "online"'])).toBe('up');
+    expect(await summaryOf('mqtt', { ...args, port: await freePort() })).toMatch(
+      /^down: .*refused/,
+    );
   });
 
   needs('curl')('Docker sees containers that run, stop and are unhealthy', async () => {
@@ -186,25 +198,25 @@ describe('the recipe for', () => {
     });
     await new Promise<void>((resolve) => daemon.listen(join(folder, 'docker.sock'), resolve));
     onTestFinished(() => void daemon.close());
-    expect(await saying('docker', { container: 'web' })).toBe('up');
-    expect(await saying('docker', { container: 'sick' })).toBe(
+    expect(await summaryOf('docker', { container: 'web' })).toBe('up');
+    expect(await summaryOf('docker', { container: 'sick' })).toBe(
       'down: DOCKER CRITICAL - sick is unhealthy',
     );
-    expect(await saying('docker', { container: 'old' })).toBe(
+    expect(await summaryOf('docker', { container: 'old' })).toBe(
       'down: DOCKER CRITICAL - old is not running',
     );
-    expect(await saying('docker', { container: 'none' })).toMatch(/^down: .*No such container/);
+    expect(await summaryOf('docker', { container: 'none' })).toMatch(/^down: .*No such container/);
   });
 
-  needs('python3')('MongoDB says what it lacks, or that nobody answers', async () => {
-    const said = await saying('mongodb', { ...LOOPBACK, port: await freePort() });
-    expect(said).toMatch(
+  needs('python3')('MongoDB reports a missing driver or a refused connection', async () => {
+    const summary = await summaryOf('mongodb', { ...LOOPBACK, port: await freePort() });
+    expect(summary).toMatch(
       /^(?:abstain: .*python3-pymongo is missing|down: MONGODB CRITICAL .*refused)/,
     );
   });
 });
 
-const attempted = (work: () => void): boolean => {
+const succeeds = (work: () => void): boolean => {
   try {
     work();
     return true;
@@ -213,7 +225,7 @@ const attempted = (work: () => void): boolean => {
   }
 };
 
-test('the monitors of the recipes are valid, and give what their plugins allow', () => {
+test('the recipes’ monitors are valid, and use only allowed arguments', () => {
   const monitors = blocks
     .filter(({ language, text }) => language === 'yaml' && /^(?:monitors:|- )/.test(text))
     .flatMap(({ text }) => {

@@ -88,7 +88,7 @@ describe('a batch', () => {
     await until(() => expect(network.coordinator.beats.at(-1)?.spooledBatches).toBe(0));
   });
 
-  test('is not given up for a receipt that is not its own', async () => {
+  test('is kept if the receipt has another digest', async () => {
     network.coordinator.policy = () => null;
     const agent = await network.enrolAgent('eu-1');
     await agent.start();
@@ -102,7 +102,7 @@ describe('a batch', () => {
     expect(await spooled(agent.dataDirectory, 'refused')).toEqual([]);
   });
 
-  test('that is refused is set aside, logged, and holds up nothing', async () => {
+  test('that is refused is set aside and logged, without blocking others', async () => {
     const lines: LogLine[] = [];
     network.coordinator.policy = ({ batch }) => (batch.seq === 2 ? 'refused' : 'committed');
     const agent = await network.enrolAgent('eu-1');
@@ -132,7 +132,7 @@ describe('a batch', () => {
 });
 
 describe('in flight', () => {
-  test('are few of a shard at a time; the rest follows receipts, in order', async () => {
+  test('batches are limited per shard; the rest follow in order as receipts arrive', async () => {
     network.coordinator.policy = () => null;
     const agent = await network.enrolAgent('eu-1');
     await agent.start();
@@ -156,7 +156,7 @@ describe('in flight', () => {
     expect(firstDeliveries).toEqual(firstDeliveries.toSorted((a, b) => a - b));
   });
 
-  test('a full window is no backlog before its receipts are overdue', () => {
+  test('a full window is not a backlog until its receipts are overdue', () => {
     const lane = new Lane({
       ...{ window: 8, read: () => Promise.resolve(null), send: () => true },
       patienceMs: (sendings) => sendings * 2_000,
@@ -175,7 +175,7 @@ describe('in flight', () => {
     expect([lane.isBehind(2_199), lane.isBehind(2_200)]).toEqual([false, true]);
   });
 
-  test('what fails while receipts are overdue waits for company', async () => {
+  test('failures are batched with other results while receipts are overdue', async () => {
     network.coordinator.policy = () => null;
     const agent = await network.enrolAgent('eu-1');
     await agent.start();
@@ -195,7 +195,7 @@ describe('in flight', () => {
     );
   });
 
-  test('what was in progress when the broker died arrives when it is back', async () => {
+  test('batches are resent after a broker restart', async () => {
     network.coordinator.policy = () => null;
     const agent = await network.enrolAgent('eu-1');
     await agent.start();
@@ -209,7 +209,7 @@ describe('in flight', () => {
     expectOneChain(network.coordinator.batches);
   });
 
-  test('what was seen while the broker was away arrives when it is back', async () => {
+  test('results from during a broker outage arrive afterwards', async () => {
     let release = (): void => undefined;
     const gate = new Promise<void>((resolve) => (release = resolve));
     const slow = await startTarget(
@@ -281,7 +281,7 @@ describe('the next start', () => {
   });
 });
 
-test('a spool that is full makes the agent silent, not dead, and it recovers', async () => {
+test('a full spool makes the agent drop jobs until it recovers', async () => {
   network.coordinator.policy = () => null;
   const lines: LogLine[] = [];
   const agent = await network.enrolAgent('eu-1', { TM_SPOOL_MAX_BYTES: String(1024 * 1024) });
@@ -299,7 +299,7 @@ test('a spool that is full makes the agent silent, not dead, and it recovers', a
   await until(() => {
     const job = network.job(check);
     network.coordinator.send(job);
-    expect(lines.map(({ msg }) => msg)).toContain('results can be kept again');
+    expect(lines.map(({ msg }) => msg)).toContain('the spool is writable again');
   });
   const job = network.job(check);
   network.coordinator.send(job);

@@ -38,7 +38,7 @@ describe('results', () => {
     ]);
   });
 
-  test('of an unfit agent abstain with the vote only, and say what was seen', () => {
+  test('of an unhealthy agent abstain only in the vote, and keep the observed failure', () => {
     const unfit: Fitness = {
       ...fit,
       unfit: { class: 'agent_offline', attribution: 'self', detail: 'canaries do not answer' },
@@ -54,7 +54,7 @@ describe('results', () => {
     });
   });
 
-  test('are clean of what PostgreSQL and canonical JSON refuse', () => {
+  test('contain no characters that PostgreSQL or canonical JSON reject', () => {
     const dirty = `a\0b\uD800c\uDC00d\u{1F600}`;
     const response = { ...emptyResponse(), headers: { [`x-${dirty}`]: dirty }, redirects: [dirty] };
     const [result] = resultsOf(job, [{ ...failed(dirty), response }], fit, reporter);
@@ -64,26 +64,26 @@ describe('results', () => {
     expect(resultParser.check(result)).toBe(true);
   });
 
-  test('hold what the answer said where that may be published; else it stands beside the vote', () => {
+  test('include clues in the vote only if they may be published', () => {
     const clue = {
       code: 'http_says',
       detail: '/ says db: timeout',
       values: { fields: ['db: timeout'] },
     };
-    // Found beside an earlier vote.
+    // From an earlier investigation.
     const path = { code: 'path', detail: 'ends after 192.0.2.1', values: {} };
     const seen = (captureBody?: 'excerpt'): Result[] => {
       const definition = httpCheck('http://127.0.0.1/') as HttpCheck;
       const http =
         captureBody === undefined ? definition.http : { ...definition.http, captureBody };
-      const its = {
+      const configured = {
         ...job,
         resultFormat: 2,
         check: { ...job.check, definition: { ...definition, http } },
       };
-      const attempts = withFindings(its, [{ ...failed('a'), clues: [clue] }], [path]);
-      const votes = resultsOf(its, attempts, fit, reporter);
-      return [...votes, ...cluesBeside(its, attempts, votes, reporter)];
+      const attempts = withFindings(configured, [{ ...failed('a'), clues: [clue] }], [path]);
+      const votes = resultsOf(configured, attempts, fit, reporter);
+      return [...votes, ...cluesBeside(configured, attempts, votes, reporter)];
     };
     const shown = (results: readonly Result[]) =>
       results.map((one) => [one.attempt, one.final, one.outcome, one.v === 2 && one.findings]);
@@ -93,7 +93,7 @@ describe('results', () => {
     expect(beside).toEqual([2, false, 'abstain', [clue]]);
   });
 
-  test('that no result may hold become an abstention of our own fault', () => {
+  test('that violate the schema become an abstention', () => {
     const [result] = resultsOf(job, [attempt({ durationMs: -1.5 })], fit, reporter);
     expect(result).toMatchObject({ outcome: 'abstain', failure: { class: 'internal_error' } });
     expect(resultParser.check(result)).toBe(true);

@@ -14,12 +14,12 @@ beforeAll(async () => {
 });
 afterAll(() => network.stop());
 
-test('the span that the target was told of is exported, with its phases below it', async () => {
+test('the span sent to the target is exported, with its phases as children', async () => {
   const collector = await startOtlpCollector();
-  const told: string[] = [];
+  const traceparents: string[] = [];
   const target = await listen(
     createServer((request, response) => {
-      told.push(String(request.headers['traceparent']));
+      traceparents.push(String(request.headers['traceparent']));
       response.end('fine');
     }),
   );
@@ -32,11 +32,11 @@ test('the span that the target was told of is exported, with its phases below it
   const job = network.job(httpCheck(`http://${LOOPBACK}:${target.port}/`));
   network.coordinator.send(job);
   await vi.waitFor(() => expect(network.coordinator.results).toHaveLength(1), { timeout: 120_000 });
-  // Stopping sends what waits.
+  // Stopping flushes the spans.
   await agent.stop();
 
   const [probe, ...phases] = collector.spans;
-  expect(told).toEqual([`00-${traceIdOf(job.round)}-${probe?.spanId}-01`]);
+  expect(traceparents).toEqual([`00-${traceIdOf(job.round)}-${probe?.spanId}-01`]);
   expect(probe).toMatchObject({
     name: 'probe',
     traceId: traceIdOf(job.round),
@@ -48,7 +48,7 @@ test('the span that the target was told of is exported, with its phases below it
   expect(phases.every(({ parentSpanId }) => parentSpanId === probe?.spanId)).toBe(true);
 });
 
-test('every attempt is reported, and the last one says how it ended', () => {
+test('every attempt is reported, and the last one determines the status', () => {
   const [first, last] = [aFailure({ final: false }), aFailure({ attempt: 2 })];
   const job = { round: last.round, monitor: 'shop', region: 'eu' };
   const [probe, ...phases] = spansOfProbe(job, 'ab'.repeat(8), [first, last]);
@@ -61,7 +61,7 @@ test('every attempt is reported, and the last one says how it ended', () => {
   const [connect, processing] = phases;
   expect(processing?.startMs).toBe(connect?.endMs);
   expect(spansOfProbe(job, 'ab'.repeat(8), [])).toEqual([]);
-  // Of a check that is run once no coordinator has a span.
+  // A one-off check has no coordinator span.
   const oneOff = { ...job, monitor: ONE_OFF };
   expect(spansOfProbe(oneOff, 'ab'.repeat(8), [last])[0]?.parentSpanId).toBeNull();
 });

@@ -31,7 +31,7 @@ afterEach(() => rm(folder, { recursive: true, force: true }));
 const openSpool = (maxBytes = MAX_BYTES): Promise<Spool> =>
   Spool.open(folder, maxBytes, logTo(lines));
 
-/** A digest that tells its number. */
+/** A digest that encodes the sequence number. */
 const digestOf = (seq: number): string => seq.toString(16).padStart(64, '0');
 
 function batch(seq: number, bytes = 100): NewBatch {
@@ -44,8 +44,8 @@ const files = async (): Promise<string[]> =>
 
 const numbers = (spool: Spool): number[] => spool.unsettled().map(({ seq }) => seq);
 
-describe('what is kept', () => {
-  test('is found again, in order, with the end of the chain', async () => {
+describe('a spooled batch', () => {
+  test('is recovered in order, along with the chain head', async () => {
     const spool = await openSpool();
     expect(spool.head).toBeNull();
     await spool.keep([batch(1), batch(2)]);
@@ -68,7 +68,7 @@ describe('what is kept', () => {
     }
   });
 
-  test('goes when all of its file is settled, except the newest file', async () => {
+  test('is deleted once its whole file is settled, except in the newest file', async () => {
     const spool = await openSpool();
     await spool.keep([batch(1), batch(2)]);
     await spool.keep([batch(3)]);
@@ -87,7 +87,7 @@ describe('what is kept', () => {
   });
 });
 
-describe('what cannot be kept', () => {
+describe('a write', () => {
   test('is refused as a whole when the spool is full, until there is room', async () => {
     const spool = await openSpool(2_000);
     await spool.keep([batch(1, 700)]);
@@ -135,7 +135,7 @@ describe('damage', () => {
     ['in the first line', (path: string) => flipByteOf(path, () => 3)],
     ['cut short', async (path: string) => truncate(path, (await stat(path)).size - 1)],
     ['emptied', (path: string) => truncate(path, 0)],
-  ])('%s puts the file aside, and the rest goes on', async (_what, damage) => {
+  ])('%s sets the file aside, and keeps the others', async (_what, damage) => {
     const [, second] = await threeFiles();
     await damage(second);
     const spool = await openSpool();
@@ -145,7 +145,7 @@ describe('damage', () => {
     expect(lines.some(({ msg }) => msg.includes('damaged'))).toBe(true);
   });
 
-  test('of the newest file does not lose the end of the chain, not even twice', async () => {
+  test('to the newest file does not lose the chain head, even after two restarts', async () => {
     const [, , newest] = await threeFiles();
     await truncate(newest, 10);
     expect((await openSpool()).head).toEqual({ seq: 4, digest: digestOf(4) });
@@ -164,7 +164,7 @@ describe('damage', () => {
     expect(numbers(spool)).toEqual([]);
   });
 
-  test('drafts of a crash, and files of others, are no batches', async () => {
+  test('temporary and unrelated files are not read as batches', async () => {
     const spool = await openSpool();
     await spool.keep([batch(1)]);
     await writeFile(join(folder, `${String(2).padStart(16, '0')}.spool.tmp`), 'half a fi');
@@ -176,7 +176,7 @@ describe('damage', () => {
   });
 });
 
-test('refused batches are set aside, in bounds, oldest out first', async () => {
+test('refused batches are set aside up to a size limit, evicting the oldest', async () => {
   const spool = await openSpool(16_000);
   for (let seq = 1; seq <= 6; seq += 1) {
     const [kept] = await spool.keep([batch(seq, 600)]);
@@ -187,7 +187,7 @@ test('refused batches are set aside, in bounds, oldest out first', async () => {
   expect(numbers(spool)).toEqual([]);
 });
 
-test('a folder that cannot be used is refused by name', async () => {
+test('an unusable folder is named in the error', async () => {
   const file = join(folder, 'file');
   await writeFile(file, '');
   await expect(Spool.open(file, MAX_BYTES, pino({ level: 'silent' }))).rejects.toMatchObject({

@@ -10,7 +10,7 @@ import { closedPort, startTarget, type Target } from './kit/target.ts';
 let network: TestNetwork;
 let target: Target;
 
-/** Agents of the test at hand; one that outlived its test would take the next one's jobs. */
+/** Stopped after each test, or they would take the next test's jobs. */
 const running: RunningAgent[] = [];
 
 beforeAll(async () => {
@@ -50,7 +50,7 @@ const resultOf = (round: string) =>
 const inTime = () => AbortSignal.timeout(5_000);
 
 describe('canaries', () => {
-  test('a failure is the agent’s own when they do not answer', async () => {
+  test('the agent abstains from a failure if they do not respond', async () => {
     const deadCanary = await closedPort();
     await runAgent('no-way-out', {
       TM_CANARIES: `tcp://127.0.0.1:${deadCanary}`,
@@ -68,7 +68,7 @@ describe('canaries', () => {
     });
   });
 
-  test('a success needs none', async () => {
+  test('are not checked after a success', async () => {
     const deadCanary = await closedPort();
     await runAgent('sees-up', {
       TM_CANARIES: `tcp://127.0.0.1:${deadCanary}`,
@@ -81,7 +81,7 @@ describe('canaries', () => {
     });
   });
 
-  test('of many, more than half must answer', async () => {
+  test('need a majority', async () => {
     const yes = () => Promise.resolve(null);
     const no = () => Promise.resolve('silent');
     const stateOf = async (...all: (typeof yes | typeof no)[]) =>
@@ -93,14 +93,14 @@ describe('canaries', () => {
     expect(await stateOf(yes, no, no)).toBe('failed');
   });
 
-  test('are asked once for many failures, and again when the answer is old', async () => {
-    let asked = 0;
+  test('are checked once for many failures, and again when the result expires', async () => {
+    let checks = 0;
     let now = 0;
     let answer: (fault: null) => void = () => undefined;
     const canaries = createCanaries(
       [
         () => {
-          asked += 1;
+          checks += 1;
           return new Promise((resolve) => (answer = resolve));
         },
       ],
@@ -111,15 +111,15 @@ describe('canaries', () => {
     await Promise.all(reports);
     now = 1_999;
     await canaries.ask();
-    expect(asked).toBe(1);
+    expect(checks).toBe(1);
     now = 2_000;
     const again = canaries.ask();
     answer(null);
     await again;
-    expect(asked).toBe(2);
+    expect(checks).toBe(2);
   });
 
-  test('asked again, neither an answer nor a question from before counts, and all share one', async () => {
+  test('a recheck ignores earlier and running checks, and is shared', async () => {
     let now = 0;
     const answers: ((fault: string | null) => void)[] = [];
     const canaries = createCanaries(
@@ -128,7 +128,7 @@ describe('canaries', () => {
     );
     const early = canaries.ask();
     now = 10;
-    const afresh = [
+    const rechecks = [
       canaries.ask({ since: 10 }),
       canaries.ask({ since: 10 }),
       canaries.ask({ since: 5 }),
@@ -139,14 +139,16 @@ describe('canaries', () => {
     await Promise.resolve();
     expect(answers).toHaveLength(2);
     answers[1]?.('silent');
-    expect((await Promise.all(afresh)).map(({ state }) => state)).toEqual(Array(3).fill('failed'));
-    // Known by then: it was asked at 20.
+    expect((await Promise.all(rechecks)).map(({ state }) => state)).toEqual(
+      Array(3).fill('failed'),
+    );
+    // Cached from the check at 20.
     expect((await canaries.ask({ since: 20 })).state).toBe('failed');
     expect((await canaries.ask()).state).toBe('failed');
     expect(answers).toHaveLength(2);
   });
 
-  test('count as silent for a probe that began before they were heard again', async () => {
+  test('count as failed for a probe that began before they recovered', async () => {
     let now = 0;
     let fault: string | null = 'silent';
     const canaries = createCanaries([() => Promise.resolve(fault)], () => now);
@@ -156,18 +158,18 @@ describe('canaries', () => {
     };
     expect(await stateAt(1_000, 0)).toBe('failed');
     fault = null;
-    // The network came back while this probe ran: it may have failed by what was before.
+    // The network recovered during this probe, so the outage may have caused its failure.
     expect(await stateAt(9_000, 8_000)).toBe('failed');
     expect(await stateAt(9_500, 8_500)).toBe('failed');
     expect(await stateAt(10_500, 9_000)).toBe('ok');
-    // A silence of long ago says nothing of a probe's beginning.
+    // An outage long ago does not affect a new probe.
     fault = 'silent';
     expect(await stateAt(20_000, 19_000)).toBe('failed');
     fault = null;
     expect(await stateAt(50_000, 49_000)).toBe('ok');
   });
 
-  test('over TCP tell a refusal, silence and a host that answers apart', async () => {
+  test('over TCP distinguish a refusal, a timeout and a connection', async () => {
     const port = await closedPort();
     expect(await tcpCanary('127.0.0.1', target.port)(inTime())).toBeNull();
     expect(await tcpCanary('127.0.0.1', port)(inTime())).toContain('ECONNREFUSED');
@@ -176,7 +178,7 @@ describe('canaries', () => {
     expect(await tcpCanary('no-such-host.invalid', 80)(inTime())).toMatch(/ENOTFOUND|EAI_AGAIN/);
   });
 
-  test('over HTTP take any answer, and only an answer', async () => {
+  test('over HTTP accept any response', async () => {
     const broken = await startTarget((_request, response) => response.writeHead(503).end());
     const mute = createServer();
     await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
@@ -191,7 +193,7 @@ describe('canaries', () => {
     await broken.stop();
   });
 
-  test('are the broker unless the operator names some', async () => {
+  test('default to the broker', async () => {
     const [broker, ...others] = canariesOf([], network.broker.url);
     expect(others).toEqual([]);
     expect(await broker?.(inTime())).toBeNull();
@@ -240,7 +242,7 @@ describe('overload', () => {
 
   test('of the event loop makes the agent abstain', async () => {
     await runAgent('stalled', { TM_LOOP_DELAY_LIMIT_MS: '50' });
-    // The first lateness is known one tick after the first.
+    // Loop delay is measured only from the second tick.
     const warmUp = network.job(httpCheck(target.url));
     network.coordinator.send(warmUp);
     await resultOf(warmUp.round);
@@ -258,7 +260,7 @@ describe('overload', () => {
     await stalling.stop();
   });
 
-  test('a stall is on record as soon as timers run again', async () => {
+  test('a stall is recorded as soon as timers run again', async () => {
     const loopDelay = watchLoopDelay();
     await new Promise((resolve) => setTimeout(resolve, 50));
     const end = performance.now() + 200;
@@ -268,7 +270,7 @@ describe('overload', () => {
     loopDelay.stop();
   });
 
-  test('a stall of seconds ago counts for a probe that had begun', async () => {
+  test('an earlier stall counts for a probe that was running then', async () => {
     const loopDelay = watchLoopDelay();
     const beganAt = performance.now();
     await new Promise((resolve) => setTimeout(resolve, 50));
@@ -281,7 +283,7 @@ describe('overload', () => {
     loopDelay.stop();
   });
 
-  test('a machine that slept was late by as long', () => {
+  test('system suspend counts as delay', () => {
     const clocks = { now: 0, wallNow: 1_000_000 };
     const loopDelay = watchLoopDelay({ monotonic: () => clocks.now, wall: () => clocks.wallNow });
     expect(loopDelay.worstUs(0)).toBeLessThan(1_000_000);
@@ -292,8 +294,8 @@ describe('overload', () => {
   });
 });
 
-describe('a job that comes late', () => {
-  /** As a broker delivers it that stood still meanwhile. */
+describe('a late job', () => {
+  /** As delivered by a stalled broker. */
   const lateBy = (ms: number, url: string, more: Partial<Job> = {}): Job =>
     network.job(httpCheck(url, { timeoutMs: 2_000 }), {
       issuedAt: formatTimestamp(network.coordinator.now() - ms),
@@ -302,7 +304,7 @@ describe('a job that comes late', () => {
       ...more,
     });
 
-  test('finds a target up that answers in what is left, and blames no target that does not', async () => {
+  test('is up if the target responds in the remaining time, and abstains otherwise', async () => {
     await runAgent('late');
     const slow = await startTarget(
       (_request, response) => void setTimeout(() => response.end(), 300),

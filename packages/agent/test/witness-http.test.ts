@@ -1,4 +1,4 @@
-/** The witness over real sockets: every status of c2sp.org/tlog-witness, and what it must survive. */
+/** The witness over real sockets: every status of c2sp.org/tlog-witness, and bad requests. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -40,7 +40,7 @@ const bodyOf = (oldSize: number, size: number, note = noteOf(size)) =>
     note,
   });
 
-/** A witness on what the folder remembers, as after a restart. */
+/** Starts a witness from the state in the folder. */
 async function serve(folder: string) {
   const file = join(folder, 'witness.json');
   const witness = new Witness({
@@ -94,7 +94,7 @@ test('cosigns a log that grows, and remembers it over a restart', async () => {
   expect((await second.post(bodyOf(3, 5))).status).toBe(200);
 });
 
-test('shares its memory with the bus', async () => {
+test('shares its state with the bus', async () => {
   const { witness, post: ask } = await serve(await newFolder());
   await ask(bodyOf(0, 4));
   const request = { v: 1 as const, note: noteOf(6), consistency: [], batches: [] };
@@ -105,15 +105,15 @@ test.each([
   ['nothing', '', 400],
   ['text', 'hello', 400],
   ['no old size', `new 3\n\n${noteOf(3)}`, 400],
-  ['an old size that is no number', `old -1\n\n${noteOf(3)}`, 400],
+  ['a negative old size', `old -1\n\n${noteOf(3)}`, 400],
   ['a proof that is not base64', `old 0\n!\n\n${noteOf(3)}`, 400],
   ['too long a proof', `old 0\n${'AAAA\n'.repeat(64)}\n${noteOf(3)}`, 400],
-  ['bytes that are no text', `old 0\n\n\u0000`, 400],
+  ['binary data', `old 0\n\n\u0000`, 400],
   ['an old size above the new one', bodyOf(8, 3), 400],
   ['a signature by another key', bodyOf(0, 3, noteOf(3, generateSigner())), 403],
   ['another log', bodyOf(0, 3, noteOf(3, logSigner, 'trustmonitor/other/log')), 404],
-  ['a body without end', 'x'.repeat(70_000), 413],
-])('refuses %s, and goes on', async (_what, body, status) => {
+  ['an oversized body', 'x'.repeat(70_000), 413],
+])('refuses %s, and keeps working', async (_what, body, status) => {
   const { post: ask } = await serve(await newFolder());
   expect((await ask(body)).status).toBe(status);
   expect((await ask(bodyOf(0, 3))).status).toBe(200);
@@ -134,19 +134,19 @@ test('never cosigns a fork or a rollback, however often it is asked', async () =
   expect((await ask(bodyOf(5, 9))).status).toBe(200);
 });
 
-test('of two that ask at once from the same tree, one is told the new size', async () => {
+test('of two concurrent requests from the same size, one gets a conflict', async () => {
   const { post: ask } = await serve(await newFolder());
   const answers = await Promise.all([ask(bodyOf(0, 3)), ask(bodyOf(0, 7))]);
   expect(answers.map(({ status }) => status).toSorted()).toEqual([200, 409]);
 });
 
-test('knows one path and one method', async () => {
+test('serves one path and one method', async () => {
   const { url } = await serve(await newFolder());
   expect((await fetch(`${url}/add-checkpoint`)).status).toBe(405);
   expect((await fetch(`${url}/`, { method: 'POST' })).status).toBe(404);
 });
 
-test('is closed while somebody still dawdles over a request', async () => {
+test('closes despite an unfinished request', async () => {
   const { url, close } = await serve(await newFolder());
   const socket = connect(Number(new URL(url).port), '127.0.0.1');
   const ended = new Promise((done) => socket.once('close', done));
@@ -160,7 +160,7 @@ test('is closed while somebody still dawdles over a request', async () => {
   await ended;
 });
 
-test('says which port is taken', async () => {
+test('reports a port that is in use', async () => {
   const { url, witness } = await serve(await newFolder());
   const address = { host: '127.0.0.1', port: Number(new URL(url).port) };
   await expect(serveWitness(witness, address, logTo([]))).rejects.toMatchObject({

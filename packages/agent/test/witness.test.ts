@@ -1,4 +1,4 @@
-/** The agent as a witness: what it cosigns, what it refuses, and that it never forgets. */
+/** The witness: cosigning, refusals and persistence. */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -78,7 +78,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-/** A witness as it starts on what the folder remembers. */
+/** Starts a witness from the state in the folder. */
 async function witness(): Promise<Witness> {
   const memory = await readMemory(file);
   const log = logTo(lines);
@@ -101,7 +101,7 @@ function expectCosigned(reply: WitnessReply, request: WitnessRequest): void {
 }
 
 describe('a log that only grows', () => {
-  test('is cosigned, from nothing on, as often as it is asked', async () => {
+  test('is cosigned from the start, and repeatedly', async () => {
     const it = await witness();
     const log = new TestLog().grow('a', 'b', 'c');
     const first = log.request(0);
@@ -113,7 +113,7 @@ describe('a log that only grows', () => {
     expectCosigned(await it.answer(grown), grown);
   });
 
-  test('tells a coordinator that has forgotten where to start from', async () => {
+  test('gets the known size back if the request starts from another', async () => {
     const it = await witness();
     const log = new TestLog().grow('a', 'b');
     await it.answer(log.request(0));
@@ -124,8 +124,8 @@ describe('a log that only grows', () => {
   });
 });
 
-describe('what is refused', () => {
-  test('a fork: another history of the same size, or behind it', async () => {
+describe('the witness refuses', () => {
+  test('a fork of the same or a larger size', async () => {
     const it = await witness();
     const log = new TestLog().grow('a', 'b', 'c');
     await it.answer(log.request(0));
@@ -150,7 +150,7 @@ describe('what is refused', () => {
 
   test.each([
     ['a note of another key', (log: TestLog) => log.note(generateSigner()), 403],
-    ['a note that is none', () => 'nothing\n', 400],
+    ['a malformed note', () => 'nothing\n', 400],
     [
       'a note of another log',
       () => signCheckpoint({ origin: 'other/log', size: 0, root: treeHead([]) }, logSigner),
@@ -163,7 +163,7 @@ describe('what is refused', () => {
     expect(reply).toMatchObject({ status, size: 0, line: null });
   });
 
-  test('a log without a batch of ours that was receipted', async () => {
+  test('a log that lacks a committed batch', async () => {
     const it = await witness();
     const log = new TestLog().grow('a');
     const batch = digestOf(encodeUtf8('batch'));
@@ -186,8 +186,8 @@ describe('what is refused', () => {
   });
 });
 
-describe('its memory', () => {
-  test('is on disk before the cosignature leaves, and outlives the process', async () => {
+describe('the witness state', () => {
+  test('is on disk before the cosignature is sent, and survives a restart', async () => {
     const log = new TestLog().grow('a', 'b', 'c');
     const before = await witness();
     const batch = digestOf(encodeUtf8('batch'));
@@ -205,14 +205,14 @@ describe('its memory', () => {
     });
   });
 
-  test('that cannot be written makes it refuse', async () => {
+  test('that cannot be written causes a refusal', async () => {
     const it = await witness();
     await rm(folder, { recursive: true });
     const log = new TestLog().grow('a');
     expect(await it.answer(log.request(0))).toMatchObject({ status: 400, size: 0, line: null });
   });
 
-  test('that is damaged is not taken for an empty one', async () => {
+  test('that is damaged is not treated as empty', async () => {
     await writeFile(file, '{"size":3}');
     await expect(readMemory(file)).rejects.toMatchObject({
       code: 'message.malformed',
@@ -220,7 +220,7 @@ describe('its memory', () => {
     });
   });
 
-  test('requests that come together are judged one after the other', async () => {
+  test('is updated by one request at a time', async () => {
     const it = await witness();
     const log = new TestLog().grow('a');
     const fork = new TestLog().grow('x');
@@ -229,8 +229,8 @@ describe('its memory', () => {
   });
 });
 
-describe('what it has seen', () => {
-  test('is the newest note that the log signed and it cosigned itself', async () => {
+describe('the seen checkpoint', () => {
+  test('is the newest note signed by the log and cosigned by this agent', async () => {
     const it = await witness();
     const seen = new Seen(logKey, own);
     const log = new TestLog().grow('a');

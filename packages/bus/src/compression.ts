@@ -6,10 +6,10 @@
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 
 const MARK = 0;
-/** The broker's default limit: compression lets nothing in that could not come without it. */
+/** The broker's default limit, which compression must not circumvent. */
 const MAX_BYTES = 1024 * 1024;
 
-/** `hasSecrets`: framed only, because a compressed length says something about the content. */
+/** `hasSecrets`: framed but not compressed, because the compressed length would leak content. */
 export function compress(message: Uint8Array, { hasSecrets = false } = {}): Uint8Array {
   const level = hasSecrets ? constants.Z_NO_COMPRESSION : constants.Z_BEST_SPEED;
   return Buffer.concat([Uint8Array.of(MARK), deflateRawSync(message, { level })]);
@@ -17,7 +17,7 @@ export function compress(message: Uint8Array, { hasSecrets = false } = {}): Uint
 
 export const isCompressed = (data: Uint8Array): boolean => data[0] === MARK;
 
-/** What is damaged or too large is returned unchanged: every parser refuses its first byte. */
+/** Damaged or oversized data is returned unchanged: every parser rejects its first byte. */
 export function decompress(data: Uint8Array): Uint8Array {
   if (!isCompressed(data)) return data;
   try {

@@ -1,4 +1,4 @@
-/** Who is connected to the network's account, by the servers' own report (CONNZ). */
+/** Lists the connections of the network's account, as reported by the servers (CONNZ). */
 import { randomUUID } from 'node:crypto';
 import { inboxPrefix } from '@trustmonitor/protocol';
 import type { Bus } from './connection.ts';

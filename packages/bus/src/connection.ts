@@ -1,4 +1,4 @@
-/** One NATS connection: reconnects permanently, never buffers what would be stale when it is back. */
+/** One NATS connection. It reconnects indefinitely, and buffers nothing while disconnected. */
 import { TrustMonitorError, certificateProblem, inboxPrefix } from '@trustmonitor/protocol';
 import {
   connect,
@@ -14,10 +14,7 @@ import { finishesWithin } from '@trustmonitor/timeouts';
 import { tlsOptionsFor } from './tls.ts';
 
 export interface BusOptions {
-  /**
-   * `nats://host:port`, several separated by commas. With `tls://` nothing is said over a connection
-   * that is not encrypted, whatever the server offers.
-   */
+  /** `nats://host:port`, comma-separated. `tls://` requires encryption, whatever the server offers. */
   readonly url: string;
   /** The authorities trusted for `tls://`, as PEM, if not the defaults. */
   readonly ca?: string | undefined;
@@ -25,14 +22,11 @@ export interface BusOptions {
   readonly client: string;
   /** NKey seed (`SU...`); null for a broker without authentication. */
   readonly seed: string | null;
-  /**
-   * The credential that goes with the seed, asked for at each connection; null, or nothing, where
-   * the broker knows the NKey from its own configuration.
-   */
+  /** Called on each connect. Null or absent if the NKey is in the broker's configuration. */
   readonly credential?: () => string | null;
   /** Receives each change of the connection, for logs and self-monitoring. */
   readonly onStatus?: (status: BusStatus) => void;
-  /** Told why there is no connection, whenever the reason changes. */
+  /** Called whenever the reason for a failing connection changes. */
   readonly onRefused?: (reason: string) => void;
 }
 
@@ -42,7 +36,7 @@ export type BusStatus =
   | { readonly type: 'error'; readonly error: Error }
   | { readonly type: 'closed' };
 
-/** What arrives: the subject it came on, its bytes, and a way to answer a request. */
+/** A received message. */
 export interface Delivery {
   readonly subject: string;
   readonly data: Uint8Array;
@@ -50,11 +44,10 @@ export interface Delivery {
 }
 
 export interface Bus {
-  /** False while the broker is away. */
   readonly connected: boolean;
   /** This client's address, as the broker sees it. */
   readonly address: string | null;
-  /** Sends at most once. Returns false, and sends nothing, while the broker is away. */
+  /** Sends at most once. While disconnected, sends nothing and returns false. */
   publish(subject: string, data: Uint8Array, replyTo?: string): boolean;
   /** Rejects with `nats.unavailable` when no answer came in time. */
   request(subject: string, data: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
@@ -66,26 +59,22 @@ export interface Bus {
   ): { unsubscribe(): void };
   /** Resolves when the broker has everything published so far. */
   flush(): Promise<void>;
-  /** Connects again with the newest credential; what was published before is with the broker. */
+  /** Flushes, then reconnects with the newest credential. */
   reconnect(): Promise<void>;
-  /** Stops taking messages, sends what is in progress, closes. */
+  /** Drains and closes the connection. */
   close(): Promise<void>;
 }
 
 const PING_INTERVAL_MS = 3_000;
 const RECONNECT_WAIT_MS = 500;
 const CLOSE_LIMIT_MS = 2_000;
-/** For one attempt. With the client's own 20 s a host that is gone holds up those that are there. */
+/** Per attempt. With the default of 20 s, a dead host delays trying the others. */
 const CONNECT_LIMIT_MS = 5_000;
-/** A restart of the broker is over by then. */
+/** Longer than a broker restart. */
 const DIAGNOSE_AFTER_MS = 5_000;
 const DIAGNOSE_EVERY_MS = 30_000;
 
-/**
- * Connects, waiting for the broker for at most `waitMs`.
- *
- * Throws `nats.unavailable` when there is none by then or it refuses the key.
- */
+/** Throws `nats.unavailable` if the broker is not reachable within `waitMs` or refuses the key. */
 export async function connectBus(options: BusOptions, waitMs = 10_000): Promise<Bus> {
   const giveUpAt = performance.now() + waitMs;
   const refusals = new Refusals(options);
@@ -101,13 +90,10 @@ export async function connectBus(options: BusOptions, waitMs = 10_000): Promise<
   }
 }
 
-/**
- * Says why there is no connection. The client tries again in silence, so that while it does, a
- * connection of our own asks for the reason.
- */
+/** Reports why connecting fails. The client retries silently, so a separate connection finds the reason. */
 class Refusals {
   readonly #options: BusOptions;
-  #told: string | null = null;
+  #lastReason: string | null = null;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: BusOptions) {
@@ -116,35 +102,35 @@ class Refusals {
 
   note(cause: unknown): void {
     const reason = reasonOf(cause);
-    if (reason === this.#told) return;
-    this.#told = reason;
+    if (reason === this.#lastReason) return;
+    this.#lastReason = reason;
     this.#options.onRefused?.(reason);
   }
 
-  away(): void {
-    if (this.#options.onRefused !== undefined) this.#askIn(DIAGNOSE_AFTER_MS);
+  onDisconnect(): void {
+    if (this.#options.onRefused !== undefined) this.#diagnoseIn(DIAGNOSE_AFTER_MS);
   }
 
-  back(): void {
+  reset(): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
-    this.#told = null;
+    this.#lastReason = null;
   }
 
-  #askIn(delayMs: number): void {
+  #diagnoseIn(delayMs: number): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
-    const timer = setTimeout(() => void this.#ask(timer), delayMs);
+    const timer = setTimeout(() => void this.#diagnose(timer), delayMs);
     timer.unref();
     this.#timer = timer;
   }
 
-  async #ask(timer: NodeJS.Timeout): Promise<void> {
+  async #diagnose(timer: NodeJS.Timeout): Promise<void> {
     try {
       await (await open(this.#options)).close();
     } catch (cause) {
       if (this.#timer === timer) this.note(cause);
     }
-    if (this.#timer === timer) this.#askIn(DIAGNOSE_EVERY_MS);
+    if (this.#timer === timer) this.#diagnoseIn(DIAGNOSE_EVERY_MS);
   }
 }
 
@@ -157,11 +143,11 @@ async function open(options: BusOptions): Promise<NatsConnection> {
     maxReconnectAttempts: -1,
     reconnectTimeWait: RECONNECT_WAIT_MS,
     reconnectJitter: 500,
-    // Else a refused client goes round the servers that a cluster advertises, without a pause or an end.
+    // Otherwise a refused client cycles through a cluster's servers endlessly, without a pause.
     ignoreAuthErrorAbort: false,
     pingInterval: PING_INTERVAL_MS,
     maxPingOut: 2,
-    // The client reads no scheme: without this it would follow whoever says that there is no TLS.
+    // The client ignores the URL scheme, and would accept a downgrade to plain text.
     ...(/(^|,)\s*tls:/.test(options.url)
       ? {
           tls: {
@@ -172,7 +158,7 @@ async function open(options: BusOptions): Promise<NatsConnection> {
       : {}),
     ...(options.seed === null ? {} : { authenticator: authenticatorOf(options, options.seed) }),
   });
-  // From now on it retries: an authorisation that fails may hold after a reload or a new credential.
+  // From now on, retry: authorisation may succeed after a reload or with a new credential.
   (connection as NatsConnection & { options: ConnectionOptions }).options.ignoreAuthErrorAbort =
     true;
   return connection;
@@ -194,8 +180,8 @@ function wrap(
   onStatus({ type: 'connected', server: connection.getServer() });
   void watch(connection, (status) => {
     if (status.type !== 'error') connected = status.type === 'connected';
-    if (status.type === 'disconnected') refusals.away();
-    else if (status.type !== 'error') refusals.back();
+    if (status.type === 'disconnected') refusals.onDisconnect();
+    else if (status.type !== 'error') refusals.reset();
     onStatus(status);
   });
   return {
@@ -226,13 +212,13 @@ function wrap(
     async reconnect() {
       if (!connected || connection.isClosed()) return;
       await connection.flush();
-      // Nothing is published until the new connection is there: it would be lost with the old one.
+      // Block publishing until reconnected: messages would be lost with the old connection.
       connected = false;
       await connection.reconnect();
     },
     async close() {
       if (connection.isClosed()) return;
-      // Draining waits for the broker's answer, which never comes from one that is away.
+      // Draining needs a reply, which a disconnected broker never sends.
       const drained = connected ? connection.drain() : Promise.reject(new Error('away'));
       const isDrained = await finishesWithin(CLOSE_LIMIT_MS, drained).catch(() => false);
       if (!isDrained) await connection.close();
@@ -275,7 +261,6 @@ function isRefusal(error: unknown): boolean {
   return error instanceof Error && /authorization|authentication/i.test(error.name + error.message);
 }
 
-/** What keeps a client out, in words. */
 function reasonOf(cause: unknown): string {
   const problem = certificateProblem(cause);
   if (problem !== null) return problem;

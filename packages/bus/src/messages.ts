@@ -1,4 +1,4 @@
-/** Each message the parts exchange, sent and received in the types of the protocol. */
+/** Typed senders and subscribers for every protocol message. */
 import {
   MAX_SHORT_JOBS,
   TrustMonitorError,
@@ -46,11 +46,11 @@ const decoder = new TextDecoder('utf-8', { fatal: true });
 /** Called for input that does not parse: it is dropped, counted and never acted on. */
 export type OnMalformed = (subject: string, error: TrustMonitorError) => void;
 
-interface Stop {
+interface Subscription {
   unsubscribe(): void;
 }
 
-/** Sends a job to its region, or to one agent of it, at most once. False while the broker is away. */
+/** Sends a job to its region, or to one agent, at most once. False while disconnected. */
 export function sendJob(bus: Bus, job: Job, agent: string | null = null): boolean {
   return bus.publish(
     agent === null ? jobSubject(job.region) : directJobSubject(agent),
@@ -58,31 +58,31 @@ export function sendJob(bus: Bus, job: Job, agent: string | null = null): boolea
   );
 }
 
-/** Sends jobs compressed, a line each, at most once. One with secrets goes alone. */
+/** Sends jobs as compressed JSON lines, at most once. A job with secrets is sent separately. */
 export function sendShortJobs(bus: Bus, region: string, jobs: readonly ShortJob[]): void {
   const lines: string[] = [];
-  const alone: ShortJob[] = [];
+  const withSecrets: ShortJob[] = [];
   for (const job of jobs) {
     if (Object.keys(job.secrets).length === 0) lines.push(JSON.stringify(job));
-    else alone.push(job);
+    else withSecrets.push(job);
   }
   while (lines.length > 0) {
     const text = lines.splice(0, MAX_SHORT_JOBS).join('\n');
     bus.publish(jobSubject(region), compress(Buffer.from(text)));
   }
-  for (const job of alone) {
+  for (const job of withSecrets) {
     bus.publish(jobSubject(region), compress(encode(job), { hasSecrets: true }));
   }
 }
 
-/** Takes jobs of a region; each job goes to one of the region's agents. */
+/** Subscribes to a region's jobs; each goes to one of its agents. */
 export function onJob(
   bus: Bus,
   region: string,
   handle: (job: Job) => void,
   onMalformed: OnMalformed,
   handleShort?: (jobs: readonly ShortJob[]) => void,
-): Stop {
+): Subscription {
   return bus.subscribe(
     jobSubject(region),
     ({ subject, data }) => {
@@ -100,13 +100,13 @@ export function onJob(
   );
 }
 
-/** Takes the jobs that are sent to this agent alone. */
+/** Subscribes to jobs addressed to this agent. */
 export function onDirectJob(
   bus: Bus,
   agent: string,
   handle: (job: Job) => void,
   onMalformed: OnMalformed,
-): Stop {
+): Subscription {
   return bus.subscribe(directJobSubject(agent), ({ subject, data }) => {
     const job = decode(subject, data, jobParser, onMalformed);
     if (job !== null) handle(job);
@@ -118,20 +118,20 @@ export function sendBatch(bus: Bus, shard: number, agent: string, message: Uint8
   return bus.publish(resultSubject(shard, agent), message);
 }
 
-/** Takes batches of one shard, or of all. `agent` is who the broker let publish it. */
+/** Subscribes to the batches of one shard, or all. `agent` is authenticated by the broker. */
 export function onBatch(
   bus: Bus,
   shard: number | '*',
   handle: (agent: string, message: Uint8Array) => void,
-): Stop {
+): Subscription {
   return bus.subscribe(resultsOfShard(shard), ({ subject, data }) => {
     const agent = subject.slice(subject.lastIndexOf('.') + 1);
-    // Of all shards: reports of users' requests come beside them.
+    // The wildcard also matches traffic reports.
     if (subject !== trafficSubject(agent)) handle(agent, decompress(data));
   });
 }
 
-/** Says what became of a batch. If it is lost the agent sends the batch again. */
+/** If the receipt is lost, the agent resends the batch. */
 export function sendReceipt(bus: Bus, receipt: Receipt): boolean {
   return bus.publish(receiptSubject(receipt.agent), encode(receipt));
 }
@@ -141,14 +141,14 @@ export function onReceipt(
   agent: string,
   handle: (receipt: Receipt) => void,
   onMalformed: OnMalformed,
-): Stop {
+): Subscription {
   return bus.subscribe(receiptSubject(agent), ({ subject, data }) => {
     const receipt = decode(subject, data, receiptParser, onMalformed);
     if (receipt !== null) handle(receipt);
   });
 }
 
-/** Sends a sealed report of users' requests and waits for its receipt. Throws `nats.unavailable`. */
+/** Sends a sealed traffic report and waits for its receipt. Throws `nats.unavailable`. */
 export async function requestTraffic(
   bus: Bus,
   agent: string,
@@ -159,11 +159,14 @@ export async function requestTraffic(
   return trafficReceiptParser.parseJson(decoder.decode(data), 'receipt');
 }
 
-/** Takes such reports. `agent` is who the broker let publish it; null: no answer, so it comes again. */
+/**
+ * `agent` is authenticated by the broker. If `handle` returns null, no reply is sent and the agent
+ * retries.
+ */
 export function onTraffic(
   bus: Bus,
   handle: (agent: string, message: Uint8Array) => Promise<TrafficReceipt | null>,
-): Stop {
+): Subscription {
   return bus.subscribe(allTraffic, (delivery) => {
     const { subject, data } = delivery;
     void handle(subject.slice(subject.lastIndexOf('.') + 1), data).then((receipt) => {
@@ -172,34 +175,31 @@ export function onTraffic(
   });
 }
 
-/** Sends a heartbeat and waits for the coordinator's time. Throws `nats.unavailable`. */
+/** Sends a keepalive and waits for the coordinator's time. Throws `nats.unavailable`. */
 export async function requestBeat(bus: Bus, beat: Beat, timeoutMs: number): Promise<BeatReply> {
   const data = await bus.request(beatSubject(beat.region, beat.agent), encode(beat), timeoutMs);
   return beatReplyParser.parseJson(decoder.decode(data), 'heartbeat reply');
 }
 
-/**
- * Takes heartbeats and answers them. Who beats is what the subject says, because the broker
- * checks that; a beat that names somebody else is malformed.
- */
+/** Answers keepalives. The broker authenticates the subject, so the sender must match it. */
 export function onBeat(
   bus: Bus,
   handle: (beat: Beat) => BeatReply,
   onMalformed: OnMalformed,
-): Stop {
+): Subscription {
   return bus.subscribe(allBeats, (delivery) => {
     const { subject, data } = delivery;
     const beat = decode(subject, data, beatParser, onMalformed);
     if (beat === null) return;
     if (subject !== beatSubject(beat.region, beat.agent)) {
-      onMalformed(subject, namesAnother(subject, 'heartbeat'));
+      onMalformed(subject, senderMismatch(subject, 'heartbeat'));
       return;
     }
     delivery.respond(encode(handle(beat)));
   });
 }
 
-/** Asks an agent to cosign a checkpoint. The answer comes by `onWitnessReply`, or never. */
+/** Asks an agent to cosign a checkpoint. Any reply arrives through `onWitnessReply`. */
 export function sendWitnessRequest(bus: Bus, agent: string, request: WitnessRequest): boolean {
   return bus.publish(witnessSubject(agent), encode(request));
 }
@@ -209,7 +209,7 @@ export function onWitnessRequest(
   agent: string,
   handle: (request: WitnessRequest) => void,
   onMalformed: OnMalformed,
-): Stop {
+): Subscription {
   return bus.subscribe(witnessSubject(agent), ({ subject, data }) => {
     const request = decode(subject, data, witnessRequestParser, onMalformed);
     if (request !== null) handle(request);
@@ -220,21 +220,21 @@ export function sendWitnessReply(bus: Bus, reply: WitnessReply): boolean {
   return bus.publish(cosignSubject(reply.agent), encode(reply));
 }
 
-/** Takes answers of witnesses; one that names another agent than its subject is malformed. */
+/** A reply whose agent does not match its subject is malformed. */
 export function onWitnessReply(
   bus: Bus,
   handle: (reply: WitnessReply) => void,
   onMalformed: OnMalformed,
-): Stop {
+): Subscription {
   return bus.subscribe(allCosignatures, ({ subject, data }) => {
     const reply = decode(subject, data, witnessReplyParser, onMalformed);
     if (reply === null) return;
     if (subject === cosignSubject(reply.agent)) handle(reply);
-    else onMalformed(subject, namesAnother(subject, 'answer of a witness'));
+    else onMalformed(subject, senderMismatch(subject, 'answer of a witness'));
   });
 }
 
-/** Tells all agents of a cosigned checkpoint. */
+/** Broadcasts a cosigned checkpoint to all agents. */
 export function sendSeen(bus: Bus, notice: SeenNotice): boolean {
   return bus.publish(seenSubject, encode(notice));
 }
@@ -243,20 +243,20 @@ export function onSeen(
   bus: Bus,
   handle: (notice: SeenNotice) => void,
   onMalformed: OnMalformed,
-): Stop {
+): Subscription {
   return bus.subscribe(seenSubject, ({ subject, data }) => {
     const notice = decode(subject, data, seenNoticeParser, onMalformed);
     if (notice !== null) handle(notice);
   });
 }
 
-function namesAnother(subject: string, what: string): TrustMonitorError {
+function senderMismatch(subject: string, what: string): TrustMonitorError {
   return new TrustMonitorError('message.malformed', `${what} names another agent`, {
     where: subject,
   });
 }
 
-/** The last of `limit` lines has all that is left. */
+/** Splits into at most `limit` lines; the last holds the remainder. */
 function linesOf(data: Uint8Array, limit: number): Uint8Array[] {
   const end = limit > 1 ? data.indexOf(0x0a) : -1;
   return end < 0 ? [data] : [data.subarray(0, end), ...linesOf(data.subarray(end + 1), limit - 1)];

@@ -1,22 +1,22 @@
-/** NKeys: who a client is to the broker. */
+/** NKeys identify clients to the broker. */
 import { createUser, fromPublic, fromSeed } from '@nats-io/nkeys';
 
-/** A new NKey seed (`SU...`). Keep it as any private key. */
+/** A new NKey seed (`SU...`), which is a private key. */
 export function createNkeySeed(): string {
   return new TextDecoder().decode(createUser().getSeed());
 }
 
-/** The public NKey (`U...`) of a seed, as the broker's configuration wants it. */
+/** The public NKey (`U...`) of a seed. */
 export function publicNkey(seed: string): string {
   return fromSeed(new TextEncoder().encode(seed)).getPublicKey();
 }
 
-/** Ed25519 signature with an NKey: the proof that its seed is at hand. */
+/** An Ed25519 signature, as proof of possession of the seed. */
 export function signWithNkey(seed: string, data: Uint8Array): Uint8Array {
   return fromSeed(new TextEncoder().encode(seed)).sign(data);
 }
 
-/** False for a signature by another key, and for what is no public NKey of a user. */
+/** False for a wrong signature, or if `nkey` is not a user's public NKey. */
 export function verifyWithNkey(nkey: string, data: Uint8Array, signature: Uint8Array): boolean {
   try {
     return nkey.startsWith('U') && fromPublic(nkey).verify(data, signature);

@@ -1,8 +1,8 @@
 /**
- * Who may use the broker, said by signatures instead of a list in its configuration: an operator
- * vouches for an account, the account for each client and for what that client may do
- * (https://docs.nats.io/running-a-nats-service/configuration/securing_nats/auth_intro/jwt). The
- * server needs no reload when a client comes or goes.
+ * Decentralised broker authentication: the operator signs an account, which signs each client and
+ * its permissions
+ * (https://docs.nats.io/running-a-nats-service/configuration/securing_nats/auth_intro/jwt). Adding
+ * or removing a client needs no server reload.
  */
 import {
   createAccount,
@@ -21,13 +21,13 @@ import { TrustMonitorError, type Permissions } from '@trustmonitor/protocol';
 export interface BrokerSeeds {
   /** `SO...` */
   readonly operator: string;
-  /** `SA...`: the network's account, in which all our clients are. */
+  /** `SA...`: the network's account, which holds all clients. */
   readonly account: string;
-  /** `SA...`: the account that a server reports on itself in, and takes revocations in. */
+  /** `SA...`: the system account, used for revocations. */
   readonly system: string;
 }
 
-/** What a server is configured with; all of it public. */
+/** The public part, for the server's configuration. */
 export interface BrokerTrust {
   readonly operatorJwt: string;
   /** Public key of the system account. */
@@ -35,13 +35,12 @@ export interface BrokerTrust {
   readonly accounts: readonly { readonly publicKey: string; readonly jwt: string }[];
 }
 
-/** A client as the account lets it in. */
 export interface BrokerUser extends Permissions {
   /** Public NKey (`U...`). */
   readonly nkey: string;
   /** For the server's logs. */
   readonly name: string;
-  /** When the broker lets it in no more; null for never. */
+  /** Null if the credential never expires. */
   readonly expiresAtMs: number | null;
 }
 
@@ -88,7 +87,7 @@ export function accountRevoking(
   return encodeAccount(network, account, { limits: UNLIMITED, revocations }, { signer });
 }
 
-/** What is bounded is bounded for each client, by its own allow-lists. */
+/** Clients are restricted individually, by their allow lists. */
 const UNLIMITED = {
   conn: -1,
   data: -1,
@@ -111,10 +110,7 @@ export async function issueCredential(accountSeed: string, user: BrokerUser): Pr
   return encodeUser(name, nkey, pairOf(accountSeed, 'A'), permissions, expiry);
 }
 
-/**
- * A client's credential and seed as one file (`.creds`), as nats-servers read it. Private: it is all
- * that a client needs. Throws `key.invalid`.
- */
+/** A `.creds` file for nats-server. Private: it includes the seed. Throws `key.invalid`. */
 export function credentialFile(credential: string, seed: string): Uint8Array {
   return fmtCreds(credential, pairOf(seed, 'U'));
 }
@@ -130,13 +126,13 @@ function orNothing(subjects: readonly string[]): string[] {
 }
 
 export interface CredentialClaims {
-  /** Public NKey of the client that it is for. */
+  /** The client's public NKey. */
   readonly nkey: string;
   /** Null for one that does not expire. */
   readonly expiresAtMs: number | null;
 }
 
-/** Throws `key.invalid` for what is not a credential. */
+/** Throws `key.invalid` for a malformed credential. */
 export function readCredential(credential: string): CredentialClaims {
   try {
     const { sub, exp } = decode<User>(credential);

@@ -8,7 +8,7 @@ import { createNkeySeed, publicNkey } from './nkeys.ts';
 import { accountOf, accountRevoking, issueCredential, type BrokerSeeds } from './operator.ts';
 
 const CLIENT = 'revoker';
-const ANSWER_LIMIT_MS = 2_000;
+const TIMEOUT_MS = 2_000;
 
 const updateSubject = (account: string): string => `$SYS.REQ.ACCOUNT.${account}.CLAIMS.UPDATE`;
 
@@ -21,7 +21,7 @@ export class Revoker {
   readonly #network: string;
   readonly #subject: string;
   #bus: Bus | null = null;
-  /** A server skips an account that it has already, byte for byte. */
+  /** Cached, because a server skips an update that is byte-identical. */
   #signed = { list: '', jwt: '' };
 
   constructor(url: string, seeds: BrokerSeeds, network: string) {
@@ -44,7 +44,7 @@ export class Revoker {
     const answer = await this.#bus.request(
       this.#subject,
       Buffer.from(this.#signed.jwt),
-      ANSWER_LIMIT_MS,
+      TIMEOUT_MS,
     );
     const { error } = JSON.parse(Buffer.from(answer).toString()) as {
       error?: { description: string };

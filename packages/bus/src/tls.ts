@@ -1,12 +1,12 @@
-/** TLS to a broker that is named by its address: the client alone would ask its certificate for `localhost`. */
+/** TLS to a broker given by IP address, whose certificate the client would check against `localhost`. */
 import type { TlsOptions } from '@nats-io/transport-node';
 import { isIP } from 'node:net';
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
 
-/** What `tls.connect` takes the peer for when it is given a socket to an address, and no name. */
+/** The name that `tls.connect` assumes when it gets a socket and no server name. */
 const NO_NAME = 'localhost';
 
-/** `urls`: several by commas. The client hands these options on to `tls.connect`. */
+/** `urls` is comma-separated. The client passes these options to `tls.connect`. */
 export function tlsOptionsFor(
   urls: string,
 ): TlsOptions & Pick<ConnectionOptions, 'checkServerIdentity'> {
@@ -15,7 +15,7 @@ export function tlsOptionsFor(
   return {
     checkServerIdentity(name, certificate) {
       if (name !== NO_NAME) return checkServerIdentity(name, certificate);
-      // Each is a server of ours: a certificate for one of them will do.
+      // A certificate for any of the configured servers is accepted.
       const problems = addresses.map((address) => checkServerIdentity(address, certificate));
       return problems.includes(undefined) ? undefined : problems[0];
     },

@@ -31,10 +31,10 @@ const bytes = (data: string): Uint8Array => new TextEncoder().encode(data);
 
 test('coordinators share a name and a key, and one answers when the other is gone', async () => {
   const replicas = await Promise.all([connectAs(coordinator), connectAs(coordinator)]);
-  const heard: number[] = [];
+  const received: number[] = [];
   for (const [i, replica] of replicas.entries()) {
     replica.subscribe('tm.v1.beat.*.*', (beat) => {
-      heard.push(i);
+      received.push(i);
       beat.respond(bytes(`${i}`));
     });
     await replica.flush();
@@ -42,12 +42,12 @@ test('coordinators share a name and a key, and one answers when the other is gon
   const agentBus = await connectAs(agent);
   const ask = async () => text(await agentBus.request('tm.v1.beat.eu.eu-1', bytes('{}'), 5_000));
   expect(['0', '1']).toContain(await ask());
-  await vi.waitFor(() => expect(heard.toSorted()).toEqual([0, 1]));
+  await vi.waitFor(() => expect(received.toSorted()).toEqual([0, 1]));
   await replicas[0].close();
   expect(await ask()).toBe('1');
 });
 
-test('where TLS is asked for, a broker that has none is refused', async () => {
+test('a tls:// URL refuses a broker without TLS', async () => {
   const url = broker.url.replace('nats:', 'tls:');
   await expect(connectBus({ url, ...agent }, 0)).rejects.toMatchObject({
     code: 'nats.unavailable',
@@ -78,7 +78,7 @@ describe('a lost broker', () => {
     });
   });
 
-  test('buffers nothing: what could not be sent is gone, and says so', async () => {
+  test('makes sends fail instead of buffering them', async () => {
     const jobs: string[] = [];
     const agentBus = await connectAs(agent);
     const coordinatorBus = await connectAs(coordinator);
@@ -88,11 +88,11 @@ describe('a lost broker', () => {
     await broker.kill();
     await vi.waitFor(() => expect(coordinatorBus.connected || agentBus.connected).toBe(false));
     expect(coordinatorBus.publish('tm.v1.job.eu', bytes('stale'))).toBe(false);
-    const asked = performance.now();
+    const startedAt = performance.now();
     const request = agentBus.request('tm.v1.beat.eu.eu-1', bytes('{}'), 60_000);
     await expect(request).rejects.toMatchObject({ code: 'nats.unavailable' });
-    // At once, and not when its time is over; however busy the machine.
-    expect(performance.now() - asked).toBeLessThan(50_000);
+    // Fails without waiting for the timeout.
+    expect(performance.now() - startedAt).toBeLessThan(50_000);
 
     await broker.restart();
     await vi.waitFor(() => expect(agentBus.connected && coordinatorBus.connected).toBe(true), {
@@ -114,7 +114,7 @@ describe('a lost broker', () => {
     await broker.restart();
   });
 
-  test('is waited for at the start, but not longer than asked', async () => {
+  test('is awaited at startup, up to the given time', async () => {
     await broker.kill();
     const late = connectAs(agent);
     const refused = connectBus({ url: broker.url, client: 'eu-1', seed: agent.seed }, 0);
@@ -131,7 +131,7 @@ describe('permissions', () => {
     await expect(connecting).rejects.toMatchObject({ code: 'nats.unavailable' });
   });
 
-  test('publishing as somebody else is reported and not delivered', async () => {
+  test('publishing as another agent is reported and not delivered', async () => {
     const statuses: BusStatus[] = [];
     const seen: string[] = [];
     const agentBus = await connectAs(agent, statuses);
@@ -147,7 +147,7 @@ describe('permissions', () => {
     expect(agentBus.connected).toBe(true);
   });
 
-  test('listening to another region or another inbox is reported and gives nothing', async () => {
+  test('subscribing to another region or inbox is reported and receives nothing', async () => {
     const statuses: BusStatus[] = [];
     const overheard: Delivery[] = [];
     const agentBus = await connectAs(agent, statuses);
@@ -184,7 +184,7 @@ describe('requests', () => {
     expect(text(await agentBus.request('tm.v1.beat.eu.eu-1', bytes('ping'), 5_000))).toBe('pong');
   });
 
-  test('time out when somebody listens and says nothing', async () => {
+  test('time out if the subscriber does not reply', async () => {
     const agentBus = await connectAs(agent);
     const coordinatorBus = await connectAs(coordinator);
     coordinatorBus.subscribe('tm.v1.beat.*.*', () => undefined);
@@ -194,12 +194,12 @@ describe('requests', () => {
     });
   });
 
-  test('fail at once when nobody listens', async () => {
+  test('fail at once without a subscriber', async () => {
     const agentBus = await connectAs(agent);
-    const asked = performance.now();
+    const startedAt = performance.now();
     await expect(
       agentBus.request('tm.v1.beat.eu.eu-1', bytes('ping'), 60_000),
     ).rejects.toMatchObject({ code: 'nats.unavailable' });
-    expect(performance.now() - asked).toBeLessThan(50_000);
+    expect(performance.now() - startedAt).toBeLessThan(50_000);
   });
 });

@@ -88,12 +88,12 @@ beforeAll(async () => {
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-test('what agents behind it say and hear passes; what agents of other regions do, does not', async () => {
+test('a leaf server forwards only the messages of its region’s agents', async () => {
   const coordinator = await connect('coordinator', coordinatorPermissions('coordinator'), 'hub');
   const agent = await connect('eu-1', agentPermissions('eu-1', 'eu'), 'leaf');
   const stranger = await connect('us-1', agentPermissions('us-1', 'us'), 'leaf');
-  const heard: string[] = [];
-  const note = (subject: string) => heard.push(subject);
+  const received: string[] = [];
+  const note = (subject: string) => received.push(subject);
   agent.subscribe(jobSubject('eu'), (one) => note(one.subject), { queue: jobQueue('eu') });
   for (const subject of [witnessSubject('eu-1'), seenSubject, receiptSubject('eu-1')]) {
     agent.subscribe(subject, (one) => note(one.subject));
@@ -102,7 +102,7 @@ test('what agents behind it say and hear passes; what agents of other regions do
   coordinator.subscribe(resultsOfShard('*'), (one) => note(one.subject));
   coordinator.subscribe('tm.v1.beat.*.*', (one) => one.respond(bytes('now')));
   await Promise.all([agent.flush(), stranger.flush(), coordinator.flush()]);
-  // Only an answer tells that the leaf has its way to the hub.
+  // A reply proves that the leaf is connected to the hub.
   const beat = beatSubject('eu', 'eu-1');
   await vi.waitFor(() => agent.request(beat, bytes('here'), 500), { timeout: 120_000 });
 
@@ -110,15 +110,18 @@ test('what agents behind it say and hear passes; what agents of other regions do
   await stranger.flush();
   const shards = Array.from({ length: 256 }, (_, shard) => resultSubject(shard, 'eu-1'));
   for (const subject of shards) agent.publish(subject, bytes('x'));
-  const said = [jobSubject('us'), jobSubject('eu'), witnessSubject('eu-1'), seenSubject].concat(
-    receiptSubject('eu-1'),
-  );
-  for (const subject of said) coordinator.publish(subject, bytes('x'));
-  // All that is to come has a place after what must not.
-  const expected = [...shards, ...said.filter((subject) => subject !== jobSubject('us'))];
-  await vi.waitFor(() => expect(heard.toSorted()).toEqual(expected.toSorted()), {
+  const published = [
+    jobSubject('us'),
+    jobSubject('eu'),
+    witnessSubject('eu-1'),
+    seenSubject,
+  ].concat(receiptSubject('eu-1'));
+  for (const subject of published) coordinator.publish(subject, bytes('x'));
+  // The forbidden messages were sent first, so they would have arrived by now.
+  const expected = [...shards, ...published.filter((subject) => subject !== jobSubject('us'))];
+  await vi.waitFor(() => expect(received.toSorted()).toEqual(expected.toSorted()), {
     timeout: 120_000,
   });
   await expect(stranger.request(beatSubject('us', 'us-1'), bytes('x'), 300)).rejects.toThrow();
-  expect(heard).toHaveLength(expected.length);
+  expect(received).toHaveLength(expected.length);
 });

@@ -137,7 +137,7 @@ describe('jobs', () => {
   });
 });
 
-test('fields of a newer release are left out, in every message that is not signed', async () => {
+test('unknown fields from a newer release are dropped from unsigned messages', async () => {
   const taken: unknown[] = [];
   const newer = (message: object) => bytes(JSON.stringify({ ...message, since: '2.0' }));
   stops.push(onJob(eu1Bus, 'eu', (each) => taken.push(each), note));
@@ -198,7 +198,7 @@ describe('batches and receipts', () => {
   });
 });
 
-describe('heartbeats', () => {
+describe('keepalives', () => {
   test('are answered with the coordinator’s time', async () => {
     const receivedAt = '2026-01-31T12:00:00.000Z';
     stops.push(onBeat(coordinatorBus, () => ({ v: 1, receivedAt }), note));
@@ -207,9 +207,9 @@ describe('heartbeats', () => {
   });
 
   test('in another agent’s name are reported and get no answer', async () => {
-    const heard: Beat[] = [];
+    const received: Beat[] = [];
     const answer = (each: Beat) => {
-      heard.push(each);
+      received.push(each);
       return { v: 1 as const, receivedAt: formatTimestamp(0) };
     };
     stops.push(onBeat(coordinatorBus, answer, note));
@@ -217,10 +217,10 @@ describe('heartbeats', () => {
     eu1Bus.publish('tm.v1.beat.eu.eu-1', bytes(JSON.stringify(beat('eu-2'))));
     await vi.waitFor(() => expect(faults).toHaveLength(1));
     expect(faults[0]?.error.message).toContain('another agent');
-    expect(heard).toEqual([]);
+    expect(received).toEqual([]);
   });
 
-  test('fail with a code when nobody answers, or answers nonsense', async () => {
+  test('fail with a code on a missing or malformed reply', async () => {
     await expect(requestBeat(eu1Bus, beat('eu-1'), 200)).rejects.toMatchObject({
       code: 'nats.unavailable',
     });
@@ -235,7 +235,7 @@ describe('heartbeats', () => {
 });
 
 describe('compressed messages', () => {
-  test('carry short jobs by the fifty, and a secret alone and uncompressed', async () => {
+  test('carry up to fifty short jobs; one with a secret goes separately and uncompressed', async () => {
     const lists: (readonly ShortJob[])[] = [];
     const sent: Buffer[] = [];
     stops.push(

@@ -42,7 +42,7 @@ async function join(
   return { bus, statuses, renew, credential };
 }
 
-/** With a credential that soon expires; with a longer one where connecting took as long as that. */
+/** Connects with a short-lived credential, doubling its lifetime if connecting takes too long. */
 async function joinBriefly(lifeMs = 1_500): ReturnType<typeof join> {
   try {
     return await join('brief', ['tm.a'], Date.now() + lifeMs);
@@ -52,27 +52,27 @@ async function joinBriefly(lifeMs = 1_500): ReturnType<typeof join> {
   }
 }
 
-describe('a broker that believes an operator', () => {
+describe('a broker in operator mode', () => {
   let ours: Awaited<ReturnType<typeof join>>;
   beforeAll(async () => {
     ours = await join('ours', ['tm.a', 'tm.b']);
   });
 
-  it('lets in, without being told, whom the account vouches for; and each to its subjects only', async () => {
+  it('admits clients signed by the account, each to its subjects only', async () => {
     const other = await join('other', ['tm.a']);
-    const heard: string[] = [];
-    const told = new Promise<void>((resolve) => {
+    const received: string[] = [];
+    const delivered = new Promise<void>((resolve) => {
       ours.bus.subscribe('tm.a', ({ subject }) => {
-        heard.push(subject);
+        received.push(subject);
         resolve();
       });
     });
-    ours.bus.subscribe('tm.b', ({ subject }) => heard.push(subject));
+    ours.bus.subscribe('tm.b', ({ subject }) => received.push(subject));
     await ours.bus.flush();
     other.bus.publish('tm.b', new Uint8Array());
     other.bus.publish('tm.a', new Uint8Array());
-    await told;
-    expect(heard).toEqual(['tm.a']);
+    await delivered;
+    expect(received).toEqual(['tm.a']);
   });
 
   it('refuses a client without a credential, with another’s, and of another account', async () => {
@@ -92,7 +92,7 @@ describe('a broker that believes an operator', () => {
     await expect(connect(forged)).rejects.toThrow(refused);
   });
 
-  it('ends a connection whose credential expires, and takes it back with a newer one', async () => {
+  it('disconnects a client whose credential expires, and accepts its new one', async () => {
     const { bus, statuses, renew } = await joinBriefly();
     await renew(null);
     await expect
@@ -115,7 +115,7 @@ describe('a broker that believes an operator', () => {
 });
 
 describe('credentials', () => {
-  it('say whose they are and until when', async () => {
+  it('carry their owner and expiry', async () => {
     const nkey = publicNkey(createNkeySeed());
     const user = { nkey, name: 'a', publish: [], subscribe: [], expiresAtMs: 1_893_456_000_000 };
     expect(readCredential(await issueCredential(seeds.account, user))).toEqual({

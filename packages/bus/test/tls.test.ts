@@ -1,4 +1,4 @@
-/** A broker with TLS that is named by its address, and why one is refused. */
+/** TLS to a broker given by IP address, and the reasons for refusing one. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -50,7 +50,7 @@ async function startBroker(names: readonly string[], validForDays: number): Prom
   return `tls://127.0.0.1:${port}`;
 }
 
-/** In a process of its own: which authorities Node trusts is settled when it starts. */
+/** In a child process, because Node loads its trusted authorities at startup. */
 function connectTo(url: string, authorities: string | undefined): Promise<string> {
   const script = `
     const { connectBus } = await import(${JSON.stringify(import.meta.resolve('@trustmonitor/bus'))});

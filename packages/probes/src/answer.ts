@@ -1,4 +1,4 @@
-/** The target's answer as assertions see it: in full, unlike the bounded observation. */
+/** The full response, for assertions. */
 export interface Answer {
   status: number | null;
   /** Names in lower case; the values of a repeated header joined by `, `. */

@@ -1,4 +1,4 @@
-/** What every probe has in common: a run under its deadline, judged at the end, never throwing. */
+/** The frame of every probe: runs it under its deadline, evaluates the assertions, and never throws. */
 import type { CheckDefinition, Failure } from '@trustmonitor/protocol';
 import { judge } from './assertions/judge.ts';
 import { toFailure } from './failure.ts';

@@ -1,8 +1,8 @@
 /**
- * `addresses: all`: the whole check against each address of the name, and one attempt of it all.
+ * `addresses: all`: runs the check against each address of the name, reported as one attempt.
  *
- * The attempt is up while any address is, and its steps say which are not: from these the round
- * becomes `partial`, and the verifier sees why.
+ * The attempt is up if any address is. Its steps list the failing ones, which make the round
+ * `partial`.
  */
 import { type CheckDefinition, failureWords, type Step } from '@trustmonitor/protocol';
 import { excerpt, toFailure } from './failure.ts';
@@ -11,14 +11,14 @@ import type { Attempt, ProbeContext } from './probe.ts';
 import { Run } from './run.ts';
 
 const MAX_DETAIL = 500;
-const UNJUDGED: ReadonlySet<string> = new Set([
+const LOCAL_FAILURES: ReadonlySet<string> = new Set([
   'job_late',
   'job_expired',
   'agent_overloaded',
   'internal_error',
 ]);
 
-/** `runOne` checks with the retries of the policy; its last attempt is what an address came to. */
+/** `runOne` applies the retry policy; its last attempt is the result for an address. */
 export async function checkEachAddress(
   check: CheckDefinition,
   context: ProbeContext,
@@ -46,7 +46,7 @@ export async function checkEachAddress(
   const parts = each.flatMap(({ address, attempt }) =>
     attempt === undefined ? [] : [{ address, attempt }],
   );
-  return whole(parts, run.report(null), resolveUs);
+  return combine(parts, run.report(null), resolveUs);
 }
 
 interface Part {
@@ -54,23 +54,25 @@ interface Part {
   readonly attempt: Attempt;
 }
 
-/** As slow as the slowest address that is up; down only when all are that could be judged. */
-function whole(parts: readonly Part[], looked: Attempt, resolveUs: number | null): Attempt {
+/** Reports the slowest address that is up. Down only if every address that could be checked is. */
+function combine(parts: readonly Part[], lookup: Attempt, resolveUs: number | null): Attempt {
   const by = (outcome: Attempt['outcome']): Part[] =>
     parts
       .filter(({ attempt }) => attempt.outcome === outcome)
       .toSorted((a, b) => b.attempt.durationMs - a.attempt.durationMs);
   const [up, down, abstaining] = [by('up'), by('down'), by('abstain')];
   // An address that this agent had no time or resources for may be the one that serves users.
-  const unjudged = abstaining.find(({ attempt }) => UNJUDGED.has(attempt.failure?.class ?? ''));
+  const unjudged = abstaining.find(({ attempt }) =>
+    LOCAL_FAILURES.has(attempt.failure?.class ?? ''),
+  );
   const main = up[0] ?? unjudged ?? down[0] ?? abstaining[0];
-  if (main === undefined) return looked;
+  if (main === undefined) return lookup;
   const { attempt } = main;
   const failed = attempt.outcome === 'down' ? down : [];
   return {
     ...attempt,
-    startedAtMs: looked.startedAtMs,
-    timeoutMs: looked.timeoutMs,
+    startedAtMs: lookup.startedAtMs,
+    timeoutMs: lookup.timeoutMs,
     phases: { ...attempt.phases, resolveUs },
     failure:
       attempt.failure === null || failed.length < 2
@@ -84,9 +86,9 @@ function whole(parts: readonly Part[], looked: Attempt, resolveUs: number | null
           },
     response: attempt.response && {
       ...attempt.response,
-      addresses: [...(looked.response?.addresses ?? [])],
+      addresses: [...(lookup.response?.addresses ?? [])],
     },
-    warnings: [...looked.warnings, ...attempt.warnings].slice(0, 16),
+    warnings: [...lookup.warnings, ...attempt.warnings].slice(0, 16),
     steps: parts.map(stepOf),
   };
 }

@@ -8,7 +8,7 @@ import {
 
 export const MAX_DETAIL = 500;
 
-/** Where in its course an attempt is. What an error or a missed deadline means depends on it. */
+/** The stage of an attempt determines how an error or timeout is classified. */
 export type Stage = 'resolve' | 'connect' | 'tls' | 'exchange';
 
 export class ProbeFailure extends Error {
@@ -79,7 +79,7 @@ export function socketFailure(error: unknown, stage: Stage): ProbeFailure {
   }
 }
 
-/** The peer closed in good order, but too early. */
+/** The peer closed cleanly, but too early. */
 export function closedFailure(stage: Stage): ProbeFailure {
   return stage === 'exchange'
     ? new ProbeFailure('read_reset', 'the connection was closed before the answer was complete')
@@ -88,7 +88,7 @@ export function closedFailure(stage: Stage): ProbeFailure {
 
 /** `text` on one line, in at most `limit` characters, all of it valid Unicode. */
 export function excerpt(text: string, limit: number): string {
-  // eslint-disable-next-line no-control-regex -- control characters are what is replaced
+  // eslint-disable-next-line no-control-regex -- matches control characters on purpose
   const line = text.slice(0, limit + 1).replace(/[\u0000-\u001f\u007f-\u009f]+/g, ' ');
   const cut = line.length > limit ? `${line.slice(0, limit - 3)}...` : line;
   // UTF-8 has no lone surrogates, and canonical JSON refuses them.
@@ -144,7 +144,7 @@ function closedDuringHandshake(code: string): string {
   return `the connection was closed during the TLS handshake (${code})`;
 }
 
-/** What Node or the system calls the error; empty where it has no name. */
+/** The Node or system error code; empty if there is none. */
 export function codeOf(error: unknown): string {
   return error instanceof Error && 'code' in error && typeof error.code === 'string'
     ? error.code

@@ -1,9 +1,8 @@
 /**
- * The SSRF guard: which addresses an agent may touch.
+ * The SSRF guard: which addresses an agent may connect to.
  *
- * Monitors name any host they like, so an agent would be a way into its own network. An address
- * is judged after the name was resolved and before anything is sent, for the first request and
- * for each redirect, and the connection goes to the very address that was judged.
+ * A monitor can name any host, which would expose the agent's own network. Each address is checked
+ * after name resolution, also for redirects, and the connection goes to exactly that address.
  */
 import { isIP } from 'node:net';
 import ipaddr from 'ipaddr.js';
@@ -14,7 +13,7 @@ export interface Guard {
   refusal(address: string, host: string): string | null;
 }
 
-const MAX_JUDGED = 10_000;
+const MAX_CACHED = 10_000;
 
 type Address = ipaddr.IPv4 | ipaddr.IPv6;
 type Network = readonly [Address, number];
@@ -60,7 +59,7 @@ export function createGuard({ allow }: { allow: readonly string[] }): Guard {
       let refusal = judged.get(key);
       if (refusal === undefined) {
         refusal = judge(address, host);
-        if (judged.size >= MAX_JUDGED) judged.clear();
+        if (judged.size >= MAX_CACHED) judged.clear();
         judged.set(key, refusal);
       }
       return refusal;
@@ -68,7 +67,7 @@ export function createGuard({ allow }: { allow: readonly string[] }): Guard {
   };
 }
 
-/** IPv4 `unicast`, or IPv6 `unicast` inside 2000::/3, the only block that IANA has given out. */
+/** IPv4 `unicast`, or IPv6 `unicast` inside 2000::/3, the only block that IANA has allocated. */
 function isGlobal(address: Address): boolean {
   if (address.range() !== 'unicast') return false;
   return !(address instanceof ipaddr.IPv6) || contains(GLOBAL_IPV6, address);

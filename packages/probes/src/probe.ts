@@ -1,4 +1,4 @@
-/** The one function type of this package, and what goes into it and comes out. */
+/** The probe function type, with its input and output. */
 import type {
   CheckDefinition,
   Failure,
@@ -16,20 +16,20 @@ import type { PluginHost } from './plugins/host.ts';
 
 export interface ProbeContext {
   /**
-   * `performance.now()` milliseconds: when an answer is of no more use. An attempt that it leaves less
-   * than the check's whole timeout abstains where it gets no answer (`job_late`).
+   * By `performance.now()`. If this leaves less than the check's full timeout, timing out is an
+   * abstention (`job_late`).
    */
   readonly deadlineAt: number;
-  /** When the attempt began, where a part of it came before: its timeout runs from then. */
+  /** Start of the timeout, if part of the attempt ran earlier. */
   readonly beganAt?: number;
   /** Aborted when the agent stops: the attempt ends at once, as an abstention. */
   readonly signal: AbortSignal;
-  /** Decides which addresses this agent may touch. */
+  /** Decides which addresses this agent may connect to. */
   readonly guard: Guard;
   readonly resolver?: ResolverSettings;
   /** The one address used for `host` in this attempt, if addresses are checked separately. */
   readonly pinned?: { readonly host: string; readonly address: string };
-  /** W3C trace context to send along, where the check wants it. */
+  /** W3C trace context, sent if the check enables it. */
   readonly traceparent?: string;
   /** Sent to targets, whose owners can identify the region by it. */
   readonly userAgent?: string;
@@ -42,11 +42,11 @@ export interface ProbeContext {
 }
 
 export interface ResolverSettings {
-  /** Name servers, `address` or `address:port`; without them those of the system. */
+  /** Name servers, `address` or `address:port`. Default: the system's. */
   readonly servers?: readonly string[];
   /** Default `/etc/hosts`; null for none. */
   readonly hostsFile?: string | null;
-  /** Where the name servers of zones listen; 53, but for those of tests. */
+  /** Port of authoritative name servers; 53 except in tests. */
   readonly authorityPort?: number;
 }
 
@@ -62,7 +62,7 @@ export interface Attempt {
   readonly response: Observation | null;
   /** In the order in which they were seen, each once. */
   readonly warnings: readonly Warning[];
-  /** Time that the attempt was given: the check's timeout, or what the deadline left of it. */
+  /** The check's timeout, or less if the deadline was nearer. */
   readonly timeoutMs: number;
   readonly steps?: readonly Step[];
   readonly findings?: readonly Finding[];

@@ -1,4 +1,4 @@
-/** The one registry: which probe runs which kind of check. Adding a kind is a file and a line. */
+/** The probe for each check type. A new type needs a file and a line here. */
 import type { CheckDefinition, CheckType } from '@trustmonitor/protocol';
 import { probeClosed } from './checks/closed.ts';
 import { probeDns } from './checks/dns.ts';
@@ -31,7 +31,6 @@ export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
   heartbeat: probeUnsupported,
 };
 
-/** The probe of the check's own kind, unless nothing may answer there. */
 export function probeOf(check: CheckDefinition): Probe<CheckDefinition> {
   if (check.expect === 'down') return probeClosed;
   // The registry's type guarantees that the probe matches the check.

@@ -1,4 +1,4 @@
-/** A job's attempts: the monitor's retry policy under one deadline, each attempt kept as seen. */
+/** Runs a check with its retry policy, under one deadline. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   failureClassV1,
@@ -11,29 +11,28 @@ import type { Attempt, ProbeContext } from './probe.ts';
 import { probeOf } from './registry.ts';
 import { MAX_WARNINGS } from './run.ts';
 
-/** Jitter comes from here, so that a test can hold it still. */
+/** The source of jitter, replaceable in tests. */
 export type Random = () => number;
 
-/** A retry that cannot run this long is not worth its place in the report. */
+/** A retry with less time than this is skipped. */
 const MIN_ATTEMPT_MS = 20;
 
-/** Failures where the server speaks: it is not asked again at once. */
-const SPOKEN: ReadonlySet<FailureClassV1> = new Set(['server_error', 'client_error']);
+/** The server responded, so a retry waits for the full backoff. */
+const ERROR_RESPONSES: ReadonlySet<FailureClassV1> = new Set(['server_error', 'client_error']);
 
 /**
- * Runs the check until it is up, its policy ends, or its time does. The last attempt is final.
+ * Runs the check until it is up, or out of retries or time. The last attempt is final.
  *
- * Only the failure classes in the policy are retried, never internal errors. The back-off doubles
- * with each attempt and is drawn from 0 to its full length ("full jitter"); after an answer of the
- * server (429, 5xx) it is waited in full, or as long as `Retry-After` says. The check's timeout
- * covers all attempts.
+ * Only the policy's failure classes are retried, never internal errors. Backoff is exponential with
+ * full jitter, except after an error response (429, 5xx): then it is the full backoff, or
+ * `Retry-After` if that is longer. The check's timeout covers all attempts.
  */
 export async function runCheck(
   check: CheckDefinition,
   context: ProbeContext,
   random: Random = Math.random,
 ): Promise<Attempt[]> {
-  const runOne = (its: ProbeContext): Promise<Attempt[]> => runPolicy(check, its, random);
+  const runOne = (scoped: ProbeContext): Promise<Attempt[]> => runPolicy(check, scoped, random);
   return check.addresses === 'all'
     ? [await checkEachAddress(check, context, runOne)]
     : runOne(context);
@@ -68,7 +67,7 @@ function withWarningOf({ detail }: Failure) {
   };
 }
 
-/** Null when the last attempt is not to be repeated. */
+/** Null if there is to be no retry. */
 function waitBeforeRetry(
   check: CheckDefinition,
   attempts: readonly Attempt[],
@@ -80,7 +79,7 @@ function waitBeforeRetry(
   const failure = failureClassV1(last.failure.class);
   if (last.outcome === 'abstain' || !classes.includes(failure)) return null;
   const fullMs = backoffMs * 2 ** (attempts.length - 1);
-  if (!SPOKEN.has(failure)) return Math.round(random() * fullMs);
+  if (!ERROR_RESPONSES.has(failure)) return Math.round(random() * fullMs);
   return Math.max(fullMs, retryAfterMs(last));
 }
 

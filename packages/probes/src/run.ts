@@ -1,4 +1,4 @@
-/** The course of one attempt: its deadline, its phases, and what it has seen so far. */
+/** The state of one attempt: its deadline, phases and observations. */
 import { isIP } from 'node:net';
 import {
   FAILURE_CLASSES,
@@ -29,7 +29,6 @@ const MAX_EXCERPT_CHARS = 512;
 /** Per attempt. */
 export const MAX_WARNINGS = 16;
 const MAX_WARNING_CHARS = 300;
-/** Classes that say no more than that no answer came. */
 export const TIMEOUTS: ReadonlySet<string> = new Set([
   'dns_timeout',
   'connect_timeout',
@@ -48,8 +47,8 @@ export interface RunOptions {
 }
 
 /**
- * Everything is written down as it is seen, so that a failed attempt carries all it got to see.
- * One timer serves the whole attempt; what it means when it fires depends on the stage.
+ * Observations are recorded as they occur, so that a failed attempt keeps them. One timer covers
+ * the whole attempt; the current stage determines the kind of timeout.
  */
 export class Run {
   readonly context: ProbeContext;
@@ -62,9 +61,8 @@ export class Run {
     totalUs: 0,
   };
   readonly seen: Observation = emptyObservation();
-  /** What assertions look at. */
   readonly answer: Answer = emptyAnswer();
-  /** The same as text and as JSON: asked for once its content is there. */
+  /** The body as text and JSON. Use only after the body has been read. */
   readonly document = new Document(this.answer);
   /** Content that the report may quote when the attempt fails. */
   quotable: Buffer | null = null;
@@ -72,34 +70,33 @@ export class Run {
   remark: string | null = null;
   stage: Stage = 'resolve';
 
-  /** Texts that no report may contain: the secrets, and what was made of them. */
+  /** Texts to redact: the secrets and their encodings. */
   readonly sensitive: string[];
 
   private readonly program: string | undefined;
-  /** What the attempt was given, and what the check allows. */
+  /** The time available to this attempt, and the check's full timeout. */
   private readonly timeoutMs: number;
-  private readonly wholeTimeoutMs: number;
+  private readonly fullTimeoutMs: number;
   private deadlineAt: number;
   private readonly startedAtMs = Date.now();
   private readonly startedAt: number;
   private endedAt: number | null = null;
   private timer: NodeJS.Timeout | undefined;
-  /** When the target last had nothing to wait for from us. */
+  /** When the agent last started waiting for the target. */
   private handedOverAt = 0;
   /** How far the deadline was extended to make up for stalls of this process. */
-  private givenBackMs = 0;
+  private extendedMs = 0;
   private readonly unwatchStalls = watchStalls();
   private readonly waiting: ((failure: ProbeFailure) => void)[] = [];
   private stopped: ProbeFailure | null = null;
   private readonly closers: (() => void)[] = [];
-  /** What was odd so far. */
   readonly warnings: Warning[] = [];
 
   constructor(context: ProbeContext, timeoutMs: number, { program }: RunOptions = {}) {
     this.context = context;
     this.program = program;
     this.sensitive = Object.values(context.secrets ?? {});
-    this.wholeTimeoutMs = timeoutMs;
+    this.fullTimeoutMs = timeoutMs;
     this.startedAt = context.beganAt ?? performance.now();
     const leftMs = Math.floor(context.deadlineAt - this.startedAt);
     this.timeoutMs = Math.max(0, Math.min(timeoutMs, leftMs));
@@ -113,9 +110,8 @@ export class Run {
   }
 
   /**
-   * Waits for one thing under the attempt's deadline. Whatever `begin` starts is also
-   * registered with `onClose`, and ended there when the deadline comes first. An answer may be
-   * enough by then: `atDeadline` returns it, or null.
+   * Runs one asynchronous step under the deadline. `begin` must register its cleanup with
+   * `onClose`. On a read timeout, `atDeadline` may return a partial result instead.
    */
   step<T>(stage: Stage, begin: Begin<T>, atDeadline?: () => T | null): Promise<T> {
     this.stage = stage;
@@ -129,24 +125,24 @@ export class Run {
         atDeadline === undefined
           ? reject
           : (failure) => {
-              const enough = failure.failureClass === 'read_timeout' ? atDeadline() : null;
-              if (enough === null) reject(failure);
-              else resolve(enough);
+              const partial = failure.failureClass === 'read_timeout' ? atDeadline() : null;
+              if (partial === null) reject(failure);
+              else resolve(partial);
             },
       );
       begin(resolve, reject);
     });
   }
 
-  /** Writes down what was odd and did not keep the attempt from going on. */
+  /** Records a non-fatal anomaly. */
   warn(code: string, text: string): void {
-    // Cleaned before it is cut: half a secret would not be recognised.
+    // Redact before truncating: a partial secret would not be recognised.
     const detail = excerpt(withoutSecrets(text, this.sensitive), MAX_WARNING_CHARS);
     const isKnown = this.warnings.some((one) => one.code === code && one.detail === detail);
     if (!isKnown && this.warnings.length < MAX_WARNINGS) this.warnings.push({ code, detail });
   }
 
-  /** `close` is called at the end of the attempt, however it ends; the last one first. */
+  /** Registers cleanup for the end of the attempt, run in reverse order. */
   onClose(close: () => void): void {
     this.closers.push(close);
   }
@@ -159,22 +155,22 @@ export class Run {
   }
 
   /**
-   * Something was sent, or taken in: from now on it is the target's turn. While it is, a stall of this
-   * process costs the target nothing, as its answer waits in the socket.
+   * Marks that the agent is now waiting for the target. A stall during that wait costs the target
+   * nothing, since its response is buffered in the socket.
    */
   handOver(): number {
     this.handedOverAt = performance.now();
     return this.handedOverAt;
   }
 
-  /** The address that the attempt now is about. */
+  /** Records the address being tried. */
   tries(address: string): void {
     this.handOver();
     this.seen.address = address;
     this.seen.family = isIP(address) === 6 ? 6 : 4;
   }
 
-  /** The answer was there at `at`: what came later is not the target's time. */
+  /** Stops the clock at `at`: later time is not charged to the target. */
   endAt(at: number): void {
     this.endedAt = at;
   }
@@ -187,7 +183,7 @@ export class Run {
     return this.context.secrets ?? {};
   }
 
-  /** Releases everything and stops the clock: judging an answer is not the target's time. */
+  /** Releases resources and stops the clock, so that assertions do not count as latency. */
   close(): void {
     this.endedAt ??= performance.now();
     clearTimeout(this.timer);
@@ -201,17 +197,17 @@ export class Run {
     return microsBetween(this.startedAt, this.endedAt ?? performance.now());
   }
 
-  private wholeUs(): number {
+  private wallTimeUs(): number {
     return Math.round(((this.endedAt ?? performance.now()) - this.startedAt) * 1_000);
   }
 
   report(judged: Failure | null): Attempt {
-    const failure = this.remarked(this.excused(judged));
+    const failure = this.withRemark(this.excused(judged));
     // A timeout reports the real elapsed time.
     const isTimeout = failure !== null && TIMEOUTS.has(failure.class);
-    this.phases.totalUs = isTimeout ? this.wholeUs() : this.elapsedUs();
+    this.phases.totalUs = isTimeout ? this.wallTimeUs() : this.elapsedUs();
     if (failure !== null && this.quotable !== null) {
-      // Cleaned before it is cut: half a secret would not be recognised.
+      // Redact before truncating: a partial secret would not be recognised.
       const content = decodeText(this.quotable, this.answer.headers.get('content-type') ?? '');
       const text = withoutSecrets(content, this.sensitive);
       this.seen.bodyExcerpt = excerpt(text, MAX_EXCERPT_CHARS);
@@ -233,7 +229,7 @@ export class Run {
     );
   }
 
-  private remarked(failure: Failure | null): Failure | null {
+  private withRemark(failure: Failure | null): Failure | null {
     if (failure === null || this.remark === null) return failure;
     if (FAILURE_CLASSES[failureClassV1(failure.class)].kind !== 'application') return failure;
     return { ...failure, detail: excerpt(`${failure.detail}; ${this.remark}`, MAX_DETAIL) };
@@ -246,11 +242,11 @@ export class Run {
     return late === null ? failure : toFailure(late);
   }
 
-  /** What a timeout means in an attempt that had less than its whole time; null in any other. */
+  /** The failure to report for a timeout if the attempt had less than its full time; otherwise null. */
   private lateness(): ProbeFailure | null {
-    const { timeoutMs, wholeTimeoutMs } = this;
-    if (timeoutMs < wholeTimeoutMs) {
-      const left = `${timeoutMs} ms that were left of ${wholeTimeoutMs} ms`;
+    const { timeoutMs, fullTimeoutMs } = this;
+    if (timeoutMs < fullTimeoutMs) {
+      const left = `${timeoutMs} ms that were left of ${fullTimeoutMs} ms`;
       return new ProbeFailure('job_late', `no answer in the ${left}`);
     }
     return null;
@@ -258,22 +254,21 @@ export class Run {
 
   /** Time that the target lost to stalls of this process and has not been given back. */
   private lostMs(): number {
-    // A handshake and a look-up are several turns in one.
-    const isOneTurn = this.stage === 'connect' || this.stage === 'exchange';
-    const until = isOneTurn ? this.handedOverAt : performance.now();
-    return Math.round(stalledMs(this.startedAt, until)) - this.givenBackMs;
+    // Handshakes and lookups take several round trips, so any stall may delay them.
+    const isOneRoundTrip = this.stage === 'connect' || this.stage === 'exchange';
+    const until = isOneRoundTrip ? this.handedOverAt : performance.now();
+    return Math.round(stalledMs(this.startedAt, until)) - this.extendedMs;
   }
 
   private startTimer(): void {
-    // A busy process comes late to timers and sockets alike, and timers go first: what has
-    // arrived in time is looked at before the target is called silent.
-    const look = (): unknown => setImmediate(() => this.reachDeadline());
+    // Timers run before sockets, so let a busy process first read what arrived in time.
+    const onTimeout = (): unknown => setImmediate(() => this.reachDeadline());
     const endsAt = this.program === undefined ? this.deadlineAt : this.context.deadlineAt;
-    // Timers count whole milliseconds, and may be one early: the target gets all of its time.
-    this.timer = setTimeout(look, Math.max(0, Math.ceil(endsAt - performance.now()) + 1));
+    // Timers may fire a millisecond early, and the target must get its full time.
+    this.timer = setTimeout(onTimeout, Math.max(0, Math.ceil(endsAt - performance.now()) + 1));
   }
 
-  /** Time that was lost here is added, as far as an answer is still of use. */
+  /** Extends the deadline by the time lost to stalls, if the job's deadline allows. */
   private reachDeadline(): void {
     if (this.endedAt !== null || this.stopped !== null) return;
     const lostMs = this.lostMs();
@@ -282,24 +277,24 @@ export class Run {
       lostMs > 0 &&
       this.deadlineAt + lostMs <= this.context.deadlineAt
     ) {
-      this.givenBackMs += lostMs;
+      this.extendedMs += lostMs;
       this.deadlineAt += lostMs;
       this.startTimer();
       return;
     }
-    this.stop(this.lateness() ?? this.ownFailure(lostMs) ?? deadlineFailure(this.stage));
+    this.stop(this.lateness() ?? this.localFailure(lostMs) ?? deadlineFailure(this.stage));
   }
 
-  private ownFailure(lostMs: number): ProbeFailure | null {
+  private localFailure(lostMs: number): ProbeFailure | null {
     const { program, timeoutMs } = this;
     if (program !== undefined && this.stage !== 'resolve') {
-      return new ProbeFailure('agent_overloaded', `\`${program}\` did not say in time what it saw`);
+      return new ProbeFailure('agent_overloaded', `\`${program}\` did not report in time`);
     }
-    const stood = `this agent stood still for ${lostMs} ms of the ${timeoutMs} ms`;
-    return lostMs > 0 ? new ProbeFailure('job_late', `no answer, but ${stood}`) : null;
+    const stalled = `this agent stalled for ${lostMs} ms of the ${timeoutMs} ms`;
+    return lostMs > 0 ? new ProbeFailure('job_late', `no answer, but ${stalled}`) : null;
   }
 
-  /** The agent stops. */
+  /** Called when the agent stops. */
   abort(): void {
     this.stop(new ProbeFailure('job_expired', 'the agent stopped during the attempt'));
   }
@@ -316,15 +311,15 @@ const runs = new WeakMap<AbortSignal, Set<Run>>();
 function runsOf(signal: AbortSignal): Set<Run> {
   const known = runs.get(signal);
   if (known !== undefined) return known;
-  const made = new Set<Run>();
-  runs.set(signal, made);
+  const created = new Set<Run>();
+  runs.set(signal, created);
   signal.addEventListener('abort', () => {
-    for (const run of made) run.abort();
+    for (const run of created) run.abort();
   });
-  return made;
+  return created;
 }
 
-/** Only what is the target's fault, or its resolver's, says that it is down. */
+/** Only a failure of the target or its resolver counts as down. */
 function outcomeOf(failure: Failure | null): Attempt['outcome'] {
   if (failure === null) return 'up';
   return failure.attribution === 'target' || failure.attribution === 'resolver'

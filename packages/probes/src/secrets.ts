@@ -3,11 +3,11 @@ import type { Secrets, SentHeaders, SentText } from '@trustmonitor/protocol';
 import { ProbeFailure } from './failure.ts';
 import type { Attempt } from './probe.ts';
 
-/** Shorter values would be found by chance, and are no secrets. */
+/** Shorter values would match by chance. */
 const MIN_REDACTED_CHARS = 4;
 const REDACTED = '[secret]';
 
-/** The text to send. A reference without a value is our fault, never the target's. */
+/** The text to send. A missing secret is an internal error, not the target's. */
 export function reveal(text: SentText, secrets: Secrets): string {
   if (typeof text === 'string') return text;
   const value = Object.hasOwn(secrets, text.secretRef) ? secrets[text.secretRef] : undefined;
@@ -17,7 +17,7 @@ export function reveal(text: SentText, secrets: Secrets): string {
   return value;
 }
 
-/** The headers to send, without those that may not go to another origin when `foreign`. */
+/** The headers to send. Secret ones are omitted for a `foreign` origin. */
 export function revealHeaders(
   headers: SentHeaders,
   secrets: Secrets,

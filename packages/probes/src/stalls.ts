@@ -5,10 +5,10 @@
  * Stalls are detected by a late timer tick, which runs only while there are watchers.
  */
 const TICK_MS = 25;
-/** Shorter ones are how every busy process is; together they would keep real outages unseen. */
-const SHORTEST_MS = 75;
-/** An attempt takes five minutes at most, and looks at no more than its own time. */
-const KEPT_MS = 300_000;
+/** Shorter stalls are normal under load, and counting them would mask real outages. */
+const MIN_STALL_MS = 75;
+/** The maximum duration of an attempt. */
+const RETENTION_MS = 300_000;
 
 interface Stall {
   readonly from: number;
@@ -20,7 +20,7 @@ let watchers = 0;
 let timer: NodeJS.Timeout | undefined;
 let expectedAt = 0;
 
-/** Returns how to end it. */
+/** Returns a function that stops watching. */
 export function watchStalls(): () => void {
   watchers += 1;
   if (watchers === 1) {
@@ -39,7 +39,7 @@ export function watchStalls(): () => void {
 
 /** Stalled milliseconds between two monotonic times. */
 export function stalledMs(from: number, until: number): number {
-  // The tick of a stall that has just ended may be due and not have come yet.
+  // A stall may have just ended, before its tick has run.
   if (watchers > 0) noteStall(until);
   let ms = 0;
   // Newest first: usually there is none since `from`.
@@ -58,8 +58,8 @@ function tick(): void {
 }
 
 function noteStall(now: number): void {
-  if (now - expectedAt < SHORTEST_MS) return;
-  stalls = stalls.filter(({ to }) => now - to < KEPT_MS);
+  if (now - expectedAt < MIN_STALL_MS) return;
+  stalls = stalls.filter(({ to }) => now - to < RETENTION_MS);
   stalls.push({ from: expectedAt, to: now });
   expectedAt = now + TICK_MS;
 }

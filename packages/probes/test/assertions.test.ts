@@ -127,7 +127,7 @@ describe('assertions', () => {
     expect(attempt.failure?.detail).toContain('not JSON: <html>');
   });
 
-  it('is safe from expressions and documents that explode', async () => {
+  it('survives pathological expressions and documents', async () => {
     const nested = `${'['.repeat(200_000)}${']'.repeat(200_000)}`;
     const deep = await using(startHttpTarget((_request, response) => response.end(nested)));
     for (const assertion of [
@@ -211,7 +211,7 @@ describe('validateCheck', () => {
     expect(() => validateCheck(secure)).toThrow(invalid('/tls/ca'));
   });
 
-  it('takes what the documentation shows', () => {
+  it('accepts the documented assertions', () => {
     for (const [text] of TABLE) expect(parseAssertion(text)).toBeTruthy();
     const { check } = checkOf({ url: 'https://a.test/', assertions: TABLE.map(([text]) => text) });
     expect(() => validateCheck(check)).not.toThrow();

@@ -123,7 +123,7 @@ const CASES: readonly Case[] = [
     what: 'an address to which this machine has no route',
     expected: 'connect_unreachable',
     attribution: 'network',
-    // The broadcast address of loopback: nobody can connect to it, and nothing leaves the machine.
+    // The loopback broadcast address: unconnectable, and nothing leaves the machine.
     run: () => probeAt({ type: 'tcp', host: '127.255.255.255', port: 9 }),
   },
   {
@@ -171,7 +171,7 @@ const CASES: readonly Case[] = [
     run: secure(makeCertificate({ commonName: 'self', names: ['localhost'] })),
   },
   {
-    what: 'a certificate of the future',
+    what: 'a certificate that is not valid yet',
     expected: 'tls_cert_untrusted',
     run: secure(leaf({ validFromDays: 2 })),
   },
@@ -266,7 +266,7 @@ const CASES: readonly Case[] = [
     run: raw(`${OK}content-length: 12\r\n\r\n{"ok":false}`, { assertions: ['json($.ok) == true'] }),
   },
   {
-    what: 'an answer slower than asked',
+    what: 'a response over the latency limit',
     expected: 'latency_exceeded',
     run: raw(`${OK}content-length: 0\r\n\r\n`, { assertions: ['latency <= 0ms'] }),
   },
@@ -319,17 +319,14 @@ const CASES: readonly Case[] = [
     run: raw('', { http: { headers: { authorization: 'Bearer x' } } }, { secrets: {} }),
   },
   {
-    what: 'an address on the inside',
+    what: 'a private address',
     expected: 'blocked_target',
     run: raw(`${OK}\r\n`, {}, { guard: createGuard({ allow: [] }) }),
   },
 ];
 
-/**
- * Found by the agent around the probe (its vitals), by the coordinator, to which jobs report, or said by
- * a plugin: their own tests cover them.
- */
-const NOT_OF_PROBES: readonly FailureClass[] = [
+/** Raised by the agent, the coordinator or plugins, and tested there. */
+const TESTED_ELSEWHERE: readonly FailureClass[] = [
   'agent_offline',
   'agent_overloaded',
   'job_late',
@@ -352,7 +349,7 @@ describe('failure classes', () => {
   });
 
   it('are all in the table', () => {
-    const tested = new Set<string>([...CASES.map(({ expected }) => expected), ...NOT_OF_PROBES]);
+    const tested = new Set<string>([...CASES.map(({ expected }) => expected), ...TESTED_ELSEWHERE]);
     expect(Object.keys(FAILURE_CLASSES).filter((name) => !tested.has(name))).toEqual([]);
   });
 

@@ -1,4 +1,4 @@
-/** No packet of an agent reaches an address it may not touch, however the address is written. */
+/** An agent never contacts a forbidden address, however it is written. */
 import { startHttpTarget, startRawTarget, type Target } from '@trustmonitor/testkit/targets';
 import { type IpFamily, isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Answer } from 'dns-packet';
@@ -13,7 +13,7 @@ import { contextOf, probeAt, using } from './support/probing.ts';
 
 const NOTHING_ALLOWED = createGuard({ allow: [] });
 
-/** What becomes of a host before anything is sent: no socket is opened, whatever the guard says. */
+/** The guard's decision for a host. Never connects to it. */
 async function verdictOn(server: DnsServer, host: string, family: IpFamily): Promise<string> {
   const run = new Run(
     contextOf({ guard: NOTHING_ALLOWED, resolver: { servers: [server.address] } }),
@@ -97,7 +97,7 @@ describe('the guard', () => {
     }
   });
 
-  it('guards each address of a name, and goes on to those that are permitted', async () => {
+  it('checks each address of a name, and uses the permitted ones', async () => {
     const target = await using(startHttpTarget());
     const addresses = ['127.0.0.8', '127.0.0.1'];
     const server = await using(
@@ -115,7 +115,7 @@ describe('the guard', () => {
     ]);
   });
 
-  it('connects to the address it checked, whatever the name says the next time', async () => {
+  it('connects to the address it checked, despite DNS rebinding', async () => {
     // The first answer is permitted, the second (rebinding) would be the trap's.
     const outside = await using(startHttpTarget());
     const server = await using(
@@ -203,7 +203,7 @@ describe('the allow-list', () => {
     [['::1'], '::1', true],
     [['fd00::/8'], 'fd12::1', true],
     [['fd00::/8'], 'fc00::1', false],
-    // A NAT64 network that is allowed must not be a way to the inside.
+    // An allowed NAT64 prefix must not expose private addresses.
     [['64:ff9b::/96'], '64:ff9b::8.8.8.8', true],
     [['64:ff9b::/96'], '64:ff9b::7f00:1', false],
     [['64:ff9b::/96', '127.0.0.0/8'], '64:ff9b::7f00:1', true],
@@ -212,7 +212,7 @@ describe('the allow-list', () => {
     expect(allowed(allow, address)).toBe(expected);
   });
 
-  it('takes names, and names below a name', () => {
+  it('accepts names and wildcards', () => {
     expect(allowed(['db.internal'], '10.0.0.1', 'db.internal')).toBe(true);
     expect(allowed(['db.internal'], '10.0.0.1', 'DB.internal.')).toBe(true);
     expect(allowed(['db.internal'], '10.0.0.1', 'x.db.internal')).toBe(false);

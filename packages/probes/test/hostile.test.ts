@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { stalledMs } from '../src/stalls.ts';
 import { probeAt, using, wordFor } from './support/probing.ts';
 
-/** For what only the deadline ends, and for what ends by itself, however busy the machine. */
+/** Timeouts for responses that never end, and for those that do, even on a busy machine. */
 const SHORT_MS = 400;
 const LONG_MS = 10_000;
 const CEILING_BYTES = 64 * 1_048_576;
@@ -35,8 +35,8 @@ describe('hostile responses', () => {
     }
   });
 
-  it('stays within its memory, one after the other', async () => {
-    // One round first, so that code and pools are there already.
+  it('stays within its memory limit', async () => {
+    // Warm up code and buffer pools first.
     for (const response of responses.slice(0, 10)) await probeOnce(response.behave);
     const before = process.memoryUsage().rss;
     let peak = before;

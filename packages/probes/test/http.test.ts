@@ -89,11 +89,11 @@ describe('http', () => {
     });
   });
 
-  it('follows redirects as browsers do, and keeps secrets at home', async () => {
-    const met: unknown[] = [];
+  it('follows redirects as browsers do, without sending secrets to other hosts', async () => {
+    const received: unknown[] = [];
     const away = await using(
       startHttpTarget((request, response) => {
-        met.push([
+        received.push([
           'away',
           request.method,
           request.headers.authorization,
@@ -105,7 +105,7 @@ describe('http', () => {
     );
     const home = await using(
       startHttpTarget((request, response) => {
-        met.push(['home', request.method, request.headers.authorization]);
+        received.push(['home', request.method, request.headers.authorization]);
         const location =
           request.url === '/' ? '/next?token=secret#x' : `http://127.0.0.1:${away.port}/end`;
         response.writeHead(request.url === '/' ? 307 : 303, { location }).end();
@@ -121,7 +121,7 @@ describe('http', () => {
       },
     });
     expect(attempt.outcome).toBe('up');
-    expect(met).toEqual([
+    expect(received).toEqual([
       ['home', 'POST', 'Bearer tokentoken'],
       ['home', 'POST', 'Bearer tokentoken'],
       ['away', 'GET', undefined, undefined, 'mine'],
@@ -132,7 +132,7 @@ describe('http', () => {
     ]);
   });
 
-  it('does not take a secret body to another origin', async () => {
+  it('does not send a secret body to another origin', async () => {
     const away = await using(startHttpTarget());
     const home = await using(
       startHttpTarget((_request, response) =>
@@ -206,7 +206,7 @@ describe('http', () => {
     expect((await probeAt({ url: target.url, assertions })).failure).toBeNull();
   });
 
-  it('chooses the address family that is asked for', async () => {
+  it('uses the configured address family', async () => {
     const target = await using(startHttpTarget());
     const server = await using(
       startDnsServer(({ name, type }) => ({
@@ -285,7 +285,7 @@ describe('https', () => {
     expect(attempt.response?.tlsVerified).toBe(false);
   });
 
-  it('shows a client certificate, and fails without', async () => {
+  it('presents a client certificate, and fails without one', async () => {
     const clients = makeAuthority('Clients');
     const client = makeCertificate({ commonName: 'client', issuer: clients });
     const target = await secureTarget({ clientCa: clients.certificate });
@@ -295,7 +295,7 @@ describe('https', () => {
     expect(wordFor(await probeAt({ url, http: { tls: { ca } } }))).toBe('tls_handshake');
   });
 
-  it('speaks HTTP/2 where it is asked to or may choose', async () => {
+  it('uses HTTP/2 if required or negotiated', async () => {
     const target = await secureTarget({ http2: true });
     const at = (version: '1.1' | '2' | 'auto') =>
       probeAt({
@@ -311,7 +311,7 @@ describe('https', () => {
     }
   });
 
-  it('types what goes wrong in HTTP/2', async () => {
+  it('classifies HTTP/2 failures', async () => {
     const target = await secureTarget({ http2: true });
     const at = () =>
       probeAt(
@@ -337,7 +337,7 @@ describe('https', () => {
     expect(['protocol_error', 'read_reset']).toContain(wordFor(await at()));
   });
 
-  it('does not take less than HTTP/2 for HTTP/2', async () => {
+  it('does not fall back if HTTP/2 is required', async () => {
     const target = await secureTarget();
     const attempt = await probeAt({
       url: `https://localhost:${target.port}/`,

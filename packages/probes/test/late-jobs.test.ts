@@ -35,7 +35,7 @@ test.each<[string, (port: number) => Monitored]>([
   expect(attempt.steps?.filter(({ outcome }) => outcome === 'down') ?? []).toEqual([]);
 });
 
-test('one dead address does not decide while another has not had its time', async () => {
+test('one dead address does not decide while another lacked its full timeout', async () => {
   const { port } = await silentTarget();
   const server = await using(
     startDnsServer(({ name, type }) => ({

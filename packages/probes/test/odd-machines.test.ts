@@ -39,26 +39,26 @@ const WIKI = { url: 'http://wiki.corp.test/' };
 const RECORD = { type: 'dns', host: 'wiki.corp.test' } as const;
 
 describe.skipIf(!hasNamespaces)('with user namespaces and iproute2', () => {
-  test('the search list completes short names, and revives no lost domain', async () => {
+  test('the search list completes short names, but not missing public ones', async () => {
     const resolvConf = 'search corp.test\noptions ndots:5\nnameserver ::1\n';
-    const said = await probeOn(
+    const outcomes = await probeOn(
       { resolvConf },
       { url: 'http://wiki/' },
       { url: 'http://www.shop.example/' },
     );
-    expect(said).toEqual(['up', 'down dns_nxdomain']);
+    expect(outcomes).toEqual(['up', 'down dns_nxdomain']);
   });
 
-  test('the second name server is asked when the first is gone', async () => {
+  test('the second name server is used when the first is down', async () => {
     const resolvConf = 'nameserver 127.0.0.53\nnameserver ::1\n';
-    const said = await probeOn({ resolvConf }, WIKI, RECORD);
-    expect(said.map((line) => line.split(' ')[0])).toEqual(['up', 'up']);
+    const outcomes = await probeOn({ resolvConf }, WIKI, RECORD);
+    expect(outcomes.map((line) => line.split(' ')[0])).toEqual(['up', 'up']);
   });
 
   test('an agent without IPv4 uses IPv6, and abstains where it cannot', async () => {
     const before = 'ip addr del 127.0.0.1/8 dev lo';
-    const said = await probeOn({ before }, WIKI, { ...WIKI, ipFamily: 'ipv4' });
-    expect(said).toEqual(['up', 'abstain connect_unreachable']);
+    const outcomes = await probeOn({ before }, WIKI, { ...WIKI, ipFamily: 'ipv4' });
+    expect(outcomes).toEqual(['up', 'abstain connect_unreachable']);
   });
 
   test('an agent without file descriptors abstains', async () => {
@@ -70,8 +70,8 @@ describe.skipIf(!hasNamespaces)('with user namespaces and iproute2', () => {
       { type: 'tls', host, port: 80 },
       { type: 'icmp', host },
     ];
-    const said = await probeOn({ before: 'ulimit -n 1024', usesUpFiles: true }, ...monitors);
-    expect(said).toEqual(monitors.map(() => 'abstain agent_overloaded'));
+    const outcomes = await probeOn({ before: 'ulimit -n 1024', usesUpFiles: true }, ...monitors);
+    expect(outcomes).toEqual(monitors.map(() => 'abstain agent_overloaded'));
   });
 
   test.skipIf(!hasGnutls)(
@@ -90,12 +90,12 @@ describe.skipIf(!hasNamespaces)('with user namespaces and iproute2', () => {
         `--priority=${priority}`,
       ];
       const url = 'https://127.0.0.1/';
-      const said = await probeOn(
+      const outcomes = await probeOn(
         { server },
         { url, http: { tls: { ca } } },
         { url, http: { tls: { ca, legacyRenegotiation: false } } },
       );
-      expect(said).toEqual(['up tls_legacy_renegotiation', 'down tls_handshake']);
+      expect(outcomes).toEqual(['up tls_legacy_renegotiation', 'down tls_handshake']);
     },
   );
 });

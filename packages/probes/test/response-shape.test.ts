@@ -1,10 +1,10 @@
-/** The form of an HTTP answer: the same whatever it says, and another where keys or types are. */
+/** A response's shape depends on its keys and types, not on its values. */
 import { gzipSync } from 'node:zlib';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { expect, test } from 'vitest';
 import { probeAt, using } from './support/probing.ts';
 
-test('says what form an answer has: names of headers, keys and types', async () => {
+test('the shape covers header names, JSON keys and types', async () => {
   interface Served {
     readonly type: string;
     readonly body: string | Buffer;
@@ -32,7 +32,7 @@ test('says what form an answer has: names of headers, keys and types', async () 
     headers: expect.stringMatching(/^[0-9a-f]{16}$/),
     json: expect.stringMatching(/^[0-9a-f]{16}$/),
   });
-  // Values, order of keys and numbers of like elements are no form.
+  // Values, key order and the number of similar elements do not matter.
   expect(await shapeOf({ type, body: '{"d":null,"b":[{"c":""}],"a":7}' })).toEqual(first);
   // In any charset that it names, and with a byte order mark.
   const text = '{"a":1,"b":[{"c":"x"}],"d":null}';
@@ -62,7 +62,7 @@ test('says what form an answer has: names of headers, keys and types', async () 
   ).toBeNull();
 });
 
-test('has no form of an answer that is only passed through', async () => {
+test('a followed redirect has no shape', async () => {
   const target = await using(
     startHttpTarget(({ url }, response) => {
       response.setHeader('content-type', 'application/json');

@@ -21,12 +21,12 @@ describe('retries', () => {
     expect(attempts.map(wordFor)).toEqual(['read_reset', 'read_reset', 'up']);
   });
 
-  it('does not repeat answers, unless the policy says so', async () => {
+  it('does not retry error responses by default', async () => {
     const target = await failing(503);
     expect(await attemptsAt({ url: target.url, retries: 3 })).toHaveLength(1);
   });
 
-  it('repeats own faults and policy refusals never, whatever the policy says', async () => {
+  it('never retries local failures or blocked targets, whatever the policy', async () => {
     const target = await using(startHttpTarget());
     const { check, secrets } = checkOf({ url: target.url, retries: 3 });
     const classes = [...new Set(Object.keys(FAILURE_CLASSES).map(failureClassV1))];
@@ -40,7 +40,7 @@ describe('retries', () => {
     expect(late.map(wordFor)).toEqual(['job_expired']);
   });
 
-  it('waits as long as the server asks, and not at all beyond the deadline', async () => {
+  it('honours Retry-After, unless it exceeds the deadline', async () => {
     const times: number[] = [];
     const target = await using(
       startHttpTarget((_request, response) => {
@@ -64,7 +64,7 @@ describe('retries', () => {
     expect(performance.now() - startedAt).toBeLessThan(19_000);
   });
 
-  it('never repeats an answer of the server at once', async () => {
+  it('waits for the full backoff after an error response', async () => {
     const times: number[] = [];
     const target = await using(
       startHttpTarget((_request, response) => {
@@ -81,7 +81,7 @@ describe('retries', () => {
     expect(times[1]! - times[0]!).toBeGreaterThanOrEqual(99);
   });
 
-  it('keeps the failure that a retry without its whole time could not make sure of', async () => {
+  it('keeps the first failure if the retry is cut short', async () => {
     let asked = 0;
     const target = await using(
       startRawTarget((socket) => {
@@ -102,24 +102,24 @@ describe('retries', () => {
   });
 });
 
-describe('a job that comes late', () => {
+describe('a late job', () => {
   const slow = (ms: number) =>
     using(startHttpTarget((_request, response) => void setTimeout(() => response.end(), ms)));
 
-  it('is up when the target answers in what is left', async () => {
+  it('is up if the target responds in the remaining time', async () => {
     const { url } = await slow(50);
     const attempt = await probeAt({ url }, { withinMs: 2_000, leftMs: 1_000 });
     expect(attempt).toMatchObject({ outcome: 'up', failure: null });
     expect(attempt.timeoutMs).toBeLessThanOrEqual(1_000);
   });
 
-  it('says nothing of a target that had less than its whole time', async () => {
+  it('abstains if the target had less than its full timeout', async () => {
     const { url } = await slow(5_000);
     const attempt = await probeAt({ url }, { withinMs: 2_000, leftMs: 200 });
     expect(attempt).toMatchObject({ outcome: 'abstain', failure: { class: 'job_late' } });
   });
 
-  it('gives the whole time from its own start where there is enough', async () => {
+  it('gives the full timeout if the deadline allows', async () => {
     const { url } = await slow(5_000);
     const attempt = await probeAt({ url }, { withinMs: 300 });
     expect(attempt).toMatchObject({ outcome: 'down', timeoutMs: 300 });

@@ -45,7 +45,7 @@ it.each([
   ['none', false, null],
   ['hash', true, null],
   ['excerpt', true, /^echo: \[secret\]/],
-] as const)('captures of a body that fails: %s', async (captureBody, isHashed, quoted) => {
+] as const)('body capture on failure: %s', async (captureBody, isHashed, quoted) => {
   const target = await using(
     startHttpTarget((request, response) =>
       response.end(`echo: ${String(request.headers['x-key'])} ${'x'.repeat(2_000)}`),
@@ -64,16 +64,16 @@ it.each([
   else expect(excerpt).toMatch(quoted);
   expect(excerpt?.length ?? 0).toBeLessThanOrEqual(512);
   // Nothing is quoted from a successful response.
-  const sound = checkOf({ ...settings, assertions: ['status == 200'] });
-  const [up] = await runCheck(sound.check, contextOf({ secrets }));
+  const passing = checkOf({ ...settings, assertions: ['status == 200'] });
+  const [up] = await runCheck(passing.check, contextOf({ secrets }));
   expect([up?.outcome, up?.response?.bodyExcerpt]).toEqual(['up', undefined]);
 });
 
 it('accepts a reference, and sends its value', async () => {
-  const met: unknown[] = [];
+  const received: unknown[] = [];
   const target = await using(
     startHttpTarget((request, response) => {
-      met.push(request.headers.authorization);
+      received.push(request.headers.authorization);
       response.end();
     }),
   );
@@ -81,10 +81,10 @@ it('accepts a reference, and sends its value', async () => {
   const secrets = { 'http.headers.authorization': 'Bearer kept' };
   const attempt = await probeAt({ url: target.url, http: { headers } }, { secrets });
   expect(attempt.outcome).toBe('up');
-  expect(met).toEqual(['Bearer kept']);
+  expect(received).toEqual(['Bearer kept']);
 });
 
-it('does not let a secret end its header', async () => {
+it('does not let a secret inject a header', async () => {
   const target = await using(startHttpTarget());
   const headers = { authorization: { secretRef: 'x' } };
   const attempt = await probeAt(
@@ -95,20 +95,20 @@ it('does not let a secret end its header', async () => {
   expect(target.connections).toBe(0);
 });
 
-it('adds secret parameters to the query, reports none, and takes none elsewhere', async () => {
-  const asked: string[] = [];
+it('adds secret query parameters, but neither reports nor forwards them', async () => {
+  const requests: string[] = [];
   const elsewhere = await using(
     startHttpTarget((request, response) => {
-      asked.push(`elsewhere ${request.url}`);
+      requests.push(`elsewhere ${request.url}`);
       response.end('there');
     }),
   );
   const target = await using(
     startHttpTarget((request, response) => {
-      asked.push(`${request.url}`);
+      requests.push(`${request.url}`);
       const isFirst = request.url?.startsWith('/first') === true;
       const location = isFirst ? '/second' : `http://127.0.0.1:${elsewhere.port}/`;
-      response.writeHead(302, { location, server: `told ${request.url}` }).end();
+      response.writeHead(302, { location, server: `echo ${request.url}` }).end();
     }),
   );
   const secret = 'a b&c=d+e';
@@ -118,7 +118,7 @@ it('adds secret parameters to the query, reports none, and takes none elsewhere'
   });
   const [attempt] = await runCheck(check, contextOf({ secrets }));
   const encoded = encodeURIComponent(secret);
-  expect(asked).toEqual([`/first?page=2&api_key=${encoded}`, '/second', 'elsewhere /']);
+  expect(requests).toEqual([`/first?page=2&api_key=${encoded}`, '/second', 'elsewhere /']);
   const report = JSON.stringify([check, attempt]);
   for (const form of [secret, encoded]) expect(report).not.toContain(form);
 });

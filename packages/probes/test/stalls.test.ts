@@ -6,7 +6,7 @@ import { type Monitored, type Options, probeAt, wordFor } from './support/probin
 
 const ANSWER_MS = 1_000;
 const TIMEOUT_MS = 2_000;
-/** The request goes out after it: from then on the answer takes longer than what is left. */
+/** The request is sent after the stall, with less time left than the response takes. */
 const STALL_MS = 1_500;
 
 /** A separate process, which keeps running while this one stalls. */
@@ -34,8 +34,8 @@ test('a target that answers in time is up, and no slower than it was', async () 
   expect(attempt).toMatchObject({ outcome: 'up', timeoutMs: TIMEOUT_MS });
 });
 
-test('where there is no time left to give back, the agent abstains', async () => {
+test('the agent abstains if the deadline cannot be extended', async () => {
   const attempt = await probeWithStall({}, { leftMs: TIMEOUT_MS + 100 });
   expect([attempt.outcome, wordFor(attempt)]).toEqual(['abstain', 'job_late']);
-  expect(attempt.failure?.detail).toMatch(/^no answer, but this agent stood still for \d+ ms/);
+  expect(attempt.failure?.detail).toMatch(/^no answer, but this agent stalled for \d+ ms/);
 });

@@ -1,12 +1,12 @@
-/** What tracing is given, and what it gives. */
+/** The tracing interface and its options. */
 import type { Attributes, Span } from './span.ts';
 
 export interface Tracing {
   /** False if tracing is off, so spans need not be collected. */
   readonly isOn: boolean;
-  /** Takes the spans that `make` returns, now or never: it does not wait, and it does not throw. */
+  /** Calls `make` synchronously if tracing is on. Never blocks or throws. */
   record(make: () => readonly Span[]): void;
-  /** Sends what waits, for a moment. */
+  /** Flushes pending spans, with a short timeout. */
   close(): Promise<void>;
 }
 

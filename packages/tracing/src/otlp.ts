@@ -22,7 +22,7 @@ import { finishesWithin } from '@trustmonitor/timeouts';
 import type { TraceLog, Tracing, TracingOptions } from './options.ts';
 import type { Span } from './span.ts';
 
-/** How long a process that stops waits for its last spans to be taken. */
+/** How long shutdown waits for the last export. */
 const CLOSE_LIMIT_MS = 2_000;
 
 const SCOPE = { name: 'trustmonitor' };
@@ -43,7 +43,7 @@ export function openOtlp(options: TracingOptions & { readonly url: string }): Tr
       try {
         for (const span of make()) processor.onEnd(readable(span, resource));
       } catch (error) {
-        log.warn({ err: error }, 'spans could not be made');
+        log.warn({ err: error }, 'cannot create spans');
       }
     },
     async close() {

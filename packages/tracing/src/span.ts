@@ -1,4 +1,4 @@
-/** A span that is over, as plain data: made from what is known when a round or a probe has ended. */
+/** A finished span as plain data, built after a round or probe has ended. */
 
 export type Attributes = Readonly<Record<string, string | number | boolean>>;
 
@@ -15,7 +15,7 @@ export interface Span {
   readonly spanId: string;
   /** Null for the root of a trace. */
   readonly parentSpanId: string | null;
-  /** One of few: what differs from round to round is in the attributes. */
+  /** Low cardinality: details belong in the attributes. */
   readonly name: string;
   readonly kind: 'internal' | 'producer' | 'client';
   /** Milliseconds since 1970, with a fraction where it is known. */
@@ -23,6 +23,6 @@ export interface Span {
   readonly endMs: number;
   readonly attributes: Attributes;
   readonly events: readonly SpanEvent[];
-  /** What went wrong; null where nothing did. */
+  /** Null on success. */
   readonly error: string | null;
 }

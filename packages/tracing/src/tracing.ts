@@ -28,7 +28,7 @@ export class EndpointError extends Error {
 }
 
 /**
- * Where traces are posted to, by the variables of OpenTelemetry; null for nowhere
+ * The traces endpoint from the OpenTelemetry variables; null if tracing is off
  * (https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables and
  * https://opentelemetry.io/docs/specs/otel/protocol/exporter/#endpoint-urls-for-otlphttp).
  * Throws an `EndpointError`.
@@ -41,10 +41,10 @@ export function tracesUrlIn(env: Environment): string | null {
     .split(/\s*,\s*/);
   if (!exporters.some((name) => name === '' || name === 'otlp')) return null;
   // The traces-specific endpoint takes precedence and is used unchanged.
-  const ofTraces = given(TRACES_ENDPOINT);
-  if (ofTraces !== '') return httpUrl(TRACES_ENDPOINT, ofTraces);
-  const ofAll = given(ENDPOINT);
-  return ofAll === '' ? null : `${httpUrl(ENDPOINT, ofAll).replace(/\/+$/, '')}/v1/traces`;
+  const specific = given(TRACES_ENDPOINT);
+  if (specific !== '') return httpUrl(TRACES_ENDPOINT, specific);
+  const base = given(ENDPOINT);
+  return base === '' ? null : `${httpUrl(ENDPOINT, base).replace(/\/+$/, '')}/v1/traces`;
 }
 
 const ENDPOINT = 'OTEL_EXPORTER_OTLP_ENDPOINT';

@@ -44,7 +44,7 @@ async function collector() {
   return started;
 }
 
-test('spans arrive as they are, under their own ids and times', async () => {
+test('spans are exported with their ids and times unchanged', async () => {
   const { url, spans } = await collector().then(async (started) => {
     const { tracing } = await tracingTo(
       tracesUrlIn({ OTEL_EXPORTER_OTLP_ENDPOINT: `${started.url}/` }),
@@ -77,16 +77,16 @@ test('spans arrive as they are, under their own ids and times', async () => {
 
 test('an unreachable or overloaded collector blocks nothing', async () => {
   const { tracing, lines } = await tracingTo('http://127.0.0.1:1/v1/traces');
-  // Far beyond the queue: what has no room is dropped.
+  // Far more than the queue holds; the excess is dropped.
   for (let i = 0; i < 20; i++) tracing.record(() => Array.from({ length: 1_000 }, () => span()));
   tracing.record(() => {
-    throw new Error('a fault of ours');
+    throw new Error('a bug');
   });
-  expect(lines).toEqual(['spans could not be made']);
+  expect(lines).toEqual(['cannot create spans']);
   await tracing.close();
 });
 
-test('a collector that refuses is reported once, and once when it takes spans again', async () => {
+test('an export failure is logged once, and so is the recovery', async () => {
   const started = await collector();
   const { tracing, lines } = await tracingTo(
     tracesUrlIn({ OTEL_EXPORTER_OTLP_ENDPOINT: started.url }),
@@ -107,11 +107,11 @@ test('a collector that refuses is reported once, and once when it takes spans ag
   await tracing.close();
 });
 
-test('without a collector nothing is made', async () => {
+test('without a collector no spans are built', async () => {
   const { tracing } = await tracingTo(null);
   expect(tracing).toBe(TRACING_OFF);
   tracing.record(() => {
-    throw new Error('nobody asked');
+    throw new Error('must not be called');
   });
   await tracing.close();
 });
@@ -132,8 +132,13 @@ test.each<[string | null, Record<string, string>]>([
   expect(tracesUrlIn({ OTEL_EXPORTER_OTLP_ENDPOINT: ALL, ...changes })).toBe(url);
 });
 
-test.each(['collector:4318', 'ftp://collector', 'http://'])('%j is no endpoint', (text) => {
-  for (const variable of ['OTEL_EXPORTER_OTLP_ENDPOINT', 'OTEL_EXPORTER_OTLP_TRACES_ENDPOINT']) {
-    expect(() => tracesUrlIn({ [variable]: text })).toThrow(expect.objectContaining({ variable }));
-  }
-});
+test.each(['collector:4318', 'ftp://collector', 'http://'])(
+  '%j is not a valid endpoint',
+  (text) => {
+    for (const variable of ['OTEL_EXPORTER_OTLP_ENDPOINT', 'OTEL_EXPORTER_OTLP_TRACES_ENDPOINT']) {
+      expect(() => tracesUrlIn({ [variable]: text })).toThrow(
+        expect.objectContaining({ variable }),
+      );
+    }
+  },
+);

@@ -1,21 +1,21 @@
 /**
- * From results to signed batches that are safe on disk: gathered -> sealed -> kept -> handed on.
+ * Turns results into signed batches on disk: gathered -> sealed -> spooled -> reported.
  *
  * One seal is in progress at a time, because each batch names the one before it:
  *
- *     idle      nothing is due; a timer stands for the next lane that will be
+ *     idle      nothing is due; a timer is set for the next lane
  *       | due
- *     sealing   what is due is sealed into batches that continue the chain, and kept in one
- *       |       file; what comes meanwhile gathers, so a slow disk makes batches larger
+ *     sealing   due results become batches that continue the chain, written to one
+ *       |       file; new results accumulate meanwhile, so a slow disk makes batches larger
  *       |\
- *       | \ kept: the chain moves on, the batches go to the reporter -> idle, or sealing again
- *       | not kept (spool or disk full): the results go back to gather, the chain stands still
- *     blocked   until the next try, a second later; results past the bound are turned away, and
+ *       | \ written: the chain advances, the batches go to the reporter -> idle, or sealing again
+ *       | not written (spool or disk full): the results are put back, the chain is unchanged
+ *     blocked   until the retry a second later; results over the limit are dropped, and
  *               the agent takes no jobs it could not report on. To the coordinator both are
  *               silence, which is an abstention.
  *
- * Killed while gathering or sealing, the results are gone and their numbers unused; killed later,
- * the spool has them (see spool/spool.ts).
+ * A crash while gathering or sealing loses the results and uses no sequence numbers. After that
+ * they are in the spool (see spool/spool.ts).
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Signer } from '@trustmonitor/evidence';
@@ -44,16 +44,16 @@ export interface AttestOptions {
   readonly inBacklog: (shard: number) => boolean;
   /** Whether a batch of the shard that is sealed now could not be sent yet. */
   readonly isWindowFull: (shard: number) => boolean;
-  /** Takes over batches that are kept, in order of the chain. */
+  /** Receives spooled batches in chain order. */
   readonly onKept: (batches: readonly NewBatch[]) => void;
   readonly log: Logger;
 }
 
 /**
- * 20,000 results are about 30 MB. A batch costs the coordinator several times what a result in it does, so
- * what nobody waits for goes in larger ones: that a monitor is still up. A coordinator waits a second for what a
- * finished job saw (`SETTLE_MS`), so that is well below. In a backlog a second makes fewer still, which are
- * stored sooner when the coordinator is back.
+ * 20,000 results are about 30 MB. A batch costs the coordinator several times as much as a result,
+ * so routine "still up" results linger to form larger batches, though well below the second that a
+ * coordinator waits for them (`SETTLE_MS`). In a backlog, even fewer batches let the coordinator
+ * catch up sooner.
  */
 const LIMITS: GatherLimits = {
   lingerMs: 25,
@@ -63,8 +63,8 @@ const LIMITS: GatherLimits = {
   maxResults: 20_000,
 };
 /**
- * Small batches behind a full window would carry only a few results for each receipt. Less than a decided round
- * waits for its last votes; failures never wait.
+ * Small batches behind a full window would deliver few results per receipt. Shorter than a decided
+ * round waits for its last votes; failures never wait.
  */
 const FULL_WINDOW_LINGER_MS = 200;
 const RETRY_MS = 1_000;
@@ -94,12 +94,12 @@ export class Attest {
     };
   }
 
-  /** True while nothing can be kept: then a probe's result would have nowhere to go. */
+  /** True while the spool cannot be written. */
   get blocked(): boolean {
     return this.#blocked;
   }
 
-  /** Takes the results of a job, in order of attempt. They may wait `until` then (`heldUntil`). */
+  /** Adds a job's results, in attempt order. They may be held `until` then (see `heldUntil`). */
   add(job: Pick<Job, 'shard' | 'phase'>, results: JobResults, until = -Infinity): void {
     if (results.length === 0) return;
     const pace = paceOf(job, this.#options.inBacklog(job.shard));
@@ -107,10 +107,10 @@ export class Attest {
     const sendableAt = this.#options.isWindowFull(job.shard) ? now + FULL_WINDOW_LINGER_MS : now;
     const heldUntil = Math.max(until, sendableAt);
     if (this.#gather.add(job.shard, results, now, pace, heldUntil)) this.#schedule();
-    else this.#limited('full', {}, 'no room for results; they are lost', 'error');
+    else this.#limited('full', {}, 'result buffer is full; dropping results', 'error');
   }
 
-  /** Seals all that waits and ends; resolves when it is kept, or could not be once more. */
+  /** Seals all pending results. Resolves when they are spooled, or a write has failed. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#sealing;
@@ -144,7 +144,7 @@ export class Attest {
     await sleep(RETRY_MS, undefined, { signal: this.#closing.signal }).catch(() => undefined);
   }
 
-  /** False if the batches could not be kept; then everything is as it was before. */
+  /** False, with all state unchanged, if the batches could not be spooled. */
   async #sealOnce(now: number): Promise<boolean> {
     const { keeper, onKept } = this.#options;
     const parcels = this.#gather.takeDue(now);
@@ -158,7 +158,7 @@ export class Attest {
       this.#limited('blocked', { err: error, waiting: this.#gather.size }, 'results wait', 'error');
       return false;
     }
-    if (this.#blocked) this.#options.log.info('results can be kept again');
+    if (this.#blocked) this.#options.log.info('the spool is writable again');
     this.#blocked = false;
     onKept(batches);
     return true;

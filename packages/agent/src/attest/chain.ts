@@ -25,18 +25,18 @@ export interface Sealer {
   readonly signer: Signer;
   /** Our wall clock. */
   readonly now: () => number;
-  /** The newest cosigned checkpoint that we know; null before the first, or without a log. */
+  /** The newest known cosigned checkpoint; null before the first, or without a log. */
   readonly seen: () => SeenCheckpoint | null;
   /** Called for a job whose results cannot be sealed at all; they are lost. */
   readonly onUnsealable: (job: JobResults, error: TrustMonitorError) => void;
 }
 
-/** nats-server takes messages up to 1 MiB unless told otherwise; the rest is for the envelope. */
+/** nats-server's default limit is 1 MiB; the rest is for the envelope. */
 const MAX_MESSAGE_BYTES = 1_000_000;
 
 /**
- * Seals parcels one after the other from `head`. Nothing is kept or sent here: until the caller
- * has done so the numbers are not taken, and dropping what is returned leaves no trace.
+ * Seals parcels in order, continuing from `head`. No sequence number is used up until the caller
+ * spools the batches, so they can safely be discarded.
  */
 export function sealParcels(
   parcels: readonly Parcel[],
@@ -54,7 +54,7 @@ export function sealParcels(
   return batches;
 }
 
-/** One batch, or several when one would be larger than a message may be. */
+/** One batch, or several if it would exceed the message limit. */
 function sealJobs(
   shard: number,
   jobs: readonly JobResults[],

@@ -1,25 +1,25 @@
-/** Results that wait to be sealed, by shard, and when each shard's turn comes. */
+/** Results waiting to be sealed, by shard, and when each shard is due. */
 import { isSlow } from '@trustmonitor/evidence';
 import { isPartlyUp, type Job } from '@trustmonitor/protocol';
 import type { AdmittedJob } from '../jobs/admit.ts';
 import type { JobResults, Parcel } from './chain.ts';
 
 export interface GatherLimits {
-  /** The longest that a result waits for company. */
+  /** How long a result waits for others to share its batch. */
   readonly lingerMs: number;
-  /** The same for one that nothing waits for. All lanes are due together for these: one file on the disk. */
+  /** The same for non-urgent results. All lanes fall due together, so that they share one file. */
   readonly calmLingerMs: number;
-  /** The same while receipts of its shard are overdue: one more batch would wait behind those. */
+  /** The same while the shard's receipts are overdue: another batch would only queue. */
   readonly backlogLingerMs: number;
-  /** This many results of one shard wait no longer; a batch has about as many at most. */
+  /** A shard with this many results is due at once. Also the approximate batch size limit. */
   readonly batchResults: number;
-  /** Results that may wait in all; more are turned away. */
+  /** Limit on all pending results; more are rejected. */
   readonly maxResults: number;
 }
 
 /**
- * `calm`: asked of this region alone, as nothing is wrong with the monitor. `alert`: others are asked too,
- * and a verdict may hang on it. `backlog`: receipts of its shard are overdue.
+ * `calm`: the monitor is healthy and only this region checks it. `alert`: a verdict may depend on
+ * the result. `backlog`: the shard's receipts are overdue.
  */
 export type Pace = 'calm' | 'alert' | 'backlog';
 
@@ -28,7 +28,7 @@ export function paceOf({ phase }: Pick<Job, 'phase'>, inBacklog: boolean): Pace 
   return phase === 'primary' ? 'calm' : 'alert';
 }
 
-/** Until when the coordinator lets these results wait: only if they make it ask no other region. */
+/** Until when these results may be held. Results that trigger checks in other regions never are. */
 export function heldUntil(
   job: Pick<AdmittedJob, 'check' | 'deadlineAt' | 'expiresInMs' | 'holdMs'>,
   results: JobResults,
@@ -59,7 +59,7 @@ export class Gather {
     this.#limits = limits;
   }
 
-  /** Results that wait. */
+  /** Number of pending results. */
   get size(): number {
     return this.#results;
   }
@@ -69,10 +69,8 @@ export class Gather {
   }
 
   /**
-   * Takes the results of one job; false when there is no room for them.
-   *
-   * A failure is due at once and shares its batch only with failures that came while the last
-   * seal was in progress: a verdict may hang on it. In a backlog none does.
+   * Adds the results of one job; false if there is no room. Except in a backlog, a failure is due
+   * at once and shares its batch only with other failures, because a verdict may depend on it.
    */
   add(shard: number, job: JobResults, now: number, pace: Pace, until = -Infinity): boolean {
     if (this.full) return false;
@@ -89,19 +87,19 @@ export class Gather {
     return isCalm ? (Math.floor(now / calmLingerMs) + 1) * calmLingerMs : now + lingerMs;
   }
 
-  /** When `takeDue` will have something to give; Infinity while nothing waits. */
+  /** Infinity if nothing is pending. */
   nextDueAt(): number {
     let next = this.#failures.size > 0 ? -Infinity : Infinity;
     for (const { dueAt } of this.#others.values()) next = Math.min(next, dueAt);
     return next;
   }
 
-  /** Takes out what is due at `now` (Infinity: everything), at most a batch of each lane. */
+  /** Removes the results due at `now` (Infinity: all), at most one batch per lane. */
   takeDue(now: number): Parcel[] {
     return [...this.#takeFrom(this.#failures, now), ...this.#takeFrom(this.#others, now)];
   }
 
-  /** Puts back what could not be kept, in front of what came since. */
+  /** Requeues parcels that could not be spooled, ahead of newer results. */
   putBack(parcels: readonly Parcel[]): void {
     for (const { shard, jobs } of parcels.toReversed()) {
       const lane = this.#put(this.#others, shard, [], -Infinity);
@@ -113,7 +111,7 @@ export class Gather {
   #put(lanes: Lanes, shard: number, jobs: readonly JobResults[], dueAt: number): Lane {
     const lane = lanes.get(shard) ?? { jobs: [], results: 0, dueAt };
     lanes.set(shard, lane);
-    // One that began in a backlog holds up nothing that comes after it.
+    // A lane opened during a backlog must not delay later results.
     lane.dueAt = Math.min(lane.dueAt, dueAt);
     lane.jobs.push(...jobs);
     this.#count(lane, jobs);
@@ -127,7 +125,7 @@ export class Gather {
       if (lane.dueAt > now) continue;
       const jobs = lane.jobs.splice(0, this.#jobsForOneBatch(lane.jobs));
       this.#count(lane, jobs, -1);
-      // What is left has waited as long: it stays due.
+      // Remaining jobs stay due.
       if (lane.jobs.length === 0) lanes.delete(shard);
       parcels.push({ shard, jobs });
     }

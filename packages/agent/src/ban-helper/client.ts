@@ -4,7 +4,7 @@ import { BLOCKS_PATH, type Block } from './protocol.ts';
 
 const TIMEOUT_MS = 40_000;
 
-/** Resolves to null if the list is in effect, or else to why not. The reason names no client. */
+/** Resolves to null if the list is in effect, or else to the reason, which names no client. */
 export function sendBlocks(socketPath: string, blocks: readonly Block[]): Promise<string | null> {
   return new Promise((resolve) => {
     const signal = AbortSignal.timeout(TIMEOUT_MS);

@@ -1,4 +1,4 @@
-/** `main.js ban-helper PORTS`: the nftables helper, for machines that have the agent's file and no command line. */
+/** `main.js ban-helper PORTS`: the nftables helper, for machines without the CLI. */
 import { once } from 'node:events';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { openNftables } from './nftables.ts';

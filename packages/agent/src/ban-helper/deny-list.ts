@@ -8,12 +8,12 @@ export const DENY_LIST_FORMATS = ['nginx', 'caddy', 'plain'] as const;
 export type DenyListFormat = (typeof DENY_LIST_FORMATS)[number];
 
 /** Caddy's matcher needs an address, and no client has this one. */
-const NOBODY = '0.0.0.0/32';
+const UNUSED_ADDRESS = '0.0.0.0/32';
 
 const LINES: Readonly<Record<DenyListFormat, (clients: readonly string[]) => readonly string[]>> = {
   nginx: (clients) => clients.map((client) => `deny ${client};`),
   caddy: (clients) => [
-    `@trustmonitor_banned remote_ip ${clients.join(' ') || NOBODY}`,
+    `@trustmonitor_banned remote_ip ${clients.join(' ') || UNUSED_ADDRESS}`,
     'error @trustmonitor_banned 403',
   ],
   plain: (clients) => clients,

@@ -15,7 +15,7 @@ const SETS = [
 
 /** Closes only these ports, so that no ban locks anyone out of SSH. Throws `config.invalid`. */
 export async function openNftables(ports: readonly number[]): Promise<Blocker> {
-  // One transaction. The rules are in each, because a reload of the firewall deletes the table.
+  // One transaction. It always includes the rules, because a firewall reload deletes the table.
   const load = (lines: readonly string[]): Promise<void> =>
     // nft reads from pipes, but not from the socket that Node.js makes a child's input.
     run('sh', ['-c', 'cat | nft -f -'], `${[...rulesFor(ports), ...lines].join('\n')}\n`);

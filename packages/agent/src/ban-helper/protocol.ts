@@ -1,6 +1,6 @@
 /**
- * What an agent can ask of the ban helper: `PUT /blocks` on a Unix socket, with the whole list. The helper has
- * rights that the agent lacks, so it checks every entry, and takes no ports, paths or commands from it.
+ * The ban helper's API: `PUT /blocks` on a Unix socket, with the whole list. The helper is more
+ * privileged than the agent, so it validates every entry and accepts no ports, paths or commands.
  */
 import { isIP } from 'node:net';
 import { clientName, networkName } from '@trustmonitor/alerting';
@@ -20,7 +20,7 @@ const Block = Strict({
 });
 export type Block = Static<typeof Block>;
 
-/** Replaces all that is blocked. Rejects if that has not taken effect. */
+/** Replaces the block list. Rejects if that did not take effect. */
 export type Blocker = (blocks: readonly Block[]) => Promise<void>;
 
 const parser = parserOf(Type.Array(Block, { maxItems: MAX_BLOCKS }));

@@ -19,7 +19,7 @@ const OWNER_AND_GROUP = 0o660;
 /** An agent sends its list more often than this. */
 const REAPPLY_S = 30;
 
-/** Throws `config.invalid` if it cannot listen. What is blocked stays so after `stop`. */
+/** Throws `config.invalid` if it cannot listen. Blocks stay in effect after `stop`. */
 export async function startBanHelper({
   socket,
   blocker,

@@ -1,4 +1,4 @@
-/** Whether a job may run here and now; everything that could make its vote worthless is refused. */
+/** Job admission: refuses any job whose vote could not count. */
 import { parseTimestamp, type Job } from '@trustmonitor/protocol';
 import type { KnownChecks } from './known-checks.ts';
 import type { SeenRounds } from './seen-rounds.ts';
@@ -9,8 +9,8 @@ export interface AdmittedJob extends Job {
 }
 
 /**
- * A job is on its way for some milliseconds, and a target has its whole timeout from when the probe
- * begins. Coordinators wait a second for what a finished job saw; the other half is for the way back.
+ * A job spends some milliseconds in transit, yet the target gets its full timeout. Coordinators
+ * wait an extra second for results; the other half of it is for the return trip.
  */
 export const OVERTIME_MS = 500;
 
@@ -51,9 +51,9 @@ export function admit(job: Job, context: AdmissionContext): Admission {
 }
 
 /**
- * Time left, by the coordinator's clock. Before it is known the job counts as just issued: jobs
- * are sent at most once and the broker keeps none, so they are young when they arrive. A job
- * "from the future" (two coordinators whose clocks differ) has no more than its own time.
+ * Time left by the coordinator's clock. Until that clock is known, the job counts as just issued,
+ * since the broker stores no jobs. A job from the future (clock skew between coordinators) gets no
+ * extra time.
  */
 function remainingOf(job: Job, coordinatorNow: number | null): number {
   if (coordinatorNow === null) return job.expiresInMs;

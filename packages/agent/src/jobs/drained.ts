@@ -1,4 +1,4 @@
-/** Whether the coordinator has told this agent to take no jobs; it beats and delivers all the same. */
+/** Whether the agent is drained: it then takes no jobs, but still sends keepalives and results. */
 import type { Logger } from 'pino';
 
 export class Drained {
@@ -14,13 +14,13 @@ export class Drained {
     return this.#isDrained;
   }
 
-  /** `told`: undefined by a coordinator that knows nothing of drains, and then all stays as it was. */
-  tell(told: boolean | undefined): void {
-    if (told === undefined || told === this.#isDrained) return;
-    this.#isDrained = told;
-    if (told) this.#log.warn('drained: an operator lets this agent take no jobs');
-    else this.#log.info('not drained any more: jobs are taken again');
-    this.#onChange(told);
+  /** Older coordinators send undefined, which changes nothing. */
+  update(isDrained: boolean | undefined): void {
+    if (isDrained === undefined || isDrained === this.#isDrained) return;
+    this.#isDrained = isDrained;
+    if (isDrained) this.#log.warn('drained by an operator: taking no jobs');
+    else this.#log.info('no longer drained: taking jobs again');
+    this.#onChange(isDrained);
   }
 
   /** Called at once, and on each change from then on. */

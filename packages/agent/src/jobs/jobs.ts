@@ -17,18 +17,18 @@ export interface JobIntake {
   readonly region: string;
   readonly clock: NetworkClock;
   readonly queue: WorkQueue<AdmittedJob>;
-  /** False while results could not be kept: a probe would be for nothing. */
+  /** False while results cannot be spooled, which makes probing pointless. */
   readonly canReport: () => boolean;
-  /** Reports a job that there is no room for as an abstention, with the reason. */
+  /** Reports an abstention for a job that does not fit in the queue. */
   readonly abstain: (job: AdmittedJob) => void;
-  /** Asks for the whole jobs of these monitors. */
+  /** Requests full jobs for these monitors. */
   readonly requestChecks: (monitors: readonly string[]) => void;
-  /** While it is, this agent is none of those that the broker shares the region's jobs among. */
+  /** A drained agent leaves its region's queue group. */
   readonly drained: Pick<Drained, 'follow'>;
   readonly log: Logger;
 }
 
-/** Takes jobs until it is stopped, but for the times when the agent is drained. */
+/** Takes jobs until stopped, except while drained. */
 export function takeJobs(intake: JobIntake): { stop(): void } {
   const { bus, network, region, clock, queue } = intake;
   const warn = limitLog(intake.log);

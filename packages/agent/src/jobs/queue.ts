@@ -1,7 +1,7 @@
 /** A bounded queue in front of a bounded number of workers. */
 
 export interface WorkQueue<T> {
-  /** Takes a task, or returns false when as many as allowed wait already. */
+  /** False if the queue is full or closed. */
   offer(task: T): boolean;
   readonly waiting: number;
   readonly running: number;
@@ -18,7 +18,7 @@ export interface QueueLimits {
   readonly capacity: number;
 }
 
-/** A task whose work rejects is told to `onFault`; the others go on. */
+/** A rejected task is passed to `onFault`; the others continue. */
 export function createQueue<T>(
   limits: QueueLimits,
   work: (task: T) => Promise<void>,
@@ -37,7 +37,7 @@ export function createQueue<T>(
         running -= 1;
         const next = waiting.shift();
         if (next !== undefined) start(next);
-        else if (running === 0) for (const tell of idleListeners.splice(0)) tell();
+        else if (running === 0) for (const notify of idleListeners.splice(0)) notify();
       });
   }
 

@@ -1,4 +1,4 @@
-/** Which rounds this agent has taken a job of: a repeated job must not make a second vote. */
+/** The rounds already admitted, so that a repeated job cannot cast a second vote. */
 
 export interface SeenRounds {
   /** False if the round was seen before; otherwise it is remembered until `until`. */
@@ -14,7 +14,7 @@ export interface SeenRounds {
 export function createSeenRounds(limit = 200_000): SeenRounds {
   const deadlines = new Map<string, number>();
 
-  /** Frees the expired at the old end; each is looked at once, so this costs nothing in time. */
+  /** Evicts from the oldest end, in amortised constant time. */
   function forget(now: number): void {
     for (const [round, until] of deadlines) {
       if (until > now && deadlines.size < limit) return;

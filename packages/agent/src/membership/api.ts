@@ -11,21 +11,21 @@ import {
 } from '@trustmonitor/protocol';
 
 const TIMEOUT_MS = 15_000;
-const MAX_ANSWER_BYTES = 262_144;
+const MAX_RESPONSE_BYTES = 262_144;
 
-/** `ca`: the trusted authorities as PEM, if not the defaults. Throws what the API says, or `api.unreachable`. */
+/** `ca`: trusted authorities as PEM, if not the defaults. Throws the API's error, or `api.unreachable`. */
 export async function post<T>(url: URL, body: unknown, parser: Parser<T>, ca?: string): Promise<T> {
   const options = { method: 'POST', headers: { 'content-type': 'application/json' }, ca };
-  return parser.parseJson(await ask(url, options, JSON.stringify(body)), url.href);
+  return parser.parseJson(await fetchText(url, options, JSON.stringify(body)), url.href);
 }
 
 /** Accepts any certificate: only for a public file whose digest the caller checks. */
 export function getUnverified(url: URL): Promise<string> {
-  return ask(url, { rejectUnauthorized: false }, '');
+  return fetchText(url, { rejectUnauthorized: false }, '');
 }
 
 /** Follows no redirect: a token must not be carried elsewhere. */
-async function ask(url: URL, options: RequestOptions, body: string): Promise<string> {
+async function fetchText(url: URL, options: RequestOptions, body: string): Promise<string> {
   const { status, text } = await send(url, options, body);
   if (status < 200 || status > 299) throw refusalOf(url, status, text);
   return text;
@@ -50,7 +50,7 @@ async function send(
     const what = problem === null ? 'does not answer' : `cannot be trusted: ${problem}`;
     throw new TrustMonitorError('api.unreachable', `${url.origin} ${what}`, {
       where: url.origin,
-      hint: 'Is the coordinator’s API there, and can this machine reach it? Check --url.',
+      hint: 'Is the coordinator running, and reachable from this machine? Check --url.',
       cause,
     });
   }
@@ -61,7 +61,8 @@ async function boundedText(response: IncomingMessage): Promise<string> {
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Uint8Array>) {
     bytes += chunk.length;
-    if (bytes > MAX_ANSWER_BYTES) throw new Error(`the answer is longer than ${MAX_ANSWER_BYTES}`);
+    if (bytes > MAX_RESPONSE_BYTES)
+      throw new Error(`the answer is longer than ${MAX_RESPONSE_BYTES}`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString('utf8');
@@ -72,7 +73,7 @@ function refusalOf(url: URL, status: number, text: string): TrustMonitorError {
     const { code, detail, hint } = problemParser.parseJson(text);
     if (isKnown(code)) return new TrustMonitorError(code, detail, { hint });
   } catch {
-    // Not one of ours: a proxy's page, for one.
+    // Not a problem document: a proxy's error page, for example.
   }
   return new TrustMonitorError('api.unreachable', `${url.origin} answers with HTTP ${status}`, {
     where: url.href,

@@ -46,7 +46,7 @@ export async function writeAuthority(dataDirectory: string, pem: string | null):
   }
 }
 
-/** All that is trusted for the server; undefined for the defaults. */
+/** The authorities trusted for the server; undefined for the defaults. */
 export async function readAuthorities(dataDirectory: string): Promise<string | undefined> {
   const file = fileIn(dataDirectory);
   return existsSync(file) && !isOverridden()

@@ -1,11 +1,7 @@
 /**
- * What lets this agent into the broker, for a while at a time. It is renewed with the answers to
- * heartbeats; an agent that was away for longer than it lasts asks the coordinator's API.
- *
- *     none -- the broker has a list of users: nothing is ever renewed
- *     good -- half its time has passed: a heartbeat brings the next --> good
- *       |
- *       +-- nearly over, and no heartbeat brought one: asked for over HTTP --> good
+ * The agent's short-lived broker credential. After half its lifetime, a keepalive reply carries a
+ * new one; if none arrives before it is about to expire, it is renewed through the coordinator's
+ * API. A broker with a static user list needs no credential.
  */
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -25,14 +21,14 @@ import type { AgentKeys } from '../identity.ts';
 import { syncFolder, writeWhole } from '../spool/disk.ts';
 import { post } from './api.ts';
 
-/** With less left than this, and no heartbeat answered, the API is asked. */
-const LAST_CALL_MS = 5 * 60_000;
-const LOOK_EVERY_MS = 30_000;
+/** With less time left than this, the credential is renewed through the API. */
+const RENEW_BEFORE_MS = 5 * 60_000;
+const CHECK_INTERVAL_MS = 30_000;
 
-const answerParser = parserOf(CredentialResource, 'message.malformed');
+const responseParser = parserOf(CredentialResource, 'message.malformed');
 const fileIn = (dataDirectory: string): string => join(dataDirectory, 'keys', 'broker.jwt');
 
-/** Durable when it resolves. Throws `data.unwritable`, or `key.invalid` for what is none. */
+/** Durable when it resolves. Throws `data.unwritable`, or `key.invalid` for a malformed credential. */
 export async function writeCredential(dataDirectory: string, text: string): Promise<void> {
   readCredential(text);
   const file = fileIn(dataDirectory);
@@ -50,51 +46,51 @@ export interface CredentialOptions {
   readonly agent: string;
   /** Where the coordinator's API is; null where it is not configured. */
   readonly apiUrl: string | null;
-  /** The authorities trusted for it, as PEM, if not the defaults. */
+  /** The authorities trusted for the API, as PEM, if not the defaults. */
   readonly ca?: string | undefined;
   readonly keys: Pick<AgentKeys, 'identity' | 'nkeySeed'>;
   readonly log: Logger;
 }
 
-/** Its claims are read once: that checks a signature, which takes longer than a heartbeat's all else. */
-interface Kept extends CredentialClaims {
+/** Claims are cached: reading them verifies a signature, which costs more than a whole keepalive. */
+interface Stored extends CredentialClaims {
   readonly text: string;
 }
 
 export class Credential {
   readonly #options: CredentialOptions;
-  #kept: Kept | null;
+  #stored: Stored | null;
   #timer: NodeJS.Timeout | null = null;
   #onRenewed: () => void = () => undefined;
 
-  private constructor(options: CredentialOptions, kept: Kept | null) {
+  private constructor(options: CredentialOptions, stored: Stored | null) {
     this.#options = options;
-    this.#kept = kept;
+    this.#stored = stored;
   }
 
-  /** Reads what is kept, and has it renewed if it is nearly over; that may fail. */
+  /** Loads the stored credential, and tries to renew it if it is about to expire. */
   static async open(options: CredentialOptions): Promise<Credential> {
     const credential = new Credential(options, await read(fileIn(options.dataDirectory)));
-    await credential.#renewWhenLate();
+    await credential.#renewIfExpiring();
     return credential;
   }
 
-  /** For the broker; null where it has a list of users. */
+  /** Null if the broker has a static user list. */
   get text(): string | null {
-    return this.#kept?.text ?? null;
+    return this.#stored?.text ?? null;
   }
 
-  /** What a heartbeat says of it. */
+  /** As reported in keepalives. */
   get claims(): Beat['credential'] {
-    if (this.#kept === null) return undefined;
-    const { nkey, expiresAtMs } = this.#kept;
+    if (this.#stored === null) return undefined;
+    const { nkey, expiresAtMs } = this.#stored;
     return expiresAtMs === null ? undefined : { nkey, expiresAt: formatTimestamp(expiresAtMs) };
   }
 
-  /** Looks after it from now on. `onRenewed` is called when there is a newer one. */
+  /** Starts watching the expiry. `onRenewed` is called after each renewal. */
   start(onRenewed: () => void): void {
     this.#onRenewed = onRenewed;
-    this.#timer = setInterval(() => void this.#renewWhenLate(), LOOK_EVERY_MS);
+    this.#timer = setInterval(() => void this.#renewIfExpiring(), CHECK_INTERVAL_MS);
     this.#timer.unref();
   }
 
@@ -102,7 +98,7 @@ export class Credential {
     if (this.#timer !== null) clearInterval(this.#timer);
   }
 
-  /** Takes a newer one, as a heartbeat brings it. One that is not ours, or no newer, is nothing. */
+  /** Stores a renewed credential. Ignores one that is for another key, or not newer. */
   async take(text: string): Promise<void> {
     const { dataDirectory, keys, log } = this.#options;
     try {
@@ -110,26 +106,26 @@ export class Credential {
       const isOurs = nkey === keys.identity.nkeyPublic;
       if (!isOurs || !(this.#expiryOf(expiresAtMs) > this.#expiryOf(this.#expiresAtMs))) return;
       await writeCredential(dataDirectory, text);
-      this.#kept = { text, nkey, expiresAtMs };
+      this.#stored = { text, nkey, expiresAtMs };
       log.info({ expiresAt: this.claims?.expiresAt }, 'the broker’s credential is renewed');
       this.#onRenewed();
     } catch (error) {
-      log.error({ err: error }, 'a credential cannot be taken');
+      log.error({ err: error }, 'cannot store the renewed credential');
     }
   }
 
   get #expiresAtMs(): number | null {
-    return this.#kept === null ? 0 : this.#kept.expiresAtMs;
+    return this.#stored === null ? 0 : this.#stored.expiresAtMs;
   }
 
   #expiryOf(expiresAtMs: number | null): number {
     return expiresAtMs ?? Infinity;
   }
 
-  async #renewWhenLate(): Promise<void> {
+  async #renewIfExpiring(): Promise<void> {
     const { apiUrl, ca, network, agent, keys, log } = this.#options;
-    if (this.#kept === null || apiUrl === null) return;
-    if (this.#expiryOf(this.#expiresAtMs) - Date.now() > LAST_CALL_MS) return;
+    if (this.#stored === null || apiUrl === null) return;
+    if (this.#expiryOf(this.#expiresAtMs) - Date.now() > RENEW_BEFORE_MS) return;
     const at = formatTimestamp(Date.now());
     const signed = signWithNkey(
       keys.nkeySeed,
@@ -138,14 +134,14 @@ export class Credential {
     const request = { nkey: keys.identity.nkeyPublic, at, signature: encodeBase64(signed) };
     try {
       const url = new URL(`/v1/agents/${agent}/credential`, apiUrl);
-      await this.take((await post(url, request, answerParser, ca)).credential);
+      await this.take((await post(url, request, responseParser, ca)).credential);
     } catch (error) {
       log.warn({ err: error }, 'the broker’s credential cannot be renewed yet');
     }
   }
 }
 
-async function read(file: string): Promise<Kept | null> {
+async function read(file: string): Promise<Stored | null> {
   let text: string;
   try {
     text = (await readFile(file, 'utf8')).trim();

@@ -1,4 +1,4 @@
-/** Joining a network: keys are made here and stay here, their public halves are enrolled. */
+/** Joins a network. Keys are generated locally, and only the public keys are sent. */
 import { createHash } from 'node:crypto';
 import { signWithNkey } from '@trustmonitor/bus';
 import { encodeBase64, joinMessage, signJoin } from '@trustmonitor/evidence';
@@ -14,17 +14,17 @@ import { claimsOf } from './token.ts';
 const joinedParser = parserOf(JoinedResource, 'message.malformed');
 
 export interface JoinOptions {
-  /** Where the coordinator's API is; null: where the token says. */
+  /** URL of the coordinator's API; null to use the one in the token. */
   readonly apiUrl: string | null;
   readonly token: string;
-  /** The name that the agent wants. */
+  /** The requested agent name. */
   readonly agent: string;
   readonly dataDirectory: string;
 }
 
 /**
- * Asks to be enrolled, and keeps the answer in the data folder: the agent runs from there.
- * Asking again with the same token after an answer that was lost needs a new token.
+ * Enrols the agent and saves the response in its data folder. If the response is lost, a retry
+ * needs a new token.
  *
  * Throws `join.refused`, `agent.exists`, `api.unreachable`, `data.unwritable` and the like.
  */
@@ -50,7 +50,7 @@ export async function joinNetwork(options: JoinOptions): Promise<JoinedResource>
       agent: joined.agent,
       region: joined.region,
       natsUrl: joined.natsUrl,
-      // By the way that has just worked, whatever the coordinator thinks that it is called.
+      // Keep the URL that just worked, not the one that the coordinator advertises.
       apiUrl,
       logVkey: joined.logVkey,
     });
@@ -63,7 +63,7 @@ export async function joinNetwork(options: JoinOptions): Promise<JoinedResource>
 async function findServer({ apiUrl, token }: JoinOptions) {
   const claims = claimsOf(token);
   if (apiUrl !== null) {
-    // It may be a proxy that passes only the API on. The machine's own authorities then decide.
+    // The URL may be a proxy that forwards only the API. The default authorities then apply.
     return { apiUrl, authority: await fetchAuthority(apiUrl, claims?.ca).catch(() => null) };
   }
   if (claims !== null)

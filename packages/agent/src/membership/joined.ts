@@ -1,4 +1,4 @@
-/** What a network gave this agent when it joined: `agent.json` in its data folder. */
+/** The settings received at join time: `agent.json` in the data folder. */
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { encodeUtf8 } from '@trustmonitor/evidence';
@@ -48,7 +48,7 @@ export async function writeJoined(dataDirectory: string, joined: Joined): Promis
   }
 }
 
-/** The same as settings: what the environment says comes before it. */
+/** As environment variables, which the real environment overrides. */
 export function settingsOf(joined: Joined | null): Readonly<Record<string, string>> {
   if (joined === null) return {};
   return {

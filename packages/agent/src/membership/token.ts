@@ -1,4 +1,4 @@
-/** What a join token says about its network. */
+/** Reads the claims of a join token. */
 import { createHash } from 'node:crypto';
 import {
   JOIN_TOKEN_PATTERN,

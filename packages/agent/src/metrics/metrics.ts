@@ -1,21 +1,20 @@
-/** What the agent counts, for Prometheus. No monitor and no target is named. */
+/** The agent's Prometheus metrics. They name no monitors or targets. */
 import type { Result } from '@trustmonitor/protocol';
 import { Counter, Gauge, Registry, collectDefaultMetrics } from 'prom-client';
 
-/** What is read when somebody asks. */
+/** Sampled on each scrape. */
 export interface AgentState {
   readonly queued: number;
   readonly probing: number;
   readonly spooledBatches: number;
   readonly spoolBytes: number;
   readonly loopDelayUs: number;
-  /** Age of the oldest batch without a receipt; 0 without one. */
   readonly receiptLagMs: number;
-  /** Leaves of the newest cosigned checkpoint that it knows; null where it is no witness. */
+  /** Null if the agent is not a witness. */
   readonly witnessSize: number | null;
 }
 
-/** Gauges that end like counters. Each has a twin, by type, without the ending. */
+/** Gauges named like counters. Each also exists by type, without the suffix. */
 const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`);
 
 export class AgentMetrics {
@@ -46,7 +45,6 @@ export class AgentMetrics {
     }
   }
 
-  /** Each attempt of a job. */
   count(results: readonly Result[]): void {
     for (const { outcome, failure } of results) {
       this.#probes.inc({ outcome, class: failure?.class ?? 'none' });
@@ -65,8 +63,8 @@ interface Reading {
 }
 
 const GAUGES: readonly Reading[] = [
-  { name: 'jobs_queued', help: 'Jobs that wait for a probe.', read: ({ queued }) => queued },
-  { name: 'jobs_running', help: 'Jobs that are probed now.', read: ({ probing }) => probing },
+  { name: 'jobs_queued', help: 'Jobs waiting to be probed.', read: ({ queued }) => queued },
+  { name: 'jobs_running', help: 'Jobs being probed.', read: ({ probing }) => probing },
   {
     name: 'spool_batches',
     help: 'Batches kept on disk until they have a receipt.',
@@ -75,7 +73,7 @@ const GAUGES: readonly Reading[] = [
   { name: 'spool_bytes', help: 'Size of the spool on disk.', read: ({ spoolBytes }) => spoolBytes },
   {
     name: 'loop_delay_seconds',
-    help: 'Worst lateness of timers in the last one to two seconds.',
+    help: 'Maximum event-loop delay in the last one to two seconds.',
     read: ({ loopDelayUs }) => loopDelayUs / 1_000_000,
   },
   {
@@ -85,7 +83,7 @@ const GAUGES: readonly Reading[] = [
   },
   {
     name: 'witness_size',
-    help: 'Leaves of the newest cosigned checkpoint that it knows, where it witnesses a log.',
+    help: 'Leaves in the newest known cosigned checkpoint, if the agent is a witness.',
     read: ({ witnessSize }) => witnessSize,
   },
 ];

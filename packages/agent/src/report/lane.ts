@@ -1,16 +1,16 @@
 /**
- * The batches of one shard on their way to its coordinator, in order of the chain.
+ * Delivers one shard's batches to its coordinator, in chain order.
  *
  *     waiting    on disk only
  *       | fewer than `window` in flight
- *     in flight  published, perhaps into the void: sent again, with growing pauses, and at once
+ *     in flight  published, but possibly lost: resent with backoff, and at once
  *       |        when the broker or the coordinator is back
  *       | receipt
  *     done
  *
- * The window is the whole flow control: a coordinator that commits slowly receipts slowly, and is
- * sent no more than it can hold (PERFORMANCE: without one, intake collapses). Each shard has its
- * own, because each may have its own coordinator, and one that is gone must not hold up others.
+ * The window is the only flow control: a slow coordinator sends receipts slowly and so is never
+ * overloaded. Each shard has its own window, so that one lost coordinator does not block the
+ * others.
  */
 import type { KeptBatch } from '../spool/spool.ts';
 
@@ -24,10 +24,10 @@ export interface LaneOptions {
   readonly window: number;
   /** The message of a batch from disk; null when it is lost. */
   readonly read: (batch: KeptBatch) => Promise<Uint8Array | null>;
-  /** False, and nothing sent, while the broker is away. */
+  /** False if the broker is disconnected. */
   readonly send: (message: Uint8Array, isFirst: boolean) => boolean;
   /** Milliseconds to wait for a receipt after sending for the nth time. */
-  readonly patienceMs: (sendings: number) => number;
+  readonly patienceMs: (sendCount: number) => number;
 }
 
 /** A batch and its message, as it was sent. */
@@ -38,7 +38,7 @@ interface InFlight {
   readonly message: Uint8Array;
   wasSent: boolean;
   /** Since the broker or the coordinator came back. */
-  sendings: number;
+  sendCount: number;
   resendAt: number;
 }
 
@@ -46,7 +46,7 @@ export class Lane {
   readonly #options: LaneOptions;
   readonly #waiting: Outgoing[] = [];
   readonly #inFlight = new Map<number, InFlight>();
-  /** When each batch without a receipt came here, the oldest first. */
+  /** When each batch without a receipt was added, oldest first. */
   readonly #since = new Map<number, number>();
   #filling = false;
 
@@ -66,8 +66,8 @@ export class Lane {
   }
 
   /**
-   * Whether another batch would wait for receipts that are overdue. A full window alone says nothing: a
-   * burst fills it within the time that one receipt takes.
+   * Whether another batch would wait for overdue receipts. A full window is not enough to tell: a
+   * burst fills it within one round trip.
    */
   isBehind(now: number): boolean {
     const { window, patienceMs } = this.#options;
@@ -83,7 +83,7 @@ export class Lane {
     this.fill(now);
   }
 
-  /** The batch in flight with this number, if its digest fits; it is in flight no more. */
+  /** Removes and returns the in-flight batch with this number, if its digest matches. */
   receipted(seq: number, digest: string, now: number): Sent | null {
     const entry = this.#inFlight.get(seq);
     if (entry?.batch.digest !== digest) return null;
@@ -93,22 +93,22 @@ export class Lane {
     return entry;
   }
 
-  /** Sends again what has waited long enough for its receipt, oldest first. */
+  /** Resends batches whose receipts are overdue, oldest first. */
   resendDue(now: number): void {
     for (const entry of this.#inFlight.values()) {
       if (entry.resendAt <= now && !this.#send(entry, now)) return;
     }
   }
 
-  /** Sends again all that is in flight: what listens now did not listen before. */
+  /** Resends all in-flight batches, after a reconnect. */
   resendAll(now: number): void {
-    for (const entry of this.#inFlight.values()) entry.sendings = 0;
+    for (const entry of this.#inFlight.values()) entry.sendCount = 0;
     for (const entry of this.#inFlight.values()) {
       if (!this.#send(entry, now)) return;
     }
   }
 
-  /** Brings waiting batches in flight; one at a time, since a read must not overtake another. */
+  /** Fills the window. Disk reads are sequential, to preserve the order. */
   fill(now: number): void {
     if (this.#filling) return;
     while (this.#inFlight.size < this.#options.window) {
@@ -132,7 +132,7 @@ export class Lane {
   }
 
   #launch(batch: KeptBatch, message: Uint8Array, now: number): void {
-    const entry: InFlight = { batch, message, wasSent: false, sendings: 0, resendAt: now };
+    const entry: InFlight = { batch, message, wasSent: false, sendCount: 0, resendAt: now };
     this.#inFlight.set(batch.seq, entry);
     this.#send(entry, now);
   }
@@ -140,8 +140,8 @@ export class Lane {
   #send(entry: InFlight, now: number): boolean {
     if (!this.#options.send(entry.message, !entry.wasSent)) return false;
     entry.wasSent = true;
-    entry.sendings += 1;
-    entry.resendAt = now + this.#options.patienceMs(entry.sendings);
+    entry.sendCount += 1;
+    entry.resendAt = now + this.#options.patienceMs(entry.sendCount);
     return true;
   }
 }

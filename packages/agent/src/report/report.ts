@@ -1,4 +1,4 @@
-/** Kept batches to the coordinator, until each has its receipt. */
+/** Sends spooled batches to the coordinator until each has a receipt. */
 import { compress, onReceipt, sendBatch, type Bus } from '@trustmonitor/bus';
 import type { Receipt } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -12,29 +12,29 @@ export interface ReportOptions {
   readonly agent: string;
   readonly spool: Spool;
   /**
-   * Told of each batch with a receipt. The spool keeps it until `proven` names it; null where nobody asks the
-   * log for it, and it goes at once.
+   * Called for each committed batch, which stays in the spool until it is `proven`. Null if the
+   * agent is not a witness: batches are then removed at once.
    */
   readonly onCommitted: ((batch: KeptBatch, message: Uint8Array) => void) | null;
   readonly log: Logger;
 }
 
 /**
- * Batches of a shard in flight. With receipts after 100 ms (the p99 that intake is to reach) 8
- * carry 80 batches a second of each of 16 shards, twice what lingering 25 ms can make.
+ * In-flight batches per shard. With receipts after 100 ms (the p99 target), 8 carry 80 batches a
+ * second, twice what a 25 ms linger can produce.
  */
 const WINDOW = 8;
-const FIRST_PATIENCE_MS = 2_000;
-const LAST_PATIENCE_MS = 15_000;
+const MIN_BACKOFF_MS = 2_000;
+const MAX_BACKOFF_MS = 15_000;
 const SWEEP_MS = 250;
 /** A smaller batch gains little, and may be a failure that every coordinator must read at once. */
 const COMPRESS_FROM_BYTES = 8_192;
-/** Batches with a receipt that are kept until the log shows them: minutes of a busy agent. */
+/** Committed batches kept until their inclusion is proven: a few minutes' worth on a busy agent. */
 const MAX_UNPROVEN = 4_096;
-/** And no more than this share of the spool: what has no receipt needs the room. */
+/** Their maximum share of the spool: undelivered batches need the room. */
 const UNPROVEN_SHARE = 0.25;
-/** Agents that lost the coordinator together should not all try again together. */
-const PACE = 0.75 + Math.random() / 2;
+/** Keeps agents that lost the coordinator together from retrying together. */
+const JITTER = 0.75 + Math.random() / 2;
 
 export class Report {
   readonly #options: ReportOptions;
@@ -45,10 +45,10 @@ export class Report {
   readonly #subscription: { unsubscribe(): void };
   readonly #sweep: NodeJS.Timeout;
   readonly #onDrained: (() => void)[] = [];
-  /** Those that the log has yet to show, the oldest first, by digest. */
+  /** Committed batches without an inclusion proof, by digest, oldest first. */
   readonly #unproven = new Map<string, KeptBatch>();
 
-  /** Starts to listen for receipts, and sends what the last run has left in the spool. */
+  /** Subscribes to receipts, and sends the batches left by the previous run. */
   constructor(options: ReportOptions) {
     this.#options = options;
     this.#limited = limitLog(options.log);
@@ -85,20 +85,17 @@ export class Report {
     return [...this.#lanes.values()].reduce((lagMs, lane) => Math.max(lagMs, lane.lagMs(now)), 0);
   }
 
-  /** Takes batches that the spool has kept, in order of the chain. */
+  /** Adds spooled batches, in chain order. */
   add(batches: readonly NewBatch[]): void {
     for (const batch of batches) this.#push({ batch, message: batch.message });
   }
 
-  /** The log shows these batches: no restored database can be without them unnoticed. */
+  /** These batches are in the log, so a database restore cannot lose them unnoticed. */
   proven(digests: Iterable<string>): void {
-    for (const digest of digests) this.#letGo(digest);
+    for (const digest of digests) this.#release(digest);
   }
 
-  /**
-   * The log lacks these, though they have receipts: the coordinator's database was put back to before
-   * them. It is given them again; those that are not here any more are lost.
-   */
+  /** Resends committed batches that the log lacks after a database restore, if they are still spooled. */
   sendAgain(digests: Iterable<string>): void {
     for (const digest of digests) {
       const batch = this.#unproven.get(digest);
@@ -107,7 +104,7 @@ export class Report {
     }
   }
 
-  /** Sends all that is in flight again: the broker or the coordinator has come back. */
+  /** Resends all in-flight batches when the broker or coordinator is back. */
   resend(): void {
     const now = performance.now();
     for (const lane of this.#lanes.values()) lane.resendAll(now);
@@ -159,7 +156,7 @@ export class Report {
   #resendDue(): void {
     const now = performance.now();
     for (const lane of this.#lanes.values()) lane.resendDue(now);
-    this.#tellIfDrained();
+    this.#notifyIfDrained();
   }
 
   #receipted({ seq, batch: digest, status, reason, compression }: Receipt): void {
@@ -176,7 +173,7 @@ export class Report {
       this.#limited('refused', { batch: seq, digest, reason }, 'batch was refused and set aside');
       void spool.setAside(sent.batch);
     }
-    this.#tellIfDrained();
+    this.#notifyIfDrained();
   }
 
   #hold({ batch, message }: Sent, onCommitted: NonNullable<ReportOptions['onCommitted']>): void {
@@ -185,11 +182,11 @@ export class Report {
     for (const oldest of this.#unproven.keys()) {
       const { isCrowded } = this.#options.spool;
       if (this.#unproven.size <= MAX_UNPROVEN && !isCrowded(UNPROVEN_SHARE)) break;
-      this.#letGo(oldest);
+      this.#release(oldest);
     }
   }
 
-  #letGo(digest: string): void {
+  #release(digest: string): void {
     const batch = this.#unproven.get(digest);
     if (batch === undefined) return;
     this.#unproven.delete(digest);
@@ -205,12 +202,11 @@ export class Report {
     return null;
   }
 
-  #tellIfDrained(): void {
-    if (this.waiting === 0) for (const tell of this.#onDrained.splice(0)) tell();
+  #notifyIfDrained(): void {
+    if (this.waiting === 0) for (const notify of this.#onDrained.splice(0)) notify();
   }
 }
 
-/** Doubles up to a limit. */
-function patienceMs(sendings: number): number {
-  return PACE * Math.min(FIRST_PATIENCE_MS * 2 ** (sendings - 1), LAST_PATIENCE_MS);
+function patienceMs(sendCount: number): number {
+  return JITTER * Math.min(MIN_BACKOFF_MS * 2 ** (sendCount - 1), MAX_BACKOFF_MS);
 }

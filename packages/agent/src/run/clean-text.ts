@@ -1,19 +1,18 @@
 /**
- * Text from outside, made fit for signing and storing: PostgreSQL refuses U+0000 in text, and RFC
- * 8785 has no canonical form for a surrogate without its partner. Both become U+FFFD. Probes
- * should not let them through; one that does must not cost a whole batch.
+ * Sanitises external text for signing and storage. PostgreSQL rejects U+0000, and RFC 8785 has no
+ * canonical form for a lone surrogate; both become U+FFFD, so that neither can invalidate a batch.
  */
 
 // In unicode mode a whole pair is one code point, so only lone surrogates match.
-// eslint-disable-next-line no-control-regex -- NUL is what is looked for
-const UNFIT = /[\u0000\p{Surrogate}]/u;
-const ALL_UNFIT = new RegExp(UNFIT, 'gu');
+// eslint-disable-next-line no-control-regex -- matches NUL on purpose
+const INVALID = /[\u0000\p{Surrogate}]/u;
+const ALL_INVALID = new RegExp(INVALID, 'gu');
 
 export function cleanText(text: string): string {
-  return UNFIT.test(text) ? text.replaceAll(ALL_UNFIT, '\uFFFD') : text;
+  return INVALID.test(text) ? text.replaceAll(ALL_INVALID, '\uFFFD') : text;
 }
 
-/** A copy with every string clean, keys included; the value itself when all are. */
+/** Sanitises all strings, including keys. Copies nothing if they are already clean. */
 export function cleanStrings<T>(value: T): T {
   return clean(value) as T;
 }

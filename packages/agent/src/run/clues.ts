@@ -1,10 +1,10 @@
-/** What the failed answer itself said: in the vote where it may be published, else beside it. */
+/** Clues from a failed response: part of the vote if they may be published, otherwise a separate result. */
 import type { Attempt } from '@trustmonitor/probes';
 import type { Finding, Result } from '@trustmonitor/protocol';
 import type { AdmittedJob } from '../jobs/admit.ts';
 import { MAX_FINDINGS, findingsResult, type Reporter } from './results.ts';
 
-/** Whoever gets the evidence reads what votes hold: the author of the check has to want that. */
+/** Anyone with the evidence can read the votes, so the check must opt in. */
 function isPublic({ check: { definition } }: AdmittedJob): boolean {
   if (definition.type === 'journey') {
     return definition.journey.steps.every(({ http }) => http.captureBody === 'excerpt');
@@ -12,7 +12,7 @@ function isPublic({ check: { definition } }: AdmittedJob): boolean {
   return definition.type === 'http' && definition.http.captureBody === 'excerpt';
 }
 
-/** `found`: beside an earlier vote of the monitor, and of use while it fails. */
+/** `found`: findings from an earlier investigation of the same outage. */
 export function withFindings(
   job: AdmittedJob,
   attempts: readonly Attempt[],
@@ -24,7 +24,7 @@ export function withFindings(
   return findings.length === 0 ? attempts : attempts.with(-1, { ...last, findings });
 }
 
-/** A result of its own, for those who may read incidents; none where the vote has it, or is no failure. */
+/** The private clues of a failed vote, as a separate result that is shown only with the incident. */
 export function cluesBeside(
   job: AdmittedJob,
   attempts: readonly Attempt[],

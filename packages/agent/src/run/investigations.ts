@@ -1,14 +1,14 @@
 /**
- * What is looked for once a monitor fails, after its vote is on its way:
+ * Investigates the cause of a failure after its vote has been sent:
  *
  *     vote -> planned -> investigating -> reported, and kept for the next vote
  *                |
- *                v  (too many wait)
- *             left out
+ *                v  (queue full)
+ *             skipped
  *
- * Reported at once it reaches the incident; in the next vote it is part of the evidence. In an outage of
- * everything a few targets are looked into, and the others are left alone. Monitors that fail alike at
- * one target share one investigation.
+ * The immediate report reaches the incident; the next vote makes the findings part of the evidence.
+ * In a mass outage only a few targets are investigated. Monitors with the same failure at the same
+ * target share one investigation.
  */
 import { investigate, planFor, type Attempt, type Guard, type Plan } from '@trustmonitor/probes';
 import type { Finding, Result } from '@trustmonitor/protocol';
@@ -18,11 +18,11 @@ import { createQueue, type WorkQueue } from '../jobs/queue.ts';
 import { findingsResult, type Reporter } from './results.ts';
 
 const LIMITS = { concurrency: 2, capacity: 8 };
-/** The same failure of a target is not investigated again before that. */
-const REST_MS = 60_000;
-/** For the next votes of its monitor. */
-const KEPT_MS = 120_000;
-/** Behind the attempts of a job, and what its answer said. */
+/** Minimum time between investigations of the same failure at a target. */
+const COOLDOWN_MS = 60_000;
+/** How long findings are attached to the monitor's later votes. */
+const CACHE_MS = 120_000;
+/** An attempt number above those of a job's attempts and clues. */
 const ATTEMPT = 16;
 
 export interface InvestigationsOptions {
@@ -33,7 +33,7 @@ export interface InvestigationsOptions {
   readonly find?: typeof investigate;
 }
 
-interface Asker {
+interface Waiter {
   readonly job: AdmittedJob;
   readonly vote: Result;
 }
@@ -42,12 +42,12 @@ interface Case {
   readonly attempt: Attempt;
   readonly plan: Plan;
   readonly untilMs: number;
-  /** Those that wait for the findings, which are null until the investigation ends. */
-  readonly askers: Asker[];
+  /** Jobs waiting for the findings, which are null until the investigation ends. */
+  readonly waiters: Waiter[];
   findings: readonly Finding[] | null;
 }
 
-interface Kept {
+interface Cached {
   readonly findings: readonly Finding[];
   readonly untilMs: number;
 }
@@ -58,22 +58,22 @@ export class Investigations {
   readonly #closing = new AbortController();
   /** By target and failure. */
   readonly #cases = new Map<string, Case>();
-  readonly #kept = new Map<string, Kept>();
+  readonly #cache = new Map<string, Cached>();
 
   constructor(options: InvestigationsOptions) {
     this.#options = options;
     this.#queue = createQueue<Case>(
       LIMITS,
-      (one) => this.#look(one),
+      (one) => this.#investigate(one),
       ({ plan }, error) =>
         options.log.warn({ err: error, host: plan.host }, 'investigation failed'),
     );
   }
 
-  /** Returns at once. Only a vote of an agent that is fit to judge is looked into. */
+  /** Returns at once. Does nothing if the agent abstained as unhealthy. */
   begin(job: AdmittedJob, attempt: Attempt | undefined, vote: Result | undefined): void {
-    const isAsked = job.investigate === true && (job.resultFormat ?? 1) > 1;
-    if (!isAsked || attempt === undefined || vote?.outcome !== attempt.outcome) return;
+    const isRequested = job.investigate === true && (job.resultFormat ?? 1) > 1;
+    if (!isRequested || attempt === undefined || vote?.outcome !== attempt.outcome) return;
     const plan = planFor(job.check.definition, attempt, job.tracePath === true);
     if (plan === null) return;
     const now = performance.now();
@@ -84,23 +84,23 @@ export class Investigations {
       const opened = {
         attempt,
         plan,
-        untilMs: now + REST_MS,
-        askers: [{ job, vote }],
+        untilMs: now + COOLDOWN_MS,
+        waiters: [{ job, vote }],
         findings: null,
       };
       if (this.#queue.offer(opened)) this.#cases.set(key, opened);
     } else {
-      known.askers.push({ job, vote });
+      known.waiters.push({ job, vote });
       // After the vote, which the caller is about to report.
       setImmediate(() => this.#report(known));
     }
   }
 
-  /** What was found for this outage of the job's monitor. A job that investigates may begin another. */
+  /** Findings for the monitor's current outage. A job that requests an investigation resets them. */
   of({ monitor, investigate: isFirst }: AdmittedJob): readonly Finding[] {
-    if (isFirst === true) this.#kept.delete(monitor);
-    const kept = this.#kept.get(monitor);
-    return kept === undefined || kept.untilMs < performance.now() ? [] : kept.findings;
+    if (isFirst === true) this.#cache.delete(monitor);
+    const cached = this.#cache.get(monitor);
+    return cached === undefined || cached.untilMs < performance.now() ? [] : cached.findings;
   }
 
   async close(): Promise<void> {
@@ -109,23 +109,23 @@ export class Investigations {
     await this.#queue.idle();
   }
 
-  async #look(one: Case): Promise<void> {
+  async #investigate(one: Case): Promise<void> {
     const { guard, find = investigate } = this.#options;
     const { signal } = this.#closing;
     one.findings = await find(one.plan, one.attempt, { guard, signal });
-    forget(this.#kept, ({ untilMs }) => untilMs <= performance.now());
+    forget(this.#cache, ({ untilMs }) => untilMs <= performance.now());
     this.#report(one);
   }
 
-  #report({ findings, askers }: Case): void {
+  #report({ findings, waiters }: Case): void {
     if (findings === null || this.#closing.signal.aborted) return;
     const { reporter, onFound } = this.#options;
-    for (const { job, vote } of askers.splice(0)) {
+    for (const { job, vote } of waiters.splice(0)) {
       const place = { attempt: ATTEMPT, selfCheck: vote.selfCheck };
       const result = findingsResult(job, findings, place, reporter);
       if (result === null) continue;
-      const untilMs = performance.now() + KEPT_MS;
-      if (vote.outcome === 'down') this.#kept.set(job.monitor, { findings, untilMs });
+      const untilMs = performance.now() + CACHE_MS;
+      if (vote.outcome === 'down') this.#cache.set(job.monitor, { findings, untilMs });
       onFound(job, [result]);
     }
   }

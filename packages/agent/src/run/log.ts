@@ -1,4 +1,4 @@
-/** What the log says of a probe: enough to find its round, its trace and why. */
+/** Log lines for probes, with the ids needed to find the round and its trace. */
 import { traceIdOf, type Result } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { AdmittedJob } from '../jobs/admit.ts';

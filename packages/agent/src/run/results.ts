@@ -1,8 +1,8 @@
 /**
- * What a job's attempts become: one result each, of which only the last votes.
+ * Turns each attempt of a job into a result. Only the last one votes.
  *
- * Times in results are this machine's wall clock, uncorrected even where we know that it is off:
- * that agents' clocks owe nothing to the coordinator is what contradicts a backdated round.
+ * Timestamps use the local wall clock without skew correction: independent agent clocks are what
+ * exposes a backdated round.
  */
 import type { Attempt } from '@trustmonitor/probes';
 import {
@@ -19,10 +19,9 @@ import type { AdmittedJob } from '../jobs/admit.ts';
 import type { Fitness } from '../vitals/vitals.ts';
 import { cleanStrings } from './clean-text.ts';
 
-/** Of one result. */
+/** Per result. */
 export const MAX_FINDINGS = 16;
 
-/** Who reports. */
 export interface Reporter {
   readonly network: string;
   readonly agent: string;
@@ -30,10 +29,8 @@ export interface Reporter {
 }
 
 /**
- * The results of a job in order of attempt, each of its schema.
- *
- * An agent that is not fit to judge abstains with its vote; what the attempts saw stays as it
- * was. A probe that reports what no result may hold is a fault of ours: an abstention.
+ * A job's validated results, in attempt order. An unhealthy agent abstains in its vote and leaves
+ * earlier attempts unchanged. An attempt that violates the schema also becomes an abstention.
  */
 export function resultsOf(
   job: AdmittedJob,
@@ -50,23 +47,20 @@ export function resultsOf(
   });
 }
 
-/** The one result of a job that was not run, for want of room. */
+/** The result of a job that was skipped because of overload. */
 export function abstention(job: AdmittedJob, fitness: Fitness, reporter: Reporter): Result {
   const place = { attempt: 1, final: true, selfCheck: fitness.selfCheck };
-  return compose(job, nothingSeen(Date.now(), fitness.unfit), place, reporter);
+  return compose(job, emptyAttempt(Date.now(), fitness.unfit), place, reporter);
 }
 
-/**
- * What was found beside the vote of a job: a further attempt that asks nobody and votes nothing. The
- * coordinator shows it with the incident.
- */
+/** A non-voting result that carries only findings. The coordinator shows it with the incident. */
 export function findingsResult(
   job: AdmittedJob,
   findings: readonly Finding[],
   { attempt, selfCheck }: Pick<Place, 'attempt' | 'selfCheck'>,
   reporter: Reporter,
 ): Result | null {
-  const seen = { ...nothingSeen(Date.now(), null), findings: findings.slice(0, MAX_FINDINGS) };
+  const seen = { ...emptyAttempt(Date.now(), null), findings: findings.slice(0, MAX_FINDINGS) };
   const result = cleanStrings(compose(job, seen, { attempt, selfCheck, final: false }, reporter));
   return findings.length > 0 && result.v > 1 && resultParser.check(result) ? result : null;
 }
@@ -107,7 +101,7 @@ function composeV2(job: AdmittedJob, attempt: Attempt, place: Place, reporter: R
   };
 }
 
-/** The agent's own trouble takes the vote's place; what the probe made of it stays readable. */
+/** Replaces the vote with an abstention, keeping the probe's outcome in the detail. */
 function unfit(attempt: Attempt, own: Failure): Attempt {
   const saw =
     attempt.failure === null ? 'up' : `${attempt.failure.class}: ${attempt.failure.detail}`;
@@ -116,12 +110,12 @@ function unfit(attempt: Attempt, own: Failure): Attempt {
 }
 
 function faulty(job: AdmittedJob, place: Place, reporter: Reporter): Result {
-  const detail = 'the probe reported what no result may hold';
+  const detail = 'the probe produced an invalid result';
   const failure: Failure = { class: 'internal_error', attribution: 'self', detail };
-  return compose(job, nothingSeen(Date.now(), failure), place, reporter);
+  return compose(job, emptyAttempt(Date.now(), failure), place, reporter);
 }
 
-function nothingSeen(startedAtMs: number, failure: Failure | null): Attempt {
+function emptyAttempt(startedAtMs: number, failure: Failure | null): Attempt {
   const none = null;
   return {
     startedAtMs,

@@ -1,4 +1,4 @@
-/** One job from probe to results, under the job's one deadline. */
+/** Runs one job, from probe to results, within its deadline. */
 import { randomBytes } from 'node:crypto';
 import type { Attempt, Guard, PluginHost, ProbeContext } from '@trustmonitor/probes';
 import { traceIdOf, type CheckDefinition, type Result } from '@trustmonitor/protocol';
@@ -17,11 +17,9 @@ export type CheckRunner = (check: CheckDefinition, context: ProbeContext) => Pro
 export interface RunnerOptions {
   readonly runCheck: CheckRunner;
   readonly guard: Guard;
-  /** The programs that the operator has listed. */
   readonly pluginHost: PluginHost;
   readonly vitals: Vitals;
   readonly reporter: Reporter;
-  /** Takes the spans of each probe. */
   readonly tracing: Pick<Tracing, 'record'>;
   readonly investigations: Pick<Investigations, 'begin' | 'of'>;
 }
@@ -35,8 +33,8 @@ export interface Runner {
 
 export function createRunner(options: RunnerOptions): Runner {
   const { runCheck, guard, pluginHost, vitals, reporter, tracing, investigations } = options;
-  // One controller per job: a thousand listeners on one signal cost 20 us for each that comes.
-  const underWay = new Set<AbortController>();
+  // One controller per job: with a thousand listeners on one signal, adding another takes 20 us.
+  const running = new Set<AbortController>();
   const nextSpanId = spanIds();
   const userAgent = `TrustMonitor/${AGENT_VERSION} (region ${reporter.region})`;
 
@@ -49,7 +47,7 @@ export function createRunner(options: RunnerOptions): Runner {
       signal,
       guard,
       pluginHost,
-      // Sampled: whether it is kept is for the collector to say.
+      // Always sampled: the collector decides what to keep.
       traceparent: `00-${traceIdOf(job.round)}-${spanId}-01`,
       userAgent,
       secrets: job.secrets,
@@ -62,7 +60,7 @@ export function createRunner(options: RunnerOptions): Runner {
       beganAt: probeBeganAt,
       failure: last?.failure ?? null,
       timeoutMs: timedOut ? last.timeoutMs : null,
-      asksAnew: job.recheckCanaries === true,
+      recheckCanaries: job.recheckCanaries === true,
     });
     const results = resultsOf(
       job,
@@ -78,27 +76,24 @@ export function createRunner(options: RunnerOptions): Runner {
   return {
     async run(job) {
       if (performance.now() >= job.deadlineAt) {
-        const fitness = vitals.overloaded('the job waited here past its deadline');
+        const fitness = vitals.overloaded('the job expired in the queue');
         return [abstention(job, fitness, reporter)];
       }
       const controller = new AbortController();
-      underWay.add(controller);
+      running.add(controller);
       try {
         return await probe(job, controller.signal);
       } finally {
-        underWay.delete(controller);
+        running.delete(controller);
       }
     },
     abandon() {
-      for (const controller of underWay) controller.abort();
+      for (const controller of running) controller.abort();
     },
   };
 }
 
-/**
- * Ids of spans: a probe's is sent to its target, in the trace of its round. Each is a number that no
- * other process starts at (random bytes for each take 20 us).
- */
+/** A random prefix per process and a counter, because random bytes for each span take 20 us. */
 function spanIds(): () => string {
   const start = randomBytes(4).toString('hex');
   let spans = 0;

@@ -10,7 +10,7 @@ const PHASES = [
   ['transfer', 'transferUs'],
 ] as const;
 
-/** `spanId`: what the target was sent in `traceparent`. None for a job without results. */
+/** `spanId`: the id sent to the target in `traceparent`. */
 export function spansOfProbe(
   job: Pick<Job, 'round' | 'monitor' | 'region'>,
   spanId: string,
@@ -23,7 +23,7 @@ export function spansOfProbe(
   const probe: Span = {
     traceId: traceIdOf(job.round),
     spanId,
-    // Of a check that is run once there is no round, and so no span of a coordinator.
+    // A one-off check has no round, and so no coordinator span.
     parentSpanId: isOneOff(job) ? null : jobSpanId(job.round, job.region),
     name: 'probe',
     kind: 'client',

@@ -1,17 +1,17 @@
-/** A bounded folder for what is of no use to the agent but may tell a person something. */
+/** A size-limited folder for refused or damaged files, kept for troubleshooting. */
 import { readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureFolder } from '../data-directory.ts';
 
 export interface Aside {
-  /** Names of what lies there, oldest first. */
+  /** File names, oldest first. */
   readonly names: readonly string[];
   write(name: string, bytes: Uint8Array): Promise<void>;
-  /** Moves a file of the same file system in. */
+  /** Moves a file in from the same file system. */
   take(path: string, name: string): Promise<void>;
 }
 
-/** Opens the folder; when it holds more than `maxBytes`, its oldest files go (names sort by age). */
+/** Beyond `maxBytes`, the oldest files are deleted (names sort by age). */
 export async function openAside(folder: string, maxBytes: number): Promise<Aside> {
   await ensureFolder(folder);
   const files = await listFiles(folder);
@@ -21,7 +21,7 @@ export async function openAside(folder: string, maxBytes: number): Promise<Aside
     const { size: bytes } = await stat(join(folder, name));
     files.push({ name, bytes });
     total += bytes;
-    // The newest stays, however large: it may be what the chain continues from.
+    // Always keep the newest: the chain may continue from it.
     while (total > maxBytes && files.length > 1) {
       const oldest = files.shift();
       if (oldest === undefined) return;

@@ -1,9 +1,9 @@
-/** Files that are whole or not there, and stay through a power cut. */
+/** Atomic, durable file writes. */
 import { open, rename, rm } from 'node:fs/promises';
 
 /**
- * Writes a draft beside `path`, syncs it and gives it its name. The name itself is durable only
- * after `syncFolder`. On an error nothing is left behind.
+ * Writes a temporary file, syncs it and renames it. The rename is durable only after `syncFolder`.
+ * Leaves nothing behind on error.
  */
 export async function writeWhole(path: string, bytes: Uint8Array): Promise<void> {
   const draft = `${path}.tmp`;
@@ -22,7 +22,7 @@ export async function writeWhole(path: string, bytes: Uint8Array): Promise<void>
   }
 }
 
-/** Makes names that were given in this folder durable. */
+/** Makes renames in this folder durable. */
 export async function syncFolder(folder: string): Promise<void> {
   // Windows cannot open a folder, and journals renames by itself.
   if (process.platform === 'win32') return;
@@ -34,7 +34,7 @@ export async function syncFolder(folder: string): Promise<void> {
   }
 }
 
-/** Reads `length` bytes at `offset`; fewer when the file ends before. */
+/** Reads up to `length` bytes at `offset`. */
 export async function readSlice(path: string, offset: number, length: number): Promise<Buffer> {
   const file = await open(path, 'r');
   try {

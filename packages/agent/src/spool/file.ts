@@ -1,5 +1,5 @@
 /**
- * The bytes and the name of a spool file, which holds the batches of one seal:
+ * Format and name of a spool file, which holds the batches of one seal:
  *
  *     trustmonitor-spool-1 <SHA-256 of the next line>
  *     [{"seq":41,"shard":7,"digest":"...","bytes":5120,"sha256":"..."},...]
@@ -7,8 +7,8 @@
  *
  *     0000000000000041-0000000000000043-<digest of batch 43>.spool
  *
- * The name alone carries the chain: even of a file that is damaged we know which numbers were
- * used and what the next batch must point to.
+ * The name records the chain, so even a damaged file shows which numbers were used and what the
+ * next batch must point to.
  */
 import { digestOf } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
@@ -53,14 +53,14 @@ const decoder = new TextDecoder();
 
 export const sha256Hex = (bytes: Uint8Array): string => digestOf(bytes, nodeVerifier.sha256);
 
-/** Name of the file for these batches, which are one run of the chain. */
+/** The batches must be consecutive. */
 export function fileName(batches: readonly NewBatch[]): string {
   const [first, last] = [batches[0], batches.at(-1)];
   if (first === undefined || last === undefined) throw new RangeError('no batches to name');
   return `${digits(first.seq)}-${digits(last.seq)}-${last.digest}.spool`;
 }
 
-/** The end of the chain that a name tells, or null for a name that is not ours. */
+/** Null if the name is not that of a spool file. */
 export function headOfName(name: string): ChainHead | null {
   const match = NAME.exec(name);
   return match === null ? null : { seq: Number(match[2]), digest: match[3] ?? '' };
@@ -79,14 +79,14 @@ export function encodeFile(batches: readonly NewBatch[]): {
   return { bytes, content: { entries, bodyStart: head.length } };
 }
 
-/** Reads a whole file back; null when any byte of it is not as it was written. */
+/** Null if any byte is corrupt. */
 export function decodeFile(bytes: Uint8Array): SpoolFileContent | null {
   const firstEnd = bytes.indexOf(NEWLINE);
   const secondEnd = bytes.indexOf(NEWLINE, firstEnd + 1);
   if (firstEnd < 0 || secondEnd < 0) return null;
   const line = bytes.subarray(firstEnd + 1, secondEnd);
   if (decoder.decode(bytes.subarray(0, firstEnd)) !== `${MAGIC} ${sha256Hex(line)}`) return null;
-  // The line has the digest that we wrote, so it is what `encodeFile` made.
+  // The digest matches, so `encodeFile` wrote this line.
   const entries = JSON.parse(decoder.decode(line)) as SpoolEntry[];
   let offset = secondEnd + 1;
   for (const entry of entries) {

@@ -1,7 +1,7 @@
 /**
- * Sealed batches on disk until the coordinator has stored them, and the end of their chain.
+ * Stores sealed batches until the coordinator has committed them, and tracks the head of the chain.
  *
- * The states of a batch, and what each takes to leave:
+ * The states of a batch:
  *
  *     sealed    in memory only; its number is not taken yet
  *       | draft written and synced, renamed, folder synced
@@ -9,26 +9,24 @@
  *       | receipt `committed`        | receipt `refused`
  *     settled   may be removed     set aside   copied to refused/, then settled
  *
- * Where a crash strikes, and what the next start finds:
+ * What the next start finds after a crash:
  *
- *     before the rename     a draft, which is removed. Nobody has seen those batches, so their
- *                           numbers are given to others.
+ *     before the rename     a draft, which is removed. Its batches were never sent, so their
+ *                           numbers are reused.
  *     after the rename      the file, whole. It is published, perhaps for a second time:
  *                           receivers know a batch by its digest.
  *     between receipt and   the same: published and receipted again.
  *     removal
  *
- * So no number is used twice for different bytes and none is left out. The newest file stays even
- * when all of it is settled, because its name is the end of the chain; there is no second file
- * that could disagree. The keys lie beside this folder: whoever deletes it must delete them too,
- * or the agent starts a second chain under the same key.
+ * So no number is skipped or used for two different batches. The newest file stays even when fully
+ * settled, because its name is the only record of the chain head. If this folder is deleted, the
+ * keys must be deleted too, or the agent starts a second chain under the same key.
  *
- * One file holds all batches of one seal, up to one per shard, because the disk asks per file: on
- * ext4 (2 cores, Node 20) a durable file takes 2 to 3 ms and 1.1 ms of CPU, whatever its size up
- * to 60 kB. With a file per batch, 2,000 results a second (640 batches of 16 shards) would take
- * over half a core; with one per seal they take 5 %. Without syncing a file takes 0.1 ms, but a
- * power cut could then take back numbers that had been published, and their second use would look
- * like a rewritten past.
+ * One file holds all batches of a seal, because the cost is per file: on ext4 (2 cores, Node 20) a
+ * durable file of up to 60 kB takes 2 to 3 ms and 1.1 ms of CPU. With a file per batch, 2,000
+ * results a second (640 batches, 16 shards) would take over half a core; with one per seal they
+ * take 5 %. An unsynced file takes 0.1 ms, but after a power cut published numbers could be reused,
+ * which looks like rewritten history.
  *
  * Removals are not synced: a file that comes back is sent, and receipted, again.
  */
@@ -69,7 +67,7 @@ interface Place {
 
 const SYNC_RETRY_MS = 1_000;
 
-/** What is set aside may take this share of the spool's size, in each of its two folders. */
+/** Size limit of refused/ and of damaged/, as a share of the spool's. */
 const ASIDE_SHARE = 0.125;
 
 export class Spool {
@@ -122,7 +120,7 @@ export class Spool {
     return this.#bytes;
   }
 
-  /** Whether its files take more than this share of what they may. */
+  /** Whether the files exceed this share of the size limit. */
   readonly isCrowded = (share: number): boolean => this.#bytes > share * this.#maxBytes;
 
   /** Batches whose receipt is outstanding, oldest first. */
@@ -131,11 +129,11 @@ export class Spool {
   }
 
   /**
-   * Keeps the batches of one seal, which continue the chain; resolves when they may be published.
+   * Writes the batches of one seal. Resolves when they may be published.
    *
-   * When it throws (`data.unwritable`: the spool or the disk is full, or fails) nothing was kept
-   * and the chain stands where it stood. After the rename there is no way back, because the file
-   * may be found by the next start: then only syncing is left, and it is tried until it works.
+   * If it throws (`data.unwritable`), nothing was written and the chain is unchanged. The rename
+   * cannot be undone, since the next start may find the file, so the sync after it is retried until
+   * it succeeds.
    */
   async keep(batches: readonly NewBatch[]): Promise<readonly KeptBatch[]> {
     const { bytes, content } = encodeFile(batches);
@@ -157,7 +155,7 @@ export class Spool {
     return content.entries;
   }
 
-  /** The message of a batch; null when its file is damaged, which is then put aside. */
+  /** The message of a batch; null if it is damaged, which also settles it. */
   async read({ seq }: KeptBatch): Promise<Uint8Array | null> {
     const place = this.#places.get(seq);
     if (place === undefined) return null;
@@ -170,7 +168,7 @@ export class Spool {
     return null;
   }
 
-  /** Notes that nothing is left to do for a batch; its file goes with the last one in it. */
+  /** Marks a batch as done. A file is removed with its last batch. */
   settle({ seq }: KeptBatch): void {
     const place = this.#places.get(seq);
     if (place === undefined) return;
@@ -179,7 +177,7 @@ export class Spool {
     if (place.file.unsettled === 0 && place.file !== this.#headFile) this.#remove(place.file);
   }
 
-  /** Keeps a refused batch where a person can look at it, and settles it. */
+  /** Copies a refused batch for inspection, and settles it. */
   async setAside(batch: KeptBatch): Promise<void> {
     const message = await this.read(batch);
     if (message === null) return;
@@ -209,7 +207,7 @@ export class Spool {
     this.#adoptDamagedHead();
   }
 
-  /** A damaged file's numbers were used: the chain goes on after them. */
+  /** A damaged file's numbers were used, so the chain continues after them. */
   #adoptDamagedHead(): void {
     for (const name of this.#damaged.names) {
       const head = headOfName(name);
@@ -255,7 +253,7 @@ export class Spool {
   #full(): TrustMonitorError {
     return new TrustMonitorError('data.unwritable', 'the spool is full', {
       where: this.#folder,
-      hint: 'Is the coordinator away? TM_SPOOL_MAX_BYTES sets the size.',
+      hint: 'Is the coordinator down? TM_SPOOL_MAX_BYTES sets the size.',
     });
   }
 }

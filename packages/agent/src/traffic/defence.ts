@@ -26,7 +26,7 @@ interface Service {
   readonly privacy: Privacy;
 }
 
-const LOOK_EVERY_MS = 5_000;
+const SCAN_INTERVAL_MS = 5_000;
 const SETTLE_MS = 1_000;
 const KEY_BYTES = 32;
 
@@ -36,8 +36,8 @@ export class Defence {
   readonly #services: readonly Service[];
   readonly #file: BaselinesFile;
   readonly #floods = new Map<LogSource, string>();
-  #lookedAtMs = -Infinity;
-  #looking: Promise<void> | null = null;
+  #scannedAtMs = -Infinity;
+  #scanning: Promise<void> | null = null;
 
   private constructor(
     options: DefenceOptions,
@@ -61,7 +61,7 @@ export class Defence {
     );
     const file = baselinesFile(folder, log);
     const baselines = new Map(Object.entries((await file.read()) ?? {}));
-    // A service has the settings of its source with `ban`, or else of its first.
+    // A service uses the settings of its source with `ban`, or else those of its first source.
     const ranked = [...sources.toReversed(), ...sources.filter(({ ban }) => ban !== null)];
     const leading = new Map(ranked.map((source) => [source.service, source]));
     const services = [...leading.values()].map((source) => ({
@@ -77,7 +77,7 @@ export class Defence {
     return new Map(this.#services.map(({ source, watch }) => [source.service, watch]));
   }
 
-  /** Ongoing floods, in words that may leave this machine. */
+  /** Descriptions of ongoing floods, with the privacy settings applied. */
   get floods(): ReadonlyMap<LogSource, string> {
     return this.#floods;
   }
@@ -85,28 +85,28 @@ export class Defence {
   /** In the background: a slow name server or ban helper must not delay reports. */
   lookIfDue(): void {
     const { clock, log } = this.#options;
-    if (Math.abs(clock.now() - this.#lookedAtMs) < LOOK_EVERY_MS) return;
-    this.#looking ??= this.look()
+    if (Math.abs(clock.now() - this.#scannedAtMs) < SCAN_INTERVAL_MS) return;
+    this.#scanning ??= this.look()
       .catch((error: unknown) => log.error({ err: error }, 'cannot look for floods'))
-      .finally(() => (this.#looking = null));
+      .finally(() => (this.#scanning = null));
   }
 
-  /** Gives a running look a moment to finish. */
+  /** Waits briefly for a running scan. */
   async settle(): Promise<void> {
-    if (this.#looking !== null) await finishesWithin(SETTLE_MS, this.#looking);
+    if (this.#scanning !== null) await finishesWithin(SETTLE_MS, this.#scanning);
   }
 
   async look(): Promise<void> {
     const { clock, log } = this.#options;
-    this.#lookedAtMs = clock.now();
+    this.#scannedAtMs = clock.now();
     for (const { source, watch, privacy } of this.#services) {
       const { service } = source;
       const sighting = watch.look(clock.now());
-      const words = sightingWords(sighting, privacy);
-      if (words !== null) {
+      const description = sightingWords(sighting, privacy);
+      if (description !== null) {
         if (!this.#floods.has(source))
-          log.warn({ service }, sightingWords(sighting, IN_FULL) ?? words);
-        this.#floods.set(source, words);
+          log.warn({ service }, sightingWords(sighting, IN_FULL) ?? description);
+        this.#floods.set(source, description);
       } else if (this.#floods.delete(source)) {
         log.info({ service }, 'the flood of requests is over');
       }

@@ -1,4 +1,4 @@
-/** One log, and the services whose requests are in it: each line counts for the first that it fits. */
+/** Reads one log, and attributes each line to the first source that matches. */
 import type { Logger } from 'pino';
 import type { FloodWatch } from './floods/flood-watch.ts';
 import { Follower } from './follow/follower.ts';
@@ -17,7 +17,7 @@ export interface TrafficClock {
 }
 
 export interface LogReaderOptions {
-  /** All of one log, in the order of the settings; one at least. */
+  /** The sources that share this log, in configured order. */
   readonly sources: readonly [LogSource, ...LogSource[]];
   readonly positions: readonly Position[] | null;
   readonly sums: Sums;
@@ -27,7 +27,7 @@ export interface LogReaderOptions {
   readonly log: Logger;
 }
 
-/** Of a line that fits no format: enough to see what it is. */
+/** How much of an unparsable line is logged. */
 const EXCERPT_CHARS = 200;
 
 export class LogReader {
@@ -35,7 +35,7 @@ export class LogReader {
   readonly #sources: readonly Matcher[];
   readonly #read: LineReader;
   readonly #follower: Follower;
-  #isUnreadSaid = false;
+  #hasWarned = false;
 
   constructor(options: LogReaderOptions) {
     const { sources, positions, log } = options;
@@ -58,12 +58,12 @@ export class LogReader {
     return this.#follower.positions;
   }
 
-  /** False where there is more to read. */
-  poll(mayGoOn: () => boolean): Promise<boolean> {
-    return this.#follower.poll(mayGoOn);
+  /** False if more remains to be read. */
+  poll(shouldContinue: () => boolean): Promise<boolean> {
+    return this.#follower.poll(shouldContinue);
   }
 
-  /** Notes that the log was read up to now, for those without a request. */
+  /** Records that the log was read up to now, even for sources without requests. */
   touch(): void {
     const { sources, sums, clock } = this.#options;
     if (this.#follower.isReading) for (const source of sources) sums.touch(source, clock.now());
@@ -92,11 +92,11 @@ export class LogReader {
       this.#noteUnread(line);
       return;
     }
-    const found = this.#sources.find(({ fits }) => fits(request));
+    const found = this.#sources.find(({ matches }) => matches(request));
     if (found === undefined) return;
     const { clock, sums } = this.#options;
     const nowMs = clock.now();
-    // A proxy whose clock is ahead has no requests of the future.
+    // Clamp to now, in case the proxy's clock is ahead.
     const atMs = request.atMs === null ? nowMs : Math.min(clock.at(request.atMs), nowMs);
     // Probes are not users: one can fail while the other succeeds.
     if (!isProbe(request)) sums.add(found.source, atMs, request);
@@ -108,8 +108,8 @@ export class LogReader {
   #noteUnread(line: string): void {
     const { sources, sums, clock, log } = this.#options;
     sums.addUnread(sources[0], clock.now());
-    if (this.#isUnreadSaid) return;
-    this.#isUnreadSaid = true;
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
     const excerpt = line.slice(0, EXCERPT_CHARS);
     log.warn({ path: this.path, line: excerpt }, 'a line fits no known format; more are counted');
   }
@@ -117,20 +117,20 @@ export class LogReader {
 
 interface Matcher {
   readonly source: LogSource;
-  readonly fits: (request: LoggedRequest) => boolean;
+  readonly matches: (request: LoggedRequest) => boolean;
 }
 
 function matcherOf(source: LogSource): Matcher {
   const wanted = source.match.map(([name, texts]) => [name, texts.map(patternOf)] as const);
-  const fits = (request: LoggedRequest): boolean =>
+  const matches = (request: LoggedRequest): boolean =>
     wanted.every(([name, patterns]) => {
       const value = request.field(name);
       return value !== null && patterns.some((pattern) => pattern(value));
     });
-  return { source, fits };
+  return { source, matches };
 }
 
-/** `10.0.0.7:*`: a star stands for any text. */
+/** `10.0.0.7:*`: `*` matches any text. */
 function patternOf(text: string): (value: string) => boolean {
   const [first = '', ...others] = text.split('*');
   if (others.length === 0) return (value) => value === text;

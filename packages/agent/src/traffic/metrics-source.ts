@@ -1,4 +1,4 @@
-/** A service's own metrics: read twice, what they have grown by is what happened between. */
+/** Scrapes a service's metrics, and counts the increase between scrapes. */
 import type { Logger } from 'pino';
 import type { MetricsSource } from './settings.ts';
 import type { Sums } from './sums.ts';
@@ -13,12 +13,12 @@ export interface MetricsReaderOptions {
   readonly log: Logger;
 }
 
-const LIMIT_MS = 3_000;
+const TIMEOUT_MS = 3_000;
 const MAX_BYTES = 32 * 1024 * 1024;
 const PROTOBUF = 'application/vnd.google.protobuf';
 const ACCEPT = `${PROTOBUF};proto=io.prometheus.client.MetricFamily;encoding=delimited;q=0.9,text/plain;version=0.0.4;q=0.5`;
 
-/** Histograms of requests under the names in use; the first that is there counts. */
+/** Common names of request histograms; the first one found is used. */
 const LATENCIES = [
   'http_server_request_duration_seconds',
   'http_request_duration_seconds',
@@ -41,14 +41,14 @@ export class MetricsReader {
     this.#options = options;
   }
 
-  /** Reads once, and counts what is new for the step that `atMs` is in. Never rejects. */
+  /** Scrapes once, and adds the increase to the step containing `atMs`. Never rejects. */
   async read(atMs: number): Promise<void> {
     try {
       const all = await readMetrics(this.#options.source.metrics);
       this.#count(all, atMs);
       this.#report(null);
     } catch (error) {
-      // What happens until it answers again is counted then.
+      // The next successful scrape covers the gap.
       this.#report(error instanceof Error ? error.message : 'unknown');
     }
   }
@@ -59,13 +59,15 @@ export class MetricsReader {
     if (name === undefined || !isHistogram(all, name)) {
       throw new Error(`there is no histogram ${name ?? 'of requests: name it as `latency`'}`);
     }
-    const own = all.filter((series) => fits(series, source));
-    const latencies = own.filter((series) => series.name === name && series.buckets.length > 0);
-    const counters = own.filter((series) => series.name === source.requests);
+    const matching = all.filter((series) => matches(series, source));
+    const latencies = matching.filter(
+      (series) => series.name === name && series.buckets.length > 0,
+    );
+    const counters = matching.filter((series) => series.name === source.requests);
     const now = new Map([...latencies, ...counters].map((series) => [keyOf(series), series]));
     const before = this.#before;
     this.#before = now;
-    // A process that was never read has counted since it began; one that is new among others is all new.
+    // The first scrape is only a baseline. A series that appears later counts from zero.
     if (before === null) return;
     const toUs = /_(ms|milliseconds)$/.test(name) ? 1_000 : PPM;
     const found = { requests: 0, errors: 0, clientErrors: 0, totalUs: 0 };
@@ -84,11 +86,11 @@ export class MetricsReader {
     sums.addCounted(source, atMs, {
       ...found,
       histogram,
-      saturationPpm: saturationOf(own, source.saturation),
+      saturationPpm: saturationOf(matching, source.saturation),
     });
   }
 
-  /** Says once what is wrong, and once that nothing is any more. */
+  /** Logs only changes. */
   #report(problem: string | null): void {
     const { source, log } = this.#options;
     if (problem === this.#problem) return;
@@ -100,9 +102,9 @@ export class MetricsReader {
 }
 
 async function readMetrics(url: string): Promise<Series[]> {
-  const signal = AbortSignal.timeout(LIMIT_MS);
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
   const response = await fetch(url, { headers: { accept: ACCEPT }, signal, redirect: 'error' });
-  if (!response.ok) throw new Error(`it answers ${response.status}`);
+  if (!response.ok) throw new Error(`HTTP ${response.status}`);
   const parts: Uint8Array[] = [];
   let size = 0;
   const body = (response.body ?? []) as AsyncIterable<Uint8Array>;
@@ -119,13 +121,13 @@ async function readMetrics(url: string): Promise<Series[]> {
 const isHistogram = (all: readonly Series[], name: string): boolean =>
   all.some((series) => series.name === name && series.buckets.length > 0);
 
-const fits = ({ labels }: Series, { match }: MetricsSource): boolean =>
+const matches = ({ labels }: Series, { match }: MetricsSource): boolean =>
   match.every(([name, texts]) => texts.includes(labels[name] ?? ''));
 
 const keyOf = ({ name, labels }: Series): string =>
   JSON.stringify([name, ...Object.entries(labels).toSorted(([a], [b]) => (a < b ? -1 : 1))]);
 
-/** By the label that has the status. */
+/** Counts requests by their status label. */
 function add(
   found: { requests: number; errors: number; clientErrors: number },
   { labels }: Series,
@@ -137,11 +139,11 @@ function add(
   if (status.startsWith('4')) found.clientErrors += count;
 }
 
-/** `in_flight / limit`, or one gauge that is a share by itself. */
-function saturationOf(own: readonly Series[], written: string | undefined): number | null {
-  if (written === undefined) return null;
-  const [part, whole] = written.split('/').map((name) => {
-    const found = own.filter((series) => series.name === name.trim());
+/** `in_flight / limit`, or a single gauge that is already a ratio. */
+function saturationOf(matching: readonly Series[], expression: string | undefined): number | null {
+  if (expression === undefined) return null;
+  const [part, whole] = expression.split('/').map((name) => {
+    const found = matching.filter((series) => series.name === name.trim());
     return found.length === 0 ? null : found.reduce((sum, { value }) => sum + value, 0);
   });
   if (part === null || part === undefined || whole === null || whole === 0) return null;

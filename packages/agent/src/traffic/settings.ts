@@ -1,4 +1,4 @@
-/** Where the users' requests of each service are written down, as the agent's operator says: a YAML file. */
+/** The traffic file: YAML that lists each service's access logs and metrics endpoints. */
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import {
@@ -24,7 +24,7 @@ const Unit = Type.Enum(['ns', 'us', 'ms', 's']);
 const common = {
   service: ServiceName,
   stage: Type.Optional(GateStage),
-  /** Only what has these fields, or labels; in lines `*` stands for any text. */
+  /** Filters by log fields or metric labels. In logs, `*` matches any text. */
   match: Type.Optional(
     Type.Record(Text, Type.Union([Text, Type.Array(Text, { minItems: 1, maxItems: 100 })]), {
       maxProperties: 16,
@@ -39,20 +39,20 @@ const WrittenMetrics = Strict({
   latency: Type.Optional(Text),
   /** Counter of requests, where the histogram has no label for the status. */
   requests: Type.Optional(Text),
-  /** A gauge that is a share, or two: `in_flight / limit`. */
+  /** A gauge that is a ratio, or two gauges: `in_flight / limit`. */
   saturation: Type.Optional(Text),
 });
 
 const WrittenLog = Strict({
   ...common,
   log: Text,
-  /** Proxies before this one, whose word on the client's address counts. */
+  /** Proxies whose `X-Forwarded-For` is trusted. */
   trustedProxies: Type.Optional(Type.Array(Text, { maxItems: 100 })),
   /** Whether alerts of floods name addresses: as they are, or as a keyed hash. */
   addresses: Type.Optional(Type.Enum(['hidden', 'hash', 'shown'])),
   paths: Type.Optional(Type.Enum(['hidden', 'shown'])),
   ban: Type.Optional(WrittenBan),
-  /** Names of a log with names of its own. */
+  /** Custom field names. */
   fields: Type.Optional(
     Strict({
       status: Type.Optional(Text),
@@ -73,7 +73,7 @@ const MAX_SOURCES = 200;
 interface Source {
   readonly service: string;
   readonly stage: string;
-  /** Each field with the texts that it may have. */
+  /** Each field with its accepted values. */
   readonly match: readonly (readonly [string, readonly string[]])[];
 }
 
@@ -104,11 +104,11 @@ export interface Sources {
 
 const NONE: Sources = { logs: [], metrics: [] };
 
-/** In the data folder, where the settings name no other file. */
+/** The default, in the data folder. */
 const FILE_NAME = 'traffic.yaml';
 const EXAMPLE = '- service: checkout\n  log: /var/log/nginx/access.log';
 
-/** None where there is no file and none was named. Throws `config.invalid` with the place in the file. */
+/** Empty if the default file is missing. Throws `config.invalid` with the location in the file. */
 export async function readSources(file: string | null, dataDirectory: string): Promise<Sources> {
   const path = file ?? join(dataDirectory, FILE_NAME);
   let bytes: Buffer;

@@ -1,4 +1,4 @@
-/** A JSON file of state that outlives the process. A damaged file or a full disk stops nothing. */
+/** Persistent state in a JSON file. Read and write errors are logged, never thrown. */
 import { readFile } from 'node:fs/promises';
 import { encodeUtf8 } from '@trustmonitor/evidence';
 import type { Parser } from '@trustmonitor/protocol';

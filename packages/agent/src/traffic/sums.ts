@@ -57,7 +57,7 @@ export class Sums {
     cell.latencies.set(bucket, (cell.latencies.get(bucket) ?? 0) + 1);
   }
 
-  /** Requests that somebody else has counted. */
+  /** Adds totals from a metrics scrape. */
   addCounted(origin: Origin, atMs: number, counted: CountedRequests): void {
     const cell = this.#cell(origin, atMs);
     cell.requests += counted.requests;
@@ -70,22 +70,22 @@ export class Sums {
     }
   }
 
-  /** A line that fits no format. */
+  /** Counts an unparsable line. */
   addUnread(origin: Origin, atMs: number): void {
     this.#cell(origin, atMs).unread += 1;
   }
 
-  /** A flood that goes on, in words. */
+  /** Attaches the description of an ongoing flood. */
   addFlood(origin: Origin, atMs: number, words: string): void {
     this.#cell(origin, atMs).flood = words;
   }
 
-  /** Says that the source was read, whether it had requests or not. */
+  /** Records that the source was read, even without requests. */
   touch(origin: Origin, atMs: number): void {
     this.#cell(origin, atMs);
   }
 
-  /** All sums, the oldest first; none is left. */
+  /** Removes and returns all sums, oldest first. */
   take(): TrafficSum[] {
     const cells = [...this.#cells.values()].toSorted((a, b) => a.at - b.at);
     this.#cells.clear();

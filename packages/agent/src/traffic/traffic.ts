@@ -1,9 +1,9 @@
 /**
- * What the users' own requests say, from logs and metrics near this agent:
+ * Reports real user traffic from logs and metrics near this agent:
  *
  *     lines, metrics -> sums of ten seconds -> signed report -> outbox -> coordinator
  *
- * Only sums leave this machine, and what the settings allow about floods and bans.
+ * Only sums leave this machine, plus the details of floods and bans that the settings allow.
  */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ import type { Logger } from 'pino';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { Defence } from './defence.ts';
 import { LogReader, type TrafficClock } from './log-source.ts';
-import { Outbox, type Kept } from './report/outbox.ts';
+import { Outbox, type OutboxFile } from './report/outbox.ts';
 import { Sender } from './report/sender.ts';
 import { MetricsReader } from './metrics-source.ts';
 import type { LogSource, Sources } from './settings.ts';
@@ -38,9 +38,9 @@ export interface TrafficOptions {
 }
 
 const POLL_MS = 500;
-/** Proxies write a line when the request has ended, and some hold it for a moment. */
+/** Proxies log a request when it ends, and some buffer the line briefly. */
 const SETTLE_MS = 1_000;
-/** What stopping waits for; the rest is read and sent by the next run. */
+/** Shutdown timeouts; the next run reads and sends the rest. */
 const LAST_READ_MS = 500;
 const LAST_SEND_MS = 1_000;
 
@@ -55,7 +55,7 @@ export class Traffic {
   readonly #stopping = new AbortController();
   #seq: number;
   /** Counted, and not on disk yet: the disk was full. */
-  #unkept: Kept | null = null;
+  #unsaved: OutboxFile | null = null;
   #running: Promise<void> = Promise.resolve();
 
   private constructor(options: TrafficOptions, outbox: Outbox, defence: Defence) {
@@ -69,15 +69,15 @@ export class Traffic {
       onOrders: (orders) => defence.bans.obey(orders),
     });
     this.#seq = outbox.newest?.seq ?? 0;
-    const left = outbox.newest?.positions ?? {};
+    const saved = outbox.newest?.positions ?? {};
     this.#metrics = sources.metrics.map(
       (source) => new MetricsReader({ source, sums: this.#sums, log }),
     );
     const floods = defence.watches;
-    this.#readers = byLog(sources.logs).map((own) => {
-      const path = own[0].log;
-      const positions = Object.hasOwn(left, path) ? (left[path] ?? null) : null;
-      return new LogReader({ sources: own, positions, sums: this.#sums, floods, clock, log });
+    this.#readers = byLog(sources.logs).map((group) => {
+      const path = group[0].log;
+      const positions = Object.hasOwn(saved, path) ? (saved[path] ?? null) : null;
+      return new LogReader({ sources: group, positions, sums: this.#sums, floods, clock, log });
     });
   }
 
@@ -87,7 +87,7 @@ export class Traffic {
     const outbox = await Outbox.open(folder, options.log);
     const defence = await Defence.open({ ...options, sources: options.sources.logs, folder });
     const traffic = new Traffic(options, outbox, defence);
-    // Once it has started, every line counts that is written.
+    // Open the logs now, so that every line written after startup is counted.
     await Promise.all(traffic.#readers.map((reader) => reader.poll(() => false)));
     await traffic.#readMetrics();
     traffic.#running = traffic.#run();
@@ -99,13 +99,13 @@ export class Traffic {
     return traffic;
   }
 
-  /** Reads what was written so far, keeps what was counted, and tries once to send it. */
+  /** Reads the remaining lines, saves the sums, and tries once to send them. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#running;
     const until = performance.now() + LAST_READ_MS;
-    const mayGoOn = (): boolean => performance.now() < until;
-    await Promise.all(this.#readers.map((reader) => reader.poll(mayGoOn)));
+    const shouldContinue = (): boolean => performance.now() < until;
+    await Promise.all(this.#readers.map((reader) => reader.poll(shouldContinue)));
     await this.#defence.settle();
     await this.#flush();
     await finishesWithin(LAST_SEND_MS, this.#sender.send());
@@ -116,11 +116,11 @@ export class Traffic {
     const { signal } = this.#stopping;
     const { clock } = this.#options;
     let flushAt = this.#nextFlush();
-    // A log that was not read for hours has a sum for each step: they are not all held in memory.
+    // Flush early when catching up on hours of logs, to bound memory.
     const isDue = (): boolean => clock.now() >= flushAt || this.#sums.size >= MAX_TRAFFIC_SUMS;
-    const mayGoOn = (): boolean => !signal.aborted && !isDue();
+    const shouldContinue = (): boolean => !signal.aborted && !isDue();
     while (!signal.aborted) {
-      const ends = await Promise.all(this.#readers.map((reader) => reader.poll(mayGoOn)));
+      const ends = await Promise.all(this.#readers.map((reader) => reader.poll(shouldContinue)));
       this.#defence.lookIfDue();
       if (isDue()) {
         await this.#readMetrics();
@@ -132,13 +132,13 @@ export class Traffic {
     }
   }
 
-  /** What they have grown by is of the step that has ended. */
+  /** The increase belongs to the step that just ended. */
   async #readMetrics(): Promise<void> {
     const atMs = this.#options.clock.now() - SETTLE_MS - 1;
     await Promise.all(this.#metrics.map((metrics) => metrics.read(atMs)));
   }
 
-  /** A moment after the end of the step that runs. */
+  /** Shortly after the current step ends. */
   #nextFlush(): number {
     const now = this.#options.clock.now() - SETTLE_MS;
     return (Math.floor(now / TRAFFIC_STEP_MS) + 1) * TRAFFIC_STEP_MS + SETTLE_MS;
@@ -147,19 +147,19 @@ export class Traffic {
   async #flush(): Promise<void> {
     const { log } = this.#options;
     try {
-      if (this.#unkept !== null) await this.#outbox.keep(this.#unkept);
-      this.#unkept = this.#take();
-      await this.#outbox.keep(this.#unkept);
-      this.#unkept = null;
+      if (this.#unsaved !== null) await this.#outbox.keep(this.#unsaved);
+      this.#unsaved = this.#take();
+      await this.#outbox.keep(this.#unsaved);
+      this.#unsaved = null;
     } catch (error) {
-      log.error({ err: error }, 'sums of requests cannot be kept; they wait in memory');
+      log.error({ err: error }, 'cannot save traffic reports; keeping them in memory');
       return;
     }
     void this.#sender.send();
   }
 
-  /** Sums and positions of one moment. */
-  #take(): Kept {
+  /** A consistent snapshot of sums and positions. */
+  #take(): OutboxFile {
     for (const reader of this.#readers) reader.touch();
     for (const [origin, words] of this.#defence.floods) {
       this.#sums.addFlood(origin, this.#options.clock.now(), words);
@@ -187,11 +187,11 @@ export class Traffic {
   }
 }
 
-type OfOneLog = readonly [LogSource, ...LogSource[]];
+type LogGroup = readonly [LogSource, ...LogSource[]];
 
 /** In the order of the settings. */
-function byLog(sources: readonly LogSource[]): OfOneLog[] {
-  const logs = new Map<string, OfOneLog>();
+function byLog(sources: readonly LogSource[]): LogGroup[] {
+  const logs = new Map<string, LogGroup>();
   for (const source of sources) {
     const others = logs.get(source.log);
     logs.set(source.log, others === undefined ? [source] : [...others, source]);

@@ -1,51 +1,49 @@
 /**
- * Canaries: places whose answer shows that this agent's own network works. They are asked when a
- * probe fails, before the failure is believed to be the target's.
+ * Canaries: endpoints whose response shows that the agent's network works. They are checked after a
+ * failed probe, before the failure is blamed on the target.
  *
- * What the operator names (`TM_CANARIES`) should lie where the targets lie: on the way out of the
- * region, with different providers, by name if the agent's DNS is to be watched too.
+ * Configured canaries (`TM_CANARIES`) should be outside the region, at different providers, and
+ * given by name if DNS is to be covered too.
  *
- * The default needs no outside network: the broker, which every agent must reach anyway.
- * - It tells: this machine has lost its network, or the process can open no more sockets.
- * - It cannot tell: whether there is a way from here to the internet, when the broker is reached
- *   another way (or is on this very machine); whether DNS works.
- * - A broker that is down is no sign of that: a refused connection is an answer of its host. The
- *   price is that a local firewall which *rejects* everything looks like an answer, too.
+ * The default is the broker. It detects a lost network or exhausted sockets, but not broken DNS, or
+ * a lost internet route if the broker is reached another way. A refused connection counts as a
+ * response, so a broker outage is harmless, but a local firewall that rejects everything goes
+ * unnoticed.
  */
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { connect } from 'node:net';
 import { bare, type CanaryTarget } from '../config.ts';
 
-/** Null when the canary answered; else what was wrong, in words. Never rejects. */
+/** Null if the canary responded, otherwise the error. Never rejects. */
 export type Canary = (signal: AbortSignal) => Promise<string | null>;
 
 export interface CanaryReport {
   readonly state: 'ok' | 'failed';
-  /** What the failed ones said. */
+  /** The errors of the failed canaries. */
   readonly detail: string;
 }
 
-interface Asked {
+interface CanaryRun {
   readonly beganAt: number;
   readonly endedAt: number;
   readonly report: CanaryReport;
 }
 
-/** Times are by the same clock as `now`. */
-export interface CanaryQuestion {
-  /** When the probe began whose failure is in question; without it, now. */
+/** Times use the same clock as `now`. */
+export interface CanaryQuery {
+  /** When the failed probe began. Default: now. */
   readonly probeBeganAt?: number | undefined;
-  /** What they said before this counts for nothing; without it, it may be seconds old. */
+  /** Ignore canary results from before this time. By default they may be seconds old. */
   readonly since?: number | undefined;
 }
 
 export interface Canaries {
   /**
-   * Whether more than half of the canaries answer, and, where they have lately not, did so when the
-   * probe began: one that ran into the end of an outage of ours failed by it, whatever they say now.
+   * Whether a majority of the canaries respond. Also fails if the probe began before they
+   * recovered, since the local outage may have caused its failure.
    */
-  ask(question?: CanaryQuestion): Promise<CanaryReport>;
+  ask(query?: CanaryQuery): Promise<CanaryReport>;
 }
 
 const NATS_PORT = 4_222;
@@ -54,28 +52,28 @@ const NATS_PORT = 4_222;
 const TIMEOUT_MS = 2_000;
 
 /**
- * How long an answer counts. Long enough that a thousand failures at once ask once; shorter than
- * the confirmation of a failure (5 s by default), so that no two rounds rest on one answer.
+ * Long enough for a thousand simultaneous failures to share one check, and shorter than failure
+ * confirmation (5 s by default), so that no two rounds rely on the same result.
  */
 const CACHE_MS = 2_000;
 
 /**
- * They are asked only when probes fail. Between a question that found them silent and the next one
- * that did not, the network counts as away for so long: what monitors ask by default comes as often.
+ * Canaries are checked only when probes fail. If a success follows a failure within this time (the
+ * default check interval), the network counts as down in between.
  */
-const SILENCE_COUNTS_MS = 30_000;
+const MAX_OUTAGE_GAP_MS = 30_000;
 
 /** `now` is a monotonic clock in milliseconds. */
 export function createCanaries(
   canaries: readonly Canary[],
   now: () => number = () => performance.now(),
 ): Canaries {
-  let latest: Asked | null = null;
-  /** The end of their latest silence: when they were heard again, and what they had said. */
-  let back: { readonly at: number; readonly detail: string } | null = null;
-  let asking: Promise<Asked> | null = null;
+  let latest: CanaryRun | null = null;
+  /** When the canaries last recovered, and their errors before that. */
+  let recovery: { readonly at: number; readonly detail: string } | null = null;
+  let running: Promise<CanaryRun> | null = null;
 
-  async function askAll(): Promise<Asked> {
+  async function checkAll(): Promise<CanaryRun> {
     const beganAt = now();
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     const answers = await Promise.all(canaries.map((canary) => canary(signal)));
@@ -84,40 +82,41 @@ export function createCanaries(
       state: faults.length * 2 < answers.length ? 'ok' : 'failed',
       detail: faults.join('; '),
     };
-    const asked = { beganAt, endedAt: now(), report };
-    if (latest !== null && endsSilence(latest, asked)) {
-      back = { at: asked.endedAt, detail: latest.report.detail };
+    const run = { beganAt, endedAt: now(), report };
+    if (latest !== null && endsOutage(latest, run)) {
+      recovery = { at: run.endedAt, detail: latest.report.detail };
     }
-    latest = asked;
-    asking = null;
-    return asked;
+    latest = run;
+    running = null;
+    return run;
   }
 
   async function recentReport(since: number): Promise<CanaryReport> {
     if (latest !== null && latest.beganAt >= since && now() - latest.endedAt < CACHE_MS) {
       return latest.report;
     }
-    const asked = await (asking ??= askAll());
-    if (asked.beganAt >= since) return asked.report;
-    // What was in progress began too early. All who wait share the next.
-    return (await (asking ??= askAll())).report;
+    const run = await (running ??= checkAll());
+    if (run.beganAt >= since) return run.report;
+    // The running check began too early. All waiters share the next one.
+    return (await (running ??= checkAll())).report;
   }
 
   return {
     async ask({ probeBeganAt = now(), since = -Infinity } = {}) {
       const report = await recentReport(since);
-      if (report.state === 'failed' || back === null || probeBeganAt >= back.at) return report;
-      return { state: 'failed', detail: `not yet when the probe began: ${back.detail}` };
+      if (report.state === 'failed' || recovery === null || probeBeganAt >= recovery.at)
+        return report;
+      return { state: 'failed', detail: `not yet when the probe began: ${recovery.detail}` };
     },
   };
 }
 
-function endsSilence(before: Asked, asked: Asked): boolean {
-  const wereSilent = before.report.state === 'failed' && asked.report.state === 'ok';
-  return wereSilent && asked.beganAt - before.endedAt < SILENCE_COUNTS_MS;
+function endsOutage(before: CanaryRun, run: CanaryRun): boolean {
+  const hasRecovered = before.report.state === 'failed' && run.report.state === 'ok';
+  return hasRecovered && run.beganAt - before.endedAt < MAX_OUTAGE_GAP_MS;
 }
 
-/** What the operator named; without any, the broker. */
+/** The configured canaries, or else the broker. */
 export function canariesOf(targets: readonly CanaryTarget[], brokerUrl: string): Canary[] {
   if (targets.length === 0) {
     return brokerUrl.split(',').map((url) => {
@@ -130,7 +129,7 @@ export function canariesOf(targets: readonly CanaryTarget[], brokerUrl: string):
   );
 }
 
-/** A TCP connection that opens; with `refusalCounts`, a host that refuses has answered too. */
+/** With `refusalCounts`, a refused connection also counts as a response. */
 export function tcpCanary(host: string, port: number, refusalCounts = false): Canary {
   const name = `tcp://${host}:${port}`;
   return (signal) =>
@@ -148,7 +147,7 @@ export function tcpCanary(host: string, port: number, refusalCounts = false): Ca
     });
 }
 
-/** Any HTTP answer, whatever its status: somebody out there speaks to us. */
+/** Any HTTP response counts, whatever its status. */
 export function httpCanary(url: string): Canary {
   const get = url.startsWith('https:') ? httpsGet : httpGet;
   return (signal) =>

@@ -1,15 +1,14 @@
 /**
- * Each coordinator's time, as this agent can tell it: their clocks may differ from each other.
+ * Estimates each coordinator's time; their clocks may differ.
  *
- * Jobs carry deadlines by the coordinator's clock, and this machine's may be minutes off or be
- * set while we run (RELIABILITY row 13). So the offset is measured between the coordinator's
- * clock and our *monotonic* one, which nobody sets; the wall clock is only read to report how far
- * off it is.
+ * Job deadlines use the coordinator's clock, and the local one may be minutes off or be adjusted.
+ * So the offset is measured against the monotonic clock; the wall clock is read only to report
+ * skew.
  */
 
 /** Readings of this machine's clocks, in milliseconds. */
 export interface LocalClocks {
-  /** Never set, starts anywhere. */
+  /** Never adjusted; arbitrary origin. */
   monotonic(): number;
   /** Since the epoch; may be wrong and may jump. */
   wall(): number;
@@ -21,10 +20,7 @@ export const systemClocks: LocalClocks = {
 };
 
 export interface NetworkClock {
-  /**
-   * Takes one exchange in: monotonic readings around it, and what a coordinator answered. Those
-   * that do not say who they are count as one.
-   */
+  /** Records one round trip: monotonic times, and the coordinator's. Unnamed coordinators count as one. */
   measured(sentAt: number, receivedAt: number, coordinatorMs: number, coordinator?: string): void;
   /** That coordinator's time now, since the epoch; null before the first exchange with it. */
   coordinatorNow(coordinator?: string): number | null;
@@ -35,12 +31,12 @@ export interface NetworkClock {
 /** 16 s of heartbeats: three bad exchanges in a row do not move the median. */
 const EXCHANGES_KEPT = 8;
 
-/** More than there ever are at once; whoever is gone makes room. */
+/** More than ever run at once; the least recently seen is evicted. */
 const COORDINATORS_KEPT = 16;
 const NAMELESS = '';
 
 export function createNetworkClock(clocks: LocalClocks = systemClocks): NetworkClock {
-  /** Offsets by coordinator; who answered last is last. */
+  /** Offsets by coordinator, most recently seen last. */
   const known = new Map<string, number[]>();
   let last = NAMELESS;
 
@@ -53,7 +49,7 @@ export function createNetworkClock(clocks: LocalClocks = systemClocks): NetworkC
     measured(sentAt, receivedAt, coordinatorMs, coordinator = NAMELESS) {
       if (!Number.isFinite(coordinatorMs)) return;
       const offsets = known.get(coordinator) ?? [];
-      // NTP (RFC 5905 section 8) with one remote reading: both ways are taken as equally long.
+      // NTP (RFC 5905 section 8) with one remote reading, assuming symmetric delay.
       offsets.push(coordinatorMs - (sentAt + receivedAt) / 2);
       if (offsets.length > EXCHANGES_KEPT) offsets.shift();
       known.delete(coordinator);

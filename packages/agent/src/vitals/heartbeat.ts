@@ -1,4 +1,4 @@
-/** A request to the coordinator every 2 s: says that we live, and measures its clock. */
+/** Sends the coordinator a keepalive every 2 s, which also measures its clock. */
 import { requestBeat, type Bus } from '@trustmonitor/bus';
 import {
   LATER_CHECK_TYPES,
@@ -19,23 +19,20 @@ export interface HeartbeatOptions {
   readonly config: Pick<AgentConfig, 'network' | 'agent' | 'region'>;
   readonly version: string;
   readonly clock: NetworkClock;
-  /** What a beat says of our state. */
   readonly state: () => Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs'>;
-  /** Kinds of checks that cannot be run here. */
+  /** Check types that cannot run here. */
   readonly unsupported: readonly CheckType[];
   /** Names of the programs that checks of type `plugin` can run here. */
   readonly plugins: readonly string[];
-  /** The broker's credential: what is said of it, and who takes a newer one. */
   readonly credential: Pick<Credential, 'claims' | 'take'>;
-  /** Whether an operator lets us take no jobs: what is said of it, and who hears of it. */
-  readonly drained: Pick<Drained, 'now' | 'tell'>;
+  readonly drained: Pick<Drained, 'now' | 'update'>;
   /** Called when a coordinator answers after none did. */
   readonly onCoordinatorBack: () => void;
   readonly log: Logger;
 }
 
 export interface Heartbeat {
-  /** Resolves when the first beat has been answered or given up. */
+  /** Resolves when the first keepalive is answered or times out. */
   readonly first: Promise<void>;
   /** Sends an extra beat that names monitors whose definitions are missing. */
   readonly requestChecks: (monitors: readonly string[]) => void;
@@ -44,12 +41,12 @@ export interface Heartbeat {
 
 const INTERVAL_MS = 2_000;
 const TIMEOUT_MS = 1_500;
-/** The skew is logged when it exceeds this, and again when it does no more. */
+/** A line is logged whenever the skew crosses this limit. */
 const SKEW_LIMIT_MS = 1_000;
 
 export function startHeartbeat(options: HeartbeatOptions): Heartbeat {
   const startedAt = formatTimestamp(Date.now());
-  const tell = reporter(options);
+  const report = reporter(options);
 
   async function beat(): Promise<void> {
     const sentAt = performance.now();
@@ -58,19 +55,19 @@ export function startHeartbeat(options: HeartbeatOptions): Heartbeat {
       const receivedAt = performance.now();
       const { coordinator } = reply;
       options.clock.measured(sentAt, receivedAt, parseTimestamp(reply.receivedAt), coordinator);
-      tell(true);
-      options.drained.tell(reply.drained);
+      report(true);
+      options.drained.update(reply.drained);
       if (reply.credential !== undefined) await options.credential.take(reply.credential);
     } catch {
-      // No coordinator, no broker, or an answer that is none: all mean that nobody hears us.
-      tell(false);
+      // No coordinator, no broker, or a malformed reply.
+      report(false);
     }
   }
 
   function requestChecks(monitors: readonly string[]): void {
-    const asking = { ...compose(options, startedAt), missingChecks: [...monitors] };
+    const request = { ...compose(options, startedAt), missingChecks: [...monitors] };
     // If it is lost, so are the jobs: their rounds ask other regions.
-    requestBeat(options.bus, asking, TIMEOUT_MS).catch(() => undefined);
+    requestBeat(options.bus, request, TIMEOUT_MS).catch(() => undefined);
   }
 
   const first = beat();
@@ -102,16 +99,16 @@ function compose(options: HeartbeatOptions, startedAt: string): Beat {
   };
 }
 
-/** Turns answers into log lines and calls on each change only. */
+/** Logs changes of reachability and skew, and calls `onCoordinatorBack`. */
 function reporter({ clock, onCoordinatorBack, log }: HeartbeatOptions) {
-  let heard: boolean | null = null;
+  let wasAnswered: boolean | null = null;
   let skewed = false;
   return (answered: boolean): void => {
-    if (answered !== heard) {
+    if (answered !== wasAnswered) {
       if (answered) log.info('the coordinator answers');
       else log.warn('no coordinator answers heartbeats');
-      if (answered && heard === false) onCoordinatorBack();
-      heard = answered;
+      if (answered && wasAnswered === false) onCoordinatorBack();
+      wasAnswered = answered;
     }
     const skewMs = clock.skewMs() ?? 0;
     if (Math.abs(skewMs) > SKEW_LIMIT_MS !== skewed) {

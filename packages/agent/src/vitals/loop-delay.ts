@@ -4,8 +4,8 @@ import { systemClocks, type LocalClocks } from './clock.ts';
 
 export interface LoopDelay {
   /**
-   * Worst lateness in microseconds, of the last one to two seconds; with `since` (monotonic, in
-   * milliseconds), of all seconds from then on. A machine that slept was late by as much.
+   * Maximum delay in microseconds over the last one to two seconds, or from `since` (monotonic
+   * milliseconds). System suspend counts as delay.
    */
   worstUs(since?: number): number;
   stop(): void;
@@ -15,12 +15,12 @@ const RESOLUTION_MS = 10;
 const WINDOW_MS = 1_000;
 /** A probe takes five minutes at most. */
 const WINDOWS_KEPT = 310;
-/** The two clocks drift apart by less; more is a machine that slept, or a clock that was set. */
+/** More than normal drift: the machine was suspended, or its clock was set. */
 const CLOCKS_APART_MS = 1_000;
 
 /**
- * Two histograms, cleared in turn, so that the older one always covers the last window whole: one
- * that has just been cleared does not record the stall it was cleared in.
+ * Two histograms are reset alternately, so that the older one always covers a full window: a
+ * histogram misses the stall during which it was reset.
  */
 export function watchLoopDelay(clocks: LocalClocks = systemClocks): LoopDelay {
   let older = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
@@ -30,7 +30,7 @@ export function watchLoopDelay(clocks: LocalClocks = systemClocks): LoopDelay {
   const ended: { readonly at: number; readonly worstUs: number }[] = [];
   let offsetMs = clocks.wall() - clocks.monotonic();
 
-  /** The monotonic clock stands still while a machine sleeps, the wall clock does not. */
+  /** The monotonic clock stops during suspend; the wall clock does not. */
   const sleptUs = (): number => {
     const apartMs = Math.abs(clocks.wall() - clocks.monotonic() - offsetMs);
     return apartMs > CLOCKS_APART_MS ? Math.round(apartMs * 1_000) : 0;

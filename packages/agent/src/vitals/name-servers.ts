@@ -1,13 +1,13 @@
-/** Whether this machine's name servers answer: asked when a probe blames them. */
+/** Checks the local name servers when a probe blames them. */
 import { Resolver } from 'node:dns/promises';
 import type { Canary } from './canaries.ts';
 
 const TIMEOUT_MS = 600;
 
-/** Nobody spoke: not even a server that refuses, or cannot find out. */
+/** No response at all, unlike REFUSED or SERVFAIL. */
 const SILENT: ReadonlySet<string> = new Set(['ETIMEOUT', 'ECONNREFUSED', 'ECANCELLED']);
 
-/** Asks for the root, which every resolver has an opinion of. Without `servers`, the system's. */
+/** Queries the root zone, which every resolver responds to. `servers` defaults to the system's. */
 export function nameServerCanary(servers?: readonly string[]): Canary {
   return async (signal) => {
     const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: 2 });

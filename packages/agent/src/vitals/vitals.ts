@@ -1,29 +1,29 @@
-/** Whether this agent is fit to judge a target just now. */
+/** Whether the agent is healthy enough to vote. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Failure, SelfCheck } from '@trustmonitor/protocol';
 import type { Canaries, CanaryReport } from './canaries.ts';
 import type { LoopDelay } from './loop-delay.ts';
 
-/** What stands beside every result, and why the agent abstains, if it does. */
+/** The self-check attached to every result, and the reason to abstain, if any. */
 export interface Fitness {
   readonly selfCheck: SelfCheck;
   readonly unfit: Failure | null;
 }
 
-/** A probe that has ended, as far as its failure may be our own. */
+/** The facts about a finished probe that show whether the agent caused its failure. */
 export interface Probed {
   /** By the monotonic clock. */
   readonly beganAt: number;
   /** Of the last attempt. */
   readonly failure: Failure | null;
-  /** The timeout that it ran into; null for one that ended before. */
+  /** The timeout, if the probe hit it. */
   readonly timeoutMs: number | null;
-  /** What canaries said before it began counts for nothing. */
-  readonly asksAnew: boolean;
+  /** Ignore canary results from before the probe began. */
+  readonly recheckCanaries: boolean;
 }
 
 export interface Vitals {
-  /** Right after a probe. One that failed asks the canaries too. */
+  /** Call right after a probe. Checks the canaries if it failed. */
   afterProbe(probed: Probed): Promise<Fitness>;
   /** For a job that never ran. */
   overloaded(detail: string): Fitness;
@@ -31,17 +31,16 @@ export interface Vitals {
 
 export interface VitalsOptions {
   readonly canaries: Canaries;
-  /** Asked beside the others when a name could not be resolved. */
+  /** Also checked when name resolution failed. */
   readonly nameServers: Canaries;
   readonly loopDelay: LoopDelay;
   readonly loopDelayLimitMs: number;
-  /** Jobs that wait. */
   readonly queued: () => number;
 }
 
 /**
- * An exchange waits for us several times. A timeout shorter than this is used up by stalls that do no
- * harm otherwise, so the limit shrinks with it.
+ * A request needs several event-loop turns, so otherwise harmless stalls can use up a short
+ * timeout. Below this timeout, the delay limit shrinks proportionally.
  */
 const FULL_LIMIT_TIMEOUT_MS = 2_500;
 
@@ -54,18 +53,22 @@ export function createVitals(options: VitalsOptions): Vitals {
     queued: queued(),
   });
 
-  async function ask({ beganAt, failure, asksAnew }: Probed): Promise<CanaryReport> {
-    const question = { probeBeganAt: beganAt, since: asksAnew ? beganAt : undefined };
+  async function checkCanaries({
+    beganAt,
+    failure,
+    recheckCanaries,
+  }: Probed): Promise<CanaryReport> {
+    const query = { probeBeganAt: beganAt, since: recheckCanaries ? beganAt : undefined };
     const blamesResolver = failure?.attribution === 'resolver' && failure.class !== 'dns_nxdomain';
-    const asked = blamesResolver ? [canaries, nameServers] : [canaries];
-    const reports = await Promise.all(asked.map((some) => some.ask(question)));
+    const groups = blamesResolver ? [canaries, nameServers] : [canaries];
+    const reports = await Promise.all(groups.map((group) => group.ask(query)));
     return reports.find(({ state }) => state === 'failed') ?? { state: 'ok', detail: '' };
   }
 
   return {
     async afterProbe(probed) {
       const { beganAt, failure } = probed;
-      // A stall that made this probe slow is on record only after the timers have had their turn.
+      // A stall is recorded only after timers have run.
       await sleep(1);
       const delayMs = Math.round(loopDelay.worstUs(beganAt) / 1_000);
       const limitMs = limitFor(probed, loopDelayLimitMs);
@@ -79,7 +82,7 @@ export function createVitals(options: VitalsOptions): Vitals {
       if (failure === null || failure.attribution === 'self') {
         return { selfCheck: selfCheck(null, beganAt), unfit: null };
       }
-      const { state, detail } = await ask(probed);
+      const { state, detail } = await checkCanaries(probed);
       const unfit =
         state === 'ok' ? null : ownFailure('agent_offline', `canaries do not answer: ${detail}`);
       return { selfCheck: selfCheck(state, beganAt), unfit };

@@ -1,9 +1,8 @@
 /**
- * The witness over HTTP, as https://c2sp.org/tlog-witness has it: `POST /add-checkpoint`. It is the
- * same witness with the same memory as on the bus, so it never cosigns two histories.
+ * The witness API of https://c2sp.org/tlog-witness: `POST /add-checkpoint`. It shares its state
+ * with the witness on the bus, so it never cosigns two histories.
  *
- * Anybody may ask, and nothing but a checkpoint that the log signed comes further than its
- * signature: bodies, waiting requests and their time are bounded before that.
+ * The endpoint is unauthenticated, so body size, queue length and request time are limited.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { decodeUtf8, encodeBase64, parseAddCheckpoint } from '@trustmonitor/evidence';
@@ -23,16 +22,16 @@ const PATH = '/add-checkpoint';
 const MAX_BODY_BYTES = 64 * 1024;
 const REQUEST_TIMEOUT_MS = 5_000;
 const MAX_CONNECTIONS = 64;
-/** Judged one at a time, each written to disk: beyond this an asker had better come back. */
+/** Requests are handled serially, each with a disk write. */
 const MAX_WAITING = 16;
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly body: string;
   readonly type?: string;
 }
 
-/** Throws `port.taken`, or `config.invalid` for an address that is not ours. */
+/** Throws `port.taken`, or `config.invalid` for a non-local address. */
 export async function serveWitness(
   witness: Pick<Witness, 'decide'>,
   address: HttpAddress,
@@ -40,12 +39,12 @@ export async function serveWitness(
 ): Promise<WitnessServer> {
   const limited = limitLog(log);
   let waiting = 0;
-  async function answer(request: IncomingMessage): Promise<Answer> {
+  async function handle(request: IncomingMessage): Promise<Reply> {
     if (request.url !== PATH) return { status: 404, body: `the only path here is ${PATH}\n` };
     if (request.method !== 'POST') return { status: 405, body: 'POST a checkpoint\n' };
     const body = await readBody(request);
     if (body === null) return { status: 413, body: `at most ${MAX_BODY_BYTES} bytes\n` };
-    if (waiting >= MAX_WAITING) return { status: 503, body: 'too many ask at once\n' };
+    if (waiting >= MAX_WAITING) return { status: 503, body: 'too many concurrent requests\n' };
     waiting += 1;
     try {
       return await addCheckpoint(witness, body);
@@ -54,8 +53,8 @@ export async function serveWitness(
     }
   }
   const server = createServer((request, response) => {
-    answer(request)
-      .catch((error: unknown): Answer => {
+    handle(request)
+      .catch((error: unknown): Reply => {
         limited('witness-http', { err: error }, 'a request to the witness failed');
         return { status: 500, body: 'the witness failed\n' };
       })
@@ -70,20 +69,20 @@ export async function serveWitness(
   return { url, close: () => closeServer(server) };
 }
 
-async function addCheckpoint(witness: Pick<Witness, 'decide'>, body: Buffer): Promise<Answer> {
-  let asked: ReturnType<typeof parseAddCheckpoint>;
+async function addCheckpoint(witness: Pick<Witness, 'decide'>, body: Buffer): Promise<Reply> {
+  let parsed: ReturnType<typeof parseAddCheckpoint>;
   try {
-    asked = parseAddCheckpoint(decodeUtf8(body, 'the request'));
+    parsed = parseAddCheckpoint(decodeUtf8(body, 'the request'));
   } catch (error) {
     if (!isTrustMonitorError(error)) throw error;
     return { status: 400, body: `${error.message}\n` };
   }
-  const { oldSize, proof, note } = asked;
+  const { oldSize, proof, note } = parsed;
   const consistency = proof.map((hash) => encodeBase64(hash));
-  return inHttp(await witness.decide({ v: 1, note, oldSize, consistency, batches: [] }));
+  return toHttp(await witness.decide({ v: 1, note, oldSize, consistency, batches: [] }));
 }
 
-function inHttp({ status, line, size, reason }: WitnessReply): Answer {
+function toHttp({ status, line, size, reason }: WitnessReply): Reply {
   if (status === 200 && line !== null) return { status, body: `${line}\n` };
   if (status === 409) return { status, body: `${size}\n`, type: 'text/x.tlog.size' };
   return { status, body: `${reason}\n` };
@@ -103,7 +102,7 @@ async function readBody(request: IncomingMessage): Promise<Buffer | null> {
 
 function send(
   response: ServerResponse,
-  { status, body, type = 'text/plain; charset=utf-8' }: Answer,
+  { status, body, type = 'text/plain; charset=utf-8' }: Reply,
 ) {
   response.writeHead(status, {
     'content-type': type,

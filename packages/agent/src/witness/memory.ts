@@ -1,6 +1,6 @@
 /**
- * What a witness may never forget: the newest tree it cosigned. It is on disk before the
- * cosignature leaves; a witness that lost it could cosign a second history of the same log.
+ * The witness's persistent state: the newest tree it cosigned. It is written before the cosignature
+ * is sent, because a witness that lost it could cosign a second history.
  */
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -31,7 +31,7 @@ const Stored = Strict({
 });
 const parser = parserOf(Stored, 'message.malformed');
 
-const NOTHING: WitnessMemory = { tree: { size: 0, root: new Uint8Array(32) }, owed: [] };
+const EMPTY: WitnessMemory = { tree: { size: 0, root: new Uint8Array(32) }, owed: [] };
 
 /** Throws `message.malformed` when the file is damaged: then it must not cosign at all. */
 export async function readMemory(file: string): Promise<WitnessMemory> {
@@ -39,7 +39,7 @@ export async function readMemory(file: string): Promise<WitnessMemory> {
   try {
     text = await readFile(file, 'utf8');
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return NOTHING;
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return EMPTY;
     throw unwritable(file, `${file} cannot be read`, error);
   }
   try {

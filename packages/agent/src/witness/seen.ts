@@ -1,4 +1,4 @@
-/** The newest cosigned checkpoint that this agent knows: its batches name it, and are no older. */
+/** The newest known cosigned checkpoint. Batches name it to prove that they were sealed after it. */
 import {
   cosignatureTime,
   digestOf,
@@ -28,9 +28,8 @@ export class Seen {
   }
 
   /**
-   * Takes a note that the log signed and this very agent cosigned: that it fits what came before
-   * was judged then. Whether the other cosignatures are enough is for verifiers to say. Returns
-   * whether it was taken.
+   * Accepts a newer note signed by the log and cosigned by this agent, which checked its
+   * consistency then. Counting the other cosignatures is left to verifiers.
    */
   take(text: string): boolean {
     try {

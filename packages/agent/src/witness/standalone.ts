@@ -1,7 +1,4 @@
-/**
- * A witness of the logs of others, on its own: no agent, no broker, no network. It has one key and one
- * memory for each log, and answers as an agent does over HTTP.
- */
+/** A standalone HTTP witness for third-party logs, with one key and a state file per log. */
 import {
   cosignerKeyOf,
   fitsMlDsa,
@@ -21,13 +18,12 @@ import { readMemory } from './memory.ts';
 import { Witness } from './witness.ts';
 
 export interface StandaloneOptions {
-  /** Holds the key and what must never be forgotten. */
+  /** Holds the key and the state files. */
   readonly dataDirectory: string;
   /** The name of its key, such as `witness.example/1`. */
   readonly name: string;
-  /** Of its key; by default that of the key it has, or Ed25519. */
+  /** Default: that of the existing key, or Ed25519. */
   readonly algorithm?: WitnessAlgorithm | undefined;
-  /** The logs that it watches. */
   readonly logs: readonly NoteKey[];
   readonly address: HttpAddress;
   readonly log: Logger;
@@ -35,12 +31,12 @@ export interface StandaloneOptions {
 
 export interface StandaloneWitness {
   readonly url: string;
-  /** What the owners of the logs put into their key rings. */
+  /** The verifier key, for the logs' key rings. */
   readonly vkey: string;
   close(): Promise<void>;
 }
 
-/** Throws `config.invalid`, `message.malformed` for a damaged memory, or `port.taken`. */
+/** Throws `config.invalid`, `message.malformed` for a damaged state file, or `port.taken`. */
 export async function startStandaloneWitness(
   options: StandaloneOptions,
 ): Promise<StandaloneWitness> {
@@ -52,7 +48,7 @@ export async function startStandaloneWitness(
   if (key.type === 'ml-dsa-44') requireShortNames([key, ...logs]);
   const byOrigin = new Map<string, Witness>();
   for (const logKey of logs) {
-    // By the key's id as well: a log that starts again under its name has another memory.
+    // Named by key id, so that a new log with an old name gets fresh state.
     const file = join(dataDirectory, `log-${logKey.keyId}.json`);
     const memory = await readMemory(file);
     const common = { agent: 'witness', name, signer, now: () => Date.now(), log };
@@ -72,7 +68,7 @@ export async function startStandaloneWitness(
   return { url: server.url, vkey: formatVkey(key), close: () => server.close() };
 }
 
-/** What is cosigned for one log must not count for another of its name. */
+/** A cosignature for one log must not be valid for another with the same name. */
 function requireDistinct(logs: readonly NoteKey[]): void {
   const names = logs.map(({ name }) => name);
   const twice = names.find((name, i) => names.indexOf(name) !== i);

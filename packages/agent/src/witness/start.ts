@@ -1,4 +1,4 @@
-/** The witness on the bus: checkpoints come, cosignatures go. */
+/** Connects the witness to the bus and, if configured, to HTTP. */
 import { join } from 'node:path';
 import { onSeen, onWitnessRequest, sendWitnessReply, type Bus } from '@trustmonitor/bus';
 import { noteKeyOf, type NoteKey, type Signer } from '@trustmonitor/evidence';
@@ -31,7 +31,7 @@ export interface RunningWitness {
   stop(): Promise<void>;
 }
 
-/** Throws `message.malformed` when its memory is damaged, and `port.taken`. */
+/** Throws `message.malformed` for a damaged state file, or `port.taken`. */
 export async function startWitness(parts: WitnessParts): Promise<RunningWitness> {
   const { bus, network, agent, signer, logKey, log } = parts;
   const name = witnessName(network, agent);

@@ -1,13 +1,13 @@
 /**
- * The agent as a witness of the log: it watches the tree grow and says so by cosigning.
+ * The log witness: cosigns a checkpoint only if it extends the known tree.
  *
- *     asked -- not signed by the log, or another log -----> refused (403, 404)
- *     asked -- does not start from the tree we know ------> told what we know (409)
- *     asked -- does not extend the tree we know ----------> refused (422), and an alarm
- *     asked -- a batch of ours with a receipt is missing -> refused (422), and an alarm
- *     asked -- otherwise: remembered on disk -------------> cosigned (200)
+ *     not signed by the log, or another log -> refused (403, 404)
+ *     does not start from the known tree ----> answered with the known size (409)
+ *     does not extend the known tree --------> refused (422), and an alarm
+ *     lacks one of our committed batches ----> refused (422), and an alarm
+ *     otherwise -----------------------------> saved to disk, then cosigned (200)
  *
- * Requests are judged one at a time, so that no two answers can be about the same past.
+ * Requests are handled serially, so that no two are checked against the same state.
  */
 import {
   cosign,
@@ -28,11 +28,11 @@ import type { Logger } from 'pino';
 import { limitLog, type LimitedLog } from '../log-limit.ts';
 import { writeMemory, type Owed, type WitnessMemory } from './memory.ts';
 
-/** A checkpoint that is asked about may be a little older than a receipt; this much is too much. */
-const OWED_PATIENCE_MS = 60_000;
-/** So many are named in one answer; once they are shown, the next are. */
+/** A checkpoint may predate a receipt by up to this long. */
+const INCLUSION_GRACE_MS = 60_000;
+/** Per reply; the rest follow once these are proven. */
 const MAX_MISSING = 256;
-/** Beyond it the oldest are let go: a log that stands still is told by other means. */
+/** Beyond this the oldest are dropped: a stalled log is detected elsewhere. */
 const MAX_OWED = 20_000;
 
 const NOT_COSIGNED = 'checkpoint not cosigned';
@@ -53,15 +53,14 @@ export interface WitnessOptions {
   readonly log: Logger;
 }
 
-/** Whoever keeps the batches that the log owes us. */
+/** Holds committed batches until their inclusion is proven. */
 export interface OwedKeeper {
   proven(batches: Iterable<string>): void;
-  /** The log was asked for these, and does not show them. */
+  /** The log failed to prove that it includes these. */
   sendAgain(batches: Iterable<string>): void;
 }
 
 export class Witness {
-  /** Null until somebody keeps them. */
   keeper: OwedKeeper | null = null;
   readonly #options: WitnessOptions;
   readonly #limited: LimitedLog;
@@ -76,7 +75,7 @@ export class Witness {
     this.#owed = new Map(options.memory.owed.map((owed) => [owed.batch, owed]));
   }
 
-  /** A batch of ours has a receipt: from now on it must be in the log. `leaf` is its hash there. */
+  /** Records a committed batch, which the log must now include. `leaf` is its leaf hash. */
   owe(batch: string, leaf: string): void {
     this.#owed.set(batch, { batch, leaf, since: this.#options.now() });
     for (const oldest of this.#owed.keys()) {
@@ -85,7 +84,7 @@ export class Witness {
     }
   }
 
-  /** As `decide`, for those who are answered whatever happens. Never rejects. */
+  /** Like `decide`, but turns errors into replies. */
   async answer(request: WitnessRequest): Promise<WitnessReply> {
     try {
       return await this.decide(request);
@@ -95,7 +94,7 @@ export class Witness {
     }
   }
 
-  /** Judges a request and, where it may, cosigns. Rejects when it could not remember that. */
+  /** Validates a request and cosigns it. Rejects if the new state cannot be saved. */
   decide(request: WitnessRequest): Promise<WitnessReply> {
     const decided = this.#last.then(() => this.#decide(request));
     this.#last = decided.catch(() => undefined);
@@ -103,11 +102,11 @@ export class Witness {
   }
 
   async #decide(request: WitnessRequest): Promise<WitnessReply> {
-    const asked = sizeOf(request.note);
+    const size = sizeOf(request.note);
     const judgement = this.#judge(request);
-    if (judgement.status !== 200) return this.#refuse(asked, judgement);
+    if (judgement.status !== 200) return this.#refuse(size, judgement);
     await this.#remember(judgement.next, request);
-    return { ...this.#reply(asked, 200, ''), line: this.#cosign(request.note) };
+    return { ...this.#reply(size, 200, ''), line: this.#cosign(request.note) };
   }
 
   #judge(request: WitnessRequest): Judged {
@@ -129,7 +128,7 @@ export class Witness {
   }
 
   #overdue(): Owed[] {
-    const limit = this.#options.now() - OWED_PATIENCE_MS;
+    const limit = this.#options.now() - INCLUSION_GRACE_MS;
     return [...this.#owed.values()].filter(({ since }) => since < limit);
   }
 
@@ -147,13 +146,13 @@ export class Witness {
     return cosign(note, name, signer, Math.floor(now() / 1_000));
   }
 
-  #refuse(asked: number, judgement: Exclude<Judged, { status: 200 }>): WitnessReply {
-    if (judgement.status === 409) return this.#reply(asked, 409, 'another tree is known here');
+  #refuse(size: number, judgement: Exclude<Judged, { status: 200 }>): WitnessReply {
+    if (judgement.status === 409) return this.#reply(size, 409, 'another tree is known here');
     const { status, reason, missing = [] } = judgement;
     this.keeper?.sendAgain(missing);
-    // Over HTTP anybody may ask for nonsense, and as often as they like.
-    this.#limited(String(status), { status, reason, checkpoint: asked }, NOT_COSIGNED, 'error');
-    return { ...this.#reply(asked, status, reason), missing: [...missing] };
+    // Rate-limited, because anyone can send bad requests over HTTP.
+    this.#limited(String(status), { status, reason, checkpoint: size }, NOT_COSIGNED, 'error');
+    return { ...this.#reply(size, status, reason), missing: [...missing] };
   }
 
   #reply(checkpoint: number, status: WitnessReply['status'], reason: string): WitnessReply {
@@ -172,7 +171,7 @@ export class Witness {
   }
 }
 
-/** The batches of ours that the request proves to stand in the tree. */
+/** The owed batches for which the request has a valid inclusion proof. */
 function provedBatches(
   request: WitnessRequest,
   { size, root }: Checkpoint,

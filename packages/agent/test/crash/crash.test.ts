@@ -1,6 +1,6 @@
 /**
- * Kills the sealing process at every step of a batch's life and lets the next one go on in the
- * same folder. Whatever was ever published, by all of them together, must be one chain.
+ * Kills the sealing process at every step, and restarts it in the same folder. All batches that
+ * were ever published must form one chain.
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -35,17 +35,17 @@ beforeEach(async () => {
 
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-interface Life {
+interface ProcessRun {
   readonly signal: NodeJS.Signals | null;
   readonly published: readonly OpenedBatch[];
 }
 
-/** One life of the process; `end` is called when it is ready, and may end it. */
-async function live(
+/** Runs the process once. `end` is called when it is ready, and may kill it. */
+async function runProcess(
   point: string,
   count: number,
   end: (child: ChildProcess) => void = () => undefined,
-): Promise<Life> {
+): Promise<ProcessRun> {
   const child = fork(
     join(import.meta.dirname, 'sealing.mjs'),
     [join(folder, 'spool'), keyFile, point, String(count)],
@@ -72,20 +72,20 @@ function feed(child: ChildProcess): NodeJS.Timeout {
   return setInterval(() => {
     if (!child.connected) return;
     const shard = sent % 3;
-    // The attempt doubles as the shard, to say both in one message. It may die while we send.
+    // The attempt number doubles as the shard. The child may die during the send.
     const changes = { attempt: shard + 1 };
     child.send(sent % 5 === 0 ? aFailure(changes) : someResult(changes), () => undefined);
     sent += 1;
   }, 3);
 }
 
-const lastLife = (): Promise<Life> =>
-  live('none', 0, (child) => setTimeout(() => child.kill('SIGTERM'), 200));
+const finalRun = (): Promise<ProcessRun> =>
+  runProcess('none', 0, (child) => setTimeout(() => child.kill('SIGTERM'), 200));
 
-/** Every batch that was published, once, in order; two batches of one number fail. */
-function union(lives: readonly Life[]): OpenedBatch[] {
+/** All published batches, deduplicated and in order. Fails if two share a number. */
+function union(runs: readonly ProcessRun[]): OpenedBatch[] {
   const bySeq = new Map<number, OpenedBatch>();
-  for (const batch of lives.flatMap(({ published }) => published)) {
+  for (const batch of runs.flatMap(({ published }) => published)) {
     const known = bySeq.get(batch.batch.seq);
     if (known !== undefined) expect(batch.digest).toBe(known.digest);
     bySeq.set(batch.batch.seq, batch);
@@ -93,26 +93,28 @@ function union(lives: readonly Life[]): OpenedBatch[] {
   return [...bySeq.values()].toSorted((a, b) => a.batch.seq - b.batch.seq);
 }
 
-test('killed at any step, the chain goes on without a gap or a second use', async () => {
-  const lives: Life[] = [];
+test('after a kill at any step, the chain has no gaps or reused numbers', async () => {
+  const runs: ProcessRun[] = [];
   for (const [index, point] of POINTS.entries()) {
-    const life = await live(point, (index % 3) + 1);
-    expect([point, life.signal]).toEqual([point, 'SIGKILL']);
-    lives.push(life);
+    const run = await runProcess(point, (index % 3) + 1);
+    expect([point, run.signal]).toEqual([point, 'SIGKILL']);
+    runs.push(run);
   }
-  lives.push(await lastLife());
-  const batches = union(lives);
+  runs.push(await finalRun());
+  const batches = union(runs);
   expect(batches.length).toBeGreaterThan(POINTS.length);
   expectOneChain(batches);
 });
 
-test('killed at any moment, too', async () => {
-  const lives: Life[] = [];
+test('the same holds after a kill at an arbitrary time', async () => {
+  const runs: ProcessRun[] = [];
   for (const delayMs of [20, 55, 90, 130]) {
-    const life = await live('none', 0, (child) => setTimeout(() => child.kill('SIGKILL'), delayMs));
-    expect(life.signal).toBe('SIGKILL');
-    lives.push(life);
+    const run = await runProcess('none', 0, (child) =>
+      setTimeout(() => child.kill('SIGKILL'), delayMs),
+    );
+    expect(run.signal).toBe('SIGKILL');
+    runs.push(run);
   }
-  lives.push(await lastLife());
-  expectOneChain(union(lives));
+  runs.push(await finalRun());
+  expectOneChain(union(runs));
 });

@@ -1,5 +1,5 @@
-// Started by crash.test.ts as a process of its own: seals results without pause, "publishes"
-// batches by writing them to stdout, and settles some. Dies by SIGKILL at the point it is given.
+// Child process of crash.test.ts: seals results, "publishes" batches to stdout, settles some, and
+// kills itself at the given point.
 import { Buffer } from 'node:buffer';
 import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';

@@ -1,4 +1,4 @@
-/** A key ring of one: what proves the batches of a signer that a test made. */
+/** A key ring with a single test signer. */
 import { jwkOf, type KeySource, type Signer } from '@trustmonitor/evidence';
 
 export function ringOf(signer: Signer, agent = 'eu-1', region = 'eu'): KeySource {

@@ -1,9 +1,8 @@
-/** The broker of a test's network, which lets in whom it is told to. */
+/** A test broker to which users can be added. */
 import type { NatsUser } from '@trustmonitor/servers';
 import { startTestBroker, type TestBroker as Broker } from '@trustmonitor/testkit';
 
 export interface TestBroker extends Omit<Broker, 'reload'> {
-  /** Lets another client in. */
   admit(user: NatsUser): Promise<void>;
 }
 

@@ -31,7 +31,7 @@ import {
 import type { NatsUser } from '@trustmonitor/servers';
 import type { AgentIdentity } from '../../src/index.ts';
 
-/** What to answer a batch with; null for silence. */
+/** The receipt status for a batch; null to send no receipt. */
 export type ReceiptPolicy = (batch: OpenedBatch) => Receipt['status'] | null;
 
 const NAME = 'coordinator-1';
@@ -41,15 +41,15 @@ export class TestCoordinator {
   readonly #keys = new Map<string, TrustedKey>();
   #bus: Bus | null = null;
 
-  /** Every delivery of every batch, in order of arrival; each is proved before it is here. */
+  /** Every verified delivery, in arrival order. */
   readonly deliveries: OpenedBatch[] = [];
   readonly beats: Beat[] = [];
   readonly subjects: number[] = [];
   /** For each delivery, whether it came compressed. */
   readonly compressed: boolean[] = [];
-  /** Whether receipts say that it may. */
+  /** Whether receipts allow compression. */
   compression = false;
-  /** Reports of users' requests by their ids, each proved. */
+  /** Verified traffic reports, by id. */
   readonly traffic = new Map<string, TrafficReport>();
   /** Whether such reports are answered. */
   takesTraffic = true;
@@ -57,7 +57,7 @@ export class TestCoordinator {
   /** How far this coordinator's clock is ahead of the machine's. */
   clockAheadMs = 0;
 
-  /** Who was told to take no jobs. */
+  /** Names of the drained agents. */
   readonly drained = new Set<string>();
 
   readonly network: string;
@@ -132,7 +132,7 @@ export class TestCoordinator {
     });
   }
 
-  /** What has arrived, each batch once, in order of its number. */
+  /** The received batches, deduplicated and in sequence order. */
   get batches(): OpenedBatch[] {
     const byDigest = new Map(this.deliveries.map((batch) => [batch.digest, batch]));
     return [...byDigest.values()].toSorted((a, b) => a.batch.seq - b.batch.seq);

@@ -1,11 +1,11 @@
-/** Results to seal, and the proof that batches are one chain. */
+/** Sample results, and an assertion that batches form one chain. */
 import type { OpenedBatch } from '@trustmonitor/evidence';
 import type { ResultV1 } from '@trustmonitor/protocol';
 import { expect } from 'vitest';
 
 let rounds = 0;
 
-/** A valid result; each call is of another round. */
+/** A valid result, for a new round on each call. */
 export function someResult(changes: Partial<ResultV1> = {}): ResultV1 {
   rounds += 1;
   const none = null;

@@ -1,4 +1,4 @@
-/** Servers of Debian's packages, each on loopback with a folder of its own. */
+/** Runs servers from Debian packages on loopback, each in a temporary folder. */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 const FOLDERS = ['/usr/bin', '/usr/sbin', '/usr/lib/nagios/plugins', '/usr/local/bin'];
 
-/** Where a program is; null where its package is not installed. */
+/** The path of a program; null if it is not installed. */
 export function programOf(name: string): string | null {
   const path = FOLDERS.map((folder) => join(folder, name)).find((one) => existsSync(one));
   return path ?? null;

@@ -60,14 +60,14 @@ async function site(ban: object | null = { mode: 'enforce' }, more: object = {})
     });
   };
   let defence = await open(ban);
-  const ask = (address: string, count: number, status = 200, userAgent = 'curl/8'): void => {
+  const request = (address: string, count: number, status = 200, userAgent = 'curl/8'): void => {
     const watch = defence.watches.get('shop')!;
     for (let i = 0; i < count; i += 1)
       watch.add(nowMs, address, { status, path: '/login', userAgent });
   };
-  /** One look, and then so many minutes. */
+  /** Scans once, then advances the clock. */
   const pass = async (minutes = 1): Promise<void> => {
-    for (let i = 0; i < 100; i += 1) ask(`198.18.${i}.9`, 3);
+    for (let i = 0; i < 100; i += 1) request(`198.18.${i}.9`, 3);
     await defence.look();
     nowMs += minutes * MINUTE + 1;
   };
@@ -76,10 +76,10 @@ async function site(ban: object | null = { mode: 'enforce' }, more: object = {})
   return {
     socket,
     broken,
-    ask,
+    request,
     pass,
     async flood(...addresses: string[]) {
-      for (const address of addresses) ask(address, 700);
+      for (const address of addresses) request(address, 700);
       await pass();
     },
     restart: async (settings = ban) => void (defence = await open(settings)),
@@ -158,7 +158,7 @@ test('protected clients are never banned, nor are their networks', async () => {
     { trustedProxies: ['203.0.113.99'] },
   );
   shop.obey([], ['2001:db8:5:6::1']);
-  for (let i = 10; i < 60; i += 1) shop.ask(`203.0.113.${i}`, 50);
+  for (let i = 10; i < 60; i += 1) shop.request(`203.0.113.${i}`, 50);
   await shop.flood('203.0.113.1', '203.0.113.99', '::ffff:172.17.0.1', '2001:db8:5:6::2', BOT);
   expect(Object.fromEntries(shop.spared())).toEqual({
     '203.0.113.0/24': 'it is on the allow list',
@@ -173,20 +173,20 @@ test('protected clients are never banned, nor are their networks', async () => {
   expect(await shop.denied()).toEqual([]);
 });
 
-test('a search engine is spared only if its reverse name holds, or DNS is failing', async () => {
+test('a search engine is exempt only if reverse DNS confirms it, or DNS is failing', async () => {
   const shop = await site();
-  for (const last of [1, 2, 3, 4, 5]) shop.ask(`203.0.113.${last}`, 700, 200, 'Googlebot/2.1');
+  for (const last of [1, 2, 3, 4, 5]) shop.request(`203.0.113.${last}`, 700, 200, 'Googlebot/2.1');
   await shop.pass();
   expect(await shop.denied()).toEqual(['203.0.113.2', '203.0.113.3', '203.0.113.4']);
 });
 
 test('a heavy page, retries in an outage and probes earn no ban; failed logins and fake probes do', async () => {
   const shop = await site();
-  shop.ask('203.0.113.1', 400);
-  shop.ask('203.0.113.2', 400, 503);
-  shop.ask('203.0.113.3', 1_000, 200, 'TrustMonitor/0.1');
-  shop.ask('203.0.113.4', 150, 401);
-  shop.ask('203.0.113.5', 2_000, 200, 'TrustMonitor/0.1');
+  shop.request('203.0.113.1', 400);
+  shop.request('203.0.113.2', 400, 503);
+  shop.request('203.0.113.3', 1_000, 200, 'TrustMonitor/0.1');
+  shop.request('203.0.113.4', 150, 401);
+  shop.request('203.0.113.5', 2_000, 200, 'TrustMonitor/0.1');
   await shop.flood('not an address');
   expect(await shop.denied()).toEqual(['203.0.113.4', '203.0.113.5']);
 });
@@ -194,7 +194,7 @@ test('a heavy page, retries in an outage and probes earn no ban; failed logins a
 test('at most the set share of clients is banned, the worst first', async () => {
   const shop = await site({ mode: 'enforce', maxClientsPercent: 2 });
   for (let round = 0; round < 2; round += 1) {
-    for (const last of [1, 2, 3, 4]) shop.ask(`203.0.113.${last}`, 700 + last);
+    for (const last of [1, 2, 3, 4]) shop.request(`203.0.113.${last}`, 700 + last);
     await shop.pass();
     expect(await shop.denied()).toEqual(['203.0.113.3', '203.0.113.4']);
   }

@@ -26,7 +26,7 @@ const log = pino({ level: 'silent' });
 
 let logs = 0;
 
-/** A log with what was read of it, by one process after the other. */
+/** A log, and the lines that successive followers have read from it. */
 async function watched(first = '') {
   logs += 1;
   const path = join(root, `access-${logs}.log`);
@@ -48,7 +48,7 @@ async function watched(first = '') {
       while (!(await follower.poll(() => true)));
       return read;
     },
-    /** As a process that was killed: it goes on from what was noted. */
+    /** Resumes from the saved positions, as after a crash. */
     async restart() {
       const { positions } = follower;
       await follower.close();
@@ -77,7 +77,7 @@ test.each([false, true])('a log that is renamed (restarted between: %s)', async 
   await one.write('b');
   if (isRestarted) await one.restart();
   await rename(one.path, `${one.path}.1`);
-  // A worker that has not heard of the new file yet.
+  // A worker that has not reopened the log yet.
   await appendFile(`${one.path}.1`, 'c\n');
   if (!isRestarted) await one.poll();
   await one.write('d');
@@ -88,7 +88,7 @@ test.each([false, true])('a log that is renamed (restarted between: %s)', async 
 });
 
 test.each([false, true])(
-  'a log that is copied and emptied (restarted: %s)',
+  'a log that is copied and truncated (restarted: %s)',
   async (isRestarted) => {
     const one = await watched('old\n');
     await one.poll();
@@ -98,14 +98,14 @@ test.each([false, true])(
     if (isRestarted) await one.restart();
     await copyFile(one.path, `${one.path}.1`);
     await truncate(one.path);
-    // It grows beyond where it was read before anybody looks.
+    // It grows past the old offset before the next poll.
     await one.write('dddddddd', 'eeeeeeee');
     await one.poll();
     expect((await one.poll()).toSorted()).toEqual(['a', 'b', 'c', 'dddddddd', 'eeeeeeee']);
   },
 );
 
-test('two rotations while nobody looked', async () => {
+test('two rotations while the agent is stopped', async () => {
   const one = await watched('old\n');
   await one.poll();
   await one.write('a');
@@ -120,7 +120,7 @@ test('two rotations while nobody looked', async () => {
   expect(await one.poll()).toEqual(['a', 'b', 'c', 'd']);
 });
 
-test('a log that is not there yet is read from its beginning; one line can be too long', async () => {
+test('a log created later is read from its start, and an overlong line is reported', async () => {
   const one = await watched();
   await one.poll();
   await one.write('a', 'x'.repeat(300_000), 'b');

@@ -1,4 +1,4 @@
-/** Lines as each proxy writes them, by its documentation, and what is read of them. */
+/** Parses the documented log formats of each proxy. */
 import { expect, test } from 'vitest';
 import { lineReader } from '../../src/traffic/lines/detect.ts';
 
@@ -57,7 +57,7 @@ test.each([
   ['combined with names', `${combined} rt=0.012 urt="0.010, 0.001"`, whole(200)],
   ['Traefik, common', `${common} "-" "-" 5 "shop@docker" "http://10.0.0.7:80" 12ms`, whole(200)],
   ['with its host', `shop.example:443 ${combined} 0.012`, whole(200)],
-  ['a request that was none', common.replace(/"GET.*1"/, '"\\x16\\x03"'), expect.anything()],
+  ['a malformed request', common.replace(/"GET.*1"/, '"\\x16\\x03"'), expect.anything()],
   ['an error log', '2026/12/21 07:20:04 [error] 7#7: *1 connect() failed', null],
   ['half a line', nginx.status + JSON.stringify(nginx).slice(0, 40), null],
   ['JSON of something else', '{"level":"info","msg":"started"}', null],
@@ -66,7 +66,7 @@ test.each([
   expect(factsOf(line)).toEqual(expected);
 });
 
-test('a log may change its format, and has other fields by their names', () => {
+test('a log may change its format, and other fields are available by name', () => {
   const lines = [combined, JSON.stringify(caddy), JSON.stringify(nginx), common];
   expect(lines.map((line) => read(line)?.status)).toEqual([200, 200, 499, 200]);
   expect(read(JSON.stringify(nginx))?.field('upstream_addr')).toBe('10.0.0.7:8080');

@@ -37,7 +37,7 @@ const double = (field: number, value: number): number[] => {
 };
 const labels = (code: string): number[] => bytes(1, [...bytes(1, 'code'), ...bytes(2, code)]);
 
-/** A histogram as client libraries show it: with bounds of its own, and with powers of 2^(1/4). */
+/** A histogram as client libraries expose it: classic, or native with powers of 2^(1/4). */
 function family(isNative: boolean, part: number): number[] {
   const seen = LATENCIES.slice(0, part);
   const sum = seen.reduce((all, one) => all + one, 0);
@@ -107,8 +107,8 @@ async function prometheus(): Promise<(query: string) => Promise<number | null>> 
     await rm(folder, { recursive: true, force: true });
   });
   return async (query) => {
-    const asked = `http://${address}/api/v1/query?query=${encodeURIComponent(query)}`;
-    const answer = await fetch(asked).catch(() => null);
+    const queryUrl = `http://${address}/api/v1/query?query=${encodeURIComponent(query)}`;
+    const answer = await fetch(queryUrl).catch(() => null);
     if (answer?.ok !== true) return null;
     const { data } = (await answer.json()) as { data: { result: { value: [number, string] }[] } };
     const value = data.result[0]?.value[1];
@@ -116,9 +116,9 @@ async function prometheus(): Promise<(query: string) => Promise<number | null>> 
   };
 }
 
-const isThere = !spawnSync('prometheus', ['--version']).error;
+const hasPrometheus = !spawnSync('prometheus', ['--version']).error;
 
-test.skipIf(!isThere)(
+test.skipIf(!hasPrometheus)(
   'quantiles are those of histogram_quantile',
   async () => {
     seen = 1;
@@ -128,7 +128,7 @@ test.skipIf(!isThere)(
     seen = LATENCIES.length;
     for (const one of [classic, native]) await one.reader.read(Date.now());
     const ask = await prometheus();
-    const judge = async (query: string): Promise<number> => {
+    const valueOf = async (query: string): Promise<number> => {
       for (;;) {
         const found = await ask(query);
         if (found !== null && !Number.isNaN(found)) return found;
@@ -142,7 +142,7 @@ test.skipIf(!isThere)(
       const [sum] = one.sums.take();
       expect(sum).toMatchObject({ requests: LATENCIES.length - 1, errors: LATENCIES.length - 1 });
       for (const q of [0.5, 0.95, 0.99]) {
-        const expected = (await judge(`histogram_quantile(${q}, ${metric})`)) * 1e6;
+        const expected = (await valueOf(`histogram_quantile(${q}, ${metric})`)) * 1e6;
         const error = Math.abs(quantile(sum!, q)! - expected) / expected;
         expect(error, `${metric} ${q}`).toBeLessThan(0.045);
       }
@@ -151,7 +151,7 @@ test.skipIf(!isThere)(
   60_000,
 );
 
-test('a process that began again counts from 0, and what is missing is named', async () => {
+test('a counter reset is handled, and a missing histogram is reported', async () => {
   seen = 1_000;
   const { sums, reader: one } = reader('latency: classic_seconds');
   await one.read(0);

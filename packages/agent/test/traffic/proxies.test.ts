@@ -33,9 +33,9 @@ function run(program: string, ...args: string[]): ChildProcess {
   return child;
 }
 
-async function until<T>(look: () => Promise<T | null>): Promise<T> {
+async function until<T>(poll: () => Promise<T | null>): Promise<T> {
   for (;;) {
-    const found = await look().catch(() => null);
+    const found = await poll().catch(() => null);
     if (found !== null) return found;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
@@ -48,7 +48,7 @@ const listens = (port: number) =>
     return once(socket, 'connect').finally(() => socket.destroy());
   });
 
-/** What was read of a log, since it was opened. */
+/** Totals read from a log since it was opened. */
 async function watch(log: string) {
   const { logs } = parseSources(`- { service: shop, log: ${log} }`, 'f');
   const clock = { now: () => Date.now(), at: (localMs: number) => localMs };
@@ -73,7 +73,7 @@ async function watch(log: string) {
     });
 }
 
-async function ask(url: string, good: number, bad: number): Promise<void> {
+async function sendRequests(url: string, good: number, bad: number): Promise<void> {
   for (let i = 0; i < good; i += 1) await (await fetch(`${url}cart?id=${i}`)).text();
   for (let i = 0; i < bad; i += 1) await (await fetch(`${url}bad`)).text();
 }
@@ -106,13 +106,13 @@ test.skipIf(!isInstalled('nginx'))('nginx', async () => {
   const nginx = run('nginx', '-c', join(folder, 'nginx.conf'), '-e', join(folder, 'error.log'));
   await listens(port);
   const logs = await Promise.all(names.map((name) => watch(join(folder, `${name}.log`))));
-  await ask(url, 12, 3);
+  await sendRequests(url, 12, 3);
   await Promise.all(
     names.map((name) => rename(join(folder, `${name}.log`), join(folder, `${name}.log.1`))),
   );
-  await ask(url, 5, 0);
+  await sendRequests(url, 5, 0);
   nginx.kill('SIGUSR1');
-  await ask(url, 5, 0);
+  await sendRequests(url, 5, 0);
   const whole = { requests: 25, errors: 3, unread: 0 };
   expect(await Promise.all(logs.map((read) => read(25)))).toEqual([
     { ...whole, measured: 0 },
@@ -135,6 +135,6 @@ test.skipIf(!isInstalled('caddy'))('Caddy', async () => {
   run('caddy', 'run', '--config', file, '--adapter', 'caddyfile');
   await listens(port);
   const read = await watch(log);
-  await ask(url, 12, 3);
+  await sendRequests(url, 12, 3);
   expect(await read(15)).toEqual({ requests: 15, errors: 3, unread: 0, measured: 15 });
 });

@@ -1,4 +1,4 @@
-/** A real agent beside a log: what is written there arrives in sums, each request once. */
+/** A real agent reads a log, and reports each request exactly once. */
 import { appendFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -41,7 +41,7 @@ test('counts each request once, through restarts and without a coordinator', asy
   const run = async (...lines: string[]): Promise<void> => {
     const running = await agent.start();
     await appendFile(log, lines.join(''));
-    // What was written before it stops is read before it has stopped.
+    // Stopping reads the remaining lines.
     await running.stop();
   };
   // Stopping waits only briefly; on a busy machine the next run delivers the rest.
@@ -62,7 +62,7 @@ test('counts each request once, through restarts and without a coordinator', asy
   expect(text).not.toMatch(/192\.0\.2\.7|cart/);
 });
 
-test('says what is wrong with the file, and where', () => {
+test('errors in the traffic file name their location', () => {
   expect(parseSources('', 'f')).toEqual({ logs: [], metrics: [] });
   const problems = [
     ['service: shop', 'f: it must be a list of sources'],

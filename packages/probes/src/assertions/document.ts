@@ -7,8 +7,8 @@ const EMPTY = Buffer.alloc(0);
 
 export class Document {
   private readonly answer: Answer;
-  private textOf: string | undefined;
-  private jsonOf: { readonly value: JSONValue } | null | undefined;
+  private cachedText: string | undefined;
+  private cachedJson: { readonly value: JSONValue } | null | undefined;
 
   constructor(answer: Answer) {
     this.answer = answer;
@@ -16,16 +16,16 @@ export class Document {
 
   get text(): string {
     const { content, headers } = this.answer;
-    this.textOf ??= decodeText(content ?? EMPTY, headers.get('content-type') ?? '');
-    return this.textOf;
+    this.cachedText ??= decodeText(content ?? EMPTY, headers.get('content-type') ?? '');
+    return this.cachedText;
   }
 
   /** Null when the content is not JSON. */
   get json(): { readonly value: JSONValue } | null {
     const { values } = this.answer;
     if (values !== null) return { value: { ...values } };
-    if (this.jsonOf === undefined) this.jsonOf = parse(this.text);
-    return this.jsonOf;
+    if (this.cachedJson === undefined) this.cachedJson = parse(this.text);
+    return this.cachedJson;
   }
 }
 

@@ -13,7 +13,7 @@ import { JSONPathEnvironment, type JSONPathQuery, type JSONValue } from 'json-p3
 import { RE2JS } from 're2js';
 import { ProbeFailure } from '../failure.ts';
 
-const MAX_KEPT = 500;
+const MAX_CACHED = 500;
 /** A regular expression or path over content of a usual size takes a hundredth of this. */
 const MAX_EVALUATION_MS = 100;
 const MAX_EVALUATIONS = 3;
@@ -22,7 +22,7 @@ const MAX_SCHEMA_DEPTH = 32;
 export type { JSONValue };
 export type SchemaTest = (value: unknown) => string | null;
 
-export const compileRegex = kept((pattern): RE2JS => RE2JS.compile(pattern));
+export const compileRegex = memoize((pattern): RE2JS => RE2JS.compile(pattern));
 
 /** Whether `pattern` matches somewhere in `text`. */
 export function matches(pattern: string, text: string): boolean {
@@ -30,7 +30,7 @@ export function matches(pattern: string, text: string): boolean {
   return withinTime('a regular expression', () => regex.test(text));
 }
 
-/** What the first group of `pattern` matches, or all of it where there is none; null for no match. */
+/** The first capture group, or the whole match if there are no groups; null if nothing matches. */
 export function capture(pattern: string, text: string): string | null {
   const regex = compileRegex(pattern);
   return withinTime('a regular expression', () => {
@@ -40,7 +40,7 @@ export function capture(pattern: string, text: string): string | null {
   });
 }
 
-export const compilePath = kept((path): JSONPathQuery => paths.compile(path));
+export const compilePath = memoize((path): JSONPathQuery => paths.compile(path));
 
 /** The values that `path` selects. */
 export function select(path: string, document: JSONValue): JSONValue[] {
@@ -48,8 +48,8 @@ export function select(path: string, document: JSONValue): JSONValue[] {
   return withinTime('a JSON path', () => query.query(document).values());
 }
 
-/** A function that says what is wrong with a value, or null when it fits the schema. */
-export const compileSchema = kept((text): SchemaTest => {
+/** Returns a validator that gives the first error, or null for a valid value. */
+export const compileSchema = memoize((text): SchemaTest => {
   const schema = JSON.parse(text) as AnySchemaObject;
   refuseDeep(schema, 0);
   const old = typeof schema.$schema === 'string' && /draft-0[67]/.test(schema.$schema);
@@ -72,7 +72,7 @@ function makeAjv(old: boolean): Ajv07 | Ajv2020 {
     code: { regExp: Object.assign(toRegExp, { code: 'toRegExp' }) },
   };
   const ajv = old ? new Ajv07(options) : new Ajv2020(options);
-  // Ajv compares each item with each other, which a long array turns into a long pause.
+  // Ajv's own check is quadratic.
   ajv.removeKeyword('uniqueItems');
   ajv.addKeyword({ keyword: 'uniqueItems', type: 'array', validate: hasUniqueItems });
   return ajv;
@@ -110,10 +110,7 @@ function describe(errors: ValidateFunction['errors']): string {
     : `${first.instancePath || '/'} ${first.message ?? first.keyword}`;
 }
 
-/**
- * Runs `evaluate`, and ends it when it takes too long. That is not the target's fault: it
- * abstains, since another agent, or this one at another time, might have come to an answer.
- */
+/** Runs `evaluate` with a time limit. Exceeding it is an abstention, not the target's fault. */
 function withinTime<T>(what: string, evaluate: () => T): T {
   sandbox['evaluate'] = evaluate;
   try {
@@ -123,7 +120,7 @@ function withinTime<T>(what: string, evaluate: () => T): T {
         return CALL.runInContext(sandbox, { timeout: MAX_EVALUATION_MS }) as T;
       } catch (error) {
         if (!isTimeout(error)) throw error;
-        // A process that got no CPU meanwhile learnt nothing about the expression.
+        // A timeout caused by CPU starvation says nothing about the expression.
         const { user, system } = process.cpuUsage(before);
         const wasStarved = user + system < (MAX_EVALUATION_MS * 1_000) / 2;
         if (wasStarved && attempt < MAX_EVALUATIONS) continue;
@@ -135,22 +132,22 @@ function withinTime<T>(what: string, evaluate: () => T): T {
   }
 }
 
-/** Errors of `vm` are of another realm, so `instanceof` says nothing of them. */
+/** `vm` errors come from another realm, so `instanceof` does not work. */
 const isTimeout = (error: unknown): boolean =>
   (error as { readonly code?: unknown } | null)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
 
-/** `vm` is used for its timeout alone, which is the only way to end a synchronous function. */
+/** `vm` is used only for its timeout, the one way to interrupt a synchronous function. */
 const CALL = new Script('evaluate()');
 const sandbox = createContext({}) as Record<string, unknown>;
 
-/** Remembers what `compile` made of the last few hundred texts. Its errors are not kept. */
-function kept<T>(compile: (text: string) => T): (text: string) => T {
+/** Caches the last few hundred compiled texts. Errors are not cached. */
+function memoize<T>(compile: (text: string) => T): (text: string) => T {
   const known = new Map<string, T>();
   return (text) => {
     const found = known.get(text);
     if (found !== undefined) return found;
     const made = compile(text);
-    if (known.size >= MAX_KEPT) known.clear();
+    if (known.size >= MAX_CACHED) known.clear();
     known.set(text, made);
     return made;
   };

@@ -1,4 +1,4 @@
-/** One assertion against the answer. */
+/** Evaluates one assertion. */
 import {
   DAY_MS,
   type Assertion,
@@ -14,15 +14,15 @@ import type { Document } from './document.ts';
 import { compileSchema, type JSONValue, matches, select } from './engines.ts';
 
 /** How much of a displayed text is redacted before it is truncated. */
-const LOOKED_AT = 100_000;
+const MAX_ACTUAL_CHARS = 100_000;
 
-/** An assertion that does not hold: what was there instead, and in which part of the answer. */
+/** A failed assertion: the actual value, and where in the response it was found. */
 export interface Finding {
   readonly actual: string;
   readonly where: string;
 }
 
-type About<S extends Assertion['subject']> = Extract<Assertion, { subject: S }>;
+type AssertionOn<S extends Assertion['subject']> = Extract<Assertion, { subject: S }>;
 
 /** Null when the assertion holds. */
 export function inspect(assertion: Assertion, run: Run): Finding | null {
@@ -63,7 +63,7 @@ export function inspect(assertion: Assertion, run: Run): Finding | null {
   }
 }
 
-function inspectStatus(assertion: About<'status'>, status: number | null): Finding | null {
+function inspectStatus(assertion: AssertionOn<'status'>, status: number | null): Finding | null {
   if (!Array.isArray(assertion.value)) {
     return inspectNumber(
       { op: assertion.op as Comparison, value: assertion.value },
@@ -78,7 +78,7 @@ function inspectStatus(assertion: About<'status'>, status: number | null): Findi
   return holds ? null : { where: 'the status', actual: String(status) };
 }
 
-function inspectLatency({ phase, op, value }: About<'latency'>, run: Run): Finding | null {
+function inspectLatency({ phase, op, value }: AssertionOn<'latency'>, run: Run): Finding | null {
   const key: keyof Phases = `${phase}Us`;
   const actualUs = phase === 'total' ? run.elapsedUs() : run.phases[key];
   const where = phase === 'total' ? 'the latency' : `the latency of ${phase}`;
@@ -98,12 +98,14 @@ function inspectNumber(
 }
 
 function inspectWarnings(
-  assertion: About<'warnings'>,
+  assertion: AssertionOn<'warnings'>,
   warnings: readonly Warning[],
 ): Finding | null {
   const finding = inspectNumber(assertion, warnings.length, 'the number of warnings');
-  const said = warnings.map(({ code, detail }) => `${code}: ${detail}`).join('; ');
-  return finding && { ...finding, actual: said === '' ? '0' : `${warnings.length} (${said})` };
+  const details = warnings.map(({ code, detail }) => `${code}: ${detail}`).join('; ');
+  return (
+    finding && { ...finding, actual: details === '' ? '0' : `${warnings.length} (${details})` }
+  );
 }
 
 function inspectText(
@@ -113,7 +115,10 @@ function inspectText(
 ): Finding | null {
   if (actual === null) return { where, actual: 'missing' };
   if (textHolds(op, actual, value)) return null;
-  return { where, actual: actual === '' ? 'empty' : JSON.stringify(actual.slice(0, LOOKED_AT)) };
+  return {
+    where,
+    actual: actual === '' ? 'empty' : JSON.stringify(actual.slice(0, MAX_ACTUAL_CHARS)),
+  };
 }
 
 function textHolds(op: TextOperator, actual: string, value: string): boolean {
@@ -133,21 +138,27 @@ function textHolds(op: TextOperator, actual: string, value: string): boolean {
   }
 }
 
-function inspectHeader(assertion: About<'header'>, actual: string | undefined): Finding | null {
+function inspectHeader(
+  assertion: AssertionOn<'header'>,
+  actual: string | undefined,
+): Finding | null {
   const where = `header ${assertion.name}`;
   const present = actual !== undefined;
   if (!('value' in assertion)) {
     if (present === (assertion.op === 'exists')) return null;
-    return { where, actual: present ? JSON.stringify(actual.slice(0, LOOKED_AT)) : 'missing' };
+    return {
+      where,
+      actual: present ? JSON.stringify(actual.slice(0, MAX_ACTUAL_CHARS)) : 'missing',
+    };
   }
-  // A header that is not there has no value that would be wrong.
+  // A missing header satisfies negative assertions.
   const negative = assertion.op === '!=' || assertion.op.startsWith('not ');
   if (!present && negative) return null;
   return inspectText(assertion, actual ?? null, where);
 }
 
 /** Every value that the path selects must satisfy the assertion, and there must be one. */
-function inspectJson(assertion: About<'json'>, document: Document): Finding | null {
+function inspectJson(assertion: AssertionOn<'json'>, document: Document): Finding | null {
   const where = assertion.path;
   if (document.json === null) return { where, actual: notJson(document) };
   const values = select(assertion.path, document.json.value);
@@ -162,7 +173,7 @@ function inspectJson(assertion: About<'json'>, document: Document): Finding | nu
 }
 
 function jsonHolds(
-  assertion: Extract<About<'json'>, { value: unknown }>,
+  assertion: Extract<AssertionOn<'json'>, { value: unknown }>,
   actual: JSONValue,
 ): boolean {
   switch (assertion.op) {
@@ -179,14 +190,14 @@ function jsonHolds(
   }
 }
 
-/** In a list: one of its items; else: a part of the text. */
+/** Membership for arrays, otherwise a substring match. */
 function jsonContains(actual: JSONValue, value: string): boolean {
   return Array.isArray(actual)
     ? actual.some((item) => asText(item) === value)
     : asText(actual).includes(value);
 }
 
-/** Order is for two numbers or two strings; anything else can only be equal or not. */
+/** Only two numbers or two strings can be ordered. */
 function compareJson(
   op: Comparison,
   actual: JSONValue,
@@ -206,14 +217,14 @@ function asText(value: JSONValue): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-function inspectSchema(assertion: About<'jsonSchema'>, document: Document): Finding | null {
+function inspectSchema(assertion: AssertionOn<'jsonSchema'>, document: Document): Finding | null {
   if (document.json === null) return { where: 'the content', actual: notJson(document) };
-  const misfit = compileSchema(assertion.schema)(document.json.value);
-  return misfit === null ? null : { where: 'the content', actual: misfit };
+  const violation = compileSchema(assertion.schema)(document.json.value);
+  return violation === null ? null : { where: 'the content', actual: violation };
 }
 
 function inspectTlsVersion(
-  { op, value }: About<'tls.version'>,
+  { op, value }: AssertionOn<'tls.version'>,
   actual: string | null,
 ): Finding | null {
   const rank = TLS_VERSIONS.findIndex((version) => version === actual);
@@ -221,9 +232,9 @@ function inspectTlsVersion(
   return holds ? null : { where: 'the TLS version', actual: actual ?? 'missing' };
 }
 
-/** Names in answers are equal whatever their case, and with or without the final dot. */
+/** Names are compared without case or trailing dot. */
 function inspectAnswers(
-  { op, value }: About<'dns.answers'>,
+  { op, value }: AssertionOn<'dns.answers'>,
   answers: readonly string[],
 ): Finding | null {
   const one = normalAnswer(value);
@@ -275,9 +286,9 @@ function compare<T extends number | string>(op: Comparison, actual: T, value: T)
 }
 
 function notJson(document: Document): string {
-  return document.text === '' ? 'empty' : `not JSON: ${document.text.slice(0, LOOKED_AT)}`;
+  return document.text === '' ? 'empty' : `not JSON: ${document.text.slice(0, MAX_ACTUAL_CHARS)}`;
 }
 
 function show(value: JSONValue | undefined): string {
-  return JSON.stringify(value).slice(0, LOOKED_AT);
+  return JSON.stringify(value).slice(0, MAX_ACTUAL_CHARS);
 }

@@ -1,4 +1,4 @@
-/** Every assertion against the answer: what does not hold, and the failure that makes. */
+/** Evaluates a check's assertions. */
 import {
   type Assertion,
   type Failure,
@@ -14,16 +14,13 @@ const MAX_REPORTED = 16;
 const MAX_TEXT = 300;
 const MAX_ACTUAL = 400;
 
-/**
- * Null when all hold. The failure is that of the first that does not, in the order written; the
- * observation lists all of them.
- */
+/** The first failed assertion, or null. The observation lists all that failed. */
 export function judge(assertions: readonly Assertion[], run: Run): Failure | null {
   let failure: Failure | null = null;
   for (const [index, assertion] of assertions.entries()) {
     const found = inspect(assertion, run);
     if (found === null) continue;
-    // Cleaned before it is cut: half a secret would not be recognised.
+    // Redact before truncating: a partial secret would not be recognised.
     const actual = excerpt(withoutSecrets(found.actual, run.sensitive), MAX_ACTUAL);
     const finding = { ...found, actual };
     const expected = withoutSecrets(formatAssertion(assertion), run.sensitive);

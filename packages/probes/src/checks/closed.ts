@@ -1,4 +1,4 @@
-/** `expect: down`: up while nothing answers there, such as a port that must be closed. */
+/** `expect: down`: up while the target is unreachable, such as a port that must be closed. */
 import type { CheckDefinition, FailureClass } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { ProbeFailure } from '../failure.ts';
@@ -34,7 +34,7 @@ function isClosed({ failureClass, attribution }: ProbeFailure): boolean {
   return attribution === 'target' && CLOSED.has(failureClass);
 }
 
-/** What answered, in words; the failure of the last address when none did. */
+/** Describes the response. Throws the last address's failure if there is none. */
 async function reach(run: Run, check: CheckDefinition): Promise<string> {
   switch (check.type) {
     case 'icmp':

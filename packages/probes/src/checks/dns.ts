@@ -1,4 +1,4 @@
-/** `dns`: one question, to the first name server that can answer it. */
+/** `dns`: one query, answered by the first name server that can. */
 import { randomInt } from 'node:crypto';
 import { getServers } from 'node:dns';
 import { isIP } from 'node:net';
@@ -15,7 +15,7 @@ import type { Run } from '../run.ts';
 
 const MAX_ANSWERS = 32;
 const MAX_ANSWER_CHARS = 512;
-/** Until the next name server is asked too. Resolvers wait as long (c-ares: 2 s; glibc: 5 s). */
+/** Delay before also trying the next server, as resolvers do (c-ares: 2 s; glibc: 5 s). */
 const NEXT_SERVER_MS = 2_000;
 
 export const probeDns: Probe<DnsCheck> = (check, context) =>
@@ -23,16 +23,16 @@ export const probeDns: Probe<DnsCheck> = (check, context) =>
     const { recordType: type, server } = check.dns;
     const name = questionName(check.host, type);
     const servers =
-      server === null ? ownServers(run, check) : await namedServer(run, check, server);
+      server === null ? localServers(run, check) : await namedServer(run, check, server);
     const startedAt = performance.now();
-    const { reply, from } = await ask(run, check, servers, { id: randomInt(65_536), name, type });
+    const { reply, from } = await query(run, check, servers, { id: randomInt(65_536), name, type });
     run.mark('processingUs', startedAt);
     record(run, check, reply, from);
     refuseErrors(run, check);
   });
 
 /** The agent's own resolvers need not pass the guard. */
-function ownServers(run: Run, { dns }: DnsCheck): Candidates<NameServer> {
+function localServers(run: Run, { dns }: DnsCheck): Candidates<NameServer> {
   const { ipFamily = 'any' } = dns;
   const all = (run.context.resolver?.servers ?? getServers()).map((text) => {
     const { host, port } = splitPort(text);
@@ -47,7 +47,7 @@ function ownServers(run: Run, { dns }: DnsCheck): Candidates<NameServer> {
   return { known, later: null };
 }
 
-/** The server that the monitor names passes the guard. */
+/** A server named by the monitor must pass the guard. */
 async function namedServer(
   run: Run,
   { dns }: DnsCheck,
@@ -76,8 +76,8 @@ interface Answered {
   readonly from: NameServer;
 }
 
-/** A server that could not answer: kept, for when no other can. */
-class Unable extends ProbeFailure {
+/** An error response, reported if no other server does better. */
+class ErrorResponse extends ProbeFailure {
   readonly answered: Answered;
 
   constructor(answered: Answered) {
@@ -86,10 +86,10 @@ class Unable extends ProbeFailure {
   }
 }
 
-/** Where another server may know better, as resolvers take it. */
-const UNABLE: ReadonlySet<string> = new Set(['SERVFAIL', 'REFUSED', 'NOTIMP', 'FORMERR']);
+/** Response codes after which resolvers try the next server. */
+const RETRY_RCODES: ReadonlySet<string> = new Set(['SERVFAIL', 'REFUSED', 'NOTIMP', 'FORMERR']);
 
-async function ask(
+async function query(
   run: Run,
   { dns }: DnsCheck,
   servers: Candidates<NameServer>,
@@ -105,7 +105,7 @@ async function ask(
       askNameServer(server, question, dns.transport, controller.signal).then(
         (reply) => {
           const answered = { reply, from: server };
-          if (UNABLE.has(rcodeOf(reply.packet))) fail(new Unable(answered));
+          if (RETRY_RCODES.has(rcodeOf(reply.packet))) fail(new ErrorResponse(answered));
           else done(answered);
         },
         (error: unknown) => fail(toProbeFailure(error)),
@@ -116,14 +116,16 @@ async function ask(
   try {
     return await race.start();
   } catch (error) {
-    const unable = race.failed.map(({ failure }) => failure).find((one) => one instanceof Unable);
-    if (unable !== undefined) return unable.answered;
-    throw dns.server === null ? ofOwnServers(error) : error;
+    const response = race.failed
+      .map(({ failure }) => failure)
+      .find((one) => one instanceof ErrorResponse);
+    if (response !== undefined) return response.answered;
+    throw dns.server === null ? asLocalFailure(error) : error;
   }
 }
 
 /** If the local resolver is down, that says nothing about the name. */
-function ofOwnServers(error: unknown): unknown {
+function asLocalFailure(error: unknown): unknown {
   const isRefused = error instanceof ProbeFailure && error.attribution === 'target';
   return isRefused
     ? new ProbeFailure('dns_failure', `no name server of this agent: ${error.message}`, 'network')
@@ -153,20 +155,20 @@ function record(
   }
 }
 
-/** Unless the monitor asks for something else, a name must exist and have such records. */
+/** Unless assertions say otherwise, the name must exist and have records of the type. */
 function refuseErrors(run: Run, check: DnsCheck): void {
-  const asks = new Set(check.assertions.map(({ subject }) => subject));
+  const subjects = new Set(check.assertions.map(({ subject }) => subject));
   const { rcode, answers } = run.answer.dns ?? { rcode: 'NOERROR', answers: [] };
   const { host } = check;
   if (rcode !== 'NOERROR') {
-    if (asks.has('dns.rcode')) return;
+    if (subjects.has('dns.rcode')) return;
     throw rcode === 'NXDOMAIN'
       ? new ProbeFailure('dns_nxdomain', `${host} does not exist`)
       : new ProbeFailure('dns_failure', `the name server answered ${rcode} about ${host}`);
   }
-  const asksAboutAnswers =
-    asks.has('dns.answers') || asks.has('dns.count') || asks.has('dns.rcode');
-  if (answers.length === 0 && !asksAboutAnswers) {
+  const assertsOnAnswers =
+    subjects.has('dns.answers') || subjects.has('dns.count') || subjects.has('dns.rcode');
+  if (answers.length === 0 && !assertsOnAnswers) {
     throw new ProbeFailure('dns_failure', `${host} has no ${check.dns.recordType} records`);
   }
 }

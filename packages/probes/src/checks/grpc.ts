@@ -1,4 +1,4 @@
-/** `grpc`: the standard health check (grpc.health.v1), over a connection that we made and timed. */
+/** `grpc`: the standard health check (grpc.health.v1). */
 import {
   type ClientHttp2Session,
   connect,
@@ -29,14 +29,14 @@ export const probeGrpc: Probe<GrpcCheck> = (check, context) =>
       grpc.tls === null
         ? await connectTcp(run, endpoint)
         : await connectTls(run, endpoint, tlsProfile(grpc.tls, run.secrets), ['h2']);
-    const said = decodeResponse(await callHealth(run, check, socket));
+    const status = decodeResponse(await callHealth(run, check, socket));
     run.seen.httpVersion = '2';
-    if (said !== 'SERVING') {
-      throw new ProbeFailure('status_unexpected', `the service says ${said}`);
+    if (status !== 'SERVING') {
+      throw new ProbeFailure('status_unexpected', `the service says ${status}`);
     }
   });
 
-/** A unary call, as https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md has it. */
+/** A unary call: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md */
 function callHealth(run: Run, check: GrpcCheck, socket: Socket): Promise<Buffer> {
   return run.step('exchange', (done, fail) => {
     const startedAt = performance.now();
@@ -97,9 +97,9 @@ function headersOf(run: Run, check: GrpcCheck): OutgoingHttpHeaders {
 
 function authorityOf({ host, port, grpc }: GrpcCheck): string {
   const name = grpc.tls?.serverName ?? host;
-  const usual = grpc.tls === null ? 80 : 443;
+  const defaultPort = grpc.tls === null ? 80 : 443;
   const bracketed = name.includes(':') ? `[${name}]` : name;
-  return port === usual ? bracketed : `${bracketed}:${port}`;
+  return port === defaultPort ? bracketed : `${bracketed}:${port}`;
 }
 
 /** A flag (not compressed) and the length, then the message. */
@@ -124,12 +124,12 @@ function decodeResponse(frame: Buffer): string {
   const message = frame.subarray(5);
   const isWhole = frame.length >= 5 && frame[0] === 0 && frame.readUInt32BE(1) === message.length;
   if (isWhole && message.length === 0) return SERVING_STATUS[0];
-  const said = isWhole && message[0] === 0x08 ? SERVING_STATUS[message[1] ?? 0] : undefined;
-  if (said === undefined) throw malformed('not a HealthCheckResponse');
-  return said;
+  const status = isWhole && message[0] === 0x08 ? SERVING_STATUS[message[1] ?? 0] : undefined;
+  if (status === undefined) throw malformed('not a HealthCheckResponse');
+  return status;
 }
 
-/** Null for `OK`. `headers` are those of the answer with its trailers. */
+/** Null for `OK`. `headers` includes the trailers. */
 function callFailure(headers: IncomingHttpHeaders): ProbeFailure | null {
   const code = headers['grpc-status'];
   if (code === '0') return null;

@@ -1,4 +1,4 @@
-/** `http`: a request, its redirects, and the answer. */
+/** `http`: a request, its redirects, and the response. */
 import { MAX_SHAPED_BYTES, type HttpCheck } from '@trustmonitor/protocol';
 import { judgesContent, needsContent } from '../assertions/plan.ts';
 import { attempt } from '../attempt.ts';
@@ -19,15 +19,15 @@ export const probeHttp: Probe<HttpCheck> = (check, context) =>
     await request(run, check);
   });
 
-/** Makes the request and follows its redirects. Returns the URL of the last answer. */
+/** Makes the request and follows its redirects. Returns the URL of the final response. */
 export async function request(run: Run, check: HttpCheck, cookies?: Cookies): Promise<URL> {
   const redirects = new Redirects(run, check, cookies);
-  while (await leadsOn(run, check, redirects));
+  while (await sendHop(run, check, redirects));
   return redirects.request.url;
 }
 
-/** Sends one request over a new connection and records the response. */
-async function leadsOn(run: Run, check: HttpCheck, redirects: Redirects): Promise<boolean> {
+/** Sends one request over a new connection and records the response. True if another must follow. */
+async function sendHop(run: Run, check: HttpCheck, redirects: Redirects): Promise<boolean> {
   const { socket, exchange, request: sent } = await connectFor(run, check, redirects.request);
   const { proxy } = check.http;
   let isLast = true;
@@ -44,7 +44,7 @@ async function leadsOn(run: Run, check: HttpCheck, redirects: Redirects): Promis
   return !isLast;
 }
 
-/** Null for a stream that has no end, unless an assertion looks at what it says. */
+/** Null for an endless stream, unless an assertion needs its content. */
 function collectorFor(run: Run, check: HttpCheck, head: ResponseHead): ContentCollector | null {
   const isJudged = judgesContent(check.assertions);
   if (!isJudged && isStream(head)) return null;
@@ -64,7 +64,7 @@ function isStream({ headers }: ResponseHead): boolean {
   return !headers.has('content-length') && /^\s*(?:audio|video)\//i.test(type);
 }
 
-/** All of it for assertions and excerpts; of other JSON, and of error pages, as much as is looked at. */
+/** The whole body for assertions and excerpts; a limited amount of other JSON and of error pages. */
 function bytesToKeep(
   { assertions, http }: HttpCheck,
   { headers, status }: ResponseHead,

@@ -1,4 +1,4 @@
-/** `icmp`: echo requests to the first of a host's addresses that answers any. */
+/** `icmp`: echo requests to the first of a host's addresses that replies. */
 import type { IcmpCheck } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { toProbeFailure } from '../failure.ts';
@@ -8,7 +8,7 @@ import { resolveTarget } from '../net/resolve.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
 
-/** Until the next address is asked too: by then a host that is there has answered. */
+/** Delay before also trying the next address; a live host has replied by then. */
 const NEXT_ADDRESS_MS = 2_000;
 
 export const probeIcmp: Probe<IcmpCheck> = (check, context) =>

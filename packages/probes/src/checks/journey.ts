@@ -1,13 +1,11 @@
 /**
- * `journey`: the requests of its steps one after the other, each by the client of `http`, and one
- * attempt of it all.
+ * `journey`: a sequence of HTTP requests, reported as one attempt.
  *
- *     steps    run in order until one fails, which is the failure of the attempt. Those with `always`
- *              run regardless, once what they use is known, and decide nothing: what goes wrong there
- *              is a warning
- *     time     a step has its own timeout, and no more than is left of the budget for all. The time of
- *              `always` steps is kept free, and is no part of the latency
- *     secrets  no text of the attempt has a secret, a saved value or a cookie
+ *     steps    run in order until one fails. `always` steps run regardless if the values they use
+ *              were saved, and their failures are only warnings
+ *     time     a step gets its timeout or the remaining budget, whichever is less. Time for
+ *              `always` steps is reserved, and does not count as latency
+ *     secrets  secrets, saved values and cookies are redacted from the attempt
  */
 import type {
   Failure,
@@ -34,7 +32,7 @@ const MAX_REPORTED_ASSERTIONS = 16;
 
 export const probeJourney: Probe<JourneyCheck> = async (check, context) => {
   const journey = new Journey(check, context);
-  const whole = await attempt(check, context, (run) => journey.go(run));
+  const whole = await attempt(check, context, (run) => journey.runSteps(run));
   return journey.reported(whole);
 };
 
@@ -44,14 +42,14 @@ class Journey {
   private readonly startedAt: number;
   private readonly cookies = new Cookies();
   private readonly saved = new Map<string, Saved>();
-  /** Those of the whole attempt. */
+  /** Shared with the overall run. */
   private sensitive: string[] = [];
   private readonly steps: Step[] = [];
-  /** URL of the latest answer. */
+  /** URL of the latest response. */
   private base: URL | null = null;
   /** The attempt of the latest step that affects the verdict. */
   private decisive: Attempt | null = null;
-  private ofWhole: Observation | null = null;
+  private overall: Observation | null = null;
 
   constructor(check: JourneyCheck, context: ProbeContext) {
     this.check = check;
@@ -59,14 +57,14 @@ class Journey {
     this.startedAt = context.beganAt ?? performance.now();
   }
 
-  /** Throws the failure of the first step that fails, once all has run that is to run. */
-  async go(run: Run): Promise<void> {
-    this.ofWhole = run.seen;
+  /** Throws the first step failure, after the `always` steps have run. */
+  async runSteps(run: Run): Promise<void> {
+    this.overall = run.seen;
     this.sensitive = run.sensitive;
     this.sensitive.push(...run.sensitive.flatMap(spellingsOf));
     let failed: ProbeFailure | null = null;
     for (const step of this.check.journey.steps) {
-      if (step.always === true) await this.tidy(run, step);
+      if (step.always === true) await this.cleanUp(run, step);
       else if (failed === null) {
         failed = await this.decide(run, step);
         // Cleanup steps do not count towards the latency.
@@ -77,11 +75,11 @@ class Journey {
   }
 
   private async decide(run: Run, step: JourneyStep): Promise<ProbeFailure | null> {
-    // A step that the job's deadline leaves less than this abstains, like any late attempt.
+    // If the job's deadline leaves a step less than this, it abstains like any late attempt.
     const leftMs = this.budgetLeftMs();
     const timeoutMs = Math.min(step.timeoutMs, leftMs);
     const isShort = timeoutMs < step.timeoutMs;
-    const seen = timeoutMs <= 0 ? null : await this.ask(step, timeoutMs);
+    const seen = timeoutMs <= 0 ? null : await this.runStep(step, timeoutMs);
     const { budgetMs } = this.check.journey;
     const used = `the steps before it used ${budgetMs - Math.max(0, leftMs)} of ${budgetMs} ms`;
     let failure: Failure | null =
@@ -89,7 +87,7 @@ class Journey {
     if (seen !== null && failure !== null && TIMEOUTS.has(failure.class) && isShort) {
       failure = { ...failure, detail: `${failure.detail}; ${used}` };
     }
-    this.note(run, step, seen, failure, seen?.timeoutMs ?? 0);
+    this.recordStep(run, step, seen, failure, seen?.timeoutMs ?? 0);
     this.decisive = seen;
     if (failure === null) return null;
     const { class: name, attribution, detail } = failure;
@@ -97,15 +95,15 @@ class Journey {
     return new ProbeFailure(name as FailureClass, named, attribution);
   }
 
-  /** Nothing was made that is to be tidied up where a value that the step needs was never saved. */
-  private async tidy(run: Run, step: JourneyStep): Promise<void> {
+  /** Skipped if a value that the step needs was never saved: there is nothing to clean up. */
+  private async cleanUp(run: Run, step: JourneyStep): Promise<void> {
     const used = referencesTo(JSON.stringify([step.url, step.http, step.content ?? null]));
     if (this.context.signal.aborted || used.some((name) => !this.saved.has(name))) return;
     const leftMs = Math.floor(this.context.deadlineAt - performance.now());
     const timeoutMs = Math.min(step.timeoutMs, leftMs);
     if (timeoutMs <= 0) return;
-    const seen = await this.ask(step, timeoutMs, true);
-    this.note(run, step, seen, seen.failure, timeoutMs);
+    const seen = await this.runStep(step, timeoutMs, true);
+    this.recordStep(run, step, seen, seen.failure, timeoutMs);
     if (seen.failure !== null) run.warn('step_failed', `${step.name}: ${seen.failure.detail}`);
   }
 
@@ -116,25 +114,29 @@ class Journey {
     return Math.floor(this.check.journey.budgetMs - usedMs);
   }
 
-  /** Never throws: a value that is missing is a failure like any other. */
-  private async ask(step: JourneyStep, timeoutMs: number, isLast = false): Promise<Attempt> {
-    const { beganAt: _ofAll, ...context } = this.context;
+  /** Never throws: a missing value is an ordinary failure. */
+  private async runStep(step: JourneyStep, timeoutMs: number, isCleanup = false): Promise<Attempt> {
+    const { beganAt: _beganAt, ...context } = this.context;
     const { timeoutMs: wholeMs, journey } = this.check;
-    const keptMs = isLast ? 0 : wholeMs - journey.budgetMs;
-    const its = { ...context, deadlineAt: context.deadlineAt - keptMs };
+    const reservedMs = isCleanup ? 0 : wholeMs - journey.budgetMs;
+    const stepContext = { ...context, deadlineAt: context.deadlineAt - reservedMs };
     let filled: Filled;
     try {
       filled = this.fill(step, timeoutMs);
     } catch (error) {
-      return attempt({ ...this.check, timeoutMs }, its, () =>
+      return attempt({ ...this.check, timeoutMs }, stepContext, () =>
         Promise.reject(toProbeFailure(error)),
       );
     }
-    const seen = await attempt(filled.check, { ...its, secrets: filled.secrets }, async (run) => {
-      run.sensitive.push(...this.sensitive);
-      this.base = await request(run, filled.check, this.cookies);
-      this.save(step, run, this.base);
-    });
+    const seen = await attempt(
+      filled.check,
+      { ...stepContext, secrets: filled.secrets },
+      async (run) => {
+        run.sensitive.push(...this.sensitive);
+        this.base = await request(run, filled.check, this.cookies);
+        this.save(step, run, this.base);
+      },
+    );
     const cookie = Object.values(step.save ?? {}).find(
       (value) => value.from === 'cookie' && this.cookies.valueOf(value.name, this.base) === null,
     );
@@ -156,7 +158,7 @@ class Journey {
     });
   }
 
-  /** Before the answer is judged, so that a failure does not quote it. */
+  /** Runs before the assertions, so that a failure cannot quote a saved value. */
   private save(step: JourneyStep, run: Run, url: URL): void {
     const found = savedFrom(step, run, this.cookies, url);
     const cookies = this.cookies.secrets.splice(0);
@@ -167,7 +169,7 @@ class Journey {
     for (const [name, value] of found) this.saved.set(name, value);
   }
 
-  private note(
+  private recordStep(
     run: Run,
     { name, always }: JourneyStep,
     seen: Attempt | null,
@@ -190,7 +192,7 @@ class Journey {
   }
 
   reported(whole: Attempt): Attempt {
-    const failed = this.ofWhole?.failedAssertions ?? [];
+    const failed = this.overall?.failedAssertions ?? [];
     const { response = null, clues } = this.decisive ?? {};
     const failedAssertions = [...(response?.failedAssertions ?? []), ...failed];
     return redacted(

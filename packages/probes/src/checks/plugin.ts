@@ -12,8 +12,8 @@ import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
 
-/** A program that is asked for a second less says so itself before it is ended. */
-const SAYS_SO_MS = 1_000;
+/** The program's timeout is this much shorter, so that it can report before it is killed. */
+const REPORT_MARGIN_MS = 1_000;
 
 export const probePlugin: Probe<PluginCheck> = async (check, context) => {
   let measurements: readonly Measurement[] = [];
@@ -28,7 +28,7 @@ export const probePlugin: Probe<PluginCheck> = async (check, context) => {
         ...one,
         name: withoutSecrets(one.name, run.sensitive).slice(0, 100),
       }));
-      take(run, output);
+      recordOutput(run, output);
       judgeStatus(run, found.plugin, ended, output);
     },
     { program: check.plugin.name },
@@ -61,7 +61,7 @@ async function execute(run: Run, check: PluginCheck, { host, plugin }: Found): P
   const command = await commandFor(plugin, check.plugin.arguments, run.secrets, findHost);
   const startedAt = performance.now();
   const withinMs = Math.max(0, Math.min(plugin.timeoutMs, run.remainingMs()));
-  // Given only what a late job has left, it would report our delay as a timeout of the target.
+  // Use the full timeout even in a late job, or the program would blame the target for our delay.
   const dueMs = Math.min(plugin.timeoutMs, check.timeoutMs - run.elapsedUs() / 1_000);
   const ended = await run.step<Ended>('exchange', (done, fail) => {
     const controller = new AbortController();
@@ -76,14 +76,14 @@ async function execute(run: Run, check: PluginCheck, { host, plugin }: Found): P
 
 function timeoutArgument({ timeoutOption }: Plugin, withinMs: number): string[] {
   if (timeoutOption === null) return [];
-  const seconds = String(Math.max(1, Math.floor((withinMs - SAYS_SO_MS) / 1_000)));
+  const seconds = String(Math.max(1, Math.floor((withinMs - REPORT_MARGIN_MS) / 1_000)));
   return timeoutOption.startsWith('--')
     ? [`${timeoutOption}=${seconds}`]
     : [timeoutOption, seconds];
 }
 
 /** Assertions see its text as the content, and its performance data as JSON. */
-function take(run: Run, { text, measurements }: PluginOutput): void {
+function recordOutput(run: Run, { text, measurements }: PluginOutput): void {
   run.answer.content = Buffer.from(text, 'utf8');
   run.answer.values = Object.fromEntries(
     measurements.map(({ name, value }) => [name, Number(value)]),
@@ -91,26 +91,26 @@ function take(run: Run, { text, measurements }: PluginOutput): void {
 }
 
 /**
- * 0 OK, 1 WARNING, 2 CRITICAL; 3 UNKNOWN, and whatever no plugin returns, says nothing of the target. Nor
- * does 1 or 2 without a line: so end programs that crash, or that do not understand their arguments.
+ * 0 OK, 1 WARNING, 2 CRITICAL. 3 UNKNOWN and other codes say nothing about the target. Nor do 1 and
+ * 2 without output, which usually mean a crash or a usage error.
  */
 function judgeStatus(run: Run, plugin: Plugin, { status, stderr }: Ended, { line }: PluginOutput) {
   if (status === 0) return;
   if (line === '') {
     const why = withoutSecrets(stderr.trim(), run.sensitive);
     const ended = `${plugin.name} ended with ${status} and printed nothing`;
-    throw new ProbeFailure('plugin_unknown', why === '' ? ended : `${ended}, but for: ${why}`);
+    throw new ProbeFailure('plugin_unknown', why === '' ? ended : `${ended}; stderr: ${why}`);
   }
-  const words = excerpt(withoutSecrets(line, run.sensitive), MAX_DETAIL);
+  const detail = excerpt(withoutSecrets(line, run.sensitive), MAX_DETAIL);
   switch (status) {
     case 1:
-      run.warn('plugin_warning', words);
+      run.warn('plugin_warning', detail);
       return;
     case 2:
-      throw new ProbeFailure('plugin_critical', words);
+      throw new ProbeFailure('plugin_critical', detail);
     case 3:
-      throw new ProbeFailure('plugin_unknown', words);
+      throw new ProbeFailure('plugin_unknown', detail);
     default:
-      throw new ProbeFailure('plugin_unknown', `exit status ${status}: ${words}`);
+      throw new ProbeFailure('plugin_unknown', `exit status ${status}: ${detail}`);
   }
 }

@@ -39,7 +39,7 @@ export const probeSmtp: Probe<SmtpCheck> = (check, context) =>
     conversation.end();
   });
 
-/** Sends a command, or waits for the greeting, and refuses any reply but the one wanted. */
+/** Sends a command, or waits for the greeting. Throws on an unexpected reply code. */
 async function replyTo(
   run: Run,
   conversation: Conversation,
@@ -50,9 +50,12 @@ async function replyTo(
   const reply = await conversation.expect(`a reply ${wanted}`, readReply);
   run.seen.status = reply.code;
   if (reply.code !== wanted) {
-    const said = JSON.stringify(excerpt(reply.lines.join(' '), 200));
-    const asked = command === null ? 'the greeting' : command.trim().split(' ')[0];
-    throw new ProbeFailure('status_unexpected', `${asked} was answered with ${reply.code} ${said}`);
+    const quoted = JSON.stringify(excerpt(reply.lines.join(' '), 200));
+    const verb = command === null ? 'the greeting' : command.trim().split(' ')[0];
+    throw new ProbeFailure(
+      'status_unexpected',
+      `${verb} was answered with ${reply.code} ${quoted}`,
+    );
   }
   return reply;
 }
@@ -62,11 +65,14 @@ function readReply(text: string): Reply | null {
   const lines = text.split('\r\n').slice(0, -1);
   const bad = lines.find((line) => !/^[2-5]\d\d(?:[ -]|$)/.test(line));
   if (bad !== undefined || (lines.length === 0 && text !== '' && !/^[2-5]/.test(text))) {
-    const said = JSON.stringify(excerpt(bad ?? text, 64));
-    throw new ProbeFailure('protocol_error', `not an SMTP reply: ${said}`);
+    const quoted = JSON.stringify(excerpt(bad ?? text, 64));
+    throw new ProbeFailure('protocol_error', `not an SMTP reply: ${quoted}`);
   }
   const last = lines.findIndex((line) => line.charAt(3) !== '-');
   if (last < 0) return null;
-  const own = lines.slice(0, last + 1);
-  return { code: Number(own[0]?.slice(0, 3)), lines: own.map((line) => line.slice(4)) };
+  const replyLines = lines.slice(0, last + 1);
+  return {
+    code: Number(replyLines[0]?.slice(0, 3)),
+    lines: replyLines.map((line) => line.slice(4)),
+  };
 }

@@ -1,4 +1,4 @@
-/** `tls`: a handshake, and what the server proves with it. */
+/** `tls`: a handshake and certificate check. */
 import type { TlsCheck } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { connectTls } from '../net/connect.ts';

@@ -16,7 +16,7 @@ import type { Run } from '../run.ts';
 import { reveal, revealHeaders } from '../secrets.ts';
 
 const MAX_MESSAGE_BYTES = 65_536;
-/** A stream of messages, none of them the right one, is cut off here. */
+/** Give up after this many non-matching messages. */
 const MAX_MESSAGES = 256;
 
 export const probeWebsocket: Probe<WebsocketCheck> = (check, context) =>
@@ -45,7 +45,7 @@ async function open(run: Run, check: WebsocketCheck): Promise<Socket> {
   return connectTls(run, endpoint, tlsProfile(check.websocket.tls, run.secrets), []);
 }
 
-/** The message that was expected, or the first one; null when none was asked for. */
+/** The matching message, or the first one; null if the check needs none. */
 async function converse(run: Run, check: WebsocketCheck, socket: Socket): Promise<Buffer | null> {
   const { expect, send } = check.websocket;
   const wantsMessage =
@@ -81,10 +81,10 @@ async function converse(run: Run, check: WebsocketCheck, socket: Socket): Promis
   } catch (error) {
     if (last === undefined || !(error instanceof ProbeFailure) || !LATE.has(error.failureClass))
       throw error;
-    const said = JSON.stringify(excerpt(last.toString('utf8', 0, 400), 200));
+    const quoted = JSON.stringify(excerpt(last.toString('utf8', 0, 400), 200));
     throw new ProbeFailure(
       'assertion_failed',
-      `expected /${expect ?? ''}/, but the last message was ${said}`,
+      `expected /${expect ?? ''}/, but the last message was ${quoted}`,
     );
   }
 }
@@ -98,14 +98,14 @@ function clientOver(run: Run, check: WebsocketCheck, socket: Socket): WebSocket 
     createConnection: () => socket,
     headers: Object.fromEntries(revealHeaders(headers, run.secrets)),
     followRedirects: false,
-    // As browsers read the answer to a handshake.
+    // Parse the handshake response as leniently as browsers do.
     insecureHTTPParser: true,
     // Compressed messages would have to be bounded twice.
     perMessageDeflate: false,
     maxPayload: MAX_MESSAGE_BYTES,
   });
   run.onClose(() => {
-    // An error after the end of the attempt says nothing any more.
+    // Ignore errors after the attempt has ended.
     client.removeAllListeners().on('error', () => undefined);
     client.terminate();
   });
@@ -137,7 +137,7 @@ function refused({ statusCode: status = 0 }: IncomingMessage): ProbeFailure {
   return new ProbeFailure('status_unexpected', detail);
 }
 
-/** `ws` and Node's HTTP parser say with a code what the socket did not. */
+/** The error code distinguishes socket errors from those of `ws` and the HTTP parser. */
 function websocketFailure(error: Error): ProbeFailure {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
   if (code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') {

@@ -1,4 +1,4 @@
-/** The charset of content, found as browsers find it (HTML, "determining the character encoding"). */
+/** Decodes text, detecting its charset as browsers do (HTML, "determining the character encoding"). */
 
 import { TextDecoder } from 'node:util';
 
@@ -26,12 +26,12 @@ export function decodeText(content: Buffer, contentType: string): string {
   }
 }
 
-/** Inside the document; only markup has a place for it. */
+/** The charset declared inside an HTML or XML document. */
 function declared(content: Buffer, contentType: string): string | undefined {
   if (contentType !== '' && !/html|xml/i.test(contentType)) return undefined;
   const start = content.toString('latin1', 0, PRESCAN_BYTES);
   const charset = (META.exec(start) ?? XML.exec(start))?.[1];
-  // Markup that could be read so far is not in UTF-16, whatever it says.
+  // A declaration that is readable as ASCII cannot be in UTF-16.
   return charset?.replace(/^utf-16.*$/i, 'utf-8');
 }
 

@@ -1,25 +1,25 @@
-/** Content and transfer codings, undone as browsers undo them and within a limit. */
+/** Decodes content and transfer codings as browsers do, within a size limit. */
 import { promisify } from 'node:util';
 import zlib, { type ZlibOptions } from 'node:zlib';
 import { ProbeFailure } from '../failure.ts';
 import type { ResponseHead, Warn } from './response-head.ts';
 
-/** As in curl: more are an attack. */
+/** The same limit as curl's. */
 const MAX_CODINGS = 5;
 /** Smaller bodies are decompressed synchronously: a thread would cost more. */
 const SYNC_BYTES = 16_384;
 
 type Decompress = (data: Buffer, options: ZlibOptions) => Promise<Buffer>;
 
-/** One way to read a coding. The first that works counts, and `oddity` says why it was needed. */
-interface Reading {
+/** Decoders are tried in order. `oddity` is the warning if a lenient one was needed. */
+interface Decoder {
   readonly decompress: Decompress;
   readonly options?: ZlibOptions;
   readonly startOf?: (data: Buffer) => number;
   readonly oddity?: string;
 }
 
-/** In the types of a later Node than the oldest that agents run on. */
+/** Missing in older Node releases. */
 const { zstdDecompress, zstdDecompressSync } = zlib as {
   readonly zstdDecompress?: typeof zlib.gunzip;
   readonly zstdDecompressSync?: typeof zlib.gunzipSync;
@@ -30,54 +30,54 @@ const inflate = decompressWith(zlib.inflate, zlib.inflateSync);
 const inflateRaw = decompressWith(zlib.inflateRaw, zlib.inflateRawSync);
 const unbrotli = decompressWith(zlib.brotliDecompress, zlib.brotliDecompressSync);
 
-const CUT = { options: { finishFlush: zlib.constants.Z_SYNC_FLUSH }, oddity: 'ends early' };
-const BROTLI_CUT = { ...CUT, options: { finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH } };
+const TRUNCATED = { options: { finishFlush: zlib.constants.Z_SYNC_FLUSH }, oddity: 'ends early' };
+const BROTLI_TRUNCATED = {
+  ...TRUNCATED,
+  options: { finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH },
+};
 const WRONG_SUM = 'has a wrong checksum';
 
-const GZIP: readonly Reading[] = [
+const GZIP: readonly Decoder[] = [
   { decompress: gunzip },
-  { decompress: gunzip, ...CUT },
+  { decompress: gunzip, ...TRUNCATED },
   { decompress: inflateRaw, startOf: endOfGzipHeader, oddity: WRONG_SUM },
 ];
-const READINGS: ReadonlyMap<string, readonly Reading[]> = new Map([
+const DECODERS: ReadonlyMap<string, readonly Decoder[]> = new Map([
   ['gzip', GZIP],
   ['x-gzip', GZIP],
   [
     'deflate',
     [
       { decompress: inflate },
-      { decompress: inflate, ...CUT },
+      { decompress: inflate, ...TRUNCATED },
       { decompress: inflateRaw, oddity: 'has no zlib header' },
-      { decompress: inflateRaw, ...CUT },
+      { decompress: inflateRaw, ...TRUNCATED },
       { decompress: inflateRaw, startOf: () => 2, oddity: WRONG_SUM },
     ],
   ],
-  ['br', [{ decompress: unbrotli }, { decompress: unbrotli, ...BROTLI_CUT }]],
+  ['br', [{ decompress: unbrotli }, { decompress: unbrotli, ...BROTLI_TRUNCATED }]],
   ...(zstdDecompress === undefined || zstdDecompressSync === undefined
     ? []
     : [['zstd', [{ decompress: decompressWith(zstdDecompress, zstdDecompressSync) }]] as const]),
 ]);
 
-/** Those that this Node can undo, as browsers name them. */
+/** The codings that this Node can decode. */
 export const ACCEPTED_CODINGS: readonly string[] = ['gzip', 'deflate', 'br', 'zstd'].filter(
-  (name) => READINGS.has(name),
+  (name) => DECODERS.has(name),
 );
 
-/**
- * The codings of a response in the order in which they are undone. One that we do not know leaves
- * the content as it came (RFC 9110 section 8.4).
- */
+/** In decoding order. An unknown coding leaves the content undecoded (RFC 9110 section 8.4). */
 export function codingsOf({ headers, version }: ResponseHead): readonly string[] {
   const content = namesIn(headers.get('content-encoding'));
   const transfer = namesIn(version === '1.0' ? undefined : headers.get('transfer-encoding')).filter(
-    (name) => READINGS.has(name),
+    (name) => DECODERS.has(name),
   );
-  const known = content.every((name) => READINGS.has(name)) ? content : [];
+  const known = content.every((name) => DECODERS.has(name)) ? content : [];
   const codings = [...known, ...transfer].toReversed();
   if (codings.length > MAX_CODINGS) {
     throw new ProbeFailure(
       'protocol_error',
-      `${codings.length} codings on top of one another; ${MAX_CODINGS} are read`,
+      `${codings.length} nested encodings; the limit is ${MAX_CODINGS}`,
     );
   }
   return codings;
@@ -91,15 +91,15 @@ function namesIn(header: string | undefined): string[] {
 
 /** Null when it is more than `limit` bytes. Throws `protocol_error` when it cannot be read. */
 export async function decoded(
-  packed: Buffer,
+  compressed: Buffer,
   coding: string,
   limit: number,
   warn: Warn,
 ): Promise<Buffer | null> {
   let reason = '';
-  for (const { decompress, options, startOf, oddity } of READINGS.get(coding) ?? []) {
+  for (const { decompress, options, startOf, oddity } of DECODERS.get(coding) ?? []) {
     try {
-      const data = startOf === undefined ? packed : packed.subarray(startOf(packed));
+      const data = startOf === undefined ? compressed : compressed.subarray(startOf(compressed));
       const content = await decompress(data, { ...options, maxOutputLength: Math.max(1, limit) });
       if (oddity !== undefined) warn('http_content_encoding', `the ${coding} content ${oddity}`);
       return content;
@@ -124,7 +124,7 @@ function endOfGzipHeader(data: Buffer): number {
   const flags = data[3] ?? 0;
   let end = 10;
   if ((flags & 4) !== 0) end += 2 + (data[end] ?? 0) + 256 * (data[end + 1] ?? 0);
-  // A name and a comment, each up to a zero.
+  // File name and comment, each NUL-terminated.
   for (const flag of [8, 16]) if ((flags & flag) !== 0) end = data.indexOf(0, end) + 1;
   return (flags & 2) === 0 ? end : end + 2;
 }

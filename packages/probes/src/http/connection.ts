@@ -1,4 +1,4 @@
-/** The connection for one request: straight to the target, or by way of the monitor's proxy. */
+/** Opens the connection for one request, directly or through the monitor's proxy. */
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { HttpCheck, HttpProxy } from '@trustmonitor/protocol';
@@ -17,7 +17,7 @@ const ALPN = { '1.1': [], '2': ['h2'], auto: ['h2', 'http/1.1'] } as const;
 export interface Connection {
   readonly socket: Socket;
   readonly exchange: Exchange;
-  /** As this connection takes it. */
+  /** Rewritten for the proxy, if needed. */
   readonly request: WireRequest;
 }
 
@@ -40,7 +40,7 @@ export async function connectFor(
     return { socket, exchange: exchangeHttp1, request };
   }
 
-  // A client certificate is for the host of the monitor alone.
+  // The client certificate is sent only to the monitor's own host.
   const profile = tlsProfile(settings.tls, hop.isTrusted ? run.secrets : null);
   const socket = await (proxy === undefined
     ? connectTls(run, target, profile, ALPN[version])

@@ -4,30 +4,30 @@ import { closedFailure, ProbeFailure } from '../failure.ts';
 import { decoded } from './codings.ts';
 import type { Warn } from './response-head.ts';
 
-/** Content may grow by this factor when it is decompressed, but small content always may. */
+/** Limit on the decompression ratio; small bodies are exempt. */
 const MAX_RATIO = 256;
 const RATIO_FREE_BYTES = 65_536;
-/** Up to here content is hashed in one go, which costs half of a hash that is fed. */
-const ONE_GO_BYTES = 65_536;
+/** Up to this size, a one-shot hash costs half as much as a streaming one. */
+const ONE_SHOT_BYTES = 65_536;
 
 const EMPTY = Buffer.alloc(0);
 
 export interface ContentPlan {
   readonly maxBytes: number;
-  /** Content of more than this is not kept. */
+  /** Larger bodies are not kept. */
   readonly keepBytes: number;
-  /** Whether an assertion looks at it: else it is read up to `maxBytes` and no further. */
+  /** Whether an assertion needs the body. If not, reading just stops at `maxBytes`. */
   readonly isJudged: boolean;
-  /** In the order in which they are undone. */
+  /** In decoding order. */
   readonly codings: readonly string[];
   readonly warn: Warn;
 }
 
 export interface Content {
-  /** Null for both where the content was not read to its end. */
+  /** Both are null if the body was not read to its end. */
   readonly bytes: number | null;
   readonly sha256: string | null;
-  /** Null when it was not asked to be kept, or is larger than that. */
+  /** Null if the body exceeds `keepBytes`. */
   readonly kept: Buffer | null;
 }
 
@@ -35,15 +35,15 @@ export class ContentCollector {
   private readonly plan: ContentPlan;
   private chunks: Buffer[] = [];
   private bytes = 0;
-  private fed: Hash | null = null;
-  private isWhole = true;
-  private promisedBytes: number | null = null;
+  private hasher: Hash | null = null;
+  private isComplete = true;
+  private declaredBytes: number | null = null;
 
   constructor(plan: ContentPlan) {
     this.plan = plan;
   }
 
-  /** False when no more is wanted. Throws `body_too_large` where an assertion needs all of it. */
+  /** False to stop reading. Throws `body_too_large` if an assertion needs the whole body. */
   add(chunk: Buffer): boolean {
     const { maxBytes, codings, keepBytes } = this.plan;
     this.bytes += chunk.length;
@@ -52,23 +52,22 @@ export class ContentCollector {
       return false;
     }
     this.chunks.push(chunk);
-    if (codings.length === 0 && this.bytes > Math.max(ONE_GO_BYTES, keepBytes)) this.feedHash();
+    if (codings.length === 0 && this.bytes > Math.max(ONE_SHOT_BYTES, keepBytes)) this.feedHash();
     return true;
   }
 
-  /** No more of it comes: true where that does not matter. */
+  /** Gives up on the rest of the body; false if an assertion needs it. */
   skip(): boolean {
-    if (!this.plan.isJudged) this.isWhole = false;
+    if (!this.plan.isJudged) this.isComplete = false;
     return !this.plan.isJudged;
   }
 
   /**
-   * The connection ended with `missingBytes` of `content-length` still to come. Some servers say
-   * there how long the content is when it is decompressed: browsers take that, and `finish` finds
-   * out whether it is so.
+   * The connection ended `missingBytes` short of `content-length`. Some servers send the
+   * decompressed length there, which browsers accept; `finish` checks for that.
    */
   mayEndBefore(missingBytes: number): boolean {
-    this.promisedBytes = this.bytes + missingBytes;
+    this.declaredBytes = this.bytes + missingBytes;
     return this.plan.codings.length > 0;
   }
 
@@ -76,11 +75,11 @@ export class ContentCollector {
     const { codings, keepBytes } = this.plan;
     const [first = EMPTY] = this.chunks;
     let content = this.chunks.length > 1 ? Buffer.concat(this.chunks) : first;
-    if (!this.isWhole)
+    if (!this.isComplete)
       return { bytes: null, sha256: null, kept: codings.length === 0 ? content : null };
-    if (this.fed !== null) {
-      this.fed.update(content);
-      return { bytes: this.bytes, sha256: this.fed.digest('hex'), kept: null };
+    if (this.hasher !== null) {
+      this.hasher.update(content);
+      return { bytes: this.bytes, sha256: this.hasher.digest('hex'), kept: null };
     }
     for (const coding of codings) {
       // Some servers announce a coding for content that they then leave empty.
@@ -89,7 +88,7 @@ export class ContentCollector {
       if (next === null) return { bytes: null, sha256: null, kept: null };
       content = next;
     }
-    if (this.promisedBytes !== null && this.promisedBytes !== content.length) {
+    if (this.declaredBytes !== null && this.declaredBytes !== content.length) {
       throw closedFailure('exchange');
     }
     const sha256 = hash('sha256', content);
@@ -100,11 +99,11 @@ export class ContentCollector {
     };
   }
 
-  private async decompress(packed: Buffer, coding: string): Promise<Buffer | null> {
+  private async decompress(compressed: Buffer, coding: string): Promise<Buffer | null> {
     const { maxBytes, warn } = this.plan;
-    const limit = Math.min(maxBytes, Math.max(RATIO_FREE_BYTES, packed.length * MAX_RATIO));
-    const content = await decoded(packed, coding, limit, warn);
-    if (content === null) this.stop(`${packed.length} bytes decompress to more than ${limit}`);
+    const limit = Math.min(maxBytes, Math.max(RATIO_FREE_BYTES, compressed.length * MAX_RATIO));
+    const content = await decoded(compressed, coding, limit, warn);
+    if (content === null) this.stop(`${compressed.length} bytes decompress to more than ${limit}`);
     return content;
   }
 
@@ -113,8 +112,8 @@ export class ContentCollector {
   }
 
   private feedHash(): void {
-    this.fed ??= createHash('sha256');
-    for (const chunk of this.chunks) this.fed.update(chunk);
+    this.hasher ??= createHash('sha256');
+    for (const chunk of this.chunks) this.hasher.update(chunk);
     this.chunks = [];
   }
 }

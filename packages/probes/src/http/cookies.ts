@@ -1,8 +1,8 @@
-/** Cookies that are set on the way through redirects, and sent where they belong. */
+/** Cookies set during redirects and journeys. */
 import { CookieJar } from 'tough-cookie';
 import type { ResponseHead } from './response-head.ts';
 
-/** Shorter ones are languages and flags, and no credentials. */
+/** Shorter values are flags or language codes, not credentials. */
 const MIN_SECRET_CHARS = 8;
 
 /** The cookie jar of a single attempt. */
@@ -21,13 +21,13 @@ export class Cookies {
     }
   }
 
-  /** Null where none of that name is sent to `url`. */
+  /** Null if no such cookie applies to `url`. */
   valueOf(name: string, url: URL | null): string | null {
     const set = url === null ? [] : (this.jar?.getCookiesSync(url.href) ?? []);
     return set.find(({ key }) => key === name)?.value ?? null;
   }
 
-  /** For `url`, with those that the monitor sends itself; null for none. */
+  /** The `cookie` header for `url`, merged with the monitor's own; null if empty. */
   headerFor(url: URL, own: string | null): string | null {
     const set = this.jar?.getCookiesSync(url.href) ?? [];
     if (set.length === 0) return own;

@@ -1,4 +1,4 @@
-/** Digest authentication (RFC 7616): what to answer to a challenge. */
+/** Digest authentication (RFC 7616). */
 import { createHash, randomBytes } from 'node:crypto';
 import type { WireRequest } from './exchange.ts';
 
@@ -7,16 +7,16 @@ export interface Credentials {
   readonly password: string;
 }
 
-/** One offer of a `www-authenticate` header; names in lower case. */
+/** One challenge of a `www-authenticate` header; names in lower case. */
 export interface Challenge {
   readonly scheme: string;
   readonly parameters: ReadonlyMap<string, string>;
 }
 
-/** By the names of RFC 7616 section 6.1, the stronger first. */
+/** Algorithm names from RFC 7616 section 6.1, strongest first. */
 const HASHES = { 'sha-256': 'sha256', md5: 'md5' } as const;
 
-/** The value of `authorization`; null where no challenge is for a digest that we can make. */
+/** The `authorization` value; null if no challenge is supported. */
 export function answerDigest(
   challenges: readonly Challenge[],
   request: WireRequest,
@@ -51,14 +51,12 @@ function answerTo(
   // Servers from before RFC 2617 offer none.
   const qop = ['auth', 'auth-int'].find((one) => offered.includes(one));
 
-  let key = digest(username, value('realm'), password);
-  if (algorithmOf(parameters).endsWith('-sess')) key = digest(key, nonce, clientNonce);
-  const asked = qop === 'auth-int' ? digest(method, uri, digest(body ?? '')) : digest(method, uri);
+  let ha1 = digest(username, value('realm'), password);
+  if (algorithmOf(parameters).endsWith('-sess')) ha1 = digest(ha1, nonce, clientNonce);
+  const ha2 = qop === 'auth-int' ? digest(method, uri, digest(body ?? '')) : digest(method, uri);
   const count = '00000001';
   const response =
-    qop === undefined
-      ? digest(key, nonce, asked)
-      : digest(key, nonce, count, clientNonce, qop, asked);
+    qop === undefined ? digest(ha1, nonce, ha2) : digest(ha1, nonce, count, clientNonce, qop, ha2);
 
   const isHashed = value('userhash').toLowerCase() === 'true';
   const fields = [
@@ -68,7 +66,7 @@ function answerTo(
     `uri=${quotedString(uri)}`,
     `response="${response}"`,
   ];
-  // Some servers refuse a name that they did not send.
+  // Some servers reject parameters that they did not send.
   if (parameters.has('algorithm')) fields.push(`algorithm=${value('algorithm')}`);
   if (parameters.has('opaque')) fields.push(`opaque=${quotedString(value('opaque'))}`);
   if (qop !== undefined) fields.push(`qop=${qop}`, `nc=${count}`, `cnonce="${clientNonce}"`);
@@ -84,7 +82,7 @@ function quotedString(text: string): string {
   return `"${text.replace(/["\\]/g, '\\$&')}"`;
 }
 
-/** A name, and what follows it where it is a parameter (RFC 9110 section 11.6.1). */
+/** A scheme or a parameter (RFC 9110 section 11.6.1). */
 const PART = /([\w!#$%&'*+.^`|~-]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*)))?/g;
 
 export function challengesIn(header: string | undefined): Challenge[] {

@@ -7,9 +7,9 @@ import type { ResponseHead } from './response-head.ts';
 export interface WireRequest {
   readonly method: string;
   readonly url: URL;
-  /** What the request line asks for, where that is not the path: a proxy wants all of it. */
+  /** The request target if it is not the path: a proxy needs the absolute URL. */
   readonly target?: string;
-  /** Names in lower case, with `host`, and without what frames the message. */
+  /** Lower-case names, including `host` but no framing headers. */
   readonly headers: ReadonlyMap<string, string>;
   readonly body: string | null;
 }
@@ -19,12 +19,12 @@ export interface Response {
   readonly content: ContentCollector | null;
 }
 
-/** Called once the head is there: null when the content is of no interest. */
+/** Called when the head has arrived. Returns null to skip the body. */
 export type ContentOf = (head: ResponseHead) => ContentCollector | null;
 
 /**
- * Sends the request and takes the response in: marks `processing` and `transfer`, and resolves
- * when the content is complete, enough or of no interest. The connection is not used again.
+ * Sends the request and reads as much of the response as is needed, timing `processing` and
+ * `transfer`. The connection is not reused.
  */
 export type Exchange = (
   run: Run,
@@ -45,7 +45,7 @@ export function lengthOf({ method, body }: WireRequest): number | null {
   return WITH_CONTENT.has(method) ? 0 : null;
 }
 
-/** A response while it comes in, and its phases. */
+/** Collects an incoming response and times its phases. */
 export class Intake {
   private readonly run: Run;
   private readonly contentOf: ContentOf;
@@ -57,19 +57,19 @@ export class Intake {
     this.contentOf = contentOf;
   }
 
-  /** The first byte is there. */
+  /** Call on the first byte. */
   begin(): void {
     this.phaseAt = this.run.mark('processingUs', this.phaseAt);
   }
 
-  /** False when the content is of no interest. */
+  /** False if the body is not needed. */
   takeHead(head: ResponseHead): boolean {
     const content = this.contentOf(head);
     this.response = { head, content };
     return content !== null;
   }
 
-  /** False when this is enough of it. */
+  /** False to stop reading. */
   takeContent(chunk: Buffer): boolean {
     this.run.handOver();
     return this.response?.content?.add(chunk) ?? false;

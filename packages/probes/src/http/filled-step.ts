@@ -1,4 +1,4 @@
-/** One step of a journey as a check of type http: with the values that earlier steps saved. */
+/** Turns a journey step into an HTTP check, filling in the values saved by earlier steps. */
 import {
   type Assertion,
   escapePointer,
@@ -17,7 +17,7 @@ import type { Saved, SavedValues } from './saved-values.ts';
 
 export interface Filled {
   readonly check: HttpCheck;
-  /** Texts with saved values are secrets too: no redirect takes them to another host, and no report has them. */
+  /** Texts containing saved values count as secrets: never sent to another host, never reported. */
   readonly secrets: Secrets;
 }
 
@@ -52,7 +52,7 @@ export function filledStep(
   if (typeof body === 'string') body = filled('filled.body', body);
   if (content !== undefined) {
     headers['content-type'] ??= CONTENT_TYPES[content.as];
-    secrets['filled.body'] = writtenOut(content, known);
+    secrets['filled.body'] = serializeBody(content, known);
     body = { secretRef: 'filled.body' };
   }
   const url = urlOf(step, known);
@@ -64,7 +64,7 @@ export function filledStep(
       timeoutMs,
       assertions: [
         ...step.assertions.map((one) => filledAssertion(one, known.saved)),
-        ...needsOf(step),
+        ...saveAssertions(step),
       ],
       degradedAfterMs: null,
       retries: check.retries,
@@ -85,8 +85,8 @@ function valueOf(name: string, saved: SavedValues): Saved {
   );
 }
 
-/** Whole values keep their type, and no value changes the structure around it. */
-function writtenOut(content: NonNullable<JourneyStep['content']>, known: Known): string {
+/** A sole reference keeps its value's type, and no value can alter the surrounding structure. */
+function serializeBody(content: NonNullable<JourneyStep['content']>, known: Known): string {
   const { saved, secrets } = known;
   const text = (name: string): string => valueOf(name, saved).text;
   if (content.as === 'form') {
@@ -96,7 +96,7 @@ function writtenOut(content: NonNullable<JourneyStep['content']>, known: Known):
     ]);
     return new URLSearchParams(fields).toString();
   }
-  const place = (value: unknown, pointer: string): unknown => {
+  const fill = (value: unknown, pointer: string): unknown => {
     const secret = content.secrets?.[pointer];
     if (secret !== undefined) return reveal(secret, secrets);
     if (typeof value === 'string') {
@@ -104,20 +104,20 @@ function writtenOut(content: NonNullable<JourneyStep['content']>, known: Known):
       return name === null ? fillIn(value, text) : valueOf(name, saved).value;
     }
     if (typeof value !== 'object' || value === null) return value;
-    if (Array.isArray(value)) return value.map((item, i) => place(item, `${pointer}/${i}`));
+    if (Array.isArray(value)) return value.map((item, i) => fill(item, `${pointer}/${i}`));
     return Object.fromEntries(
       Object.entries(value).map(([key, member]) => [
         key,
-        place(member, `${pointer}/${escapePointer(key)}`),
+        fill(member, `${pointer}/${escapePointer(key)}`),
       ]),
     );
   };
-  return JSON.stringify(place(JSON.parse(content.text), ''));
+  return JSON.stringify(fill(JSON.parse(content.text), ''));
 }
 
 /**
- * A value at the very start is a URL, and one after the host a path with its query. Anywhere else it is a
- * part, in which `?`, `#`, `&` and the like are escaped.
+ * A value at the start is a URL, and one right after the host is a path with its query. Anywhere
+ * else it is escaped as a URL component.
  */
 function urlOf({ url }: JourneyStep, { saved, base }: Known): string {
   return fillIn(url, (name, at) => {
@@ -139,11 +139,11 @@ function absolute(name: string, text: string, base: URL | null): string {
   if (url !== null && /^https?:$/.test(url.protocol)) return url.href;
   throw new ProbeFailure(
     'assertion_failed',
-    `what was saved as \${${name}} is not an http or https URL`,
+    `the value saved as \${${name}} is not an http or https URL`,
   );
 }
 
-/** An answer that names the next URL must not choose who gets the secrets of the monitor. */
+/** A response that supplies the next URL must not choose who receives the monitor's secrets. */
 function requireOwnHost(step: JourneyStep, { journey }: JourneyCheck, url: string): void {
   if (!step.url.startsWith('${') || !JSON.stringify(step).includes('"secretRef"')) return;
   const own = journey.steps.flatMap((one) => (one.url.startsWith('${') ? [] : [originOf(one.url)]));
@@ -174,7 +174,7 @@ function filledAssertion(assertion: Assertion, saved: SavedValues): Assertion {
 }
 
 /** Values to save must exist. They are checked as assertions, after the written ones. */
-function needsOf({ save = {} }: JourneyStep): Assertion[] {
+function saveAssertions({ save = {} }: JourneyStep): Assertion[] {
   return Object.values(save).flatMap((value): Assertion[] => {
     const { matches } = value;
     switch (value.from) {

@@ -10,14 +10,14 @@ export function framingOf(method: string, head: ResponseHead, warn: Warn): Frami
   const { status, headers } = head;
   const length = headers.get('content-length');
   const isChunked = codingsIn(headers.get('transfer-encoding'), warn).includes('chunked');
-  // The answer to CONNECT is followed by what the target sends, and so is a change of protocol.
+  // After CONNECT or a protocol switch, the following bytes are not a body.
   if (method === 'HEAD' || status === 204 || status === 304 || status === 101) return 'none';
   if (method === 'CONNECT' && status < 300) return 'none';
   if (isChunked && head.version === '1.1') {
     if (length !== undefined) warn('http_length', 'content-length beside chunked: chunked counts');
     return 'chunked';
   }
-  // Chromium shows such an answer as it comes: there are no chunks in HTTP/1.0.
+  // HTTP/1.0 has no chunked coding, and Chromium shows such a body undecoded.
   if (isChunked) warn('http_transfer_encoding', 'ignored transfer-encoding chunked of HTTP/1.0');
   return length === undefined ? 'close' : framingByLength(length, warn);
 }

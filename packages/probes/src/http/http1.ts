@@ -10,7 +10,7 @@ export const exchangeHttp1: Exchange = (run, socket, request, contentOf) => {
     warn: (code, detail) => run.warn(code, detail),
     onHead(head) {
       if (head.status !== 101 || request.headers.has('upgrade')) return intake.takeHead(head);
-      throw malformed('switches to a protocol that nobody asked for');
+      throw malformed('unrequested protocol switch');
     },
     onContent: (chunk) => intake.takeContent(chunk),
   });
@@ -49,7 +49,7 @@ function serialise(request: WireRequest): string {
   const { method, url, target, headers, body } = request;
   const length = lengthOf(request);
   let text = `${method} ${target ?? url.pathname + url.search} HTTP/1.1\r\n`;
-  for (const [name, value] of headers) text += `${writtenName(name)}: ${value}\r\n`;
+  for (const [name, value] of headers) text += `${capitalized(name)}: ${value}\r\n`;
   if (!headers.has('connection')) text += 'Connection: close\r\n';
   if (length !== null) text += `Content-Length: ${length}\r\n`;
   return `${text}\r\n${body ?? ''}`;
@@ -58,8 +58,8 @@ function serialise(request: WireRequest): string {
 const MAX_NAMES = 1_000;
 const names = new Map<string, string>();
 
-/** `Content-Type`, as browsers write it: some old servers know no other. */
-function writtenName(name: string): string {
+/** Capitalised as browsers send it (`Content-Type`): some old servers require that. */
+function capitalized(name: string): string {
   let written = names.get(name);
   if (written === undefined) {
     written = name.replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());

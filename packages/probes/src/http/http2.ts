@@ -1,4 +1,4 @@
-/** HTTP/2 over a connection that we made and timed: one request, one stream. */
+/** HTTP/2 over an existing connection: one request, one stream. */
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
@@ -70,7 +70,7 @@ function sessionOver(socket: Socket, origin: string): ClientHttp2Session {
   });
 }
 
-/** What HTTP/2 says in other ways (RFC 9113 section 8.2.2). */
+/** Not allowed in HTTP/2 (RFC 9113 section 8.2.2). */
 const CONNECTION_HEADERS: ReadonlySet<string> = new Set([
   'connection',
   'host',

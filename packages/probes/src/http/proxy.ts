@@ -13,10 +13,10 @@ import type { ResponseHead } from './response-head.ts';
 import { basicAuthorization } from './request.ts';
 import { ResponseReader } from './response-reader.ts';
 
-/** The proxy finds the target itself: where this agent cannot, it does not hold the check up. */
+/** Short, because the proxy resolves the target itself. */
 const LOOKUP_MS = 500;
 
-/** A connection to the proxy that reaches `target`; it has been asked for nothing yet. */
+/** Checks `target` against the guard, and connects to the proxy. */
 export async function connectToProxy(run: Run, proxy: HttpProxy, target: string): Promise<Socket> {
   await requirePermitted(run, canonicalHost(target));
   const { hostname, port } = new URL(proxy.url);
@@ -24,7 +24,7 @@ export async function connectToProxy(run: Run, proxy: HttpProxy, target: string)
   try {
     return await connectTcp(run, { host, port: Number(port === '' ? 80 : port), ipFamily: 'any' });
   } catch (error) {
-    throw notTheTarget(error, proxy);
+    throw proxyFailure(error, proxy);
   }
 }
 
@@ -60,7 +60,7 @@ export function requestThrough(run: Run, proxy: HttpProxy, request: WireRequest)
   return { ...request, target: origin + pathname + search, headers };
 }
 
-/** For TLS: from here on the socket is one to the target. Counts as connecting. */
+/** Opens a CONNECT tunnel for TLS. Its time counts as connecting. */
 export async function openTunnel(
   run: Run,
   proxy: HttpProxy,
@@ -86,31 +86,31 @@ export async function openTunnel(
       try {
         reader.feed(chunk);
       } catch (error) {
-        fail(notTheTarget(error, proxy));
+        fail(proxyFailure(error, proxy));
       }
     });
-    socket.once('error', (error) => fail(notTheTarget(socketFailure(error, 'connect'), proxy)));
-    socket.once('close', () => fail(notTheTarget(closedFailure('connect'), proxy)));
+    socket.once('error', (error) => fail(proxyFailure(socketFailure(error, 'connect'), proxy)));
+    socket.once('close', () => fail(proxyFailure(closedFailure('connect'), proxy)));
     socket.write(`CONNECT ${authority} HTTP/1.1\r\nHost: ${authority}\r\n${login}\r\n`);
   });
   if (head.status >= 300) throw refusalOf(proxy, authority, head.status);
 }
 
-/** 502 to 504 say that the target cannot be reached; anything else, that the proxy will not try. */
+/** 502 to 504 mean that the target is unreachable; anything else is a refusal by the proxy. */
 function refusalOf({ url }: HttpProxy, authority: string, status: number): ProbeFailure {
-  const isOfTarget = status >= 502 && status <= 504;
+  const isTargetDown = status >= 502 && status <= 504;
   const detail = `the proxy ${url} answered CONNECT ${authority} with status ${status}`;
-  return new ProbeFailure('connect_unreachable', detail, isOfTarget ? 'target' : 'network');
+  return new ProbeFailure('connect_unreachable', detail, isTargetDown ? 'target' : 'network');
 }
 
-/** A status that only a proxy gives (RFC 9110 section 15.5.8): the target was not asked. */
+/** Only a proxy sends 407 (RFC 9110 section 15.5.8), so the target was not reached. */
 export function loginRefusal({ url }: HttpProxy): ProbeFailure {
   const detail = `the proxy ${url} answered with status 407: write its username and password`;
   return new ProbeFailure('client_error', detail, 'network');
 }
 
-/** Without its proxy a monitor says nothing about the target. */
-function notTheTarget(error: unknown, { url }: HttpProxy): unknown {
+/** A proxy failure says nothing about the target. */
+function proxyFailure(error: unknown, { url }: HttpProxy): unknown {
   if (!(error instanceof ProbeFailure) || error.attribution === 'self') return error;
   return new ProbeFailure(error.failureClass, `the proxy ${url}: ${error.message}`, 'network');
 }

@@ -9,7 +9,7 @@ import { headerNamesOf, isJsonType, jsonShapeOf } from './response-shape.ts';
 
 const MAX_HEADER_CHARS = 512;
 
-/** Headers that help to understand a failure and hold no secret by their nature. */
+/** Headers that help to diagnose a failure and normally hold no secrets. */
 const KEPT_HEADERS = [
   'age',
   'cache-control',
@@ -38,7 +38,7 @@ export function recordHead(run: Run, assertions: readonly Assertion[], head: Res
   }
 }
 
-/** The form of an answer that is looked at; what its content adds comes with that. */
+/** Records the shape of the headers; `recordContent` adds that of the body. */
 export function recordShape(run: Run, { headers }: ResponseHead): void {
   run.seen.shape = { headers: headerNamesOf(headers), json: null };
 }
@@ -47,11 +47,11 @@ function keep(run: Run, head: Pick<ResponseHead, 'headers'>, name: string): void
   const value = head.headers.get(name);
   // Cookies are credentials, and are never recorded even on request.
   if (value === undefined || name === 'set-cookie') return;
-  // Cleaned before it is cut: half a secret would not be recognised.
+  // Redact before truncating: a partial secret would not be recognised.
   run.seen.headers[name] = excerpt(withoutSecrets(value, run.sensitive), MAX_HEADER_CHARS);
 }
 
-/** Writes them down again, without what has turned out to be secret since. */
+/** Redacts the recorded headers again, after new secrets became known. */
 export function recordHeadersAgain(run: Run): void {
   for (const name of Object.keys(run.seen.headers)) keep(run, run.answer, name);
 }

@@ -1,4 +1,4 @@
-/** Where an answer leads: to another address, to the same with a password, or nowhere. */
+/** Follows redirects and answers digest challenges. */
 import type { HttpCheck } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
@@ -13,36 +13,35 @@ const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 const BROWSERS_MAX_REDIRECTS = 20;
 /** The default in stored definitions; changing it would change them all. */
 const DEFAULT_MAX_REDIRECTS = 5;
-/** These say what a body is, and go with it (Fetch, "request-body-header name"). */
-const OF_BODY = ['content-encoding', 'content-language', 'content-location', 'content-type'];
+/** Dropped along with the body (Fetch, "request-body-header name"). */
+const BODY_HEADERS = ['content-encoding', 'content-language', 'content-location', 'content-type'];
 
-/** One request, and those that its answers lead to. */
 export class Redirects {
   private readonly run: Run;
   private readonly check: HttpCheck;
   private readonly cookies: Cookies;
-  /** Whether cookies are for more than this request. */
+  /** Whether the cookie jar outlives this request. */
   private readonly keepsCookies: boolean;
-  private readonly home: string;
+  private readonly originalHost: string;
   private hop: Hop;
-  /** Answers to challenges for this request: another one means that the password is wrong. */
+  /** Challenges answered for this URL. A further one means that the password is wrong. */
   private answered = 0;
 
-  /** `cookies`: those of earlier requests, which learn from this one. */
+  /** `cookies`: a jar shared with other requests. */
   constructor(run: Run, check: HttpCheck, cookies?: Cookies) {
     this.run = run;
     this.check = check;
     this.cookies = cookies ?? new Cookies();
     this.keepsCookies = cookies !== undefined;
     this.hop = this.withCookies(firstHop(run, check));
-    this.home = this.hop.url.hostname;
+    this.originalHost = this.hop.url.hostname;
   }
 
   get request(): Hop {
     return this.hop;
   }
 
-  /** Makes the request that `head`, the answer to this one, leads to. False when it is the last. */
+  /** Prepares the follow-up request to this response. False if there is none. */
   follow(head: ResponseHead): boolean {
     const next = this.redirected(head) ?? this.authorized(head);
     if (next !== null || this.keepsCookies) this.cookies.take(head, this.hop.url);
@@ -58,11 +57,11 @@ export class Redirects {
       : { ...hop, headers: new Map([...hop.headers, ['cookie', cookie]]) };
   }
 
-  /** With the method as browsers change it (Fetch, "HTTP-redirect fetch"). */
+  /** Changes the method as browsers do (Fetch, "HTTP-redirect fetch"). */
   private redirected(head: ResponseHead): Hop | null {
     const { run, check, hop } = this;
     const location = head.headers.get('location') ?? '';
-    // An empty one leads nowhere, in browsers too.
+    // Browsers also ignore an empty location.
     if (!check.http.followRedirects || !REDIRECTS.has(head.status) || location === '') return null;
     this.countRedirect();
     const url = locationOf(location, hop.url);
@@ -79,9 +78,9 @@ export class Redirects {
       );
     }
     const headers = headersFor(run, check, url, isTrusted);
-    // The monitor's own is for the server that its URL names.
-    if (url.hostname !== this.home) headers.set('host', url.host);
-    if (isToGet) for (const name of OF_BODY) headers.delete(name);
+    // A custom `host` header applies only to the monitor's own host.
+    if (url.hostname !== this.originalHost) headers.set('host', url.host);
+    if (isToGet) for (const name of BODY_HEADERS) headers.delete(name);
     if (url.username !== '') headers.set('authorization', credentialsIn(run, url));
     run.seen.redirects.push(publicUrl(url));
     this.answered = 0;
@@ -89,8 +88,8 @@ export class Redirects {
   }
 
   private countRedirect(): void {
-    const { maxRedirects: written } = this.check.http;
-    const maxRedirects = written === DEFAULT_MAX_REDIRECTS ? BROWSERS_MAX_REDIRECTS : written;
+    const { maxRedirects: configured } = this.check.http;
+    const maxRedirects = configured === DEFAULT_MAX_REDIRECTS ? BROWSERS_MAX_REDIRECTS : configured;
     if (this.run.seen.redirects.length < maxRedirects) return;
     throw new ProbeFailure(
       'too_many_redirects',
@@ -136,7 +135,7 @@ function keepsHost(from: URL, to: URL): boolean {
 }
 
 function locationOf(location: string, base: URL): URL {
-  // Each byte of it as it came, which is UTF-8 mostly.
+  // Preserve the raw bytes, which are usually UTF-8.
   const escaped = location.replace(
     /[\x80-\xff]/g,
     (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`,
@@ -161,7 +160,7 @@ function percentDecoded(text: string): string {
   }
 }
 
-/** As it may be published: queries and fragments of redirects often hold tokens. */
+/** Drops the query and fragment, which often hold tokens. */
 function publicUrl(url: URL): string {
   return (url.origin + url.pathname).slice(0, 2_048);
 }

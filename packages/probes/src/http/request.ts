@@ -1,4 +1,4 @@
-/** The requests of an HTTP check, with the headers that a browser would send and its author's. */
+/** Builds the requests of an HTTP check, with browser-like and configured headers. */
 import type { Assertion, HttpCheck } from '@trustmonitor/protocol';
 import type { Run } from '../run.ts';
 import { reveal, revealHeaders } from '../secrets.ts';
@@ -8,9 +8,9 @@ import type { WireRequest } from './exchange.ts';
 const USER_AGENT = 'TrustMonitor/0.1';
 const PAGE = 'text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8';
 
-/** A request on its way through redirects. */
+/** One request in a redirect chain. */
 export interface Hop extends WireRequest {
-  /** Credentials go along: it has not left the host that they are for. */
+  /** Whether it is still on the original host, and so may carry credentials. */
   readonly isTrusted: boolean;
 }
 
@@ -38,7 +38,7 @@ function urlOf(run: Run, check: HttpCheck): URL {
   return url;
 }
 
-/** Those that the monitor names replace our own. Credentials only where `isTrusted`. */
+/** Configured headers override the defaults. Credentials are included only if `isTrusted`. */
 export function headersFor(
   run: Run,
   check: HttpCheck,
@@ -63,7 +63,7 @@ export function headersFor(
   return headers;
 }
 
-/** These say how this very message is sent, which is not for a monitor to choose. */
+/** A monitor cannot override message framing. */
 const FRAMING = ['content-length', 'transfer-encoding', 'trailer'];
 
 type PlainAuth = Exclude<NonNullable<HttpCheck['http']['auth']>, { scheme: 'digest' }>;
@@ -79,7 +79,7 @@ export function basicAuthorization(run: Run, username: string, password: string)
   return `Basic ${encoded}`;
 }
 
-/** Browsers name HTML first for a page, and nothing for what a script reads. */
+/** Browsers prefer HTML for pages, and accept anything for requests from scripts. */
 function acceptFor({ http: { method }, assertions }: HttpCheck): string {
   const isPage = (method === 'GET' || method === 'HEAD') && !assertions.some(isAboutData);
   return isPage ? PAGE : '*/*';
@@ -103,12 +103,16 @@ function isAboutData(assertion: Assertion): boolean {
   }
 }
 
-/** Compressed content has another length and another tag: assertions keep what they are about. */
-const OF_ENCODED: ReadonlySet<string> = new Set(['content-length', 'etag', 'accept-ranges']);
+/** Compression changes these headers, so it is disabled when they are asserted on. */
+const ENCODING_DEPENDENT: ReadonlySet<string> = new Set([
+  'content-length',
+  'etag',
+  'accept-ranges',
+]);
 
 /** Browsers offer the newer codings over TLS only, as proxies in between may not know them. */
 function codingsFor(assertions: readonly Assertion[], { protocol }: URL): string {
-  if (assertions.some((one) => one.subject === 'header' && OF_ENCODED.has(one.name))) {
+  if (assertions.some((one) => one.subject === 'header' && ENCODING_DEPENDENT.has(one.name))) {
     return 'identity';
   }
   return protocol === 'https:' ? ALL_CODINGS : 'gzip, deflate';

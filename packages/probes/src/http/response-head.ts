@@ -19,17 +19,17 @@ export interface ResponseHead {
 const STATUS_LINE = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
 const FIELD_NAME = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/;
 /** A line that does not end in CRLF, a folded line, or a control character. */
-// eslint-disable-next-line no-control-regex -- these are what a head should not have
+// eslint-disable-next-line no-control-regex -- matches control characters on purpose
 const ODD = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]|[^\r]\n|\r(?!\n)|\n[\t ]/;
 // eslint-disable-next-line no-control-regex -- as above
 const CONTROL = /[\0-\x08\x0a-\x1f\x7f]/;
 
-/** Two of these that differ may be an attack: browsers show an error page (RFC 9112 section 6.3). */
+/** Conflicting duplicates may be an attack, and browsers reject them (RFC 9112 section 6.3). */
 const SINGLE: ReadonlySet<string> = new Set(['content-length', 'content-disposition', 'location']);
 
 /** Without the empty line at its end. Throws `protocol_error`. */
 export function readHead(text: string, warn: Warn): ResponseHead {
-  const lines = ODD.test(text) ? tidied(text, warn) : text.split('\r\n');
+  const lines = ODD.test(text) ? normalizeLines(text, warn) : text.split('\r\n');
   const { version, status } = readStatusLine(lines[0] ?? '', warn);
   const headers = new Map<string, string>();
   const cookies: string[] = [];
@@ -46,14 +46,14 @@ export function readHead(text: string, warn: Warn): ResponseHead {
     const key = name.toLowerCase();
     const value = line.slice(colon + 1).trim();
     if (key === 'set-cookie') cookies.push(value);
-    if (SINGLE.has(key) && headers.has(key)) takeSecond(headers, key, value, warn);
+    if (SINGLE.has(key) && headers.has(key)) addDuplicate(headers, key, value, warn);
     else addHeader(headers, key, value);
   }
   return { version, status, headers, cookies };
 }
 
-/** The lines of a head that is not clean. */
-function tidied(text: string, warn: Warn): string[] {
+/** Splits an irregular head into lines. */
+function normalizeLines(text: string, warn: Warn): string[] {
   if (text.includes('\0')) throw malformed('a NUL character in the head');
   if (/(?:^|[^\r])\n/.test(text)) {
     warn('http_line_ending', 'lines of the head end in a line feed alone');
@@ -64,34 +64,34 @@ function tidied(text: string, warn: Warn): string[] {
     if (isFolded) lines.push(`${lines.pop()} ${line.trim()}`);
     else lines.push(line);
     const name = nameIn(lines.at(-1) ?? '');
-    if (isFolded) warn('http_header_folded', `the header ${name} goes on in the next line`);
+    if (isFolded) warn('http_header_folded', `the header ${name} is folded across lines`);
     if (CONTROL.test(line)) warn('http_control_character', `in the header ${name}`);
   }
   return lines;
 }
 
-/** The start of a header line: its value may be a cookie, and is not for a report. */
+/** Only the name is reported: the value may be a cookie. */
 function nameIn(line: string): string {
   return quoted(line.split(/[:=]/, 1)[0] ?? '');
 }
 
 /**
- * Chromium asks for no more than `HTTP` and a space before the number, and takes a missing number
- * for 200. `ICY 200 OK` is how streams of radio stations begin.
+ * Chromium requires only `HTTP` and a space before the status, which defaults to 200. Radio streams
+ * begin with `ICY 200 OK`.
  */
 function readStatusLine(line: string, warn: Warn): Pick<ResponseHead, 'version' | 'status'> {
   const clean = STATUS_LINE.exec(line);
   if (clean !== null)
     return { version: clean[1] === '0' ? '1.0' : '1.1', status: Number(clean[2]) };
   const number = /^\S*\s+(\d+)/.exec(line)?.[1];
-  const said = number === undefined ? ', which has no status: taken for 200' : '';
-  warn('http_status_line', `the status line is ${quoted(line)}${said}`);
+  const remark = number === undefined ? ', which has no status: taken for 200' : '';
+  warn('http_status_line', `the status line is ${quoted(line)}${remark}`);
   const status = Number(number ?? 200);
   if (status > 999) throw malformed(`status ${status}`);
   return { version: /http\/(?:1\.[1-9]|[2-9]\.)/i.test(line) ? '1.1' : '1.0', status };
 }
 
-function takeSecond(headers: Map<string, string>, name: string, value: string, warn: Warn): void {
+function addDuplicate(headers: Map<string, string>, name: string, value: string, warn: Warn): void {
   if (headers.get(name) === value) {
     warn('http_header_repeated', `the header ${name} is sent more than once`);
   } else {

@@ -1,13 +1,13 @@
 /**
- * One HTTP/1 response from a connection that carries no other. That is why it can be this small:
- * `node:http` reads less of what browsers read, says nothing of what was odd, and costs more
- * (docs/benchmarks/probes.md). A differential test holds its results against curl's and Chromium's.
+ * Parses a single HTTP/1 response per connection. `node:http` accepts less than browsers do,
+ * reports no anomalies, and is slower (docs/benchmarks/probes.md). A differential test compares the
+ * results with curl's and Chromium's.
  */
 import { MAX_HEAD_BYTES } from './exchange.ts';
 import { type ResponseHead, malformed, quoted, readHead, type Warn } from './response-head.ts';
 import { type Framing, framingOf } from './framing.ts';
 
-/** A head is mostly smaller than this, and content behind it is not to be made text of. */
+/** Most heads are smaller, and this avoids decoding much of the body as text. */
 const HEAD_PIECE_BYTES = 4_096;
 const HEAD_END = /\n\r?\n/;
 const MAX_CHUNK_LINE_BYTES = 16_384;
@@ -17,9 +17,9 @@ const START_CHARS = 8;
 
 export interface ReaderEvents {
   readonly warn: Warn;
-  /** Returns false when the content is of no interest: the response then counts as complete. */
+  /** Returns false to skip the body, which completes the response. */
   onHead(head: ResponseHead): boolean;
-  /** Returns false when this is enough of it. */
+  /** Returns false to stop reading. */
   onContent(chunk: Buffer): boolean;
 }
 
@@ -37,11 +37,11 @@ export class ResponseReader {
   private readonly method: string;
   private readonly events: ReaderEvents;
   private state: State = 'head';
-  /** What has come of the head, or of a line of the chunked coding; and its last two characters. */
+  /** The partial head or chunk line, and its last two characters. */
   private text = '';
   private tail = '';
   private headBytes = 0;
-  /** Content bytes still to come, of the whole or of this chunk. */
+  /** Bytes remaining in the body or the current chunk. */
   private left = 0;
 
   constructor(method: string, events: ReaderEvents) {
@@ -49,7 +49,7 @@ export class ResponseReader {
     this.events = events;
   }
 
-  /** Takes bytes in; true once the response is complete. Throws `protocol_error`. */
+  /** True once the response is complete. Throws `protocol_error`. */
   feed(data: Buffer): boolean {
     let rest = data;
     while (rest.length > 0 && this.state !== 'done') rest = this.advance(rest);
@@ -57,8 +57,8 @@ export class ResponseReader {
   }
 
   /**
-   * The peer closed: true when the response is complete. Over plain HTTP the end of the connection
-   * may also be that of the head, as in browsers.
+   * Call when the peer closes; true if the response is complete. Over plain HTTP the close may also
+   * end the head, as in browsers.
    */
   end(isSecure: boolean): boolean {
     if (this.state === 'head' && this.text !== '') {
@@ -73,7 +73,7 @@ export class ResponseReader {
     return this.state === 'length' ? this.left : 0;
   }
 
-  /** Takes what belongs to the present state, and returns the rest. */
+  /** Consumes the bytes for the current state, and returns the rest. */
   private advance(data: Buffer): Buffer {
     switch (this.state) {
       case 'head':
@@ -104,7 +104,7 @@ export class ResponseReader {
     if (before < START_CHARS && this.text.length >= START_CHARS && !START.test(this.text)) {
       throw malformed(`starts with ${quoted(this.text)}`);
     }
-    // Only what is new is searched: the head may come in single bytes.
+    // Search only new data: the head may arrive byte by byte.
     const searched = this.tail + added;
     const end = HEAD_END.exec(searched);
     this.tail = searched.slice(-2);

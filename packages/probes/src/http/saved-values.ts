@@ -1,4 +1,4 @@
-/** Values that a journey takes from answers, for its later steps. */
+/** Values that a journey saves from responses for its later steps. */
 import type { JourneyStep, SavedValue } from '@trustmonitor/protocol';
 import { capture, type JSONValue, select } from '../assertions/engines.ts';
 import { ProbeFailure } from '../failure.ts';
@@ -7,7 +7,7 @@ import type { Cookies } from './cookies.ts';
 
 export interface Saved {
   readonly text: string;
-  /** As JSON had it. */
+  /** With its JSON type. */
   readonly value: string | number | boolean;
 }
 
@@ -15,7 +15,7 @@ export type SavedValues = ReadonlyMap<string, Saved>;
 
 const MAX_CHARS = 65_536;
 
-/** Those that are there: an assertion says which are not. */
+/** Skips missing values, which an assertion reports. */
 export function savedFrom(
   { save = {} }: JourneyStep,
   run: Run,
@@ -29,7 +29,7 @@ export function savedFrom(
     const part = where.matches === undefined ? text : capture(where.matches, text);
     if (part === null) return [];
     if (part.length > MAX_CHARS) {
-      const detail = `what is to be saved as ${name} has ${part.length} characters, more than ${MAX_CHARS}`;
+      const detail = `the value to save as ${name} has ${part.length} characters, more than ${MAX_CHARS}`;
       throw new ProbeFailure('assertion_failed', detail);
     }
     const isPlain = typeof found === 'number' || typeof found === 'boolean';

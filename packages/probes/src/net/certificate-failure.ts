@@ -95,7 +95,7 @@ function nameFailure({ names, path }: Peer, name: string): ProbeFailure | null {
   );
 }
 
-/** Node takes `shop*.example.com`, which browsers do not (RFC 9525 section 6.3). */
+/** Node accepts partial wildcards (`shop*.example.com`); browsers do not (RFC 9525 section 6.3). */
 function wholeWildcards(names: string): string {
   // Quoted names may contain separators, so leave them unchanged.
   if (names.includes('"') || !names.includes('*')) return names;

@@ -1,9 +1,7 @@
 /**
- * What a peer showed of itself, read once.
- *
- * OpenSSL verifies the chain in each handshake, and says only whether it holds. Which path that
- * was is worked out here, once for each leaf, which is known again by its digest: turning
- * certificates into objects takes a good part of the processor time of a handshake.
+ * Reads a peer's certificate chain. OpenSSL reports only whether the chain verifies, so the path is
+ * rebuilt here. It is cached by leaf, because parsing certificates is a large part of a handshake's
+ * CPU time.
  */
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
@@ -12,19 +10,19 @@ import type { TlsProfile } from './tls-profile.ts';
 import { issuerAmong, type TrustAnchors } from './trust-anchors.ts';
 
 const MAX_CERTIFICATES = 10;
-const MAX_KNOWN = 10_000;
+const MAX_CACHED = 10_000;
 /** A server may get another chain for the same leaf. */
-const KNOWN_MS = 600_000;
+const CACHE_MS = 600_000;
 
 export interface Peer {
   /** `DNS:shop.example, IP Address:192.0.2.1`; undefined without the extension. */
   readonly names: string | undefined;
-  /** Leaf first: the path to what is trusted, or as far as it leads. */
+  /** Leaf first, up to a trust anchor or as far as the chain goes. */
   readonly path: readonly PathCertificate[];
   readonly observed: Observation['certificates'];
   /** When the first certificate of the path expires, in ms since the epoch. */
   readonly expiresAtMs: number;
-  /** Whether the server sent its own certificate alone, and another CA than a root issued it. */
+  /** Whether the server sent only its leaf, although an intermediate CA issued it. */
   readonly lacksIntermediate: boolean;
 }
 
@@ -36,25 +34,25 @@ export interface PathCertificate {
   readonly validToMs: number;
 }
 
-interface Known {
+interface CacheEntry {
   readonly peer: Peer;
   readonly readAt: number;
 }
 
-const known = new WeakMap<TrustAnchors, Map<string, Known>>();
+const cache = new WeakMap<TrustAnchors, Map<string, CacheEntry>>();
 
-/** The peer's certificates; null for one that showed none. */
+/** Null if the peer sent no certificate. */
 export function peerOf(socket: TLSSocket, { anchors }: TlsProfile): Peer | null {
   const leaf = socket.getPeerX509Certificate();
   if (leaf === undefined) return null;
-  const peers = known.get(anchors) ?? new Map<string, Known>();
-  known.set(anchors, peers);
-  // One that fails verification may have been sent without what another server sends.
+  const peers = cache.get(anchors) ?? new Map<string, CacheEntry>();
+  cache.set(anchors, peers);
+  // Servers with the same leaf may send different chains, so the key includes the verification result.
   const key = `${leaf.fingerprint256} ${String(socket.authorizationError)}`;
   const found = peers.get(key);
-  if (found !== undefined && performance.now() - found.readAt < KNOWN_MS) return found.peer;
+  if (found !== undefined && performance.now() - found.readAt < CACHE_MS) return found.peer;
   const peer = readPeer(leaf, anchors);
-  if (peers.size >= MAX_KNOWN) peers.clear();
+  if (peers.size >= MAX_CACHED) peers.clear();
   peers.set(key, { peer, readAt: performance.now() });
   return peer;
 }
@@ -87,7 +85,7 @@ function readPeer(leaf: X509Certificate, anchors: TrustAnchors): Peer {
   };
 }
 
-/** As OpenSSL builds it: what is trusted comes before what was sent (X509_V_FLAG_TRUSTED_FIRST). */
+/** Like OpenSSL, prefers trusted certificates to those sent (X509_V_FLAG_TRUSTED_FIRST). */
 function pathFrom(
   leaf: X509Certificate,
   others: readonly X509Certificate[],
@@ -97,7 +95,7 @@ function pathFrom(
   let last = leaf;
   while (path.length < MAX_CERTIFICATES && !anchors.has(last) && !last.checkIssued(last)) {
     const issuer = anchors.issuerOf(last) ?? issuerAmong(others, last);
-    // A cross-signed chain may be a circle.
+    // A cross-signed chain may contain a cycle.
     if (issuer === undefined || path.includes(issuer)) break;
     path.push(issuer);
     last = issuer;
@@ -111,7 +109,7 @@ function millisOf(date: string): number {
   return Number.isNaN(ms) ? 0 : ms;
 }
 
-/** The common name, else the organisation, of a name that Node writes with one part a line. */
+/** The common name, or else the organisation, from Node's multi-line distinguished name. */
 function nameIn(lines: string): string {
   const part = (key: string): string | undefined =>
     lines

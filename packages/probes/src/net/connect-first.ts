@@ -35,25 +35,28 @@ export async function connectFirst<S extends Socket>(
   try {
     socket = await race.start();
   } catch (error) {
-    throw error instanceof ProbeFailure ? whole(race, error) : error;
+    throw error instanceof ProbeFailure ? combinedFailure(race, error) : error;
   }
   run.mark('connectUs', startedAt);
-  warnOf(run, race);
+  warnAboutOthers(run, race);
   return socket;
 }
 
-/** With several addresses the failure says what became of each. */
-function whole({ failed, silent }: Race<string, Socket>, last: ProbeFailure): ProbeFailure {
-  const count = failed.length + silent.size;
+/** With several addresses, lists the outcome for each. */
+function combinedFailure(
+  { failed, pending }: Race<string, Socket>,
+  last: ProbeFailure,
+): ProbeFailure {
+  const count = failed.length + pending.size;
   if (count < 2 || last.attribution === 'self') return last;
   // A failure of the target outranks a local one.
-  const isTargets = ({ attribution }: ProbeFailure): boolean => attribution === 'target';
-  const worst = isTargets(last)
+  const blamesTarget = ({ attribution }: ProbeFailure): boolean => attribution === 'target';
+  const worst = blamesTarget(last)
     ? last
-    : (failed.find(({ failure }) => isTargets(failure))?.failure ?? last);
+    : (failed.find(({ failure }) => blamesTarget(failure))?.failure ?? last);
   const reasons = [
-    ...failed.map(({ candidate, failure }) => `${candidate}: ${wordsOf(failure)}`),
-    ...[...silent.keys()].map((address) => `${address}: no answer`),
+    ...failed.map(({ candidate, failure }) => `${candidate}: ${describe(failure)}`),
+    ...[...pending.keys()].map((address) => `${address}: no answer`),
   ];
   return new ProbeFailure(
     worst.failureClass,
@@ -62,20 +65,20 @@ function whole({ failed, silent }: Race<string, Socket>, last: ProbeFailure): Pr
   );
 }
 
-function warnOf(run: Run, { winner, failed, silent }: Race<string, Socket>): void {
+function warnAboutOthers(run: Run, { winner, failed, pending }: Race<string, Socket>): void {
   if (winner === null) return;
   run.tries(winner);
   for (const { candidate, failure } of failed) {
-    // An agent without IPv6 says nothing of a target that has it.
+    // An agent's lack of IPv6 is not the target's problem.
     if (failure.attribution === 'network') continue;
-    run.warn('address_failed', `${candidate}: ${wordsOf(failure)}; ${winner} answered`);
+    run.warn('address_failed', `${candidate}: ${describe(failure)}; ${winner} answered`);
   }
-  for (const [address, { since }] of silent) {
+  for (const [address, { since }] of pending) {
     const waitedMs = Math.round(performance.now() - since);
     run.warn('address_slow', `${address}: no connection in ${waitedMs} ms; ${winner} answered`);
   }
 }
 
-function wordsOf({ failureClass, attribution }: ProbeFailure): string {
+function describe({ failureClass, attribution }: ProbeFailure): string {
   return attribution === 'network' ? 'no route from here' : FAILURE_CLASSES[failureClass].words;
 }

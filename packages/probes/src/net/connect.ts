@@ -13,7 +13,7 @@ import { isHandshakeAlert, isLegacyRefusal, tlsFailure } from './tls-failure.ts'
 import type { TlsProfile } from './tls-profile.ts';
 
 export interface Endpoint {
-  /** As it was written: a name, or an address. */
+  /** A name or an address, as configured. */
   readonly host: string;
   readonly port: number;
   readonly ipFamily: IpFamily;
@@ -49,7 +49,7 @@ export async function connectTls(
   try {
     return await connect(profile.context);
   } catch (error) {
-    if (isHandshakeAlert(error)) return connect(profile.wholeContext());
+    if (isHandshakeAlert(error)) return connect(profile.fullContext());
     if (profile.legacyContext === null || !isLegacyRefusal(error)) throw error;
     const socket = await connect(profile.legacyContext());
     run.warn(
@@ -70,8 +70,8 @@ export function upgradeToTls(
   alpn: readonly string[] = [],
 ): Promise<TLSSocket> {
   socket.removeAllListeners('data').removeAllListeners('end').removeAllListeners('close');
-  // There is no second connection to try again with.
-  const context = profile.legacyContext?.() ?? profile.wholeContext();
+  // A retry would need a new connection, so offer everything at once.
+  const context = profile.legacyContext?.() ?? profile.fullContext();
   return secure(
     run,
     startTls({ ...optionsFor(host, profile, alpn, context), socket }),
@@ -92,15 +92,15 @@ function optionsFor(
     // Addresses are not sent as names (RFC 6066 section 3).
     ...(isIP(name) === 0 && { servername: name }),
     ...(alpn.length > 0 && { ALPNProtocols: [...alpn] }),
-    // We judge ourselves, so that a bad certificate is seen and not only refused.
+    // Verified afterwards, so that a bad certificate can be reported.
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   };
 }
 
 /**
- * Node reads the peer's whole chain for `checkServerIdentity`, which takes a fifth of a handshake's
- * processor time: so there is none to be read. `getPeerX509Certificate` says what was sent.
+ * Node parses the whole chain for `checkServerIdentity`, a fifth of a handshake's CPU time, so
+ * `getPeerCertificate` is stubbed. `getPeerX509Certificate` still works.
  */
 function startTls(options: tls.ConnectionOptions & { autoSelectFamily?: boolean }): TLSSocket {
   const socket = tls.connect(options);
@@ -124,7 +124,7 @@ function secure(
       run.mark('tlsUs', startedAt);
       socket.off('close', onClose);
       try {
-        judgePeer(run, socket, host, profile);
+        verifyPeer(run, socket, host, profile);
         done(socket);
       } catch (error) {
         fail(error);
@@ -133,8 +133,8 @@ function secure(
   });
 }
 
-/** Writes down what the peer showed, and throws when that is not enough. */
-function judgePeer(run: Run, socket: TLSSocket, host: string, profile: TlsProfile): void {
+/** Records the TLS details, and throws if the certificate is unacceptable. */
+function verifyPeer(run: Run, socket: TLSSocket, host: string, profile: TlsProfile): void {
   const { answer, seen } = run;
   answer.tlsVersion = seen.tlsVersion = socket.getProtocol();
   answer.tlsCipher = seen.tlsCipher = socket.getCipher().name;

@@ -1,4 +1,4 @@
-/** A text protocol over a connection: send, wait for an answer, change to TLS, go on. */
+/** A send/expect text protocol, with an optional upgrade to TLS. */
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { closedFailure, excerpt, ProbeFailure, socketFailure } from '../failure.ts';
@@ -8,11 +8,11 @@ import type { TlsProfile } from './tls-profile.ts';
 
 /** The limit on all received data: enough for greetings and short replies. */
 const MAX_BYTES = 65_536;
-/** An answer in single bytes would have the expectation looked at for each of them. */
+/** The expectation is evaluated for every piece, so their number is limited. */
 const MAX_PIECES = 256;
 const SHOWN_CHARS = 200;
 
-/** Looks at what has come since the last step: the answer once it is complete, else null. */
+/** Parses the text received since the last step; null while the reply is incomplete. */
 export type Recognise<T> = (text: string) => T | null;
 
 export class Conversation {
@@ -20,8 +20,8 @@ export class Conversation {
   private readonly endpoint: Endpoint;
   private socket: Socket;
   private readonly received: Buffer[] = [];
-  /** Received and not yet part of an answer. */
-  private fresh = '';
+  /** Received but not yet consumed. */
+  private unread = '';
   private bytes = 0;
   private pieces = 0;
   private startedAt = performance.now();
@@ -47,8 +47,8 @@ export class Conversation {
       const late =
         error instanceof ProbeFailure &&
         (error.failureClass === 'read_timeout' || error.failureClass === 'read_reset');
-      if (!late || this.fresh === '') throw error;
-      const detail = `expected ${wanted}, but received ${JSON.stringify(excerpt(this.fresh, SHOWN_CHARS))}`;
+      if (!late || this.unread === '') throw error;
+      const detail = `expected ${wanted}, but received ${JSON.stringify(excerpt(this.unread, SHOWN_CHARS))}`;
       throw new ProbeFailure('assertion_failed', detail);
     } finally {
       this.socket.removeAllListeners('data').removeAllListeners('close').pause();
@@ -57,13 +57,13 @@ export class Conversation {
 
   async startTls(profile: TlsProfile): Promise<void> {
     // Plain text after the go-ahead may have been injected (CVE-2011-0411).
-    if (this.fresh !== '') {
+    if (this.unread !== '') {
       throw new ProbeFailure('protocol_error', 'plain text was sent ahead of the TLS handshake');
     }
     this.socket = await upgradeToTls(this.run, this.socket, this.endpoint, profile);
   }
 
-  /** All that was received becomes the content that assertions see. */
+  /** Closes the connection. Assertions see everything received as the body. */
   end(): void {
     this.socket.destroy();
     const { answer, phases, seen } = this.run;
@@ -79,11 +79,11 @@ export class Conversation {
     done: (answer: T) => void,
     fail: (error: unknown) => void,
   ): void {
-    const look = (): void => {
+    const tryMatch = (): void => {
       try {
-        const answer = recognise(this.fresh);
+        const answer = recognise(this.unread);
         if (answer === null) return;
-        this.fresh = '';
+        this.unread = '';
         done(answer);
       } catch (error) {
         fail(error);
@@ -97,12 +97,12 @@ export class Conversation {
         fail(error);
         return;
       }
-      look();
+      tryMatch();
     });
     socket.once('error', (error) => fail(socketFailure(error, 'exchange')));
     socket.once('close', () => fail(closedFailure('exchange')));
     if (socket.destroyed) fail(closedFailure('exchange'));
-    else if (this.fresh !== '') look();
+    else if (this.unread !== '') tryMatch();
     socket.resume();
   }
 
@@ -120,6 +120,6 @@ export class Conversation {
       throw new ProbeFailure('protocol_error', `the answer came in more than ${MAX_PIECES} pieces`);
     }
     this.received.push(chunk);
-    this.fresh += chunk.toString('latin1');
+    this.unread += chunk.toString('latin1');
   }
 }

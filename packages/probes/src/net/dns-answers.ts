@@ -6,7 +6,7 @@ export function rcodeOf(packet: DecodedPacket): string {
   return 'rcode' in packet ? String(packet.rcode) : 'NOERROR';
 }
 
-/** The records of `type`, sorted. Aliases on the way to them are not answers. */
+/** The records of `type`, sorted, without intermediate CNAMEs. */
 export function answersOf(packet: DecodedPacket, type: RecordType): string[] {
   return (packet.answers ?? [])
     .filter((answer) => answer.type === type)

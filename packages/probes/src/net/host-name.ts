@@ -5,7 +5,7 @@ import ipaddr from 'ipaddr.js';
 import { parse } from 'tldts';
 import { ProbeFailure } from '../failure.ts';
 
-/** Already as URLs spell it, and no number: spares a parse for most hosts. */
+/** Already canonical and not numeric, which saves parsing most hosts. */
 const PLAIN_NAME = /^(?!.*xn--)(?:[a-z0-9_-]+\.)*[a-z][a-z0-9-]*$/;
 
 /**
@@ -23,7 +23,7 @@ export function canonicalHost(host: string): string {
   }
 }
 
-/** As certificates and SNI have it: without the final dot (RFC 6066 section 3). */
+/** For certificates and SNI: without the trailing dot (RFC 6066 section 3). */
 export function certificateName(host: string): string {
   return canonicalHost(host).replace(/\.$/, '');
 }
@@ -41,12 +41,12 @@ export function isPublicName(name: string): boolean {
   return isIcann === true || RESERVED.has(publicSuffix ?? '');
 }
 
-/** The name to ask a name server for: punycode, and of an address the one that PTR records have. */
+/** The name to query: punycode, or the reverse name for a PTR lookup of an address. */
 export function questionName(host: string, recordType: string): string {
   if (recordType === 'PTR' && isIP(host) !== 0) return reverseName(host);
   const name = host.replace(/\.$/, '');
-  // Names of records need not be those of hosts: `_dmarc`, `*`. Only other scripts are converted.
-  // eslint-disable-next-line no-control-regex -- ASCII is what is looked for
+  // Record names need not be host names (`_dmarc`, `*`), so only non-ASCII ones are converted.
+  // eslint-disable-next-line no-control-regex -- matches all of ASCII
   return /^[\u0000-\u007f]*$/.test(name) ? name : domainToASCII(name) || name;
 }
 

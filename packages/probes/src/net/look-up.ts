@@ -1,8 +1,8 @@
 /**
  * Names to addresses: the hosts file, then the name servers.
  *
- * Asks through c-ares (`getaddrinfo` blocks one of four threads) with a new resolver, so that no
- * answer of another probe is used: c-ares keeps a cache in each channel.
+ * Uses c-ares, since `getaddrinfo` blocks one of four threads. Each lookup gets a new resolver,
+ * because c-ares caches answers per channel.
  */
 import { Resolver } from 'node:dns/promises';
 import type { IpFamily } from '@trustmonitor/protocol';
@@ -11,13 +11,13 @@ import { isExhausted, ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { addressesFromHosts, candidateNames } from './system-names.ts';
 
-/** How long the other family's answer is waited for once one is there (RFC 8305 section 3). */
+/** How long to wait for the second address family (RFC 8305 section 3). */
 const RESOLUTION_DELAY_MS = 50;
 
 export interface Answers {
   /** IPv4 before IPv6. */
   readonly addresses: readonly string[];
-  /** Those of the family that has not answered yet; never rejects. */
+  /** Addresses of the slower family. Never rejects. */
   readonly later: Promise<readonly string[]> | null;
 }
 
@@ -36,10 +36,10 @@ export async function lookUp(run: Run, name: string, family: IpFamily): Promise<
       return await run.step('resolve', (done, fail) => {
         const resolver = makeResolver(run);
         run.onClose(() => resolver.cancel());
-        ask(resolver, candidate, family).then(done, fail);
+        resolveBoth(resolver, candidate, family).then(done, fail);
       });
     } catch (error) {
-      // Only "there is no such name" lets the search go on; an outage must not look like it.
+      // Only NXDOMAIN continues the search; an outage must not look like a missing name.
       failure = error;
       if (!(error instanceof ProbeFailure && error.failureClass === 'dns_nxdomain')) break;
     }
@@ -48,7 +48,7 @@ export async function lookUp(run: Run, name: string, family: IpFamily): Promise<
 }
 
 function makeResolver(run: Run): Resolver {
-  // c-ares doubles the timeout with each try (1, 2, 4 s) and tries up to the deadline, not less.
+  // c-ares doubles the timeout with each try (1, 2, 4 s); allow enough tries to reach the deadline.
   const remainingMs = Math.max(1, run.remainingMs());
   const timeout = Math.max(50, Math.min(1_000, Math.ceil(remainingMs / 3)));
   const tries = Math.max(3, Math.ceil(Math.log2(remainingMs / timeout + 1)));
@@ -58,8 +58,8 @@ function makeResolver(run: Run): Resolver {
   return resolver;
 }
 
-/** All addresses, or those there are `RESOLUTION_DELAY_MS` after the first ones. */
-async function ask(resolver: Resolver, name: string, family: IpFamily): Promise<Answers> {
+/** Waits for both families, but at most `RESOLUTION_DELAY_MS` after the first. */
+async function resolveBoth(resolver: Resolver, name: string, family: IpFamily): Promise<Answers> {
   const found: { 4: readonly string[]; 6: readonly string[] } = { 4: [], 6: [] };
   const codes: string[] = [];
   const query = async (version: 4 | 6): Promise<void> => {
@@ -90,9 +90,9 @@ async function ask(resolver: Resolver, name: string, family: IpFamily): Promise<
 
 /** NXDOMAIN from one name server outranks a timeout from another. */
 function worstOf(name: string, codes: readonly string[]): ProbeFailure {
-  const own = codes.find(isExhausted);
-  if (own !== undefined) {
-    return new ProbeFailure('agent_overloaded', `${name} could not be looked up: ${own}`);
+  const exhausted = codes.find(isExhausted);
+  if (exhausted !== undefined) {
+    return new ProbeFailure('agent_overloaded', `${name} could not be looked up: ${exhausted}`);
   }
   if (codes.includes('ENOTFOUND')) {
     return new ProbeFailure('dns_nxdomain', `${name} does not exist`);
@@ -105,7 +105,7 @@ function worstOf(name: string, codes: readonly string[]): ProbeFailure {
   }
   // If the local resolver is down, that says nothing about the name.
   if (codes.every((code) => code === 'ECONNREFUSED')) {
-    return new ProbeFailure('dns_failure', 'no name server of this agent is there', 'network');
+    return new ProbeFailure('dns_failure', 'this agent cannot reach its name servers', 'network');
   }
   const code = codes.find((one) => one !== 'ENODATA') ?? 'unknown';
   return new ProbeFailure('dns_failure', `the name server answered ${code} about ${name}`);

@@ -1,4 +1,4 @@
-/** One question to one name server, over UDP with a turn to TCP where it is needed. */
+/** One query to one name server, over UDP with fallback to TCP. */
 import { createSocket } from 'node:dgram';
 import net, { isIP } from 'node:net';
 import {
@@ -13,7 +13,7 @@ import type { DnsCheck } from '@trustmonitor/protocol';
 import { closedFailure, ProbeFailure, socketFailure } from '../failure.ts';
 import { rcodeOf } from './dns-answers.ts';
 
-/** Without an answer the question is sent again: UDP loses packets and says nothing. */
+/** UDP loses packets silently. */
 const RESEND_AFTER_MS = 1_000;
 /** Safe on every path (RFC 9715). */
 const UDP_PAYLOAD_BYTES = 1_232;
@@ -27,18 +27,18 @@ export interface Question {
   readonly id: number;
   readonly name: string;
   readonly type: DnsCheck['dns']['recordType'];
-  /** Ask a resolver for what it would refuse by DNSSEC (RFC 4035 section 3.2.2). */
+  /** Disables DNSSEC validation (RFC 4035 section 3.2.2). */
   readonly isUnchecked?: boolean;
 }
 
 export interface Reply {
   readonly packet: DecodedPacket;
   readonly transport: 'udp' | 'tcp';
-  /** False when the server knows nothing of EDNS (RFC 6891), and was asked again without. */
+  /** False if the query had to be repeated without EDNS (RFC 6891). */
   readonly hasEdns: boolean;
 }
 
-/** The reply, or a `ProbeFailure`. `signal` gives the question up, and its sockets. */
+/** Throws a `ProbeFailure`. `signal` cancels the query and closes its sockets. */
 export async function askNameServer(
   server: NameServer,
   question: Question,
@@ -46,20 +46,20 @@ export async function askNameServer(
   signal: AbortSignal,
 ): Promise<Reply> {
   const first = transport === 'tcp' ? 'tcp' : 'udp';
-  let reply = await askOnce(server, question, first, true, signal);
+  let reply = await queryOnce(server, question, first, true, signal);
   if (WITHOUT_EDNS.has(rcodeOf(reply.packet))) {
-    reply = await askOnce(server, question, first, false, signal);
+    reply = await queryOnce(server, question, first, false, signal);
   }
   const { hasEdns, packet } = reply;
   return packet.flag_tc && transport === 'auto'
-    ? askOnce(server, question, 'tcp', hasEdns, signal)
+    ? queryOnce(server, question, 'tcp', hasEdns, signal)
     : reply;
 }
 
-/** What servers from before EDNS answer to a question with an OPT record (RFC 6891 section 7). */
+/** How servers without EDNS respond to an OPT record (RFC 6891 section 7). */
 const WITHOUT_EDNS: ReadonlySet<string> = new Set(['FORMERR', 'NOTIMP']);
 
-async function askOnce(
+async function queryOnce(
   server: NameServer,
   question: Question,
   transport: 'udp' | 'tcp',
@@ -68,7 +68,7 @@ async function askOnce(
 ): Promise<Reply> {
   signal.throwIfAborted();
   const packet = await new Promise<DecodedPacket>((done, fail) =>
-    (transport === 'udp' ? askUdp : askTcp)(
+    (transport === 'udp' ? queryUdp : queryTcp)(
       server,
       question,
       packetFor(question, hasEdns),
@@ -80,7 +80,7 @@ async function askOnce(
   return { packet, transport, hasEdns };
 }
 
-type Ask = (
+type Transport = (
   server: NameServer,
   question: Question,
   packet: Parameters<typeof encode>[0],
@@ -89,7 +89,7 @@ type Ask = (
   fail: (failure: ProbeFailure) => void,
 ) => void;
 
-const askUdp: Ask = (server, question, packet, signal, done, fail) => {
+const queryUdp: Transport = (server, question, packet, signal, done, fail) => {
   const message = encode(packet);
   const socket = createSocket(isIP(server.address) === 6 ? 'udp6' : 'udp4');
   const resend = setInterval(() => socket.send(message), RESEND_AFTER_MS);
@@ -111,11 +111,11 @@ const askUdp: Ask = (server, question, packet, signal, done, fail) => {
     if (isReply) done(reply);
     else fail(notDns(data));
   });
-  // Connected: only this server is heard, and its "port unreachable" reaches us.
+  // A connected socket receives only from this server, and reports "port unreachable".
   socket.connect(server.port, server.address, () => socket.send(message));
 };
 
-const askTcp: Ask = (server, question, packet, signal, done, fail) => {
+const queryTcp: Transport = (server, question, packet, signal, done, fail) => {
   const { address: host, port } = server;
   const socket = net.connect({ host, port, autoSelectFamily: false });
   const close = (): unknown => socket.destroy();
@@ -127,7 +127,7 @@ const askTcp: Ask = (server, question, packet, signal, done, fail) => {
     socket.write(streamEncode(packet));
   });
   socket.on('data', (chunk: Buffer) => {
-    // The length in front is of two bytes, so this never holds more than 64 KiB.
+    // The length prefix has two bytes, so this stays within about 64 KiB.
     received = Buffer.concat([received, chunk]);
     if (received.length < 2 || received.length < 2 + received.readUInt16BE(0)) return;
     const message = received.subarray(2, 2 + received.readUInt16BE(0));
@@ -184,12 +184,12 @@ function read(data: Buffer): DecodedPacket | null {
 
 /** Servers that refuse a question need not repeat it. */
 function isReplyTo(packet: DecodedPacket, { id, name, type }: Question): boolean {
-  const asked = packet.questions?.[0];
+  const echoed = packet.questions?.[0];
   return (
     packet.id === id &&
     packet.type === 'response' &&
-    (asked === undefined ||
-      (asked.type === type && asked.name.toLowerCase() === name.toLowerCase()))
+    (echoed === undefined ||
+      (echoed.type === type && echoed.name.toLowerCase() === name.toLowerCase()))
   );
 }
 

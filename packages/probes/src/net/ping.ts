@@ -1,9 +1,9 @@
 /**
- * Echo requests by the system's `ping`, which has the right to send them.
+ * Sends echo requests with the system's `ping`.
  *
- * A raw socket would need privileges and a native module; `ping` needs neither on a usual system.
- * The flags are those that iputils, BusyBox and macOS have in common. None of them is `-w`: with
- * it iputils sends until that many *replies* have come, and loses count of what was lost.
+ * A raw socket would need privileges and a native module. The flags work with iputils, BusyBox and
+ * macOS. `-w` is avoided: with it, iputils sends until enough replies arrive, which hides packet
+ * loss.
  */
 import { spawn } from 'node:child_process';
 import { isIP } from 'node:net';
@@ -12,7 +12,7 @@ import { codeOf, excerpt, ProbeFailure, socketFailure } from '../failure.ts';
 const MAX_OUTPUT_CHARS = 65_536;
 /** iputils leaves out the second "packets"; BusyBox and macOS write it. */
 const SUMMARY = /(\d+) packets transmitted, (\d+) (?:packets )?received/;
-/** A request that this machine could not send is counted as sent. */
+/** `ping` counts requests that failed locally as sent. */
 const NOT_SENT =
   /no buffer space|cannot allocate memory|too many open files|temporarily unavailable/i;
 /** The shortest interval that all of them allow without privileges. */
@@ -34,7 +34,7 @@ export interface PingOptions {
   readonly signal: AbortSignal;
 }
 
-/** Throws a `ProbeFailure` when nothing was answered; `unsupported` where there is no way to ask. */
+/** Throws a `ProbeFailure` if there is no reply, or `unsupported` if `ping` cannot be used. */
 export async function ping(address: string, options: PingOptions): Promise<Echoes> {
   const count = requestsWithin(options);
   const text = await outputOf(address, count, options);
@@ -93,13 +93,13 @@ function outputOf(
     child.once('error', (error) => reject(spawnFailure(error, program)));
     // A program that could not be started may have no pipes (EMFILE).
     if (child.pid === undefined) return;
-    // Interrupted, it says what it has sent and received so far.
+    // On SIGINT it prints its statistics so far.
     const timer = setTimeout(() => child.kill('SIGINT'), withinMs);
     child.stdout.setEncoding('utf8').on('data', take);
     child.stderr.setEncoding('utf8').on('data', take);
     child.once('close', (_code, killedBy) => {
       clearTimeout(timer);
-      // It had not begun yet, or the system took its memory: no word about the target.
+      // Killed during startup or for lack of memory, which says nothing about the target.
       if (killedBy === null || SUMMARY.test(text)) resolve(text);
       else reject(new ProbeFailure('agent_overloaded', `\`${program}\` was ended by ${killedBy}`));
     });
@@ -110,7 +110,7 @@ function spawnFailure(error: Error, program: string): ProbeFailure {
   switch (codeOf(error)) {
     case 'ENOENT':
       return unsupported(`there is no \`${program}\` on this machine`);
-    // A program with file capabilities does not start where they are out of bounds (capabilities(7)).
+    // A program whose file capabilities exceed the bounding set does not start (capabilities(7)).
     case 'EPERM':
     case 'EACCES':
       return unsupported(`\`${program}\` may not be run here`);
@@ -129,7 +129,7 @@ function refusal(text: string, sent: number): ProbeFailure {
   const line = text.split('\n').find((one) => /unreachable|prohibited|no route to/i.test(one));
   if (line !== undefined) return new ProbeFailure('connect_unreachable', excerpt(line, 200));
   if (/invalid|unrecognized|usage:/i.test(text)) {
-    return unsupported(`\`ping\` does not understand us: ${excerpt(text.trim(), 200)}`);
+    return unsupported(`\`ping\` rejects its arguments: ${excerpt(text.trim(), 200)}`);
   }
   return new ProbeFailure('connect_timeout', `none of ${sent} echo requests was answered`);
 }

@@ -10,10 +10,8 @@ import type { Candidates } from './race.ts';
 const MAX_ADDRESSES = 16;
 
 /**
- * Resolves `host`, writes down what it gave, and returns the addresses of the wanted family that
- * the guard lets pass: IPv4 and IPv6 in turns, IPv4 first.
- *
- * Throws `blocked_target` when the guard lets none pass.
+ * Resolves `host`, records its addresses, and returns those that the guard allows, alternating IPv4
+ * and IPv6. Throws `blocked_target` if it allows none.
  */
 export async function resolveTarget(
   run: Run,
@@ -46,7 +44,7 @@ export async function resolveTarget(
   return { known: rest, later: null };
 }
 
-/** Writes the addresses down, and returns those that may be probed, in the order to try them. */
+/** Records the addresses, and returns the allowed ones in connection order. */
 function permitted(run: Run, name: string, addresses: readonly string[]): string[] {
   const { seen, context } = run;
   seen.addresses = [...new Set([...seen.addresses, ...addresses])].slice(0, MAX_ADDRESSES);
@@ -59,7 +57,7 @@ function permitted(run: Run, name: string, addresses: readonly string[]): string
   for (const [address, refusal] of isOdd ? refusals : []) {
     if (refusal !== null) run.warn('address_blocked', `${address} is not probed: ${refusal}`);
   }
-  return inTurns([...new Set(passing)]);
+  return interleave([...new Set(passing)]);
 }
 
 function blocked(run: Run, name: string, [first = '']: readonly string[]): ProbeFailure {
@@ -68,8 +66,8 @@ function blocked(run: Run, name: string, [first = '']: readonly string[]): Probe
   return new ProbeFailure('blocked_target', reason);
 }
 
-/** RFC 8305 section 4, with IPv4 first: most agents' IPv6 is the poorer one, if they have any. */
-function inTurns(addresses: readonly string[]): string[] {
+/** RFC 8305 section 4, but IPv4 first: most agents have poor IPv6, or none. */
+function interleave(addresses: readonly string[]): string[] {
   if (addresses.length < 2) return [...addresses];
   const ipv4 = addresses.filter((address) => isIP(address) === 4);
   const ipv6 = addresses.filter((address) => isIP(address) === 6);

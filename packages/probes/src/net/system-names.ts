@@ -1,11 +1,11 @@
-/** What this machine knows about names without asking: /etc/hosts, and the search list. */
+/** Local name configuration: /etc/hosts and the search list. */
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { codeOf, isExhausted, ProbeFailure } from '../failure.ts';
 import { isLocalhost, isPublicName } from './host-name.ts';
 
-/** These files change with a deploy, not with a probe; a probe's own lookups are never kept. */
-const KEEP_MS = 5_000;
+/** These files rarely change. DNS answers, by contrast, are never cached. */
+const CACHE_MS = 5_000;
 
 interface Kept<T> {
   readonly value: Promise<T>;
@@ -15,7 +15,7 @@ interface Kept<T> {
 const hosts = new Map<string, Kept<ReadonlyMap<string, readonly string[]>>>();
 let searchList: Kept<readonly string[]> | null = null;
 
-/** The addresses that a hosts file gives to `name`. `localhost` has both, whatever it says (RFC 6761). */
+/** `localhost` always gets both loopback addresses (RFC 6761). */
 export async function addressesFromHosts(name: string, path: string | null): Promise<string[]> {
   const found = path === null ? [] : ((await hostsOf(path)).get(name) ?? []);
   return [...new Set([...found, ...(isLocalhost(name) ? ['127.0.0.1', '::1'] : [])])];
@@ -23,7 +23,7 @@ export async function addressesFromHosts(name: string, path: string | null): Pro
 
 async function hostsOf(path: string): Promise<ReadonlyMap<string, readonly string[]>> {
   const kept = hosts.get(path);
-  if (kept !== undefined && performance.now() - kept.readAt < KEEP_MS) return kept.value;
+  if (kept !== undefined && performance.now() - kept.readAt < CACHE_MS) return kept.value;
   const value = readText(path).then(parseHosts);
   hosts.set(path, { value, readAt: performance.now() });
   value.catch(() => hosts.delete(path));
@@ -33,12 +33,12 @@ async function hostsOf(path: string): Promise<ReadonlyMap<string, readonly strin
 /**
  * The names to query, in order, for `name` (resolv.conf(5), ndots:1).
  *
- * The search list completes names of a private network (`db`, `shop.default.svc`) only: else the
- * intranet's `*.corp.example` would answer for a public domain that was lost.
+ * The search list applies only to private names (`db`, `shop.default.svc`). Otherwise an intranet
+ * wildcard could answer for an expired public domain.
  */
 export async function candidateNames(name: string): Promise<string[]> {
   if (name.endsWith('.') || (name.includes('.') && isPublicName(name))) return [name];
-  if (searchList === null || performance.now() - searchList.readAt >= KEEP_MS) {
+  if (searchList === null || performance.now() - searchList.readAt >= CACHE_MS) {
     const value = readText('/etc/resolv.conf').then(parseSearchList);
     searchList = { value, readAt: performance.now() };
     value.catch(() => (searchList = null));
@@ -67,7 +67,7 @@ function parseSearchList(text: string): readonly string[] {
   return domains.filter((domain) => domain !== '.').slice(0, 6);
 }
 
-/** Empty for a file that is not there. One that cannot be read now may hold the very name. */
+/** Empty if the file is missing. Throws on a temporary error, since the file may contain the name. */
 async function readText(path: string): Promise<string> {
   try {
     return await readFile(path, 'utf8');

@@ -4,14 +4,14 @@ import type { TlsProfile } from './tls-profile.ts';
 
 const LEGACY_RENEGOTIATION = 'ERR_SSL_UNSAFE_LEGACY_RENEGOTIATION_DISABLED';
 
-/** The server's answer, or its alert, when it speaks none of the versions that were offered. */
+/** The server supports none of the offered versions. */
 const NO_COMMON_VERSION: ReadonlySet<string> = new Set([
   'ERR_SSL_UNSUPPORTED_PROTOCOL',
   'ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION',
   'ERR_SSL_VERSION_TOO_LOW',
 ]);
 
-/** Also what a server says that takes none of the key exchanges offered (RFC 8446 section 4.1.1). */
+/** Also sent if the server supports none of the offered key exchanges (RFC 8446 section 4.1.1). */
 const HANDSHAKE_ALERTS: ReadonlySet<string> = new Set([
   'ERR_SSL_SSL/TLS_ALERT_HANDSHAKE_FAILURE',
   'ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE',
@@ -40,12 +40,12 @@ function noCommonVersion({ minVersion, maxVersion }: TlsProfile): string {
   return `the server does not speak TLS ${wanted}${hint}`;
 }
 
-/** Whether only the option for servers without RFC 5746 was missing. */
+/** Whether the handshake failed only because the server lacks RFC 5746. */
 export function isLegacyRefusal(error: unknown): boolean {
   return error instanceof ProbeFailure && codeOf(error.cause) === LEGACY_RENEGOTIATION;
 }
 
-/** Whether the server may have missed a key exchange. */
+/** Whether offering more key exchanges might help. */
 export function isHandshakeAlert(error: unknown): boolean {
   return error instanceof ProbeFailure && HANDSHAKE_ALERTS.has(codeOf(error.cause));
 }

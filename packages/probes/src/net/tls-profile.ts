@@ -1,4 +1,4 @@
-/** How to speak TLS with one target, and the secure context for it. */
+/** A target's TLS settings and their secure contexts. */
 import { constants, hash } from 'node:crypto';
 import {
   createSecureContext,
@@ -13,8 +13,8 @@ import { trustAnchors, type TrustAnchors } from './trust-anchors.ts';
 
 export interface TlsProfile {
   readonly context: SecureContext;
-  /** The same with all key exchanges, for servers that take none of the usual ones. */
-  readonly wholeContext: () => SecureContext;
+  /** Offers all key exchanges, for servers that support none of the common ones. */
+  readonly fullContext: () => SecureContext;
   /** The context for servers without secure renegotiation (RFC 5746); null if they are refused. */
   readonly legacyContext: (() => SecureContext) | null;
   readonly verify: boolean;
@@ -25,69 +25,74 @@ export interface TlsProfile {
   readonly maxVersion: TlsVersion;
 }
 
-/** As browsers have them. */
+/** The same as in browsers. */
 const MIN_VERSION: TlsVersion = '1.2';
 const MAX_VERSION: TlsVersion = '1.3';
 
 /**
- * OpenSSL 3.5 makes a key of ML-KEM for each connection beside the usual one, which takes a third of
- * a handshake's processor time. Nearly all servers do without, and the others are asked again.
+ * OpenSSL 3.5 also generates an ML-KEM key per connection, a third of a handshake's CPU time. The
+ * few servers that require it get a second handshake.
  */
 const USUAL_GROUPS = 'X25519:P-256:P-384';
 
-/** `secrets` null: without the client certificate, as for an origin that it is not meant for. */
+/** With `secrets` null, the client certificate is omitted, as for a foreign origin. */
 export function tlsProfile(settings: TlsSettings, secrets: Secrets | null): TlsProfile {
   const { verify, serverName, ca, minVersion = MIN_VERSION, maxVersion = MAX_VERSION } = settings;
   const client =
     settings.client === null || secrets === null
       ? null
       : { certificate: settings.client.certificate, key: reveal(settings.client.key, secrets) };
-  const wants = { ca, client, minVersion, maxVersion, isOld: !verify || minVersion < MIN_VERSION };
+  const options = {
+    ca,
+    client,
+    minVersion,
+    maxVersion,
+    allowsWeak: !verify || minVersion < MIN_VERSION,
+  };
   return {
     verify,
     serverName,
     minVersion,
     maxVersion,
     anchors: anchorsOf(ca),
-    context: contextOf({ ...wants, hello: 'usual' }),
-    wholeContext: () => contextOf({ ...wants, hello: 'whole' }),
+    context: contextOf({ ...options, hello: 'usual' }),
+    fullContext: () => contextOf({ ...options, hello: 'whole' }),
     legacyContext:
       settings.legacyRenegotiation === false
         ? null
-        : () => contextOf({ ...wants, hello: 'legacy' }),
+        : () => contextOf({ ...options, hello: 'legacy' }),
   };
 }
 
-interface Wants {
+interface ContextOptions {
   readonly ca: string | null;
   readonly client: { readonly certificate: string; readonly key: string } | null;
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion;
-  /** Short keys and old signatures will do: nothing is trusted for them. */
-  readonly isOld: boolean;
+  /** Accept short keys and old signature algorithms. */
+  readonly allowsWeak: boolean;
   /** What is offered: the usual key exchanges, all, or all and no secure renegotiation. */
   readonly hello: 'usual' | 'whole' | 'legacy';
 }
 
 /**
- * One context serves all probes with the same settings: with one for each probe, a thousand
- * bare handshakes took 710 ms of CPU instead of 526. It holds no session: Node resumes only where
- * it is given one, and it never is here.
+ * Probes with the same settings share a context, which cuts a thousand handshakes from 710 to 526
+ * ms of CPU. Sessions are never resumed: Node does that only when given one.
  */
 const contexts = new Map<string, SecureContext>();
 const anchors = new Map<string, TrustAnchors>();
 const MAX_CONTEXTS = 256;
 
-function contextOf(wants: Wants): SecureContext {
-  return cached(contexts, wants, () => makeContext(wants));
+function contextOf(options: ContextOptions): SecureContext {
+  return cached(contexts, options, () => makeContext(options));
 }
 
 function anchorsOf(ca: string | null): TrustAnchors {
   return cached(anchors, ca, () => trustAnchors(ca));
 }
 
-function cached<T>(kept: Map<string, T>, wants: unknown, make: () => T): T {
-  const id = hash('sha256', JSON.stringify(wants));
+function cached<T>(kept: Map<string, T>, options: unknown, make: () => T): T {
+  const id = hash('sha256', JSON.stringify(options));
   const known = kept.get(id);
   if (known !== undefined) return known;
   const made = make();
@@ -96,7 +101,14 @@ function cached<T>(kept: Map<string, T>, wants: unknown, make: () => T): T {
   return made;
 }
 
-function makeContext({ ca, client, minVersion, maxVersion, isOld, hello }: Wants): SecureContext {
+function makeContext({
+  ca,
+  client,
+  minVersion,
+  maxVersion,
+  allowsWeak,
+  hello,
+}: ContextOptions): SecureContext {
   try {
     return createSecureContext({
       // Trust a configured certificate even if it is not a root, as curl and browsers do.
@@ -105,7 +117,7 @@ function makeContext({ ca, client, minVersion, maxVersion, isOld, hello }: Wants
       minVersion: nodeVersion(minVersion),
       maxVersion: nodeVersion(maxVersion),
       // Node.js releases differ in the level that they are built with.
-      ciphers: `${DEFAULT_CIPHERS}:@SECLEVEL=${isOld ? 0 : 1}`,
+      ciphers: `${DEFAULT_CIPHERS}:@SECLEVEL=${allowsWeak ? 0 : 1}`,
       ...(hello === 'usual' && { ecdhCurve: USUAL_GROUPS }),
       ...(hello === 'legacy' && { secureOptions: constants.SSL_OP_LEGACY_SERVER_CONNECT }),
     });

@@ -4,14 +4,14 @@ import { readFileSync } from 'node:fs';
 import tls from 'node:tls';
 
 export interface TrustAnchors {
-  /** By the check, instead of the public ones. */
+  /** Whether the check configures them instead of using the public roots. */
   readonly areNamed: boolean;
   has(certificate: X509Certificate): boolean;
-  /** The issuer of `certificate` among them; one that is valid now before one that is not. */
+  /** Prefers a currently valid issuer. */
   issuerOf(certificate: X509Certificate): X509Certificate | undefined;
 }
 
-/** `pem` null: those of this Node.js. Nothing is read before it is needed. */
+/** With `pem` null, Node's defaults. Parsed lazily. */
 export function trustAnchors(pem: string | null): TrustAnchors {
   let known: ReadonlyMap<string, readonly X509Certificate[]> | undefined;
   const named = (subject: string): readonly X509Certificate[] => {
@@ -54,7 +54,7 @@ function certificatesIn(bundle: string): X509Certificate[] {
   return texts.map((text) => new X509Certificate(text));
 }
 
-/** Node 22.15 and later say what they trust; before, it is the bundled ones and the extra file. */
+/** Node 22.15 and later expose their trust store; earlier it is the bundled roots plus the extra file. */
 function defaultBundle(): string {
   if ('getCACertificates' in tls && typeof tls.getCACertificates === 'function') {
     return (tls.getCACertificates as (type: 'default') => readonly string[])('default').join('\n');
@@ -68,7 +68,7 @@ function extraCertificates(): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
-    // Node warned about it when it started, and went on without.
+    // Node warned about it at startup, and ignores it too.
     return '';
   }
 }

@@ -1,7 +1,4 @@
-/**
- * The programs that an agent's operator has listed: the only ones that `type: plugin` can run, with the
- * only arguments that they are given. See docs/plugins.md.
- */
+/** The operator's allow list of programs and arguments for `type: plugin`. See docs/plugins.md. */
 import {
   DurationInput,
   escapePointer,
@@ -52,9 +49,9 @@ export const ArgumentRule = Type.Union([
     ...common,
     values: Type.Array(Text, { minItems: 1, maxItems: 256 }),
   }),
-  /** In a variable other users of the machine cannot read it; among the arguments they can. */
+  /** Other users of the machine can read arguments, but not environment variables. */
   Strict({ type: Type.Literal('secret'), ...common, variable: Type.Optional(Variable) }),
-  /** Given when it is `true`, and then without a value. */
+  /** Passed, without a value, if it is `true`. */
   Strict({ type: Type.Literal('flag'), option: Option }),
 ]);
 export type ArgumentRule = Static<typeof ArgumentRule>;
@@ -65,7 +62,7 @@ const Entry = Strict({
     patternErrorMessage: 'must be an absolute path, such as /usr/lib/nagios/plugins/check_pgsql',
     maxLength: 1_024,
   }),
-  /** Given first, in every run. */
+  /** Passed first, in every run. */
   always: Type.Optional(Type.Array(Text, { maxItems: 64 })),
   arguments: Type.Optional(
     Type.Record(Type.String({ pattern: '^[a-z][A-Za-z0-9_-]{0,62}$' }), ArgumentRule, {
@@ -73,7 +70,7 @@ const Entry = Strict({
       maxProperties: 32,
     }),
   ),
-  /** Takes whole seconds, so that the program itself says that its target is silent. */
+  /** Receives the timeout in whole seconds, so that the program can report a timeout itself. */
   timeoutOption: Type.Optional(Option),
   environment: Type.Optional(
     Type.Record(Variable, Text, { additionalProperties: false, maxProperties: 64 }),
@@ -85,7 +82,7 @@ const Entry = Strict({
 
 const File = Strict({ plugins: Type.Record(Type.String(), Entry, { maxProperties: 256 }) });
 
-/** One of the operator's programs, complete. */
+/** An entry with its defaults applied. */
 export interface Plugin {
   readonly name: string;
   readonly program: string;
@@ -104,7 +101,7 @@ export type Plugins = ReadonlyMap<string, Plugin>;
 const DEFAULTS = { timeout: '30s', memory: '256MiB', output: '64KiB' } as const;
 const MAX_TIMEOUT_MS = 300_000;
 
-/** What changes how any program runs, and the variables that the agent sets itself. */
+/** Variables that change how any program runs, or that the agent sets. */
 const RESERVED =
   /^(?:LD_|DYLD_|GCONV_|BASH|PYTHON|PERL|RUBY|NODE_|TM_)|^(?:PATH|HOME|TMPDIR|ENV|SHELL|IFS|LC_ALL)$/;
 
@@ -122,12 +119,12 @@ export function readPlugins(value: unknown): Plugins {
 function complete(name: string, entry: Static<typeof Entry>): Plugin {
   const at = `/plugins/${escapePointer(name)}`;
   if (!nameParser.check(name))
-    throw misfit(at, 'must be a name of lower-case letters, digits, dashes');
+    throw invalidInput(at, 'must be a name of lower-case letters, digits, dashes');
   const rules = new Map(Object.entries(entry.arguments ?? {}));
   for (const [argument, rule] of rules) refuseUnsafe(rule, `${at}/arguments/${argument}`);
   const timeoutMs = parseDuration(entry.timeout ?? DEFAULTS.timeout, `${at}/timeout`);
   if (timeoutMs < 100 || timeoutMs > MAX_TIMEOUT_MS) {
-    throw misfit(`${at}/timeout`, 'must be from 100ms to 5m');
+    throw invalidInput(`${at}/timeout`, 'must be from 100ms to 5m');
   }
   return {
     name,
@@ -148,13 +145,13 @@ function refuseUnsafe(rule: ArgumentRule, at: string): void {
       compileRegex(rule.pattern);
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      throw misfit(`${at}/pattern`, `is not a regular expression (RE2): ${why}`);
+      throw invalidInput(`${at}/pattern`, `is not a regular expression (RE2): ${why}`);
     }
   }
   if (rule.type !== 'secret' || rule.variable === undefined) return;
-  if (rule.option !== undefined) throw misfit(`${at}/variable`, 'does not go with `option`');
+  if (rule.option !== undefined) throw invalidInput(`${at}/variable`, 'does not go with `option`');
   if (RESERVED.test(rule.variable)) {
-    throw misfit(`${at}/variable`, `${rule.variable} changes how programs run: use another`);
+    throw invalidInput(`${at}/variable`, `${rule.variable} changes how programs run: use another`);
   }
 }
 
@@ -164,7 +161,7 @@ function bytesOf(size: string): number {
   return Number.parseInt(size, 10) * (UNITS[size.slice(-3)] ?? 1);
 }
 
-function misfit(pointer: string, detail: string): TrustMonitorError {
+function invalidInput(pointer: string, detail: string): TrustMonitorError {
   return new TrustMonitorError('input.invalid', `${pointer} ${detail}`, {
     where: pointer,
     fields: [{ pointer, detail }],

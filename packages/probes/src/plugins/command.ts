@@ -1,4 +1,4 @@
-/** A monitor's arguments, held against the operator's rules -> how the program is called. */
+/** Builds a plugin's command line from the monitor's arguments and the operator's rules. */
 import type { PluginCheck, Secrets } from '@trustmonitor/protocol';
 import { matches } from '../assertions/engines.ts';
 import { ProbeFailure } from '../failure.ts';
@@ -10,13 +10,13 @@ export interface Command {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** What a host may be reached by; throws where this agent may not probe it. */
+/** The address or name to pass for a host. Throws if the guard refuses it. */
 export type FindHost = (
   host: string,
   rule: Extract<ArgumentRule, { type: 'host' }>,
 ) => Promise<string>;
 
-/** Throws `unsupported` for arguments that the operator does not allow: no word about the target. */
+/** Throws `unsupported`, an abstention, for arguments that the operator does not allow. */
 export async function commandFor(
   plugin: Plugin,
   given: PluginCheck['plugin']['arguments'],
@@ -35,7 +35,7 @@ export async function commandFor(
       continue;
     }
     const text = reveal(written, secrets);
-    const why = whyNot(rule, text);
+    const why = violationOf(rule, text);
     if (why !== null) throw refused(plugin, name, why);
     const value = rule.type === 'host' ? await findHost(text, rule) : text;
     if (rule.type === 'flag') {
@@ -45,7 +45,7 @@ export async function commandFor(
     } else if (rule.option?.startsWith('--') === true) {
       options.push(`${rule.option}=${value}`);
     } else if (value === '' || value.startsWith('-')) {
-      // Programs differ in what they take for an option; behind `--name=` it can be none.
+      // The program might parse it as an option; only `--name=value` is safe.
       throw refused(plugin, name, value === '' ? 'is empty' : 'must not begin with -');
     } else if (rule.option === undefined) {
       operands.push(value);
@@ -53,8 +53,8 @@ export async function commandFor(
       options.push(rule.option, value);
     }
   }
-  const behind = operands.length === 0 ? [] : ['--', ...operands];
-  return { args: [...plugin.always, ...options, ...behind], environment };
+  const positional = operands.length === 0 ? [] : ['--', ...operands];
+  return { args: [...plugin.always, ...options, ...positional], environment };
 }
 
 function refuseUnknown(plugin: Plugin, names: readonly string[]): void {
@@ -67,19 +67,19 @@ function refuseUnknown(plugin: Plugin, names: readonly string[]): void {
 function refused({ name }: Plugin, argument: string, why: string): ProbeFailure {
   return new ProbeFailure(
     'unsupported',
-    `this agent does not run ${name} so: its argument ${argument} ${why}`,
+    `this agent cannot run ${name}: its argument ${argument} ${why}`,
   );
 }
 
-/** Null where the rule allows the value. */
-function whyNot(rule: ArgumentRule, text: string): string | null {
-  // A line would end in a file or a protocol that the program writes it to.
-  // eslint-disable-next-line no-control-regex -- control characters are what is refused
+/** Null if the rule allows the value. */
+function violationOf(rule: ArgumentRule, text: string): string | null {
+  // Prevents line injection into files or protocols that the program writes.
+  // eslint-disable-next-line no-control-regex -- matches control characters on purpose
   if (/[\u0000-\u001f\u007f]/.test(text)) return 'has a control character';
   switch (rule.type) {
     case 'integer':
     case 'number':
-      return whyNoNumber(rule, text);
+      return numberViolation(rule, text);
     case 'text':
       return matches(`^(?:${rule.pattern})$`, text) ? null : `does not match ${rule.pattern}`;
     case 'enum':
@@ -93,7 +93,7 @@ function whyNot(rule: ArgumentRule, text: string): string | null {
   }
 }
 
-function whyNoNumber(
+function numberViolation(
   { type, min = -Infinity, max = Infinity }: Extract<ArgumentRule, { type: 'integer' | 'number' }>,
   text: string,
 ): string | null {

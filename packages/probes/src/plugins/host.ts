@@ -1,15 +1,15 @@
-/** What an agent can run, and how: found out once, before it takes jobs. */
+/** The available plugins and isolation, detected once at startup. */
 import type { Plugins } from './catalogue.ts';
 import { findIsolation, type Isolation } from './isolation.ts';
 import { inheritedFiles } from './process-tree.ts';
 
 export interface PluginHost {
   readonly plugins: Plugins;
-  /** Null where plugins can read what the agent can. */
+  /** Null if plugins run without isolation. */
   readonly isolation: Isolation | null;
-  /** Files that this process was started with, and that its children would get. */
+  /** Number of extra file descriptors that children would inherit. */
   readonly inheritedFiles: number;
-  /** The programs that run at this moment, by their marks. */
+  /** Markers of the running programs. */
   readonly running: Set<string>;
 }
 

@@ -1,8 +1,7 @@
 /**
- * If Linux allows user namespaces, a plugin runs in separate ones: it does not see the agent's key
- * folder, cannot look into the agent's process, and nothing that it starts outlives it, whatever it
- * does. Elsewhere it has the rights of the agent's user, and `process-tree.ts` looks for what it
- * left.
+ * If Linux allows user namespaces, a plugin runs isolated: it cannot see the agent's keys or
+ * inspect its process, and no child outlives it. Otherwise it has the rights of the agent's user,
+ * and `process-tree.ts` finds leftover processes.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -12,14 +11,14 @@ export interface Isolation {
   readonly hidden: string;
 }
 
-/** Inherited by all processes: no core files, no large files, and a limit on memory that is written to. */
+/** Inherited by all children: no core dumps, no large files, and limited writable memory. */
 const LIMITS = 'ulimit -c 0; ulimit -f 20480; ulimit -d "$1" 2>/dev/null; shift';
 
-/** The shell reads nothing but these lines: program and arguments are only passed on. */
+/** The shell interprets only this script; the program and its arguments are passed through. */
 const PLAIN = `${LIMITS}; exec "$@"`;
 /**
- * An empty folder over the hidden one, and then no rights to take it away again. The shell stays the first
- * process of its namespace: as such, a program would miss signals that it sends itself.
+ * Mounts an empty folder over the hidden one, then drops the right to unmount it. The shell stays
+ * PID 1, because PID 1 ignores the signals that it sends itself.
  */
 const ISOLATED =
   'mount -t tmpfs -o size=4k,mode=0 none "$1" || exit 125; shift; ' +
@@ -30,7 +29,7 @@ const UNSHARE = [
   ...['--pid', '--fork', '--kill-child=KILL', '--'],
 ];
 
-/** What to start, so that `program` runs with so much memory for each process. */
+/** The command line that runs `program` with a per-process memory limit. */
 export function launch(
   program: readonly string[],
   memoryBytes: number,
@@ -42,7 +41,7 @@ export function launch(
   return [file, ...args, '/bin/sh', '-c', ISOLATED, 'sh', isolation.hidden, limit, ...program];
 }
 
-/** Null where namespaces are not to be had: not on Linux, forbidden, or without util-linux. */
+/** Null if namespaces are unavailable: not Linux, not permitted, or no util-linux. */
 export async function findIsolation(hidden: string): Promise<Isolation | null> {
   if (process.platform !== 'linux') return null;
   const [file, ...args] = launch(['/bin/sh', '-c', 'exit 0'], 2 ** 28, { hidden });

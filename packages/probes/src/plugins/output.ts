@@ -18,7 +18,7 @@ export interface PluginOutput {
   readonly line: string;
   /** All lines without performance data. */
   readonly text: string;
-  /** Seconds and bytes, whatever the plugin counts in; each name once. */
+  /** Normalised to seconds and bytes, with unique names. */
   readonly measurements: readonly Measurement[];
 }
 
@@ -28,13 +28,13 @@ export function readOutput(printed: string): PluginOutput {
     .replaceAll('\r\n', '\n')
     .trim()
     .split('\n');
-  const [line, data] = atBar(first);
-  const [more, moreData] = atBar(rest.join('\n'));
+  const [line, data] = splitAtBar(first);
+  const [more, moreData] = splitAtBar(rest.join('\n'));
   const text = more === '' ? line : `${line}\n${more}`;
   return { line, text, measurements: measurementsIn(`${data} ${moreData}`) };
 }
 
-function atBar(text: string): [before: string, behind: string] {
+function splitAtBar(text: string): [before: string, after: string] {
   const bar = text.indexOf('|');
   return bar < 0 ? [text.trim(), ''] : [text.slice(0, bar).trim(), text.slice(bar + 1)];
 }
@@ -60,7 +60,7 @@ function measurementsIn(data: string): Measurement[] {
 
 interface Unit {
   readonly unit: string;
-  /** Places to move the point by. */
+  /** Decimal exponent. */
   readonly shift: number;
   readonly factor: bigint;
 }
@@ -81,7 +81,7 @@ function unitOf(uom: string): Unit {
   }
 }
 
-/** In digits alone, as signed results have it; null where that takes too many. */
+/** Plain decimal notation, as signed results require; null if it has too many digits. */
 function decimal(digits: string, shift: number, factor: bigint): string | null {
   const isNegative = digits.startsWith('-');
   const [whole = '', fraction = ''] = digits.replace('-', '').split('.');
@@ -91,9 +91,9 @@ function decimal(digits: string, shift: number, factor: bigint): string | null {
     .toString()
     .padStart(Math.max(0, places) + 1, '0');
   const point = all.length - Math.max(0, places);
-  const [before, behind] = [all.slice(0, point), all.slice(point).replace(/0+$/, '')];
+  const [before, after] = [all.slice(0, point), all.slice(point).replace(/0+$/, '')];
   if (before.length > MAX_DIGITS) return null;
-  const short = behind.slice(0, MAX_DIGITS).replace(/0+$/, '');
+  const short = after.slice(0, MAX_DIGITS).replace(/0+$/, '');
   const text = short === '' ? before : `${before}.${short}`;
   return isNegative && /[1-9]/.test(text) ? `-${text}` : text;
 }

@@ -8,11 +8,11 @@ export interface TreeSize {
   readonly bytes: number;
 }
 
-/** A process with all below it; stops counting above `most`. */
-export async function sizeOf(pid: number, most: number): Promise<TreeSize> {
+/** Process count and memory of a process tree. Stops counting above `limit`. */
+export async function sizeOf(pid: number, limit: number): Promise<TreeSize> {
   let [processes, bytes] = [0, 0];
   let level = [String(pid)];
-  while (level.length > 0 && processes <= most) {
+  while (level.length > 0 && processes <= limit) {
     processes += level.length;
     const seen = await Promise.all(
       level.map(async (one) => [await memoryOf(one), await childrenOf(one)] as const),
@@ -42,23 +42,23 @@ async function childrenOf(pid: string): Promise<string[]> {
 }
 
 /**
- * Ends what has left the process group, such as a daemon: it still has the variable that its run was
- * marked with. Looks again until nothing new is found, as it may have gone on forking meanwhile.
+ * Kills processes that left the process group, such as daemons, found by the marker in their
+ * environment. Repeats, because they may still be forking.
  */
-export async function endMarked(mark: string): Promise<void> {
+export async function killMarked(mark: string): Promise<void> {
   if (process.platform !== 'linux') return;
-  for (let looks = 0; looks < 5; looks += 1) {
+  for (let scans = 0; scans < 5; scans += 1) {
     const pids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
     const found = await Promise.all(
       pids.map(async (pid) => (await read(`/proc/${pid}/environ`)).includes(`=${mark}\0`)),
     );
     const marked = pids.filter((_, i) => found[i] === true);
     if (marked.length === 0) return;
-    for (const pid of marked) end(Number(pid));
+    for (const pid of marked) kill(Number(pid));
   }
 }
 
-function end(pid: number): void {
+function kill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
@@ -67,19 +67,19 @@ function end(pid: number): void {
 }
 
 /**
- * How many files a child of ours must be given so that it inherits none: Node marks its own as not to be
- * passed on, and can leave out some that it was started with itself.
+ * How many descriptors above stderr must be overridden so that a child inherits none. Node sets
+ * close-on-exec on its own, but not on all that it inherited.
  */
 export function inheritedFiles(): number {
   if (process.platform !== 'linux') return 0;
-  const passedOn = readdirSync('/proc/self/fd').map(Number).filter(isPassedOn);
-  return Math.min(MOST_FILES, Math.max(2, ...passedOn) - 2);
+  const inheritable = readdirSync('/proc/self/fd').map(Number).filter(isInheritable);
+  return Math.min(MAX_FILES, Math.max(2, ...inheritable) - 2);
 }
 
-const MOST_FILES = 1_024;
+const MAX_FILES = 1_024;
 const CLOSE_ON_EXEC = 0o2000000;
 
-function isPassedOn(file: number): boolean {
+function isInheritable(file: number): boolean {
   try {
     const flags = /^flags:\s*(\d+)$/m.exec(readFileSync(`/proc/self/fdinfo/${file}`, 'latin1'));
     return (Number.parseInt(flags?.[1] ?? '0', 8) & CLOSE_ON_EXEC) === 0;

@@ -13,7 +13,7 @@ import type { Plugin } from './catalogue.ts';
 import type { Command } from './command.ts';
 import type { PluginHost } from './host.ts';
 import { launch } from './isolation.ts';
-import { endMarked, sizeOf } from './process-tree.ts';
+import { killMarked, sizeOf } from './process-tree.ts';
 
 export interface Ended {
   readonly status: number;
@@ -28,22 +28,22 @@ export interface RunLimits {
 }
 
 const MAX_STDERR_BYTES = 4_096;
-/** Programs that hang would take all memory together. */
-const MAX_AT_ONCE = 64;
+/** Keeps hanging programs from exhausting memory. */
+const MAX_CONCURRENT = 64;
 const MAX_PROCESSES = 64;
 const WATCH_EVERY_MS = 100;
-/** For what is still in the pipes when all processes have ended. */
+/** Time to drain the pipes after the program exits. */
 const DRAIN_MS = 500;
 
-/** Throws `plugin_unknown` where the program could not be run to its end. */
+/** Throws `plugin_unknown` if the program did not run to completion. */
 export async function runProgram(
   plugin: Plugin,
   command: Command,
   limits: RunLimits,
 ): Promise<Ended> {
   const { isolation, running } = limits.host;
-  if (running.size >= MAX_AT_ONCE) {
-    throw new ProbeFailure('agent_overloaded', `${MAX_AT_ONCE} plugins run already`);
+  if (running.size >= MAX_CONCURRENT) {
+    throw new ProbeFailure('agent_overloaded', `${MAX_CONCURRENT} plugins are already running`);
   }
   const mark = randomBytes(12).toString('hex');
   running.add(mark);
@@ -61,7 +61,7 @@ async function runMarked(
   mark: string | null,
 ): Promise<Ended> {
   const folder = await mkdtemp(join(tmpdir(), 'tm-plugin-'));
-  const nothing = openSync('/dev/null', 'r');
+  const devNull = openSync('/dev/null', 'r');
   try {
     const [file, ...rest] = launch(
       [plugin.program, ...args],
@@ -80,12 +80,12 @@ async function runMarked(
       },
       // A new session, and so a new process group.
       detached: true,
-      // Nothing in place of each file that it would inherit.
-      stdio: ['ignore', 'pipe', 'pipe', ...Array<number>(limits.host.inheritedFiles).fill(nothing)],
+      // Replace each inheritable descriptor with /dev/null.
+      stdio: ['ignore', 'pipe', 'pipe', ...Array<number>(limits.host.inheritedFiles).fill(devNull)],
     });
     return await new Running(plugin, child, limits, mark).ended;
   } finally {
-    closeSync(nothing);
+    closeSync(devNull);
     await rm(folder, { recursive: true, force: true }).catch(() => undefined);
   }
 }
@@ -94,9 +94,9 @@ class Running {
   readonly ended: Promise<Ended>;
   readonly #plugin: Plugin;
   readonly #child: ChildProcess;
-  /** Null where nothing outlives the program anyway. */
+  /** Null if namespaces already ensure that nothing outlives the program. */
   readonly #mark: string | null;
-  /** Why it was ended before its end. */
+  /** Why the program was killed. */
   #stopped: string | null = null;
 
   constructor(plugin: Plugin, child: ChildProcess, limits: RunLimits, mark: string | null) {
@@ -110,7 +110,7 @@ class Running {
     const { outputBytes, name } = this.#plugin;
     const seconds = Math.round(withinMs / 100) / 10;
     const timer = setTimeout(() => this.#stop(`did not end within ${seconds} s`), withinMs);
-    const watch = setInterval(() => void this.#weigh(), WATCH_EVERY_MS);
+    const watch = setInterval(() => void this.#enforceLimits(), WATCH_EVERY_MS);
     const abort = (): void => this.#stop('was ended with the agent');
     signal.addEventListener('abort', abort);
     const stdout = this.#collect(this.#child.stdout, outputBytes, () =>
@@ -130,7 +130,7 @@ class Running {
     }
   }
 
-  /** Its exit status, or the signal that ended it, once nothing of it is left. */
+  /** The exit status or signal, once the pipes have closed. */
   #exit(): Promise<number | string> {
     const child = this.#child;
     return new Promise((resolve, reject) => {
@@ -138,7 +138,7 @@ class Running {
       child.once('error', (error) => reject(notStarted(this.#plugin, error)));
       child.once('exit', (status, killedBy) => {
         // Kill leftover processes, which releases the pipes.
-        void this.#endAll();
+        void this.#killAll();
         drain = setTimeout(() => {
           child.stdout?.destroy();
           child.stderr?.destroy();
@@ -156,10 +156,10 @@ class Running {
     // Discard any further output.
     this.#child.stdout?.destroy();
     this.#child.stderr?.destroy();
-    void this.#endAll();
+    void this.#killAll();
   }
 
-  async #endAll(): Promise<void> {
+  async #killAll(): Promise<void> {
     const { pid } = this.#child;
     if (pid === undefined) return;
     try {
@@ -167,10 +167,10 @@ class Running {
     } catch {
       // The process group is empty.
     }
-    if (this.#mark !== null) await endMarked(this.#mark);
+    if (this.#mark !== null) await killMarked(this.#mark);
   }
 
-  async #weigh(): Promise<void> {
+  async #enforceLimits(): Promise<void> {
     const { pid } = this.#child;
     if (pid === undefined || this.#stopped !== null) return;
     const { processes, bytes } = await sizeOf(pid, MAX_PROCESSES);
@@ -179,20 +179,24 @@ class Running {
     else if (processes > MAX_PROCESSES) this.#stop(`started more than ${MAX_PROCESSES} processes`);
   }
 
-  #collect(stream: NodeJS.ReadableStream | null, limit: number, onMore: () => void): () => string {
+  #collect(
+    stream: NodeJS.ReadableStream | null,
+    limit: number,
+    onOverflow: () => void,
+  ): () => string {
     const chunks: Buffer[] = [];
     let bytes = 0;
     stream?.on('data', (chunk: Buffer) => {
-      // What comes later is read and dropped, until it ends.
+      // Output over the limit is read and discarded.
       if (bytes <= limit) chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes > limit) onMore();
+      if (bytes > limit) onOverflow();
     });
     return () => Buffer.concat(chunks).subarray(0, limit).toString('utf8');
   }
 }
 
-/** A shell's word for a program that a signal has ended. */
+/** Shells report death by a signal as 128 plus its number. */
 function signalOf(status: number): string | null {
   const known = Object.entries(constants.signals).find(([, number]) => number + 128 === status);
   return known?.[0] ?? null;

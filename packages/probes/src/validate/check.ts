@@ -1,4 +1,4 @@
-/** What a schema cannot see of a check: whether its expressions, URL and certificates compile. */
+/** Validation beyond the schema: whether a check's expressions, URL and certificates parse. */
 import { X509Certificate } from 'node:crypto';
 import {
   type Assertion,
@@ -62,7 +62,7 @@ function validateUrl(url: string, pointer: string): void {
     : port > 65_535
       ? `has the port ${port}; the highest is 65535`
       : 'is not a URL such as https://shop.example/health';
-  throw invalid(pointer, `"${url}" ${why}`);
+  throw invalidInput(pointer, `"${url}" ${why}`);
 }
 
 interface TlsPlace {
@@ -103,7 +103,7 @@ function validateTls({ ca, client }: TlsSettings, pointer: string): void {
     try {
       new X509Certificate(pem);
     } catch (error) {
-      throw invalid(where, `is not a certificate in PEM: ${reasonOf(error)}`);
+      throw invalidInput(where, `is not a certificate in PEM: ${reasonOf(error)}`);
     }
   }
 }
@@ -116,7 +116,7 @@ function refuseUnless(compile: () => unknown, pointer: string, what: string): vo
   try {
     compile();
   } catch (error) {
-    throw invalid(pointer, `${what}: ${reasonOf(error)}`);
+    throw invalidInput(pointer, `${what}: ${reasonOf(error)}`);
   }
 }
 
@@ -148,7 +148,7 @@ function reasonOf(error: unknown): string {
   return typeof index === 'number' ? `${message} (column ${index + 1})` : message;
 }
 
-function invalid(pointer: string, detail: string): TrustMonitorError {
+function invalidInput(pointer: string, detail: string): TrustMonitorError {
   return new TrustMonitorError('input.invalid', `${pointer} ${detail}`, {
     where: pointer,
     fields: [{ pointer, detail }],

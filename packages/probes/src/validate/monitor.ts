@@ -12,17 +12,14 @@ import {
 import { validateCheck } from './check.ts';
 import { writtenAt } from './written-at.ts';
 
-/**
- * A job is one message, and the broker's usual limit is 1 MiB. Half of it, because JSON in a
- * message is escaped and the rest of the job comes with it.
- */
+/** Half of the broker's default message limit, leaving room for escaping and the rest of the job. */
 const MAX_DEFINITION_BYTES = 512 * 1024;
 
-/** Errors carry pointers into the input: to what was written, not to what it becomes. */
+/** Error pointers refer to the input, not to the completed monitor. */
 export function validateMonitor(input: MonitorInput, defaults: MonitorDefaults): CompletedMonitor {
   const completed = completeMonitorWithSecrets(input, defaults);
   try {
-    // The schema of the complete monitor, which agents hold it against.
+    // Agents validate against this schema too.
     monitorParser.parse(completed.monitor, 'the monitor');
     validateCheck(completed.monitor.check);
   } catch (error) {

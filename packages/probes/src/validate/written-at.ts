@@ -14,8 +14,8 @@ const WRITTEN_AT: readonly (readonly [complete: string, written: string])[] = [
 ];
 
 /**
- * Pointer into the complete monitor, or into its check -> pointer into what was written.
- * `assertions`: where each of the monitor's was written; `steps`: those that were written.
+ * Maps a pointer into the completed monitor, or its check, to one into the input. `assertions`: the
+ * input location of each assertion. `steps`: the input steps.
  */
 export function writtenAt(
   pointer: string,

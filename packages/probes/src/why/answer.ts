@@ -1,4 +1,4 @@
-/** What a failed HTTP answer says of the reason: fields of its JSON, or the text of its error page. */
+/** Extracts clues from a failed HTTP response: JSON fields, or the text of an error page. */
 import { STATUS_CODES } from 'node:http';
 import type { CheckDefinition, Finding } from '@trustmonitor/protocol';
 import { excerpt } from '../failure.ts';
@@ -9,14 +9,13 @@ import { textOfPage } from './page.ts';
 
 const MAX_CHARS = 160;
 const MAX_LINES = 4;
-/** Further in nothing is shown. */
 const MAX_TEXT_CHARS = 2_000;
-/** Larger answers would hold the agent up. */
+/** Parsing larger responses would stall the agent. */
 const MAX_READ_BYTES = 262_144;
-/** Further in, an error page is a trace of the program, or a whole web site. */
+/** Beyond this, an error page is a stack trace or a whole web site. */
 const MAX_READ_CHARS = 65_536;
 
-/** Nothing for a check that keeps nothing of the content. */
+/** Empty if the check captures no body. */
 export function cluesIn(run: Run, check: CheckDefinition): Finding[] {
   const { status, content } = run.answer;
   if (check.type !== 'http' || check.http.captureBody === 'none') return [];
@@ -41,24 +40,26 @@ export function cluesIn(run: Run, check: CheckDefinition): Finding[] {
   const { json } = run.document;
   if (json !== null && typeof json.value === 'object') {
     const fields = complaintsIn(json.value).map(
-      ({ name, says }) => `${clean(name)}: ${clean(says)}`,
+      ({ name, message }) => `${clean(name)}: ${clean(message)}`,
     );
-    return fields.length === 0 ? [] : [saying('http_says', { ...about, fields })];
+    return fields.length === 0 ? [] : [findingOf('http_says', { ...about, fields })];
   }
-  // A page that should be there, and lacks a word that was looked for, says nothing of why.
+  // A successful page that fails an assertion holds no explanation.
   if (status < 400) return [];
   const { title, lines } = textOfPage(run.document.text.slice(0, MAX_READ_CHARS));
   const text = {
     ...(title === null ? {} : { title: [clean(title)] }),
     lines: lines.slice(0, MAX_LINES).map(clean),
   };
-  return title === null && lines.length === 0 ? [] : [saying('http_page', { ...about, ...text })];
+  return title === null && lines.length === 0
+    ? []
+    : [findingOf('http_page', { ...about, ...text })];
 }
 
-function saying(code: string, values: Record<string, string[]>): Finding {
+function findingOf(code: string, values: Record<string, string[]>): Finding {
   const { path = [], fields, title, lines = [] } = values;
-  const said = (fields ?? [...(title ?? []), ...lines]).join('; ');
-  return { code, detail: excerpt(`${path.join()} says ${said}`, 500), values };
+  const summary = (fields ?? [...(title ?? []), ...lines]).join('; ');
+  return { code, detail: excerpt(`${path.join()} says ${summary}`, 500), values };
 }
 
 /** Error messages quote connection strings. */

@@ -1,5 +1,5 @@
 /**
- * What a JSON answer says is wrong: by the forms that health endpoints have.
+ * Finds the problems reported in common health-check formats:
  *
  *     {"db": "timeout"}                                            plain
  *     {"components": {"db": {"status": "DOWN"}}}                   Spring Boot Actuator
@@ -11,15 +11,15 @@
 export interface Complaint {
   /** The component or field, such as `db`. Container keys are skipped. */
   readonly name: string;
-  readonly says: string;
+  readonly message: string;
 }
 
 const MAX_FOUND = 8;
 const MAX_NODES = 2_000;
 const MAX_DEPTH = 8;
 
-/** Keys that hold components, or say how one is. */
-const HOLDERS: ReadonlySet<string> = new Set([
+/** Keys that hold components or their status. */
+const CONTAINER_KEYS: ReadonlySet<string> = new Set([
   ...['checks', 'components', 'dependencies', 'details', 'entries', 'health', 'info', 'results'],
   ...['services', 'state', 'status', 'subsystems', 'value', 'data'],
 ]);
@@ -35,47 +35,47 @@ const BAD =
 export function complaintsIn(json: unknown): Complaint[] {
   const found: Complaint[] = [];
   let nodes = 0;
-  const look = (value: unknown, path: readonly string[], isWrong: boolean): void => {
+  const visit = (value: unknown, path: readonly string[], isFailing: boolean): void => {
     nodes += 1;
     if (found.length >= MAX_FOUND || nodes > MAX_NODES || path.length > MAX_DEPTH) return;
     if (Array.isArray(value)) {
-      for (const one of value.slice(0, 20)) look(one, path, isWrong);
+      for (const one of value.slice(0, 20)) visit(one, path, isFailing);
     } else if (typeof value === 'object' && value !== null) {
       const entries = Object.entries(value);
-      const isBad = entries.some(([key, one]) => isHolder(key) && saysBad(key, one));
+      const isBad = entries.some(([key, one]) => isContainer(key) && isUnhealthy(key, one));
       for (const [key, one] of entries) {
-        // Another part of the whole may well be fine.
-        const isSame = typeof one !== 'object' || isHolder(key) || ERROR_KEYS.test(key);
-        look(one, [...path, key], isSame && (isBad || isWrong));
+        // A nested component may be healthy.
+        const isSame = typeof one !== 'object' || isContainer(key) || ERROR_KEYS.test(key);
+        visit(one, [...path, key], isSame && (isBad || isFailing));
       }
     } else {
       const key = path.at(-1) ?? '';
       const isComplaint =
-        isWrong && ERROR_KEYS.test(key) && typeof value === 'string' && value.trim() !== '';
-      if (isComplaint || saysBad(key, value))
-        found.push({ name: nameOf(path), says: String(value) });
+        isFailing && ERROR_KEYS.test(key) && typeof value === 'string' && value.trim() !== '';
+      if (isComplaint || isUnhealthy(key, value))
+        found.push({ name: nameOf(path), message: String(value) });
     }
   };
-  look(json, [], true);
+  visit(json, [], true);
   return mostSpecific(found);
 }
 
-const isHolder = (key: string): boolean => HOLDERS.has(key.toLowerCase());
+const isContainer = (key: string): boolean => CONTAINER_KEYS.has(key.toLowerCase());
 
-function saysBad(key: string, value: unknown): boolean {
+function isUnhealthy(key: string, value: unknown): boolean {
   if (value === false) return HEALTH_KEYS.test(key);
   return typeof value === 'string' && !ERROR_KEYS.test(key) && BAD.test(value.trim());
 }
 
-/** `components.db.status` is `db`; what has no other name keeps its last. */
+/** `components.db.status` -> `db`. A path of container keys only keeps its last key. */
 function nameOf(path: readonly string[]): string {
-  const own = path.filter((key) => !isHolder(key));
+  const own = path.filter((key) => !isContainer(key));
   return (own.length === 0 ? path.slice(-1) : own).join('.').replaceAll(': ', ':');
 }
 
 /** A failing component is more informative than the overall status. */
 function mostSpecific(found: readonly Complaint[]): Complaint[] {
-  const isGeneral = ({ name }: Complaint): boolean => isHolder(name);
+  const isGeneral = ({ name }: Complaint): boolean => isContainer(name);
   const parts = found.filter((one) => !isGeneral(one));
   return parts.length === 0 ? [...found] : parts;
 }

@@ -1,4 +1,4 @@
-/** What may explain a failure, looked for after the vote: names, and the path of packets. */
+/** Investigates a failure after the vote: DNS delegation and the network path. */
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { lastOriginOf, type CheckDefinition, type Finding } from '@trustmonitor/protocol';
@@ -10,12 +10,12 @@ import { tracePath } from './path.ts';
 
 export interface InvestigationContext {
   readonly guard: Guard;
-  /** Ends it; what was found by then counts. */
+  /** Aborting returns the findings so far. */
   readonly signal: AbortSignal;
   readonly resolver?: ResolverSettings;
 }
 
-/** Where packets go without an answer. */
+/** Failures that call for a traceroute. */
 const UNREACHED: ReadonlySet<string> = new Set(['connect_timeout', 'connect_unreachable']);
 
 export interface Plan {
@@ -26,21 +26,21 @@ export interface Plan {
 }
 
 /**
- * Null where there is nothing to look for: a server that answers says itself what is wrong. `isCompared`:
- * others do not reach it, so that a path which works is of use too.
+ * Null if there is nothing to investigate, as when the server responded. `isCompared`: other
+ * regions cannot reach the target, so a working path is useful too.
  */
 export function planFor(
   check: CheckDefinition,
   attempt: Attempt,
   isCompared: boolean,
 ): Plan | null {
-  const place = placeOf(check, attempt);
-  if (place === null || check.expect === 'down') return null;
+  const endpoint = endpointOf(check, attempt);
+  if (endpoint === null || check.expect === 'down') return null;
   const failure = attempt.outcome === 'down' ? (attempt.failure?.class ?? '') : '';
   const asksNames = /^(?:dns|connect|tls)_/.test(failure);
   const isConnected = attempt.outcome === 'up' && isCompared;
-  const tracesPath = place.port !== null && (UNREACHED.has(failure) || isConnected);
-  return asksNames || tracesPath ? { ...place, asksNames, tracesPath } : null;
+  const tracesPath = endpoint.port !== null && (UNREACHED.has(failure) || isConnected);
+  return asksNames || tracesPath ? { ...endpoint, asksNames, tracesPath } : null;
 }
 
 /** Less than the default wait for the confirming round, so that its votes carry the findings. */
@@ -68,7 +68,7 @@ async function collect(
     isRefused: failure?.class === 'dns_failure',
   };
   const address = response?.address ?? null;
-  // The address may be one that was only tried, and was refused.
+  // The recorded address may be one that the guard refused.
   const mayTrace = address !== null && guard.refusal(address, host) === null;
   const found = await Promise.all([
     asksNames ? compareNames(host, names) : null,
@@ -77,8 +77,8 @@ async function collect(
   return found.filter((finding) => finding !== null);
 }
 
-/** Where it was last sent. Null for what is reached by way of others, or not over the network at all. */
-function placeOf(check: CheckDefinition, attempt: Attempt): Pick<Plan, 'host' | 'port'> | null {
+/** The last endpoint contacted. Null for proxied, DNS and non-network checks. */
+function endpointOf(check: CheckDefinition, attempt: Attempt): Pick<Plan, 'host' | 'port'> | null {
   if ('host' in check) {
     if (check.type === 'dns') return null;
     const host = isIP(check.host) === 0 ? domainToASCII(check.host) : check.host;

@@ -1,7 +1,4 @@
-/**
- * What the name servers of a zone say of a name, asked straight and not through a resolver: the parent zone
- * for the delegation, then the servers that it names for the name itself.
- */
+/** Queries authoritative servers directly: the parent zone for the delegation, then the zone itself. */
 import { randomInt } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
@@ -17,7 +14,7 @@ import type { ResolverSettings } from '../probe.ts';
 
 /** Per zone; more would only repeat the result. */
 const MAX_SERVERS = 3;
-const ANSWER_WITHIN_MS = 1_000;
+const QUERY_TIMEOUT_MS = 1_000;
 const NO_ANSWER = 'no answer';
 
 export interface NamesContext {
@@ -26,7 +23,7 @@ export interface NamesContext {
   readonly resolver?: ResolverSettings;
   /** The result from this region's resolver: addresses, or its failure. */
   readonly resolved: readonly string[];
-  /** Whether it answered with an error, which it may have made up by DNSSEC. */
+  /** Whether the resolver returned an error, which may be a DNSSEC failure. */
   readonly isRefused: boolean;
 }
 
@@ -41,20 +38,20 @@ export async function compareNames(name: string, context: NamesContext): Promise
   if (delegation === null) return null;
   const parentNames = serversIn(delegation);
   if (parentNames.length === 0) {
-    const authority = [wordOf(delegation, [])];
+    const authority = [summarize(delegation, [])];
     return findingOf(name, publicSuffix, context, { authority, servers: [] });
   }
   const servers = await lookUp.addressesOf(parentNames.slice(0, MAX_SERVERS), delegation);
-  const [asked, own, unchecked] = await Promise.all([
+  const [replies, own, unchecked] = await Promise.all([
     Promise.all(servers.map((server) => lookUp.address(server.address, name))),
     lookUp.first(servers, { name: zone, type: 'NS' }),
     context.isRefused ? lookUp.unchecked(name) : [],
   ]);
-  const answers = asked.filter((answer) => answer !== null);
-  if (answers.length < asked.length) return null;
+  const answers = replies.filter((answer) => answer !== null);
+  if (answers.length < replies.length) return null;
   const zoneNames = own === null ? [] : answersOf(own, 'NS').map(lowered);
   return findingOf(name, zone, context, {
-    // Servers that may not be asked, or have no address, are not silent.
+    // Servers that are blocked or have no address do not count as silent.
     authority: [...new Set(answers)].toSorted(),
     servers: servers.map(
       ({ host, address }, i) => `${host} ${address}: ${answers[i] ?? NO_ANSWER}`,
@@ -98,7 +95,7 @@ function serversIn(packet: DecodedPacket): string[] {
 }
 
 /** `203.0.113.8`, `alias of cdn.example`, `NXDOMAIN`, or `NODATA`. */
-function wordOf(packet: DecodedPacket, addresses: readonly string[]): string {
+function summarize(packet: DecodedPacket, addresses: readonly string[]): string {
   const rcode = rcodeOf(packet);
   if (rcode !== 'NOERROR') return rcode;
   if (addresses.length > 0) return addresses.join(', ');
@@ -115,7 +112,7 @@ interface Server {
 
 class LookUp {
   readonly #context: NamesContext;
-  readonly #resolver = new Resolver({ timeout: ANSWER_WITHIN_MS, tries: 1 });
+  readonly #resolver = new Resolver({ timeout: QUERY_TIMEOUT_MS, tries: 1 });
 
   constructor(context: NamesContext) {
     this.#context = context;
@@ -129,8 +126,8 @@ class LookUp {
   }
 
   /**
-   * One address of each that the guard lets pass. The glue of a referral comes first: no resolver finds
-   * servers that are named inside a zone that is down.
+   * One allowed address per host. Glue records come first, since no resolver can find servers named
+   * inside a zone that is down.
    */
   async addressesOf(hosts: readonly string[], referral?: DecodedPacket): Promise<Server[]> {
     const all = await Promise.all(
@@ -147,54 +144,54 @@ class LookUp {
     return all.flat();
   }
 
-  /** The first answer, one server after the other. */
+  /** Tries the servers in order, and returns the first response. */
   async first(
     servers: readonly Server[],
     question: Omit<Question, 'id'>,
   ): Promise<DecodedPacket | null> {
     for (const { address } of servers) {
-      const packet = await this.#ask(address, question);
+      const packet = await this.#query(address, question);
       if (packet !== null) return packet;
     }
     return null;
   }
 
-  /** Null when the budget ended before the server had its time. */
+  /** Null if the overall budget ran out first. */
   async address(server: string, name: string): Promise<string | null> {
-    const packet = await this.#ask(server, { name, type: 'A' });
+    const packet = await this.#query(server, { name, type: 'A' });
     if (packet === null) return this.#context.signal.aborted ? null : NO_ANSWER;
     const found = answersOf(packet, 'A');
-    if (found.length > 0 || rcodeOf(packet) !== 'NOERROR') return wordOf(packet, found);
-    const newer = await this.#ask(server, { name, type: 'AAAA' });
-    return wordOf(packet, newer === null ? [] : answersOf(newer, 'AAAA'));
+    if (found.length > 0 || rcodeOf(packet) !== 'NOERROR') return summarize(packet, found);
+    const ipv6 = await this.#query(server, { name, type: 'AAAA' });
+    return summarize(packet, ipv6 === null ? [] : answersOf(ipv6, 'AAAA'));
   }
 
-  /** What the region's resolver says when it need not validate; it need not pass the guard. */
+  /** The local resolver's answer without DNSSEC validation. The guard does not apply to it. */
   async unchecked(name: string): Promise<string[]> {
     const [server] = this.#resolver.getServers();
     if (server === undefined) return [];
     const { address, port } = portOf(server);
     const question = { name, type: 'A', isUnchecked: true } as const;
-    const packet = await this.#ask(address, question, port);
+    const packet = await this.#query(address, question, port);
     return packet === null ? [] : answersOf(packet, 'A');
   }
 
-  #ask(
+  #query(
     address: string,
     question: Omit<Question, 'id'>,
     port = this.#context.resolver?.authorityPort ?? 53,
   ): Promise<DecodedPacket | null> {
-    return withTimeLimit(ANSWER_WITHIN_MS, this.#context.signal, (signal) => {
-      const given = new Promise<null>((resolve) => {
+    return withTimeLimit(QUERY_TIMEOUT_MS, this.#context.signal, (signal) => {
+      const aborted = new Promise<null>((resolve) => {
         signal.addEventListener('abort', () => resolve(null), { once: true });
       });
-      const asked = askNameServer(
+      const replies = askNameServer(
         { address, port },
         { id: randomInt(65_536), ...question },
         'auto',
         signal,
       );
-      return Promise.race([asked.then(({ packet }) => packet).catch(() => null), given]);
+      return Promise.race([replies.then(({ packet }) => packet).catch(() => null), aborted]);
     });
   }
 }

@@ -1,7 +1,7 @@
 /** The title and the visible text of an error page, line by line. */
 
 const INVISIBLE = /<(script|style|head|svg|template|noscript)\b[^]*?(?:<\/\1\s*>|$)/gi;
-/** Ends a line where a browser would. A tag ends before the next, so that no page takes long. */
+/** Tags that break a line. `[^<>]` keeps matching linear. */
 const BLOCK =
   /<\/?(?:address|article|br|center|dd|div|dt|footer|h[1-6]|header|hr|li|main|ol|p|pre|section|table|tr|ul)\b[^<>]*>/gi;
 const ENTITIES: Readonly<Record<string, string>> = {

@@ -7,7 +7,7 @@ import { isIP } from 'node:net';
 import type { Finding } from '@trustmonitor/protocol';
 import { createGuard } from '../guard.ts';
 
-/** One packet for each: more hops are rare, and none of them is asked twice. */
+/** Longer paths are rare. Each hop gets one packet. */
 const MAX_HOPS = 24;
 const MAX_OUTPUT_CHARS = 16_384;
 
@@ -19,7 +19,7 @@ export interface Endpoint {
 interface Tracer {
   readonly program: string;
   readonly args: (to: Endpoint) => readonly string[];
-  /** Address of each hop that answered, from 1 on; those of the target too. */
+  /** The address of each responding hop, numbered from 1, including the target. */
   readonly hopsIn: (text: string) => Map<number, string>;
 }
 
@@ -30,7 +30,7 @@ const TRACERS: readonly Tracer[] = [
       ...['-T', '-n', '-q', '1', '-w', '1', '-m', String(MAX_HOPS), '-N', String(MAX_HOPS)],
       ...['-p', String(port), address],
     ],
-    // ` 2  192.0.2.1  0.041 ms`, ` 3  *`; with `!H` and the like a router says that it ends there.
+    // ` 2  192.0.2.1  0.041 ms` or ` 3  *`; `!H` and the like mean unreachable.
     hopsIn: (text) => hopsOf(text, /^ *(\d+) +([\da-f.:]+) +[\d.]+ ms/gim, 0),
   },
   {
@@ -53,12 +53,12 @@ function hopsOf(text: string, line: RegExp, offset: number): Map<number, string>
   return hops;
 }
 
-/** Null where no program can find out. The guard has judged the address. */
+/** Null if no tracer works. The caller must have checked the address against the guard. */
 export async function tracePath(to: Endpoint, signal: AbortSignal): Promise<Finding | null> {
   for (const { program, args, hopsIn } of TRACERS) {
     const text = await outputOf(program, args(to), signal);
     const hops = text === null ? new Map<number, string>() : hopsIn(text);
-    // One that may not send, or does not know these options, names no hop.
+    // A tracer that lacks permission, or rejects the options, prints no hops.
     if (hops.size > 0) return findingOf(to, hops);
     if (signal.aborted) return null;
   }
@@ -91,13 +91,13 @@ function findingOf({ address, port }: Endpoint, hops: ReadonlyMap<number, string
       port: [String(port)],
       reached: [isReached ? 'yes' : 'no'],
       hops: list,
-      // A place that only this region knows cannot be compared.
+      // Private hops cannot be compared across regions.
       ...(last === 'private' ? {} : { last: [last] }),
     },
   };
 }
 
-/** What it wrote until it ended, or was ended; null where it cannot be run. */
+/** The output up to exit or abort; empty if the program cannot be run. */
 function outputOf(
   program: string,
   args: readonly string[],
@@ -111,7 +111,7 @@ function outputOf(
       signal,
       killSignal: 'SIGKILL',
     });
-    // Aborted, it still ends with `close`, and what it wrote counts.
+    // After an abort, `close` still fires with the partial output.
     child.once('error', () => {
       if (child.pid === undefined) resolve(null);
     });

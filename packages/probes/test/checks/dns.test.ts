@@ -56,7 +56,7 @@ describe('dns', () => {
     ...rest,
   });
 
-  it.each(Object.keys(records))('asks for %s', async (type) => {
+  it.each(Object.keys(records))('queries %s', async (type) => {
     const server = await using(startDnsServer(() => ({ answers: [records[type]!] })));
     const assertions = [
       `dns.answers contains ${JSON.stringify(presented[type])}`,
@@ -97,28 +97,28 @@ describe('dns', () => {
     expect(wordFor(await probeAt(query(server.address)))).toBe(expected);
   });
 
-  it('can be asked to expect that a name does not exist', async () => {
+  it('can assert that a name does not exist', async () => {
     const server = await using(startDnsServer(() => ({ rcode: 3 })));
     expect(
       wordFor(await probeAt(query(server.address, {}, { assertions: ['dns.rcode == NXDOMAIN'] }))),
     ).toBe('up');
   });
 
-  it('does not believe answers to other questions', async () => {
+  it('ignores answers to other queries', async () => {
     const server = await using(startDnsServer(() => ({ answers: [records['A']!], foreign: true })));
     expect(wordFor(await probeAt(query(server.address), { withinMs: 500 }))).toBe('dns_timeout');
   });
 
-  it('asks again when an answer is lost', async () => {
-    let asked = 0;
+  it('retries when an answer is lost', async () => {
+    let queries = 0;
     const server = await using(
-      startDnsServer(() => (asked++ === 0 ? null : { answers: [records['A']!] })),
+      startDnsServer(() => (queries++ === 0 ? null : { answers: [records['A']!] })),
     );
     expect(wordFor(await probeAt(query(server.address)))).toBe('up');
-    expect(asked).toBe(2);
+    expect(queries).toBe(2);
   });
 
-  it('notices a server that is not there', async () => {
+  it('detects an unreachable server', async () => {
     const server = `127.0.0.1:${await freePort()}`;
     expect(['connect_refused', 'dns_timeout']).toContain(
       wordFor(await probeAt(query(server), { withinMs: 500 })),
@@ -126,10 +126,10 @@ describe('dns', () => {
     expect(wordFor(await probeAt(query(server, { transport: 'tcp' })))).toBe('connect_refused');
   });
 
-  it('asks again without EDNS where a server is older than that', async () => {
+  it('retries without EDNS for an old server', async () => {
     const server = await using(
       startDnsServer((_question, _transport, { additionals = [] }) =>
-        // As such servers do, with nothing but the head of the message.
+        // Such servers answer FORMERR.
         additionals.length > 0 ? { rcode: 1 } : { answers: [records['A']!] },
       ),
     );
@@ -142,7 +142,7 @@ describe('dns', () => {
     const own = (...servers: string[]) => ({ resolver: { servers } });
     const record = { type: 'dns', host: 'n.test' } as const;
 
-    it('asks the next one when one is not there, or cannot answer', async () => {
+    it('tries the next one if one is unreachable or returns an error', async () => {
       const good = await using(startDnsServer(() => ({ answers: [records['A']!] })));
       const unable = await using(startDnsServer(() => ({ rcode: 5 })));
       const absent = `127.0.0.1:${await freePort()}`;
@@ -153,7 +153,7 @@ describe('dns', () => {
       }
     });
 
-    it('asks the next one when one is silent, and believes whichever answers', async () => {
+    it('tries the next one if one is silent', async () => {
       const silent = await using(startDnsServer(() => null));
       const good = await using(startDnsServer(() => ({ answers: [records['A']!] })));
       const attempt = await probeAt(record, {
@@ -163,7 +163,7 @@ describe('dns', () => {
       expect(wordFor(attempt)).toBe('up');
     });
 
-    it('takes "no such name" for an answer', async () => {
+    it('treats NXDOMAIN as final', async () => {
       const first = await using(startDnsServer(() => ({ rcode: 3 })));
       const second = await using(startDnsServer(() => ({ answers: [records['A']!] })));
       expect(wordFor(await probeAt(record, own(first.address, second.address)))).toBe(
@@ -172,7 +172,7 @@ describe('dns', () => {
       expect(second.questions).toEqual([]);
     });
 
-    it('does not blame the name when none of them is there', async () => {
+    it('abstains if none is reachable', async () => {
       const absent = `127.0.0.1:${await freePort()}`;
       const attempt = await probeAt(record, own(absent));
       expect(attempt).toMatchObject({ outcome: 'abstain', failure: { attribution: 'network' } });
@@ -191,7 +191,7 @@ describe('dns', () => {
       'PTR',
       '7.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa',
     ],
-  ] as const)('asks for %s as %s', async (host, recordType, type, name) => {
+  ] as const)('queries %s as %s', async (host, recordType, type, name) => {
     const server = await using(startDnsServer(() => ({ rcode: 3 })));
     const dns = { server: server.address, ...(recordType && { recordType }) };
     await probeAt({ type: 'dns', host, dns });

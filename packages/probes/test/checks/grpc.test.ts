@@ -28,13 +28,13 @@ describe('grpc', () => {
   async function startHealth(
     answer: Buffer | number,
     secure: boolean,
-  ): Promise<{ port: number; asked: string[] }> {
-    const asked: string[] = [];
+  ): Promise<{ port: number; requests: string[] }> {
+    const requests: string[] = [];
     const server = new Server();
     server.addService(HEALTH, {
       check: (call: { request: Buffer }, reply: (error: object | null, value?: Buffer) => void) => {
-        asked.push(call.request.toString('latin1'));
-        if (typeof answer === 'number') reply({ code: answer, details: 'told so' });
+        requests.push(call.request.toString('latin1'));
+        if (typeof answer === 'number') reply({ code: answer, details: 'scripted error' });
         else reply(null, answer);
       },
     });
@@ -50,12 +50,12 @@ describe('grpc', () => {
       ),
     );
     onTestFinished(() => server.forceShutdown());
-    return { port, asked };
+    return { port, requests };
   }
   const SERVING = Buffer.from([8, 1]);
 
   it('is up when the service is serving', async () => {
-    const { port, asked } = await startHealth(SERVING, false);
+    const { port, requests } = await startHealth(SERVING, false);
     const attempt = await probeAt({
       type: 'grpc',
       host: 'localhost',
@@ -63,12 +63,12 @@ describe('grpc', () => {
       grpc: { tls: false, service: 'pay' },
     });
     expect(attempt.failure).toBeNull();
-    expect(asked).toEqual(['\n\x03pay']);
+    expect(requests).toEqual(['\n\x03pay']);
     expect(attempt.response).toMatchObject({ address: '127.0.0.1', httpVersion: '2' });
     expect(attempt.phases.processingUs).toBeGreaterThan(0);
   });
 
-  it('speaks TLS as every other kind', async () => {
+  it('supports TLS like the other check types', async () => {
     const { port } = await startHealth(SERVING, true);
     const attempt = await probeAt({
       type: 'grpc',

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { probeAt, wordFor } from '../support/probing.ts';
 
 describe('icmp', () => {
-  /** No test can count on the right to ping: a script writes what `ping` would. */
+  /** Tests may lack permission to ping, so a script imitates its output. */
   async function withPing(script: string | null): Promise<void> {
     const folder = await mkdtemp(join(tmpdir(), 'ping-'));
     if (script !== null) {
@@ -53,7 +53,7 @@ describe('icmp', () => {
     ['echo "ping: connect: Network is unreachable" >&2; exit 2', 'connect_unreachable', 'abstain'],
     ['echo "ping: socket: Operation not permitted" >&2; exit 2', 'unsupported', 'abstain'],
     ['echo "ping: unrecognized option: i" >&2; exit 1', 'unsupported', 'abstain'],
-    // Interrupted at the deadline, before it could say anything.
+    // Interrupted at the deadline, before any output.
     ['exec sleep 30', 'agent_overloaded', 'abstain'],
     // As when the system has no memory left.
     ['kill -KILL $$', 'agent_overloaded', 'abstain'],
@@ -74,7 +74,7 @@ describe('icmp', () => {
     ['iputils', '4 packets transmitted, 2 received, 50% packet loss, time 615ms'],
     ['BusyBox', '4 packets transmitted, 2 packets received, 50% packet loss'],
     ['macOS', '4 packets transmitted, 2 packets received, 50.0% packet loss'],
-  ])('says what was sent and received, as %s has it', async (_, summary) => {
+  ])('parses the summary of %s', async (_, summary) => {
     const replies = [2, 4].map((seq) => `echo "64 bytes: icmp_seq=${seq} ttl=64 time=0.5 ms"`);
     await withPing([...replies, `echo "${summary}"`].join('; '));
     const attempt = await probeAt({ ...target, icmp: { count: 4 }, assertions: ['loss == 50%'] });
@@ -82,7 +82,7 @@ describe('icmp', () => {
     expect(attempt.response?.icmp).toMatchObject({ sent: 4, received: 2 });
   });
 
-  it('takes what there is at the deadline, and counts no request that was not sent', async () => {
+  it('uses the partial result at the deadline, and counts only requests that were sent', async () => {
     await withPing(
       'trap \'echo "2 packets transmitted, 1 received"; exit 1\' INT; echo "64 bytes: time=1 ms"; while :; do sleep 0.05; done',
     );

@@ -14,7 +14,7 @@ import { attemptsAt, checkOf, probeAt, using, wordFor } from '../support/probing
 
 const run = promisify(execFile);
 const PASSWORD = 'pass"wörd & more';
-/** As long as real ones, which reports cut. */
+/** Realistically long, so that reports truncate it. */
 const TOKEN = `eyJhbGciOiJIUzI1NiJ9.${'dG9rZW4'.repeat(120)}`;
 const SESSION = 'c2Vzc2lvbi1vZi1hLXZpc2l0b3I';
 
@@ -94,7 +94,7 @@ const outcomes = (attempt: Attempt) =>
   attempt.steps?.map(({ name, outcome, status }) => `${name}: ${outcome} ${status}`);
 
 describe('journey', () => {
-  it('makes the requests that curl makes with a cookie jar, and says what each came to', async () => {
+  it('makes the same requests as curl with a cookie jar, and reports each step', async () => {
     const { url, seen } = await shop();
     const attempt = await probeAt(journey(stepsAt(url)));
     expect(attempt.failure).toBeNull();
@@ -125,25 +125,25 @@ describe('journey', () => {
 
   it.each<[string, Readonly<Record<string, Answer>>, string, string[]]>([
     [
-      'stops at the step that fails, named, and still cleans up',
+      'stops at the failing step, names it, and still cleans up',
       { 'GET /orders/1042': (_request, response) => void response.end('{"id":1042,"items":0}') },
       'look: expected json($.items) == 2, but $.items was 0',
       ['sign in: up 200', 'order: up 201', 'look: down 200', 'cancel: up 204'],
     ],
     [
-      'leaves out what would clean up what was never made',
+      'skips cleanup if nothing was created',
       { 'POST /orders': (_request, response) => void response.writeHead(500).end() },
       'order: expected status < 400, but the status was 500',
       ['sign in: up 200', 'order: down 500'],
     ],
     [
-      'says which value was not there',
+      'names a missing value',
       { 'POST /login': (_request, response) => void response.end('{}') },
       'sign in: expected json($.access_token) != null, but $.access_token was missing',
       ['sign in: down 200'],
     ],
     [
-      'is up all the same when cleaning up fails',
+      'stays up if cleanup fails',
       { 'DELETE /orders/1042': (_request, response) => void response.writeHead(500).end() },
       '',
       ['sign in: up 200', 'order: up 201', 'look: up 200', 'cancel: abstain 500'],
@@ -194,7 +194,7 @@ describe('journey', () => {
     }
   });
 
-  it('quotes what the failed step says of the cause, without saved values', async () => {
+  it('reports clues from the failed step, without saved values', async () => {
     const broken: Answer = (_request, response) =>
       void response.writeHead(503).end(JSON.stringify({ db: 'timeout', error: `for ${TOKEN}` }));
     const { url } = await shop({ 'GET /orders/1042': broken });
@@ -204,7 +204,7 @@ describe('journey', () => {
     ]);
   });
 
-  it('gives each step its time, all steps theirs, and keeps some to clean up', async () => {
+  it('enforces step timeouts and the overall budget, and reserves time for cleanup', async () => {
     const slow: Answer = (_request, response) =>
       void setTimeout(() => response.end('{"id":1042,"items":2}'), 1_200);
     const { url, lines } = await shop({ 'GET /orders/1042': () => undefined, 'GET /slow': slow });
@@ -237,7 +237,7 @@ describe('journey', () => {
     expect(lines()).toContain('DELETE /orders/1042');
   });
 
-  it('lets no answer choose who gets a secret, or write a header', async () => {
+  it('does not let a response redirect a secret or inject a header', async () => {
     const { url: elsewhere, seen } = await shop();
     const led: Answer = (_request, response) =>
       void response.end(JSON.stringify({ next: `${elsewhere}orders`, bad: 'a\r\nx-evil: 1' }));
@@ -259,7 +259,7 @@ describe('journey', () => {
     expect(wordFor(await probeAt(journey([start, open])))).toBe('up');
   });
 
-  it('is tried again as a whole, with new cookies', async () => {
+  it('is retried as a whole, with new cookies', async () => {
     let tries = 0;
     const once: Answer = (_request, response) => {
       tries += 1;

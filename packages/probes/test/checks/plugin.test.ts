@@ -18,7 +18,7 @@ afterAll(() => rm(folder, { recursive: true }));
 type Given = Record<string, string | number | boolean | { secret: string }>;
 
 interface Options {
-  /** What the operator's file says beside the program. */
+  /** Further settings of the plugin's entry. */
   readonly entry?: object;
   readonly given?: Given;
   readonly assertions?: string[];
@@ -58,7 +58,7 @@ describe('the exit status of a plugin', () => {
     [
       'echo "usage: x" >&2; exit 2',
       'abstain',
-      'plugin_unknown: own ended with 2 and printed nothing, but for: usage: x',
+      'plugin_unknown: own ended with 2 and printed nothing; stderr: usage: x',
     ],
     ['kill -TERM $$', 'abstain', 'plugin_unknown: own was ended by SIGTERM'],
     ['exit 1', 'abstain', 'plugin_unknown: own ended with 1 and printed nothing'],
@@ -70,8 +70,8 @@ describe('the exit status of a plugin', () => {
     ],
   ])('%s: %s', async (script, outcome, failure) => {
     const attempt = await run(script);
-    const said = attempt.failure && `${attempt.failure.class}: ${attempt.failure.detail}`;
-    expect([attempt.outcome, said]).toEqual([outcome, failure]);
+    const summary = attempt.failure && `${attempt.failure.class}: ${attempt.failure.detail}`;
+    expect([attempt.outcome, summary]).toEqual([outcome, failure]);
   });
 
   it('is a warning when it is WARNING', async () => {
@@ -110,7 +110,7 @@ describe('performance data', () => {
     expect(over.failure?.detail).toBe('expected json($.clients) < 90, but $.clients was 91');
   });
 
-  it('takes no time to read, however long it is', async () => {
+  it('is parsed quickly, however long it is', async () => {
     const long = `head -c 60000 /dev/zero | tr '\\0'`;
     const attempt = await run(`printf 'OK | '; ${long} "'"; ${long} a`, {
       entry: { output: '200KiB' },
@@ -161,7 +161,7 @@ describe('arguments', () => {
     expect(failure?.detail).toContain(why);
   });
 
-  it('name the whole timeout when the job is late', async () => {
+  it('include the full timeout when the job is late', async () => {
     const late = {
       entry: { timeoutOption: '-t', timeout: '25s' },
       withinMs: 30_000,
@@ -170,7 +170,7 @@ describe('arguments', () => {
     expect((await run('echo "$@"; exit 2', late)).failure?.detail).toBe('-t 24');
   });
 
-  it('name no host that the agent may not check', async () => {
+  it('cannot name a host that the guard blocks', async () => {
     const given = { host: '127.0.0.1' };
     expect(wordFor(await run('exit 0', { entry, given, allow: [] }))).toBe('blocked_target');
   });
@@ -188,7 +188,7 @@ describe('a plugin runs', () => {
   });
 
   it.runIf(isolation !== null)(
-    'without sight of the keys, where namespaces are to be had',
+    'without access to the keys, if namespaces are available',
     async () => {
       const script = `cat ${keys}/agent.key; umount ${keys}; cat ${keys}/agent.key; cat /proc/${process.pid}/environ; exit 2`;
       const { failure } = await run(`echo seen:; { ${script}; } 2>/dev/null`, { isIsolated: true });
@@ -199,7 +199,7 @@ describe('a plugin runs', () => {
   );
 
   const both = isolation === null ? [false] : [false, true];
-  /** Each is bounded by itself too: in time, in number and in memory. */
+  /** Each script also limits its own time, process count and memory. */
   const HOSTILE: readonly [what: string, script: string, why: string][] = [
     ['prints without end', 'timeout 20 yes', 'own printed more than 65536 bytes'],
     ['never ends', 'timeout 20 sleep 20', 'own did not end within 1 s'],
@@ -215,7 +215,7 @@ describe('a plugin runs', () => {
     ],
   ];
   it.each(both.flatMap((isIsolated) => HOSTILE.map((one) => [...one, isIsolated] as const)))(
-    'and is ended when it %s',
+    'and is killed when it %s',
     async (_what, script, why, isIsolated) => {
       const attempt = await run(script, {
         entry: { memory: '64MiB', timeout: why.includes('did not end') ? '1s' : '30s' },
@@ -228,7 +228,7 @@ describe('a plugin runs', () => {
   );
 
   it.runIf(process.platform === 'linux').each(both)(
-    'and what it leaves behind ends with it (in namespaces: %s)',
+    'and its leftover processes are killed (in namespaces: %s)',
     async (isIsolated) => {
       const mark = `61.${(scripts += 1)}${process.pid}`;
       const stays = `timeout 60 sleep ${mark} >/dev/null 2>&1`;

@@ -29,7 +29,7 @@ describe('smtp', () => {
     expect(attempt).toMatchObject({ outcome: 'up', response: { status: 250 } });
   });
 
-  it('insists on STARTTLS where it is asked to', async () => {
+  it('requires STARTTLS if configured', async () => {
     const without = await using(startRawTarget(mail('')));
     const smtp = { security: 'starttls', tls: trusting } as const;
     expect(

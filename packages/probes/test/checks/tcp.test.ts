@@ -20,7 +20,7 @@ describe('tcp', () => {
     expect(attempt.phases.connectUs).toBeGreaterThan(0);
   });
 
-  it('holds a conversation', async () => {
+  it('runs a send/expect script', async () => {
     const target = await using(
       startRawTarget(
         lineServer('* OK IMAP ready\r\n', (line) => `${line.split(' ')[0]} OK done\r\n`),
@@ -39,7 +39,7 @@ describe('tcp', () => {
     expect(attempt.phases.processingUs).toBeGreaterThan(0);
   });
 
-  it('says what came instead of what it expected', async () => {
+  it('reports an unexpected reply', async () => {
     const target = await using(startRawTarget((socket) => socket.end('500 go away\r\n')));
     const attempt = await probeAt({
       type: 'tcp',
@@ -68,7 +68,7 @@ describe('tcp', () => {
     ).toBe('read_reset');
   });
 
-  it('changes to TLS on the way', async () => {
+  it('upgrades to TLS', async () => {
     const target = await using(
       startRawTarget(
         startTlsServer(identity, '* OK\r\n', 'a1 STARTTLS', 'a1 OK go\r\n', 'secure\r\n'),
@@ -92,7 +92,7 @@ describe('tcp', () => {
     expect(attempt.response).toMatchObject({ tlsVerified: true });
   });
 
-  it('refuses plain text that was slipped in before the handshake', async () => {
+  it('refuses plain text injected before the handshake', async () => {
     const target = await using(
       startRawTarget(lineServer('', () => 'a1 OK go\r\na2 OK injected\r\n')),
     );

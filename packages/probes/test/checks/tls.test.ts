@@ -43,7 +43,7 @@ describe('tls', () => {
     expect(wordFor(await probeAt(named))).toBe('up');
   });
 
-  /** A root, an intermediate that it issued, and the root as an older one had certified it. */
+  /** A root, its intermediate, and an expired cross-signature of the root. */
   function makePublicKeyInfrastructure() {
     const root = makeAuthority('Root X1');
     const intermediate = makeCertificate({
@@ -137,13 +137,13 @@ describe('tls', () => {
     ['a.shop.example.test', '*.example.test', 'tls_hostname_mismatch'],
     ['example.test', '*.example.test', 'tls_hostname_mismatch'],
     ['shop1.example.test', 'shop*.example.test', 'tls_hostname_mismatch'],
-  ])('takes %s with a certificate for %s: %s', async (serverName, name, expected) => {
+  ])('checks %s against a certificate for %s: %s', async (serverName, name, expected) => {
     const own = makeCertificate({ commonName: 'x', names: [name], issuer: authority });
     const { port } = await serving([own]);
     expect(wordFor(await at(port, { ca, serverName }))).toBe(expected);
   });
 
-  it('verifies a chain that it knows like one that it does not', async () => {
+  it('gives the same result for a cached chain', async () => {
     const { root, intermediate, own } = makePublicKeyInfrastructure();
     const whole = await serving([own, intermediate]);
     const broken = await serving([own]);
@@ -173,7 +173,7 @@ describe('tls', () => {
     expect(attempt).toMatchObject({ outcome: 'up', response: { tlsVersion: 'TLSv1.1' } });
   });
 
-  it('refuses what is newer than the newest version wanted', async () => {
+  it('honours maxVersion', async () => {
     const { port } = await serving([identity]);
     const attempt = await at(port, { ca, maxVersion: 1.2 });
     expect(attempt.response?.tlsVersion).toBe('TLSv1.2');
@@ -182,7 +182,7 @@ describe('tls', () => {
     );
   });
 
-  it('opens servers that take none of the usual key exchanges', async () => {
+  it('connects to servers that support none of the common key exchanges', async () => {
     const target = await serving([identity], { ecdhCurve: 'P-521' });
     const attempt = await at(target.port, { ca });
     expect(attempt.failure).toBeNull();

@@ -38,7 +38,7 @@ describe('websocket', () => {
     for (const { response } of [plain, attempt]) expect(response).not.toHaveProperty('shape');
   });
 
-  it('types what goes wrong', async () => {
+  it('classifies failures', async () => {
     const wrong = await startWebsocket((server) =>
       server.on('connection', (socket) => socket.send('other')),
     );

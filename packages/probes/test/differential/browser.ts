@@ -1,4 +1,4 @@
-/** What Chromium makes of the same addresses: its network stack is the one that most people use. */
+/** Fetches the same URLs with Chromium, the most widely used network stack. */
 import { findChromium, startChromium } from '../../../../test/support/chromium.ts';
 
 export interface BrowserAnswer {
@@ -8,8 +8,8 @@ export interface BrowserAnswer {
 }
 
 /**
- * Reads each address as a script on a page of the first one does, which must be a plain page of the
- * same origin. Null for an answer that Chromium refuses; null for all where there is no Chromium.
+ * Fetches each URL from a script on the first, which must be a plain page of the same origin. An
+ * entry is null if Chromium rejects the response; the result is null if Chromium is missing.
  */
 export async function askChromium(
   urls: readonly string[],

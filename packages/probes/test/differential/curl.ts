@@ -1,4 +1,4 @@
-/** Many requests by one `curl`, each as a person would make it with `curl --location`. */
+/** Runs many requests in one `curl --location` process. */
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ export interface CurlRequest {
 }
 
 export interface CurlAnswer {
-  /** 0 when curl is content: see curl(1), "EXIT CODES". */
+  /** 0 on success: see curl(1), "EXIT CODES". */
   readonly exitCode: number;
   readonly status: number;
   readonly content: Buffer;
@@ -24,7 +24,7 @@ export async function askCurl(requests: readonly CurlRequest[]): Promise<CurlAns
   const answers: CurlAnswer[] = [];
   while (answers.length < requests.length) {
     const next = requests.slice(answers.length, answers.length + REQUESTS_A_PROCESS);
-    // Some errors (43, for one) end the whole process: the rest is asked again.
+    // Some errors (such as 43) end the process, so the remaining requests are retried.
     answers.push(...(await askTogether(next)));
   }
   return answers;
@@ -61,7 +61,7 @@ async function askTogether(requests: readonly CurlRequest[]): Promise<CurlAnswer
   }
 }
 
-/** Whatever an answer names, nothing but this machine is asked. */
+/** `connect-to` keeps all connections on this machine, wherever a redirect points. */
 const ALWAYS = [
   'silent',
   'location',
@@ -76,7 +76,7 @@ const ALWAYS = [
 function run(config: string): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile('curl', ['--disable', '--config', config], (error, output) => {
-      // Its exit code is that of the last request, and no failure of ours.
+      // The exit code only reflects the last request.
       if (error === null || typeof error.code === 'number') resolve(output);
       else reject(new Error('curl cannot be run', { cause: error }));
     });

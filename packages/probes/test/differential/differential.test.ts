@@ -1,7 +1,7 @@
 /**
  * The probe and common clients reach the same verdict, whatever a server says.
  *
- * `TM_DIFFERENTIAL=10000` makes as many behaviours, and `TM_DIFFERENTIAL_SEED=7` other ones.
+ * `TM_DIFFERENTIAL=10000` sets the number of cases, and `TM_DIFFERENTIAL_SEED=7` the seed.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
@@ -27,7 +27,7 @@ test.each(GENERATORS)('$name', { timeout: TIMEOUT_MS }, async ({ compare, share 
   expect(wrong.slice(0, 10), `${wrong.length} disagreements`).toEqual([]);
 });
 
-test.runIf(COUNT >= 1_000)('every known disagreement is still there', () => {
+test.runIf(COUNT >= 1_000)('every known disagreement still occurs', () => {
   expect(DISAGREEMENTS.filter((known) => !needed.has(known))).toEqual([]);
 });
 

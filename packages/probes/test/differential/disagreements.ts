@@ -1,7 +1,7 @@
 /** Where the probe and a client differ, and the probe is right. */
 export interface Disagreement {
   readonly client: 'curl' | 'chromium' | 'c-ares' | 'dig';
-  /** Parts of the names of oddities that are there together. */
+  /** Substrings of the names of oddities that occur together. */
   readonly oddities: readonly string[];
   readonly why: string;
 }

@@ -1,13 +1,13 @@
 /**
- * The frame of the differential test: a generator makes odd but plausible servers from a seed, gives
- * each to the probe and to a client that people use, and says what both made of it.
+ * A generator derives odd but plausible servers from a seed, and compares the probe's result for
+ * each with that of common clients.
  *
  * To add a kind: a file in `generators/` that exports a `Generator`,
  * and a line in `generators/index.ts`. Name every oddity, and let the first behaviours have one each,
  * so that a disagreement names its cause. Where the probe is right and a client is not, the oddity goes
  * into `disagreements.ts` with the reason; anything else that differs fails the test.
  *
- * Everything stays on loopback: names are resolved by servers of the test's own, or not at all.
+ * Everything stays on loopback, including name resolution.
  */
 export interface Generator {
   readonly name: string;
@@ -18,9 +18,9 @@ export interface Generator {
 }
 
 export interface Comparison {
-  /** What is odd about the server; nothing, for one that is as usual. */
+  /** Empty for a well-behaved server. */
   readonly oddities: readonly string[];
-  /** Compared as values: say what users care for, and leave out what clients may do differently. */
+  /** Compared deeply: include what matters to users, and omit what clients may do differently. */
   readonly ours: object;
   /** By the name of the client. */
   readonly theirs: Readonly<Record<string, object>>;
@@ -28,7 +28,7 @@ export interface Comparison {
   readonly notes: string;
 }
 
-/** Numbers that are the same for the same seed (mulberry32). */
+/** A seeded random number generator (mulberry32). */
 export class Random {
   private state: number;
 

@@ -1,4 +1,4 @@
-/** Answers that are not clean, endless or large: up wherever a browser shows the page. */
+/** Irregular, endless and large responses are up whenever a browser would show the page. */
 import { deflateRawSync, gzipSync } from 'node:zlib';
 import { type Behaviour, replyOnce, startRawTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
@@ -22,7 +22,7 @@ function answer(lines: readonly string[], body: string | Buffer = PAGE): Buffer 
   return Buffer.concat([Buffer.from(head, 'latin1'), Buffer.from(body)]);
 }
 
-describe('answers that browsers read', () => {
+describe('responses that browsers accept', () => {
   const chunks = `${PAGE.length.toString(16)}\r\n${PAGE}\r\n0\r\n\r\n`;
   const raw = deflateRawSync(PAGE);
   it.each<[what: string, answer: Buffer | string, warning: string | null]>([
@@ -56,7 +56,7 @@ describe('answers that browsers read', () => {
     expect(JSON.stringify(attempt)).not.toContain('xAbC');
   });
 
-  it('is not up where there may be no warnings', async () => {
+  it('is down if warnings are asserted to be absent', async () => {
     const assertions = ['warnings == 0'];
     expect((await probeBytes(answer([LENGTH]), { assertions })).outcome).toBe('up');
     const odd = await probeBytes(answer([LENGTH, LENGTH]), { assertions });
@@ -64,15 +64,15 @@ describe('answers that browsers read', () => {
     expect(odd.failure?.detail).toMatch(/number of warnings was 1 \(http_header_repeated: /);
   });
 
-  it('names the warnings of a header by its name', async () => {
+  it('names the header in a warning', async () => {
     const { warnings } = await probeBytes(answer([LENGTH, 'X-Policy: one;', '  two']));
     expect(warnings).toEqual([
-      { code: 'http_header_folded', detail: 'the header "X-Policy" goes on in the next line' },
+      { code: 'http_header_folded', detail: 'the header "X-Policy" is folded across lines' },
     ]);
   });
 });
 
-describe('content that no assertion looks at', () => {
+describe('a body without assertions', () => {
   const OK = 'HTTP/1.1 200 OK\r\n';
   const large = answer([], 'x'.repeat(5_000));
   const http = { maxBodyBytes: 1_000 };
@@ -87,14 +87,14 @@ describe('content that no assertion looks at', () => {
     expect((await probeBytes(packed, { http })).outcome).toBe('up');
   });
 
-  it('decides where an assertion does', async () => {
+  it('must fit the limit once an assertion needs it', async () => {
     for (const assertion of ['size < 9kB', 'body contains "x"', `sha256 != ${'0'.repeat(64)}`]) {
       const attempt = await probeBytes(large, { http, assertions: [assertion] });
       expect(wordFor(attempt), assertion).toBe('body_too_large');
     }
   });
 
-  it('of a stream is its head, at once', async () => {
+  it('is skipped for a stream', async () => {
     const events: Behaviour = (socket) =>
       socket.once('data', () =>
         socket.write(`${OK}content-type: text/event-stream\r\n\r\ndata: 1\n\n`),
@@ -104,7 +104,7 @@ describe('content that no assertion looks at', () => {
     expect(attempt.durationMs).toBeLessThan(15_000);
   });
 
-  it('may go on to the deadline: the time of the head is what counts', async () => {
+  it('may continue past the deadline; latency is then measured to the head', async () => {
     const endless: Behaviour = (socket) =>
       socket.once('data', () => socket.write(`${OK}content-type: text/html\r\n\r\n<html>`));
     const attempt = await probeBytes(endless, {}, { withinMs: 600 });
@@ -145,7 +145,12 @@ describe('the charset', () => {
     ],
     ['nothing, for UTF-8', 'text/html', Buffer.from('café'), 'café'],
     ['nothing, for anything else', 'text/html', Buffer.from('café', 'latin1'), 'café'],
-    ['a name that nobody knows', 'text/html; charset=klingon', Buffer.from('café'), 'café'],
+    [
+      'the content, if its name is unknown',
+      'text/html; charset=klingon',
+      Buffer.from('café'),
+      'café',
+    ],
   ])('comes from %s', async (_, type, content, text) => {
     const { failure } = await probeBytes(answer([`Content-Type: ${type}`], content), {
       assertions: [`body contains "${text}"`],

@@ -29,7 +29,7 @@ describe('digest authentication', () => {
     expect(answer).toContain('qop=auth, nc=00000001');
   });
 
-  it('is let in where curl is, with the same password', async () => {
+  it('authenticates exactly when curl does', async () => {
     const target = await using(startHttpTarget(digestServer('me', 'secret "word"')));
     const url = `${target.url}/a?b=c`;
     for (const [password, status] of [
@@ -45,7 +45,7 @@ describe('digest authentication', () => {
     }
   });
 
-  it('says so when the server asks for something else', async () => {
+  it('reports a challenge with another scheme', async () => {
     const target = await using(
       startHttpTarget((_, response) =>
         response.writeHead(401, { 'www-authenticate': 'Basic realm="x", Negotiate' }).end(),

@@ -14,7 +14,7 @@ const authority = makeAuthority();
 const identity = makeCertificate({ commonName: 'leaf', names: ['localhost'], issuer: authority });
 
 describe('an HTTP proxy', () => {
-  it('is asked for plain HTTP, and for a tunnel for TLS', async () => {
+  it('forwards plain HTTP, and tunnels TLS', async () => {
     const proxy = await using(startHttpProxy('me:pass:word'));
     const plain = await using(startHttpTarget());
     const secure = await using(startHttpTarget(undefined, { identity }));
@@ -32,7 +32,7 @@ describe('an HTTP proxy', () => {
     expect(JSON.stringify([first, second])).not.toContain('pass');
   });
 
-  it('that fails is never the target, and a target that it cannot reach is', async () => {
+  it('failure is an abstention, but an unreachable target is down', async () => {
     const proxy = await using(startHttpProxy('me:secret'));
     const url = `https://localhost:${await freePort()}/`;
     const at = (address: string) => probeAt({ url, http: { proxy: address } });
@@ -47,7 +47,7 @@ describe('an HTTP proxy', () => {
     expect(plain).toMatchObject({ outcome: 'abstain', failure: { class: 'client_error' } });
   });
 
-  it('is no way around the guard', async () => {
+  it('does not bypass the guard', async () => {
     const proxy = await using(startHttpProxy());
     const target = await using(startHttpTarget());
     const guard = createGuard({ allow: [`localhost`] });
@@ -57,7 +57,7 @@ describe('an HTTP proxy', () => {
     expect(proxy.connections).toBe(0);
   });
 
-  it('is written as an address, and its password is a secret', () => {
+  it('is configured as a URL, whose password becomes a secret', () => {
     const monitor = (proxy: string | object) =>
       completeMonitor({ name: 'x', url: 'http://a.test/', http: { proxy: proxy as string } });
     expect(monitor('http://me:secret@Proxy.test:3128/').check).toMatchObject({

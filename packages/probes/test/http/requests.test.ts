@@ -54,14 +54,14 @@ describe('a request', () => {
     expect(namesOf(second!)).not.toContain('host');
   });
 
-  it('says that there is no content where some could be', async () => {
+  it('declares an empty body for POST, PUT and PATCH', async () => {
     for (const method of ['POST', 'PUT', 'PATCH'] as const) {
       expect((await requestsOf({ method }))[0]?.headers['content-length']).toBe('0');
     }
     expect((await requestsOf({}))[0]?.headers).not.toHaveProperty('content-length');
   });
 
-  it('asks as a browser does: for a page, or for data', async () => {
+  it('sends browser-like Accept headers for pages and for data', async () => {
     const [page] = await requestsOf({});
     expect(page?.headers.accept).toMatch(/^text\/html,/);
     expect(page?.headers['accept-encoding']).toBe('gzip, deflate');
@@ -74,7 +74,7 @@ describe('a request', () => {
 });
 
 describe('redirects', () => {
-  it('take the password along to https on the same host', async () => {
+  it('keep the password on an upgrade to https on the same host', async () => {
     const secure = await using(
       startHttpTarget(
         ({ headers }, response) => response.writeHead(headers.authorization ? 200 : 401).end(),

@@ -1,11 +1,11 @@
-/** Which of a name's addresses is used, and what becomes of those that do not answer. */
+/** Address selection, and the handling of unreachable addresses. */
 import http from 'node:http';
 import { freePort, startFullTarget, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startDnsServer } from '../support/dns-server.ts';
 import { type Monitored, type Options, probeAt, using, wordFor } from '../support/probing.ts';
 
-/** Answers on one address of loopback, on a port that another may use on the others. */
+/** Listens on a single loopback address. */
 async function serveAt(address: string, port: number, status = 200): Promise<void> {
   const server = http.createServer((_, response) => response.writeHead(status).end('Welcome'));
   await new Promise<void>((resolve) => server.listen(port, address, resolve));
@@ -42,7 +42,7 @@ describe('a name with several addresses', () => {
     expect(attempt.warnings).toEqual([{ code: 'address_failed', detail }]);
   });
 
-  it('goes from one family to the other', async () => {
+  it('falls back to the other address family', async () => {
     const port = await freePort();
     await serveAt('::1', port);
     const attempt = await probeAt(shop(port), await named(['127.0.0.1', '::1']));
@@ -63,7 +63,7 @@ describe('a name with several addresses', () => {
     expect(attempt.warnings).toMatchObject([{ code: 'address_slow' }]);
   });
 
-  it('gives each its turn, however short the time', async () => {
+  it('tries each address, however short the timeout', async () => {
     const silent = await using(startFullTarget());
     await serveAt('::1', silent.port);
     const short = { withinMs: 400, ...(await named([silent.host, '::1'])) };
@@ -78,7 +78,7 @@ describe('a name with several addresses', () => {
     expect(attempt.response?.addresses).toEqual(['::1', '127.0.0.1']);
   });
 
-  it('is down when none answers, and says what became of each', async () => {
+  it('is down if none responds, and lists each failure', async () => {
     const port = await freePort();
     const attempt = await probeAt(shop(port), await named(['127.0.0.1', '::1']));
     expect(attempt.failure).toEqual({
@@ -128,7 +128,7 @@ describe('expect: down', () => {
     });
   });
 
-  it('takes silence for closed, and a name that is gone for a failure', async () => {
+  it('treats a timeout as closed, and NXDOMAIN as a failure', async () => {
     const silent = await using(startFullTarget());
     const { host, port } = silent;
     const closed = { type: 'tcp', host, port, expect: 'down' } as const;
@@ -140,7 +140,7 @@ describe('expect: down', () => {
     );
   });
 
-  it('is not asked anything else', async () => {
+  it('rejects assertions and HTTP checks', async () => {
     const target = await using(startHttpTarget());
     const closed = { type: 'tcp', host: 'localhost', port: target.port, expect: 'down' } as const;
     await expect(probeAt({ ...closed, assertions: ['latency < 1s'] })).rejects.toThrow(

@@ -19,9 +19,9 @@ export interface Reply {
   readonly truncated?: boolean;
   /** Instead of an answer. */
   readonly raw?: Buffer;
-  /** How long it takes; at once by default. */
+  /** Delay before the reply. Default: none. */
   readonly afterMs?: number;
-  /** The identifier of another question. */
+  /** Reply with the wrong query id. */
   readonly foreign?: boolean;
 }
 
@@ -93,7 +93,7 @@ export async function startDnsServer(respond: Responder): Promise<DnsServer> {
   };
 }
 
-/** The same port for both; another process may have the TCP one of a free UDP one. */
+/** Binds UDP and TCP to the same port, retrying if one is taken. */
 async function bindBoth(): Promise<{
   udp: ReturnType<typeof createSocket>;
   tcp: net.Server;

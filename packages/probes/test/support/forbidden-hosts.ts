@@ -191,7 +191,7 @@ export const HOST_ONLY = [
   'localhost',
 ];
 
-/** Every way we know to write an address that an agent may not touch. */
+/** All known spellings of forbidden addresses. */
 export const FORBIDDEN_HOSTS: readonly string[] = [
   ...loopbackSpellings(),
   ...['10.0.0.1', '172.16.0.1', '192.168.0.1', '169.254.169.254'].flatMap(spellings),

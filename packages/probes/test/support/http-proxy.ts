@@ -9,7 +9,7 @@ export interface HttpProxyServer extends Target {
   readonly seen: string[];
 }
 
-/** With `login` (`user:password`) it asks for that. */
+/** With `login` (`user:password`), it requires authentication. */
 export async function startHttpProxy(login?: string): Promise<HttpProxyServer> {
   const seen: string[] = [];
   const isKnown = ({ headers }: IncomingMessage): boolean =>

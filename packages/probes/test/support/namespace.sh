@@ -1,4 +1,4 @@
-# agent 10.9.0.2 -- 10.9.0.1 router 10.9.1.1 -- 10.9.1.2 target: in namespaces of their own, which go when this ends.
+# agent 10.9.0.2 -- 10.9.0.1 router 10.9.1.1 -- 10.9.1.2 target: in temporary network namespaces.
 set -e
 mount -t tmpfs tmpfs /run
 ip netns add router

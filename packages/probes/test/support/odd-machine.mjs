@@ -1,5 +1,5 @@
-// Runs in namespaces of its own, beside a web server on port 80 and a name server that knows `*.corp.test`
-// alone. Prints what each monitor of the JSON argument comes to.
+// Runs in separate namespaces, with a web server on port 80 and a name server for `*.corp.test`.
+// Prints the outcome of each monitor in the JSON argument.
 import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -40,7 +40,7 @@ for (const check of checks) {
     `${[outcome, failure?.class ?? warnings.map(({ code }) => code)].flat().join(' ')}\n`,
   );
 }
-// An error event without a listener gets its turn first.
+// Let any unhandled error event fire first.
 setImmediate(() => process.exit());
 
 /** gnutls-serv prints "done" once it listens. */

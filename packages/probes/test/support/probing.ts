@@ -1,4 +1,4 @@
-/** Short ways to probe something in a test. */
+/** Probe helpers for tests. */
 import {
   type CheckDefinition,
   completeMonitorWithSecrets,
@@ -14,13 +14,13 @@ const LOOPBACK_GUARD: Guard = createGuard({ allow: ['127.0.0.0/8', '::1'] });
 export type Monitored = Omit<MonitorInput, 'name'>;
 
 export interface Options extends Partial<Omit<ProbeContext, 'deadlineAt'>> {
-  /** The check's timeout; with `leftMs` a part of it. */
+  /** The check's timeout. */
   readonly withinMs?: number;
-  /** Until an answer is of no more use. */
+  /** Time until the job's deadline. */
   readonly leftMs?: number;
 }
 
-/** A check as a monitor's author would write it, not retried unless it says so. */
+/** Completes a monitor's input, without retries by default. */
 export function checkOf(monitored: Monitored): { check: CheckDefinition; secrets: Secrets } {
   const { monitor, secrets } = completeMonitorWithSecrets({
     name: 'test',
@@ -48,7 +48,7 @@ export async function attemptsAt(monitored: Monitored, options: Options = {}): P
   const { check, secrets } = checkOf(monitored);
   const { withinMs = 5_000 } = options;
   const timeoutMs = Math.min(check.timeoutMs, withinMs);
-  // Full jitter with a chance of 0: tests do not wait for a back-off.
+  // Zero jitter, so that tests do not wait for a backoff.
   return runCheck({ ...check, timeoutMs }, contextOf({ secrets, ...options }), () => 0);
 }
 
@@ -67,7 +67,7 @@ export async function using<T extends { close(): Promise<void> }>(
   return started;
 }
 
-/** What an attempt came to, in a word: its failure class, or `up`. */
+/** The attempt's failure class, or `up`. */
 export function wordFor(attempt: Attempt): string {
   return attempt.failure?.class ?? attempt.outcome;
 }

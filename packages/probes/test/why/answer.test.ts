@@ -1,4 +1,4 @@
-/** What a failed answer says of the reason, read from a real one. */
+/** Clues extracted from real failed responses. */
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { expect, test } from 'vitest';
 import { probeAt, using, type Monitored } from '../support/probing.ts';
@@ -54,23 +54,23 @@ test.each<[name: string, answer: Answer, fields: readonly string[] | undefined]>
     ['sql: Unhealthy'],
   ],
   ['problem details', { body: { title: 'Busy', status: 503 } }, ['title: Busy']],
-  ['only that it fails', { body: { status: 'error' } }, ['status: error']],
+  ['with only an overall status', { body: { status: 'error' } }, ['status: error']],
   [
     'with credentials',
     { body: { error: 'no postgres://app:s3cr3t@db/x, password=hunter22' } },
     ['error: no postgres://[secret]@db/x, password=[secret]'],
   ],
-  ['where all is well', { body: { db: 'ok', message: '' } }, undefined],
+  ['without problems', { body: { db: 'ok', message: '' } }, undefined],
   [
-    'where nothing is to be kept',
+    'with body capture off',
     { body: { db: 'down' }, monitored: { evidence: { captureBody: 'none' } } },
     undefined,
   ],
-])('a JSON answer, %s', async (_name, answer, fields) => {
+])('a JSON response, %s', async (_name, answer, fields) => {
   expect(await cluesOf(answer)).toEqual(fields && [['http_says', ...fields]]);
 });
 
-test('an error page says its title and first lines, as text', async () => {
+test('an error page yields its title and first lines as text', async () => {
   const body =
     '<!doctype html><head><title>502 Bad&nbsp;Gateway</title><style>p{}</style></head><body>' +
     '<script>alert(1)</script><h1>502 Bad Gateway</h1><p>No <b>backend</b> &lt;app-1&gt;</p>nginx';

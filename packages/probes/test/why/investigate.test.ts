@@ -17,11 +17,11 @@ const ns = (data: string, name = 'shop.example'): Answer => ({ type: 'NS', name,
 const a = (data: string, name = NAME): Answer => ({ type: 'A', name, ttl: 1, data });
 
 interface Zone {
-  /** What the parent says of the delegation, and the zone of itself. */
+  /** The NS replies of the parent and of the zone itself. */
   readonly parent?: Reply;
   readonly own?: Reply | null;
   readonly address?: Reply | null;
-  /** What the resolver says without validation. */
+  /** The resolver's reply without DNSSEC validation. */
   readonly unchecked?: Reply;
   /** Where the name servers are. */
   readonly servers?: string;
@@ -57,31 +57,31 @@ async function namesOf(zone: Zone, name = NAME) {
 const NXDOMAIN = { rcode: 3 };
 
 test.each<[what: string, zone: Zone, found: object]>([
-  ['a name that is there', {}, { authority: ['203.0.113.8'], parent_ns: ['ns1.shop.example'] }],
+  ['an existing name', {}, { authority: ['203.0.113.8'], parent_ns: ['ns1.shop.example'] }],
   [
     'a name that was deleted',
     { address: NXDOMAIN },
     { zone: ['shop.example'], authority: ['NXDOMAIN'] },
   ],
-  ['a domain that has ended', { parent: NXDOMAIN }, { zone: ['example'], authority: ['NXDOMAIN'] }],
+  ['an expired domain', { parent: NXDOMAIN }, { zone: ['example'], authority: ['NXDOMAIN'] }],
   ['servers that are silent', { address: null, own: null }, { authority: ['no answer'] }],
   [
-    'a delegation to others',
+    'a mismatched delegation',
     { own: { answers: [ns('NS.old.example')] } },
     { zone_ns: ['ns.old.example'] },
   ],
   [
-    'signatures that do not fit',
+    'invalid DNSSEC signatures',
     { unchecked: { answers: [a('203.0.113.8')] } },
     { unchecked: ['203.0.113.8'] },
   ],
   // They are not queried, so they are not reported as silent.
-  ['servers where no agent may look', { servers: '10.0.0.1' }, { authority: [], servers: [] }],
+  ['servers that the guard blocks', { servers: '10.0.0.1' }, { authority: [], servers: [] }],
 ])('%s', async (_what, zone, found) => {
   expect((await namesOf(zone)).values).toMatchObject(found);
 });
 
-test('names of private networks, and addresses, are not asked for', async () => {
+test('private names and addresses are not queried', async () => {
   for (const name of ['db', 'db.internal', '203.0.113.8', 'localhost']) {
     expect(await namesOf({}, name)).toEqual({ values: null, questions: [] });
   }

@@ -1,7 +1,7 @@
 /** The clients that a service had in the last hour: only a share of them may be banned. */
 import type { ClientLoad } from '@trustmonitor/alerting';
 
-const KEPT_MS = 3_600_000;
+const RETENTION_MS = 3_600_000;
 const MAX_CLIENTS = 100_000;
 
 export class Audience {
@@ -9,7 +9,7 @@ export class Audience {
 
   note(clients: readonly ClientLoad[], nowMs: number): void {
     for (const [name, { seenAtMs }] of this.#clients) {
-      if (nowMs - seenAtMs > KEPT_MS) this.#clients.delete(name);
+      if (nowMs - seenAtMs > RETENTION_MS) this.#clients.delete(name);
     }
     for (const { name, network } of clients) {
       const known = this.#clients.get(name);
@@ -19,7 +19,7 @@ export class Audience {
     }
   }
 
-  /** Returns a function that books a ban of an address or network, and says whether there was room for it. */
+  /** Returns a function that reserves quota for a ban of an address or network; false if none is left. */
   quota(percent: number, banned: ReadonlySet<string>): (name: string) => boolean {
     let room = Math.floor((this.#clients.size * percent) / 100);
     const sizes = new Map<string, number>();

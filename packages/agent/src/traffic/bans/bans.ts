@@ -1,5 +1,5 @@
 /**
- * Floods -> bans -> the ban helper, and news for the coordinator.
+ * Turns floods into bans, sends them to the ban helper, and reports them to the coordinator.
  *
  *     none -- floods, is not protected, and the quota has room ----------------> open
  *     open -- its time is over ------------------------------------------------> expired: the next is longer
@@ -42,7 +42,7 @@ export interface BansOptions {
 
 interface Service extends BanSettings {
   readonly audience: Audience;
-  /** Who floods and is not banned, and why: logged once. */
+  /** Flooding clients that are exempt, with the reason, so that each is logged once. */
   spared: ReadonlyMap<string, string>;
 }
 
@@ -55,8 +55,8 @@ export class Bans {
   readonly #file: StateFile<Ledger>;
   readonly #ledger: Ledger;
   readonly #services = new Map<string, Service>();
-  /** The last answer of each helper: an error, or null. */
-  readonly #answers = new Map<string, string | null>();
+  /** The last response of each helper: an error, or null. */
+  readonly #helperErrors = new Map<string, string | null>();
   /** Every entry is reported again after a restart; the coordinator knows it by its id. */
   readonly #reported = new WeakMap<Entry, string>();
   readonly #changed = new Map<string, TrafficBan>();
@@ -83,7 +83,7 @@ export class Bans {
     return new Bans(options, file, (await file.read()) ?? { entries: [], protect: null });
   }
 
-  /** Decides on the floods of a service; `enforce` carries it out. */
+  /** Decides which floods of a service to ban; `enforce` applies the bans. */
   async consider(service: string, sighting: Sighting, privacy: Privacy): Promise<void> {
     const { clock, crawlers, log } = this.#options;
     const settings = this.#services.get(service);
@@ -111,14 +111,14 @@ export class Bans {
     );
     const spared = new Map<string, string>();
     let room = MAX_BLOCKS - this.#ledger.entries.filter((entry) => isOpen(entry, nowMs)).length;
-    let book: ((name: string) => boolean) | undefined;
+    let reserve: ((name: string) => boolean) | undefined;
     for (const { flood, name, asCrawler } of suspects) {
-      book ??= audience.quota(maxClientsPercent, banned);
+      reserve ??= audience.quota(maxClientsPercent, banned);
       const why =
         this.#whySpared(name, last.get(name), nowMs) ??
         asCrawler ??
         (room > 0 ? null : `${MAX_BLOCKS} bans are open already`) ??
-        (book(name) ? null : `more than ${maxClientsPercent} % of all clients would be banned`);
+        (reserve(name) ? null : `more than ${maxClientsPercent} % of all clients would be banned`);
       if (why === null) {
         const about = {
           service,
@@ -164,14 +164,14 @@ export class Bans {
       this.#protection = protectionOf(this.#options.sources, protect);
       this.#lift(({ name }) => this.#protection(name) !== null);
     }
-    const asked = new Set(lift);
-    this.#lift(({ ban }) => asked.has(ban.id));
-    // What no helper holds is confirmed at once, such as a ban from a ledger that was lost.
-    for (const { ban, isHeld } of ledger.entries) if (isHeld) asked.delete(ban.id);
-    for (const id of asked) this.#lifted.add(id);
+    const requested = new Set(lift);
+    this.#lift(({ ban }) => requested.has(ban.id));
+    // A ban that no helper holds, such as one from a lost ledger, is confirmed as lifted at once.
+    for (const { ban, isHeld } of ledger.entries) if (isHeld) requested.delete(ban.id);
+    for (const id of requested) this.#lifted.add(id);
   }
 
-  /** What the coordinator does not know yet; null if this agent does not ban. */
+  /** Changes not yet reported; null if this agent does not ban. */
   takeNews(): BanNews | null {
     if (this.#isOff) return null;
     const changed = [...this.#changed.values()].slice(-MAX_REPORTED_BANS);
@@ -226,10 +226,10 @@ export class Bans {
     log.warn({ ...ban, client: name }, dryRun ? 'dry run: would ban a client' : 'banning a client');
   }
 
-  #lift(isMeant: (entry: Entry) => boolean): void {
+  #lift(matches: (entry: Entry) => boolean): void {
     const { clock, log } = this.#options;
     for (const entry of this.#ledger.entries) {
-      if (!isOpen(entry, clock.now()) || !isMeant(entry)) continue;
+      if (!isOpen(entry, clock.now()) || !matches(entry)) continue;
       entry.liftedAtMs = clock.now();
       log.info({ id: entry.ban.id, client: entry.name }, 'lifting a ban');
     }
@@ -245,10 +245,10 @@ export class Bans {
       seconds: entry.ban.until === null ? null : Math.ceil((endOf(entry) - nowMs) / 1_000),
     }));
     const error = await sendBlocks(helper, blocks);
-    if (error !== this.#answers.get(helper)) {
+    if (error !== this.#helperErrors.get(helper)) {
       if (error === null) log.info({ helper }, 'the ban helper is ready');
       else log.error({ helper }, error);
-      this.#answers.set(helper, error);
+      this.#helperErrors.set(helper, error);
     }
     for (const entry of own) {
       if (open.has(entry)) {

@@ -17,7 +17,7 @@ const DOMAINS = [
   'crawl.yahoo.net',
 ];
 const TIMEOUT_MS = 2_000;
-const KEPT_MS = 600_000;
+const CACHE_MS = 600_000;
 
 export const claimsToCrawl = (userAgent: string | null): boolean =>
   userAgent !== null && USER_AGENTS.test(userAgent);
@@ -35,7 +35,7 @@ export class Crawlers {
   }
 
   async verify(address: string, nowMs: number): Promise<CrawlerVerdict> {
-    if (nowMs - this.#clearedAtMs > KEPT_MS) {
+    if (nowMs - this.#clearedAtMs > CACHE_MS) {
       this.#known.clear();
       this.#clearedAtMs = nowMs;
     }

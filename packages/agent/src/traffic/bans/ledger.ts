@@ -1,4 +1,4 @@
-/** The bans of this agent on disk. Ended ones stay for as long as they make the next one longer. */
+/** The agent's bans on disk. Ended bans are kept while they count towards escalation. */
 import { join } from 'node:path';
 import { FLOOD_ESCALATION } from '@trustmonitor/alerting';
 import { Nullable, Strict, TrafficBan, parserOf } from '@trustmonitor/protocol';

@@ -1,4 +1,4 @@
-/** Who is never banned. A network is protected if any address in it is. */
+/** Clients that are never banned. A network is protected if any address in it is. */
 import { interfaceAddresses } from '../../vitals/addresses.ts';
 import type { Client } from '../floods/window.ts';
 import type { LogSource } from '../settings.ts';
@@ -8,7 +8,7 @@ import { PRIVATE_RANGES, overlaps, rangeOf, rangesOf } from './ranges.ts';
 /** Why an address or network is protected; null if it is not. */
 export type Protection = (name: string) => string | null;
 
-/** Lists of all sources count for each: a ban closes the ports that they share. */
+/** The lists of all sources apply to each, because a ban closes shared ports. */
 export function protectionOf(sources: readonly LogSource[], fleet: readonly string[]): Protection {
   const lists = [
     ['it is on the allow list', rangesOf(sources.flatMap(({ ban }) => ban?.allow ?? []))],
@@ -23,10 +23,10 @@ export function protectionOf(sources: readonly LogSource[], fleet: readonly stri
   };
 }
 
-/** Of one network. */
+/** Per network. */
 const MAX_LOOKUPS = 4;
 
-/** The same for search engines. In doubt there is no ban. */
+/** Protects search engines, including those that cannot be verified right now. */
 export async function crawlerProtection(
   name: string,
   clients: readonly Client[],

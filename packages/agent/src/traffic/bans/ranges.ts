@@ -4,7 +4,7 @@ import ipaddr from 'ipaddr.js';
 
 export type Range = readonly [address: ipaddr.IPv4 | ipaddr.IPv6, bits: number];
 
-/** Null for what is neither an address nor a network in CIDR notation. */
+/** Null unless the text is an address or a CIDR network. */
 export function rangeOf(text: string): Range | null {
   const [, host = '', prefix] = /^([^/%]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
   if (isIP(host) === 0 || !ipaddr.isValid(host)) return null;

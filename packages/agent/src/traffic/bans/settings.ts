@@ -17,7 +17,7 @@ export interface BanSettings {
   readonly helper: string | null;
   readonly allow: readonly string[];
   readonly maxClientsPercent: number;
-  /** Of one address in a minute. */
+  /** Per address and minute. */
   readonly minRequests: number;
 }
 

@@ -1,4 +1,4 @@
-/** The baselines on disk, so that a restart neither blinds the agent nor makes a running flood usual. */
+/** Baselines are saved so that a restart neither loses them nor learns an ongoing flood as normal. */
 import { join } from 'node:path';
 import type { FloodBaseline } from '@trustmonitor/alerting';
 import { Count, Strict, parserOf } from '@trustmonitor/protocol';

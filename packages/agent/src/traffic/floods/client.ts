@@ -1,18 +1,18 @@
-/** Who made a request, behind the proxies that its operator trusts. */
+/** Finds a request's client address behind trusted proxies. */
 import { BlockList, isIP } from 'node:net';
 
 export type ClientOf = (address: string | null, forwardedFor: string | null) => string | null;
 
 /**
- * The last address that no trusted proxy has: what stands before it in `X-Forwarded-For` anybody can write.
- * Throws for what is neither an address nor a network.
+ * Picks the last untrusted address, since earlier `X-Forwarded-For` entries can be forged. Throws
+ * if a proxy is not an address or network.
  */
 export function clientReader(trustedProxies: readonly string[]): ClientOf {
   const trusted = new BlockList();
   for (const written of trustedProxies) {
     const [address = '', bits] = written.split('/');
     const family = familyOf(address);
-    if (family === null) throw new Error(`${written} is no address or network`);
+    if (family === null) throw new Error(`${written} is not an address or network`);
     if (bits === undefined) trusted.addAddress(address, family);
     else trusted.addSubnet(address, Number(bits), family);
   }

@@ -1,4 +1,4 @@
-/** Finds the floods of one service while its log is read, and learns what is usual. */
+/** Detects the floods of one service, and learns its baseline. */
 import {
   NO_BASELINE,
   judgeMinute,

@@ -23,11 +23,11 @@ interface Step {
 }
 
 const STEPS = 6;
-/** In a step. A flood from more clients shows in the total. */
+/** Per step. A flood from more clients still shows in the total. */
 const MAX_CLIENTS = 50_000;
 const MAX_PATHS = 1_000;
 const MAX_PATH_CHARS = 60;
-/** For a client in a step. Beyond it the user agent of probes is a disguise. */
+/** Per client and step. Beyond this, the probe user agent is assumed to be forged. */
 const FREE_PROBES = 1_000;
 /** 499 is nginx's code for a client that gave up waiting. */
 const isRejected = (status: number): boolean => status >= 400 && status < 499;
@@ -85,7 +85,7 @@ export class RequestWindow {
       .map(([path]) => path);
   }
 
-  /** Null for what is older than the window. Logs of one service are not read in order of time. */
+  /** Null if older than the window: a service's logs are not read in time order. */
   #step(at: number): Step | null {
     const known = this.#steps.findLast((step) => step.at === at);
     if (known !== undefined) return known;
@@ -97,7 +97,7 @@ export class RequestWindow {
   }
 }
 
-/** Null for what is not an address, and when the step is full. */
+/** Null for an invalid address, or if the step is full. */
 function countOf({ clients }: Step, address: string): Count | null {
   if (isIP(address) === 0) return null;
   const key = clientName(address);

@@ -1,4 +1,4 @@
-/** A flood in one sentence, with as much about addresses and paths as the operator allows. */
+/** Describes a flood in one sentence, within the privacy settings. */
 import { createHmac } from 'node:crypto';
 import type { Flood } from '@trustmonitor/alerting';
 import { cleanText as visibleText } from '@trustmonitor/protocol';
@@ -25,7 +25,7 @@ export function shownName(name: string | null, { addresses, key }: Privacy): str
   return createHmac('sha256', key).update(name).digest('hex').slice(0, HASH_CHARS);
 }
 
-/** Of the largest flood; null if there is none. */
+/** Describes the largest flood; null if there is none. */
 export function sightingWords(sighting: Sighting, privacy: Privacy): string | null {
   const [largest, ...others] = sighting.floods;
   if (largest === undefined) return null;

@@ -1,10 +1,10 @@
 /**
  * Follows one log through rotation, truncation and restarts, so that each line is counted once:
  *
- *     renamed         the old file is read until nobody has written to it for a while; the new one at once
- *     emptied         what was not read yet is in the copy that rotation made; then from the beginning
- *     restarted       the position is looked for by the file's first bytes, in the log and in what rotation
- *                     made of it; files that came after that one are read whole
+ *     renamed         the old file is read until it has been idle for a while; the new one at once
+ *     truncated       unread lines come from the rotated copy, then the log is read from the start
+ *     restarted       the position is found by the file's first bytes, in the log or its rotated
+ *                     files; newer files are read in full
  *     never seen      followed from its end: the past is not counted
  */
 import { stat } from 'node:fs/promises';
@@ -12,13 +12,13 @@ import type { Logger } from 'pino';
 import { fileAt, findPosition, rotatedOf } from './rotated.ts';
 import { Tail, type Position } from './tail.ts';
 
-/** A proxy's workers write to the old file until each has heard of the new one. */
+/** A proxy's workers write to the old file until each has reopened the log. */
 const LINGER_MS = 60_000;
 const BUFFER_BYTES = 256 * 1_024;
 
 export interface FollowerOptions {
   readonly path: string;
-  /** Where the last run left it; null for a log that was never read. */
+  /** From the previous run; null for a log that was never read. */
   readonly positions: readonly Position[] | null;
   /** Whole lines; null for one that is too long to be a request. */
   readonly onLines: (text: string | null) => void;
@@ -28,18 +28,18 @@ export interface FollowerOptions {
 export class Follower {
   readonly #options: FollowerOptions;
   readonly #buffer = Buffer.alloc(BUFFER_BYTES);
-  /** The log itself is the last; before it those that it was. */
+  /** Rotated files first, the current log last. */
   #tails: Tail[] = [];
-  /** When each was last written to, by the time of this process. */
+  /** When each file last grew, by the monotonic clock. */
   readonly #changedAt = new Map<Tail, number>();
-  /** Positions whose file is not found yet: those of the last run, until the first poll. */
-  #left: readonly Position[];
+  /** The previous run's positions, until the first poll locates their files. */
+  #saved: readonly Position[];
   #isNew: boolean;
   #problem: string | null = null;
 
   constructor(options: FollowerOptions) {
     this.#options = options;
-    this.#left = options.positions ?? [];
+    this.#saved = options.positions ?? [];
     this.#isNew = options.positions === null;
   }
 
@@ -47,24 +47,24 @@ export class Follower {
     return this.#options.path;
   }
 
-  /** Where it stands: what `onLines` was given lies before it, and nothing else. Null before it is read. */
+  /** Just after the last line passed to `onLines`. Null before the first read. */
   get positions(): readonly Position[] | null {
     if (this.#isNew) return null;
-    return [...this.#left, ...this.#tails.map(({ position }) => position)];
+    return [...this.#saved, ...this.#tails.map(({ position }) => position)];
   }
 
-  /** Whether the log is there and can be read. */
+  /** Whether the log exists and is readable. */
   get isReading(): boolean {
     return this.#tails.length > 0 && this.#problem === null;
   }
 
-  /** Reads what was written since the last time, for as long as it may. False where there is more. */
-  async poll(mayGoOn: () => boolean): Promise<boolean> {
+  /** Reads new lines while `shouldContinue` allows. False if more remain. */
+  async poll(shouldContinue: () => boolean): Promise<boolean> {
     try {
-      if (this.#left.length > 0) await this.#resume(this.#left);
+      if (this.#saved.length > 0) await this.#resume(this.#saved);
       await this.#openNew();
       for (const tail of this.#tails) {
-        if (!(await this.#drain(tail, mayGoOn))) return false;
+        if (!(await this.#drain(tail, shouldContinue))) return false;
       }
       await this.#closeOld();
       this.#report(null);
@@ -78,12 +78,12 @@ export class Follower {
     for (const tail of this.#tails.splice(0)) await tail.close();
   }
 
-  /** Finds where the positions are now, and reads what came after them. */
+  /** Locates the saved positions, and opens their files and all newer ones. */
   async #resume(positions: readonly Position[]): Promise<void> {
     const { path, log } = this.#options;
-    const own = await fileAt(path);
+    const current = await fileAt(path);
     const rotated = await rotatedOf(path);
-    const files = own === null ? rotated : [own, ...rotated];
+    const files = current === null ? rotated : [current, ...rotated];
     const found = new Map<string, Position>();
     for (const position of positions) {
       const file = await findPosition(files, position);
@@ -95,17 +95,17 @@ export class Follower {
     for (const file of isOnlyOwn || first < 0 ? [] : rotated.slice(first)) {
       await this.#open(file.path, found.get(file.path) ?? 'start');
     }
-    const ownPosition = found.get(path);
-    if (ownPosition !== undefined) await this.#open(path, ownPosition);
-    this.#left = [];
+    const currentPosition = found.get(path);
+    if (currentPosition !== undefined) await this.#open(path, currentPosition);
+    this.#saved = [];
   }
 
-  /** The log's name can be that of another file than before. */
+  /** After rotation, the path refers to a different file. */
   async #openNew(): Promise<void> {
     const { path } = this.#options;
     const inode = await inodeAt(path);
     if (inode === null) {
-      // Between two files, or not there yet: then all that comes is new.
+      // Mid-rotation or not created yet: the next file is read from its start.
       this.#isNew = false;
       if (this.#tails.length === 0) throw new Error('there is no such file');
       return;
@@ -122,20 +122,20 @@ export class Follower {
     return tail;
   }
 
-  /** False where there is more to read. */
-  async #drain(tail: Tail, mayGoOn: () => boolean): Promise<boolean> {
-    while (mayGoOn()) {
+  /** False if more remains to be read. */
+  async #drain(tail: Tail, shouldContinue: () => boolean): Promise<boolean> {
+    while (shouldContinue()) {
       const { offset } = tail.position;
       const progress = await tail.read(this.#buffer, this.#options.onLines);
       if (tail.position.offset > offset) this.#changedAt.set(tail, performance.now());
-      if (progress === 'changed') await this.#startAgain(tail);
+      if (progress === 'changed') await this.#reopen(tail);
       if (progress !== 'more') return progress === 'end';
     }
     return false;
   }
 
-  /** The file was emptied: what was not read yet is in a copy, or gone. */
-  async #startAgain(tail: Tail): Promise<void> {
+  /** After truncation, unread lines are in a rotated copy, or lost. */
+  async #reopen(tail: Tail): Promise<void> {
     const { path } = this.#options;
     this.#tails = this.#tails.filter((other) => other !== tail);
     this.#changedAt.delete(tail);
@@ -157,7 +157,7 @@ export class Follower {
     }
   }
 
-  /** Says once what keeps the log from being read, and once that nothing does any more. */
+  /** Logs only changes. */
   #report(problem: string | null): void {
     const { path, log } = this.#options;
     if (problem === this.#problem) return;

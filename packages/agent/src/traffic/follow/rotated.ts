@@ -1,4 +1,4 @@
-/** Where the content of a log went: the file itself, or one beside it that rotation has made. */
+/** Finds the rotated files of a log. */
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { holds, type Position } from './tail.ts';
@@ -9,19 +9,19 @@ export interface LogFile {
   readonly bytes: number;
 }
 
-/** Packed before it was read: its lines are not looked at. */
-const PACKED = /\.(gz|bz2|xz|zst|lz4|zip)$/;
+/** Compressed files are skipped, even if they have unread lines. */
+const COMPRESSED = /\.(gz|bz2|xz|zst|lz4|zip)$/;
 
-/** Files that rotation made of this log (`access.log.1`, `access.log-20261221`), the oldest first. */
+/** Such as `access.log.1` or `access.log-20261221`, oldest first. */
 export async function rotatedOf(log: string): Promise<LogFile[]> {
   const folder = dirname(log);
   const name = basename(log);
   const stem = name.replace(/\.log$/, '');
   const names = await readdir(folder).catch(() => []);
   const isRotated = (other: string): boolean => {
-    if (PACKED.test(other)) return false;
+    if (COMPRESSED.test(other)) return false;
     if (other.startsWith(name)) return /^[.-]\d/.test(other.slice(name.length));
-    // Caddy and others put the time before the ending: `access-2026-12-21T07-00-00.000.log`.
+    // Caddy and others put the time before the extension: `access-2026-12-21T07-00-00.000.log`.
     return other.startsWith(stem) && /^-\d{4}/.test(other.slice(stem.length));
   };
   const files = await Promise.all(names.filter(isRotated).map((one) => fileAt(join(folder, one))));
@@ -30,7 +30,7 @@ export async function rotatedOf(log: string): Promise<LogFile[]> {
     .toSorted((a, b) => a.changedMs - b.changedMs || (a.path < b.path ? 1 : -1));
 }
 
-/** Null for what is not there, or no file. */
+/** Null if the path is missing or not a regular file. */
 export async function fileAt(path: string): Promise<LogFile | null> {
   try {
     const found = await stat(path);

@@ -1,6 +1,6 @@
 /**
- * One log file, read from where it was left. A file is known by its first bytes: an inode is used again, and
- * a name goes to another file. So a position holds wherever the file went, and only there.
+ * Reads one log file from a saved position. Files are identified by their first bytes, because
+ * inodes and names are reused.
  */
 import { createHash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
@@ -15,12 +15,12 @@ export interface Position {
   readonly headBytes: number;
 }
 
-/** `changed`: what was read from is not there any more, as the file was emptied in place. */
+/** `changed`: the file was truncated in place. */
 export type Progress = 'more' | 'end' | 'changed';
 
-/** The first lines: they have a time, so that no two files begin alike. */
+/** Enough to include a timestamp, so that no two files start alike. */
 const HEAD_BYTES = 1_024;
-/** Where the last line of a file is looked for that is followed from its end. */
+/** How far back to search for the last line when starting at the end. */
 const LAST_LINE_BYTES = 65_536;
 const NEWLINE = 0x0a;
 
@@ -35,7 +35,6 @@ export class Tail {
     this.#position = position;
   }
 
-  /** From its beginning, from its end, or from where it was left. */
   static async open(path: string, from: 'start' | 'end' | Position): Promise<Tail> {
     const handle = await open(path, 'r');
     try {
@@ -60,8 +59,8 @@ export class Tail {
   }
 
   /**
-   * Reads on, at most what `buffer` holds, and gives whole lines to `onLines`. The position moves in the
-   * same step, so that both can be noted together at any time. A line that is longer than the buffer is null.
+   * Reads up to one buffer and passes whole lines to `onLines`, or null for a line longer than the
+   * buffer. The position advances synchronously, so it always matches the lines delivered.
    */
   async read(buffer: Buffer, onLines: (text: string | null) => void): Promise<Progress> {
     const { offset } = this.#position;
@@ -70,7 +69,7 @@ export class Tail {
       const { size } = await this.#handle.stat();
       return size < offset ? 'changed' : 'end';
     }
-    // After reading: a file that was emptied meanwhile may have grown beyond the offset again.
+    // Checked after reading: a truncated file may have grown past the offset again.
     if (!(await hasHead(this.#handle, this.#position))) return 'changed';
     const lineEnd = buffer.lastIndexOf(NEWLINE, bytesRead - 1) + 1;
     const isFull = bytesRead === buffer.length;
@@ -104,7 +103,7 @@ export class Tail {
   }
 }
 
-/** Whether the position is one in this file. */
+/** Whether the position belongs to this file. */
 export async function holds(path: string, position: Position): Promise<boolean> {
   let handle: FileHandle;
   try {

@@ -3,9 +3,9 @@
  *
  *     [host] address ident user [time] "request" status bytes "referer" "agent" ...
  *
- * What follows is each operator's own. A latency is found there as `rt=0.012`, `request_time=0.012`, `12ms`
- * (Traefik) or a number with a decimal point in seconds (nginx's `$request_time`). A whole number could be
- * Apache's microseconds or seconds, so the settings have to say which.
+ * Further fields are custom. Latency is recognised as `rt=0.012`, `request_time=0.012`, `12ms`
+ * (Traefik) or decimal seconds (nginx's `$request_time`). An integer could be Apache's microseconds
+ * or seconds, so its unit must be configured.
  */
 import { durationOf, rememberingTime, type DurationUnit } from './time.ts';
 import { pathOf, type LineReader, type LoggedRequest } from './request.ts';
@@ -14,7 +14,7 @@ const NAMED_LATENCY = ['rt', 'request_time', 'duration'] as const;
 const SECONDS = /^\d+\.\d+$/;
 const WHOLE = /^\d+$/;
 
-/** `unit`: of a whole number after the line's usual fields; null where the settings name none. */
+/** `unit`: the unit of an integer latency; null if not configured. */
 export function commonReader(unit: DurationUnit | null): LineReader {
   const timeOf = rememberingTime();
   return (line) => {
@@ -98,7 +98,7 @@ function latencyIn({ after, unit }: Parts): number | null {
     const value = named(after, name);
     if (value !== null) return durationOf(value, 's');
   }
-  // The last one is it, as these are added to the end of a line.
+  // Search backwards: latency is usually appended to the line.
   for (let i = after.length - 1; i >= 0; i -= 1) {
     const word = after[i] ?? '';
     if (word.endsWith('ms')) return durationOf(word, 'ms');
@@ -116,7 +116,7 @@ function named(words: readonly string[], name: string): string | null {
 const unquoted = (text: string): string =>
   text.startsWith('"') && text.endsWith('"') ? text.slice(1, -1) : text;
 
-/** Where the text that began at `from` ends: a quote in it stands behind a backslash. */
+/** Index of the next unescaped quote. */
 function closingQuote(line: string, from: number): number {
   let at = line.indexOf('"', from);
   while (at > 0 && isEscaped(line, at)) at = line.indexOf('"', at + 1);
@@ -129,7 +129,7 @@ function isEscaped(line: string, at: number): boolean {
   return slashes % 2 === 1;
 }
 
-/** Words, and texts in quotes without them. */
+/** Splits into words and quoted strings, without their quotes. */
 function tokensOf(line: string, from: number): string[] {
   const tokens: string[] = [];
   let at = from;

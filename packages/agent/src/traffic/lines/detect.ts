@@ -1,4 +1,4 @@
-/** Reads lines of any known format, each by what it looks like: a log may change its format as it goes. */
+/** Detects the format line by line, since a log's format may change. */
 import { commonReader } from './common.ts';
 import { jsonReader, type JsonNames } from './json.ts';
 import type { LineReader } from './request.ts';
@@ -10,7 +10,7 @@ export function lineReader(names: JsonNames = {}): LineReader {
     if (line.startsWith('{')) return readJson(line);
     const request = readCommon(line);
     if (request !== null) return request;
-    // Syslog puts its own words before what HAProxy and others send it.
+    // Syslog adds a prefix to lines from HAProxy and others.
     const start = line.indexOf(': {');
     return start < 0 ? null : readJson(line.slice(start + 2));
   };

@@ -1,39 +1,39 @@
 /**
- * Access logs as JSON, one object a line. Caddy and Traefik have names of their own; those of nginx, Envoy
- * and HAProxy are the operator's, who mostly takes the variables' names or those of the documentation. So each
- * fact is looked for under the names in use, and the settings can name another.
+ * Access logs as JSON lines. Caddy and Traefik have fixed field names; those of nginx, Envoy and
+ * HAProxy are configurable. Each field is looked up under its common names, unless the settings
+ * name one.
  */
 import { durationOf, rememberingTime, type DurationUnit } from './time.ts';
 import { pathOf, type LineReader, type LoggedRequest } from './request.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** Where a fact is: keys from the outside in. */
-type Place = readonly string[];
+/** Keys of a nested field, outermost first. */
+type KeyPath = readonly string[];
 
-const placesOf = (names: string): Place[] => names.split(' ').map((name) => name.split('.'));
+const keyPaths = (names: string): KeyPath[] => names.split(' ').map((name) => name.split('.'));
 
-/** The first that is there counts. */
-const STATUS = placesOf(
+/** The first match wins. */
+const STATUS = keyPaths(
   'status status_code response_code DownstreamStatus http_status response.status_code ST',
 );
 /** When a request ended. */
-const ENDED = placesOf('ts time_iso8601 msec @timestamp time_local timestamp time datetime');
+const ENDED = keyPaths('ts time_iso8601 msec @timestamp time_local timestamp time datetime');
 /** When it began; the latency is added. */
-const BEGAN = placesOf('start_time request_date StartUTC StartLocal date');
-const ADDRESS = placesOf(
+const BEGAN = keyPaths('start_time request_date StartUTC StartLocal date');
+const ADDRESS = keyPaths(
   'request.client_ip request.remote_ip remote_addr client_ip ClientHost remote_ip client_addr ' +
     'downstream_remote_address client.ip clientip remote_address',
 );
-const FORWARDED = placesOf('http_x_forwarded_for x_forwarded_for request_X-Forwarded-For');
-const USER_AGENT = placesOf(
+const FORWARDED = keyPaths('http_x_forwarded_for x_forwarded_for request_X-Forwarded-For');
+const USER_AGENT = keyPaths(
   'http_user_agent user_agent request.headers.User-Agent request_User-Agent userAgent agent',
 );
-const PATH = placesOf(
+const PATH = keyPaths(
   'request.uri request_uri RequestPath path uri url request_line request request.path',
 );
 /** `duration` is in seconds for Caddy, and in milliseconds for Envoy: see `unitOf`. */
-const DURATION: readonly (readonly [Place, DurationUnit | null])[] = [
+const DURATION: readonly (readonly [KeyPath, DurationUnit | null])[] = [
   [['request_time'], 's'],
   [['duration'], null],
   [['Duration'], 'ns'],
@@ -49,7 +49,7 @@ const DURATION: readonly (readonly [Place, DurationUnit | null])[] = [
   [['Tt'], 'ms'],
 ];
 
-/** Names that the settings give: they count before the known ones. */
+/** Configured field names, which override the common ones. */
 export interface JsonNames {
   readonly status?: string | undefined;
   readonly time?: string | undefined;
@@ -59,16 +59,16 @@ export interface JsonNames {
   readonly path?: string | undefined;
 }
 
-/** Where the facts are in lines like the one that it was made from. */
+/** Field locations, detected from one line. */
 interface Layout {
-  readonly status: Place;
-  readonly ended: Place | null;
-  readonly began: Place | null;
-  readonly duration: readonly [Place, DurationUnit] | null;
-  readonly address: Place | null;
-  readonly forwarded: Place | null;
-  readonly path: Place | null;
-  readonly userAgent: Place | null;
+  readonly status: KeyPath;
+  readonly ended: KeyPath | null;
+  readonly began: KeyPath | null;
+  readonly duration: readonly [KeyPath, DurationUnit] | null;
+  readonly address: KeyPath | null;
+  readonly forwarded: KeyPath | null;
+  readonly path: KeyPath | null;
+  readonly userAgent: KeyPath | null;
 }
 
 export function jsonReader(names: JsonNames = {}): LineReader {
@@ -77,7 +77,7 @@ export function jsonReader(names: JsonNames = {}): LineReader {
   return (line) => {
     const json = parse(line);
     if (json === null) return null;
-    // Lines of one log are alike, so what was found in one is looked at first in the next.
+    // Reuse the previous line's layout while it still matches.
     if (layout === null || statusIn(json, layout) === null) layout = layoutOf(json, names);
     const status = layout === null ? null : statusIn(json, layout);
     return layout === null || status === null ? null : requestOf(json, { layout, status, timeOf });
@@ -94,15 +94,16 @@ function parse(line: string): Json | null {
 }
 
 function layoutOf(json: Json, names: JsonNames): Layout | null {
-  const find = (name: string | undefined, places: readonly Place[]): Place | null =>
-    (name === undefined ? places : [name.split('.')]).find((place) => isThere(json, place)) ?? null;
+  const find = (name: string | undefined, candidates: readonly KeyPath[]): KeyPath | null =>
+    (name === undefined ? candidates : [name.split('.')]).find((keys) => hasValue(json, keys)) ??
+    null;
   const status = find(names.status, STATUS);
   if (status === null) return null;
   return {
     status,
     ended: find(names.time, ENDED),
     began: names.time === undefined ? find(undefined, BEGAN) : null,
-    duration: durationPlace(json, names),
+    duration: durationField(json, names),
     address: find(names.address, ADDRESS),
     forwarded: find(undefined, FORWARDED),
     path: find(names.path, PATH),
@@ -110,25 +111,25 @@ function layoutOf(json: Json, names: JsonNames): Layout | null {
   };
 }
 
-function durationPlace(json: Json, { duration, unit }: JsonNames): Layout['duration'] {
+function durationField(json: Json, { duration, unit }: JsonNames): Layout['duration'] {
   if (duration !== undefined) return [duration.split('.'), unit ?? 's'];
-  const found = DURATION.find(([place]) => isThere(json, place));
+  const found = DURATION.find(([keys]) => hasValue(json, keys));
   return found === undefined ? null : [found[0], unit ?? found[1] ?? unitOf(json)];
 }
 
-/** Who has `response_code` is Envoy. */
+/** `response_code` identifies Envoy. */
 const unitOf = (json: Json): DurationUnit => (json['response_code'] === undefined ? 's' : 'ms');
 
-const isThere = (json: Json, place: Place): boolean => {
-  const value = valueAt(json, place);
+const hasValue = (json: Json, keys: KeyPath): boolean => {
+  const value = valueAt(json, keys);
   return (
     value !== undefined && value !== null && (typeof value !== 'object' || Array.isArray(value))
   );
 };
 
-function valueAt(json: Json, place: Place): unknown {
+function valueAt(json: Json, keys: KeyPath): unknown {
   let value: unknown = json;
-  for (const key of place) {
+  for (const key of keys) {
     if (typeof value !== 'object' || value === null) return undefined;
     value = (value as Json)[key];
   }
@@ -138,7 +139,7 @@ function valueAt(json: Json, place: Place): unknown {
 function statusIn(json: Json, layout: Layout): number | null {
   const value = valueAt(json, layout.status);
   if (value === undefined || value === null || typeof value === 'object') return null;
-  // HAProxy writes -1, others `-` or nothing, where the client was gone before there was one.
+  // If the client disconnected before a response, HAProxy logs -1, and others `-` or nothing.
   const status = value === '-' || value === '' ? 0 : Number(value);
   return Number.isInteger(status) && status < 1_000 ? Math.max(0, status) : null;
 }
@@ -153,8 +154,8 @@ function requestOf(json: Json, { layout, status, timeOf }: Found): LoggedRequest
   const { ended, began, duration, address, forwarded, path, userAgent } = layout;
   const durationUs = duration && durationOf(valueAt(json, duration[0]), duration[1]);
   const beganMs = ended === null && began !== null ? timeOf(valueAt(json, began)) : null;
-  const text = (place: Place | null): string | null =>
-    place === null ? null : textOf(valueAt(json, place));
+  const text = (keys: KeyPath | null): string | null =>
+    keys === null ? null : textOf(valueAt(json, keys));
   return {
     atMs:
       ended === null
@@ -170,7 +171,7 @@ function requestOf(json: Json, { layout, status, timeOf }: Found): LoggedRequest
     get userAgent() {
       return text(userAgent);
     },
-    // A name may have a dot in it, or lead further in.
+    // A dot is either part of the name or a path separator.
     field: (name) => textOf(json[name] ?? valueAt(json, name.split('.'))),
   };
 }

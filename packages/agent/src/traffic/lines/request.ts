@@ -1,22 +1,22 @@
-/** One request as a proxy wrote it down. */
+/** One request from an access log. */
 export interface LoggedRequest {
-  /** When it ended; null where the line does not say. */
+  /** End time; null if the line has none. */
   readonly atMs: number | null;
-  /** 0 where the client gave up before there was one. */
+  /** 0 if the client disconnected before a response. */
   readonly status: number;
   readonly durationUs: number | null;
-  /** Who connected to the proxy. */
+  /** The proxy's peer. */
   readonly address: string | null;
-  /** `X-Forwarded-For`, as it came. */
+  /** Raw `X-Forwarded-For`. */
   readonly forwardedFor: string | null;
   /** Without the query. */
   readonly path: string | null;
   readonly userAgent: string | null;
-  /** What else the line has, by the name that the log gives it. */
+  /** Any other field, by its name in the log. */
   field(name: string): string | null;
 }
 
-/** Null for a line that is no request in this format. */
+/** Null if the line is not a request in this format. */
 export type LineReader = (line: string) => LoggedRequest | null;
 
 /** `GET /cart?id=1 HTTP/1.1` or `/cart?id=1` -> `/cart` */

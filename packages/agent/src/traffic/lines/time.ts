@@ -1,30 +1,30 @@
 /** Times as access logs write them, in milliseconds since the epoch. */
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-/** `10/Oct/2026:13:55:36 +0200`, of HAProxy with milliseconds and without a zone. */
+/** `10/Oct/2026:13:55:36 +0200`; HAProxy adds milliseconds and omits the zone. */
 const COMMON =
   /^(\d{2})\/([A-Z][a-z]{2})\/(\d{4}):(\d{2}):(\d{2}):(\d{2})(?:\.(\d{3}))?(?: ([+-])(\d{2})(\d{2}))?$/;
-/** Above it a number counts milliseconds, or less: seconds reach it in the year 5138. */
-const MOST_SECONDS = 1e11;
+/** Larger numbers are in milliseconds or finer: seconds reach this in the year 5138. */
+const MAX_SECONDS = 1e11;
 
-/** Null for what is no time. A time without a zone is that of this machine. */
+/** Null if the value is not a time. A time without a zone is local. */
 function timeOf(value: unknown): number | null {
-  if (typeof value === 'number') return ofNumber(value);
+  if (typeof value === 'number') return fromNumber(value);
   if (typeof value !== 'string' || value === '') return null;
-  if (/^\d+(\.\d+)?$/.test(value)) return ofNumber(Number(value));
+  if (/^\d+(\.\d+)?$/.test(value)) return fromNumber(Number(value));
   const common = COMMON.exec(value);
-  const ms = common === null ? Date.parse(value) : ofCommon(common);
+  const ms = common === null ? Date.parse(value) : fromCommon(common);
   return Number.isNaN(ms) ? null : ms;
 }
 
-function ofNumber(value: number): number | null {
+function fromNumber(value: number): number | null {
   if (!Number.isFinite(value) || value <= 0) return null;
   let ms = value * 1_000;
-  while (ms > MOST_SECONDS * 1_000) ms /= 1_000;
+  while (ms > MAX_SECONDS * 1_000) ms /= 1_000;
   return ms;
 }
 
-function ofCommon(match: RegExpExecArray): number {
+function fromCommon(match: RegExpExecArray): number {
   const [, day, name, year, hour, minute, second, ms = '0', sign, hours, minutes] = match;
   const month = MONTHS.indexOf(name ?? '');
   if (month < 0) return Number.NaN;
@@ -35,7 +35,7 @@ function ofCommon(match: RegExpExecArray): number {
   return Date.UTC(...parts, ...rest) - (sign === '-' ? -offsetMs : offsetMs);
 }
 
-/** Lines of one second share its text: each is read once. */
+/** Caches the last value, since consecutive lines usually share a timestamp. */
 export function rememberingTime(): (value: unknown) => number | null {
   let text: unknown = null;
   let ms: number | null = null;
@@ -52,7 +52,7 @@ const UNITS_US = { ns: 0.001, us: 1, µs: 1, ms: 1_000, s: 1_000_000, m: 60_000_
 export type DurationUnit = keyof typeof UNITS_US;
 const WITH_UNIT = /^(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m)$/;
 
-/** Microseconds; a unit in the text counts more than `unit`. Null for what is no duration, such as `-`. */
+/** Microseconds. A unit in the text overrides `unit`. Null for other values, such as `-`. */
 export function durationOf(value: unknown, unit: DurationUnit): number | null {
   if (typeof value === 'string') {
     const match = WITH_UNIT.exec(value);

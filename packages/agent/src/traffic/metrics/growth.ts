@@ -1,8 +1,8 @@
-/** What a process has counted between two readings, in the buckets of our own histograms. */
+/** The increase between two scrapes, mapped to our histogram buckets. */
 import { boundsOf, bucketOf } from '@trustmonitor/alerting';
 import type { Bucket, Series } from './series.ts';
 
-/** A counter that is lower than before began again at 0: all that it has is new. */
+/** A counter that decreased was reset to 0. */
 export const grownBy = (now: number, before: number): number => (now < before ? now : now - before);
 
 /** By bucket of the newer reading. */
@@ -10,7 +10,7 @@ export function grownBuckets(now: Series, before: Series): Bucket[] {
   const total = ({ buckets }: Series): number => buckets.reduce((sum, { count }) => sum + count, 0);
   if (total(now) < total(before)) return [...now.buckets];
   const known = new Map(before.buckets.map(({ upper, count }) => [upper, count]));
-  // A native histogram that became coarser has other buckets: what it had in them is not known.
+  // After a native histogram loses resolution, the earlier counts of its new buckets are unknown.
   return now.buckets.map(({ upper, count, ...bucket }) => ({
     ...bucket,
     upper,
@@ -19,8 +19,8 @@ export function grownBuckets(now: Series, before: Series): Bucket[] {
 }
 
 /**
- * Adds observations to buckets of microseconds, evenly between the bounds of theirs, as `histogram_quantile`
- * takes them to lie. Beyond the last bound nothing is known: they count as at it.
+ * Spreads a bucket's observations evenly over microsecond buckets, as `histogram_quantile` assumes.
+ * Those in the +Inf bucket count at its lower bound.
  */
 export function spread(
   { lower, upper, count }: Bucket,

@@ -1,6 +1,6 @@
 /**
- * Prometheus' protobuf format (io.prometheus.client of prometheus/client_model): the one in which a process
- * shows native histograms. Numbers are those of the fields there.
+ * Prometheus' protobuf format, needed for native histograms. Field numbers are from
+ * io.prometheus.client in prometheus/client_model.
  */
 import { bucketsOf, type Bucket, type Labels, type Series } from './series.ts';
 import { WireReader, messagesIn, numberIn, numbersIn, signed, type Fields } from './wire.ts';
@@ -10,7 +10,7 @@ const fieldsOf = (bytes: Uint8Array): Fields => new WireReader(bytes).fields();
 const textIn = (fields: Fields, field: number): string =>
   decoder.decode(messagesIn(fields, field).at(-1));
 
-/** Families, each with its length before it. Throws `RangeError` for bytes that are none. */
+/** Reads length-prefixed metric families. Throws `RangeError` on malformed input. */
 export function readProtobuf(bytes: Uint8Array): Series[] {
   const reader = new WireReader(bytes);
   const series: Series[] = [];
@@ -54,7 +54,7 @@ function histogramOf(fields: Fields): Bucket[] {
   return bucketsOf(hasLast ? cumulative : [...cumulative, { upper: Infinity, count: all }]);
 }
 
-/** Buckets whose bounds are powers of 2^(2^-schema); spans say which of them there are. */
+/** Bucket bounds are powers of 2^(2^-schema); spans list the populated buckets. */
 function nativeBuckets(fields: Fields): Bucket[] {
   const spans = messagesIn(fields, 12).map(fieldsOf);
   const deltas = numbersIn(fields, 13, (reader) => reader.varint()).map(signed);

@@ -1,8 +1,8 @@
-/** What is read of a metrics endpoint, in whatever format it answers. */
+/** Scraped metrics, independent of the exposition format. */
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** How many observations lie above `lower` and at most at `upper`; since the process began. */
+/** Observations in (`lower`, `upper`] since the process started. */
 export interface Bucket {
   readonly lower: number;
   readonly upper: number;
@@ -12,15 +12,15 @@ export interface Bucket {
 export interface Series {
   readonly name: string;
   readonly labels: Labels;
-  /** Of a counter or a gauge. */
+  /** For counters and gauges. */
   readonly value: number;
-  /** Of a histogram, ascending; empty for others. */
+  /** For histograms, ascending; otherwise empty. */
   readonly buckets: readonly Bucket[];
   /** Sum of the observations of a histogram. */
   readonly sum: number;
 }
 
-/** Cumulative counts, as classic histograms have them, into those of each bucket. */
+/** Converts a classic histogram's cumulative counts to per-bucket counts. */
 export function bucketsOf(
   cumulative: readonly { readonly upper: number; readonly count: number }[],
 ): Bucket[] {

@@ -5,7 +5,7 @@ const LINE = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})?\s+(\S+)/;
 const LABEL = /([a-zA-Z_]\w*)="((?:[^"\\]|\\.)*)"/g;
 const PART = /_(bucket|sum|count)$/;
 
-/** A histogram's lines become one series; lines that are none are left out. */
+/** Merges a histogram's lines into one series, and skips lines that are not samples. */
 export function readText(text: string): Series[] {
   const series: Series[] = [];
   const histograms = new Map<

@@ -1,6 +1,6 @@
 /** Reads protobuf's wire format (https://protobuf.dev/programming-guides/encoding): fields by their numbers. */
 
-/** Of each field all values, in order: numbers as they are on the wire, texts and messages as bytes. */
+/** All values of each field, in order: raw numbers, or bytes for strings and messages. */
 export type Fields = ReadonlyMap<number, readonly (number | Uint8Array)[]>;
 
 const VARINT = 0;
@@ -22,7 +22,7 @@ export class WireReader {
     return this.#at >= this.#bytes.length;
   }
 
-  /** Exact up to 2^53. Throws `RangeError` where the bytes end before it does, as all of these do. */
+  /** Exact up to 2^53. Like the other readers, throws `RangeError` on truncated input. */
   varint(): number {
     let value = 0;
     for (let scale = 1; ; scale *= 128) {
@@ -39,7 +39,7 @@ export class WireReader {
     return value;
   }
 
-  /** With its length before it. */
+  /** Length-prefixed. */
   message(): Uint8Array {
     const end = this.varint() + this.#at;
     if (end > this.#bytes.length) throw new RangeError('the message is cut off');
@@ -92,5 +92,5 @@ export function numbersIn(
   });
 }
 
-/** `sint32` and `sint64`: small negative numbers are short. */
+/** ZigZag decoding, for `sint32` and `sint64`. */
 export const signed = (value: number): number => (value % 2 === 0 ? value / 2 : -(value + 1) / 2);

@@ -1,11 +1,11 @@
-/** Sends kept reports, the oldest first, until a coordinator has stored each. */
+/** Sends saved reports, oldest first, until a coordinator has stored each. */
 import { requestTraffic, type Bus } from '@trustmonitor/bus';
 import { encodeUtf8 } from '@trustmonitor/evidence';
 import type { BanOrders } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Outbox } from './outbox.ts';
 
-const PATIENCE_MS = 5_000;
+const TIMEOUT_MS = 5_000;
 
 export interface SenderOptions {
   readonly bus: Bus;
@@ -18,13 +18,13 @@ export interface SenderOptions {
 export class Sender {
   readonly #options: SenderOptions;
   #sending: Promise<void> | null = null;
-  #isAway = false;
+  #isFailing = false;
 
   constructor(options: SenderOptions) {
     this.#options = options;
   }
 
-  /** Sends what waits. Resolves when nothing does, or nobody answers: the next call tries again. */
+  /** Resolves when the outbox is empty or a request fails; the next call retries. */
   send(): Promise<void> {
     this.#sending ??= this.#sendAll().finally(() => {
       this.#sending = null;
@@ -35,15 +35,15 @@ export class Sender {
   async #sendAll(): Promise<void> {
     const { outbox } = this.#options;
     for (let [seq] = outbox.waiting; seq !== undefined; [seq] = outbox.waiting) {
-      const kept = await outbox.read(seq);
-      for (const report of kept?.reports ?? []) {
+      const file = await outbox.read(seq);
+      for (const report of file?.reports ?? []) {
         if (!(await this.#sendOne(report))) return;
       }
       await outbox.settle(seq);
     }
   }
 
-  /** False where nobody has stored it. */
+  /** False if no coordinator replied. */
   async #sendOne(report: string): Promise<boolean> {
     const { bus, agent, onOrders, log } = this.#options;
     try {
@@ -51,17 +51,16 @@ export class Sender {
         bus,
         agent,
         encodeUtf8(report),
-        PATIENCE_MS,
+        TIMEOUT_MS,
       );
-      if (status === 'refused') log.error({ reason }, 'sums of requests were refused');
+      if (status === 'refused') log.error({ reason }, 'traffic report was refused');
       if (bans !== undefined) onOrders(bans);
-      if (this.#isAway) log.info('sums of requests are stored again');
-      this.#isAway = false;
+      if (this.#isFailing) log.info('traffic reports are delivered again');
+      this.#isFailing = false;
       return true;
     } catch (error) {
-      if (!this.#isAway)
-        log.warn({ err: error }, 'no coordinator takes sums of requests; they wait');
-      this.#isAway = true;
+      if (!this.#isFailing) log.warn({ err: error }, 'cannot deliver traffic reports; will retry');
+      this.#isFailing = true;
       return false;
     }
   }

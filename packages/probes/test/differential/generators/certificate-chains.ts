@@ -33,7 +33,7 @@ interface Chain {
   readonly issuer: Identity;
   readonly root: Identity;
   readonly stranger: Identity;
-  /** The root as an older one had certified it, which has expired. */
+  /** An expired cross-signature of the root. */
   readonly cross: Identity;
 }
 

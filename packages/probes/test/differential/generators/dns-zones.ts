@@ -9,7 +9,7 @@ import { type Comparison, type Generator, Random } from '../generator.ts';
 
 const TYPES = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'TXT'] as const;
 type Type = (typeof TYPES)[number];
-/** A process each. */
+/** Each needs a process. */
 const MAX_BY_DIG = 30;
 const RCODES = { FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 } as const;
 
@@ -19,7 +19,7 @@ interface Question {
   readonly hasEdns: boolean;
 }
 
-/** Changes what a sound server would say. */
+/** Modifies a correct reply. */
 type Oddity = (reply: Reply, question: Question) => Reply;
 
 const answering =
@@ -125,7 +125,7 @@ function behavioursOf(random: Random, count: number): Behaviour[] {
   });
 }
 
-/** In the way of zone files, each once: servers may repeat themselves. */
+/** Normalised and deduplicated. */
 function sorted(answers: readonly string[]): string[] {
   return [...new Set(answers.map((answer) => answer.toLowerCase().replace(/\.$/, '')))].toSorted();
 }

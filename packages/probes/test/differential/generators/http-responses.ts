@@ -10,7 +10,7 @@ import { bytesOf, type Draft, draftOf, ODDITIES } from './odd-responses.ts';
 
 const NAMES = ODDITIES.map((group) => Object.keys(group));
 const ALL_NAMES = NAMES.flat();
-/** How probable it is that a response is odd in a certain way, once each oddity had its turn. */
+/** The probability of each kind of oddity, after each has been tried alone. */
 const ODDS = 0.3;
 const MAX_IN_BROWSER = 300;
 const MAX_PIECES = 400;

@@ -10,7 +10,7 @@ export interface Draft {
   /** What comes before the status line. */
   before: string;
   lineEnding: string;
-  /** Bytes a packet; null for all at once. */
+  /** Bytes per packet; null for all at once. */
   pieces: number | null;
   /** Nothing more comes, and the connection stays open. */
   staysOpen: boolean;
@@ -65,7 +65,7 @@ const chunkedWith =
     chunked(draft, ...how);
   };
 
-/** In the order in which they are applied: of each group a response has one at most. */
+/** Applied in order, at most one from each group. */
 export const ODDITIES: readonly Readonly<Record<string, Oddity>>[] = [
   {
     gzip: packed('gzip', gzipSync),
@@ -185,7 +185,7 @@ export const ODDITIES: readonly Readonly<Record<string, Oddity>>[] = [
   },
 ];
 
-/** A response with these oddities, and those names that it came to have. */
+/** Builds a response with the named oddities. */
 export function draftOf(content: string, names: ReadonlySet<string>, random: Random): Draft {
   const draft: Draft = {
     statusLine: 'HTTP/1.1 200 OK',

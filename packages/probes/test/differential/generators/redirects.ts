@@ -1,4 +1,4 @@
-/** Ways through redirects: where they lead, and what of the request goes along. */
+/** Redirect chains: their destinations, and which parts of the request are forwarded. */
 import type { IncomingMessage } from 'node:http';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { startDnsServer } from '../../support/dns-server.ts';
@@ -64,13 +64,13 @@ export const redirects: Generator = {
     }));
     const target = await startHttpTarget();
     const behaviours = behavioursOf(new Random(seed), count, target.port);
-    /** By client and behaviour: what it asked for, in order. */
-    const asked = new Map<string, object[]>();
+    /** The requests received, by client and case. */
+    const requests = new Map<string, object[]>();
     target.handler = (request, response) => {
       void requestOf(request).then((shown) => {
         const client = String(request.headers['x-client']);
-        const before = asked.get(client) ?? [];
-        asked.set(client, [...before, shown]);
+        const before = requests.get(client) ?? [];
+        requests.set(client, [...before, shown]);
         const hop = behaviours[Number(client.split('-')[1])]?.hops[before.length];
         if (hop === undefined) return response.end('here');
         const { status, location, cookie } = hop;
@@ -97,8 +97,8 @@ export const redirects: Generator = {
         );
         comparisons.push({
           oddities,
-          ours: { status: attempt.response?.status, asked: asked.get(`probe-${i}`) },
-          theirs: { curl: { status: byCurl[i]!.status, asked: asked.get(`curl-${i}`) } },
+          ours: { status: attempt.response?.status, requests: requests.get(`probe-${i}`) },
+          theirs: { curl: { status: byCurl[i]!.status, requests: requests.get(`curl-${i}`) } },
           notes: `${attempt.failure?.detail}; ${JSON.stringify(hops)}`,
         });
       }
@@ -110,19 +110,19 @@ export const redirects: Generator = {
 };
 
 /** What is odd about one redirect: where it leads, and the cookie that it sets. */
-interface Way {
+interface Redirect {
   readonly where: string;
   readonly cookie: string | null;
 }
 
-const PLAIN: Way = { where: 'a path', cookie: null };
-const ALONE: readonly Way[] = [
+const PLAIN: Redirect = { where: 'a path', cookie: null };
+const ALONE: readonly Redirect[] = [
   ...Object.keys(LOCATIONS).map((where) => ({ where, cookie: null })),
   ...Object.keys(COOKIES).map((cookie) => ({ ...PLAIN, cookie })),
 ];
 
 function behavioursOf(random: Random, count: number, port: number): Behaviour[] {
-  const draw = (): Way => ({
+  const draw = (): Redirect => ({
     where: random.pick(Object.keys(LOCATIONS)),
     cookie: random.chance(0.5) ? random.pick(Object.keys(COOKIES)) : null,
   });
@@ -134,16 +134,16 @@ function behavioursOf(random: Random, count: number, port: number): Behaviour[] 
     };
     const alone = ALONE[i];
     const drawn = Math.floor(random.next() * MAX_HOPS);
-    const ways = alone === undefined ? Array.from({ length: drawn }, draw) : [alone];
-    // The last one shows what went along.
-    const hops = [...ways, PLAIN].map(({ where, cookie }) => ({
+    const chain = alone === undefined ? Array.from({ length: drawn }, draw) : [alone];
+    // The last hop shows what was forwarded.
+    const hops = [...chain, PLAIN].map(({ where, cookie }) => ({
       status: random.pick(STATUSES),
       location: LOCATIONS[where]!(place),
       cookie: cookie === null ? null : COOKIES[cookie]!(place),
     }));
     const hasPassword = random.chance(0.3);
     const oddities = [
-      ...ways.flatMap(({ where, cookie }) => (cookie === null ? [where] : [where, cookie])),
+      ...chain.flatMap(({ where, cookie }) => (cookie === null ? [where] : [where, cookie])),
       ...(hasPassword ? ['a password'] : []),
       ...(comesBack(hops, place.home) ? ['home again'] : []),
     ];
@@ -172,7 +172,7 @@ function forCurl({ home, isPost, hasPassword }: Behaviour, i: number) {
   return { url: `http://${home}/start/here`, options };
 }
 
-/** What a server may decide by; spelled in one way, as clients escape differently. */
+/** The significant parts of a request, normalised because clients escape differently. */
 async function requestOf(request: IncomingMessage): Promise<object> {
   let body = '';
   for await (const chunk of request as AsyncIterable<Buffer>) body += chunk.toString();
