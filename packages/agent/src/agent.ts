@@ -3,8 +3,8 @@
  * a folder, and the stages are wired together only here.
  */
 import { join } from 'node:path';
-import { createGuard, runCheck, type PluginHost } from '@trustmonitor/probes';
-import type { Result } from '@trustmonitor/protocol';
+import { createGuard, runCheck, whyNoPing, type PluginHost } from '@trustmonitor/probes';
+import type { CheckType, Result } from '@trustmonitor/protocol';
 import { openTracing, type Tracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
 import { finishesWithin } from '@trustmonitor/timeouts';
@@ -21,7 +21,6 @@ import { connectLink, type Link } from './link.ts';
 import { readAuthorities } from './membership/authority.ts';
 import { Credential } from './membership/credential.ts';
 import { AgentMetrics } from './metrics/metrics.ts';
-import { serveMetrics } from './metrics/serve.ts';
 import { findPlugins } from './plugins.ts';
 import { Report } from './report/report.ts';
 import { logResults, namesOf } from './run/log.ts';
@@ -29,15 +28,13 @@ import { abstention } from './run/results.ts';
 import { Investigations } from './run/investigations.ts';
 import { createRunner, type CheckRunner } from './run/run.ts';
 import { Spool } from './spool/spool.ts';
-import { trafficClock } from './traffic/clock.ts';
 import { readSources, type Sources } from './traffic/settings.ts';
 import { Traffic } from './traffic/traffic.ts';
 import { AGENT_VERSION } from './version.ts';
 import { canariesOf, createCanaries } from './vitals/canaries.ts';
-import { createNetworkClock, type NetworkClock } from './vitals/clock.ts';
+import { createNetworkClock, trafficClock, type NetworkClock } from './vitals/clock.ts';
 import { startHeartbeat } from './vitals/heartbeat.ts';
 import { watchLoopDelay, type LoopDelay } from './vitals/loop-delay.ts';
-import { findUnsupported } from './vitals/unsupported.ts';
 import { nameServerCanary } from './vitals/name-servers.ts';
 import { createVitals } from './vitals/vitals.ts';
 import { logLeafHashOf } from './witness/leaf.ts';
@@ -80,14 +77,8 @@ export async function startAgent(
     const spool = await Spool.open(join(dataDirectory, 'spool'), config.spoolMaxBytes, log);
     const ca = await readAuthorities(dataDirectory);
     const credential = await Credential.open({ ...config, ca, keys, log });
-    const link = await connectLink({
-      url: config.natsUrl,
-      ca,
-      client: agent,
-      seed: keys.nkeySeed,
-      credential: () => credential.text,
-      log,
-    });
+    const login = { client: agent, seed: keys.nkeySeed, credential: () => credential.text };
+    const link = await connectLink({ ...login, url: config.natsUrl, ca }, log);
     const tracing = await openTracing({
       url: config.tracesUrl,
       service: 'trustmonitor-agent',
@@ -138,7 +129,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
     witnessSize: witness === null ? null : (witness.seen.newest?.size ?? 0),
   }));
   const metricsServer =
-    config.metricsAddress === null ? null : await serveMetrics(metrics, config.metricsAddress, log);
+    config.metricsAddress === null ? null : await metrics.serve(config.metricsAddress, log);
   const onResults = resultsTo(metrics, attest, log);
   const pluginHost = await findPlugins(config, log);
   const sinks = { onResults, onFound: attest.add.bind(attest) };
@@ -150,7 +141,6 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
     config,
     unsupported: await findUnsupported(log),
     plugins: [...pluginHost.plugins.keys()],
-    version: AGENT_VERSION,
     clock,
     state: () => ({
       queued: queue.waiting,
@@ -194,34 +184,39 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
   };
 }
 
+/** Check types that other regions must run instead. */
+async function findUnsupported(log: Logger): Promise<readonly CheckType[]> {
+  const reason = await whyNoPing();
+  if (reason === null) return [];
+  log.warn(
+    { reason },
+    'icmp checks cannot be run here, and other regions are asked for them: see "Ping" in docs/own-servers.md',
+  );
+  return ['icmp'];
+}
+
 /** access logs, metrics -> sums -> coordinator; null if no source is configured. */
 async function assembleTraffic(
   { config, keys, link, log, sources }: Parts,
   clock: NetworkClock,
 ): Promise<Traffic | null> {
   if (sources.logs.length + sources.metrics.length === 0) return null;
-  const { network, agent, dataDirectory } = config;
-  const { voteSigner: signer } = keys;
-  const { bus } = link;
-  const own = trafficClock(clock);
-  return Traffic.start({ sources, network, agent, dataDirectory, signer, bus, clock: own, log });
+  const signer = keys.voteSigner;
+  return Traffic.start({
+    ...config,
+    sources,
+    signer,
+    bus: link.bus,
+    clock: trafficClock(clock),
+    log,
+  });
 }
 
 /** checkpoint -> judgement -> cosignature; null where the network has no log. */
 async function assembleWitness({ config, keys, link, log }: Parts): Promise<RunningWitness | null> {
-  const { network, agent, dataDirectory, logKey, witnessAddress } = config;
+  const { logKey } = config;
   if (logKey === null) return null;
-  const { bus } = link;
-  return startWitness({
-    bus,
-    network,
-    agent,
-    dataDirectory,
-    signer: keys.witnessSigner,
-    logKey,
-    httpAddress: witnessAddress,
-    log,
-  });
+  return startWitness({ ...config, logKey, bus: link.bus, signer: keys.witnessSigner, log });
 }
 
 /** results -> batch -> spool -> report */
@@ -288,7 +283,13 @@ function assembleProbing(
     queued: () => queue.waiting,
   });
   const runner = createRunner({
-    ...{ runCheck, guard, pluginHost, vitals, reporter, tracing, investigations },
+    runCheck,
+    guard,
+    pluginHost,
+    vitals,
+    reporter,
+    tracing,
+    investigations,
   });
   const queue = createQueue<AdmittedJob>(
     { concurrency, capacity: concurrency },

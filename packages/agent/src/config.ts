@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { parseVkey } from '@trustmonitor/evidence';
 import { createGuard, type Plugin } from '@trustmonitor/probes';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
+import { messageOf } from './errors.ts';
 import { readPluginsFile } from './plugins.ts';
 import { readJoined, settingsOf } from './membership/joined.ts';
 import { Slug, TrustMonitorError, parserOf, readAll } from '@trustmonitor/protocol';
@@ -61,9 +62,7 @@ export const AGENT_SETTINGS = {
   },
   plugins: {
     name: 'TM_PLUGINS_FILE',
-    what:
-      'YAML file with the programs that checks of type plugin may run here, and their arguments ' +
-      '(docs/plugins.md). Without it, none.',
+    what: 'YAML file listing the programs that plugin checks may run (docs/plugins.md). Default: none.',
     fallback: '',
     parse: (text) => (text === '' ? new Map<string, Plugin>() : readPluginsFile(resolve(text))),
   },
@@ -75,9 +74,7 @@ export const AGENT_SETTINGS = {
   },
   logKey: {
     name: 'TM_LOG_VKEY',
-    what:
-      'Verifier key of the network’s log (name+id+key, as the key ring’s policy has it): the agent ' +
-      'witnesses that log. Without it, it does not.',
+    what: 'Verifier key of the log to witness (name+id+key, from the key ring’s policy). Default: none.',
     fallback: '',
     parse: (text) => (text === '' ? null : parseVkey(text)),
   },
@@ -180,8 +177,7 @@ function read<T>(env: Environment, setting: Setting<T>): T {
   try {
     return setting.parse(text, env);
   } catch (error) {
-    const detail = error instanceof Error ? error.message : String(error);
-    throw invalid(error instanceof EndpointError ? error.variable : setting.name, detail);
+    throw invalid(error instanceof EndpointError ? error.variable : setting.name, messageOf(error));
   }
 }
 
@@ -241,9 +237,7 @@ function allowList(text: string): readonly string[] {
     createGuard({ allow });
     return allow;
   } catch (error) {
-    throw new Error(`is not usable: ${error instanceof Error ? error.message : ''}`, {
-      cause: error,
-    });
+    throw new Error(`is not usable: ${messageOf(error)}`, { cause: error });
   }
 }
 

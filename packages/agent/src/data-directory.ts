@@ -3,6 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { errnoOf } from './errors.ts';
+import { writeDurably } from './spool/disk.ts';
 
 const OWNER_ONLY_FOLDER = 0o700;
 const OWNER_ONLY_FILE = 0o600;
@@ -19,21 +21,33 @@ export async function ensureFolder(folder: string): Promise<void> {
   }
 }
 
+/** Null if the file is missing. Throws `data.unwritable`. */
+export async function readDataFile(file: string): Promise<string | null> {
+  try {
+    return await readFile(file, 'utf8');
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT') return null;
+    throw unwritable(file, `${file} cannot be read`, error);
+  }
+}
+
+/** Durably replaces the file, or deletes it if `text` is null. Throws `data.unwritable`. */
+export async function writeDataFile(file: string, text: string | null): Promise<void> {
+  try {
+    await (text === null ? rm(file, { force: true }) : writeDurably(file, text));
+  } catch (cause) {
+    throw unwritable(file, `${file} cannot be written`, cause);
+  }
+}
+
 /**
  * Reads a private file, creating it with `make` if it is missing. If two processes race, one
  * creates the file and both use it. Throws `data.unwritable`.
  */
 export async function readOrCreatePrivateFile(file: string, make: () => string): Promise<string> {
-  try {
-    return await readFile(file, 'utf8');
-  } catch (error) {
-    if (errnoOf(error) !== 'ENOENT') throw unwritable(file, `${file} cannot be read`, error);
-  }
-  try {
-    await placeNewFile(file, make());
-  } catch (error) {
-    if (errnoOf(error) !== 'EEXIST') throw unwritable(file, `${file} cannot be written`, error);
-  }
+  const text = await readDataFile(file);
+  if (text !== null) return text;
+  await createFile(file, make());
   return readFile(file, 'utf8');
 }
 
@@ -47,12 +61,7 @@ export async function lockDataDirectory(directory: string): Promise<() => Promis
   const file = join(directory, 'agent.lock');
   const mine = await ownerOf(process.pid);
   for (;;) {
-    try {
-      await placeNewFile(file, mine);
-      return () => rm(file, { force: true });
-    } catch (error) {
-      if (errnoOf(error) !== 'EEXIST') throw unwritable(file, `${file} cannot be written`, error);
-    }
+    if (await createFile(file, mine)) return () => rm(file, { force: true });
     const holder = await readFile(file, 'utf8').catch(() => '');
     const pid = Number(holder.split(' ')[0]);
     if (isAlive(pid) && holder === (await ownerOf(pid))) {
@@ -80,15 +89,19 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** Makes a file in one step; fails with EEXIST where there is one. */
-async function placeNewFile(file: string, text: string): Promise<void> {
-  await mkdir(dirname(file), { recursive: true, mode: OWNER_ONLY_FOLDER });
+/** Creates a file atomically; false if it already exists. */
+async function createFile(file: string, text: string): Promise<boolean> {
   const draft = `${file}.${randomBytes(6).toString('hex')}.tmp`;
   try {
+    await mkdir(dirname(file), { recursive: true, mode: OWNER_ONLY_FOLDER });
     await writeFile(draft, text, { mode: OWNER_ONLY_FILE, flag: 'wx', flush: true });
     await link(draft, file);
+    return true;
+  } catch (error) {
+    if (errnoOf(error) === 'EEXIST') return false;
+    throw unwritable(file, `${file} cannot be written`, error);
   } finally {
-    await rm(draft, { force: true });
+    await rm(draft, { force: true }).catch(() => undefined);
   }
 }
 
@@ -98,8 +111,4 @@ export function unwritable(where: string, message: string, cause?: unknown): Tru
     hint: 'TM_DATA_DIR must name a folder that this user can write and no other agent uses.',
     cause,
   });
-}
-
-function errnoOf(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }

@@ -1,5 +1,5 @@
 /** The broker connection, with logging and reconnect listeners. */
-import { connectBus, type Bus, type BusStatus } from '@trustmonitor/bus';
+import { connectBus, type Bus, type BusOptions, type BusStatus } from '@trustmonitor/bus';
 import type { Logger } from 'pino';
 
 export interface Link {
@@ -10,22 +10,12 @@ export interface Link {
   renew(): Promise<void>;
 }
 
-export interface LinkOptions {
-  readonly url: string;
-  readonly ca?: string | undefined;
-  readonly client: string;
-  readonly seed: string;
-  /** What goes with the seed; null where the broker has a list of its own. */
-  readonly credential: () => string | null;
-  readonly log: Logger;
-}
-
 /** At startup, an unreachable broker is logged only after this long. */
 const WARN_AFTER_MS = 3_000;
 
 /** Connects, however long it takes. Throws `nats.unavailable` when the broker refuses the key. */
-export async function connectLink(options: LinkOptions): Promise<Link> {
-  const { url, ca, client, seed, credential, log } = options;
+export async function connectLink(options: BusOptions, log: Logger): Promise<Link> {
+  const { url } = options;
   const listeners: (() => void)[] = [];
   let wasDisconnected = false;
   /** A deliberate reconnect is not logged. */
@@ -59,10 +49,7 @@ export async function connectLink(options: LinkOptions): Promise<Link> {
   try {
     const onRefused = (reason: string): void =>
       log.warn({ broker: url, reason }, `the broker cannot be used: ${reason}`);
-    const bus = await connectBus(
-      { url, ca, client, seed, credential, onStatus, onRefused },
-      Infinity,
-    );
+    const bus = await connectBus({ ...options, onStatus, onRefused }, Infinity);
     return {
       bus,
       onBack: (listener) => void listeners.push(listener),

@@ -2,17 +2,18 @@
 import type { Logger } from 'pino';
 
 type Level = 'warn' | 'error';
+const INTERVAL_MS = 10_000;
 
 /** Logs each kind at most once per interval, with the number of suppressed lines. */
 export type LimitedLog = (kind: string, fields: object, message: string, level?: Level) => void;
 
 /** `kind` must come from a closed set: one entry is kept for each. */
-export function limitLog(log: Logger, everyMs = 10_000): LimitedLog {
+export function limitLog(log: Logger): LimitedLog {
   const kinds = new Map<string, { loggedAt: number; held: number }>();
   return (kind, fields, message, level = 'warn') => {
     const now = performance.now();
     const entry = kinds.get(kind);
-    if (entry !== undefined && now - entry.loggedAt < everyMs) {
+    if (entry !== undefined && now - entry.loggedAt < INTERVAL_MS) {
       entry.held += 1;
       return;
     }

@@ -4,12 +4,14 @@
  * Exit codes: 0 stopped by SIGTERM or SIGINT; 1 startup failure or internal error; 2 invalid
  * settings. A second signal exits immediately.
  */
+import { text } from 'node:stream/consumers';
 import { isTrustMonitorError } from '@trustmonitor/protocol';
-import { pino, type Logger } from 'pino';
+import { pino } from 'pino';
 import { startAgent } from './agent.ts';
 import { runBanHelper } from './ban-helper/command.ts';
-import { readSettings, type AgentConfig } from './config.ts';
-import { joinFromInput } from './join-command.ts';
+import { readSettings } from './config.ts';
+import { messageOf } from './errors.ts';
+import { joinNetwork } from './membership/join.ts';
 
 const EXIT_FAULT = 1;
 const EXIT_USAGE = 2;
@@ -20,7 +22,9 @@ const STOP_LIMIT_MS = 10_000;
 if (process.argv[2] === 'join') await runAndExit(joinFromInput);
 if (process.argv[2] === 'ban-helper') await runAndExit(runBanHelper);
 
-const config = await readConfigOrExit();
+const config = await readSettings(process.env).catch((error: unknown) =>
+  fail('trustmonitor agent', error, EXIT_USAGE),
+);
 const log = pino({ level: config.logLevel, base: { agent: config.agent } });
 
 /** Resolves at the first signal; the second one ends the process. */
@@ -34,21 +38,21 @@ const stopRequested = new Promise<NodeJS.Signals>((resolve) => {
 });
 
 try {
-  await runUntilStopped(config, log);
+  await runUntilStopped();
   process.exit(0);
 } catch (error) {
   log.fatal({ err: error, ...adviceOf(error) }, 'agent cannot run');
   process.exit(EXIT_FAULT);
 }
 
-async function runUntilStopped(settings: AgentConfig, logger: Logger): Promise<void> {
-  const agent = await Promise.race([startAgent(settings, logger), stopRequested]);
+async function runUntilStopped(): Promise<void> {
+  const agent = await Promise.race([startAgent(config, log), stopRequested]);
   // Stopped before connecting to the broker: there is nothing to finish.
   if (typeof agent === 'string') return;
   const signal = await stopRequested;
-  logger.info({ signal }, 'agent stops');
+  log.info({ signal }, 'agent stops');
   setTimeout(() => {
-    logger.fatal('the agent did not stop in time');
+    log.fatal('the agent did not stop in time');
     process.exit(EXIT_FAULT);
   }, STOP_LIMIT_MS).unref();
   await agent.stop();
@@ -59,25 +63,23 @@ async function runAndExit(command: (args: readonly string[]) => Promise<void>): 
     await command(process.argv.slice(3));
     process.exit(0);
   } catch (error) {
-    const { hint } = adviceOf(error);
-    const message = error instanceof Error ? error.message : String(error);
-    process.stderr.write(`trustmonitor: ${message}\n${hint === undefined ? '' : `${hint}\n`}`);
-    process.exit(EXIT_FAULT);
+    return fail('trustmonitor', error, EXIT_FAULT);
   }
 }
 
-async function readConfigOrExit(): Promise<AgentConfig> {
-  try {
-    return await readSettings(process.env);
-  } catch (error) {
-    // There is no log level yet, and a person reads this.
-    const message = error instanceof Error ? error.message : String(error);
-    const { hint } = adviceOf(error);
-    process.stderr.write(
-      `trustmonitor agent: ${message}\n${hint === undefined ? '' : `${hint}\n`}`,
-    );
-    process.exit(EXIT_USAGE);
-  }
+/** `main.js join URL NAME FOLDER < TOKEN`, for the installer, which has no CLI. Prints the region. */
+async function joinFromInput([apiUrl = '', agent = '', dataDirectory = '']: readonly string[]) {
+  const token = (await text(process.stdin)).trim();
+  const { region } = await joinNetwork({ apiUrl, token, agent, dataDirectory });
+  process.stdout.write(`${region}\n`);
+}
+
+/** For errors before the logger exists. */
+function fail(program: string, error: unknown, exitCode: number): never {
+  const { hint } = adviceOf(error);
+  process.stderr.write(`${program}: ${messageOf(error)}\n`);
+  if (hint !== undefined) process.stderr.write(`${hint}\n`);
+  process.exit(exitCode);
 }
 
 function adviceOf(error: unknown): { code?: string; hint?: string | undefined } {

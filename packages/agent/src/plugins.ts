@@ -11,6 +11,7 @@ import {
 import { decodeText, isTrustMonitorError, parseNamingSlips } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { parse } from 'yaml';
+import { messageOf } from './errors.ts';
 
 const WRITABLE_BY_ALL = 0o002;
 
@@ -22,9 +23,8 @@ export function readPluginsFile(path: string): Plugins {
     }
     return readPlugins(parseNamingSlips(decodeText(readFileSync(path), path), parse));
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
     const [field] = isTrustMonitorError(error) ? error.fields : [];
-    const detail = field === undefined ? message : `${field.pointer} ${field.detail}`;
+    const detail = field === undefined ? messageOf(error) : `${field.pointer} ${field.detail}`;
     throw new Error(`names ${path}: ${detail}`, { cause: error });
   }
 }
@@ -55,6 +55,6 @@ async function whyNotRun({ program }: Plugin): Promise<string | null> {
     const { mode } = await stat(program);
     return (mode & WRITABLE_BY_ALL) === 0 ? null : 'it is world-writable: chmod o-w';
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { openBatch, type OpenedBatch } from '@trustmonitor/evidence';
 import { generateSigner, nodeVerifier } from '@trustmonitor/evidence/node';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Attest, type BatchKeeper } from '../src/attest/attest.ts';
+import { Attest, type AttestOptions } from '../src/attest/attest.ts';
 import { Gather, heldUntil } from '../src/attest/gather.ts';
 import type { NewBatch } from '../src/spool/file.ts';
 import { Spool } from '../src/spool/spool.ts';
@@ -32,7 +32,11 @@ beforeEach(async () => {
 
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-const attestTo = (keeper: BatchKeeper, inBacklog = false, isWindowFull = inBacklog): Attest =>
+const attestTo = (
+  keeper: AttestOptions['keeper'],
+  inBacklog = false,
+  isWindowFull = inBacklog,
+): Attest =>
   new Attest({
     network: 'test-net',
     agent: 'eu-1',

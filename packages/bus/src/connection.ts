@@ -6,9 +6,7 @@ import {
   nkeyAuthenticator,
   type Authenticator,
   type ConnectionOptions,
-  type Msg,
   type NatsConnection,
-  type Subscription,
 } from '@nats-io/transport-node';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { tlsOptionsFor } from './tls.ts';
@@ -94,7 +92,7 @@ export async function connectBus(options: BusOptions, waitMs = 10_000): Promise<
 class Refusals {
   readonly #options: BusOptions;
   #lastReason: string | null = null;
-  #timer: NodeJS.Timeout | null = null;
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(options: BusOptions) {
     this.#options = options;
@@ -112,13 +110,13 @@ class Refusals {
   }
 
   reset(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
     this.#lastReason = null;
   }
 
   #diagnoseIn(delayMs: number): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    clearTimeout(this.#timer);
     const timer = setTimeout(() => void this.#diagnose(timer), delayMs);
     timer.unref();
     this.#timer = timer;
@@ -148,14 +146,9 @@ async function open(options: BusOptions): Promise<NatsConnection> {
     pingInterval: PING_INTERVAL_MS,
     maxPingOut: 2,
     // The client ignores the URL scheme, and would accept a downgrade to plain text.
-    ...(/(^|,)\s*tls:/.test(options.url)
-      ? {
-          tls: {
-            ...tlsOptionsFor(options.url),
-            ...(options.ca !== undefined && { ca: options.ca }),
-          },
-        }
-      : {}),
+    ...(/(^|,)\s*tls:/.test(options.url) && {
+      tls: { ...tlsOptionsFor(options.url), ...(options.ca !== undefined && { ca: options.ca }) },
+    }),
     ...(options.seed === null ? {} : { authenticator: authenticatorOf(options, options.seed) }),
   });
   // From now on, retry: authorisation may succeed after a reload or with a new credential.
@@ -205,8 +198,15 @@ function wrap(
         throw unavailable(connection.getServer(), cause);
       }
     },
-    subscribe(subject, handle, subscribeOptions = {}) {
-      return listen(connection, subject, handle, subscribeOptions.queue);
+    subscribe(subject, handle, { queue } = {}) {
+      return connection.subscribe(subject, {
+        ...(queue !== undefined && { queue }),
+        callback(error, message) {
+          if (error !== null) return;
+          const respond = (data: Uint8Array): void => void message.respond(data);
+          handle({ subject: message.subject, data: message.data, respond });
+        },
+      });
     },
     flush: () => connection.flush(),
     async reconnect() {
@@ -224,25 +224,6 @@ function wrap(
       if (!isDrained) await connection.close();
     },
   };
-}
-
-function listen(
-  connection: NatsConnection,
-  subject: string,
-  handle: (delivery: Delivery) => void,
-  queue: string | undefined,
-): Subscription {
-  return connection.subscribe(subject, {
-    ...(queue === undefined ? {} : { queue }),
-    callback(error: Error | null, message: Msg) {
-      if (error !== null) return;
-      handle({
-        subject: message.subject,
-        data: message.data,
-        respond: (data) => void message.respond(data),
-      });
-    },
-  });
 }
 
 async function watch(

@@ -38,7 +38,7 @@ import {
   type WitnessRequest,
 } from '@trustmonitor/protocol';
 import { compress, decompress, isCompressed } from './compression.ts';
-import type { Bus } from './connection.ts';
+import type { Bus, Delivery } from './connection.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
@@ -46,9 +46,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true });
 /** Called for input that does not parse: it is dropped, counted and never acted on. */
 export type OnMalformed = (subject: string, error: TrustMonitorError) => void;
 
-interface Subscription {
-  unsubscribe(): void;
-}
+type Subscription = ReturnType<Bus['subscribe']>;
 
 /** Sends a job to its region, or to one agent, at most once. False while disconnected. */
 export function sendJob(bus: Bus, job: Job, agent: string | null = null): boolean {
@@ -107,10 +105,7 @@ export function onDirectJob(
   handle: (job: Job) => void,
   onMalformed: OnMalformed,
 ): Subscription {
-  return bus.subscribe(directJobSubject(agent), ({ subject, data }) => {
-    const job = decode(subject, data, jobParser, onMalformed);
-    if (job !== null) handle(job);
-  });
+  return listen(bus, directJobSubject(agent), jobParser, onMalformed, (job) => handle(job));
 }
 
 /** Sends a sealed batch. It stays in the agent's spool until its receipt has come. */
@@ -142,10 +137,7 @@ export function onReceipt(
   handle: (receipt: Receipt) => void,
   onMalformed: OnMalformed,
 ): Subscription {
-  return bus.subscribe(receiptSubject(agent), ({ subject, data }) => {
-    const receipt = decode(subject, data, receiptParser, onMalformed);
-    if (receipt !== null) handle(receipt);
-  });
+  return listen(bus, receiptSubject(agent), receiptParser, onMalformed, (one) => handle(one));
 }
 
 /** Sends a sealed traffic report and waits for its receipt. Throws `nats.unavailable`. */
@@ -187,15 +179,10 @@ export function onBeat(
   handle: (beat: Beat) => BeatReply,
   onMalformed: OnMalformed,
 ): Subscription {
-  return bus.subscribe(allBeats, (delivery) => {
-    const { subject, data } = delivery;
-    const beat = decode(subject, data, beatParser, onMalformed);
-    if (beat === null) return;
-    if (subject !== beatSubject(beat.region, beat.agent)) {
-      onMalformed(subject, senderMismatch(subject, 'heartbeat'));
-      return;
-    }
-    delivery.respond(encode(handle(beat)));
+  return listen(bus, allBeats, beatParser, onMalformed, (beat, delivery) => {
+    const { subject } = delivery;
+    if (subject === beatSubject(beat.region, beat.agent)) delivery.respond(encode(handle(beat)));
+    else onMalformed(subject, senderMismatch(subject, 'heartbeat'));
   });
 }
 
@@ -210,10 +197,8 @@ export function onWitnessRequest(
   handle: (request: WitnessRequest) => void,
   onMalformed: OnMalformed,
 ): Subscription {
-  return bus.subscribe(witnessSubject(agent), ({ subject, data }) => {
-    const request = decode(subject, data, witnessRequestParser, onMalformed);
-    if (request !== null) handle(request);
-  });
+  const subject = witnessSubject(agent);
+  return listen(bus, subject, witnessRequestParser, onMalformed, (request) => handle(request));
 }
 
 export function sendWitnessReply(bus: Bus, reply: WitnessReply): boolean {
@@ -226,9 +211,7 @@ export function onWitnessReply(
   handle: (reply: WitnessReply) => void,
   onMalformed: OnMalformed,
 ): Subscription {
-  return bus.subscribe(allCosignatures, ({ subject, data }) => {
-    const reply = decode(subject, data, witnessReplyParser, onMalformed);
-    if (reply === null) return;
+  return listen(bus, allCosignatures, witnessReplyParser, onMalformed, (reply, { subject }) => {
     if (subject === cosignSubject(reply.agent)) handle(reply);
     else onMalformed(subject, senderMismatch(subject, 'answer of a witness'));
   });
@@ -244,9 +227,19 @@ export function onSeen(
   handle: (notice: SeenNotice) => void,
   onMalformed: OnMalformed,
 ): Subscription {
-  return bus.subscribe(seenSubject, ({ subject, data }) => {
-    const notice = decode(subject, data, seenNoticeParser, onMalformed);
-    if (notice !== null) handle(notice);
+  return listen(bus, seenSubject, seenNoticeParser, onMalformed, (notice) => handle(notice));
+}
+
+function listen<T>(
+  bus: Bus,
+  subject: string,
+  parser: Parser<T>,
+  onMalformed: OnMalformed,
+  handle: (message: T, delivery: Delivery) => void,
+): Subscription {
+  return bus.subscribe(subject, (delivery) => {
+    const message = decode(delivery.subject, delivery.data, parser, onMalformed);
+    if (message !== null) handle(message, delivery);
   });
 }
 

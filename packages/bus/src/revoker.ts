@@ -35,10 +35,8 @@ export class Revoker {
   async publish(revokedUntilMs: ReadonlyMap<string, number>): Promise<void> {
     const list = JSON.stringify([...revokedUntilMs]);
     if (list !== this.#signed.list) {
-      this.#signed = {
-        list,
-        jwt: await accountRevoking(this.#seeds, this.#network, revokedUntilMs),
-      };
+      const jwt = await accountRevoking(this.#seeds, this.#network, revokedUntilMs);
+      this.#signed = { list, jwt };
     }
     this.#bus ??= await this.#connect();
     const answer = await this.#bus.request(

@@ -3,7 +3,7 @@ import type { CheckDefinition, Failure } from '@trustmonitor/protocol';
 import { judge } from './assertions/judge.ts';
 import { toFailure } from './failure.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
-import { Run, type RunOptions } from './run.ts';
+import { Run } from './run.ts';
 import { cluesIn } from './why/answer.ts';
 
 /** `steps` reads the response, and throws a `ProbeFailure` if there is none. */
@@ -11,9 +11,9 @@ export async function attempt(
   check: CheckDefinition,
   context: ProbeContext,
   steps: (run: Run) => Promise<void>,
-  options: RunOptions = {},
+  program?: string,
 ): Promise<Attempt> {
-  const run = new Run(context, check.timeoutMs, options);
+  const run = new Run(context, check.timeoutMs, program);
   let failure: Failure | null;
   try {
     await steps(run);

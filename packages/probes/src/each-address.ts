@@ -5,12 +5,13 @@
  * `partial`.
  */
 import { type CheckDefinition, failureWords, type Step } from '@trustmonitor/protocol';
-import { excerpt, toFailure } from './failure.ts';
+import { excerpt, MAX_DETAIL, toFailure } from './failure.ts';
+import { ipFamilyOf } from './net/connect.ts';
+import { hostAndPort } from './net/host-name.ts';
 import { resolveTarget } from './net/resolve.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { Run } from './run.ts';
 
-const MAX_DETAIL = 500;
 const LOCAL_FAILURES: ReadonlySet<string> = new Set([
   'job_late',
   'job_expired',
@@ -29,7 +30,7 @@ export async function checkEachAddress(
   const host = hostOf(check);
   let addresses: readonly string[];
   try {
-    const { known, later } = await resolveTarget(run, host, familyOf(check));
+    const { known, later } = await resolveTarget(run, host, ipFamilyOf(check));
     addresses = [...known, ...((await later) ?? [])];
   } catch (error) {
     return run.report(toFailure(error));
@@ -40,13 +41,10 @@ export async function checkEachAddress(
   const each = await Promise.all(
     addresses.map(async (address) => {
       const attempts = await runOne({ ...context, beganAt, pinned: { host, address } });
-      return { address, attempt: attempts.at(-1) };
+      return attempts.slice(-1).map((attempt) => ({ address, attempt }));
     }),
   );
-  const parts = each.flatMap(({ address, attempt }) =>
-    attempt === undefined ? [] : [{ address, attempt }],
-  );
-  return combine(parts, run.report(null), resolveUs);
+  return combine(each.flat(), run.report(null), resolveUs);
 }
 
 interface Part {
@@ -68,22 +66,17 @@ function combine(parts: readonly Part[], lookup: Attempt, resolveUs: number | nu
   const main = up[0] ?? unjudged ?? down[0] ?? abstaining[0];
   if (main === undefined) return lookup;
   const { attempt } = main;
-  const failed = attempt.outcome === 'down' ? down : [];
+  let { failure } = attempt;
+  if (failure !== null && attempt.outcome === 'down' && down.length > 1) {
+    const detail = `each of ${down.length} addresses fails: ${listed(down)}`;
+    failure = { ...failure, detail: excerpt(detail, MAX_DETAIL) };
+  }
   return {
     ...attempt,
     startedAtMs: lookup.startedAtMs,
     timeoutMs: lookup.timeoutMs,
     phases: { ...attempt.phases, resolveUs },
-    failure:
-      attempt.failure === null || failed.length < 2
-        ? attempt.failure
-        : {
-            ...attempt.failure,
-            detail: excerpt(
-              `each of ${failed.length} addresses fails: ${listed(failed)}`,
-              MAX_DETAIL,
-            ),
-          },
+    failure,
     response: attempt.response && {
       ...attempt.response,
       addresses: [...(lookup.response?.addresses ?? [])],
@@ -106,13 +99,5 @@ function stepOf({ address, attempt }: Part): Step {
 
 function hostOf(check: CheckDefinition): string {
   if ('host' in check) return check.host;
-  return 'url' in check ? new URL(check.url).hostname.replace(/^\[(.*)\]$/, '$1') : '';
-}
-
-function familyOf(check: CheckDefinition): 'any' | 'ipv4' | 'ipv6' {
-  const block: { readonly ipFamily?: 'any' | 'ipv4' | 'ipv6' } =
-    check.type === 'heartbeat'
-      ? {}
-      : ((check as unknown as Record<string, object>)[check.type] ?? {});
-  return block.ipFamily ?? 'any';
+  return 'url' in check ? hostAndPort(new URL(check.url)).host : '';
 }

@@ -4,6 +4,7 @@ import {
   FAILURE_CLASSES,
   type Failure,
   type FailureClass,
+  TrustMonitorError,
 } from '@trustmonitor/protocol';
 
 export const MAX_DETAIL = 500;
@@ -59,7 +60,7 @@ export function deadlineFailure(stage: Stage): ProbeFailure {
 export function socketFailure(error: unknown, stage: Stage): ProbeFailure {
   if (error instanceof ProbeFailure) return error;
   const code = codeOf(error);
-  const detail = error instanceof Error ? error.message : String(error);
+  const detail = messageOf(error);
   if (isExhausted(code)) return new ProbeFailure('agent_overloaded', detail);
   if (NO_LOCAL_ROUTE.has(code)) return new ProbeFailure('connect_unreachable', detail, 'network');
   if (isTlsError(code)) {
@@ -84,6 +85,25 @@ export function closedFailure(stage: Stage): ProbeFailure {
   return stage === 'exchange'
     ? new ProbeFailure('read_reset', 'the connection was closed before the answer was complete')
     : new ProbeFailure('connect_reset', closedDuringHandshake('FIN'));
+}
+
+/** Whether the response timed out or was cut off. */
+export function isReadFailure(error: unknown): boolean {
+  return (
+    error instanceof ProbeFailure && ['read_timeout', 'read_reset'].includes(error.failureClass)
+  );
+}
+
+export function statusClass(status: number): FailureClass {
+  if (status >= 500 && status <= 599) return 'server_error';
+  return status >= 400 && status <= 499 ? 'client_error' : 'status_unexpected';
+}
+
+export function invalidInput(pointer: string, detail: string): TrustMonitorError {
+  return new TrustMonitorError('input.invalid', `${pointer} ${detail}`, {
+    where: pointer,
+    fields: [{ pointer, detail }],
+  });
 }
 
 /** `text` on one line, in at most `limit` characters, all of it valid Unicode. */
@@ -149,4 +169,8 @@ export function codeOf(error: unknown): string {
   return error instanceof Error && 'code' in error && typeof error.code === 'string'
     ? error.code
     : '';
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

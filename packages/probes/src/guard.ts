@@ -7,6 +7,7 @@
 import { isIP } from 'node:net';
 import ipaddr from 'ipaddr.js';
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { BoundedCache } from './cache.ts';
 
 export interface Guard {
   /** Why `address`, which `host` resolves to, may not be probed; null if it may. */
@@ -52,18 +53,9 @@ export function createGuard({ allow }: { allow: readonly string[] }): Guard {
   };
 
   // Cached: the result depends on nothing else, and monitors repeat the same addresses.
-  const judged = new Map<string, string | null>();
+  const cache = new BoundedCache<string | null>(MAX_CACHED);
   return {
-    refusal(address, host) {
-      const key = `${address} ${host}`;
-      let refusal = judged.get(key);
-      if (refusal === undefined) {
-        refusal = judge(address, host);
-        if (judged.size >= MAX_CACHED) judged.clear();
-        judged.set(key, refusal);
-      }
-      return refusal;
-    },
+    refusal: (address, host) => cache.get(`${address} ${host}`, () => judge(address, host)),
   };
 }
 

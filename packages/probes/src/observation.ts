@@ -1,6 +1,36 @@
-import type { Observation } from '@trustmonitor/protocol';
+/** The records that an attempt fills in, and their initial state. */
+import type { Observation, Phases } from '@trustmonitor/protocol';
 
-/** Before anything was seen. */
+/** The full response, for assertions. Unlike the observation, it is not truncated or reported. */
+export class Answer {
+  status: number | null = null;
+  /** Lower-case names; repeated values are joined by `, `. */
+  headers: ReadonlyMap<string, string> = new Map();
+  /** The decompressed body; null if it was not kept. */
+  content: Buffer | null = null;
+  contentBytes: number | null = null;
+  contentSha256: string | null = null;
+  /** The earliest expiry in the chain. */
+  certificateExpiresAtMs: number | null = null;
+  tlsVersion: string | null = null;
+  tlsCipher: string | null = null;
+  dns: { readonly rcode: string; readonly answers: readonly string[] } | null = null;
+  /** A plugin's measurements by name, which JSON paths query instead of the body. */
+  values: Readonly<Record<string, number>> | null = null;
+  lossPercent: number | null = null;
+}
+
+export function emptyPhases(): Phases {
+  return {
+    resolveUs: null,
+    connectUs: null,
+    tlsUs: null,
+    processingUs: null,
+    transferUs: null,
+    totalUs: 0,
+  };
+}
+
 export function emptyObservation(): Observation {
   return {
     address: null,

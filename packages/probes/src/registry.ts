@@ -1,5 +1,6 @@
 /** The probe for each check type. A new type needs a file and a line here. */
 import type { CheckDefinition, CheckType } from '@trustmonitor/protocol';
+import { attempt } from './attempt.ts';
 import { probeClosed } from './checks/closed.ts';
 import { probeDns } from './checks/dns.ts';
 import { probeGrpc } from './checks/grpc.ts';
@@ -10,8 +11,8 @@ import { probePlugin } from './checks/plugin.ts';
 import { probeSmtp } from './checks/smtp.ts';
 import { probeTcp } from './checks/tcp.ts';
 import { probeTls } from './checks/tls.ts';
-import { probeUnsupported } from './checks/unsupported.ts';
 import { probeWebsocket } from './checks/websocket.ts';
+import { ProbeFailure } from './failure.ts';
 import type { Probe } from './probe.ts';
 
 type CheckOf<K extends CheckType> = Extract<CheckDefinition, { type: K }>;
@@ -28,7 +29,10 @@ export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
   journey: probeJourney,
   plugin: probePlugin,
   /** Heartbeats are pushed, not probed. */
-  heartbeat: probeUnsupported,
+  heartbeat: (check, context) =>
+    attempt(check, context, () => {
+      throw new ProbeFailure('unsupported', `agents do not probe checks of type ${check.type}`);
+    }),
 };
 
 export function probeOf(check: CheckDefinition): Probe<CheckDefinition> {

@@ -1,11 +1,6 @@
 /** Runs a check with its retry policy, under one deadline. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  failureClassV1,
-  type CheckDefinition,
-  type Failure,
-  type FailureClassV1,
-} from '@trustmonitor/protocol';
+import { failureClassV1, type CheckDefinition, type FailureClassV1 } from '@trustmonitor/protocol';
 import { checkEachAddress } from './each-address.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { probeOf } from './registry.ts';
@@ -46,25 +41,25 @@ async function runPolicy(
   const probe = probeOf(check);
   const beganAt = context.beganAt ?? performance.now();
   const endsAt = Math.min(context.deadlineAt, beganAt + check.timeoutMs);
-  const attempts = [await probe(check, context)];
+  let last = await probe(check, context);
+  const attempts = [last];
   for (;;) {
     const waitMs = waitBeforeRetry(check, attempts, random);
     if (waitMs === null) return attempts;
     const timeLeftMs = endsAt - performance.now() - waitMs;
-    if (timeLeftMs < MIN_ATTEMPT_MS || !(await slept(waitMs, context.signal))) return attempts;
+    if (timeLeftMs < MIN_ATTEMPT_MS) return attempts;
+    const isAborted = await sleep(waitMs, false, { signal: context.signal }).catch(() => true);
+    if (isAborted) return attempts;
     const retry = await probe(check, { ...context, deadlineAt: endsAt });
-    if (retry.failure?.class === 'job_late') return attempts.map(withWarningOf(retry.failure));
+    if (retry.failure?.class === 'job_late') {
+      // A retry that was cut short proves nothing, so the earlier failure counts.
+      const warning = { code: 'retry_cut_short', detail: `tried again: ${retry.failure.detail}` };
+      const warnings = [...last.warnings.slice(0, MAX_WARNINGS - 1), warning];
+      return attempts.with(-1, { ...last, warnings });
+    }
     attempts.push(retry);
+    last = retry;
   }
-}
-
-/** A retry that was cut short proves nothing, so the earlier failure counts. */
-function withWarningOf({ detail }: Failure) {
-  return (attempt: Attempt, index: number, { length }: readonly Attempt[]): Attempt => {
-    if (index < length - 1) return attempt;
-    const warning = { code: 'retry_cut_short', detail: `tried again: ${detail}` };
-    return { ...attempt, warnings: [...attempt.warnings.slice(0, MAX_WARNINGS - 1), warning] };
-  };
 }
 
 /** Null if there is to be no retry. */
@@ -90,14 +85,4 @@ function retryAfterMs({ response }: Attempt): number {
   if (/^\d{1,9}$/.test(value)) return Number(value) * 1_000;
   const at = Date.parse(value);
   return Number.isNaN(at) ? 0 : Math.max(0, at - Date.now());
-}
-
-/** False when the agent stopped meanwhile. */
-async function slept(ms: number, signal: AbortSignal): Promise<boolean> {
-  try {
-    await sleep(ms, undefined, { signal });
-    return true;
-  } catch {
-    return false;
-  }
 }

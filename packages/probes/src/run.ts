@@ -4,12 +4,10 @@ import {
   FAILURE_CLASSES,
   failureClassV1,
   type Failure,
-  type Observation,
   type Phases,
   type Secrets,
   type Warning,
 } from '@trustmonitor/protocol';
-import { type Answer, emptyAnswer } from './answer.ts';
 import { Document } from './assertions/document.ts';
 import {
   deadlineFailure,
@@ -21,7 +19,7 @@ import {
 } from './failure.ts';
 import { decodeText } from './http/charset.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
-import { emptyObservation } from './observation.ts';
+import { Answer, emptyObservation, emptyPhases } from './observation.ts';
 import { redacted, withoutSecrets } from './secrets.ts';
 import { stalledMs, watchStalls } from './stalls.ts';
 
@@ -38,30 +36,15 @@ export const TIMEOUTS: ReadonlySet<string> = new Set([
 type Phase = Exclude<keyof Phases, 'totalUs'>;
 type Begin<T> = (done: (value: T) => void, fail: (error: unknown) => void) => void;
 
-export interface RunOptions {
-  /**
-   * The program of this machine that asks the target: it may say what it saw for as long as that is of
-   * use, and when it says nothing, nothing is known.
-   */
-  readonly program?: string;
-}
-
 /**
  * Observations are recorded as they occur, so that a failed attempt keeps them. One timer covers
  * the whole attempt; the current stage determines the kind of timeout.
  */
 export class Run {
   readonly context: ProbeContext;
-  readonly phases: Phases = {
-    resolveUs: null,
-    connectUs: null,
-    tlsUs: null,
-    processingUs: null,
-    transferUs: null,
-    totalUs: 0,
-  };
-  readonly seen: Observation = emptyObservation();
-  readonly answer: Answer = emptyAnswer();
+  readonly phases = emptyPhases();
+  readonly seen = emptyObservation();
+  readonly answer = new Answer();
   /** The body as text and JSON. Use only after the body has been read. */
   readonly document = new Document(this.answer);
   /** Content that the report may quote when the attempt fails. */
@@ -73,6 +56,7 @@ export class Run {
   /** Texts to redact: the secrets and their encodings. */
   readonly sensitive: string[];
 
+  /** An external program doing the probing. It has until the job's deadline; silence abstains. */
   private readonly program: string | undefined;
   /** The time available to this attempt, and the check's full timeout. */
   private readonly timeoutMs: number;
@@ -92,7 +76,7 @@ export class Run {
   private readonly closers: (() => void)[] = [];
   readonly warnings: Warning[] = [];
 
-  constructor(context: ProbeContext, timeoutMs: number, { program }: RunOptions = {}) {
+  constructor(context: ProbeContext, timeoutMs: number, program?: string) {
     this.context = context;
     this.program = program;
     this.sensitive = Object.values(context.secrets ?? {});
@@ -135,12 +119,12 @@ export class Run {
   }
 
   /** Records a non-fatal anomaly. */
-  warn(code: string, text: string): void {
+  readonly warn = (code: string, text: string): void => {
     // Redact before truncating: a partial secret would not be recognised.
     const detail = excerpt(withoutSecrets(text, this.sensitive), MAX_WARNING_CHARS);
     const isKnown = this.warnings.some((one) => one.code === code && one.detail === detail);
     if (!isKnown && this.warnings.length < MAX_WARNINGS) this.warnings.push({ code, detail });
-  }
+  };
 
   /** Registers cleanup for the end of the attempt, run in reverse order. */
   onClose(close: () => void): void {
@@ -272,11 +256,8 @@ export class Run {
   private reachDeadline(): void {
     if (this.endedAt !== null || this.stopped !== null) return;
     const lostMs = this.lostMs();
-    if (
-      this.program === undefined &&
-      lostMs > 0 &&
-      this.deadlineAt + lostMs <= this.context.deadlineAt
-    ) {
+    const canExtend = this.deadlineAt + lostMs <= this.context.deadlineAt;
+    if (this.program === undefined && lostMs > 0 && canExtend) {
       this.extendedMs += lostMs;
       this.deadlineAt += lostMs;
       this.startTimer();
@@ -320,7 +301,7 @@ function runsOf(signal: AbortSignal): Set<Run> {
 }
 
 /** Only a failure of the target or its resolver counts as down. */
-function outcomeOf(failure: Failure | null): Attempt['outcome'] {
+export function outcomeOf(failure: Failure | null): Attempt['outcome'] {
   if (failure === null) return 'up';
   return failure.attribution === 'target' || failure.attribution === 'resolver'
     ? 'down'

@@ -4,7 +4,7 @@
  * `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` are read by the SDK itself.
  */
 import { SpanKind, SpanStatusCode, TraceFlags, type HrTime } from '@opentelemetry/api';
-import { ExportResultCode, type ExportResult } from '@opentelemetry/core';
+import { ExportResultCode } from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import {
   defaultResource,
@@ -35,7 +35,7 @@ const KINDS = {
 export function openOtlp(options: TracingOptions & { readonly url: string }): Tracing {
   const { url, log } = options;
   const resource = resourceOf(options);
-  const exporter = new Audible(new OTLPTraceExporter({ url }), log);
+  const exporter = withLogging(new OTLPTraceExporter({ url }), log);
   const processor = new BatchSpanProcessor(exporter);
   return {
     isOn: true,
@@ -60,35 +60,23 @@ function resourceOf({ service, version, attributes }: TracingOptions): Resource 
     .merge(detectResources({ detectors: [envDetector] }));
 }
 
-/** Says once when the collector does not take spans, and once when it does again. */
-class Audible implements SpanExporter {
-  readonly #exporter: SpanExporter;
-  readonly #log: TraceLog;
-  #fails = false;
-
-  constructor(exporter: SpanExporter, log: TraceLog) {
-    this.#exporter = exporter;
-    this.#log = log;
-  }
-
-  export(spans: ReadableSpan[], done: (result: ExportResult) => void): void {
-    this.#exporter.export(spans, (result) => {
-      this.#note(result);
-      done(result);
-    });
-  }
-
-  shutdown(): Promise<void> {
-    return this.#exporter.shutdown();
-  }
-
-  #note({ code, error }: ExportResult): void {
-    const fails = code !== ExportResultCode.SUCCESS;
-    if (fails === this.#fails) return;
-    this.#fails = fails;
-    if (fails) this.#log.warn({ err: error }, 'the collector takes no traces; they are dropped');
-    else this.#log.info('the collector takes traces again');
-  }
+/** Logs once when exports start failing, and once when they recover. */
+function withLogging(exporter: SpanExporter, log: TraceLog): SpanExporter {
+  let wasFailing = false;
+  return {
+    export(spans, done) {
+      exporter.export(spans, (result) => {
+        const isFailing = result.code !== ExportResultCode.SUCCESS;
+        if (isFailing && !wasFailing) {
+          log.warn({ err: result.error }, 'the collector takes no traces; they are dropped');
+        }
+        if (wasFailing && !isFailing) log.info('the collector takes traces again');
+        wasFailing = isFailing;
+        done(result);
+      });
+    },
+    shutdown: () => exporter.shutdown(),
+  };
 }
 
 function readable(span: Span, resource: Resource): ReadableSpan {

@@ -18,28 +18,16 @@
  * they are in the spool (see spool/spool.ts).
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Signer } from '@trustmonitor/evidence';
-import type { Job, SeenCheckpoint } from '@trustmonitor/protocol';
+import type { Job } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { limitLog } from '../log-limit.ts';
-import type { ChainHead, NewBatch } from '../spool/file.ts';
-import type { KeptBatch } from '../spool/spool.ts';
+import type { NewBatch } from '../spool/file.ts';
+import type { Spool } from '../spool/spool.ts';
 import { sealParcels, type JobResults, type Sealer } from './chain.ts';
 import { Gather, paceOf, type GatherLimits } from './gather.ts';
 
-/** Where batches are kept; `Spool` is one. */
-export interface BatchKeeper {
-  readonly head: ChainHead | null;
-  /** Rejects when nothing was kept. */
-  keep(batches: readonly NewBatch[]): Promise<readonly KeptBatch[]>;
-}
-
-export interface AttestOptions {
-  readonly network: string;
-  readonly agent: string;
-  readonly signer: Signer;
-  readonly keeper: BatchKeeper;
-  readonly seen: () => SeenCheckpoint | null;
+export interface AttestOptions extends Omit<Sealer, 'onUnsealable'> {
+  readonly keeper: Pick<Spool, 'head' | 'keep'>;
   /** Whether another batch of the shard would wait for receipts that are overdue. */
   readonly inBacklog: (shard: number) => boolean;
   /** Whether a batch of the shard that is sealed now could not be sent yet. */
@@ -75,7 +63,7 @@ export class Attest {
   readonly #gather = new Gather(LIMITS);
   readonly #limited: ReturnType<typeof limitLog>;
   readonly #closing = new AbortController();
-  #timer: NodeJS.Timeout | null = null;
+  #timer: NodeJS.Timeout | undefined;
   #timerDueAt = Infinity;
   #sealing: Promise<void> | null = null;
   #blocked = false;
@@ -84,11 +72,7 @@ export class Attest {
     this.#options = options;
     this.#limited = limitLog(options.log);
     this.#sealer = {
-      network: options.network,
-      agent: options.agent,
-      signer: options.signer,
-      now: () => Date.now(),
-      seen: options.seen,
+      ...options,
       onUnsealable: ([first], error) =>
         this.#limited('unsealable', { err: error, round: first?.round }, 'results lost', 'error'),
     };
@@ -121,7 +105,7 @@ export class Attest {
     if (this.#sealing !== null || this.#closing.signal.aborted) return;
     const dueAt = this.#gather.nextDueAt();
     if (dueAt >= this.#timerDueAt) return;
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    clearTimeout(this.#timer);
     this.#timerDueAt = dueAt;
     const waitMs = dueAt - performance.now();
     if (waitMs <= 0) this.#start();
@@ -129,8 +113,6 @@ export class Attest {
   }
 
   #start(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
     this.#timerDueAt = Infinity;
     if (this.#closing.signal.aborted) return;
     this.#sealing = this.#sealDue().finally(() => {

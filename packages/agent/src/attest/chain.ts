@@ -23,8 +23,6 @@ export interface Sealer {
   readonly network: string;
   readonly agent: string;
   readonly signer: Signer;
-  /** Our wall clock. */
-  readonly now: () => number;
   /** The newest known cosigned checkpoint; null before the first, or without a log. */
   readonly seen: () => SeenCheckpoint | null;
   /** Called for a job whose results cannot be sealed at all; they are lost. */
@@ -44,12 +42,8 @@ export function sealParcels(
   sealer: Sealer,
 ): readonly NewBatch[] {
   const batches: NewBatch[] = [];
-  let end = head;
   for (const { shard, jobs } of parcels) {
-    for (const batch of sealJobs(shard, jobs, end, sealer)) {
-      batches.push(batch);
-      end = batch;
-    }
+    batches.push(...sealJobs(shard, jobs, batches.at(-1) ?? head, sealer));
   }
   return batches;
 }
@@ -81,7 +75,7 @@ function sealOne(
   shard: number,
   results: readonly Result[],
   head: ChainHead | null,
-  { network, agent, signer, now, seen }: Sealer,
+  { network, agent, signer, seen }: Sealer,
 ): NewBatch {
   const { message, digest, seq } = sealBatch(
     {
@@ -89,7 +83,7 @@ function sealOne(
       agent,
       seq: (head?.seq ?? 0) + 1,
       prev: head?.digest ?? null,
-      sealedAt: formatTimestamp(now()),
+      sealedAt: formatTimestamp(Date.now()),
       seen: seen(),
     },
     results,

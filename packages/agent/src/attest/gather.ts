@@ -64,16 +64,12 @@ export class Gather {
     return this.#results;
   }
 
-  get full(): boolean {
-    return this.#results >= this.#limits.maxResults;
-  }
-
   /**
    * Adds the results of one job; false if there is no room. Except in a backlog, a failure is due
    * at once and shares its batch only with other failures, because a verdict may depend on it.
    */
   add(shard: number, job: JobResults, now: number, pace: Pace, until = -Infinity): boolean {
-    if (this.full) return false;
+    if (this.#results >= this.#limits.maxResults) return false;
     const failed = job.some(({ outcome }) => outcome === 'down');
     if (failed && pace !== 'backlog') this.#put(this.#failures, shard, [job], -Infinity);
     else this.#put(this.#others, shard, [job], Math.max(until, this.#dueAt(job, now, pace)));

@@ -6,6 +6,8 @@ import { connect } from 'node:net';
 import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
+import { messageOf } from '../errors.ts';
+import { closeServer } from '../http.ts';
 import { BLOCKS_PATH, parseBlocks, type Block, type Blocker } from './protocol.ts';
 
 export interface BanHelperOptions {
@@ -27,8 +29,7 @@ export async function startBanHelper({
 }: BanHelperOptions): Promise<{ stop(): Promise<void> }> {
   let queue = Promise.resolve();
   let timer: NodeJS.Timeout | undefined;
-  const report = (error: unknown): void =>
-    onError(error instanceof Error ? error.message : String(error));
+  const report = (error: unknown): void => onError(messageOf(error));
 
   function apply(blocks: readonly Block[]): Promise<void> {
     const waitS = Math.min(REAPPLY_S, ...blocks.map(({ seconds }) => seconds ?? Infinity));
@@ -57,9 +58,7 @@ export async function startBanHelper({
   await listen(server, socket);
   return {
     async stop() {
-      const closed = new Promise((resolve) => server.close(resolve));
-      server.closeAllConnections();
-      await closed;
+      await closeServer(server);
       clearTimeout(timer);
       await queue;
     },

@@ -6,7 +6,7 @@ import { limitLog } from '../log-limit.ts';
 import type { NetworkClock } from '../vitals/clock.ts';
 import { admit, type AdmittedJob } from './admit.ts';
 import type { Drained } from './drained.ts';
-import { createKnownChecks } from './known-checks.ts';
+import { createKnownChecks, type KnownChecks } from './known-checks.ts';
 import type { WorkQueue } from './queue.ts';
 import { createSeenRounds } from './seen-rounds.ts';
 
@@ -28,27 +28,24 @@ export interface JobIntake {
   readonly log: Logger;
 }
 
+/** A completed short job has a definition that was verified when it was stored. */
+const ALREADY_VERIFIED: Pick<KnownChecks, 'matches'> = { matches: () => true };
+
 /** Takes jobs until stopped, except while drained. */
 export function takeJobs(intake: JobIntake): { stop(): void } {
   const { bus, network, region, clock, queue } = intake;
   const warn = limitLog(intake.log);
   const seen = createSeenRounds();
-  const checks = createKnownChecks();
+  const known = createKnownChecks();
 
-  function handle(job: Job): void {
+  function handle(job: Job, checks: typeof ALREADY_VERIFIED): void {
     if (!intake.canReport()) {
       warn('no_room', { round: job.round, monitor: job.monitor }, 'job dropped: the spool is full');
       return;
     }
     const now = performance.now();
-    const admission = admit(job, {
-      network,
-      region,
-      seen,
-      checks,
-      now,
-      coordinatorNow: clock.coordinatorNow(job.coordinator),
-    });
+    const coordinatorNow = clock.coordinatorNow(job.coordinator);
+    const admission = admit(job, { network, region, seen, checks, now, coordinatorNow });
     if (!admission.admitted) {
       const { refusal } = admission;
       warn(refusal, { refusal, round: job.round, monitor: job.monitor }, 'job refused');
@@ -60,18 +57,19 @@ export function takeJobs(intake: JobIntake): { stop(): void } {
   function handleShort(jobs: readonly ShortJob[]): void {
     const missing: string[] = [];
     for (const short of jobs) {
-      const job = checks.complete(short);
+      const job = known.complete(short);
       if (job === null) missing.push(short.monitor);
-      else handle(job);
+      else handle(job, ALREADY_VERIFIED);
     }
     if (missing.length > 0) intake.requestChecks(missing);
   }
 
   const refuse: OnMalformed = (subject, error) =>
     warn('malformed', { subject, code: error.code, reason: error.message }, 'job refused');
+  const handleFull = (job: Job): void => handle(job, known);
   const open = () => [
-    onJob(bus, region, handle, refuse, handleShort),
-    onDirectJob(bus, intake.agent, handle, refuse),
+    onJob(bus, region, handleFull, refuse, handleShort),
+    onDirectJob(bus, intake.agent, handleFull, refuse),
   ];
   let isStopped = false;
   let subscriptions: ReturnType<typeof open> | null = null;

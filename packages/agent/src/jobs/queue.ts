@@ -5,22 +5,15 @@ export interface WorkQueue<T> {
   offer(task: T): boolean;
   readonly waiting: number;
   readonly running: number;
-  /** Takes nothing more and returns the tasks that had not started. */
-  close(): readonly T[];
+  /** Refuses new tasks and drops those that have not started. */
+  close(): void;
   /** Resolves when nothing runs. */
   idle(): Promise<void>;
 }
 
-export interface QueueLimits {
-  /** Tasks at one time. */
-  readonly concurrency: number;
-  /** Tasks that wait. */
-  readonly capacity: number;
-}
-
 /** A rejected task is passed to `onFault`; the others continue. */
 export function createQueue<T>(
-  limits: QueueLimits,
+  limits: { readonly concurrency: number; readonly capacity: number },
   work: (task: T) => Promise<void>,
   onFault: (task: T, error: unknown) => void,
 ): WorkQueue<T> {
@@ -57,7 +50,7 @@ export function createQueue<T>(
     },
     close() {
       closed = true;
-      return waiting.splice(0);
+      waiting.length = 0;
     },
     idle: () =>
       running === 0 ? Promise.resolve() : new Promise((resolve) => idleListeners.push(resolve)),

@@ -9,6 +9,7 @@ import {
   type ErrorCode,
   type Parser,
 } from '@trustmonitor/protocol';
+import { readBody } from '../http.ts';
 
 const TIMEOUT_MS = 15_000;
 const MAX_RESPONSE_BYTES = 262_144;
@@ -31,11 +32,7 @@ async function fetchText(url: URL, options: RequestOptions, body: string): Promi
   return text;
 }
 
-async function send(
-  url: URL,
-  options: RequestOptions,
-  body: string,
-): Promise<{ status: number; text: string }> {
+async function send(url: URL, options: RequestOptions, body: string) {
   try {
     const request = url.protocol === 'https:' ? https : http;
     const signal = AbortSignal.timeout(TIMEOUT_MS);
@@ -44,7 +41,9 @@ async function send(
         .on('error', reject)
         .end(body);
     });
-    return { status: response.statusCode ?? 0, text: await boundedText(response) };
+    const bytes = await readBody(response, MAX_RESPONSE_BYTES);
+    if (bytes === null) throw new Error(`the response exceeds ${MAX_RESPONSE_BYTES} bytes`);
+    return { status: response.statusCode ?? 0, text: bytes.toString() };
   } catch (cause) {
     const problem = certificateProblem(cause);
     const what = problem === null ? 'does not answer' : `cannot be trusted: ${problem}`;
@@ -54,18 +53,6 @@ async function send(
       cause,
     });
   }
-}
-
-async function boundedText(response: IncomingMessage): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Uint8Array>) {
-    bytes += chunk.length;
-    if (bytes > MAX_RESPONSE_BYTES)
-      throw new Error(`the answer is longer than ${MAX_RESPONSE_BYTES}`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
 }
 
 function refusalOf(url: URL, status: number, text: string): TrustMonitorError {

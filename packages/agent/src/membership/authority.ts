@@ -4,12 +4,11 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import tls from 'node:tls';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { unwritable } from '../data-directory.ts';
-import { writeWhole } from '../spool/disk.ts';
+import { writeDataFile } from '../data-directory.ts';
 import { getUnverified } from './api.ts';
 
 const fileIn = (dataDirectory: string): string => join(dataDirectory, 'server-ca.pem');
@@ -38,12 +37,7 @@ export async function fetchAuthority(
 
 /** Throws `data.unwritable`. */
 export async function writeAuthority(dataDirectory: string, pem: string | null): Promise<void> {
-  const file = fileIn(dataDirectory);
-  try {
-    await (pem === null ? rm(file, { force: true }) : writeWhole(file, Buffer.from(pem)));
-  } catch (cause) {
-    throw unwritable(file, `${file} cannot be written`, cause);
-  }
+  await writeDataFile(fileIn(dataDirectory), pem);
 }
 
 /** The authorities trusted for the server; undefined for the defaults. */

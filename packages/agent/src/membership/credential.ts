@@ -3,8 +3,7 @@
  * new one; if none arrives before it is about to expire, it is renewed through the coordinator's
  * API. A broker with a static user list needs no credential.
  */
-import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { readCredential, signWithNkey, type CredentialClaims } from '@trustmonitor/bus';
 import { encodeBase64, encodeUtf8 } from '@trustmonitor/evidence';
 import {
@@ -16,9 +15,9 @@ import {
   type Beat,
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import { unwritable } from '../data-directory.ts';
+import type { AgentConfig } from '../config.ts';
+import { readDataFile, writeDataFile } from '../data-directory.ts';
 import type { AgentKeys } from '../identity.ts';
-import { syncFolder, writeWhole } from '../spool/disk.ts';
 import { post } from './api.ts';
 
 /** With less time left than this, the credential is renewed through the API. */
@@ -31,21 +30,13 @@ const fileIn = (dataDirectory: string): string => join(dataDirectory, 'keys', 'b
 /** Durable when it resolves. Throws `data.unwritable`, or `key.invalid` for a malformed credential. */
 export async function writeCredential(dataDirectory: string, text: string): Promise<void> {
   readCredential(text);
-  const file = fileIn(dataDirectory);
-  try {
-    await writeWhole(file, encodeUtf8(text));
-    await syncFolder(dirname(file));
-  } catch (cause) {
-    throw unwritable(file, `${file} cannot be written`, cause);
-  }
+  await writeDataFile(fileIn(dataDirectory), text);
 }
 
-export interface CredentialOptions {
-  readonly dataDirectory: string;
-  readonly network: string;
-  readonly agent: string;
-  /** Where the coordinator's API is; null where it is not configured. */
-  readonly apiUrl: string | null;
+interface CredentialOptions extends Pick<
+  AgentConfig,
+  'dataDirectory' | 'network' | 'agent' | 'apiUrl'
+> {
   /** The authorities trusted for the API, as PEM, if not the defaults. */
   readonly ca?: string | undefined;
   readonly keys: Pick<AgentKeys, 'identity' | 'nkeySeed'>;
@@ -60,7 +51,7 @@ interface Stored extends CredentialClaims {
 export class Credential {
   readonly #options: CredentialOptions;
   #stored: Stored | null;
-  #timer: NodeJS.Timeout | null = null;
+  #timer: NodeJS.Timeout | undefined;
   #onRenewed: () => void = () => undefined;
 
   private constructor(options: CredentialOptions, stored: Stored | null) {
@@ -95,7 +86,7 @@ export class Credential {
   }
 
   stop(): void {
-    if (this.#timer !== null) clearInterval(this.#timer);
+    clearInterval(this.#timer);
   }
 
   /** Stores a renewed credential. Ignores one that is for another key, or not newer. */
@@ -104,7 +95,7 @@ export class Credential {
     try {
       const { nkey, expiresAtMs } = readCredential(text);
       const isOurs = nkey === keys.identity.nkeyPublic;
-      if (!isOurs || !(this.#expiryOf(expiresAtMs) > this.#expiryOf(this.#expiresAtMs))) return;
+      if (!isOurs || !((expiresAtMs ?? Infinity) > this.#expiresAtMs)) return;
       await writeCredential(dataDirectory, text);
       this.#stored = { text, nkey, expiresAtMs };
       log.info({ expiresAt: this.claims?.expiresAt }, 'the broker’s credential is renewed');
@@ -114,18 +105,14 @@ export class Credential {
     }
   }
 
-  get #expiresAtMs(): number | null {
-    return this.#stored === null ? 0 : this.#stored.expiresAtMs;
-  }
-
-  #expiryOf(expiresAtMs: number | null): number {
-    return expiresAtMs ?? Infinity;
+  get #expiresAtMs(): number {
+    return this.#stored === null ? 0 : (this.#stored.expiresAtMs ?? Infinity);
   }
 
   async #renewIfExpiring(): Promise<void> {
     const { apiUrl, ca, network, agent, keys, log } = this.#options;
     if (this.#stored === null || apiUrl === null) return;
-    if (this.#expiryOf(this.#expiresAtMs) - Date.now() > RENEW_BEFORE_MS) return;
+    if (this.#expiresAtMs - Date.now() > RENEW_BEFORE_MS) return;
     const at = formatTimestamp(Date.now());
     const signed = signWithNkey(
       keys.nkeySeed,
@@ -142,13 +129,8 @@ export class Credential {
 }
 
 async function read(file: string): Promise<Stored | null> {
-  let text: string;
-  try {
-    text = (await readFile(file, 'utf8')).trim();
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
-    throw unwritable(file, `${file} cannot be read`, error);
-  }
+  const text = (await readDataFile(file))?.trim();
+  if (text === undefined) return null;
   try {
     return { text, ...readCredential(text) };
   } catch (cause) {

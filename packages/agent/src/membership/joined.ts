@@ -1,11 +1,8 @@
 /** The settings received at join time: `agent.json` in the data folder. */
-import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { encodeUtf8 } from '@trustmonitor/evidence';
+import { join } from 'node:path';
 import { JoinedResource, Strict, TrustMonitorError, parserOf } from '@trustmonitor/protocol';
 import type { Static } from 'typebox';
-import { ensureFolder, unwritable } from '../data-directory.ts';
-import { syncFolder, writeWhole } from '../spool/disk.ts';
+import { readDataFile, writeDataFile } from '../data-directory.ts';
 
 const { network, agent, region, natsUrl, apiUrl, logVkey } = JoinedResource.properties;
 const Joined = Strict({ network, agent, region, natsUrl, apiUrl, logVkey });
@@ -18,13 +15,8 @@ const fileIn = (dataDirectory: string): string => join(dataDirectory, 'agent.jso
 /** Null for an agent that is configured entirely by its environment. Throws `config.invalid`. */
 export async function readJoined(dataDirectory: string): Promise<Joined | null> {
   const file = fileIn(dataDirectory);
-  let text: string;
-  try {
-    text = await readFile(file, 'utf8');
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
-    throw unwritable(file, `${file} cannot be read`, error);
-  }
+  const text = await readDataFile(file);
+  if (text === null) return null;
   try {
     return parser.parseJson(text, file);
   } catch (cause) {
@@ -38,14 +30,7 @@ export async function readJoined(dataDirectory: string): Promise<Joined | null> 
 
 /** Durable when it resolves. Throws `data.unwritable`. */
 export async function writeJoined(dataDirectory: string, joined: Joined): Promise<void> {
-  const file = fileIn(dataDirectory);
-  await ensureFolder(dirname(file));
-  try {
-    await writeWhole(file, encodeUtf8(`${JSON.stringify(joined, null, 2)}\n`));
-    await syncFolder(dirname(file));
-  } catch (cause) {
-    throw unwritable(file, `${file} cannot be written`, cause);
-  }
+  await writeDataFile(fileIn(dataDirectory), `${JSON.stringify(joined, null, 2)}\n`);
 }
 
 /** As environment variables, which the real environment overrides. */

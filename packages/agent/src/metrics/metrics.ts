@@ -1,6 +1,8 @@
 /** The agent's Prometheus metrics. They name no monitors or targets. */
 import type { Result } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
 import { Counter, Gauge, Registry, collectDefaultMetrics } from 'prom-client';
+import { serveHttp, type HttpAddress, type HttpServer } from '../http.ts';
 
 /** Sampled on each scrape. */
 export interface AgentState {
@@ -16,6 +18,7 @@ export interface AgentState {
 
 /** Gauges named like counters. Each also exists by type, without the suffix. */
 const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`);
+const MAX_CONNECTIONS = 16;
 
 export class AgentMetrics {
   readonly #registry = new Registry();
@@ -51,8 +54,19 @@ export class AgentMetrics {
     }
   }
 
-  text(): Promise<string> {
-    return this.#registry.metrics();
+  /** Serves `GET /metrics` without authentication: only Prometheus should be able to reach the address. */
+  async serve(address: HttpAddress, log: Logger): Promise<HttpServer> {
+    const options = { ...address, setting: 'TM_METRICS_ADDR', maxConnections: MAX_CONNECTIONS };
+    const server = await serveHttp(options, async ({ url, method }) => {
+      if (url !== '/metrics') return { status: 404, body: 'the only path is /metrics\n' };
+      if (method !== 'GET') return { status: 405, body: 'use GET\n' };
+      return this.#registry.metrics().then(
+        (body) => ({ status: 200, body, headers: { 'content-type': this.#registry.contentType } }),
+        () => ({ status: 500, body: 'the metrics cannot be read\n' }),
+      );
+    });
+    log.info({ url: server.url }, 'metrics are shown');
+    return server;
   }
 }
 

@@ -1,6 +1,7 @@
 /** Sends spooled batches to the coordinator until each has a receipt. */
 import { compress, onReceipt, sendBatch, type Bus } from '@trustmonitor/bus';
 import type { Receipt } from '@trustmonitor/protocol';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import { limitLog } from '../log-limit.ts';
 import type { NewBatch } from '../spool/file.ts';
@@ -113,13 +114,7 @@ export class Report {
   /** Resolves when every batch has its receipt, or after `limitMs`. */
   async drained(limitMs: number): Promise<void> {
     if (this.waiting === 0) return;
-    await new Promise<void>((resolve) => {
-      const limit = setTimeout(resolve, limitMs);
-      this.#onDrained.push(() => {
-        clearTimeout(limit);
-        resolve();
-      });
-    });
+    await finishesWithin(limitMs, new Promise<void>((resolve) => this.#onDrained.push(resolve)));
   }
 
   stop(): void {

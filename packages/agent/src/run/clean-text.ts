@@ -14,19 +14,22 @@ export function cleanText(text: string): string {
 
 /** Sanitises all strings, including keys. Copies nothing if they are already clean. */
 export function cleanStrings<T>(value: T): T {
-  return clean(value) as T;
+  return isClean(value) ? value : (cleanCopy(value) as T);
 }
 
-function clean(value: unknown): unknown {
-  if (typeof value === 'string') return cleanText(value);
-  if (Array.isArray(value)) {
-    const items: unknown[] = value;
-    const cleaned = items.map(clean);
-    return cleaned.every((item, index) => item === items[index]) ? value : cleaned;
+function isClean(value: unknown): boolean {
+  if (typeof value === 'string') return !INVALID.test(value);
+  if (typeof value !== 'object' || value === null) return true;
+  if (Array.isArray(value)) return value.every(isClean);
+  for (const key in value) {
+    if (INVALID.test(key) || !isClean((value as Record<string, unknown>)[key])) return false;
   }
-  if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value);
-  const cleaned = entries.map(([key, item]) => [cleanText(key), clean(item)] as const);
-  const same = cleaned.every(([key, item], i) => key === entries[i]?.[0] && item === entries[i][1]);
-  return same ? value : Object.fromEntries(cleaned);
+  return true;
+}
+
+function cleanCopy(value: unknown): unknown {
+  if (typeof value === 'string') return cleanText(value);
+  if (Array.isArray(value)) return value.map(cleanStrings);
+  const entries = Object.entries(value as Record<string, unknown>);
+  return Object.fromEntries(entries.map(([key, item]) => [cleanText(key), cleanStrings(item)]));
 }

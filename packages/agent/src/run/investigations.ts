@@ -77,17 +77,12 @@ export class Investigations {
     const plan = planFor(job.check.definition, attempt, job.tracePath === true);
     if (plan === null) return;
     const now = performance.now();
-    forget(this.#cases, ({ untilMs }) => untilMs <= now);
+    dropExpired(this.#cases);
     const key = `${plan.host} ${plan.port} ${attempt.failure?.class ?? 'up'}`;
     const known = this.#cases.get(key);
     if (known === undefined) {
-      const opened = {
-        attempt,
-        plan,
-        untilMs: now + COOLDOWN_MS,
-        waiters: [{ job, vote }],
-        findings: null,
-      };
+      const waiters = [{ job, vote }];
+      const opened = { attempt, plan, untilMs: now + COOLDOWN_MS, waiters, findings: null };
       if (this.#queue.offer(opened)) this.#cases.set(key, opened);
     } else {
       known.waiters.push({ job, vote });
@@ -113,7 +108,7 @@ export class Investigations {
     const { guard, find = investigate } = this.#options;
     const { signal } = this.#closing;
     one.findings = await find(one.plan, one.attempt, { guard, signal });
-    forget(this.#cache, ({ untilMs }) => untilMs <= performance.now());
+    dropExpired(this.#cache);
     this.#report(one);
   }
 
@@ -131,6 +126,7 @@ export class Investigations {
   }
 }
 
-function forget<T>(all: Map<string, T>, isOver: (one: T) => boolean): void {
-  for (const [name, one] of all) if (isOver(one)) all.delete(name);
+function dropExpired(entries: Map<string, { readonly untilMs: number }>): void {
+  const now = performance.now();
+  for (const [key, { untilMs }] of entries) if (untilMs <= now) entries.delete(key);
 }

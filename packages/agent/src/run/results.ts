@@ -4,7 +4,7 @@
  * Timestamps use the local wall clock without skew correction: independent agent clocks are what
  * exposes a backdated round.
  */
-import type { Attempt } from '@trustmonitor/probes';
+import { emptyPhases, type Attempt } from '@trustmonitor/probes';
 import {
   RESULT_FORMAT,
   formatTimestamp,
@@ -50,7 +50,7 @@ export function resultsOf(
 /** The result of a job that was skipped because of overload. */
 export function abstention(job: AdmittedJob, fitness: Fitness, reporter: Reporter): Result {
   const place = { attempt: 1, final: true, selfCheck: fitness.selfCheck };
-  return compose(job, emptyAttempt(Date.now(), fitness.unfit), place, reporter);
+  return compose(job, emptyAttempt(fitness.unfit), place, reporter);
 }
 
 /** A non-voting result that carries only findings. The coordinator shows it with the incident. */
@@ -60,7 +60,7 @@ export function findingsResult(
   { attempt, selfCheck }: Pick<Place, 'attempt' | 'selfCheck'>,
   reporter: Reporter,
 ): Result | null {
-  const seen = { ...emptyAttempt(Date.now(), null), findings: findings.slice(0, MAX_FINDINGS) };
+  const seen = { ...emptyAttempt(null), findings: findings.slice(0, MAX_FINDINGS) };
   const result = cleanStrings(compose(job, seen, { attempt, selfCheck, final: false }, reporter));
   return findings.length > 0 && result.v > 1 && resultParser.check(result) ? result : null;
 }
@@ -69,14 +69,9 @@ type Place = Pick<Result, 'attempt' | 'final' | 'selfCheck'>;
 
 /** In the newest format that both sides know. */
 function compose(job: AdmittedJob, attempt: Attempt, place: Place, reporter: Reporter): Result {
-  const result = composeV2(job, attempt, place, reporter);
-  return (job.resultFormat ?? 1) < RESULT_FORMAT ? resultAsV1(result) : result;
-}
-
-function composeV2(job: AdmittedJob, attempt: Attempt, place: Place, reporter: Reporter): ResultV2 {
   const { network, agent, region } = reporter;
   const { steps, findings, measurements } = attempt;
-  return {
+  const result: ResultV2 = {
     v: 2,
     network,
     agent,
@@ -99,6 +94,7 @@ function composeV2(job: AdmittedJob, attempt: Attempt, place: Place, reporter: R
     ...(findings === undefined ? {} : { findings: [...findings] }),
     ...(measurements === undefined ? {} : { measurements: [...measurements] }),
   };
+  return (job.resultFormat ?? 1) < RESULT_FORMAT ? resultAsV1(result) : result;
 }
 
 /** Replaces the vote with an abstention, keeping the probe's outcome in the detail. */
@@ -112,22 +108,14 @@ function unfit(attempt: Attempt, own: Failure): Attempt {
 function faulty(job: AdmittedJob, place: Place, reporter: Reporter): Result {
   const detail = 'the probe produced an invalid result';
   const failure: Failure = { class: 'internal_error', attribution: 'self', detail };
-  return compose(job, emptyAttempt(Date.now(), failure), place, reporter);
+  return compose(job, emptyAttempt(failure), place, reporter);
 }
 
-function emptyAttempt(startedAtMs: number, failure: Failure | null): Attempt {
-  const none = null;
+function emptyAttempt(failure: Failure | null): Attempt {
   return {
-    startedAtMs,
+    startedAtMs: Date.now(),
     durationMs: 0,
-    phases: {
-      resolveUs: none,
-      connectUs: none,
-      tlsUs: none,
-      processingUs: none,
-      transferUs: none,
-      totalUs: 0,
-    },
+    phases: emptyPhases(),
     outcome: 'abstain',
     failure,
     response: null,

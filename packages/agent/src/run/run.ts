@@ -24,14 +24,7 @@ export interface RunnerOptions {
   readonly investigations: Pick<Investigations, 'begin' | 'of'>;
 }
 
-export interface Runner {
-  /** A job's results, in order of attempt; none when it was abandoned. */
-  run(job: AdmittedJob): Promise<readonly Result[]>;
-  /** Ends all probes in progress: what they did not finish is silence, hence an abstention. */
-  abandon(): void;
-}
-
-export function createRunner(options: RunnerOptions): Runner {
+export function createRunner(options: RunnerOptions) {
   const { runCheck, guard, pluginHost, vitals, reporter, tracing, investigations } = options;
   // One controller per job: with a thousand listeners on one signal, adding another takes 20 us.
   const running = new Set<AbortController>();
@@ -62,19 +55,16 @@ export function createRunner(options: RunnerOptions): Runner {
       timeoutMs: timedOut ? last.timeoutMs : null,
       recheckCanaries: job.recheckCanaries === true,
     });
-    const results = resultsOf(
-      job,
-      withFindings(job, attempts, investigations.of(job)),
-      fitness,
-      reporter,
-    );
+    const explained = withFindings(job, attempts, investigations.of(job));
+    const results = resultsOf(job, explained, fitness, reporter);
     tracing.record(() => spansOfProbe(job, spanId, results));
     investigations.begin(job, last, results.at(-1));
     return [...results, ...cluesBeside(job, attempts, results, reporter)];
   }
 
   return {
-    async run(job) {
+    /** A job's results in attempt order; empty if it was abandoned. */
+    async run(job: AdmittedJob): Promise<readonly Result[]> {
       if (performance.now() >= job.deadlineAt) {
         const fitness = vitals.overloaded('the job expired in the queue');
         return [abstention(job, fitness, reporter)];
@@ -87,7 +77,8 @@ export function createRunner(options: RunnerOptions): Runner {
         running.delete(controller);
       }
     },
-    abandon() {
+    /** Aborts all running probes. They report nothing, which counts as an abstention. */
+    abandon(): void {
       for (const controller of running) controller.abort();
     },
   };

@@ -36,24 +36,17 @@ export function spansOfProbe(
       'trustmonitor.vote': outcome,
       'trustmonitor.attempts': results.length,
       ...(failure === null ? {} : { 'error.type': failure.class }),
-      ...(typeof response?.address === 'string'
-        ? { 'network.peer.address': response.address }
-        : {}),
-      ...(typeof response?.status === 'number'
-        ? { 'http.response.status_code': response.status }
-        : {}),
+      ...(typeof response?.address === 'string' && { 'network.peer.address': response.address }),
+      ...(typeof response?.status === 'number' && { 'http.response.status_code': response.status }),
     },
-    events: results.flatMap(({ failure: why, final, startedAt, durationMs, attempt }) =>
-      why === null || final
-        ? []
-        : [
-            {
-              name: 'attempt failed',
-              atMs: parseTimestamp(startedAt) + durationMs,
-              attributes: { 'trustmonitor.attempt': attempt, 'error.type': why.class },
-            },
-          ],
-    ),
+    events: results.flatMap(({ failure: why, final, startedAt, durationMs, attempt }) => {
+      if (why === null || final) return [];
+      return {
+        name: 'attempt failed',
+        atMs: parseTimestamp(startedAt) + durationMs,
+        attributes: { 'trustmonitor.attempt': attempt, 'error.type': why.class },
+      };
+    }),
     error: failure === null ? null : `${failure.class}: ${failure.detail}`,
   };
   return [probe, ...results.flatMap((result) => phasesOf(result, probe))];

@@ -1,16 +1,17 @@
 /** Atomic, durable file writes. */
 import { open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 
 /**
  * Writes a temporary file, syncs it and renames it. The rename is durable only after `syncFolder`.
  * Leaves nothing behind on error.
  */
-export async function writeWhole(path: string, bytes: Uint8Array): Promise<void> {
+export async function writeWhole(path: string, data: Uint8Array | string): Promise<void> {
   const draft = `${path}.tmp`;
   try {
     const file = await open(draft, 'w', 0o600);
     try {
-      await file.writeFile(bytes);
+      await file.writeFile(data);
       await file.datasync();
     } finally {
       await file.close();
@@ -20,6 +21,11 @@ export async function writeWhole(path: string, bytes: Uint8Array): Promise<void>
     await rm(draft, { force: true }).catch(() => undefined);
     throw error;
   }
+}
+
+export async function writeDurably(path: string, text: string): Promise<void> {
+  await writeWhole(path, text);
+  await syncFolder(dirname(path));
 }
 
 /** Makes renames in this folder durable. */

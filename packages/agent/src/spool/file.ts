@@ -13,29 +13,23 @@
 import { digestOf } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 
-/** What a spool file says of one of its batches. */
-export interface SpoolEntry {
+/** Identifies a batch in the chain. */
+export interface ChainHead {
   readonly seq: number;
-  readonly shard: number;
-  /** SHA-256 of the signed payload: what receipts and the next batch call it by. */
+  /** SHA-256 of the signed payload, as named by receipts and the next batch. */
   readonly digest: string;
-  readonly bytes: number;
-  /** SHA-256 of the message as it lies in the file. */
-  readonly sha256: string;
 }
 
-/** A batch to be kept, in the order of the chain. */
-export interface NewBatch {
-  readonly seq: number;
+export interface NewBatch extends ChainHead {
   readonly shard: number;
-  readonly digest: string;
   readonly message: Uint8Array;
 }
 
-/** Where the chain of batches stands. */
-export interface ChainHead {
-  readonly seq: number;
-  readonly digest: string;
+/** A batch in the file's index. */
+export interface SpoolEntry extends Omit<NewBatch, 'message'> {
+  readonly bytes: number;
+  /** SHA-256 of the stored message. */
+  readonly sha256: string;
 }
 
 export interface SpoolFileContent {

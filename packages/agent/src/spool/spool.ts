@@ -241,10 +241,7 @@ export class Spool {
         await syncFolder(this.#folder);
         return;
       } catch (error) {
-        this.#log.error(
-          { err: error },
-          'spool folder cannot be synced; nothing is sent until then',
-        );
+        this.#log.error({ err: error }, 'cannot sync the spool folder; sending is paused');
         await sleep(SYNC_RETRY_MS, undefined, { ref: false });
       }
     }

@@ -1,23 +1,17 @@
 /** Every five seconds: the last minute of each service -> floods -> bans. Works without a coordinator. */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import type { Logger } from 'pino';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { readOrCreatePrivateFile } from '../data-directory.ts';
-import { Bans } from './bans/bans.ts';
+import { Bans, type BansOptions } from './bans/bans.ts';
 import { Crawlers } from './bans/crawlers.ts';
 import { baselinesFile, type BaselinesFile } from './floods/baselines-file.ts';
 import { FloodWatch } from './floods/flood-watch.ts';
 import { IN_FULL, sightingWords, type Privacy } from './floods/words.ts';
-import type { TrafficClock } from './log-source.ts';
 import type { LogSource } from './settings.ts';
 
-export interface DefenceOptions {
-  readonly sources: readonly LogSource[];
-  readonly folder: string;
-  readonly clock: Pick<TrafficClock, 'now'>;
+interface DefenceOptions extends Omit<BansOptions, 'crawlers'> {
   readonly crawlers?: Crawlers;
-  readonly log: Logger;
 }
 
 interface Service {

@@ -1,5 +1,6 @@
 /** Reads one log, and attributes each line to the first source that matches. */
 import type { Logger } from 'pino';
+import type { TrafficClock } from '../vitals/clock.ts';
 import type { FloodWatch } from './floods/flood-watch.ts';
 import { Follower } from './follow/follower.ts';
 import type { Position } from './follow/tail.ts';
@@ -7,14 +8,6 @@ import { lineReader } from './lines/detect.ts';
 import { isProbe, type LineReader, type LoggedRequest } from './lines/request.ts';
 import type { LogSource } from './settings.ts';
 import type { Sums } from './sums.ts';
-
-/** This machine's clock, which its proxies write by, and the coordinator's. */
-export interface TrafficClock {
-  /** The coordinator's time. */
-  now(): number;
-  /** The coordinator's time at a moment of this machine's clock. */
-  at(localMs: number): number;
-}
 
 export interface LogReaderOptions {
   /** The sources that share this log, in configured order. */
@@ -51,7 +44,7 @@ export class LogReader {
   }
 
   get path(): string {
-    return this.#follower.path;
+    return this.#options.sources[0].log;
   }
 
   get positions(): readonly Position[] | null {

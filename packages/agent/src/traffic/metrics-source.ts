@@ -1,5 +1,7 @@
 /** Scrapes a service's metrics, and counts the increase between scrapes. */
 import type { Logger } from 'pino';
+import { messageOf } from '../errors.ts';
+import { readBody } from '../http.ts';
 import type { MetricsSource } from './settings.ts';
 import type { Sums } from './sums.ts';
 import { grownBuckets, grownBy, spread } from './metrics/growth.ts';
@@ -49,7 +51,7 @@ export class MetricsReader {
       this.#report(null);
     } catch (error) {
       // The next successful scrape covers the gap.
-      this.#report(error instanceof Error ? error.message : 'unknown');
+      this.#report(messageOf(error));
     }
   }
 
@@ -105,15 +107,8 @@ async function readMetrics(url: string): Promise<Series[]> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const response = await fetch(url, { headers: { accept: ACCEPT }, signal, redirect: 'error' });
   if (!response.ok) throw new Error(`HTTP ${response.status}`);
-  const parts: Uint8Array[] = [];
-  let size = 0;
-  const body = (response.body ?? []) as AsyncIterable<Uint8Array>;
-  for await (const part of body) {
-    parts.push(part);
-    size += part.length;
-    if (size > MAX_BYTES) throw new Error(`it answers more than ${MAX_BYTES} bytes`);
-  }
-  const bytes = Buffer.concat(parts);
+  const bytes = await readBody((response.body ?? []) as AsyncIterable<Uint8Array>, MAX_BYTES);
+  if (bytes === null) throw new Error(`the response exceeds ${MAX_BYTES} bytes`);
   const isProtobuf = response.headers.get('content-type')?.startsWith(PROTOBUF) === true;
   return isProtobuf ? readProtobuf(bytes) : readText(bytes.toString('utf8'));
 }

@@ -14,6 +14,7 @@ import {
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import { parse } from 'yaml';
+import { errnoOf, messageOf } from '../errors.ts';
 import { rangeOf } from './bans/ranges.ts';
 import { WrittenBan, banSettingsOf, type BanSettings } from './bans/settings.ts';
 import { clientReader, type ClientOf } from './floods/client.ts';
@@ -89,13 +90,7 @@ export interface LogSource extends Source {
   readonly paths: NonNullable<WrittenLog['paths']>;
 }
 
-export interface MetricsSource extends Source {
-  /** URL of the endpoint. */
-  readonly metrics: string;
-  readonly latency?: string;
-  readonly requests?: string;
-  readonly saturation?: string;
-}
+export type MetricsSource = Source & Omit<Static<typeof WrittenMetrics>, keyof Source>;
 
 export interface Sources {
   readonly logs: readonly LogSource[];
@@ -115,7 +110,7 @@ export async function readSources(file: string | null, dataDirectory: string): P
   try {
     bytes = await readFile(path);
   } catch (error) {
-    const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
+    const isMissing = errnoOf(error) === 'ENOENT';
     if (isMissing && file === null) return NONE;
     throw invalid(path, isMissing ? 'there is no such file' : 'it cannot be read', error);
   }
@@ -127,7 +122,7 @@ export function parseSources(text: string, path: string): Sources {
   try {
     value = parseNamingSlips(text, parse);
   } catch (error) {
-    throw invalid(path, error instanceof Error ? error.message : 'it is no YAML', error);
+    throw invalid(path, messageOf(error), error);
   }
   if (value === null || value === undefined) return NONE;
   if (!Array.isArray(value)) throw invalid(path, 'it must be a list of sources');
@@ -156,29 +151,22 @@ function sourceOf(value: unknown, path: string, number: number): LogSource | Met
       return { ...written, ...commonOf(written) };
     }
     const written = logParser.parse(value);
-    const {
-      log,
-      fields = {},
-      trustedProxies = [],
-      addresses = 'hidden',
-      paths = 'hidden',
-    } = written;
+    const { trustedProxies = [] } = written;
     requireRanges('trustedProxies', trustedProxies);
     requireRanges('ban/allow', written.ban?.allow ?? []);
     return {
       ...commonOf(written),
-      log: resolve(log),
-      fields,
+      log: resolve(written.log),
+      fields: written.fields ?? {},
       clientOf: clientReader(trustedProxies),
       trustedProxies,
-      addresses,
-      paths,
+      addresses: written.addresses ?? 'hidden',
+      paths: written.paths ?? 'hidden',
       ban: written.ban === undefined ? null : banSettingsOf(written.ban),
     };
   } catch (error) {
     if (!isTrustMonitorError(error)) {
-      const detail = error instanceof Error ? error.message : 'it is not usable';
-      throw invalid(path, `source ${number}: ${detail}`, error);
+      throw invalid(path, `source ${number}: ${messageOf(error)}`, error);
     }
     const { pointer = '', detail = error.message } = error.fields[0] ?? {};
     throw invalid(path, `source ${number}: ${pointer.slice(1)} ${detail}`.trim(), error);

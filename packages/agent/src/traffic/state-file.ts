@@ -1,8 +1,8 @@
 /** Persistent state in a JSON file. Read and write errors are logged, never thrown. */
 import { readFile } from 'node:fs/promises';
-import { encodeUtf8 } from '@trustmonitor/evidence';
 import type { Parser } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
+import { errnoOf } from '../errors.ts';
 import { writeWhole } from '../spool/disk.ts';
 
 export class StateFile<T> {
@@ -23,8 +23,7 @@ export class StateFile<T> {
     try {
       return this.#parser.parseJson(await readFile(path, 'utf8'), path);
     } catch (error) {
-      const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-      if (!isMissing)
+      if (errnoOf(error) !== 'ENOENT')
         this.#log.error({ err: error, path }, 'cannot read saved state; starting without it');
       return null;
     }
@@ -34,7 +33,7 @@ export class StateFile<T> {
   async write(state: T): Promise<void> {
     const text = JSON.stringify(state);
     try {
-      if (text !== this.#written) await writeWhole(this.#path, encodeUtf8(text));
+      if (text !== this.#written) await writeWhole(this.#path, text);
       this.#written = text;
     } catch (error) {
       this.#log.error({ err: error, path: this.#path }, 'cannot save state');

@@ -18,8 +18,9 @@ import {
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { finishesWithin } from '@trustmonitor/timeouts';
+import type { TrafficClock } from '../vitals/clock.ts';
 import { Defence } from './defence.ts';
-import { LogReader, type TrafficClock } from './log-source.ts';
+import { LogReader } from './log-source.ts';
 import { Outbox, type OutboxFile } from './report/outbox.ts';
 import { Sender } from './report/sender.ts';
 import { MetricsReader } from './metrics-source.ts';

@@ -66,6 +66,23 @@ export function createNetworkClock(clocks: LocalClocks = systemClocks): NetworkC
   };
 }
 
+/** Converts the local times in access logs to the coordinator's clock. */
+export interface TrafficClock {
+  now(): number;
+  at(localMs: number): number;
+}
+
+/** Correcting less would move requests back and forth between steps. */
+const SMALL_SKEW_MS = 2_000;
+
+export function trafficClock(clock: NetworkClock): TrafficClock {
+  const at = (localMs: number): number => {
+    const skewMs = clock.skewMs() ?? 0;
+    return Math.abs(skewMs) < SMALL_SKEW_MS ? localMs : localMs - skewMs;
+  };
+  return { at, now: () => at(Date.now()) };
+}
+
 function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const middle = sorted.length >> 1;

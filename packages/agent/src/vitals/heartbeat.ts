@@ -12,12 +12,12 @@ import { publicAddresses } from './addresses.ts';
 import type { AgentConfig } from '../config.ts';
 import type { Drained } from '../jobs/drained.ts';
 import type { Credential } from '../membership/credential.ts';
+import { AGENT_VERSION } from '../version.ts';
 import type { NetworkClock } from './clock.ts';
 
 export interface HeartbeatOptions {
   readonly bus: Bus;
   readonly config: Pick<AgentConfig, 'network' | 'agent' | 'region'>;
-  readonly version: string;
   readonly clock: NetworkClock;
   readonly state: () => Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs'>;
   /** Check types that cannot run here. */
@@ -83,7 +83,7 @@ function compose(options: HeartbeatOptions, startedAt: string): Beat {
     network,
     agent,
     region,
-    version: options.version,
+    version: AGENT_VERSION,
     sentAt: formatTimestamp(Date.now()),
     startedAt,
     skewMs: options.clock.skewMs(),

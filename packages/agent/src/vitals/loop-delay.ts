@@ -48,8 +48,14 @@ export function watchLoopDelay(clocks: LocalClocks = systemClocks): LoopDelay {
 
   return {
     worstUs(since = Infinity) {
-      const windows = ended.filter(({ at }) => at >= since);
-      return Math.max(latestUs(), ...windows.map(({ worstUs }) => worstUs));
+      let worst = latestUs();
+      // Called for every probe, so it visits only the windows that ended since.
+      for (let i = ended.length - 1; i >= 0; i -= 1) {
+        const window = ended[i];
+        if (window === undefined || window.at < since) break;
+        worst = Math.max(worst, window.worstUs);
+      }
+      return worst;
     },
     stop() {
       clearInterval(turn);

@@ -1,5 +1,6 @@
 /** Checks the local name servers when a probe blames them. */
 import { Resolver } from 'node:dns/promises';
+import { errnoOf } from '../errors.ts';
 import type { Canary } from './canaries.ts';
 
 const TIMEOUT_MS = 600;
@@ -18,7 +19,7 @@ export function nameServerCanary(servers?: readonly string[]): Canary {
       await resolver.resolveNs('.');
       return null;
     } catch (error) {
-      const code = error instanceof Error && 'code' in error ? String(error.code) : String(error);
+      const code = errnoOf(error) ?? '';
       return SILENT.has(code) ? `name servers ${resolver.getServers().join(', ')}: ${code}` : null;
     } finally {
       signal.removeEventListener('abort', cancel);

@@ -1,21 +1,14 @@
 /** A standalone HTTP witness for third-party logs, with one key and a state file per log. */
-import {
-  cosignerKeyOf,
-  fitsMlDsa,
-  formatVkey,
-  parseCheckpoint,
-  parseNote,
-  type NoteKey,
-} from '@trustmonitor/evidence';
+import { cosignerKeyOf, fitsMlDsa, formatVkey, type NoteKey } from '@trustmonitor/evidence';
 import { loadOrCreateCosigner, type WitnessAlgorithm } from '@trustmonitor/evidence/node';
-import { isTrustMonitorError, TrustMonitorError, type WitnessReply } from '@trustmonitor/protocol';
+import { TrustMonitorError, type WitnessReply } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { HttpAddress } from '../listen.ts';
+import type { HttpAddress } from '../http.ts';
 import { serveWitness } from './http.ts';
 import { readMemory } from './memory.ts';
-import { Witness } from './witness.ts';
+import { Witness, checkpointIn } from './witness.ts';
 
 export interface StandaloneOptions {
   /** Holds the key and the state files. */
@@ -54,18 +47,13 @@ export async function startStandaloneWitness(
     const common = { agent: 'witness', name, signer, now: () => Date.now(), log };
     byOrigin.set(logKey.name, new Witness({ ...common, logKey, memory, file }));
   }
-  const server = await serveWitness(
-    {
-      decide(request) {
-        const origin = originOf(request.note);
-        const witness = byOrigin.get(origin ?? '');
-        return witness?.decide(request) ?? Promise.resolve(unknownLog(origin));
-      },
-    },
-    address,
-    log,
-  );
-  return { url: server.url, vkey: formatVkey(key), close: () => server.close() };
+  const decide: Witness['decide'] = (request) => {
+    const origin = checkpointIn(request.note)?.origin ?? null;
+    const witness = byOrigin.get(origin ?? '');
+    return witness?.decide(request) ?? Promise.resolve(unknownLog(origin));
+  };
+  const server = await serveWitness({ decide }, address, log);
+  return { ...server, vkey: formatVkey(key) };
 }
 
 /** A cosignature for one log must not be valid for another with the same name. */
@@ -85,15 +73,6 @@ function requireShortNames(keys: readonly NoteKey[]): void {
   throw new TrustMonitorError('config.invalid', `the name ${long.name} is too long for ML-DSA`, {
     hint: 'Use a name of at most 255 bytes, or an Ed25519 witness.',
   });
-}
-
-function originOf(note: string): string | null {
-  try {
-    return parseCheckpoint(parseNote(note).text).origin;
-  } catch (error) {
-    if (isTrustMonitorError(error)) return null;
-    throw error;
-  }
 }
 
 const unknownLog = (origin: string | null): WitnessReply => ({

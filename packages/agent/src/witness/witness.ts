@@ -37,8 +37,7 @@ const MAX_OWED = 20_000;
 
 const NOT_COSIGNED = 'checkpoint not cosigned';
 
-/** A judgement, and which batches stood in its way. */
-type Judged = Judgement & { readonly missing?: readonly string[] };
+type Refusal = Exclude<Judgement, { status: 200 }> & { readonly missing?: readonly string[] };
 
 export interface WitnessOptions {
   readonly agent: string;
@@ -103,13 +102,6 @@ export class Witness {
 
   async #decide(request: WitnessRequest): Promise<WitnessReply> {
     const size = sizeOf(request.note);
-    const judgement = this.#judge(request);
-    if (judgement.status !== 200) return this.#refuse(size, judgement);
-    await this.#remember(judgement.next, request);
-    return { ...this.#reply(size, 200, ''), line: this.#cosign(request.note) };
-  }
-
-  #judge(request: WitnessRequest): Judged {
     const proof = request.consistency.map((hash) => decodeBase64(hash));
     const { logKey } = this.#options;
     const judgement = judgeCheckpoint(
@@ -118,13 +110,16 @@ export class Witness {
       this.#tree,
       nodeVerifier,
     );
-    if (judgement.status !== 200) return judgement;
+    if (judgement.status !== 200) return this.#refuse(size, judgement);
     const proved = provedBatches(request, judgement.next, this.#owed);
     const missing = this.#overdue().flatMap(({ batch }) => (proved.has(batch) ? [] : batch));
     const [first] = missing;
-    if (first === undefined) return judgement;
-    const reason = `batch ${first} has a receipt and is not shown to be in the log`;
-    return { status: 422, reason, missing: missing.slice(0, MAX_MISSING) };
+    if (first !== undefined) {
+      const reason = `batch ${first} has a receipt and is not shown to be in the log`;
+      return this.#refuse(size, { status: 422, reason, missing: missing.slice(0, MAX_MISSING) });
+    }
+    await this.#remember(judgement.next, proved);
+    return { ...this.#reply(size, 200, ''), line: this.#cosign(request.note) };
   }
 
   #overdue(): Owed[] {
@@ -132,8 +127,7 @@ export class Witness {
     return [...this.#owed.values()].filter(({ since }) => since < limit);
   }
 
-  async #remember(next: Checkpoint, request: WitnessRequest): Promise<void> {
-    const proved = provedBatches(request, next, this.#owed);
+  async #remember(next: Checkpoint, proved: ReadonlySet<string>): Promise<void> {
     for (const batch of proved) this.#owed.delete(batch);
     const tree = { size: next.size, root: next.root };
     await writeMemory(this.#options.file, { tree, owed: [...this.#owed.values()] });
@@ -146,7 +140,7 @@ export class Witness {
     return cosign(note, name, signer, Math.floor(now() / 1_000));
   }
 
-  #refuse(size: number, judgement: Exclude<Judged, { status: 200 }>): WitnessReply {
+  #refuse(size: number, judgement: Refusal): WitnessReply {
     if (judgement.status === 409) return this.#reply(size, 409, 'another tree is known here');
     const { status, reason, missing = [] } = judgement;
     this.keeper?.sendAgain(missing);
@@ -189,11 +183,14 @@ function provedBatches(
   return proved;
 }
 
-/** What the answer is matched by; 0 for a note that cannot be read. */
-function sizeOf(note: string): number {
+/** The size matches a reply to its request. */
+const sizeOf = (note: string): number => checkpointIn(note)?.size ?? 0;
+
+/** Not verified. Null if the note is malformed. */
+export function checkpointIn(note: string): Checkpoint | null {
   try {
-    return parseCheckpoint(parseNote(note).text).size;
+    return parseCheckpoint(parseNote(note).text);
   } catch {
-    return 0;
+    return null;
   }
 }

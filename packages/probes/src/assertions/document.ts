@@ -1,5 +1,5 @@
 /** The body as text and as JSON, decoded lazily. */
-import type { Answer } from '../answer.ts';
+import type { Answer } from '../observation.ts';
 import { decodeText } from '../http/charset.ts';
 import type { JSONValue } from './engines.ts';
 

@@ -11,6 +11,7 @@ import { Ajv as Ajv07 } from 'ajv';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { JSONPathEnvironment, type JSONPathQuery, type JSONValue } from 'json-p3';
 import { RE2JS } from 're2js';
+import { BoundedCache } from '../cache.ts';
 import { ProbeFailure } from '../failure.ts';
 
 const MAX_CACHED = 500;
@@ -69,17 +70,15 @@ function makeAjv(old: boolean): Ajv07 | Ajv2020 {
     logger: false,
     validateFormats: false,
     addUsedSchema: false,
-    code: { regExp: Object.assign(toRegExp, { code: 'toRegExp' }) },
+    code: {
+      regExp: Object.assign((pattern: string) => compileRegex(pattern), { code: 'toRegExp' }),
+    },
   };
   const ajv = old ? new Ajv07(options) : new Ajv2020(options);
   // Ajv's own check is quadratic.
   ajv.removeKeyword('uniqueItems');
   ajv.addKeyword({ keyword: 'uniqueItems', type: 'array', validate: hasUniqueItems });
   return ajv;
-}
-
-function toRegExp(pattern: string): { test(text: string): boolean } {
-  return compileRegex(pattern);
 }
 
 function hasUniqueItems(wanted: boolean, items: readonly unknown[]): boolean {
@@ -142,13 +141,6 @@ const sandbox = createContext({}) as Record<string, unknown>;
 
 /** Caches the last few hundred compiled texts. Errors are not cached. */
 function memoize<T>(compile: (text: string) => T): (text: string) => T {
-  const known = new Map<string, T>();
-  return (text) => {
-    const found = known.get(text);
-    if (found !== undefined) return found;
-    const made = compile(text);
-    if (known.size >= MAX_CACHED) known.clear();
-    known.set(text, made);
-    return made;
-  };
+  const cache = new BoundedCache<T>(MAX_CACHED);
+  return (text) => cache.get(text, compile);
 }

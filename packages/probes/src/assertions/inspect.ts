@@ -65,11 +65,8 @@ export function inspect(assertion: Assertion, run: Run): Finding | null {
 
 function inspectStatus(assertion: AssertionOn<'status'>, status: number | null): Finding | null {
   if (!Array.isArray(assertion.value)) {
-    return inspectNumber(
-      { op: assertion.op as Comparison, value: assertion.value },
-      status,
-      'the status',
-    );
+    const op = assertion.op as Comparison;
+    return inspectNumber({ op, value: assertion.value }, status, 'the status');
   }
   const inside = assertion.value.some(
     ({ from, to }) => status !== null && status >= from && status <= to,
@@ -143,18 +140,16 @@ function inspectHeader(
   actual: string | undefined,
 ): Finding | null {
   const where = `header ${assertion.name}`;
-  const present = actual !== undefined;
-  if (!('value' in assertion)) {
-    if (present === (assertion.op === 'exists')) return null;
-    return {
-      where,
-      actual: present ? JSON.stringify(actual.slice(0, MAX_ACTUAL_CHARS)) : 'missing',
-    };
-  }
+  if (!('value' in assertion)) return inspectPresence(assertion.op, actual, where);
   // A missing header satisfies negative assertions.
   const negative = assertion.op === '!=' || assertion.op.startsWith('not ');
-  if (!present && negative) return null;
+  if (actual === undefined && negative) return null;
   return inspectText(assertion, actual ?? null, where);
+}
+
+function inspectPresence(op: string, actual: JSONValue, where: string): Finding | null {
+  if ((actual !== undefined) === (op === 'exists')) return null;
+  return { where, actual: actual === undefined ? 'missing' : show(actual) };
 }
 
 /** Every value that the path selects must satisfy the assertion, and there must be one. */
@@ -162,12 +157,8 @@ function inspectJson(assertion: AssertionOn<'json'>, document: Document): Findin
   const where = assertion.path;
   if (document.json === null) return { where, actual: notJson(document) };
   const values = select(assertion.path, document.json.value);
-  const present = values.length > 0;
-  if (!('value' in assertion)) {
-    if (present === (assertion.op === 'exists')) return null;
-    return { where, actual: present ? show(values[0]) : 'missing' };
-  }
-  if (!present) return { where, actual: 'missing' };
+  if (!('value' in assertion)) return inspectPresence(assertion.op, values[0], where);
+  if (values.length === 0) return { where, actual: 'missing' };
   const wrong = values.find((value) => !jsonHolds(assertion, value));
   return wrong === undefined ? null : { where, actual: show(wrong) };
 }
@@ -182,11 +173,10 @@ function jsonHolds(
     case 'not contains':
       return !jsonContains(actual, assertion.value);
     case 'matches':
-      return matches(assertion.value, asText(actual));
     case 'not matches':
-      return !matches(assertion.value, asText(actual));
+      return textHolds(assertion.op, asText(actual), assertion.value);
     default:
-      return compareJson(assertion.op, actual, plain(assertion.value));
+      return compareJson(assertion.op, actual, assertion.value);
   }
 }
 
@@ -198,19 +188,12 @@ function jsonContains(actual: JSONValue, value: string): boolean {
 }
 
 /** Only two numbers or two strings can be ordered. */
-function compareJson(
-  op: Comparison,
-  actual: JSONValue,
-  value: string | number | boolean | null,
-): boolean {
+function compareJson(op: Comparison, actual: JSONValue, literal: JsonLiteral): boolean {
+  const value = typeof literal === 'object' && literal !== null ? Number(literal.decimal) : literal;
   if (op === '==') return actual === value;
   if (op === '!=') return actual !== value;
   if (typeof actual === 'number' && typeof value === 'number') return compare(op, actual, value);
   return typeof actual === 'string' && typeof value === 'string' && compare(op, actual, value);
-}
-
-function plain(literal: JsonLiteral): string | number | boolean | null {
-  return typeof literal === 'object' && literal !== null ? Number(literal.decimal) : literal;
 }
 
 function asText(value: JSONValue): string {

@@ -5,14 +5,28 @@ import {
   type FailureClass,
   formatAssertion,
 } from '@trustmonitor/protocol';
-import { excerpt, MAX_DETAIL } from '../failure.ts';
+import { excerpt, MAX_DETAIL, statusClass } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
-import { type Finding, inspect } from './inspect.ts';
+import { inspect } from './inspect.ts';
 
+const CONTENT_SUBJECTS: ReadonlySet<Assertion['subject']> = new Set(['body', 'json', 'jsonSchema']);
 const MAX_REPORTED = 16;
 const MAX_TEXT = 300;
 const MAX_ACTUAL = 400;
+
+/** Whether the body itself must be kept, not only its size and digest. */
+export function needsContent(assertions: readonly Assertion[]): boolean {
+  return assertions.some(({ subject }) => CONTENT_SUBJECTS.has(subject));
+}
+
+/** Whether the body must be read to its end. */
+export function judgesContent(assertions: readonly Assertion[]): boolean {
+  return (
+    needsContent(assertions) ||
+    assertions.some(({ subject }) => subject === 'size' || subject === 'sha256')
+  );
+}
 
 /** The first failed assertion, or null. The observation lists all that failed. */
 export function judge(assertions: readonly Assertion[], run: Run): Failure | null {
@@ -22,42 +36,28 @@ export function judge(assertions: readonly Assertion[], run: Run): Failure | nul
     if (found === null) continue;
     // Redact before truncating: a partial secret would not be recognised.
     const actual = excerpt(withoutSecrets(found.actual, run.sensitive), MAX_ACTUAL);
-    const finding = { ...found, actual };
     const expected = withoutSecrets(formatAssertion(assertion), run.sensitive);
-    failure ??= failureOf(assertion, expected, finding, run);
+    const detail = `expected ${excerpt(expected, 160)}, but ${excerpt(found.where, 100)} was ${actual}`;
+    failure ??= {
+      class: classOf(assertion, run.answer.status),
+      attribution: 'target',
+      detail: excerpt(detail, MAX_DETAIL),
+    };
     if (run.seen.failedAssertions.length === MAX_REPORTED) break;
     run.seen.failedAssertions.push({
       index,
       expected: excerpt(expected, MAX_TEXT),
-      actual: excerpt(finding.actual, MAX_TEXT),
-      where: excerpt(finding.where, MAX_TEXT),
+      actual: excerpt(actual, MAX_TEXT),
+      where: excerpt(found.where, MAX_TEXT),
     });
   }
   return failure;
 }
 
-function failureOf(
-  assertion: Assertion,
-  expected: string,
-  { actual, where }: Finding,
-  run: Run,
-): Failure {
-  return {
-    class: classOf(assertion, run.answer.status),
-    attribution: 'target',
-    detail: excerpt(
-      `expected ${excerpt(expected, 160)}, but ${excerpt(where, 100)} was ${actual}`,
-      MAX_DETAIL,
-    ),
-  };
-}
-
 function classOf(assertion: Assertion, status: number | null): FailureClass {
   switch (assertion.subject) {
     case 'status':
-      if (status !== null && status >= 500 && status <= 599) return 'server_error';
-      if (status !== null && status >= 400 && status <= 499) return 'client_error';
-      return 'status_unexpected';
+      return statusClass(status ?? 0);
     case 'latency':
       return 'latency_exceeded';
     case 'cert.daysLeft':

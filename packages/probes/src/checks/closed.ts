@@ -2,14 +2,14 @@
 import type { CheckDefinition, FailureClass } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { ProbeFailure } from '../failure.ts';
-import { connectTcp } from '../net/connect.ts';
+import { connectTcp, ipFamilyOf } from '../net/connect.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
 import { echoesFrom } from './icmp.ts';
 
 export const probeClosed: Probe<CheckDefinition> = (check, context) => {
-  const options = check.type === 'icmp' ? { program: 'ping' } : {};
-  return attempt(check, context, (run) => requireClosed(run, check), options);
+  const program = check.type === 'icmp' ? 'ping' : undefined;
+  return attempt(check, context, (run) => requireClosed(run, check), program);
 };
 
 async function requireClosed(run: Run, check: CheckDefinition): Promise<void> {
@@ -36,24 +36,13 @@ function isClosed({ failureClass, attribution }: ProbeFailure): boolean {
 
 /** Describes the response. Throws the last address's failure if there is none. */
 async function reach(run: Run, check: CheckDefinition): Promise<string> {
-  switch (check.type) {
-    case 'icmp':
-      await echoesFrom(run, check);
-      return 'answers echo requests';
-    case 'tcp':
-      await connectTcp(run, { ...check, ipFamily: check.tcp.ipFamily });
-      break;
-    case 'tls':
-      await connectTcp(run, { ...check, ipFamily: check.tls.ipFamily });
-      break;
-    case 'grpc':
-      await connectTcp(run, { ...check, ipFamily: check.grpc.ipFamily });
-      break;
-    case 'smtp':
-      await connectTcp(run, { ...check, ipFamily: check.smtp.ipFamily });
-      break;
-    default:
-      throw new ProbeFailure('unsupported', `expect: down is not for ${check.type}`);
+  if (check.type === 'icmp') {
+    await echoesFrom(run, check);
+    return 'answers echo requests';
   }
+  if (!('port' in check)) {
+    throw new ProbeFailure('unsupported', `expect: down is not for ${check.type}`);
+  }
+  await connectTcp(run, { ...check, ipFamily: ipFamilyOf(check) });
   return `accepts connections on port ${check.port}`;
 }

@@ -6,7 +6,7 @@ import type { DnsCheck } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { excerpt, ProbeFailure, toProbeFailure } from '../failure.ts';
 import { answersOf, rcodeOf } from '../net/dns-answers.ts';
-import { questionName } from '../net/host-name.ts';
+import { questionName, splitPort } from '../net/host-name.ts';
 import { askNameServer, type NameServer, type Question, type Reply } from '../net/name-server.ts';
 import { type Candidates, Race } from '../net/race.ts';
 import { resolveTarget } from '../net/resolve.ts';
@@ -25,19 +25,16 @@ export const probeDns: Probe<DnsCheck> = (check, context) =>
     const servers =
       server === null ? localServers(run, check) : await namedServer(run, check, server);
     const startedAt = performance.now();
-    const { reply, from } = await query(run, check, servers, { id: randomInt(65_536), name, type });
+    const answered = await query(run, check, servers, { id: randomInt(65_536), name, type });
     run.mark('processingUs', startedAt);
-    record(run, check, reply, from);
+    record(run, check, answered);
     refuseErrors(run, check);
   });
 
 /** The agent's own resolvers need not pass the guard. */
 function localServers(run: Run, { dns }: DnsCheck): Candidates<NameServer> {
   const { ipFamily = 'any' } = dns;
-  const all = (run.context.resolver?.servers ?? getServers()).map((text) => {
-    const { host, port } = splitPort(text);
-    return { address: host, port };
-  });
+  const all = (run.context.resolver?.servers ?? getServers()).map(splitPort);
   const known = all.filter(({ address }) => ipFamily === 'any' || ipFamily === familyOf(address));
   if (known.length === 0) {
     const which = ipFamily === 'any' ? 'no name server' : `no name server with ${ipFamily}`;
@@ -53,7 +50,7 @@ async function namedServer(
   { dns }: DnsCheck,
   server: string,
 ): Promise<Candidates<NameServer>> {
-  const { host, port } = splitPort(server);
+  const { address: host, port } = splitPort(server);
   const { known, later } = await resolveTarget(run, host, dns.ipFamily ?? 'any');
   const withPort = (addresses: readonly string[]): NameServer[] =>
     addresses.map((address) => ({ address, port }));
@@ -62,13 +59,6 @@ async function namedServer(
 
 function familyOf(address: string): 'ipv4' | 'ipv6' {
   return isIP(address) === 6 ? 'ipv6' : 'ipv4';
-}
-
-function splitPort(text: string): { host: string; port: number } {
-  const match = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(text);
-  const host = match?.[1] ?? match?.[2];
-  // What does not match has several colons and no brackets: a bare IPv6 address.
-  return host === undefined ? { host: text, port: 53 } : { host, port: Number(match?.[3] ?? 53) };
 }
 
 interface Answered {
@@ -132,15 +122,11 @@ function asLocalFailure(error: unknown): unknown {
     : error;
 }
 
-function record(
-  run: Run,
-  check: DnsCheck,
-  { packet, transport, hasEdns }: Reply,
-  from: NameServer,
-): void {
+function record(run: Run, check: DnsCheck, { reply, from }: Answered): void {
+  const { packet, transport, hasEdns } = reply;
   const rcode = rcodeOf(packet);
   const answers = answersOf(packet, check.dns.recordType);
-  const host = check.dns.server === null ? from.address : splitPort(check.dns.server).host;
+  const host = check.dns.server === null ? from.address : splitPort(check.dns.server).address;
   run.tries(from.address);
   run.answer.dns = { rcode, answers };
   run.seen.dns = {

@@ -1,15 +1,12 @@
 /** `grpc`: the standard health check (grpc.health.v1). */
-import {
-  type ClientHttp2Session,
-  connect,
-  type IncomingHttpHeaders,
-  type OutgoingHttpHeaders,
-} from 'node:http2';
+import { connect, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { GrpcCheck } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { closedFailure, codeOf, ProbeFailure, socketFailure } from '../failure.ts';
-import { connectTcp, connectTls } from '../net/connect.ts';
+import { percentDecoded } from '../http/charset.ts';
+import { MAX_SESSION_MB } from '../http/http2.ts';
+import { connectTo } from '../net/connect.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
@@ -17,18 +14,15 @@ import { revealHeaders } from '../secrets.ts';
 
 const METHOD = '/grpc.health.v1.Health/Check';
 const MAX_MESSAGE_BYTES = 4_096;
-/** Per session, pings, settings and half-sent headers included. */
-const MAX_SESSION_MB = 4;
 const SERVING_STATUS = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'] as const;
 
 export const probeGrpc: Probe<GrpcCheck> = (check, context) =>
   attempt(check, context, async (run) => {
     const { host, port, grpc } = check;
     const endpoint = { host, port, ipFamily: grpc.ipFamily };
-    const socket =
-      grpc.tls === null
-        ? await connectTcp(run, endpoint)
-        : await connectTls(run, endpoint, tlsProfile(grpc.tls, run.secrets), ['h2']);
+    const socket = await connectTo(run, endpoint, grpc.tls && tlsProfile(grpc.tls, run.secrets), [
+      'h2',
+    ]);
     const status = decodeResponse(await callHealth(run, check, socket));
     run.seen.httpVersion = '2';
     if (status !== 'SERVING') {
@@ -40,7 +34,12 @@ export const probeGrpc: Probe<GrpcCheck> = (check, context) =>
 function callHealth(run: Run, check: GrpcCheck, socket: Socket): Promise<Buffer> {
   return run.step('exchange', (done, fail) => {
     const startedAt = performance.now();
-    const session = sessionOver(socket, check);
+    const scheme = check.grpc.tls === null ? 'http' : 'https';
+    const session = connect(`${scheme}://${authorityOf(check)}`, {
+      createConnection: () => socket,
+      maxSessionMemory: MAX_SESSION_MB,
+      settings: { enablePush: false },
+    });
     run.onClose(() => session.destroy());
     const stream = session.request(headersOf(run, check));
     const received: Buffer[] = [];
@@ -70,15 +69,6 @@ function callHealth(run: Run, check: GrpcCheck, socket: Socket): Promise<Buffer>
     });
     stream.on('end', end);
     stream.end(frameOf(encodeRequest(check.grpc.service)));
-  });
-}
-
-function sessionOver(socket: Socket, check: GrpcCheck): ClientHttp2Session {
-  const scheme = check.grpc.tls === null ? 'http' : 'https';
-  return connect(`${scheme}://${authorityOf(check)}`, {
-    createConnection: () => socket,
-    maxSessionMemory: MAX_SESSION_MB,
-    settings: { enablePush: false },
   });
 }
 
@@ -140,7 +130,7 @@ function callFailure(headers: IncomingHttpHeaders): ProbeFailure | null {
       : new ProbeFailure('status_unexpected', `HTTP ${status} instead of a gRPC answer`);
   }
   const name = STATUS_NAMES[Number(code)] ?? `status ${code}`;
-  const message = decoded(String(headers['grpc-message'] ?? ''));
+  const message = percentDecoded(String(headers['grpc-message'] ?? ''));
   return new ProbeFailure('status_unexpected', message === '' ? name : `${name}: ${message}`);
 }
 
@@ -164,15 +154,6 @@ const STATUS_NAMES = [
   'DATA_LOSS',
   'UNAUTHENTICATED',
 ];
-
-/** `grpc-message` is percent-encoded; what is not stays as it is. */
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
 
 function sessionFailure(error: Error): ProbeFailure {
   return codeOf(error).startsWith('ERR_HTTP2_')

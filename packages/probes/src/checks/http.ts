@@ -1,6 +1,6 @@
 /** `http`: a request, its redirects, and the response. */
 import { MAX_SHAPED_BYTES, type HttpCheck } from '@trustmonitor/protocol';
-import { judgesContent, needsContent } from '../assertions/plan.ts';
+import { judgesContent, needsContent } from '../assertions/judge.ts';
 import { attempt } from '../attempt.ts';
 import type { Cookies } from '../http/cookies.ts';
 import { codingsOf } from '../http/codings.ts';
@@ -53,7 +53,7 @@ function collectorFor(run: Run, check: HttpCheck, head: ResponseHead): ContentCo
     keepBytes: bytesToKeep(check, head, run.context.investigate === true),
     isJudged,
     codings: codingsOf(head),
-    warn: (code, detail) => run.warn(code, detail),
+    warn: run.warn,
   });
 }
 

@@ -12,9 +12,7 @@ import type { Run } from '../run.ts';
 const NEXT_ADDRESS_MS = 2_000;
 
 export const probeIcmp: Probe<IcmpCheck> = (check, context) =>
-  attempt(check, context, async (run) => record(run, await echoesFrom(run, check)), {
-    program: 'ping',
-  });
+  attempt(check, context, async (run) => record(run, await echoesFrom(run, check)), 'ping');
 
 export async function echoesFrom(run: Run, { host, icmp }: IcmpCheck): Promise<Echoes> {
   const { count, ipFamily } = icmp;

@@ -22,8 +22,9 @@ import { Cookies } from '../http/cookies.ts';
 import { type Filled, filledStep } from '../http/filled-step.ts';
 import { recordHeadersAgain } from '../http/record.ts';
 import { type Saved, savedFrom, spellingsOf } from '../http/saved-values.ts';
+import { emptyPhases } from '../observation.ts';
 import type { Attempt, Probe, ProbeContext } from '../probe.ts';
-import { type Run, TIMEOUTS } from '../run.ts';
+import { outcomeOf, type Run, TIMEOUTS } from '../run.ts';
 import { redacted } from '../secrets.ts';
 import { stalledMs } from '../stalls.ts';
 import { request } from './http.ts';
@@ -122,7 +123,8 @@ class Journey {
     const stepContext = { ...context, deadlineAt: context.deadlineAt - reservedMs };
     let filled: Filled;
     try {
-      filled = this.fill(step, timeoutMs);
+      const known = { saved: this.saved, secrets: context.secrets ?? {}, base: this.base };
+      filled = filledStep(step, this.check, timeoutMs, known);
     } catch (error) {
       return attempt({ ...this.check, timeoutMs }, stepContext, () =>
         Promise.reject(toProbeFailure(error)),
@@ -149,15 +151,6 @@ class Journey {
     };
   }
 
-  private fill(step: JourneyStep, timeoutMs: number): Filled {
-    const { saved, base } = this;
-    return filledStep(step, this.check, timeoutMs, {
-      saved,
-      secrets: this.context.secrets ?? {},
-      base,
-    });
-  }
-
   /** Runs before the assertions, so that a failure cannot quote a saved value. */
   private save(step: JourneyStep, run: Run, url: URL): void {
     const found = savedFrom(step, run, this.cookies, url);
@@ -176,19 +169,12 @@ class Journey {
     failure: Failure | null,
     timeoutMs: number,
   ): void {
-    const phases = seen?.phases ?? { ...run.phases, ...NO_PHASES };
+    const phases = seen?.phases ?? emptyPhases();
     if (always !== true) addPhases(run, phases);
     for (const { code, detail } of seen?.warnings ?? []) run.warn(code, `${name}: ${detail}`);
-    const isOwn = failure !== null && !['target', 'resolver'].includes(failure.attribution);
-    const outcome = failure === null ? 'up' : isOwn || always === true ? 'abstain' : 'down';
-    this.steps.push({
-      name,
-      outcome,
-      timeoutMs,
-      phases,
-      status: seen?.response?.status ?? null,
-      failure,
-    });
+    const outcome = failure !== null && always === true ? 'abstain' : outcomeOf(failure);
+    const status = seen?.response?.status ?? null;
+    this.steps.push({ name, outcome, timeoutMs, phases, status, failure });
   }
 
   reported(whole: Attempt): Attempt {
@@ -209,15 +195,6 @@ class Journey {
     );
   }
 }
-
-const NO_PHASES = {
-  resolveUs: null,
-  connectUs: null,
-  tlsUs: null,
-  processingUs: null,
-  transferUs: null,
-  totalUs: 0,
-};
 
 function addPhases(run: Run, phases: Step['phases']): void {
   for (const name of ['resolveUs', 'connectUs', 'tlsUs', 'processingUs', 'transferUs'] as const) {

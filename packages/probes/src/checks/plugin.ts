@@ -17,22 +17,18 @@ const REPORT_MARGIN_MS = 1_000;
 
 export const probePlugin: Probe<PluginCheck> = async (check, context) => {
   let measurements: readonly Measurement[] = [];
-  const seen = await attempt(
-    check,
-    context,
-    async (run) => {
-      const found = requirePlugin(run, check);
-      const ended = await execute(run, check, found);
-      const output = readOutput(ended.stdout);
-      measurements = output.measurements.map((one) => ({
-        ...one,
-        name: withoutSecrets(one.name, run.sensitive).slice(0, 100),
-      }));
-      recordOutput(run, output);
-      judgeStatus(run, found.plugin, ended, output);
-    },
-    { program: check.plugin.name },
-  );
+  const steps = async (run: Run): Promise<void> => {
+    const found = requirePlugin(run, check);
+    const ended = await execute(run, check, found);
+    const output = readOutput(ended.stdout);
+    measurements = output.measurements.map((one) => ({
+      ...one,
+      name: withoutSecrets(one.name, run.sensitive).slice(0, 100),
+    }));
+    recordOutput(run, output);
+    judgeStatus(run, found.plugin, ended, output);
+  };
+  const seen = await attempt(check, context, steps, check.plugin.name);
   return measurements.length === 0 ? seen : { ...seen, measurements };
 };
 

@@ -2,11 +2,11 @@
 import type { SmtpCheck } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { excerpt, ProbeFailure } from '../failure.ts';
-import type { Conversation } from '../net/conversation.ts';
+import { connectTo } from '../net/connect.ts';
+import { Conversation } from '../net/conversation.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { converse } from './tcp.ts';
 
 interface Reply {
   readonly code: number;
@@ -20,11 +20,8 @@ export const probeSmtp: Probe<SmtpCheck> = (check, context) =>
     const profile = smtp.tls && tlsProfile(smtp.tls, run.secrets);
     const ehlo = `EHLO ${smtp.ehloName}\r\n`;
 
-    const conversation = await converse(
-      run,
-      endpoint,
-      smtp.security === 'implicit' ? profile : null,
-    );
+    const socket = await connectTo(run, endpoint, smtp.security === 'implicit' ? profile : null);
+    const conversation = new Conversation(run, endpoint, socket);
     await replyTo(run, conversation, null, 220);
     const offered = await replyTo(run, conversation, ehlo, 250);
     if (smtp.security === 'starttls' && profile !== null) {

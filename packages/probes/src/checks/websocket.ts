@@ -4,12 +4,22 @@ import type { Socket } from 'node:net';
 import type { WebsocketCheck } from '@trustmonitor/protocol';
 import { WebSocket } from 'ws';
 import { matches } from '../assertions/engines.ts';
+import { judgesContent } from '../assertions/judge.ts';
 import { attempt } from '../attempt.ts';
-import { closedFailure, excerpt, ProbeFailure, socketFailure } from '../failure.ts';
+import {
+  closedFailure,
+  codeOf,
+  excerpt,
+  isReadFailure,
+  ProbeFailure,
+  socketFailure,
+  statusClass,
+} from '../failure.ts';
 import { ContentCollector } from '../http/content.ts';
 import { addHeader } from '../http/response-head.ts';
 import { recordContent, recordHead } from '../http/record.ts';
-import { connectTcp, connectTls } from '../net/connect.ts';
+import { connectTo } from '../net/connect.ts';
+import { hostAndPort } from '../net/host-name.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
@@ -21,7 +31,10 @@ const MAX_MESSAGES = 256;
 
 export const probeWebsocket: Probe<WebsocketCheck> = (check, context) =>
   attempt(check, context, async (run) => {
-    const socket = await open(run, check);
+    const url = new URL(check.url);
+    const { ipFamily, tls } = check.websocket;
+    const profile = url.protocol === 'wss:' ? tlsProfile(tls, run.secrets) : null;
+    const socket = await connectTo(run, { ...hostAndPort(url), ipFamily }, profile);
     const message = await converse(run, check, socket);
     if (message === null) return;
     const content = new ContentCollector({
@@ -29,27 +42,16 @@ export const probeWebsocket: Probe<WebsocketCheck> = (check, context) =>
       keepBytes: MAX_MESSAGE_BYTES,
       isJudged: true,
       codings: [],
-      warn: (code, detail) => run.warn(code, detail),
+      warn: run.warn,
     });
     content.add(message);
     await recordContent(run, content, undefined);
   });
 
-async function open(run: Run, check: WebsocketCheck): Promise<Socket> {
-  const url = new URL(check.url);
-  const secure = url.protocol === 'wss:';
-  const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
-  const port = Number(url.port === '' ? (secure ? 443 : 80) : url.port);
-  const endpoint = { host, port, ipFamily: check.websocket.ipFamily };
-  if (!secure) return connectTcp(run, endpoint);
-  return connectTls(run, endpoint, tlsProfile(check.websocket.tls, run.secrets), []);
-}
-
 /** The matching message, or the first one; null if the check needs none. */
 async function converse(run: Run, check: WebsocketCheck, socket: Socket): Promise<Buffer | null> {
   const { expect, send } = check.websocket;
-  const wantsMessage =
-    expect !== null || check.assertions.some(({ subject }) => CONTENT.has(subject));
+  const wantsMessage = expect !== null || judgesContent(check.assertions);
   let last: Buffer | undefined;
   try {
     return await run.step('exchange', (done, fail) => {
@@ -72,15 +74,18 @@ async function converse(run: Run, check: WebsocketCheck, socket: Socket): Promis
       client.on('message', (data: Buffer) => {
         last = data;
         messages += 1;
-        if (expect === null || matchesOrFails(expect, data, fail)) done(data);
-        else if (messages >= MAX_MESSAGES) fail(closedFailure('exchange'));
+        try {
+          if (expect === null || matches(expect, data.toString('utf8'))) done(data);
+          else if (messages >= MAX_MESSAGES) fail(closedFailure('exchange'));
+        } catch (error) {
+          fail(error);
+        }
       });
       client.once('error', (error) => fail(websocketFailure(error)));
       client.once('close', () => fail(closedFailure('exchange')));
     });
   } catch (error) {
-    if (last === undefined || !(error instanceof ProbeFailure) || !LATE.has(error.failureClass))
-      throw error;
+    if (last === undefined || !isReadFailure(error)) throw error;
     const quoted = JSON.stringify(excerpt(last.toString('utf8', 0, 400), 200));
     throw new ProbeFailure(
       'assertion_failed',
@@ -88,9 +93,6 @@ async function converse(run: Run, check: WebsocketCheck, socket: Socket): Promis
     );
   }
 }
-
-const CONTENT: ReadonlySet<string> = new Set(['body', 'json', 'jsonSchema', 'size', 'sha256']);
-const LATE: ReadonlySet<string> = new Set(['read_timeout', 'read_reset']);
 
 function clientOver(run: Run, check: WebsocketCheck, socket: Socket): WebSocket {
   const { headers, subprotocols } = check.websocket;
@@ -112,15 +114,6 @@ function clientOver(run: Run, check: WebsocketCheck, socket: Socket): WebSocket 
   return client;
 }
 
-function matchesOrFails(pattern: string, data: Buffer, fail: (error: unknown) => void): boolean {
-  try {
-    return matches(pattern, data.toString('utf8'));
-  } catch (error) {
-    fail(error);
-    return false;
-  }
-}
-
 function recordResponse(run: Run, check: WebsocketCheck, response: IncomingMessage): void {
   const headers = new Map<string, string>();
   for (const [name, values] of Object.entries(response.headersDistinct)) {
@@ -131,15 +124,12 @@ function recordResponse(run: Run, check: WebsocketCheck, response: IncomingMessa
 }
 
 function refused({ statusCode: status = 0 }: IncomingMessage): ProbeFailure {
-  const detail = `the handshake was answered with status ${status}`;
-  if (status >= 500 && status <= 599) return new ProbeFailure('server_error', detail);
-  if (status >= 400 && status <= 499) return new ProbeFailure('client_error', detail);
-  return new ProbeFailure('status_unexpected', detail);
+  return new ProbeFailure(statusClass(status), `the handshake was answered with status ${status}`);
 }
 
 /** The error code distinguishes socket errors from those of `ws` and the HTTP parser. */
 function websocketFailure(error: Error): ProbeFailure {
-  const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
+  const code = codeOf(error);
   if (code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') {
     return new ProbeFailure(
       'body_too_large',

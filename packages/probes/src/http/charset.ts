@@ -44,3 +44,12 @@ function decoderFor(charset: string | undefined): TextDecoder | null {
     return null;
   }
 }
+
+/** Invalid escapes leave the text unchanged. */
+export function percentDecoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}

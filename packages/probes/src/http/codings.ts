@@ -1,7 +1,7 @@
 /** Decodes content and transfer codings as browsers do, within a size limit. */
 import { promisify } from 'node:util';
 import zlib, { type ZlibOptions } from 'node:zlib';
-import { ProbeFailure } from '../failure.ts';
+import { codeOf, messageOf, ProbeFailure } from '../failure.ts';
 import type { ResponseHead, Warn } from './response-head.ts';
 
 /** The same limit as curl's. */
@@ -104,10 +104,8 @@ export async function decoded(
       if (oddity !== undefined) warn('http_content_encoding', `the ${coding} content ${oddity}`);
       return content;
     } catch (error) {
-      if (error instanceof Error && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE') {
-        return null;
-      }
-      reason ||= error instanceof Error ? error.message : String(error);
+      if (codeOf(error) === 'ERR_BUFFER_TOO_LARGE') return null;
+      reason ||= messageOf(error);
     }
   }
   throw new ProbeFailure('protocol_error', `the ${coding} content does not decompress: ${reason}`);

@@ -1,10 +1,11 @@
 /** Opens the connection for one request, directly or through the monitor's proxy. */
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import type { HttpCheck, HttpProxy } from '@trustmonitor/protocol';
+import type { HttpCheck } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
-import { connectTcp, connectTls, type Endpoint, upgradeToTls } from '../net/connect.ts';
-import { type TlsProfile, tlsProfile } from '../net/tls-profile.ts';
+import { connectTcp, connectTls, upgradeToTls } from '../net/connect.ts';
+import { hostAndPort } from '../net/host-name.ts';
+import { tlsProfile } from '../net/tls-profile.ts';
 import type { Run } from '../run.ts';
 import type { Exchange, WireRequest } from './exchange.ts';
 import { exchangeHttp1 } from './http1.ts';
@@ -21,18 +22,11 @@ export interface Connection {
   readonly request: WireRequest;
 }
 
-export async function connectFor(
-  run: Run,
-  { http: settings }: HttpCheck,
-  hop: Hop,
-): Promise<Connection> {
-  const { url } = hop;
-  const { ipFamily, proxy, version } = settings;
-  const isSecure = url.protocol === 'https:';
-  const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
-  const port = Number(url.port === '' ? (isSecure ? 443 : 80) : url.port);
+export async function connectFor(run: Run, { http }: HttpCheck, hop: Hop): Promise<Connection> {
+  const { ipFamily, proxy, version } = http;
+  const { host, port } = hostAndPort(hop.url);
   const target = { host, port, ipFamily };
-  if (!isSecure) {
+  if (hop.url.protocol !== 'https:') {
     const request = proxy === undefined ? hop : requestThrough(run, proxy, hop);
     const socket = await (proxy === undefined
       ? connectTcp(run, target)
@@ -41,23 +35,16 @@ export async function connectFor(
   }
 
   // The client certificate is sent only to the monitor's own host.
-  const profile = tlsProfile(settings.tls, hop.isTrusted ? run.secrets : null);
-  const socket = await (proxy === undefined
-    ? connectTls(run, target, profile, ALPN[version])
-    : connectThrough(run, proxy, target, profile, ALPN[version]));
+  const profile = tlsProfile(http.tls, hop.isTrusted ? run.secrets : null);
+  let socket: TLSSocket;
+  if (proxy === undefined) {
+    socket = await connectTls(run, target, profile, ALPN[version]);
+  } else {
+    const tunnel = await connectToProxy(run, proxy, host);
+    await openTunnel(run, proxy, tunnel, target);
+    socket = await upgradeToTls(run, tunnel, target, profile, ALPN[version]);
+  }
   if (socket.alpnProtocol === 'h2') return { socket, exchange: exchangeHttp2, request: hop };
   if (version !== '2') return { socket, exchange: exchangeHttp1, request: hop };
   throw new ProbeFailure('protocol_error', 'the server does not speak HTTP/2');
-}
-
-async function connectThrough(
-  run: Run,
-  proxy: HttpProxy,
-  target: Endpoint,
-  profile: TlsProfile,
-  alpn: readonly string[],
-): Promise<TLSSocket> {
-  const tunnel = await connectToProxy(run, proxy, target.host);
-  await openTunnel(run, proxy, tunnel, target);
-  return upgradeToTls(run, tunnel, target, profile, alpn);
 }

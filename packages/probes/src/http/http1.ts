@@ -1,4 +1,5 @@
 /** HTTP/1.1 directly over a socket: the path that most probes take. */
+import { BoundedCache } from '../cache.ts';
 import { closedFailure, socketFailure } from '../failure.ts';
 import { type Exchange, Intake, lengthOf, type WireRequest } from './exchange.ts';
 import { malformed } from './response-head.ts';
@@ -7,7 +8,7 @@ import { ResponseReader } from './response-reader.ts';
 export const exchangeHttp1: Exchange = (run, socket, request, contentOf) => {
   const intake = new Intake(run, contentOf);
   const reader = new ResponseReader(request.method, {
-    warn: (code, detail) => run.warn(code, detail),
+    warn: run.warn,
     onHead(head) {
       if (head.status !== 101 || request.headers.has('upgrade')) return intake.takeHead(head);
       throw malformed('unrequested protocol switch');
@@ -49,21 +50,16 @@ function serialise(request: WireRequest): string {
   const { method, url, target, headers, body } = request;
   const length = lengthOf(request);
   let text = `${method} ${target ?? url.pathname + url.search} HTTP/1.1\r\n`;
-  for (const [name, value] of headers) text += `${capitalized(name)}: ${value}\r\n`;
+  for (const [name, value] of headers) text += `${names.get(name, capitalized)}: ${value}\r\n`;
   if (!headers.has('connection')) text += 'Connection: close\r\n';
   if (length !== null) text += `Content-Length: ${length}\r\n`;
   return `${text}\r\n${body ?? ''}`;
 }
 
 const MAX_NAMES = 1_000;
-const names = new Map<string, string>();
+const names = new BoundedCache<string>(MAX_NAMES);
 
 /** Capitalised as browsers send it (`Content-Type`): some old servers require that. */
 function capitalized(name: string): string {
-  let written = names.get(name);
-  if (written === undefined) {
-    written = name.replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
-    if (names.size < MAX_NAMES) names.set(name, written);
-  }
-  return written;
+  return name.replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
 }

@@ -1,6 +1,5 @@
 /** HTTP/2 over an existing connection: one request, one stream. */
 import {
-  type ClientHttp2Session,
   type ClientHttp2Stream,
   connect,
   constants,
@@ -8,13 +7,12 @@ import {
   type IncomingHttpStatusHeader,
   type OutgoingHttpHeaders,
 } from 'node:http2';
-import type { Socket } from 'node:net';
-import { closedFailure, ProbeFailure, socketFailure } from '../failure.ts';
+import { closedFailure, codeOf, ProbeFailure, socketFailure } from '../failure.ts';
 import { type Exchange, Intake, lengthOf, MAX_HEAD_BYTES, type WireRequest } from './exchange.ts';
 import { addHeader, type ResponseHead } from './response-head.ts';
 
 /** Per session, pings, settings and half-sent headers included. */
-const MAX_SESSION_MB = 4;
+export const MAX_SESSION_MB = 4;
 const MAX_HEADER_LINES = 4_096;
 /** Interim (1xx) responses before the real one. */
 const MAX_INTERIM_RESPONSES = 64;
@@ -28,7 +26,12 @@ export const exchangeHttp2: Exchange = (run, socket, request, contentOf) => {
   return run.step(
     'exchange',
     (done, fail) => {
-      const session = sessionOver(socket, request.url.origin);
+      const session = connect(request.url.origin, {
+        createConnection: () => socket,
+        maxSessionMemory: MAX_SESSION_MB,
+        maxHeaderListPairs: MAX_HEADER_LINES,
+        settings: { enablePush: false, maxHeaderListSize: MAX_HEAD_BYTES },
+      });
       run.onClose(() => session.destroy());
       const stream = session.request(headersOf(request), { endStream: request.body === null });
       const take = (isComplete: () => boolean): void => {
@@ -60,15 +63,6 @@ export const exchangeHttp2: Exchange = (run, socket, request, contentOf) => {
     () => intake.endUnread(),
   );
 };
-
-function sessionOver(socket: Socket, origin: string): ClientHttp2Session {
-  return connect(origin, {
-    createConnection: () => socket,
-    maxSessionMemory: MAX_SESSION_MB,
-    maxHeaderListPairs: MAX_HEADER_LINES,
-    settings: { enablePush: false, maxHeaderListSize: MAX_HEAD_BYTES },
-  });
-}
 
 /** Not allowed in HTTP/2 (RFC 9113 section 8.2.2). */
 const CONNECTION_HEADERS: ReadonlySet<string> = new Set([
@@ -104,7 +98,7 @@ function headOf(fields: IncomingHttpHeaders & IncomingHttpStatusHeader): Respons
 }
 
 function http2Failure(error: Error, stream: ClientHttp2Stream): ProbeFailure {
-  const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
+  const code = codeOf(error);
   if (code === 'ERR_HTTP2_STREAM_ERROR' && stream.rstCode !== constants.NGHTTP2_PROTOCOL_ERROR) {
     return new ProbeFailure('read_reset', error.message);
   }

@@ -4,7 +4,7 @@ import { isIP, type Socket } from 'node:net';
 import type { HttpProxy } from '@trustmonitor/protocol';
 import { closedFailure, ProbeFailure, socketFailure } from '../failure.ts';
 import { connectTcp, type Endpoint } from '../net/connect.ts';
-import { canonicalHost } from '../net/host-name.ts';
+import { canonicalHost, hostAndPort } from '../net/host-name.ts';
 import { addressesFromHosts } from '../net/system-names.ts';
 import type { Run } from '../run.ts';
 import { reveal } from '../secrets.ts';
@@ -19,10 +19,8 @@ const LOOKUP_MS = 500;
 /** Checks `target` against the guard, and connects to the proxy. */
 export async function connectToProxy(run: Run, proxy: HttpProxy, target: string): Promise<Socket> {
   await requirePermitted(run, canonicalHost(target));
-  const { hostname, port } = new URL(proxy.url);
-  const host = hostname.replace(/^\[(.*)\]$/, '$1');
   try {
-    return await connectTcp(run, { host, port: Number(port === '' ? 80 : port), ipFamily: 'any' });
+    return await connectTcp(run, { ...hostAndPort(new URL(proxy.url)), ipFamily: 'any' });
   } catch (error) {
     throw proxyFailure(error, proxy);
   }

@@ -3,6 +3,7 @@ import type { HttpCheck } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { reveal } from '../secrets.ts';
+import { percentDecoded } from './charset.ts';
 import { Cookies } from './cookies.ts';
 import { answerDigest, challengesIn } from './digest.ts';
 import type { ResponseHead } from './response-head.ts';
@@ -150,14 +151,6 @@ function locationOf(location: string, base: URL): URL {
 
 function credentialsIn(run: Run, { username, password }: URL): string {
   return basicAuthorization(run, percentDecoded(username), percentDecoded(password));
-}
-
-function percentDecoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }
 
 /** Drops the query and fragment, which often hold tokens. */

@@ -1,7 +1,7 @@
 /** Fresh connections, timed by the socket's own events. */
 import net, { isIP } from 'node:net';
 import tls, { type TLSSocket } from 'node:tls';
-import type { IpFamily } from '@trustmonitor/protocol';
+import type { CheckDefinition, IpFamily } from '@trustmonitor/protocol';
 import { closedFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { certificateFailure } from './certificate-failure.ts';
@@ -17,6 +17,22 @@ export interface Endpoint {
   readonly host: string;
   readonly port: number;
   readonly ipFamily: IpFamily;
+}
+
+export function ipFamilyOf(check: CheckDefinition): IpFamily {
+  // Each type has its settings under its own name.
+  const settings = check as unknown as Record<string, { readonly ipFamily?: IpFamily }>;
+  return settings[check.type]?.ipFamily ?? 'any';
+}
+
+/** Connects with TLS if there is a profile. */
+export function connectTo(
+  run: Run,
+  endpoint: Endpoint,
+  profile: TlsProfile | null,
+  alpn: readonly string[] = [],
+): Promise<net.Socket> {
+  return profile === null ? connectTcp(run, endpoint) : connectTls(run, endpoint, profile, alpn);
 }
 
 /** Resolves the host, and connects to the first of its permitted addresses that answers. */
@@ -72,12 +88,8 @@ export function upgradeToTls(
   socket.removeAllListeners('data').removeAllListeners('end').removeAllListeners('close');
   // A retry would need a new connection, so offer everything at once.
   const context = profile.legacyContext?.() ?? profile.fullContext();
-  return secure(
-    run,
-    startTls({ ...optionsFor(host, profile, alpn, context), socket }),
-    host,
-    profile,
-  );
+  const options = optionsFor(host, profile, alpn, context);
+  return secure(run, startTls({ ...options, socket }), host, profile);
 }
 
 function optionsFor(

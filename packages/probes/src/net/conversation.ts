@@ -1,7 +1,7 @@
 /** A send/expect text protocol, with an optional upgrade to TLS. */
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { closedFailure, excerpt, ProbeFailure, socketFailure } from '../failure.ts';
+import { closedFailure, excerpt, isReadFailure, ProbeFailure, socketFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { type Endpoint, upgradeToTls } from './connect.ts';
 import type { TlsProfile } from './tls-profile.ts';
@@ -44,10 +44,7 @@ export class Conversation {
     try {
       return await this.run.step('exchange', (done, fail) => this.listen(recognise, done, fail));
     } catch (error) {
-      const late =
-        error instanceof ProbeFailure &&
-        (error.failureClass === 'read_timeout' || error.failureClass === 'read_reset');
-      if (!late || this.unread === '') throw error;
+      if (!isReadFailure(error) || this.unread === '') throw error;
       const detail = `expected ${wanted}, but received ${JSON.stringify(excerpt(this.unread, SHOWN_CHARS))}`;
       throw new ProbeFailure('assertion_failed', detail);
     } finally {
@@ -79,8 +76,9 @@ export class Conversation {
     done: (answer: T) => void,
     fail: (error: unknown) => void,
   ): void {
-    const tryMatch = (): void => {
+    const tryMatch = (chunk?: Buffer): void => {
       try {
+        if (chunk !== undefined) this.take(chunk);
         const answer = recognise(this.unread);
         if (answer === null) return;
         this.unread = '';
@@ -90,15 +88,7 @@ export class Conversation {
       }
     };
     const { socket } = this;
-    socket.on('data', (chunk: Buffer) => {
-      try {
-        this.take(chunk);
-      } catch (error) {
-        fail(error);
-        return;
-      }
-      tryMatch();
-    });
+    socket.on('data', tryMatch);
     socket.once('error', (error) => fail(socketFailure(error, 'exchange')));
     socket.once('close', () => fail(closedFailure('exchange')));
     if (socket.destroyed) fail(closedFailure('exchange'));

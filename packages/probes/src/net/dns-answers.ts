@@ -25,22 +25,15 @@ function present(answer: Answer): string {
     case 'MX':
       return `${answer.data.preference ?? 0} ${answer.data.exchange}`;
     case 'TXT':
-      return textOf(answer.data);
+      // The strings of one record are concatenated (RFC 7208 section 3.3).
+      return [answer.data].flat().join('');
     case 'SRV': {
       const { priority = 0, weight = 0, port, target } = answer.data;
       return `${priority} ${weight} ${port} ${target}`;
     }
     case 'SOA': {
-      const {
-        mname,
-        rname,
-        serial = 0,
-        refresh = 0,
-        retry = 0,
-        expire = 0,
-        minimum = 0,
-      } = answer.data;
-      return `${mname} ${rname} ${serial} ${refresh} ${retry} ${expire} ${minimum}`;
+      const { mname, rname, serial, refresh, retry, expire, minimum } = answer.data;
+      return [mname, rname, serial, refresh, retry, expire, minimum].join(' ');
     }
     case 'CAA': {
       const { flags = 0, tag, value } = answer.data;
@@ -49,10 +42,4 @@ function present(answer: Answer): string {
     default:
       return answer.type;
   }
-}
-
-/** The strings of one TXT record belong together (RFC 7208 section 3.3). */
-function textOf(data: string | Buffer | readonly (string | Buffer)[]): string {
-  const parts = Array.isArray(data) ? data : [data as string | Buffer];
-  return parts.map((part: string | Buffer) => part.toString()).join('');
 }

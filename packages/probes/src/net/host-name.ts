@@ -17,10 +17,23 @@ export function canonicalHost(host: string): string {
   if (isIP(host) === 6) return host.toLowerCase();
   if (isIP(host) === 4 || PLAIN_NAME.test(host)) return host;
   try {
-    return new URL(`http://${host}`).hostname.replace(/^\[(.*)\]$/, '$1');
+    return hostAndPort(new URL(`http://${host}`)).host;
   } catch {
     throw new ProbeFailure('dns_nxdomain', `"${host}" cannot be a host name`, 'target');
   }
+}
+
+/** As sockets expect them: IPv6 without brackets, and the default port filled in. */
+export function hostAndPort({ protocol, hostname, port }: URL): { host: string; port: number } {
+  const defaultPort = protocol === 'https:' || protocol === 'wss:' ? 443 : 80;
+  return { host: hostname.replace(/^\[(.*)\]$/, '$1'), port: Number(port || defaultPort) };
+}
+
+/** Parses a name server: `host`, `host:port` or `[IPv6]:port`. */
+export function splitPort(text: string): { address: string; port: number } {
+  const match = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(text);
+  // No match means several colons and no brackets: a bare IPv6 address.
+  return { address: match?.[1] ?? match?.[2] ?? text, port: Number(match?.[3] ?? 53) };
 }
 
 /** For certificates and SNI: without the trailing dot (RFC 6066 section 3). */
@@ -51,7 +64,7 @@ export function questionName(host: string, recordType: string): string {
 }
 
 /** RFC 1035 section 3.5, and RFC 3596 section 2.5. */
-function reverseName(address: string): string {
+export function reverseName(address: string): string {
   const parsed = ipaddr.process(address);
   const bytes = parsed.toByteArray();
   if (parsed.kind() === 'ipv4') return `${bytes.toReversed().join('.')}.in-addr.arpa`;

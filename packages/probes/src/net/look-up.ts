@@ -7,7 +7,7 @@
 import { Resolver } from 'node:dns/promises';
 import type { IpFamily } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
-import { isExhausted, ProbeFailure } from '../failure.ts';
+import { codeOf, isExhausted, ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { addressesFromHosts, candidateNames } from './system-names.ts';
 
@@ -66,7 +66,7 @@ async function resolveBoth(resolver: Resolver, name: string, family: IpFamily): 
     try {
       found[version] = await (version === 4 ? resolver.resolve4(name) : resolver.resolve6(name));
     } catch (error) {
-      codes.push(codeOf(error));
+      codes.push(codeOf(error) || 'unknown');
       throw error;
     }
   };
@@ -75,11 +75,9 @@ async function resolveBoth(resolver: Resolver, name: string, family: IpFamily): 
     ...(family === 'ipv4' ? [] : [query(6)]),
   ];
   const all = Promise.allSettled(queries);
-  const isFound = await Promise.any(queries).then(
-    () => true,
-    () => false,
-  );
-  if (!isFound) throw worstOf(name, codes);
+  await Promise.any(queries).catch(() => {
+    throw worstOf(name, codes);
+  });
   const isComplete = await finishesWithin(RESOLUTION_DELAY_MS, all);
   const addresses = [...found[4], ...found[6]];
   const later = all.then(() =>
@@ -109,8 +107,4 @@ function worstOf(name: string, codes: readonly string[]): ProbeFailure {
   }
   const code = codes.find((one) => one !== 'ENODATA') ?? 'unknown';
   return new ProbeFailure('dns_failure', `the name server answered ${code} about ${name}`);
-}
-
-function codeOf(error: unknown): string {
-  return error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
 }

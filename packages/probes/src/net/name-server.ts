@@ -6,6 +6,8 @@ import {
   decode,
   type DecodedPacket,
   encode,
+  type OptAnswer,
+  type Packet,
   RECURSION_DESIRED,
   streamEncode,
 } from 'dns-packet';
@@ -45,45 +47,28 @@ export async function askNameServer(
   transport: DnsCheck['dns']['transport'],
   signal: AbortSignal,
 ): Promise<Reply> {
-  const first = transport === 'tcp' ? 'tcp' : 'udp';
-  let reply = await queryOnce(server, question, first, true, signal);
-  if (WITHOUT_EDNS.has(rcodeOf(reply.packet))) {
-    reply = await queryOnce(server, question, first, false, signal);
+  async function queryOnce(via: 'udp' | 'tcp', hasEdns: boolean): Promise<Reply> {
+    signal.throwIfAborted();
+    const send = via === 'udp' ? queryUdp : queryTcp;
+    const packet = await new Promise<DecodedPacket>((done, fail) =>
+      send(server, question, packetFor(question, hasEdns), signal, done, fail),
+    );
+    return { packet, transport: via, hasEdns };
   }
-  const { hasEdns, packet } = reply;
-  return packet.flag_tc && transport === 'auto'
-    ? queryOnce(server, question, 'tcp', hasEdns, signal)
-    : reply;
+
+  const first = transport === 'tcp' ? 'tcp' : 'udp';
+  let reply = await queryOnce(first, true);
+  if (WITHOUT_EDNS.has(rcodeOf(reply.packet))) reply = await queryOnce(first, false);
+  return reply.packet.flag_tc && transport === 'auto' ? queryOnce('tcp', reply.hasEdns) : reply;
 }
 
 /** How servers without EDNS respond to an OPT record (RFC 6891 section 7). */
 const WITHOUT_EDNS: ReadonlySet<string> = new Set(['FORMERR', 'NOTIMP']);
 
-async function queryOnce(
-  server: NameServer,
-  question: Question,
-  transport: 'udp' | 'tcp',
-  hasEdns: boolean,
-  signal: AbortSignal,
-): Promise<Reply> {
-  signal.throwIfAborted();
-  const packet = await new Promise<DecodedPacket>((done, fail) =>
-    (transport === 'udp' ? queryUdp : queryTcp)(
-      server,
-      question,
-      packetFor(question, hasEdns),
-      signal,
-      done,
-      fail,
-    ),
-  );
-  return { packet, transport, hasEdns };
-}
-
 type Transport = (
   server: NameServer,
   question: Question,
-  packet: Parameters<typeof encode>[0],
+  packet: Packet,
   signal: AbortSignal,
   done: (packet: DecodedPacket) => void,
   fail: (failure: ProbeFailure) => void,
@@ -93,10 +78,12 @@ const queryUdp: Transport = (server, question, packet, signal, done, fail) => {
   const message = encode(packet);
   const socket = createSocket(isIP(server.address) === 6 ? 'udp6' : 'udp4');
   const resend = setInterval(() => socket.send(message), RESEND_AFTER_MS);
-  const close = once(() => {
+  let isOpen = true;
+  const close = (): void => {
     clearInterval(resend);
-    socket.close();
-  });
+    if (isOpen) socket.close();
+    isOpen = false;
+  };
   signal.addEventListener('abort', close);
   socket.on('error', (error) => {
     close();
@@ -140,37 +127,24 @@ const queryTcp: Transport = (server, question, packet, signal, done, fail) => {
   socket.once('close', () => fail(closedFailure('exchange')));
 };
 
-function once(act: () => void): () => void {
-  let isDone = false;
-  return () => {
-    if (!isDone) act();
-    isDone = true;
-  };
-}
+const EDNS: OptAnswer = {
+  type: 'OPT',
+  name: '.',
+  udpPayloadSize: UDP_PAYLOAD_BYTES,
+  extendedRcode: 0,
+  ednsVersion: 0,
+  flags: 0,
+  flag_do: false,
+  options: [],
+};
 
-function packetFor(
-  { id, name, type, isUnchecked = false }: Question,
-  hasEdns: boolean,
-): Parameters<typeof encode>[0] {
+function packetFor({ id, name, type, isUnchecked = false }: Question, hasEdns: boolean): Packet {
   return {
     type: 'query',
     id,
     flags: RECURSION_DESIRED | (isUnchecked ? CHECKING_DISABLED : 0),
     questions: [{ name, type }],
-    additionals: hasEdns
-      ? [
-          {
-            type: 'OPT',
-            name: '.',
-            udpPayloadSize: UDP_PAYLOAD_BYTES,
-            extendedRcode: 0,
-            ednsVersion: 0,
-            flags: 0,
-            flag_do: false,
-            options: [],
-          },
-        ]
-      : [],
+    additionals: hasEdns ? [EDNS] : [],
   };
 }
 

@@ -24,14 +24,9 @@ export interface RaceOptions<C, T> extends Candidates<C> {
   begin(candidate: C, done: (value: T) => void, fail: (failure: ProbeFailure) => void): () => void;
 }
 
-interface Failed<C> {
-  readonly candidate: C;
-  readonly failure: ProbeFailure;
-}
-
 export class Race<C, T> {
   /** In the order in which they failed. */
-  readonly failed: Failed<C>[] = [];
+  readonly failed: { readonly candidate: C; readonly failure: ProbeFailure }[] = [];
   /** Started and not yet finished. */
   readonly pending = new Map<C, { readonly since: number; readonly cancel: () => void }>();
   winner: C | null = null;

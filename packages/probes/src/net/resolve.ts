@@ -80,11 +80,7 @@ function interleave(addresses: readonly string[]): string[] {
 function ofFamily(addresses: readonly string[], family: IpFamily, name: string): readonly string[] {
   if (family === 'any') return addresses;
   const wanted = addresses.filter((address) => isIP(address) === (family === 'ipv4' ? 4 : 6));
-  if (wanted.length === 0) {
-    throw new ProbeFailure(
-      'dns_failure',
-      `${name} has no ${family === 'ipv4' ? 'IPv4' : 'IPv6'} address`,
-    );
-  }
-  return wanted;
+  if (wanted.length > 0) return wanted;
+  const label = family === 'ipv4' ? 'IPv4' : 'IPv6';
+  throw new ProbeFailure('dns_failure', `${name} has no ${label} address`);
 }

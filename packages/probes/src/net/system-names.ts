@@ -7,13 +7,8 @@ import { isLocalhost, isPublicName } from './host-name.ts';
 /** These files rarely change. DNS answers, by contrast, are never cached. */
 const CACHE_MS = 5_000;
 
-interface Kept<T> {
-  readonly value: Promise<T>;
-  readonly readAt: number;
-}
-
-const hosts = new Map<string, Kept<ReadonlyMap<string, readonly string[]>>>();
-let searchList: Kept<readonly string[]> | null = null;
+const hostsOf = cachedFile(parseHosts);
+const searchListOf = cachedFile(parseSearchList);
 
 /** `localhost` always gets both loopback addresses (RFC 6761). */
 export async function addressesFromHosts(name: string, path: string | null): Promise<string[]> {
@@ -21,13 +16,16 @@ export async function addressesFromHosts(name: string, path: string | null): Pro
   return [...new Set([...found, ...(isLocalhost(name) ? ['127.0.0.1', '::1'] : [])])];
 }
 
-async function hostsOf(path: string): Promise<ReadonlyMap<string, readonly string[]>> {
-  const kept = hosts.get(path);
-  if (kept !== undefined && performance.now() - kept.readAt < CACHE_MS) return kept.value;
-  const value = readText(path).then(parseHosts);
-  hosts.set(path, { value, readAt: performance.now() });
-  value.catch(() => hosts.delete(path));
-  return value;
+function cachedFile<T>(parse: (text: string) => T): (path: string) => Promise<T> {
+  const cache = new Map<string, { readonly value: Promise<T>; readonly readAt: number }>();
+  return (path) => {
+    const entry = cache.get(path);
+    if (entry !== undefined && performance.now() - entry.readAt < CACHE_MS) return entry.value;
+    const value = readText(path).then(parse);
+    cache.set(path, { value, readAt: performance.now() });
+    value.catch(() => cache.delete(path));
+    return value;
+  };
 }
 
 /**
@@ -38,12 +36,7 @@ async function hostsOf(path: string): Promise<ReadonlyMap<string, readonly strin
  */
 export async function candidateNames(name: string): Promise<string[]> {
   if (name.endsWith('.') || (name.includes('.') && isPublicName(name))) return [name];
-  if (searchList === null || performance.now() - searchList.readAt >= CACHE_MS) {
-    const value = readText('/etc/resolv.conf').then(parseSearchList);
-    searchList = { value, readAt: performance.now() };
-    value.catch(() => (searchList = null));
-  }
-  const searched = (await searchList.value).map((domain) => `${name}.${domain}`);
+  const searched = (await searchListOf('/etc/resolv.conf')).map((domain) => `${name}.${domain}`);
   return name.includes('.') ? [name, ...searched] : [...searched, name];
 }
 

@@ -7,7 +7,8 @@ import {
   type SecureVersion,
 } from 'node:tls';
 import type { Secrets, TlsSettings, TlsVersion } from '@trustmonitor/protocol';
-import { ProbeFailure } from '../failure.ts';
+import { BoundedCache } from '../cache.ts';
+import { messageOf, ProbeFailure } from '../failure.ts';
 import { reveal } from '../secrets.ts';
 import { trustAnchors, type TrustAnchors } from './trust-anchors.ts';
 
@@ -34,6 +35,7 @@ const MAX_VERSION: TlsVersion = '1.3';
  * few servers that require it get a second handshake.
  */
 const USUAL_GROUPS = 'X25519:P-256:P-384';
+const MAX_CONTEXTS = 256;
 
 /** With `secrets` null, the client certificate is omitted, as for a foreign origin. */
 export function tlsProfile(settings: TlsSettings, secrets: Secrets | null): TlsProfile {
@@ -54,7 +56,7 @@ export function tlsProfile(settings: TlsSettings, secrets: Secrets | null): TlsP
     serverName,
     minVersion,
     maxVersion,
-    anchors: anchorsOf(ca),
+    anchors: anchors.get(keyOf(ca), () => trustAnchors(ca)),
     context: contextOf({ ...options, hello: 'usual' }),
     fullContext: () => contextOf({ ...options, hello: 'whole' }),
     legacyContext:
@@ -79,26 +81,13 @@ interface ContextOptions {
  * Probes with the same settings share a context, which cuts a thousand handshakes from 710 to 526
  * ms of CPU. Sessions are never resumed: Node does that only when given one.
  */
-const contexts = new Map<string, SecureContext>();
-const anchors = new Map<string, TrustAnchors>();
-const MAX_CONTEXTS = 256;
+const contexts = new BoundedCache<SecureContext>(MAX_CONTEXTS);
+const anchors = new BoundedCache<TrustAnchors>(MAX_CONTEXTS);
+
+const keyOf = (value: unknown): string => hash('sha256', JSON.stringify(value));
 
 function contextOf(options: ContextOptions): SecureContext {
-  return cached(contexts, options, () => makeContext(options));
-}
-
-function anchorsOf(ca: string | null): TrustAnchors {
-  return cached(anchors, ca, () => trustAnchors(ca));
-}
-
-function cached<T>(kept: Map<string, T>, options: unknown, make: () => T): T {
-  const id = hash('sha256', JSON.stringify(options));
-  const known = kept.get(id);
-  if (known !== undefined) return known;
-  const made = make();
-  if (kept.size >= MAX_CONTEXTS) kept.clear();
-  kept.set(id, made);
-  return made;
+  return contexts.get(keyOf(options), () => makeContext(options));
 }
 
 function makeContext({
@@ -122,7 +111,7 @@ function makeContext({
       ...(hello === 'legacy' && { secureOptions: constants.SSL_OP_LEGACY_SERVER_CONNECT }),
     });
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new ProbeFailure('internal_error', `the TLS settings cannot be used: ${reason}`);
   }
 }

@@ -6,10 +6,10 @@ import {
   parserOf,
   Slug,
   Strict,
-  TrustMonitorError,
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import { compileRegex } from '../assertions/engines.ts';
+import { invalidInput, messageOf } from '../failure.ts';
 
 const Option = Type.String({
   pattern: '^--?[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$',
@@ -144,8 +144,7 @@ function refuseUnsafe(rule: ArgumentRule, at: string): void {
     try {
       compileRegex(rule.pattern);
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      throw invalidInput(`${at}/pattern`, `is not a regular expression (RE2): ${why}`);
+      throw invalidInput(`${at}/pattern`, `is not a regular expression (RE2): ${messageOf(error)}`);
     }
   }
   if (rule.type !== 'secret' || rule.variable === undefined) return;
@@ -159,11 +158,4 @@ const UNITS: Readonly<Record<string, number>> = { KiB: 2 ** 10, MiB: 2 ** 20, Gi
 
 function bytesOf(size: string): number {
   return Number.parseInt(size, 10) * (UNITS[size.slice(-3)] ?? 1);
-}
-
-function invalidInput(pointer: string, detail: string): TrustMonitorError {
-  return new TrustMonitorError('input.invalid', `${pointer} ${detail}`, {
-    where: pointer,
-    fields: [{ pointer, detail }],
-  });
 }

@@ -66,19 +66,12 @@ interface Unit {
 }
 
 function unitOf(uom: string): Unit {
-  const plain = { unit: excerpt(uom, 16), shift: 0, factor: 1n };
-  switch (uom) {
-    case 'ms':
-      return { unit: 's', shift: -3, factor: 1n };
-    case 'us':
-    case 'µs':
-      return { unit: 's', shift: -6, factor: 1n };
-    default: {
-      const power = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'].indexOf(uom.toUpperCase());
-      // Plugins count in steps of 1,024.
-      return power > 0 ? { unit: 'B', shift: 0, factor: 1024n ** BigInt(power) } : plain;
-    }
-  }
+  if (uom === 'ms') return { unit: 's', shift: -3, factor: 1n };
+  if (uom === 'us' || uom === 'µs') return { unit: 's', shift: -6, factor: 1n };
+  const power = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'].indexOf(uom.toUpperCase());
+  // Plugins use powers of 1,024.
+  if (power > 0) return { unit: 'B', shift: 0, factor: 1024n ** BigInt(power) };
+  return { unit: excerpt(uom, 16), shift: 0, factor: 1n };
 }
 
 /** Plain decimal notation, as signed results require; null if it has too many digits. */

@@ -2,14 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 
-export interface TreeSize {
-  readonly processes: number;
-  /** Memory in use. */
-  readonly bytes: number;
-}
-
 /** Process count and memory of a process tree. Stops counting above `limit`. */
-export async function sizeOf(pid: number, limit: number): Promise<TreeSize> {
+export async function sizeOf(pid: number, limit: number) {
   let [processes, bytes] = [0, 0];
   let level = [String(pid)];
   while (level.length > 0 && processes <= limit) {
@@ -58,7 +52,7 @@ export async function killMarked(mark: string): Promise<void> {
   }
 }
 
-function kill(pid: number): void {
+export function kill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {

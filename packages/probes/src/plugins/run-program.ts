@@ -13,7 +13,7 @@ import type { Plugin } from './catalogue.ts';
 import type { Command } from './command.ts';
 import type { PluginHost } from './host.ts';
 import { launch } from './isolation.ts';
-import { killMarked, sizeOf } from './process-tree.ts';
+import { kill, killMarked, sizeOf } from './process-tree.ts';
 
 export interface Ended {
   readonly status: number;
@@ -63,11 +63,8 @@ async function runMarked(
   const folder = await mkdtemp(join(tmpdir(), 'tm-plugin-'));
   const devNull = openSync('/dev/null', 'r');
   try {
-    const [file, ...rest] = launch(
-      [plugin.program, ...args],
-      plugin.memoryBytes,
-      limits.host.isolation,
-    );
+    const { program, memoryBytes } = plugin;
+    const [file, ...rest] = launch([program, ...args], memoryBytes, limits.host.isolation);
     const child = spawn(file, rest, {
       cwd: folder,
       env: {
@@ -134,12 +131,11 @@ class Running {
   #exit(): Promise<number | string> {
     const child = this.#child;
     return new Promise((resolve, reject) => {
-      let drain: NodeJS.Timeout | undefined;
       child.once('error', (error) => reject(notStarted(this.#plugin, error)));
       child.once('exit', (status, killedBy) => {
         // Kill leftover processes, which releases the pipes.
         void this.#killAll();
-        drain = setTimeout(() => {
+        const drain = setTimeout(() => {
           child.stdout?.destroy();
           child.stderr?.destroy();
         }, DRAIN_MS);
@@ -162,11 +158,7 @@ class Running {
   async #killAll(): Promise<void> {
     const { pid } = this.#child;
     if (pid === undefined) return;
-    try {
-      process.kill(-pid, 'SIGKILL');
-    } catch {
-      // The process group is empty.
-    }
+    kill(-pid);
     if (this.#mark !== null) await killMarked(this.#mark);
   }
 

@@ -10,6 +10,7 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { compilePath, compileRegex, compileSchema } from '../assertions/engines.ts';
+import { invalidInput } from '../failure.ts';
 
 /**
  * Throws for the first fault: `assertion.invalid` or `input.invalid`, with the JSON pointer into
@@ -29,8 +30,8 @@ export function validateCheck(check: CheckDefinition): void {
   if (check.type === 'websocket' && check.websocket.expect !== null) {
     validateRegex(check.websocket.expect, '/websocket/expect');
   }
-  const { settings, pointer } = tlsOf(check);
-  if (settings !== null) validateTls(settings, pointer);
+  const tls = tlsOf(check);
+  if (tls !== null) validateTls(tls, check.type === 'tls' ? '/tls' : `/${check.type}/tls`);
 }
 
 function validateAssertions(assertions: readonly Assertion[], at: string): void {
@@ -65,47 +66,34 @@ function validateUrl(url: string, pointer: string): void {
   throw invalidInput(pointer, `"${url}" ${why}`);
 }
 
-interface TlsPlace {
-  readonly settings: TlsSettings | null;
-  readonly pointer: string;
-}
-
-function tlsOf(check: CheckDefinition): TlsPlace {
+function tlsOf(check: CheckDefinition): TlsSettings | null {
   switch (check.type) {
     case 'http':
-      return { settings: check.http.tls, pointer: '/http/tls' };
+      return check.http.tls;
     case 'tcp':
-      return { settings: check.tcp.tls, pointer: '/tcp/tls' };
+      return check.tcp.tls;
     case 'tls':
-      return { settings: check.tls, pointer: '/tls' };
+      return check.tls;
     case 'grpc':
-      return { settings: check.grpc.tls, pointer: '/grpc/tls' };
+      return check.grpc.tls;
     case 'websocket':
-      return { settings: check.websocket.tls, pointer: '/websocket/tls' };
+      return check.websocket.tls;
     case 'smtp':
-      return { settings: check.smtp.tls, pointer: '/smtp/tls' };
+      return check.smtp.tls;
     case 'dns':
     case 'icmp':
     case 'plugin':
     case 'heartbeat':
     case 'journey':
-      return { settings: null, pointer: '' };
+      return null;
   }
 }
 
 function validateTls({ ca, client }: TlsSettings, pointer: string): void {
-  const certificates = [
-    [ca, `${pointer}/ca`],
-    [client?.certificate ?? null, `${pointer}/client/certificate`],
-  ] as const;
-  for (const [pem, where] of certificates) {
-    if (pem === null) continue;
-    try {
-      new X509Certificate(pem);
-    } catch (error) {
-      throw invalidInput(where, `is not a certificate in PEM: ${reasonOf(error)}`);
-    }
-  }
+  const validate = (pem: string, where: string): void =>
+    refuseUnless(() => new X509Certificate(pem), where, 'is not a certificate in PEM');
+  if (ca !== null) validate(ca, `${pointer}/ca`);
+  if (client !== null) validate(client.certificate, `${pointer}/client/certificate`);
 }
 
 function validateRegex(pattern: string, pointer: string): void {
@@ -146,11 +134,4 @@ function reasonOf(error: unknown): string {
   const index = 'token' in error && (error.token as { index?: number }).index;
   const message = error.message.replace(/^error parsing regexp: /, '');
   return typeof index === 'number' ? `${message} (column ${index + 1})` : message;
-}
-
-function invalidInput(pointer: string, detail: string): TrustMonitorError {
-  return new TrustMonitorError('input.invalid', `${pointer} ${detail}`, {
-    where: pointer,
-    fields: [{ pointer, detail }],
-  });
 }

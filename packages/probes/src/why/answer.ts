@@ -19,13 +19,8 @@ const MAX_READ_CHARS = 65_536;
 export function cluesIn(run: Run, check: CheckDefinition): Finding[] {
   const { status, content } = run.answer;
   if (check.type !== 'http' || check.http.captureBody === 'none') return [];
-  if (
-    status === null ||
-    content === null ||
-    content.length === 0 ||
-    content.length > MAX_READ_BYTES
-  )
-    return [];
+  if (status === null || content === null) return [];
+  if (content.length === 0 || content.length > MAX_READ_BYTES) return [];
   const clean = (text: string): string =>
     excerpt(
       withoutCredentials(withoutSecrets(text, run.sensitive).trim().slice(0, MAX_TEXT_CHARS)),

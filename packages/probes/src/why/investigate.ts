@@ -4,6 +4,7 @@ import { domainToASCII } from 'node:url';
 import { lastOriginOf, type CheckDefinition, type Finding } from '@trustmonitor/protocol';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Guard } from '../guard.ts';
+import { hostAndPort } from '../net/host-name.ts';
 import type { Attempt, ResolverSettings } from '../probe.ts';
 import { compareNames } from './names.ts';
 import { tracePath } from './path.ts';
@@ -59,11 +60,12 @@ export function investigate(
 async function collect(
   { host, port, asksNames, tracesPath }: Plan,
   { response, failure }: Attempt,
-  { guard, signal, resolver }: InvestigationContext,
+  context: InvestigationContext,
 ): Promise<Finding[]> {
+  const { guard, signal } = context;
   const isUnresolved = failure?.class.startsWith('dns_') === true;
   const names = {
-    ...{ guard, signal, ...(resolver === undefined ? {} : { resolver }) },
+    ...context,
     resolved: isUnresolved ? [failure.detail] : (response?.addresses ?? []),
     isRefused: failure?.class === 'dns_failure',
   };
@@ -85,10 +87,5 @@ function endpointOf(check: CheckDefinition, attempt: Attempt): Pick<Plan, 'host'
     return host === '' ? null : { host, port: 'port' in check ? check.port : null };
   }
   const origin = lastOriginOf(check, attempt);
-  if (origin === null || !URL.canParse(origin)) return null;
-  const { protocol, hostname, port } = new URL(origin);
-  const usual = protocol === 'https:' || protocol === 'wss:' ? 443 : 80;
-  return { host: bare(hostname), port: port === '' ? usual : Number(port) };
+  return origin !== null && URL.canParse(origin) ? hostAndPort(new URL(origin)) : null;
 }
-
-const bare = (hostname: string): string => hostname.replace(/^\[(.*)\]$/, '$1');

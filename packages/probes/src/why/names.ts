@@ -8,7 +8,7 @@ import { parse } from 'tldts';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Guard } from '../guard.ts';
 import { answersOf, rcodeOf } from '../net/dns-answers.ts';
-import { isPublicName } from '../net/host-name.ts';
+import { isPublicName, splitPort } from '../net/host-name.ts';
 import { askNameServer, type Question } from '../net/name-server.ts';
 import type { ResolverSettings } from '../probe.ts';
 
@@ -72,13 +72,10 @@ function findingOf(
 ): Finding {
   const resolver = resolved.length === 0 ? [NO_ANSWER] : [...resolved];
   const values = Object.entries({ name: [name], zone: [zone], resolver, ...found });
+  const detail = `for ${name} the resolver says ${resolver.join(', ')}; the servers of ${zone}: ${found.authority.join(' or ') || 'not asked'}`;
   return {
     code: 'names',
-    detail:
-      `for ${name} the resolver says ${resolver.join(', ')}; the servers of ${zone}: ${found.authority.join(' or ') || 'not asked'}`.slice(
-        0,
-        500,
-      ),
+    detail: detail.slice(0, 500),
     values: Object.fromEntries(
       values.map(([key, all]) => [key, all.slice(0, 16).map((text) => text.slice(0, 300))]),
     ),
@@ -170,7 +167,7 @@ class LookUp {
   async unchecked(name: string): Promise<string[]> {
     const [server] = this.#resolver.getServers();
     if (server === undefined) return [];
-    const { address, port } = portOf(server);
+    const { address, port } = splitPort(server);
     const question = { name, type: 'A', isUnchecked: true } as const;
     const packet = await this.#query(address, question, port);
     return packet === null ? [] : answersOf(packet, 'A');
@@ -185,21 +182,9 @@ class LookUp {
       const aborted = new Promise<null>((resolve) => {
         signal.addEventListener('abort', () => resolve(null), { once: true });
       });
-      const replies = askNameServer(
-        { address, port },
-        { id: randomInt(65_536), ...question },
-        'auto',
-        signal,
-      );
-      return Promise.race([replies.then(({ packet }) => packet).catch(() => null), aborted]);
+      const query = { id: randomInt(65_536), ...question };
+      const reply = askNameServer({ address, port }, query, 'auto', signal);
+      return Promise.race([reply.then(({ packet }) => packet).catch(() => null), aborted]);
     });
   }
-}
-
-function portOf(server: string): { address: string; port: number } {
-  const match = /^(?:\[([^\]]+)\]|([^:]+)):(\d+)$/.exec(server);
-  const address = match?.[1] ?? match?.[2];
-  return address === undefined
-    ? { address: server, port: 53 }
-    : { address, port: Number(match?.[3]) };
 }

@@ -56,8 +56,7 @@ function hopsOf(text: string, line: RegExp, offset: number): Map<number, string>
 /** Null if no tracer works. The caller must have checked the address against the guard. */
 export async function tracePath(to: Endpoint, signal: AbortSignal): Promise<Finding | null> {
   for (const { program, args, hopsIn } of TRACERS) {
-    const text = await outputOf(program, args(to), signal);
-    const hops = text === null ? new Map<number, string>() : hopsIn(text);
+    const hops = hopsIn(await outputOf(program, args(to), signal));
     // A tracer that lacks permission, or rejects the options, prints no hops.
     if (hops.size > 0) return findingOf(to, hops);
     if (signal.aborted) return null;
@@ -98,11 +97,7 @@ function findingOf({ address, port }: Endpoint, hops: ReadonlyMap<number, string
 }
 
 /** The output up to exit or abort; empty if the program cannot be run. */
-function outputOf(
-  program: string,
-  args: readonly string[],
-  signal: AbortSignal,
-): Promise<string | null> {
+function outputOf(program: string, args: readonly string[], signal: AbortSignal): Promise<string> {
   return new Promise((resolve) => {
     let text = '';
     const child = spawn(program, [...args], {
@@ -113,7 +108,7 @@ function outputOf(
     });
     // After an abort, `close` still fires with the partial output.
     child.once('error', () => {
-      if (child.pid === undefined) resolve(null);
+      if (child.pid === undefined) resolve('');
     });
     // A program that could not be started may have no pipes (EMFILE).
     if (child.pid === undefined) return;

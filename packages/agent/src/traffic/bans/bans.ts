@@ -23,7 +23,7 @@ import { sendBlocks } from '../../ban-helper/client.ts';
 import { MAX_BLOCKS } from '../../ban-helper/protocol.ts';
 import type { Sighting } from '../floods/flood-watch.ts';
 import { floodWords, shownName, type Privacy } from '../floods/words.ts';
-import type { TrafficClock } from '../log-source.ts';
+import type { TrafficClock } from '../../vitals/clock.ts';
 import type { LogSource } from '../settings.ts';
 import type { StateFile } from '../state-file.ts';
 import { Audience } from './audience.ts';

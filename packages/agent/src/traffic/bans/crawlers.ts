@@ -1,6 +1,8 @@
 /** Tells search engines from their imitators by forward-confirmed reverse DNS. */
 import { Resolver } from 'node:dns/promises';
+import { reverseName } from '@trustmonitor/probes';
 import ipaddr from 'ipaddr.js';
+import { errnoOf } from '../../errors.ts';
 
 const USER_AGENTS = /Google|bingbot|BingPreview|Applebot|Yandex|Baiduspider|Slurp/;
 /** Not googleusercontent.com: any rented machine has a name there. */
@@ -49,7 +51,7 @@ export class Crawlers {
   }
 
   async #lookUp(address: ipaddr.IPv4 | ipaddr.IPv6): Promise<CrawlerVerdict> {
-    const names = await this.#resolver.resolvePtr(reverseName(address)).catch(noRecords);
+    const names = await this.#resolver.resolvePtr(reverseName(address.toString())).catch(noRecords);
     const name = names.find((one) =>
       DOMAINS.some((domain) => one.toLowerCase().endsWith(`.${domain}`)),
     );
@@ -63,15 +65,8 @@ export class Crawlers {
   }
 }
 
-function reverseName(address: ipaddr.IPv4 | ipaddr.IPv6): string {
-  const bytes = address.toByteArray().toReversed();
-  if (address.kind() === 'ipv4') return `${bytes.join('.')}.in-addr.arpa`;
-  const nibbles = bytes.flatMap((byte) => [byte & 15, byte >> 4]);
-  return `${nibbles.map((nibble) => nibble.toString(16)).join('.')}.ip6.arpa`;
-}
-
 function noRecords(error: unknown): string[] {
-  const code = error instanceof Error && 'code' in error ? error.code : null;
+  const code = errnoOf(error);
   if (code === 'ENOTFOUND' || code === 'ENODATA') return [];
   throw error;
 }

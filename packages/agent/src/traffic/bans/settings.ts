@@ -22,17 +22,10 @@ export interface BanSettings {
 }
 
 export function banSettingsOf(written: Static<typeof WrittenBan>): BanSettings {
-  const {
-    mode,
-    helper = BAN_HELPER_SOCKET,
-    allow = [],
-    maxClientsPercent = 10,
-    minRequests = 600,
-  } = written;
   return {
-    helper: mode === 'enforce' ? resolve(helper) : null,
-    allow,
-    maxClientsPercent,
-    minRequests,
+    helper: written.mode === 'enforce' ? resolve(written.helper ?? BAN_HELPER_SOCKET) : null,
+    allow: written.allow ?? [],
+    maxClientsPercent: written.maxClientsPercent ?? 10,
+    minRequests: written.minRequests ?? 600,
   };
 }

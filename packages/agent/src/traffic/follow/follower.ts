@@ -9,6 +9,7 @@
  */
 import { stat } from 'node:fs/promises';
 import type { Logger } from 'pino';
+import { errnoOf, messageOf } from '../../errors.ts';
 import { fileAt, findPosition, rotatedOf } from './rotated.ts';
 import { Tail, type Position } from './tail.ts';
 
@@ -43,10 +44,6 @@ export class Follower {
     this.#isNew = options.positions === null;
   }
 
-  get path(): string {
-    return this.#options.path;
-  }
-
   /** Just after the last line passed to `onLines`. Null before the first read. */
   get positions(): readonly Position[] | null {
     if (this.#isNew) return null;
@@ -69,7 +66,7 @@ export class Follower {
       await this.#closeOld();
       this.#report(null);
     } catch (error) {
-      this.#report(error instanceof Error ? error.message : 'unknown');
+      this.#report(messageOf(error));
     }
     return true;
   }
@@ -91,8 +88,7 @@ export class Follower {
       else if (position.offset > 0) log.warn({ path }, 'log was removed before all of it was read');
     }
     const first = rotated.findIndex((file) => found.has(file.path));
-    const isOnlyOwn = found.has(path) && first < 0;
-    for (const file of isOnlyOwn || first < 0 ? [] : rotated.slice(first)) {
+    for (const file of first < 0 ? [] : rotated.slice(first)) {
       await this.#open(file.path, found.get(file.path) ?? 'start');
     }
     const currentPosition = found.get(path);
@@ -115,11 +111,10 @@ export class Follower {
     this.#isNew = false;
   }
 
-  async #open(path: string, from: 'start' | 'end' | Position): Promise<Tail> {
+  async #open(path: string, from: 'start' | 'end' | Position): Promise<void> {
     const tail = await Tail.open(path, from);
     this.#tails.push(tail);
     this.#changedAt.set(tail, performance.now());
-    return tail;
   }
 
   /** False if more remains to be read. */
@@ -137,9 +132,7 @@ export class Follower {
   /** After truncation, unread lines are in a rotated copy, or lost. */
   async #reopen(tail: Tail): Promise<void> {
     const { path } = this.#options;
-    this.#tails = this.#tails.filter((other) => other !== tail);
-    this.#changedAt.delete(tail);
-    await tail.close();
+    await this.#close(tail);
     const copy = await findPosition(await rotatedOf(path), tail.position);
     if (copy !== null) await this.#open(copy.path, tail.position);
     await this.#open(tail.path, 'start');
@@ -150,11 +143,14 @@ export class Follower {
     const inode = await inodeAt(this.#options.path);
     for (const tail of this.#tails) {
       const isOld = inode !== null && tail.position.inode !== inode;
-      if (!isOld || now - (this.#changedAt.get(tail) ?? 0) < LINGER_MS) continue;
-      this.#tails = this.#tails.filter((other) => other !== tail);
-      this.#changedAt.delete(tail);
-      await tail.close();
+      if (isOld && now - (this.#changedAt.get(tail) ?? 0) >= LINGER_MS) await this.#close(tail);
     }
+  }
+
+  async #close(tail: Tail): Promise<void> {
+    this.#tails = this.#tails.filter((other) => other !== tail);
+    this.#changedAt.delete(tail);
+    await tail.close();
   }
 
   /** Logs only changes. */
@@ -172,7 +168,7 @@ async function inodeAt(path: string): Promise<string | null> {
     const { dev, ino } = await stat(path, { bigint: true });
     return `${dev}:${ino}`;
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
+    if (errnoOf(error) === 'ENOENT') return null;
     throw error;
   }
 }

@@ -6,7 +6,6 @@ import { holds, type Position } from './tail.ts';
 export interface LogFile {
   readonly path: string;
   readonly changedMs: number;
-  readonly bytes: number;
 }
 
 /** Compressed files are skipped, even if they have unread lines. */
@@ -32,12 +31,8 @@ export async function rotatedOf(log: string): Promise<LogFile[]> {
 
 /** Null if the path is missing or not a regular file. */
 export async function fileAt(path: string): Promise<LogFile | null> {
-  try {
-    const found = await stat(path);
-    return found.isFile() ? { path, changedMs: found.mtimeMs, bytes: found.size } : null;
-  } catch {
-    return null;
-  }
+  const found = await stat(path).catch(() => null);
+  return found?.isFile() === true ? { path, changedMs: found.mtimeMs } : null;
 }
 
 /** Which of these files the position is in. */

@@ -4,16 +4,19 @@
  */
 import { createHash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
+import { Count, Sha256Hex, Strict } from '@trustmonitor/protocol';
+import Type, { type Static } from 'typebox';
 
-export interface Position {
+export const Position = Strict({
   /** Device and inode: tells empty files apart, which have no first bytes. */
-  readonly inode: string;
+  inode: Type.String(),
   /** After the last whole line that was counted. */
-  readonly offset: number;
+  offset: Count,
   /** SHA-256 of the first `headBytes`, in hex. */
-  readonly head: string;
-  readonly headBytes: number;
-}
+  head: Type.Union([Sha256Hex, Type.Literal('')]),
+  headBytes: Count,
+});
+export type Position = Readonly<Static<typeof Position>>;
 
 /** `changed`: the file was truncated in place. */
 export type Progress = 'more' | 'end' | 'changed';
@@ -39,13 +42,8 @@ export class Tail {
     const handle = await open(path, 'r');
     try {
       const inode = await inodeOf(handle);
-      const left = typeof from === 'object' ? from : null;
-      const tail = new Tail(path, handle, {
-        inode,
-        offset: left?.offset ?? 0,
-        head: left?.head ?? '',
-        headBytes: left?.headBytes ?? 0,
-      });
+      const start = typeof from === 'object' ? from : { offset: 0, head: '', headBytes: 0 };
+      const tail = new Tail(path, handle, { ...start, inode });
       if (from === 'end') await tail.#skip();
       return tail;
     } catch (error) {
@@ -105,12 +103,8 @@ export class Tail {
 
 /** Whether the position belongs to this file. */
 export async function holds(path: string, position: Position): Promise<boolean> {
-  let handle: FileHandle;
-  try {
-    handle = await open(path, 'r');
-  } catch {
-    return false;
-  }
+  const handle = await open(path, 'r').catch(() => null);
+  if (handle === null) return false;
   try {
     if (position.headBytes === 0) return (await inodeOf(handle)) === position.inode;
     const { size } = await handle.stat();

@@ -3,7 +3,7 @@
  * HAProxy are configurable. Each field is looked up under its common names, unless the settings
  * name one.
  */
-import { durationOf, rememberingTime, type DurationUnit } from './time.ts';
+import { durationOf, rememberingTime, type DurationUnit, type TimeReader } from './time.ts';
 import { pathOf, type LineReader, type LoggedRequest } from './request.ts';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -80,7 +80,7 @@ export function jsonReader(names: JsonNames = {}): LineReader {
     // Reuse the previous line's layout while it still matches.
     if (layout === null || statusIn(json, layout) === null) layout = layoutOf(json, names);
     const status = layout === null ? null : statusIn(json, layout);
-    return layout === null || status === null ? null : requestOf(json, { layout, status, timeOf });
+    return layout === null || status === null ? null : requestOf(json, layout, status, timeOf);
   };
 }
 
@@ -144,13 +144,7 @@ function statusIn(json: Json, layout: Layout): number | null {
   return Number.isInteger(status) && status < 1_000 ? Math.max(0, status) : null;
 }
 
-interface Found {
-  readonly layout: Layout;
-  readonly status: number;
-  readonly timeOf: (value: unknown) => number | null;
-}
-
-function requestOf(json: Json, { layout, status, timeOf }: Found): LoggedRequest {
+function requestOf(json: Json, layout: Layout, status: number, timeOf: TimeReader): LoggedRequest {
   const { ended, began, duration, address, forwarded, path, userAgent } = layout;
   const durationUs = duration && durationOf(valueAt(json, duration[0]), duration[1]);
   const beganMs = ended === null && began !== null ? timeOf(valueAt(json, began)) : null;

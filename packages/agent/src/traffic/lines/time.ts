@@ -35,8 +35,10 @@ function fromCommon(match: RegExpExecArray): number {
   return Date.UTC(...parts, ...rest) - (sign === '-' ? -offsetMs : offsetMs);
 }
 
+export type TimeReader = typeof timeOf;
+
 /** Caches the last value, since consecutive lines usually share a timestamp. */
-export function rememberingTime(): (value: unknown) => number | null {
+export function rememberingTime(): TimeReader {
   let text: unknown = null;
   let ms: number | null = null;
   return (value) => {

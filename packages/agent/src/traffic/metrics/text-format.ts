@@ -5,14 +5,17 @@ const LINE = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})?\s+(\S+)/;
 const LABEL = /([a-zA-Z_]\w*)="((?:[^"\\]|\\.)*)"/g;
 const PART = /_(bucket|sum|count)$/;
 
+interface Histogram {
+  readonly name: string;
+  readonly labels: Labels;
+  readonly cumulative: { upper: number; count: number }[];
+  sum: number;
+}
+
 /** Merges a histogram's lines into one series, and skips lines that are not samples. */
 export function readText(text: string): Series[] {
   const series: Series[] = [];
-  const histograms = new Map<
-    string,
-    { cumulative: { upper: number; count: number }[]; sum: number }
-  >();
-  const named = new Map<string, { name: string; labels: Labels }>();
+  const histograms = new Map<string, Histogram>();
   for (const line of text.split('\n')) {
     const match = line.startsWith('#') ? null : LINE.exec(line);
     if (match === null) continue;
@@ -24,16 +27,13 @@ export function readText(text: string): Series[] {
     if (part === undefined) continue;
     const base = name.slice(0, -part.length - 1);
     const key = `${base} ${JSON.stringify(Object.entries(labels).toSorted())}`;
-    const histogram = histograms.get(key) ?? { cumulative: [], sum: 0 };
+    const histogram = histograms.get(key) ?? { name: base, labels, cumulative: [], sum: 0 };
     histograms.set(key, histogram);
-    named.set(key, { name: base, labels });
     if (part === 'sum') histogram.sum = value;
     if (le !== undefined) histogram.cumulative.push({ upper: numberOf(le), count: value });
   }
-  for (const [key, { cumulative, sum }] of histograms) {
-    const known = named.get(key);
-    if (known === undefined || cumulative.length === 0) continue;
-    series.push({ ...known, value: 0, buckets: bucketsOf(cumulative), sum });
+  for (const { cumulative, ...rest } of histograms.values()) {
+    if (cumulative.length > 0) series.push({ ...rest, value: 0, buckets: bucketsOf(cumulative) });
   }
   return series;
 }

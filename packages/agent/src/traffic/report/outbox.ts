@@ -9,23 +9,17 @@
  */
 import { readFile, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { encodeUtf8 } from '@trustmonitor/evidence';
-import { Count, Sha256Hex, Strict, parserOf } from '@trustmonitor/protocol';
+import { Count, Strict, parserOf } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import Type, { type Static } from 'typebox';
 import { ensureFolder } from '../../data-directory.ts';
-import { syncFolder, writeWhole } from '../../spool/disk.ts';
+import { writeDurably } from '../../spool/disk.ts';
+import { Position } from '../follow/tail.ts';
 
-const SavedPosition = Strict({
-  inode: Type.String(),
-  offset: Count,
-  head: Type.Union([Sha256Hex, Type.Literal('')]),
-  headBytes: Count,
-});
 const OutboxFile = Strict({
   seq: Count,
   /** By path of the log. */
-  positions: Type.Record(Type.String(), Type.Array(SavedPosition)),
+  positions: Type.Record(Type.String(), Type.Array(Position)),
   /** As they are sent. */
   reports: Type.Array(Type.String()),
 });
@@ -76,8 +70,7 @@ export class Outbox {
 
   /** Durable when it resolves. */
   async keep(kept: OutboxFile): Promise<void> {
-    await writeWhole(this.#pathOf(kept.seq), encodeUtf8(JSON.stringify(kept)));
-    await syncFolder(this.#folder);
+    await writeDurably(this.#pathOf(kept.seq), JSON.stringify(kept));
     const before = this.#newest?.seq;
     const wasSent = this.#isNewestSent;
     this.#seqs.push(kept.seq);

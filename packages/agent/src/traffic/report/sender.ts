@@ -47,12 +47,8 @@ export class Sender {
   async #sendOne(report: string): Promise<boolean> {
     const { bus, agent, onOrders, log } = this.#options;
     try {
-      const { status, reason, bans } = await requestTraffic(
-        bus,
-        agent,
-        encodeUtf8(report),
-        TIMEOUT_MS,
-      );
+      const message = encodeUtf8(report);
+      const { status, reason, bans } = await requestTraffic(bus, agent, message, TIMEOUT_MS);
       if (status === 'refused') log.error({ reason }, 'traffic report was refused');
       if (bans !== undefined) onOrders(bans);
       if (this.#isFailing) log.info('traffic reports are delivered again');
