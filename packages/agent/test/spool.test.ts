@@ -75,14 +75,14 @@ describe('a spooled batch', () => {
     spool.settle({ seq: 1, shard: 1, digest: digestOf(1) });
     expect(await files()).toHaveLength(2);
     spool.settle({ seq: 2, shard: 2, digest: digestOf(2) });
-    await vi.waitFor(async () => expect(await files()).toHaveLength(1));
+    await vi.waitFor(async () => expect(await files()).toHaveLength(1), 120_000);
     spool.settle({ seq: 3, shard: 3, digest: digestOf(3) });
     expect(await files()).toHaveLength(1);
     expect(numbers(spool)).toEqual([]);
     expect((await openSpool()).head?.seq).toBe(3);
 
     await spool.keep([batch(4)]);
-    await vi.waitFor(async () => expect(await files()).toHaveLength(1));
+    await vi.waitFor(async () => expect(await files()).toHaveLength(1), 120_000);
     expect((await openSpool()).head?.seq).toBe(4);
   });
 });

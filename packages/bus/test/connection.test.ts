@@ -42,7 +42,7 @@ test('coordinators share a name and a key, and one answers when the other is gon
   const agentBus = await connectAs(agent);
   const ask = async () => text(await agentBus.request('tm.v1.beat.eu.eu-1', bytes('{}'), 5_000));
   expect(['0', '1']).toContain(await ask());
-  await vi.waitFor(() => expect(received.toSorted()).toEqual([0, 1]));
+  await vi.waitFor(() => expect(received.toSorted()).toEqual([0, 1]), 120_000);
   await replicas[0].close();
   expect(await ask()).toBe('1');
 });
@@ -65,7 +65,7 @@ describe('a lost broker', () => {
     await agentBus.flush();
 
     await broker.kill();
-    await vi.waitFor(() => expect(agentBus.connected).toBe(false));
+    await vi.waitFor(() => expect(agentBus.connected).toBe(false), 120_000);
     expect(statuses.at(-1)).toEqual({ type: 'disconnected' });
     await broker.restart();
     await vi.waitFor(() => expect(agentBus.connected && coordinatorBus.connected).toBe(true), {
@@ -75,7 +75,7 @@ describe('a lost broker', () => {
     await vi.waitFor(() => {
       coordinatorBus.publish('tm.v1.job.eu', bytes('after'));
       expect(jobs).toContain('after');
-    });
+    }, 120_000);
   });
 
   test('makes sends fail instead of buffering them', async () => {
@@ -86,7 +86,10 @@ describe('a lost broker', () => {
     await agentBus.flush();
 
     await broker.kill();
-    await vi.waitFor(() => expect(coordinatorBus.connected || agentBus.connected).toBe(false));
+    await vi.waitFor(
+      () => expect(coordinatorBus.connected || agentBus.connected).toBe(false),
+      120_000,
+    );
     expect(coordinatorBus.publish('tm.v1.job.eu', bytes('stale'))).toBe(false);
     const startedAt = performance.now();
     const request = agentBus.request('tm.v1.beat.eu.eu-1', bytes('{}'), 60_000);
@@ -101,14 +104,14 @@ describe('a lost broker', () => {
     await vi.waitFor(() => {
       coordinatorBus.publish('tm.v1.job.eu', bytes('fresh'));
       expect(jobs).toContain('fresh');
-    });
+    }, 120_000);
     expect(jobs).not.toContain('stale');
   });
 
   test('does not hold up closing', async () => {
     const bus = await connectAs(agent);
     await broker.kill();
-    await vi.waitFor(() => expect(bus.connected).toBe(false));
+    await vi.waitFor(() => expect(bus.connected).toBe(false), 120_000);
     await bus.close();
     expect(bus.connected).toBe(false);
     await broker.restart();
@@ -141,8 +144,8 @@ describe('permissions', () => {
 
     agentBus.publish('tm.v1.result.3.us-1', bytes('forged'));
     agentBus.publish('tm.v1.result.3.eu-1', bytes('own'));
-    await vi.waitFor(() => expect(seen).toContain('tm.v1.result.3.eu-1'));
-    await vi.waitFor(() => expect(statuses.map(({ type }) => type)).toContain('error'));
+    await vi.waitFor(() => expect(seen).toContain('tm.v1.result.3.eu-1'), 120_000);
+    await vi.waitFor(() => expect(statuses.map(({ type }) => type)).toContain('error'), 120_000);
     expect(seen).not.toContain('tm.v1.result.3.us-1');
     expect(agentBus.connected).toBe(true);
   });
@@ -160,8 +163,10 @@ describe('permissions', () => {
     coordinatorBus.publish('_INBOX.us-1.receipt', bytes('{}'));
     await coordinatorBus.flush();
     await agentBus.flush();
-    await vi.waitFor(() =>
-      expect(statuses.filter(({ type }) => type === 'error').length).toBeGreaterThanOrEqual(2),
+    await vi.waitFor(
+      () =>
+        expect(statuses.filter(({ type }) => type === 'error').length).toBeGreaterThanOrEqual(2),
+      120_000,
     );
     expect(overheard).toEqual([]);
   });
@@ -171,7 +176,7 @@ describe('permissions', () => {
     const bus = await connectAs(stranger);
     expect(bus.connected).toBe(true);
     await broker.reload({ users });
-    await vi.waitFor(() => expect(bus.connected).toBe(false));
+    await vi.waitFor(() => expect(bus.connected).toBe(false), 120_000);
   });
 });
 

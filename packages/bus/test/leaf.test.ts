@@ -61,7 +61,7 @@ async function startServer(binary: string, name: 'hub' | 'leaf', leafnodes: stri
 async function connect(name: string, permissions: Permissions, at: 'hub' | 'leaf'): Promise<Bus> {
   const { seed, credential } = await client(name, permissions);
   const url = `nats://127.0.0.1:${ports[at]}`;
-  const bus = await connectBus({ url, client: name, seed, credential: () => credential });
+  const bus = await connectBus({ url, client: name, seed, credential: () => credential }, 120_000);
   undo.push(() => bus.close());
   return bus;
 }

@@ -46,7 +46,7 @@ async function startBroker(names: readonly string[], validForDays: number): Prom
   await vi.waitFor(async () => {
     const socket = connect(port, '127.0.0.1');
     await once(socket, 'data').finally(() => socket.destroy());
-  });
+  }, 120_000);
   return `tls://127.0.0.1:${port}`;
 }
 

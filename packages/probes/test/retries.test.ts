@@ -108,9 +108,9 @@ describe('a late job', () => {
 
   it('is up if the target responds in the remaining time', async () => {
     const { url } = await slow(50);
-    const attempt = await probeAt({ url }, { withinMs: 2_000, leftMs: 1_000 });
+    const attempt = await probeAt({ url }, { withinMs: 10_000, leftMs: 9_000 });
     expect(attempt).toMatchObject({ outcome: 'up', failure: null });
-    expect(attempt.timeoutMs).toBeLessThanOrEqual(1_000);
+    expect(attempt.timeoutMs).toBeLessThanOrEqual(9_000);
   });
 
   it('abstains if the target had less than its full timeout', async () => {

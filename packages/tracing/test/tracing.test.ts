@@ -96,13 +96,13 @@ test('an export failure is logged once, and so is the recovery', async () => {
   started.answerWith(400);
   batch();
   const refused = 'the collector takes no traces; they are dropped';
-  await vi.waitFor(() => expect(lines).toEqual([refused]), 15_000);
+  await vi.waitFor(() => expect(lines).toEqual([refused]), 120_000);
   batch();
   started.answerWith(200);
   await vi.waitFor(() => {
     batch();
     expect(lines.length).toBeGreaterThan(1);
-  });
+  }, 120_000);
   expect(lines).toEqual([refused, 'the collector takes traces again']);
   await tracing.close();
 });

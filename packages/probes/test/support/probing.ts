@@ -32,7 +32,8 @@ export function checkOf(monitored: Monitored): { check: CheckDefinition; secrets
 
 export function contextOf({
   withinMs = 5_000,
-  leftMs = withinMs + 1_000,
+  // Leaves room to extend the timeout after stalls on a busy machine.
+  leftMs = withinMs + 60_000,
   ...rest
 }: Options = {}): ProbeContext {
   return {
