@@ -212,7 +212,7 @@ async function assembleTraffic(
   });
 }
 
-/** checkpoint -> judgement -> cosignature; null where the network has no log. */
+/** checkpoint -> judgement -> cosignature; null if the network has no log. */
 async function assembleWitness({ config, keys, link, log }: Parts): Promise<RunningWitness | null> {
   const { logKey } = config;
   if (logKey === null) return null;

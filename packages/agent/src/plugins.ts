@@ -43,7 +43,7 @@ export async function findPlugins(
   const host = await createPluginHost(found, dataDirectory);
   if (found.size > 0) {
     const how =
-      host.isolation === null ? 'they can read what the agent can' : 'in namespaces of their own';
+      host.isolation === null ? 'they can read what the agent can' : 'isolated in namespaces';
     log.info({ plugins: [...found.keys()] }, `plugins can be run, ${how}: see docs/plugins.md`);
   }
   return host;

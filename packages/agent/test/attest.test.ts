@@ -16,8 +16,11 @@ const signer = generateSigner();
 const keys = ringOf(signer);
 
 const limits = {
-  ...{ lingerMs: 25, calmLingerMs: 250, backlogLingerMs: 1_000 },
-  ...{ batchResults: 100, maxResults: 1_000 },
+  lingerMs: 25,
+  calmLingerMs: 250,
+  backlogLingerMs: 1_000,
+  batchResults: 100,
+  maxResults: 1_000,
 };
 
 let folder: string;

@@ -20,7 +20,7 @@ test('probes are counted by class without monitor names, and the trace id is log
   const lines: LogLine[] = [];
   const agent = await network.enrolAgent('eu-1', { TM_METRICS_ADDR: '127.0.0.1:0' });
   await agent.start(lines);
-  const url = String(lines.find(({ msg }) => msg === 'metrics are shown')?.['url']);
+  const url = String(lines.find(({ msg }) => msg === 'serving metrics')?.['url']);
   const read = async () => (await fetch(`${url}/metrics`)).text();
   const job = network.job(httpCheck(target.url), { monitor: 'hidden-name' });
   network.coordinator.send(job);

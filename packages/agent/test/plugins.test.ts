@@ -55,7 +55,11 @@ type Arguments = NonNullable<MonitorInput['arguments']>;
 
 async function check(plugin: string, args: Arguments, assertions: string[] = []): Promise<Attempt> {
   const { monitor, secrets } = completeMonitorWithSecrets({
-    ...{ name: 'test', type: 'plugin', plugin, arguments: args, assertions },
+    name: 'test',
+    type: 'plugin',
+    plugin,
+    arguments: args,
+    assertions,
     timeout: '30s',
   });
   const attempts = await runCheck(monitor.check, {

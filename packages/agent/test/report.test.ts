@@ -158,7 +158,9 @@ describe('in flight', () => {
 
   test('a full window is not a backlog until its receipts are overdue', () => {
     const lane = new Lane({
-      ...{ window: 8, read: () => Promise.resolve(null), send: () => true },
+      window: 8,
+      read: () => Promise.resolve(null),
+      send: () => true,
       patienceMs: (sendings) => sendings * 2_000,
     });
     const push = (seq: number, now: number) => {

@@ -219,7 +219,7 @@ function wrap(
     async close() {
       if (connection.isClosed()) return;
       // Draining needs a reply, which a disconnected broker never sends.
-      const drained = connected ? connection.drain() : Promise.reject(new Error('away'));
+      const drained = connected ? connection.drain() : Promise.reject(new Error('disconnected'));
       const isDrained = await finishesWithin(CLOSE_LIMIT_MS, drained).catch(() => false);
       if (!isDrained) await connection.close();
     },

@@ -68,9 +68,9 @@ function withLogging(exporter: SpanExporter, log: TraceLog): SpanExporter {
       exporter.export(spans, (result) => {
         const isFailing = result.code !== ExportResultCode.SUCCESS;
         if (isFailing && !wasFailing) {
-          log.warn({ err: result.error }, 'the collector takes no traces; they are dropped');
+          log.warn({ err: result.error }, 'cannot export traces; dropping them');
         }
-        if (wasFailing && !isFailing) log.info('the collector takes traces again');
+        if (wasFailing && !isFailing) log.info('trace export has recovered');
         wasFailing = isFailing;
         done(result);
       });

@@ -95,7 +95,7 @@ test('an export failure is logged once, and so is the recovery', async () => {
   const batch = () => tracing.record(() => Array.from({ length: 512 }, () => span()));
   started.answerWith(400);
   batch();
-  const refused = 'the collector takes no traces; they are dropped';
+  const refused = 'cannot export traces; dropping them';
   await vi.waitFor(() => expect(lines).toEqual([refused]), 120_000);
   batch();
   started.answerWith(200);
@@ -103,7 +103,7 @@ test('an export failure is logged once, and so is the recovery', async () => {
     batch();
     expect(lines.length).toBeGreaterThan(1);
   }, 120_000);
-  expect(lines).toEqual([refused, 'the collector takes traces again']);
+  expect(lines).toEqual([refused, 'trace export has recovered']);
   await tracing.close();
 });
 

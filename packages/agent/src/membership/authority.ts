@@ -16,7 +16,7 @@ const fileIn = (dataDirectory: string): string => join(dataDirectory, 'server-ca
 /** Node.js reads this variable itself, and ignores it for a connection that names its authorities. */
 const isOverridden = (): boolean => existsSync(process.env['NODE_EXTRA_CA_CERTS'] ?? '');
 
-/** PEM; null where none is needed. Throws `join.refused` or `api.unreachable`. */
+/** PEM; null if none is needed. Throws `join.refused` or `api.unreachable`. */
 export async function fetchAuthority(
   apiUrl: string,
   digest: string | undefined,

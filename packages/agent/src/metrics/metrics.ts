@@ -65,7 +65,7 @@ export class AgentMetrics {
         () => ({ status: 500, body: 'the metrics cannot be read\n' }),
       );
     });
-    log.info({ url: server.url }, 'metrics are shown');
+    log.info({ url: server.url }, 'serving metrics');
     return server;
   }
 }

@@ -104,7 +104,10 @@ export class LogReader {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     const excerpt = line.slice(0, EXCERPT_CHARS);
-    log.warn({ path: this.path, line: excerpt }, 'a line fits no known format; more are counted');
+    log.warn(
+      { path: this.path, line: excerpt },
+      'unrecognised log line; further ones are only counted',
+    );
   }
 }
 

@@ -96,7 +96,7 @@ export class Traffic {
     const from = [
       ...new Set([...logs.map(({ log }) => log), ...metrics.map((one) => one.metrics)]),
     ];
-    options.log.info({ from }, 'requests are counted');
+    options.log.info({ from }, 'counting requests');
     return traffic;
   }
 

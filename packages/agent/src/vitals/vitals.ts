@@ -14,7 +14,7 @@ export interface Fitness {
 export interface Probed {
   /** By the monotonic clock. */
   readonly beganAt: number;
-  /** Of the last attempt. */
+  /** From the last attempt. */
   readonly failure: Failure | null;
   /** The timeout, if the probe hit it. */
   readonly timeoutMs: number | null;

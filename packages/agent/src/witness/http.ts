@@ -49,7 +49,7 @@ export async function serveWitness(
       return { status: 500, body: 'the witness failed\n' };
     }),
   );
-  log.info({ url: server.url }, 'the witness answers over HTTP');
+  log.info({ url: server.url }, 'serving the witness API');
   return server;
 }
 

@@ -14,31 +14,63 @@ const factsOf = (line: string) => {
 };
 
 const caddy = {
-  ...{ level: 'info', ts: AT / 1_000, logger: 'http.log.access', msg: 'handled request' },
+  level: 'info',
+  ts: AT / 1_000,
+  logger: 'http.log.access',
+  msg: 'handled request',
   request: {
-    ...{ remote_ip: '10.0.0.1', remote_port: '41342', client_ip: '192.0.2.7', proto: 'HTTP/2.0' },
-    ...{ method: 'GET', host: 'shop.example', uri: '/cart?id=1' },
+    remote_ip: '10.0.0.1',
+    remote_port: '41342',
+    client_ip: '192.0.2.7',
+    proto: 'HTTP/2.0',
+    method: 'GET',
+    host: 'shop.example',
+    uri: '/cart?id=1',
     headers: { 'X-Version': ['v2'], 'User-Agent': ['curl/8'] },
   },
-  ...{ bytes_read: 0, user_id: '', duration: 0.012, size: 10_900, status: 200 },
+  bytes_read: 0,
+  user_id: '',
+  duration: 0.012,
+  size: 10_900,
+  status: 200,
 };
 const traefik = {
-  ...{ ClientAddr: '192.0.2.7:54321', ClientHost: '192.0.2.7', DownstreamStatus: 502 },
-  ...{ Duration: 12_000_000, OriginDuration: 11_000_000, OriginStatus: 502, RequestPath: '/cart' },
-  ...{ ServiceName: 'shop@docker', StartUTC: '2026-12-21T07:20:03.988Z' },
+  ClientAddr: '192.0.2.7:54321',
+  ClientHost: '192.0.2.7',
+  DownstreamStatus: 502,
+  Duration: 12_000_000,
+  OriginDuration: 11_000_000,
+  OriginStatus: 502,
+  RequestPath: '/cart',
+  ServiceName: 'shop@docker',
+  StartUTC: '2026-12-21T07:20:03.988Z',
   time: '2026-12-21T07:20:04Z',
 };
 const envoy = {
-  ...{ start_time: '2026-12-21T07:20:03.988Z', duration: 12, response_code: 503, method: 'GET' },
-  ...{ path: '/cart', upstream_host: '10.0.0.7:8080', downstream_remote_address: '192.0.2.7:9' },
+  start_time: '2026-12-21T07:20:03.988Z',
+  duration: 12,
+  response_code: 503,
+  method: 'GET',
+  path: '/cart',
+  upstream_host: '10.0.0.7:8080',
+  downstream_remote_address: '192.0.2.7:9',
 };
 const haproxy = {
-  ...{ client_ip: '192.0.2.7', client_port: 9, server_name: 's1', time_active: 12 },
-  ...{ status_code: 404, request_line: 'GET /cart?x HTTP/1.1', timestamp: AT / 1_000 },
+  client_ip: '192.0.2.7',
+  client_port: 9,
+  server_name: 's1',
+  time_active: 12,
+  status_code: 404,
+  request_line: 'GET /cart?x HTTP/1.1',
+  timestamp: AT / 1_000,
 };
 const nginx = {
-  ...{ time_iso8601: '2026-12-21T07:20:04+00:00', remote_addr: '192.0.2.7', status: '499' },
-  ...{ request_uri: '/cart?id=1', request_time: '0.012', upstream_addr: '10.0.0.7:8080' },
+  time_iso8601: '2026-12-21T07:20:04+00:00',
+  remote_addr: '192.0.2.7',
+  status: '499',
+  request_uri: '/cart?id=1',
+  request_time: '0.012',
+  upstream_addr: '10.0.0.7:8080',
 };
 const common = '192.0.2.7 - - [21/Dec/2026:08:20:04 +0100] "GET /cart?id=1 HTTP/1.1" 200 512';
 const combined = `${common} "https://shop.example/" "Mozilla/5.0 (\\"X\\") [en] {a}"`;

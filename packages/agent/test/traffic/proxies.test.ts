@@ -54,7 +54,11 @@ async function watch(log: string) {
   const clock = { now: () => Date.now(), at: (localMs: number) => localMs };
   const sums = new Sums();
   const reader = new LogReader({
-    ...{ sources: logs as [LogSource], positions: null, sums, clock, floods: new Map() },
+    sources: logs as [LogSource],
+    positions: null,
+    sums,
+    clock,
+    floods: new Map(),
     log: pino({ level: 'silent' }),
   });
   readers.push(reader);

@@ -39,7 +39,7 @@ export const MAX_HEAD_BYTES = 262_144;
 /** For these methods, servers may wait for a body unless it is declared empty (RFC 9110 section 8.6). */
 const WITH_CONTENT: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH']);
 
-/** For `content-length`; null where the request has none. */
+/** For `content-length`; null if the request needs none. */
 export function lengthOf({ method, body }: WireRequest): number | null {
   if (body !== null) return Buffer.byteLength(body);
   return WITH_CONTENT.has(method) ? 0 : null;
