@@ -110,7 +110,9 @@ function millisOf(date: string): number {
 }
 
 /** The common name, or else the organisation, from Node's multi-line distinguished name. */
-function nameIn(lines: string): string {
+function nameIn(lines: string | undefined): string {
+  // Despite its types, Node gives undefined for an empty name.
+  if (lines === undefined) return '';
   const part = (key: string): string | undefined =>
     lines
       .split('\n')
