@@ -109,6 +109,15 @@ describe('assertions', () => {
     expect(attempt.response?.failedAssertions.map(({ index }) => index)).toEqual([0, 1, 2]);
   });
 
+  it.each([
+    ['[{},[]]', 'up'],
+    ['[{"a":1,"b":2},{"b":2,"a":1}]', 'assertion_failed'],
+  ])('checks uniqueItems of %s: %s', async (body, expected) => {
+    const { url } = await using(startHttpTarget((_request, response) => response.end(body)));
+    const assertions = ['jsonSchema({"uniqueItems":true})'];
+    expect(wordFor(await probeAt({ url, assertions }))).toBe(expected);
+  });
+
   it('bounds what it reports', async () => {
     const large = await using(
       startHttpTarget((_request, response) => response.end('\ud83d\ude00'.repeat(50_000))),
