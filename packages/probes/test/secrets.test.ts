@@ -1,5 +1,5 @@
 /** Credentials go to the target, and nowhere else. */
-import { startHttpTarget } from '@trustmonitor/testkit/targets';
+import { startHttpTarget, startRawTarget } from '@trustmonitor/testkit/targets';
 import { expect, it } from 'vitest';
 import { runCheck } from '../src/index.ts';
 import { checkOf, contextOf, probeAt, using } from './support/probing.ts';
@@ -121,4 +121,21 @@ it('adds secret query parameters, but neither reports nor forwards them', async 
   expect(requests).toEqual([`/first?page=2&api_key=${encoded}`, '/second', 'elsewhere /']);
   const report = JSON.stringify([check, attempt]);
   for (const form of [secret, encoded]) expect(report).not.toContain(form);
+});
+
+it.each([
+  ['is longer than the excerpt', `hunter2-${'x'.repeat(300)}`],
+  ['ends with a line break', 'AUTH hunter2\r\n'],
+  ['contains a quote', 'hunter2"hunter2'],
+])('redacts an echoed secret that %s', async (_what, secret) => {
+  const { host, port } = await using(
+    startRawTarget((socket) => socket.once('data', (data) => socket.end(data))),
+  );
+  // The script fails first, then the assertion.
+  for (const pattern of ['never', '.']) {
+    const tcp = { script: [{ send: { secret } }, { expect: pattern }] };
+    const attempt = await probeAt({ type: 'tcp', host, port, tcp, assertions: ['body == "OK"'] });
+    expect.soft(attempt.failure?.detail).toContain('[secret]');
+    expect.soft(JSON.stringify(attempt)).not.toContain('hunter2');
+  }
 });

@@ -34,8 +34,10 @@ export function judge(assertions: readonly Assertion[], run: Run): Failure | nul
   for (const [index, assertion] of assertions.entries()) {
     const found = inspect(assertion, run);
     if (found === null) continue;
+    // The actual value is usually quoted as JSON, which escapes parts of a secret.
+    const secrets = run.sensitive.flatMap((one) => [one, JSON.stringify(one).slice(1, -1)]);
     // Redact before truncating: a partial secret would not be recognised.
-    const actual = excerpt(withoutSecrets(found.actual, run.sensitive), MAX_ACTUAL);
+    const actual = excerpt(withoutSecrets(found.actual, secrets), MAX_ACTUAL);
     const expected = withoutSecrets(formatAssertion(assertion), run.sensitive);
     const detail = `expected ${excerpt(expected, 160)}, but ${excerpt(found.where, 100)} was ${actual}`;
     failure ??= {

@@ -23,7 +23,7 @@ import { hostAndPort } from '../net/host-name.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { reveal, revealHeaders } from '../secrets.ts';
+import { reveal, revealHeaders, withoutSecrets } from '../secrets.ts';
 
 const MAX_MESSAGE_BYTES = 65_536;
 /** Give up after this many non-matching messages. */
@@ -51,6 +51,8 @@ export const probeWebsocket: Probe<WebsocketCheck> = (check, context) =>
 /** The matching message, or the first one; null if the check needs none. */
 async function converse(run: Run, check: WebsocketCheck, socket: Socket): Promise<Buffer | null> {
   const { expect, send } = check.websocket;
+  // `reveal` may throw, which would crash the process from inside a listener.
+  const text = send === null ? null : reveal(send, run.secrets);
   const wantsMessage = expect !== null || judgesContent(check.assertions);
   let last: Buffer | undefined;
   try {
@@ -68,7 +70,7 @@ async function converse(run: Run, check: WebsocketCheck, socket: Socket): Promis
         fail(refused(response));
       });
       client.once('open', () => {
-        if (send !== null) client.send(reveal(send, run.secrets));
+        if (text !== null) client.send(text);
         if (!wantsMessage) done(null);
       });
       client.on('message', (data: Buffer) => {
@@ -86,7 +88,7 @@ async function converse(run: Run, check: WebsocketCheck, socket: Socket): Promis
     });
   } catch (error) {
     if (last === undefined || !isReadFailure(error)) throw error;
-    const quoted = JSON.stringify(excerpt(last.toString('utf8', 0, 400), 200));
+    const quoted = JSON.stringify(excerpt(withoutSecrets(last.toString(), run.sensitive), 200));
     throw new ProbeFailure(
       'assertion_failed',
       `expected /${expect ?? ''}/, but the last message was ${quoted}`,

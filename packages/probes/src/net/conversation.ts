@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { closedFailure, excerpt, isReadFailure, ProbeFailure, socketFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
+import { withoutSecrets } from '../secrets.ts';
 import { type Endpoint, upgradeToTls } from './connect.ts';
 import type { TlsProfile } from './tls-profile.ts';
 
@@ -45,7 +46,10 @@ export class Conversation {
       return await this.run.step('exchange', (done, fail) => this.listen(recognise, done, fail));
     } catch (error) {
       if (!isReadFailure(error) || this.unread === '') throw error;
-      const detail = `expected ${wanted}, but received ${JSON.stringify(excerpt(this.unread, SHOWN_CHARS))}`;
+      // Redact before truncating, in the encoding that the reply was read in.
+      const secrets = this.run.sensitive.map((secret) => Buffer.from(secret).toString('latin1'));
+      const reply = excerpt(withoutSecrets(this.unread, secrets), SHOWN_CHARS);
+      const detail = `expected ${wanted}, but received ${JSON.stringify(reply)}`;
       throw new ProbeFailure('assertion_failed', detail);
     } finally {
       this.socket.removeAllListeners('data').removeAllListeners('close').pause();

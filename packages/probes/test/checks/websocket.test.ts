@@ -38,6 +38,27 @@ describe('websocket', () => {
     for (const { response } of [plain, attempt]) expect(response).not.toHaveProperty('shape');
   });
 
+  it('redacts a long secret from an unexpected message', async () => {
+    const url = await startWebsocket((server) =>
+      server.on('connection', (socket) =>
+        socket.on('message', (data) => {
+          socket.send(data);
+          socket.close();
+        }),
+      ),
+    );
+    const websocket = { send: { secret: 'token'.repeat(100) }, expect: 'never' };
+    const { failure } = await probeAt({ type: 'websocket', url, websocket });
+    expect(failure?.detail).toBe('expected /never/, but the last message was "[secret]"');
+  });
+
+  it('abstains if the job lacks the secret to send', async () => {
+    const url = await startWebsocket(() => undefined);
+    const websocket = { send: { secret: 'token' } };
+    const attempt = await probeAt({ type: 'websocket', url, websocket }, { secrets: {} });
+    expect(wordFor(attempt)).toBe('internal_error');
+  });
+
   it('classifies failures', async () => {
     const wrong = await startWebsocket((server) =>
       server.on('connection', (socket) => socket.send('other')),
