@@ -12,9 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Follower } from '../../src/traffic/follow/follower.ts';
-import type { Position } from '../../src/traffic/follow/tail.ts';
+import { Tail, type Position } from '../../src/traffic/follow/tail.ts';
 
 const root = await mkdtemp(join(tmpdir(), 'tm-follow-'));
 const opened: Follower[] = [];
@@ -126,4 +126,20 @@ test('a log created later is read from its start, and an overlong line is report
   await one.write('a', 'x'.repeat(300_000), 'b');
   const read = await one.poll();
   expect([read[0], read.at(-1), read.includes('too long')]).toEqual(['a', 'b', true]);
+});
+
+test('a restart that fails to open one file reads no line twice', async () => {
+  const one = await watched('old\n');
+  await one.poll();
+  await one.restart();
+  await one.write('a');
+  await rename(one.path, `${one.path}.2`);
+  await utimes(`${one.path}.2`, 1_000, 1_000);
+  await writeFile(`${one.path}.1`, 'b\n');
+  const open = Tail.open.bind(Tail);
+  const spy = vi.spyOn(Tail, 'open');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementationOnce(open).mockRejectedValueOnce(new Error('EACCES'));
+  await one.poll();
+  expect(await one.poll()).toEqual(['a', 'b']);
 });

@@ -9,6 +9,7 @@ import { quantile } from '@trustmonitor/alerting';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
 import { MetricsReader } from '../../src/traffic/metrics-source.ts';
+import { readProtobuf } from '../../src/traffic/metrics/protobuf-format.ts';
 import { parseSources } from '../../src/traffic/settings.ts';
 import { Sums } from '../../src/traffic/sums.ts';
 import { closedPort } from '../kit/target.ts';
@@ -164,4 +165,11 @@ test('a counter reset is handled, and a missing histogram is reported', async ()
   const log = pino({}, { write: (line: string) => void lines.push(line) });
   await reader('stage: canary', log).reader.read(0);
   expect(lines.join('')).toContain('there is no histogram of requests: name it as `latency`');
+});
+
+test('a native histogram whose spans exceed its counts is rejected', () => {
+  const histogram = [...bytes(12, int(2, varint(1_000))), ...bytes(13, zigzag(1))];
+  const content = bytes(4, bytes(7, histogram));
+  const message = Buffer.from([...varint(content.length), ...content]);
+  expect(() => readProtobuf(message)).toThrow(RangeError);
 });

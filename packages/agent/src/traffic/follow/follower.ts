@@ -78,6 +78,8 @@ export class Follower {
   /** Locates the saved positions, and opens their files and all newer ones. */
   async #resume(positions: readonly Position[]): Promise<void> {
     const { path, log } = this.#options;
+    // An earlier try may have failed after opening some of the files.
+    await this.close();
     const current = await fileAt(path);
     const rotated = await rotatedOf(path);
     const files = current === null ? rotated : [current, ...rotated];

@@ -69,6 +69,7 @@ function nativeBuckets(fields: Fields): Bucket[] {
   for (const span of spans) {
     index += signed(numberIn(span, 1));
     for (let left = numberIn(span, 2); left > 0; left -= 1) {
+      if (next >= counts.length + deltas.length) throw new RangeError('a bucket has no count');
       count = counts[next] ?? count + (deltas[next] ?? 0);
       buckets.push({ lower: base ** (index - 1), upper: base ** index, count });
       index += 1;
