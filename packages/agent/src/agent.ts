@@ -52,12 +52,15 @@ export interface RunningAgent {
 export interface AgentOptions {
   /** Replaces the probes, for benchmarks of the later stages. */
   readonly runCheck?: CheckRunner;
+  /** Shortens the keepalive interval, for tests. */
+  readonly keepaliveMs?: number;
 }
 
 /** How long running probes may take at shutdown before they are abandoned. */
 const PROBE_GRACE_MS = 3_000;
 /** How long to wait for the last receipts. */
 const DRAIN_MS = 2_000;
+const KEEPALIVE_MS = 2_000;
 
 /**
  * Starts an agent, waiting indefinitely for the broker. It is taking jobs when this resolves.
@@ -86,9 +89,8 @@ export async function startAgent(
       attributes: { 'trustmonitor.network': config.network, 'service.instance.id': agent },
       log,
     });
-    const probes = { runCheck, ...options };
-    const parts = { config, keys, spool, credential, link, tracing, log, probes, sources };
-    const stop = await assemble(parts);
+    const parts = { config, keys, spool, credential, link, tracing, log, sources };
+    const stop = await assemble({ ...parts, runCheck, keepaliveMs: KEEPALIVE_MS, ...options });
     let stopped: Promise<void> | null = null;
     // Unlock only once: a second call could remove another agent's lock.
     return { identity: keys.identity, stop: () => (stopped ??= stop().finally(unlock)) };
@@ -98,7 +100,7 @@ export async function startAgent(
   }
 }
 
-interface Parts {
+interface Parts extends Required<AgentOptions> {
   readonly config: AgentConfig;
   readonly keys: AgentKeys;
   readonly spool: Spool;
@@ -106,7 +108,6 @@ interface Parts {
   readonly link: Link;
   readonly tracing: Tracing;
   readonly log: Logger;
-  readonly probes: Required<AgentOptions>;
   readonly sources: Sources;
 }
 
@@ -139,6 +140,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
   const heartbeat = startHeartbeat({
     bus,
     config,
+    intervalMs: parts.keepaliveMs,
     unsupported: await findUnsupported(log),
     plugins: [...pluginHost.plugins.keys()],
     clock,
@@ -266,7 +268,7 @@ function resultsTo(metrics: AgentMetrics, attest: Attest, log: Logger): OnResult
 
 /** job -> queue -> probe -> results, followed by the investigation of failures */
 function assembleProbing(
-  { config, tracing, log, probes: { runCheck } }: Parts,
+  { config, tracing, log, runCheck }: Parts,
   { onResults, onFound }: { readonly onResults: OnResults; readonly onFound: OnResults },
   loopDelay: LoopDelay,
   pluginHost: PluginHost,

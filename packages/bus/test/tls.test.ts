@@ -5,6 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { connectBus } from '@trustmonitor/bus';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -51,7 +52,7 @@ async function startBroker(names: readonly string[], validForDays: number): Prom
 }
 
 /** In a child process, because Node loads its trusted authorities at startup. */
-function connectTo(url: string, authorities: string | undefined): Promise<string> {
+function connectTo(url: string, authorities: string): Promise<string> {
   const script = `
     const { connectBus } = await import(${JSON.stringify(import.meta.resolve('@trustmonitor/bus'))});
     const bus = await connectBus({ url: ${JSON.stringify(url)}, client: 'eu-1', seed: null }, 0);
@@ -67,6 +68,9 @@ function connectTo(url: string, authorities: string | undefined): Promise<string
   });
 }
 
+const refusalOf = (url: string, ca?: string) =>
+  connectBus({ url, ca, client: 'eu-1', seed: null }, 0).then((bus) => bus.close(), String);
+
 test('its certificate is checked for the address, and a refusal names the reason', async () => {
   const ca = join(folder, 'ca.pem');
   const [sound, other, expired] = await Promise.all([
@@ -75,7 +79,9 @@ test('its certificate is checked for the address, and a refusal names the reason
     startBroker(['127.0.0.1'], -1),
   ]);
   expect(await connectTo(sound, ca)).toBe('connected\n');
-  expect(await connectTo(sound, undefined)).toContain('authority that this machine does not trust');
-  expect(await connectTo(other, ca)).toMatch(/certificate is for another name: .*127\.0\.0\.1/);
-  expect(await connectTo(expired, ca)).toContain('its certificate has expired');
+  expect(await refusalOf(sound)).toContain('authority that this machine does not trust');
+  expect(await refusalOf(other, authority.certificate)).toMatch(
+    /certificate is for another name: .*127\.0\.0\.1/,
+  );
+  expect(await refusalOf(expired, authority.certificate)).toContain('its certificate has expired');
 });

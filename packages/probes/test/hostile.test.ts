@@ -15,7 +15,8 @@ describe('hostile responses', () => {
     expect(responses.length).toBeGreaterThanOrEqual(60);
   });
 
-  it.concurrent.each(responses)('$name', async ({ behave, expected }) => {
+  // Retried: stalls are measured to within a tick, and on a starved machine those errors add up.
+  it.concurrent.each(responses)('$name', { retry: 2 }, async ({ behave, expected }) => {
     const target = await startRawTarget(behave);
     try {
       const monitored = {

@@ -1,4 +1,4 @@
-/** Sends the coordinator a keepalive every 2 s, which also measures its clock. */
+/** Sends the coordinator keepalives, which also measure its clock. */
 import { requestBeat, type Bus } from '@trustmonitor/bus';
 import {
   LATER_CHECK_TYPES,
@@ -18,6 +18,7 @@ import type { NetworkClock } from './clock.ts';
 export interface HeartbeatOptions {
   readonly bus: Bus;
   readonly config: Pick<AgentConfig, 'network' | 'agent' | 'region'>;
+  readonly intervalMs: number;
   readonly clock: NetworkClock;
   readonly state: () => Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs'>;
   /** Check types that cannot run here. */
@@ -39,7 +40,6 @@ export interface Heartbeat {
   stop(): void;
 }
 
-const INTERVAL_MS = 2_000;
 const TIMEOUT_MS = 1_500;
 /** A line is logged whenever the skew crosses this limit. */
 const SKEW_LIMIT_MS = 1_000;
@@ -71,7 +71,7 @@ export function startHeartbeat(options: HeartbeatOptions): Heartbeat {
   }
 
   const first = beat();
-  const timer = setInterval(() => void beat(), INTERVAL_MS);
+  const timer = setInterval(() => void beat(), options.intervalMs);
   return { first, requestChecks, stop: () => clearInterval(timer) };
 }
 

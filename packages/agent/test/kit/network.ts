@@ -79,7 +79,7 @@ export async function startNetwork(): Promise<TestNetwork> {
       };
       const config = readConfig(env);
       const start = async (lines?: LogLine[]) => {
-        const agent = await startAgent(config, logTo(lines));
+        const agent = await startAgent(config, logTo(lines), { keepaliveMs: 250 });
         running.push(agent);
         return agent;
       };
