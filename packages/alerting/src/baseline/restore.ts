@@ -4,10 +4,10 @@
  * answers must not become what is usual, so what was usual when it began is stored with it.
  */
 import { MINUTE_MS } from '@trustmonitor/protocol';
-import { reopenedRun } from './agreement.ts';
+import { remembered, reopenedRun } from './agreement.ts';
 import type { Estimate } from './estimate.ts';
-import { UNKNOWN_LATENCY, observeRound, type AnomalyRules, type LatencyState } from './latency.ts';
-import { UNKNOWN_REGION } from './region.ts';
+import { UNKNOWN_LATENCY, type AnomalyRules, type LatencyState } from './latency.ts';
+import { UNKNOWN_REGION, observeLatency } from './region.ts';
 
 /** One value of a minute in which a region answered. */
 export interface StoredLatency {
@@ -28,11 +28,15 @@ export function restoredLatency(
   rules: AnomalyRules,
   open: OpenAnomaly | null,
 ): LatencyState {
-  let state = UNKNOWN_LATENCY;
-  for (const { atMs, region, latencyUs } of stored) {
-    state = observeRound(state, atMs, [{ region, latencyUs }], rules).state;
+  const regions = new Map(UNKNOWN_LATENCY.regions);
+  for (const [i, { atMs, region, latencyUs }] of stored.entries()) {
+    const known = regions.get(region)?.baseline ?? UNKNOWN_REGION;
+    const minute = Math.floor(atMs / MINUTE_MS);
+    const { baseline, reading } = observeLatency(known, minute, latencyUs, rules);
+    regions.set(region, { baseline, reading, lastRound: i + 1 });
   }
-  const calm = { ...state, isAnomalous: false, run: null, outlierShare: 0 };
+  const rounds = stored.length;
+  const calm = { ...UNKNOWN_LATENCY, rounds, regions: remembered(regions, rounds) };
   return open === null ? calm : reopened(calm, open, rules);
 }
 
