@@ -56,6 +56,8 @@ test('load', async () => {
   await past?.addHour(ids.slice(-Math.ceil((MONITORS * MINUTES) / 60)));
   // Until agents have had every definition, and the first rounds are rolled up.
   await pause(Math.max(SETTLE_MS, started + REGIONS.length * INTERVAL_MS - performance.now()));
+  await until('the backlog of the import to be cleared', isOnSchedule, 600_000, PAUSE_MS);
+  print(`measuring from ${seconds(performance.now() - started)} s on`);
 
   const before = await footprint(world);
   const usedBefore = await usage();
@@ -140,6 +142,15 @@ async function watchAll(): Promise<void> {
   );
 }
 
+async function isOnSchedule(): Promise<true | null> {
+  const [newest] = await sql.rows<{ monitor: string; at: Date }>(
+    'select monitor, opened_at as at from round order by id desc limit 1',
+  );
+  return (newest !== undefined && latenessOf(newest.monitor, newest.at.getTime()) < 500) || null;
+}
+
+const latenessOf = (monitor: string, atMs: number): number => (atMs - fnv1a(monitor)) % INTERVAL_MS;
+
 /** In the first half some go down, and in the second they come back. */
 function outages(minute: number): void {
   for (const id of ids.slice(0, OUTAGES)) {
@@ -160,7 +171,7 @@ async function report(run: { since: number; ranS: number; loads: number[] }): Pr
   );
   // A round of a monitor that is being confirmed is at no tick of its own.
   const ofTicks = rounds.filter(({ monitor }) => !ids.slice(0, OUTAGES).includes(monitor));
-  const late = ofTicks.map(({ monitor, at }) => (at - fnv1a(monitor)) % INTERVAL_MS);
+  const late = ofTicks.map(({ monitor, at }) => latenessOf(monitor, at));
   const took = ofTicks.map(({ ms }) => ms);
   const undecided = rounds.filter(({ verdict }) => verdict === 'unknown').length;
   const meanLoad = loads.reduce((sum, one) => sum + one, 0) / loads.length;

@@ -86,11 +86,11 @@ export class Past {
     return `${packed?.n} older rounds rolled up and packed after ${seconds} s`;
   }
 
-  /** Regions take turns, and answer within 20 to 30 ms. */
+  /** Regions take turns, and answer in about a second, so that no real answer is an anomaly. */
   async #addMinutes(monitors: readonly string[], from: Date, rounds: number): Promise<void> {
     await this.#sql.rows(
       `insert into rollup_minute
-       select monitor, region, at, 1, 0, 0, 0, null, 25000, array[248 + random() * 10], '{1}'
+       select monitor, region, at, 1, 0, 0, 0, null, 1250000, array[346 + random() * 10], '{1}'
          from (select distinct ($3::text[])[1 + n % cardinality($3)] as region,
                       date_trunc('minute', $2::timestamptz + n * $5::int * interval '1 ms') as at
                  from generate_series(0, $4::int - 1) as n) as minutes, unnest($1::text[]) as monitor`,
