@@ -293,7 +293,7 @@ export class Decisions {
     const { state, effects } = step(before, event, heldSince);
     const isSameRound = state.round?.id === before.round?.id;
     this.states.set(watched.definition.id, {
-      state,
+      state: withLastRoundOnly(state),
       nextTickAt,
       heard: isSameRound ? heard : NONE_HEARD,
     });
@@ -320,9 +320,7 @@ export class Decisions {
         this.counts.skippedRounds += 1;
         return;
       case 'vote.refused':
-        if (effect.reason === 'late') this.counts.late += 1;
-        else if (effect.reason === 'duplicate') this.counts.duplicate += 1;
-        else this.counts.foreign += 1;
+        this.counts[refusalOf(effect, this.#current(watched).state)] += 1;
         return;
       case 'vote.counted':
         this.votes.push({ watched, effect });
@@ -332,4 +330,21 @@ export class Decisions {
         return;
     }
   }
+}
+
+/**
+ * The engine remembers past rounds only to tell late votes from foreign ones, and they take a third of a
+ * monitor's memory. Round ids sort by time, so the last one is enough: see `refusalOf`.
+ */
+function withLastRoundOnly(state: MonitorState): MonitorState {
+  const { pastRounds } = state;
+  return pastRounds.length > 1 ? { ...state, pastRounds: pastRounds.slice(0, 1) } : state;
+}
+
+export function refusalOf(
+  { reason, round }: Pick<Extract<Effect, { type: 'vote.refused' }>, 'reason' | 'round'>,
+  { pastRounds: [last = ''] }: Pick<MonitorState, 'pastRounds'>,
+): 'late' | 'duplicate' | 'foreign' {
+  if (reason === 'late' || reason === 'duplicate') return reason;
+  return reason === 'foreign' && round < last ? 'late' : 'foreign';
 }

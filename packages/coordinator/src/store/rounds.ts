@@ -4,9 +4,9 @@ import { packedHours, selectPacked } from './blocks/blocks-table.ts';
 import type { Queryable } from './database.ts';
 import { epochMs } from './epoch.ts';
 import { plainArray, textArray, timeArray } from './arrays.ts';
-import type { StoredRound, StoredVote } from './stored-round.ts';
+import type { StoredRound } from './stored-round.ts';
 
-export type { StoredRound, StoredVote };
+export type { StoredRound };
 
 /** Writes closed rounds, and notes the minutes that they are about for the rollups. */
 export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]): Promise<void> {

@@ -1,7 +1,7 @@
 import { sealBatch, signerFromSeed, type openBatch } from '@trustmonitor/evidence';
 import { TrustMonitorError, receiptParser, type Result } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { Decisions } from '../../src/loop/decide.ts';
+import { Decisions, refusalOf } from '../../src/loop/decide.ts';
 import { newRoundId } from '../../src/loop/round-id.ts';
 import { committed, refused, refusedUnopened } from '../../src/loop/receipts.ts';
 
@@ -68,4 +68,11 @@ test('a batch that was sent again before its receipt is logged once', () => {
   decisions.takeBatch(opened, 0);
   decisions.takeBatch(opened, 2_000);
   expect(decisions.batchHeads.map(({ digest }) => digest)).toEqual([sealed.digest]);
+});
+
+test('a vote for a round before the last is late, and one for an unknown later round is foreign', () => {
+  const state = { pastRounds: [newRoundId(2_000)] };
+  const refusal = (atMs: number) =>
+    refusalOf({ reason: 'foreign', round: newRoundId(atMs) }, state);
+  expect([refusal(1_000), refusal(3_000)]).toEqual(['late', 'foreign']);
 });

@@ -34,7 +34,7 @@ import {
 } from './packing-table.ts';
 
 /** Of a monitor that is asked every 30 s an hour is 130 kB of rows. */
-const HOURS_AT_ONCE = 16;
+const HOURS_AT_ONCE = 8;
 const MINUTE_MS = 60_000;
 /**
  * Any minute since then has the rounds before it in rows: so many stay there (`ROUNDS_IN_ROWS`), and the last
