@@ -171,3 +171,11 @@ test('the console is served where it was built, and no path leads out of it', as
     expect([name, await site.asset(name)]).toEqual([name, null]);
   }
 });
+
+test('a request resets the idle time of its session only', async () => {
+  const cookie = await signIn({ token: await network.token() });
+  await signIn({ token: await network.token() });
+  await sql.rows("update session set last_used_at = now() - interval '11 hours'");
+  expect((await nobody.call('GET', '/v1/session', { headers: { cookie } })).status).toBe(200);
+  expect(await sql.count('session', "last_used_at > now() - interval '1 hour'")).toBe(1);
+});

@@ -21,13 +21,14 @@ import { validatorOf } from './validate.ts';
 export type Api = FastifyInstance;
 
 export async function createApi(context: ApiContext): Promise<Api> {
+  const { apiLimits, trustedProxies, corsOrigins } = context.settings;
   const app = Fastify({
-    logger: false,
-    bodyLimit: context.settings.apiLimits['body-bytes'],
-    trustProxy: [...context.settings.trustedProxies],
+    bodyLimit: apiLimits['body-bytes'],
+    // Even an empty list would make Fastify parse the forwarding headers.
+    trustProxy: trustedProxies.length > 0 && [...trustedProxies],
     genReqId: () => makeUuid7(context.clock(), randomBytes(10)),
     forceCloseConnections: true,
-    frameworkErrors: (error, request, reply) => void answerFrameworkError(error, request, reply),
+    frameworkErrors: answerFrameworkError,
     clientErrorHandler: answerClientError,
   }).withTypeProvider<TypeBoxTypeProvider>();
   app.setValidatorCompiler(({ schema, httpPart }) => validatorOf(schema as TSchema, httpPart));
@@ -39,7 +40,7 @@ export async function createApi(context: ApiContext): Promise<Api> {
     { parseAs: 'string' },
     app.getDefaultJsonParser('error', 'error'),
   );
-  installProblems(app, context.log, context.settings.apiLimits);
+  installProblems(app, context.log, apiLimits);
   // Many clients name a type on every request, also where they send nothing.
   app.addHook('onRequest', ({ headers }, _reply, done) => {
     const isEmpty =
@@ -49,10 +50,10 @@ export async function createApi(context: ApiContext): Promise<Api> {
   });
   const guard = new Guard({ ...context, policy: POLICY });
   await countRequests(app, context);
-  guardAddresses(app, guard, context.settings.apiLimits);
-  await allowOrigins(app, context.settings.corsOrigins);
+  guardAddresses(app, guard, apiLimits);
+  await allowOrigins(app, corsOrigins);
   requireTokens(app, context);
-  guardTokens(app, guard, context.settings.apiLimits);
+  guardTokens(app, guard, apiLimits);
   installIdempotency(app, context);
   describeRoutes(app);
   answerReleased(app);

@@ -52,23 +52,7 @@ export interface ApiContext {
   readonly credentials: Credentials | null;
   /** Certificates and keys that expire. */
   readonly endings: Pick<Endings, 'known'>;
-  readonly settings: Pick<
-    CoordinatorConfig,
-    | 'network'
-    | 'natsAdvertise'
-    | 'publicUrl'
-    | 'tls'
-    | 'authoritiesFile'
-    | 'trustedProxies'
-    | 'subscriberNetworks'
-    | 'corsOrigins'
-    | 'apiLimits'
-    | 'metrics'
-    | 'retention'
-    | 'gate'
-    | 'oidc'
-    | 'traceUrlTemplate'
-  >;
+  readonly settings: CoordinatorConfig;
   readonly leases: Leases;
   /** What is usual for each monitor. */
   readonly anomalies: Pick<AnomalyKeeper, 'usualOf' | 'usualFormOf'>;

@@ -3,9 +3,6 @@ import cors from '@fastify/cors';
 import type { FastifyInstance } from 'fastify';
 import { HEADERS } from './openapi/headers.ts';
 
-const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
-const KEPT_SECONDS = 600;
-
 /** Must run before authentication: a preflight request carries no token. */
 export async function allowOrigins(
   app: FastifyInstance,
@@ -14,9 +11,9 @@ export async function allowOrigins(
   if (origins.length === 0) return;
   await app.register(cors, {
     origin: [...origins],
-    methods: METHODS,
+    methods: ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'],
     exposedHeaders: Object.keys(HEADERS),
     credentials: false,
-    maxAge: KEPT_SECONDS,
+    maxAge: 600,
   });
 }

@@ -13,31 +13,29 @@ import { emitLostAgents } from './routes/events/agent-watch.ts';
 const PRUNE_EVERY_MS = 60_000;
 const EVENT_HOURS = 1;
 const EVENT_ROWS = 100_000;
-const BAN_DAYS = 90;
-const NOTICE_DAYS = 90;
-const ALERT_DAYS = 90;
+/** For bans, notices and alerts. */
+const RETENTION_DAYS = 90;
 const WATCH_EVERY_MS = 2_000;
 /** Gives agents time to reconnect after this coordinator starts. */
 const WATCH_AFTER_MS = 30_000;
 
 export function keepHouse(app: FastifyInstance, { database, clock, log }: ApiContext): void {
   const startedAt = clock();
-  const attempt = (work: () => Promise<void>): void => {
-    work().catch((error: unknown) => log.warn({ err: error }, 'housekeeping of the API failed'));
+  const attempt = (work: Promise<void>): void => {
+    work.catch((error: unknown) => log.warn({ err: error }, 'housekeeping of the API failed'));
   };
   const pruning = setInterval(() => {
-    attempt(() => pruneEvents(database, EVENT_HOURS, EVENT_ROWS));
-    attempt(() => pruneIdempotency(database));
-    attempt(() => pruneBans(database, BAN_DAYS));
-    attempt(() => pruneTrafficBans(database, BAN_DAYS));
-    attempt(() => pruneNotices(database, NOTICE_DAYS));
-    attempt(() => pruneAlerts(database, ALERT_DAYS));
-    attempt(() => pruneSessions(database));
-    attempt(() => pruneSignInCodes(database));
+    attempt(pruneEvents(database, EVENT_HOURS, EVENT_ROWS));
+    attempt(pruneIdempotency(database));
+    attempt(pruneBans(database, RETENTION_DAYS));
+    attempt(pruneTrafficBans(database, RETENTION_DAYS));
+    attempt(pruneNotices(database, RETENTION_DAYS));
+    attempt(pruneAlerts(database, RETENTION_DAYS));
+    attempt(pruneSessions(database));
+    attempt(pruneSignInCodes(database));
   }, PRUNE_EVERY_MS);
   const watching = setInterval(() => {
-    if (clock() - startedAt < WATCH_AFTER_MS) return;
-    attempt(() => emitLostAgents(database, clock));
+    if (clock() - startedAt >= WATCH_AFTER_MS) attempt(emitLostAgents(database, clock));
   }, WATCH_EVERY_MS);
   app.addHook('onClose', () => {
     clearInterval(pruning);

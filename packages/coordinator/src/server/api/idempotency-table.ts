@@ -44,24 +44,16 @@ export async function selectAnswer(
   db: Queryable,
   { token, key }: IdempotencyKey,
 ): Promise<KeptAnswer | null> {
-  const { rows } = await db.query<{
-    request: string;
-    age_ms: string;
-    status: number | null;
-    headers: Record<string, string> | null;
-    sealed_body: string | null;
-  }>(
-    `select encode(request, 'hex') as request, status, headers, sealed_body,
-            (extract(epoch from now() - created_at) * 1000)::bigint as age_ms
+  const { rows } = await db.query<KeptAnswer>(
+    `select encode(request, 'hex') as request,
+            (extract(epoch from now() - created_at) * 1000)::float8 as "ageMs",
+            case when status is not null then
+              json_build_object('status', status, 'headers', headers, 'sealedBody', sealed_body)
+            end as answer
        from idempotency where token = $1 and key = $2`,
     [token, key],
   );
-  const row = rows[0];
-  if (row === undefined) return null;
-  const { request, status, headers, sealed_body: sealedBody } = row;
-  const isDone = status !== null && headers !== null && sealedBody !== null;
-  const answer = isDone ? { status, headers, sealedBody } : null;
-  return { request, ageMs: Number(row.age_ms), answer };
+  return rows[0] ?? null;
 }
 
 export async function keepAnswer(

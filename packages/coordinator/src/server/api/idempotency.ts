@@ -9,7 +9,13 @@
 import { createHash } from 'node:crypto';
 import { PassThrough, Readable } from 'node:stream';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type {
+  FastifyInstance,
+  FastifyReply,
+  FastifyRequest,
+  preHandlerAsyncHookHandler,
+  onSendAsyncHookHandler,
+} from 'fastify';
 import {
   claimKey,
   keepAnswer,
@@ -37,9 +43,9 @@ const SEALED_UNDER = 'idempotency key';
 
 export function installIdempotency(app: FastifyInstance, context: ApiContext): void {
   app.decorateRequest('claimed', null);
-  app.addHook('preHandler', async (request, reply) => {
+  const claim: preHandlerAsyncHookHandler = async (request, reply) => {
     const header = request.headers['idempotency-key'];
-    if (header === undefined || request.method !== 'POST' || request.token === null) return;
+    if (header === undefined || request.token === null) return;
     if (typeof header !== 'string' || !KEY_PATTERN.test(header)) {
       throw new TrustMonitorError('input.invalid', 'Idempotency-Key must be 1 to 200 characters');
     }
@@ -47,8 +53,8 @@ export function installIdempotency(app: FastifyInstance, context: ApiContext): v
     const digest = digestOf(request);
     if (await claimKey(context.database, key, digest)) request.claimed = key;
     else return replay(reply, await answerTo(key, digest, context), key, context);
-  });
-  app.addHook('onSend', async (request, reply, payload) => {
+  };
+  const settle: onSendAsyncHookHandler = async (request, reply, payload) => {
     const { claimed } = request;
     if (claimed === null) return payload;
     request.claimed = null;
@@ -58,6 +64,12 @@ export function installIdempotency(app: FastifyInstance, context: ApiContext): v
     else if (payload instanceof Readable) return copying(payload, claimed, reply, context);
     else await keep(claimed, reply, textOf(payload), context);
     return payload;
+  };
+  // Added per route, so that other methods do not pay for them.
+  app.addHook('onRoute', (route) => {
+    if (route.method !== 'POST') return;
+    route.preHandler = [claim, route.preHandler ?? []].flat();
+    route.onSend = [route.onSend ?? [], settle].flat();
   });
 }
 
@@ -140,9 +152,8 @@ function copying(
     if (bytes <= MAX_KEPT_BYTES) chunks.push(Buffer.from(chunk));
   });
   payload.on('end', () => {
-    const kept = bytes > MAX_KEPT_BYTES ? null : Buffer.concat(chunks).toString('utf8');
-    if (kept === null) return;
-    keep(key, reply, kept, context).catch((error: unknown) =>
+    if (bytes > MAX_KEPT_BYTES) return;
+    keep(key, reply, Buffer.concat(chunks).toString('utf8'), context).catch((error: unknown) =>
       context.log.warn({ err: error }, 'an answer could not be kept for its Idempotency-Key'),
     );
   });

@@ -5,12 +5,6 @@
 import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
 import { invalid } from '../../runtime/setting-problem.ts';
 
-interface LimitFacts {
-  readonly value: number;
-  /** What is counted. */
-  readonly of: string;
-}
-
 export const LIMITS = {
   'body-bytes': { value: 4 * 1024 * 1024, of: 'bytes in a request' },
   'apply-bytes': { value: 256 * 1024 * 1024, of: 'bytes in one plan or apply' },
@@ -23,7 +17,7 @@ export const LIMITS = {
   'checks-per-token': { value: 4, of: 'one-off checks that run for one token' },
   'check-seconds': { value: 30, of: 'seconds that a one-off check may take' },
   requests: { value: 10_000, of: 'requests of one address or token in 10 s' },
-} as const satisfies Readonly<Record<string, LimitFacts>>;
+} as const;
 
 export type LimitName = keyof typeof LIMITS;
 export type ApiLimits = Readonly<Record<LimitName, number>>;

@@ -1,5 +1,5 @@
 /** The filters and sort orders that all lists of monitors share. */
-import { OwnerName, TrustMonitorError, Verdict, writtenText } from '@trustmonitor/protocol';
+import { OwnerName, Verdict, writtenText } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import {
   SORT_KEYS,
@@ -7,7 +7,7 @@ import {
   type Order,
   type Place,
 } from '../../store/monitor-lists.ts';
-import { readCursor } from './page.ts';
+import { readCursor, invalidCursor } from './page.ts';
 
 export const MonitorSelection = {
   group: Type.Optional(writtenText(Type.String({ maxLength: 200 }))),
@@ -87,9 +87,7 @@ function placeOf(text: string): Place {
   } catch {
     // Refused below, as any other cursor that was not given out.
   }
-  throw new TrustMonitorError('input.invalid', 'the cursor is not one that this list gave out', {
-    where: '/cursor',
-  });
+  throw invalidCursor();
 }
 
 export const cursorOf = ({ key, id }: Place): string =>

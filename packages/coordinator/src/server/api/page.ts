@@ -1,16 +1,15 @@
 /** Cursors: opaque to callers, the last id of the page to us. */
-import { TrustMonitorError, UUID7_PATTERN } from '@trustmonitor/protocol';
-import Type from 'typebox';
+import { UUID7_PATTERN, type PageQuery } from '@trustmonitor/protocol';
+import { invalidInput } from '../errors.ts';
+import Type, { type Static } from 'typebox';
 
 const DEFAULT_LIMIT = 50;
 
 /** The response of routes without a body. */
 export const NO_CONTENT = Type.Null({ description: 'Done' });
 
-/** The cursor of lists in order of creation. */
-export const UUID7_CURSOR = new RegExp(UUID7_PATTERN);
-/** Lists in order of id. */
-export const SLUG_CURSOR = /^[a-z0-9-]{1,63}$/;
+export const BY_UUID = { key: 'id', pattern: new RegExp(UUID7_PATTERN) } as const;
+export const BY_SLUG = { key: 'id', pattern: /^[a-z0-9-]{1,63}$/ } as const;
 
 export interface Page<T> {
   readonly data: T[];
@@ -23,40 +22,30 @@ export const limitOf = (query: { limit?: number }): number => query.limit ?? DEF
 export function readCursor(cursor: string | undefined, pattern: RegExp): string | null {
   if (cursor === undefined) return null;
   const id = Buffer.from(cursor, 'base64url').toString('utf8');
-  if (!pattern.test(id)) {
-    throw new TrustMonitorError('input.invalid', 'the cursor is not one that this list gave out', {
-      where: '/cursor',
-    });
-  }
+  if (!pattern.test(id)) throw invalidCursor();
   return id;
 }
 
-/** One row more than the limit was asked for: it says whether there is a next page. */
-export function pageOf<Row, T>(
-  rows: readonly Row[],
-  limit: number,
-  idOf: (row: Row) => string,
-  show: (row: Row) => T,
-): Page<T> {
-  const shown = rows.slice(0, limit);
-  const last = shown.at(-1);
+export const invalidCursor = () =>
+  invalidInput('/cursor', 'the cursor is not one that this list gave out');
+
+/** Select `limit + 1` rows: the extra one shows that there is a next page. */
+export function pageOf<T>(rows: readonly T[], limit: number, keyOf: (row: T) => string): Page<T> {
+  const data = rows.slice(0, limit);
+  const last = data.at(-1);
   const hasMore = rows.length > limit && last !== undefined;
-  return {
-    data: shown.map(show),
-    nextCursor: hasMore ? Buffer.from(idOf(last)).toString('base64url') : null,
-  };
+  return { data, nextCursor: hasMore ? Buffer.from(keyOf(last)).toString('base64url') : null };
 }
 
-/** One page of a list whose cursor is the last id. `select` gets that id, or null for the first page. */
-export async function pageById<Row extends { readonly id: string }, T>(
-  query: { readonly limit?: number; readonly cursor?: string },
-  pattern: RegExp,
-  select: (lastId: string | null, limit: number) => Promise<readonly Row[]>,
-  show: (row: Row) => T,
+/** One page of a list ordered by `key`. `select` gets the previous page's last key, or null. */
+export async function paginate<Key extends string, T extends Record<Key, string | number>>(
+  query: Static<typeof PageQuery>,
+  { key, pattern }: { readonly key: Key; readonly pattern: RegExp },
+  select: (last: string | null, limit: number) => Promise<readonly T[]>,
 ): Promise<Page<T>> {
   const limit = limitOf(query);
   const rows = await select(readCursor(query.cursor, pattern), limit + 1);
-  return pageOf(rows, limit, ({ id }) => id, show);
+  return pageOf(rows, limit, (row) => String(row[key]));
 }
 
 /** A time in a query: RFC 3339 in UTC, with or without fractions of a second. */
@@ -66,15 +55,26 @@ export const Instant = (description: string) =>
     description,
   });
 
+/** The query parameters `from` and `to`. `event` is what they filter by, such as "Opened". */
+export const TimeRange = (event: string) => ({
+  from: Type.Optional(Instant(`${event} at this time or later.`)),
+  to: Type.Optional(Instant(`${event} before this time.`)),
+});
+
+export function timeRangeOf({ from, to }: { from?: string; to?: string }) {
+  return { from: instantOf(from, '/from'), to: instantOf(to, '/to') };
+}
+
 /** Null if absent. Throws `input.invalid` for a date that does not exist. */
 export function instantOf(text: string | undefined, pointer: string): Date | null {
-  if (text === undefined) return null;
+  return text === undefined ? null : requireInstant(text, pointer);
+}
+
+export function requireInstant(text: string, pointer: string): Date {
   const date = new Date(text);
   // 31 February would be taken for 3 March.
   if (!Number.isNaN(date.getTime()) && date.toISOString().startsWith(text.slice(0, 19))) {
     return date;
   }
-  throw new TrustMonitorError('input.invalid', `${pointer} ${text} is not a time`, {
-    where: pointer,
-  });
+  throw invalidInput(pointer, `${pointer} ${text} is not a time`);
 }

@@ -11,12 +11,9 @@ export const PreconditionHeaders = Type.Object({
 });
 export type PreconditionHeaders = Static<typeof PreconditionHeaders>;
 
-/**
- * Checks the current `etag` (null if the resource does not exist) against the request's
- * preconditions.
- *
- * Throws `conflict` (412) if they fail.
- */
+export const etagOfDigest = (digest: string): string => `"${digest.slice(0, 32)}"`;
+
+/** Throws `conflict` (412) if a precondition fails. `etag` is null for a missing resource. */
 export function requireUnchanged(
   headers: PreconditionHeaders,
   etag: string | null,

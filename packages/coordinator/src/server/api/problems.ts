@@ -11,6 +11,7 @@ import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { KnownPaths } from './known-paths.ts';
 import { beyond, type ApiLimits } from './limits.ts';
+import { notFound } from '../errors.ts';
 
 const MEDIA_TYPE = 'application/problem+json';
 const PROBLEM_RESPONSE = {
@@ -34,7 +35,7 @@ export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLi
     if (ERROR_CATALOGUE[problem.code].http >= 500) {
       log.error({ err: error, requestId: request.id, url: loggedUrl(request) }, 'request failed');
     }
-    return sendProblem(problem, request, reply);
+    return sendProblem(problem, reply);
   });
   // Every route says in the document how it fails, and whether it needs a token.
   app.addHook('onRoute', ({ schema, config }) => {
@@ -43,19 +44,16 @@ export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLi
     schema.response = { ...documented, default: PROBLEM_RESPONSE };
     if (config?.scope === 'public') schema.security = [];
   });
-  app.setNotFoundHandler((request, reply) => {
-    const { method, url } = request;
+  app.setNotFoundHandler(({ method, url }, reply) => {
     const allowed = known.methodsOf(url);
     if (allowed.length > 0) reply.header('allow', allowed.join(', '));
     const problem =
       allowed.length === 0
-        ? new TrustMonitorError('not_found', `there is no ${method} ${url}`, {
-            hint: 'See /openapi.json for all there is.',
-          })
+        ? notFound(`${method} ${url}`, 'See /openapi.json for all there is.')
         : new TrustMonitorError('method.not_allowed', `${url} does not take ${method}`, {
             hint: `Use ${allowed.join(', ')}.`,
           });
-    return sendProblem(problem, request, reply);
+    return sendProblem(problem, reply);
   });
 }
 
@@ -66,12 +64,8 @@ function loggedUrl({ params, routeOptions, url }: FastifyRequest): string {
 }
 
 /** For errors before routing, such as a malformed URL. */
-export function answerFrameworkError(
-  error: Error,
-  request: FastifyRequest,
-  reply: FastifyReply,
-): FastifyReply {
-  return sendProblem(asKnown(error), request, reply);
+export function answerFrameworkError(error: Error, _request: unknown, reply: FastifyReply): void {
+  sendProblem(asKnown(error), reply);
 }
 
 /** Responds to invalid HTTP in the same format, and closes the connection. */
@@ -94,13 +88,9 @@ export function answerClientError(error: NodeJS.ErrnoException, socket: Socket):
   );
 }
 
-function sendProblem(
-  error: TrustMonitorError,
-  request: FastifyRequest,
-  reply: FastifyReply,
-): FastifyReply {
-  const { http } = ERROR_CATALOGUE[error.code];
-  return reply.status(http).type(MEDIA_TYPE).send(problemOf(error, request.id));
+function sendProblem(error: TrustMonitorError, reply: FastifyReply): FastifyReply {
+  const problem = problemOf(error, reply.request.id);
+  return reply.status(problem.status).type(MEDIA_TYPE).send(problem);
 }
 
 /** For a response that has already started, and must carry the problem in its body. */

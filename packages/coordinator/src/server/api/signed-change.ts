@@ -24,7 +24,8 @@ export async function changeSigned<T>(
       const parts = { ...signing, signer: reportKey.current, clock, apiUrl };
       const closings = new Closings(tx, actor, parts);
       const announcer: Announcer = {
-        ...{ ...signing, network },
+        ...signing,
+        network,
         // Asked for where something is announced: other changes need no key.
         get signer() {
           return reportKey.inForce();

@@ -49,8 +49,8 @@ export class OutStream {
 
   /** Ends the stream when the caller's permission ends. `last` builds a final message. */
   endWith(permission: Permission | null, last?: (why: Error) => string): void {
-    permission?.signal.addEventListener('abort', () => {
-      if (last !== undefined) this.write(last(permission.signal.reason as Error));
+    permission?.onEnd((reason) => {
+      if (last !== undefined) this.write(last(reason));
       this.end();
     });
   }

@@ -11,7 +11,9 @@ export function validatorOf(schema: TSchema, httpPart: string | undefined) {
     try {
       // What Fastify makes of no body at all.
       if (httpPart === 'body' && value === null && !parser.check(null)) throw noBody();
-      const given = httpPart === 'body' ? value : Value.Convert(schema, value);
+      // Valid input skips `Convert`, which builds a regular expression per property on every call.
+      const given =
+        httpPart === 'body' || parser.check(value) ? value : Value.Convert(schema, value);
       requireStorable(given);
       return { value: parser.parse(given, httpPart ?? 'request') };
     } catch (error) {

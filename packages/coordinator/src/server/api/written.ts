@@ -3,8 +3,9 @@
  * input form, which PUT takes and PATCH changes. PUT also accepts the whole response, and uses
  * whichever form was changed.
  */
-import { TrustMonitorError, type FieldError } from '@trustmonitor/protocol';
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
+import { invalidInput } from '../errors.ts';
 
 export interface Forms<Spec extends object, Complete extends object> {
   /** The complete form as a GET returns it, without the read-only fields. */
@@ -40,9 +41,7 @@ export async function writtenBody<Spec extends object, Complete extends object>(
 function changedTwice(shown: Fields, before: Fields): TrustMonitorError {
   const errors = Object.keys({ ...shown, ...before })
     .filter((name) => !isDeepStrictEqual(shown[name], before[name]))
-    .map((name): FieldError => {
-      return { pointer: `/${name}`, detail: 'is not what is stored, and nor is spec' };
-    });
+    .map((name) => ({ pointer: `/${name}`, detail: 'is not what is stored, and nor is spec' }));
   return new TrustMonitorError(
     'input.invalid',
     `${errors[0]?.pointer ?? '/spec'} says one thing and /spec another`,
@@ -66,8 +65,7 @@ export function merged(target: unknown, patch: unknown): unknown {
 
 /** Passes any object: the whole that a patch makes is judged, and not its parts. */
 export function anyPatch(body: unknown): { value: unknown } | { error: Error } {
-  if (isFields(body)) return { value: body };
-  return {
-    error: new TrustMonitorError('input.invalid', 'the body must be an object', { where: '/' }),
-  };
+  return isFields(body)
+    ? { value: body }
+    : { error: invalidInput('/', 'the body must be an object') };
 }

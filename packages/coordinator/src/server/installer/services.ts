@@ -57,15 +57,8 @@ SystemCallErrorNumber=EPERM
 UMask=0077
 `;
 
-export const systemUnit = (): string =>
-  `${SERVICE}${HARDENED}\n[Install]\nWantedBy=multi-user.target\n`;
-
-/** Of a user without root: it runs while the user is signed in, or lingers (\`loginctl enable-linger\`). */
-export const userUnit = (): string =>
-  `${SERVICE}Environment="TM_DATA_DIR=@DATA@"\nUMask=0077\n\n[Install]\nWantedBy=default.target\n`;
-
 /** As deploy/systemd/trustmonitor-ban-helper.service. */
-export const banHelperUnit = (): string => `[Unit]
+const BAN_HELPER = `[Unit]
 Description=TrustMonitor ban helper
 Before=trustmonitor-agent.service
 
@@ -103,7 +96,7 @@ UMask=0077
 WantedBy=multi-user.target
 `;
 
-export const upgradeUnit = (): string => `[Unit]
+const UPGRADE = `[Unit]
 Description=Upgrade the TrustMonitor agent to the version of its server
 
 [Service]
@@ -114,7 +107,7 @@ ExecStart="@BASE@/current/manage" upgrade
 `;
 
 /** At any time of the day, so that regions do not restart together. */
-export const upgradeTimer = (): string => `[Unit]
+const UPGRADE_TIMER = `[Unit]
 Description=Daily upgrade of the TrustMonitor agent
 
 [Timer]
@@ -125,15 +118,14 @@ RandomizedDelaySec=23h
 WantedBy=timers.target
 `;
 
-export const agentEnv =
-  (): string => `# Settings of the agent; docs/configuration.md has all of them.
+const AGENT_ENV = `# Settings of the agent; docs/configuration.md has all of them.
 # What shows that this region's own network works: three addresses of three providers.
 TM_CANARIES=https://www.example.com,tcp://1.1.1.1:443,tcp://9.9.9.9:443
 # Private targets that it may check; none without this.
 #TM_ALLOW_TARGETS=10.20.0.0/16
 `;
 
-export const launchdJob = (): string => `<?xml version="1.0" encoding="UTF-8"?>
+const LAUNCHD = `<?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">
 <plist version="1.0"><dict>
   <key>Label</key><string>trustmonitor.agent</string>
@@ -145,3 +137,15 @@ export const launchdJob = (): string => `<?xml version="1.0" encoding="UTF-8"?>
   <key>KeepAlive</key><true/>
 </dict></plist>
 `;
+
+/** By their names below `/install/`. */
+export const SERVICE_FILES = {
+  'agent.env': AGENT_ENV,
+  'system-unit': `${SERVICE}${HARDENED}\n[Install]\nWantedBy=multi-user.target\n`,
+  // Without root: runs while the user is logged in, or with `loginctl enable-linger`.
+  'user-unit': `${SERVICE}Environment="TM_DATA_DIR=@DATA@"\nUMask=0077\n\n[Install]\nWantedBy=default.target\n`,
+  'upgrade-unit': UPGRADE,
+  'upgrade-timer': UPGRADE_TIMER,
+  'ban-helper-unit': BAN_HELPER,
+  launchd: LAUNCHD,
+};

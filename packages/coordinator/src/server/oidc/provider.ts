@@ -70,11 +70,9 @@ export class OidcProvider {
   /** Throws `oidc.unavailable`. */
   async begin(): Promise<Begun> {
     const { library, configuration } = await this.#discover();
-    const [state, nonce, verifier] = [
-      library.randomState(),
-      library.randomNonce(),
-      library.randomPKCECodeVerifier(),
-    ];
+    const state = library.randomState();
+    const nonce = library.randomNonce();
+    const verifier = library.randomPKCECodeVerifier();
     const url = library.buildAuthorizationUrl(configuration, {
       redirect_uri: this.#parts.redirectUri,
       scope: this.#settings.scope,
@@ -109,7 +107,11 @@ export class OidcProvider {
       });
       const claims = tokens.claims();
       if (claims === undefined) throw new TypeError('the answer has no ID token');
-      const extraClaims = await userInfo(library, configuration, tokens.access_token, claims.sub);
+      // Many providers keep ID tokens short, and serve the other claims as UserInfo.
+      const extraClaims =
+        configuration.serverMetadata().userinfo_endpoint === undefined
+          ? {}
+          : await library.fetchUserInfo(configuration, tokens.access_token, claims.sub);
       return { issuer: claims.iss, subject: claims.sub, claims: mergeClaims(claims, extraClaims) };
     } catch (error) {
       throw this.#problemOf(error, library);
@@ -192,17 +194,6 @@ function unavailable(name: string, cause: unknown): TrustMonitorError {
   });
 }
 
-/** Claims available only from UserInfo: many providers keep ID tokens short. */
-async function userInfo(
-  library: Library,
-  configuration: openid.Configuration,
-  accessToken: string,
-  subject: string,
-): Promise<Claims> {
-  if (configuration.serverMetadata().userinfo_endpoint === undefined) return {};
-  return library.fetchUserInfo(configuration, accessToken, subject);
-}
-
 /** The provider is down, broken or misconfigured: nothing that the user can fix. */
 function isItsFault(error: unknown, library: Library): boolean {
   if (isClientRefused(error, library)) return true;
@@ -222,15 +213,8 @@ function isClientRefused(error: unknown, library: Library): boolean {
 
 /** Without the answers themselves: tokens could be in them. */
 function reasonOf(error: unknown): Readonly<Record<string, unknown>> {
-  const { message, code, error: oauthError, error_description: words, cause } = error as ErrorLike;
+  const fields = error as Record<string, unknown>;
+  const { message, code, error: oauthError, error_description: words, cause } = fields;
   const because = cause instanceof Error ? cause.message : undefined;
   return { reason: message, code, oauthError, words, because };
-}
-
-interface ErrorLike {
-  readonly message?: string;
-  readonly code?: unknown;
-  readonly error?: unknown;
-  readonly error_description?: unknown;
-  readonly cause?: unknown;
 }

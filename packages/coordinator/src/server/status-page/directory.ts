@@ -1,9 +1,9 @@
 /** Finds pages by id and by domain without a query for each visitor. */
-import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Clock } from '../../runtime/clock.ts';
 import { Kept } from '../../runtime/kept.ts';
 import type { Queryable } from '../../store/database.ts';
 import { selectPageDomains, selectStatusPage, type StoredPage } from './status-pages-table.ts';
+import { found } from '../errors.ts';
 
 /** A change made at another coordinator takes effect here within this time. */
 export const STALE_MS = 10_000;
@@ -45,6 +45,5 @@ export class PageDirectory {
 /** Throws `not_found`. */
 export async function requireStatusPage(db: Queryable, id: string): Promise<StoredPage> {
   const stored = id.includes('\0') ? null : await selectStatusPage(db, id);
-  if (stored === null) throw new TrustMonitorError('not_found', `there is no status page ${id}`);
-  return stored;
+  return found(stored, `status page ${id}`);
 }

@@ -8,6 +8,15 @@ import type { PageView } from './view.ts';
 /** No document of a page is larger. */
 export const MOST_BYTES = 50_000;
 
+/** The start of every document, up to the shared part of its `<head>`. */
+export const preamble = (policy: string): Markup => markup`<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="content-security-policy" content="${policy}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">`;
+
 /** `up` leads from the document to the folder of the page. */
 export function document(
   { page, atMs, subscribeUrl }: PageView,
@@ -23,13 +32,7 @@ export function document(
       ? null
       : markup`<a class="button" href="${subscribeUrl}">Get updates</a>`;
   const home = page.homepage ?? `${up}index.html`;
-  return markup`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="content-security-policy" content="${policyOf(page)}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
+  return markup`${preamble(policyOf(page))}
 <title>${title}</title>
 <link rel="stylesheet" href="${up}style.css">
 <link rel="alternate" type="application/atom+xml" title="${page.title}" href="${up}feed.atom">

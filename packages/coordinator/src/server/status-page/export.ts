@@ -18,12 +18,10 @@ export async function filesToExport(
     throw new TrustMonitorError(
       'input.invalid',
       `${page.id} is private, and exported files are not protected`,
-      {
-        hint: 'Set access: public, or serve the page from the coordinator.',
-      },
+      { hint: 'Set access: public, or serve the page from the coordinator.' },
     );
   }
-  const { site } = await loadSite(page, base, parts);
+  const site = await loadSite(page, base, parts);
   const files = await filesOf(site, (path, err) => {
     parts.log.error({ err, page: page.id, path }, 'a status page is exported without this file');
   });

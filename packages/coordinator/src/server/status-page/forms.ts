@@ -3,6 +3,7 @@ import type { StatusPage } from '@trustmonitor/protocol';
 import { markup, type Markup } from '../../runtime/markup.ts';
 import { policyOf, servedPolicyOf } from './policy.ts';
 import { kindsOf, type SubscriberKind } from './subscribers/destination.ts';
+import { preamble } from './document.ts';
 
 export interface Form {
   readonly heading: string;
@@ -11,28 +12,13 @@ export interface Form {
   readonly isGate?: boolean;
 }
 
-interface FormDocument {
-  readonly text: string;
-  readonly policy: string;
-}
-
 /** Unlike the other pages these send something: to their own server. */
 const withForms = (policy: string): string =>
   policy.replace("form-action 'none'", "form-action 'self'");
 
 /** `home`: the path of the page as this visitor reaches it. */
-export function formDocument(
-  page: StatusPage,
-  home: string,
-  { heading, body, isGate }: Form,
-): FormDocument {
-  const { text } = markup`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="content-security-policy" content="${withForms(policyOf(page))}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
+export function formDocument(page: StatusPage, home: string, { heading, body, isGate }: Form) {
+  const { text } = markup`${preamble(withForms(policyOf(page)))}
 <meta name="robots" content="noindex">
 <title>${heading} - ${page.title}</title>
 <link rel="stylesheet" href="${home}style.css">

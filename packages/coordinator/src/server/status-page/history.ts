@@ -11,6 +11,7 @@ import type { PageView } from './view.ts';
 const MOST_ENTRY_BYTES = MOST_BYTES - 10_000;
 /** Reserved for a heading, which may precede any entry. */
 const HEADING_BYTES = 80;
+const MONTH = { month: 'long', year: 'numeric', timeZone: 'UTC' } as const;
 
 interface Entry {
   readonly atMs: number;
@@ -72,15 +73,8 @@ function wayToOthers(i: number, of: number): Markup {
 function byMonth(entries: readonly Entry[]): [month: string, items: Markup[]][] {
   const months = new Map<string, Markup[]>();
   for (const { atMs, item } of entries) {
-    const month = monthWords(atMs);
+    const month = new Date(atMs).toLocaleDateString('en', MONTH);
     months.set(month, [...(months.get(month) ?? []), item]);
   }
   return [...months];
-}
-
-/** `November 2026` */
-function monthWords(atMs: number): string {
-  return new Date(atMs).toLocaleDateString('en', {
-    ...{ month: 'long', year: 'numeric', timeZone: 'UTC' },
-  });
 }

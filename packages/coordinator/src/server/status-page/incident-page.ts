@@ -20,11 +20,9 @@ export function incidentPage(view: PageView, incident: IncidentView, proof: Proo
   return document(view, `${title} - ${view.page.title}`, '../', [
     markup`<h2>${titleOf(incident)}</h2>`,
     markup`<p>${spanOf(incident, view.atMs)}. ${agreementOf(incident)}.</p>`,
-    ...(left === 0
-      ? []
-      : [
-          markup`<p>${left} earlier entries are in <a href="../api/v2/incidents.json">the JSON of all incidents</a>.</p>`,
-        ]),
+    left === 0
+      ? markup``
+      : markup`<p>${left} earlier entries are in <a href="../api/v2/incidents.json">the JSON of all incidents</a>.</p>`,
     markup`<ol class="steps">${shown}</ol>`,
     markup`<section id="verify"><h2>Verify this incident</h2>${howToVerify(id, proof)}</section>`,
     markup`<p>Began ${timeOf(openedAtMs)}${resolvedAtMs === null ? null : markup`, ended ${timeOf(resolvedAtMs)}`}. <a href="../index.html">Back to current status</a></p>`,

@@ -2,21 +2,11 @@
 import type { StatusPage } from '@trustmonitor/protocol';
 import { markup, said } from '../../runtime/markup.ts';
 import { policyOf, servedPolicyOf } from './policy.ts';
-
-export interface ListDocument {
-  readonly text: string;
-  readonly policy: string;
-}
+import { preamble } from './document.ts';
 
 /** In the colours of the first one. */
-export function listPage(pages: readonly Pick<StatusPage, 'id' | 'title'>[]): ListDocument {
-  const { text } = markup`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="content-security-policy" content="${policyOf({})}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
+export function listPage(pages: readonly Pick<StatusPage, 'id' | 'title'>[]) {
+  const { text } = markup`${preamble(policyOf({}))}
 <title>Status pages</title>
 <link rel="stylesheet" href="/status/${pages[0]?.id ?? ''}/style.css">
 </head>

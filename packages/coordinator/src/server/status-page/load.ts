@@ -13,11 +13,7 @@ import {
   selectPast,
   type StoredOccurrence,
 } from '../../maintenance/occurrences-table.ts';
-import {
-  selectPublicIncidents,
-  selectPublicMonitors,
-  type PublicStep,
-} from './status-pages-table.ts';
+import { selectPublicIncidents, selectPublicMonitors } from './status-pages-table.ts';
 import { siteOf, type Site } from './site.ts';
 import { addressOf } from './address.ts';
 import { readVerdictDays } from './verdict-days.ts';
@@ -40,14 +36,14 @@ export async function loadSite(
   page: StatusPage,
   base: string,
   { database, keyRings, clock, settings }: LoadParts,
-): Promise<{ view: PageView; site: Site }> {
+): Promise<Site> {
   const view = {
     ...(await loadView(database, page, clock())),
     ...(page.updates === undefined
       ? {}
       : { subscribeUrl: `${addressOf(page, settings.publicUrl)}subscribe` }),
   };
-  const site = siteOf(view, {
+  return siteOf(view, {
     base,
     script: () => readFile(SCRIPT, 'utf8'),
     verifier: async () => Buffer.from(await readVerifyPage()).toString('utf8'),
@@ -58,16 +54,12 @@ export async function loadSite(
     },
     isProven: async ({ steps }) => {
       if (keyRings.current.ring.ring.policy.witness === null) return true;
-      const [place] = (
-        await selectCosignedPlaces(database, steps.slice(-1).map(digestOf))
-      ).values();
+      const digests = steps.slice(-1).map(({ digest }) => digest);
+      const [place] = (await selectCosignedPlaces(database, digests)).values();
       return place !== undefined && place.checkpoint !== null;
     },
   });
-  return { view, site };
 }
-
-const digestOf = ({ digest }: PublicStep): string => digest;
 
 async function loadView(database: Database, page: StatusPage, nowMs: number): Promise<PageView> {
   const monitors = await selectPublicMonitors(database, page.id);
@@ -82,10 +74,7 @@ async function loadView(database: Database, page: StatusPage, nowMs: number): Pr
 }
 
 function publicWindow(occurrence: StoredOccurrence): PublicWindow {
-  const { id, window, definition, startsAtMs, endsAtMs, monitors } = occurrence;
+  const { id, window, definition, startsAtMs: fromMs, endsAtMs: untilMs, monitors } = occurrence;
   const { selector, reason } = definition;
-  return {
-    ...{ id: window, selector, reason, monitors, fromMs: startsAtMs, untilMs: endsAtMs },
-    announcedAtMs: uuid7Time(id),
-  };
+  return { id: window, selector, reason, monitors, fromMs, untilMs, announcedAtMs: uuid7Time(id) };
 }

@@ -19,14 +19,8 @@ const FORMS: Readonly<Record<string, Form>> = {
   },
 };
 
-export interface OwnLogo {
-  /** In the folder of the page. */
-  readonly path: string;
-  readonly bytes: Uint8Array;
-}
-
-/** Null if the page has no custom logo. */
-export function ownLogoOf({ logo }: Pick<StatusPage, 'logo'>): OwnLogo | null {
+/** The embedded logo as a file in the page's folder; null if there is none. */
+export function ownLogoOf({ logo }: Pick<StatusPage, 'logo'>) {
   const parsed = parseLogo(logo);
   return parsed && { path: `logo.${parsed.form.extension}`, bytes: parsed.bytes };
 }

@@ -8,14 +8,13 @@ import { historyPages } from './history.ts';
 import { incidentPage, type Proof } from './incident-page.ts';
 import { ownLogoOf } from './logo.ts';
 import { indexPage } from './page.ts';
-import { STATUSPAGE_FILES } from './statuspage-api.ts';
+import { STATUSPAGE_FILES, pageOf } from './statuspage-api.ts';
 import { styleSheet } from './style.ts';
 import type { IncidentView, PageView } from './view.ts';
 
 /** What makes each file, by its path in the folder. A file is made when it is asked for. */
 export type Site = ReadonlyMap<string, () => Content | Promise<Content>>;
 
-/** Text or binary content. */
 export type Content = string | Uint8Array;
 
 const TYPES = {
@@ -32,7 +31,6 @@ const TYPES = {
   webp: 'image/webp',
 } as const;
 
-/** The media type of a site's file. */
 export function mediaTypeOf(path: string): string {
   return TYPES[path.slice(path.lastIndexOf('.') + 1) as keyof typeof TYPES];
 }
@@ -57,42 +55,35 @@ export function siteOf(view: PageView, parts: SiteParts): Site {
   const components = groups.flatMap((group) => group.components);
   const json = (value: object): string => `${JSON.stringify(value)}\n`;
   const logo = ownLogoOf(page);
-  return new Map<string, () => Content | Promise<Content>>([
-    ['index.html', () => indexPage(view)],
-    ...historyPages(view),
-    // Before the pages of incidents, which say whether there is one.
-    ...(page.evidence === true
-      ? [
-          ['verify.html', verifier] as const,
-          ...incidents.map(({ id }) => [`evidence/${id}.json`, () => bundle(id)] as const),
-        ]
-      : []),
-    ...incidents.map(
-      (one) =>
-        [
-          `incidents/${one.id}.html`,
-          async () => incidentPage(view, one, await proofOf(one)),
-        ] as const,
-    ),
-    ['style.css', () => styleSheet(page)],
-    ['live.js', script],
-    ...(logo === null ? [] : [[logo.path, () => logo.bytes] as const]),
-    ['feed.atom', () => atomFeed(view, base)],
-    ['feed.rss', () => rssFeed(view, base)],
-    ['calendar.ics', () => calendar(view, base)],
-    ...Object.entries(STATUSPAGE_FILES).map(
-      ([path, make]) => [`api/v2/${path}`, () => json(make(view, base))] as const,
-    ),
-    ['badge.svg', () => badge(page.title, view.state)],
-    ['badge.json', () => json(shield(page.title, view.state))],
-    ...components.flatMap(({ id, name, state }) => [
-      [`badges/${id}.svg`, () => badge(name, state)] as const,
-      [`badges/${id}.json`, () => json(shield(name, state))] as const,
-    ]),
-  ]);
+  const files = new Map<string, () => Content | Promise<Content>>();
+  files.set('index.html', () => indexPage(view));
+  for (const [path, render] of historyPages(view)) files.set(path, render);
+  // Before the incident pages, which link only to evidence that is available.
+  if (page.evidence === true) {
+    files.set('verify.html', verifier);
+    for (const { id } of incidents) files.set(`evidence/${id}.json`, () => bundle(id));
+  }
+  for (const one of incidents) {
+    files.set(`incidents/${one.id}.html`, async () => incidentPage(view, one, await proofOf(one)));
+  }
+  files.set('style.css', () => styleSheet(page));
+  files.set('live.js', script);
+  if (logo !== null) files.set(logo.path, () => logo.bytes);
+  files.set('feed.atom', () => atomFeed(view, base));
+  files.set('feed.rss', () => rssFeed(view, base));
+  files.set('calendar.ics', () => calendar(view, base));
+  for (const [path, render] of Object.entries(STATUSPAGE_FILES)) {
+    files.set(`api/v2/${path}`, () => json({ page: pageOf(view, base), ...render(view, base) }));
+  }
+  files.set('badge.svg', () => badge(page.title, view.state));
+  files.set('badge.json', () => json(shield(page.title, view.state)));
+  for (const { id, name, state } of components) {
+    files.set(`badges/${id}.svg`, () => badge(name, state));
+    files.set(`badges/${id}.json`, () => json(shield(name, state)));
+  }
+  return files;
 }
 
-/** Whether a site's file is evidence. */
 export const isEvidence = (path: string): boolean => path.startsWith('evidence/');
 
 /**

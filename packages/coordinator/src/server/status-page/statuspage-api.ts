@@ -33,21 +33,12 @@ const INDICATOR = {
 
 type Make = (view: PageView, base: string) => object;
 
-/** Paths below `api/v2/`, with what makes each. `base`: the address of the page's folder. */
+/** The fields of each file below `api/v2/`, besides `page`. `base` is the URL of the page's folder. */
 export const STATUSPAGE_FILES: Readonly<Record<string, Make>> = {
-  'status.json': (view, base) => ({ page: pageOf(view, base), status: statusOf(view) }),
-  'components.json': (view, base) => ({
-    page: pageOf(view, base),
-    components: componentsOf(view),
-  }),
-  'incidents.json': (view, base) => ({
-    page: pageOf(view, base),
-    incidents: incidentsOf(view, base),
-  }),
-  'incidents/unresolved.json': (view, base) => ({
-    page: pageOf(view, base),
-    incidents: unresolvedOf(view, base),
-  }),
+  'status.json': (view) => ({ status: statusOf(view) }),
+  'components.json': (view) => ({ components: componentsOf(view) }),
+  'incidents.json': (view, base) => ({ incidents: incidentsOf(view, base) }),
+  'incidents/unresolved.json': (view, base) => ({ incidents: unresolvedOf(view, base) }),
   'scheduled-maintenances.json': (view, base) => scheduledOf(view, base, () => true),
   'scheduled-maintenances/upcoming.json': (view, base) =>
     scheduledOf(view, base, ({ stage }) => stage === 'scheduled'),
@@ -74,52 +65,22 @@ function unresolvedOf(view: PageView, base: string): object[] {
   return incidentsOf({ ...view, incidents }, base);
 }
 
-function scheduledOf(
-  view: PageView,
-  base: string,
-  test: (one: MaintenanceView) => boolean,
-): { readonly page: object; readonly scheduled_maintenances: object[] } {
-  return {
-    page: pageOf(view, base),
-    scheduled_maintenances: [...view.maintenance, ...view.past]
-      .filter(test)
-      .map((one) => maintenanceOf(one, view, base)),
-  };
+function scheduledOf(view: PageView, base: string, test: (one: MaintenanceView) => boolean) {
+  const windows = [...view.maintenance, ...view.past].filter(test);
+  return { scheduled_maintenances: windows.map((one) => maintenanceOf(one, view, base)) };
 }
 
-function pageOf({ page, atMs }: PageView, base: string): object {
+export function pageOf({ page, atMs }: PageView, base: string): object {
   const { id, title: name } = page;
   return { id, name, url: base, time_zone: 'Etc/UTC', updated_at: iso(atMs) };
 }
 
-/** As clients with typed models read it: they refuse a component that lacks one of these fields. */
-interface Component {
-  readonly id: string;
-  readonly name: string;
-  readonly status: string;
-  readonly created_at: string;
-  readonly updated_at: string;
-  readonly position: number;
-  readonly description: null;
-  readonly showcase: boolean;
-  readonly start_date: string;
-  readonly group_id: string | null;
-  readonly page_id: string;
-  readonly group: boolean;
-  readonly only_show_if_degraded: boolean;
-  /** For a group: the ids of its members. */
-  readonly components?: readonly string[];
-}
-
 type Shown = Pick<ComponentView, 'id' | 'name' | 'state' | 'createdAtMs'>;
 
-/** Groups are components that have others. */
-function componentsOf(view: PageView): Component[] {
+/** A group is a component with members. Typed clients reject a component that lacks a field. */
+function componentsOf(view: PageView) {
   let position = 0;
-  const componentOf = (
-    { id, name, state, createdAtMs }: Shown,
-    groupId: string | null,
-  ): Component => ({
+  const componentOf = ({ id, name, state, createdAtMs }: Shown, groupId: string | null) => ({
     id,
     name,
     status: COMPONENT_STATUS[state],
@@ -149,7 +110,7 @@ function componentsOf(view: PageView): Component[] {
 }
 
 /** Those that an incident or maintenance is about. */
-function membersOf(view: PageView, isMeant: (component: Component) => boolean): Component[] {
+function membersOf(view: PageView, isMeant: (component: Pick<Shown, 'id' | 'name'>) => boolean) {
   return componentsOf(view).filter((component) => !component.group && isMeant(component));
 }
 
@@ -170,12 +131,11 @@ function incidentOf(incident: IncidentView, view: PageView, base: string): objec
     shortlink: `${base}incidents/${id}.html`,
     page_id: view.page.id,
     incident_updates: story.toReversed().map(({ id: update, at, words, isOver }, i) => ({
-      ...{
-        id: update,
-        incident_id: id,
-        status: isOver ? 'resolved' : phaseAfter(story.slice(0, story.length - i)),
-      },
-      ...{ body: words, ...updateTimes(at) },
+      id: update,
+      incident_id: id,
+      status: isOver ? 'resolved' : phaseAfter(story.slice(0, story.length - i)),
+      body: words,
+      ...updateTimes(at),
     })),
     components: membersOf(view, (component) => component.id === incident.component.id),
   };
@@ -204,7 +164,11 @@ function maintenanceOf(one: MaintenanceView, view: PageView, base: string): obje
     scheduled_for: iso(fromMs),
     scheduled_until: iso(untilMs),
     incident_updates: updates.toReversed().map(({ status, atMs, body }) => ({
-      ...{ id: `${id}-${status}`, incident_id: id, status, body, ...updateTimes(iso(atMs)) },
+      id: `${id}-${status}`,
+      incident_id: id,
+      status,
+      body,
+      ...updateTimes(iso(atMs)),
     })),
     components: membersOf(view, ({ name }) => components.includes(name)),
   };
@@ -213,8 +177,11 @@ function maintenanceOf(one: MaintenanceView, view: PageView, base: string): obje
 /** What is the same of all updates. */
 function updateTimes(at: string): object {
   return {
-    ...{ created_at: at, updated_at: at, display_at: at },
-    ...{ affected_components: null, deliver_notifications: false },
+    created_at: at,
+    updated_at: at,
+    display_at: at,
+    affected_components: null,
+    deliver_notifications: false,
   };
 }
 

@@ -4,43 +4,32 @@ import { READABLE, VISIBLE, contrastOf, mixed } from './colours.ts';
 
 const DEFAULT_ACCENT = '#1a5fb4';
 
-interface Ground {
-  readonly bg: string;
-  readonly fg: string;
-  readonly dim: string;
-  readonly line: string;
-  readonly none: string;
-}
-
-type States = Readonly<Record<'ok' | 'degraded' | 'partial' | 'down' | 'maintenance', string>>;
-
-interface Scheme {
-  readonly ground: Ground;
-  readonly states: States;
-}
-
-const LIGHT: Scheme = {
+const LIGHT = {
   ground: { bg: '#ffffff', fg: '#1b1f24', dim: '#57606a', line: '#d0d7de', none: '#e5e8eb' },
   states: {
-    ...{ ok: '#2e7d32', degraded: '#a06a00', partial: '#b85c00', down: '#c62828' },
+    ok: '#2e7d32',
+    degraded: '#a06a00',
+    partial: '#b85c00',
+    down: '#c62828',
     maintenance: '#1565c0',
   },
 };
 
-const DARK: Scheme = {
+const DARK: typeof LIGHT = {
   ground: { bg: '#0d1117', fg: '#e6edf3', dim: '#9aa4ae', line: '#30363d', none: '#2a3038' },
   states: {
-    ...{ ok: '#56b35c', degraded: '#d9a03c', partial: '#e38b3f', down: '#ff7b72' },
+    ok: '#56b35c',
+    degraded: '#d9a03c',
+    partial: '#e38b3f',
+    down: '#ff7b72',
     maintenance: '#79b8ff',
   },
 };
 
-export function styleSheet({
-  accent,
-  colours = {},
-}: Pick<StatusPage, 'accent' | 'colours'>): string {
-  const light = variables(LIGHT, colours.light, accent ?? DEFAULT_ACCENT);
-  const dark = variables(DARK, colours.dark, accent ?? DEFAULT_ACCENT);
+export function styleSheet(page: Pick<StatusPage, 'accent' | 'colours'>): string {
+  const { accent = DEFAULT_ACCENT, colours = {} } = page;
+  const light = variables(LIGHT, colours.light, accent);
+  const dark = variables(DARK, colours.dark, accent);
   return `:root{${light}}
 @media (prefers-color-scheme:dark){:root{${dark}}}
 ${RULES}`;
@@ -48,7 +37,7 @@ ${RULES}`;
 
 /** With custom colours, any colour that is unreadable on the background falls back to the text colour. */
 function variables(
-  scheme: Scheme,
+  scheme: typeof LIGHT,
   own: NonNullable<StatusPage['colours']>['light'],
   accent: string,
 ): string {
@@ -64,10 +53,13 @@ function variables(
   return [...all, ...states].map(([name, colour]) => `--${name}:${colour}`).join(';');
 }
 
-function groundOf(bg: string, fg: string): Ground {
+function groundOf(bg: string, fg: string): typeof LIGHT.ground {
   const dim = mixed(fg, bg, 0.25);
   return {
-    ...{ bg, fg, line: mixed(bg, fg, 0.2), none: mixed(bg, fg, 0.12) },
+    bg,
+    fg,
+    line: mixed(bg, fg, 0.2),
+    none: mixed(bg, fg, 0.12),
     dim: contrastOf(dim, bg) >= READABLE ? dim : fg,
   };
 }

@@ -5,12 +5,7 @@
 import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
 import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
 import { isSelected, type StatusPage, type Verdict } from '@trustmonitor/protocol';
-import type {
-  PublicIncident,
-  PublicMonitor,
-  PublicNote,
-  PublicStep,
-} from './status-pages-table.ts';
+import type { PublicIncident, PublicMonitor } from './status-pages-table.ts';
 import type { VerdictDay } from './verdict-days.ts';
 
 export const DAYS = 90;
@@ -18,14 +13,7 @@ export const DAY_MS = 86_400_000;
 /** Maintenance that begins later is not announced yet. */
 const AHEAD_MS = 30 * DAY_MS;
 
-export type State =
-  | 'operational'
-  | 'degraded'
-  | 'partial'
-  | 'down'
-  | 'maintenance'
-  /** No recent data. */
-  | 'unknown';
+export type State = (typeof ORDER)[number];
 
 export interface DayView {
   /** Milliseconds since the epoch, at 00:00 UTC. */
@@ -47,18 +35,10 @@ export interface ComponentView {
   readonly createdAtMs: number;
 }
 
-export interface IncidentView {
-  readonly id: string;
+export interface IncidentView extends Omit<PublicIncident, 'monitor' | 'openedAt' | 'resolvedAt'> {
   readonly component: { readonly id: string; readonly name: string };
-  readonly kind: 'down' | 'partial';
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
-  readonly regionsDown: number;
-  readonly regions: number;
-  /** Oldest first. */
-  readonly steps: readonly PublicStep[];
-  /** Oldest first. */
-  readonly notes: readonly PublicNote[];
 }
 
 export interface MaintenanceView {
@@ -226,20 +206,13 @@ function worstOfDay(row: VerdictDay): DayView['worst'] {
 }
 
 function incidentView(
-  incident: PublicIncident,
+  { monitor, openedAt, resolvedAt, ...incident }: PublicIncident,
   names: ReadonlyMap<string, string>,
 ): IncidentView[] {
-  const name = names.get(incident.monitor);
+  const name = names.get(monitor);
   if (name === undefined) return [];
-  const { id, kind, openedAt, resolvedAt, regions, regionsDown, steps, notes } = incident;
-  return [
-    {
-      ...{ id, kind, regions, regionsDown, steps, notes },
-      component: { id: incident.monitor, name },
-      openedAtMs: openedAt.getTime(),
-      resolvedAtMs: resolvedAt?.getTime() ?? null,
-    },
-  ];
+  const times = { openedAtMs: openedAt.getTime(), resolvedAtMs: resolvedAt?.getTime() ?? null };
+  return [{ ...incident, ...times, component: { id: monitor, name } }];
 }
 
 function comingMaintenance(

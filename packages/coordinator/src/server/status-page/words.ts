@@ -64,7 +64,10 @@ export function storyOf(incident: IncidentView): StoryEntry[] {
   const records = steps.map(({ at, step, verdict, digest }): StoryEntry => {
     const words = stepWords(step, verdict);
     return {
-      ...{ id: digest, at, kind: 'record', isOver: step === 'resolve' || step === 'amend' },
+      id: digest,
+      at,
+      kind: 'record',
+      isOver: step === 'resolve' || step === 'amend',
       words: step === 'open' ? `${words}. ${agreementOf(incident)}` : words,
     };
   });

@@ -1,14 +1,14 @@
 /** Creates or replaces a page. */
-import { TrustMonitorError, type StatusPage } from '@trustmonitor/protocol';
+import type { StatusPage } from '@trustmonitor/protocol';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { digestOfState } from '../../runtime/state-digest.ts';
 import { lockById } from '../../store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
-import { selectChannel } from '../../store/channels.ts';
 import type { Queryable } from '../../store/database.ts';
 import { digestOfPassword, isPrivate } from './passwords.ts';
 import { selectPageDomains, upsertStatusPage, type StoredPage } from './status-pages-table.ts';
 import { deleteAllSubscribers } from './subscribers/subscribers-table.ts';
+import { invalidInput, requireEmailChannel } from '../errors.ts';
 
 /** Returns the page without its password. Throws `input.invalid`. */
 export async function writePage(
@@ -21,7 +21,7 @@ export async function writePage(
   const { password: _password, ...page } = written;
   const passwordDigest = passwordDigestOf(written, stored, box);
   await requireFreeDomain(tx, page);
-  await requireEmailChannel(tx, page);
+  await requireEmailChannel(tx, page.updates?.channel, '/updates/channel');
   const [before, after] = [stored && digestOfState(stored.page), digestOfState(page)];
   const isSameAccess =
     passwordDigest === stored?.passwordDigest && page.access === stored.page.access;
@@ -40,18 +40,22 @@ function passwordDigestOf(
 ): string | null {
   if (access !== 'password') {
     if (password === undefined) return null;
-    throw invalid('/password', 'the password would protect nothing', 'Add access: password.');
+    throw invalidInput('/password', 'the password would protect nothing', 'Add access: password.');
   }
   const digest =
     password === undefined ? stored?.passwordDigest : digestOfPassword(box, id, password);
   if (typeof digest === 'string') return digest;
-  throw invalid('/password', 'the page has no password yet', 'Set one of at least 8 characters.');
+  throw invalidInput(
+    '/password',
+    'the page has no password yet',
+    'Set one of at least 8 characters.',
+  );
 }
 
 async function requireFreeDomain(tx: Queryable, { id, domain, access }: StatusPage): Promise<void> {
   if (domain === undefined) return;
   if (access === 'sign-in') {
-    throw invalid(
+    throw invalidInput(
       '/domain',
       'a sign-in is valid only at the address of the console',
       'Remove the domain, or use access: password.',
@@ -60,18 +64,9 @@ async function requireFreeDomain(tx: Queryable, { id, domain, access }: StatusPa
   await lockById(tx, 'statusPage', domain);
   const holder = (await selectPageDomains(tx)).get(domain) ?? id;
   if (holder !== id)
-    throw invalid('/domain', `${domain} belongs to the page ${holder}`, 'Remove it there first.');
+    throw invalidInput(
+      '/domain',
+      `${domain} belongs to the page ${holder}`,
+      'Remove it there first.',
+    );
 }
-
-async function requireEmailChannel(tx: Queryable, { updates }: StatusPage): Promise<void> {
-  if (updates?.channel === undefined) return;
-  if ((await selectChannel(tx, updates.channel))?.definition.type === 'email') return;
-  throw invalid(
-    '/updates/channel',
-    `there is no email channel ${updates.channel}`,
-    'Add it under Notifications first.',
-  );
-}
-
-const invalid = (where: string, message: string, hint: string): TrustMonitorError =>
-  new TrustMonitorError('input.invalid', message, { where, hint });

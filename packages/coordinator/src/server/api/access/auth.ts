@@ -7,10 +7,10 @@ import type { Queryable } from '../../../store/database.ts';
 import { useSession } from './sessions-table.ts';
 import { insertToken, useToken, type StoredToken } from './tokens-table.ts';
 import type { ApiContext } from '../context.ts';
-import { addressOf } from '../defence/caller.ts';
+import { actorOf } from '../defence/caller.ts';
 import { isOverHttps, sessionIdOf } from '../routes/session/cookie.ts';
 import { requireSameOrigin } from '../routes/session/same-origin.ts';
-import { LastingTokens } from './lasting-tokens.ts';
+import { TokenCache } from './token-cache.ts';
 import { Permissions, type Permission } from './permissions.ts';
 import { hashToken, isWellFormed, newToken } from '../../../runtime/token.ts';
 
@@ -43,7 +43,7 @@ export function scopeOf(method: string, scope: RouteScope | undefined): RouteSco
 }
 
 export function requireTokens(app: FastifyInstance, context: ApiContext): void {
-  const lasting = new LastingTokens(context.database, context.clock);
+  const cache = new TokenCache(context.database, context.clock);
   app.decorateRequest('actor');
   app.decorateRequest('token', null);
   app.decorateRequest('sessionEndsAt', null);
@@ -52,14 +52,18 @@ export function requireTokens(app: FastifyInstance, context: ApiContext): void {
   app.addHook('onClose', () => permissions.stop());
   app.addHook('onRequest', async (request, reply) => {
     if (request.is404) return;
-    const scope = scopeOf(request.method, request.routeOptions.config.scope);
+    const { config } = request.routeOptions;
+    const scope = scopeOf(request.method, config.scope);
     if (scope === 'public') return;
-    const { token, session } = await identify(request, context, lasting);
+    const bearer = bearerOf(request);
+    const { token, session } = await (bearer === null
+      ? identifySession(request, context)
+      : identifyBearer(bearer, context.database, config.outlivesDatabase === true ? cache : null));
     const scopes = scope === 'token' ? [] : [scope];
     for (const needed of scopes) if (!covers(token.scopes, needed)) throw lacking(token, needed);
     request.token = token;
     request.sessionEndsAt = session?.endsAt ?? null;
-    request.actor = { name: token.name, address: addressOf(request), requestId: request.id };
+    request.actor = actorOf(request, token.name);
     const grant = { token: token.id, session: session?.hash ?? null, scopes };
     request.permission = permissions.hold(grant, reply);
   });
@@ -71,23 +75,29 @@ interface Caller {
   readonly session: { readonly hash: string; readonly endsAt: Date } | null;
 }
 
-/** The request's token, or its session's. Throws `auth.missing|refused|forbidden`. */
-async function identify(
-  request: FastifyRequest,
-  context: ApiContext,
-  lasting: LastingTokens,
+/** Throws `auth.refused`. */
+async function identifyBearer(
+  bearer: string,
+  db: Queryable,
+  cache: TokenCache | null,
 ): Promise<Caller> {
-  const token = bearerOf(request);
-  if (token === null) return identifySession(request, context);
-  const { outlivesDatabase } = request.routeOptions.config;
-  const lookUp = (hash: string) =>
-    outlivesDatabase === true ? lasting.use(hash) : useToken(context.database, hash);
-  // A malformed token costs no query.
-  const known = isWellFormed(token) ? await lookUp(hashToken(token)) : null;
-  if (known === null) throw new TrustMonitorError('auth.refused', 'the token is not valid');
-  return { token: known, session: null };
+  const token = await findToken(db, bearer, cache);
+  if (token === null) throw new TrustMonitorError('auth.refused', 'the token is not valid');
+  return { token, session: null };
 }
 
+/** Null if the token is not valid. A malformed one costs no query. */
+export async function findToken(
+  db: Queryable,
+  text: string,
+  cache: TokenCache | null = null,
+): Promise<StoredToken | null> {
+  if (!isWellFormed(text)) return null;
+  const hash = hashToken(text);
+  return cache === null ? useToken(db, hash) : cache.use(hash);
+}
+
+/** Throws `auth.missing|refused|forbidden`. */
 async function identifySession(
   request: FastifyRequest,
   { database, settings }: ApiContext,
@@ -105,17 +115,13 @@ async function identifySession(
   return { token: session.token, session: { hash, endsAt: session.expiresAt } };
 }
 
-/**
- * Requires a further scope for this request, for as long as it runs.
- *
- * Throws `auth.forbidden`.
- */
+/** Requires a further scope for as long as the request runs. Throws `auth.forbidden`. */
 export function requireScope(
   { token, permission }: Pick<FastifyRequest, 'token' | 'permission'>,
   scope: Scope,
 ): void {
   if (token === null || !covers(token.scopes, scope)) throw lacking(token, scope);
-  permission?.needs(scope);
+  permission?.grant.scopes.push(scope);
 }
 
 function lacking(token: StoredToken | null, scope: Scope): TrustMonitorError {
@@ -125,7 +131,7 @@ function lacking(token: StoredToken | null, scope: Scope): TrustMonitorError {
   });
 }
 
-function bearerOf({ headers }: FastifyRequest): string | null {
+export function bearerOf({ headers }: FastifyRequest): string | null {
   return /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? null;
 }
 

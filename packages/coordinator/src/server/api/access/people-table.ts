@@ -55,10 +55,10 @@ export interface StandingPerson extends PersonRow {
 
 /** All users with a valid token. */
 export async function selectStandingPeople(db: Queryable): Promise<StandingPerson[]> {
-  const { rows } = await db.query<Omit<StandingPerson, 'token'> & { uid: Uuid7 }>(
-    `select issuer, subject, entries, uid, name, scopes
+  const { rows } = await db.query<StandingPerson>(
+    `select issuer, subject, entries, uid as token, name, scopes
        from person join token on token.id = token_id
       where revoked_at is null and expires_at > now()`,
   );
-  return rows.map(({ uid, ...row }) => ({ ...row, token: uid }));
+  return rows;
 }

@@ -3,57 +3,48 @@
  * response is sent, and long ones are checked against the database every second, so a revocation at
  * any coordinator applies at all.
  */
-import { TrustMonitorError, covers, type Scope } from '@trustmonitor/protocol';
+import { TrustMonitorError, covers } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import type { Logger } from 'pino';
 import type { Queryable } from '../../../store/database.ts';
-import { selectStanding, type Standing } from './standing-table.ts';
+import { selectStanding, type Standing, type Grant } from './grants-table.ts';
 
 const LOOK_EVERY_MS = 1_000;
 /** Time that a stream has to end in its own way before it is cut. */
 const GRACE_MS = 1_000;
 
-export interface Grant {
-  readonly token: string;
-  /** SHA-256 of the session's id, in hex; null for a caller that sent the token itself. */
-  readonly session: string | null;
-  readonly scopes: readonly Scope[];
-}
-
 /** A request's permission, which can end while it runs. */
 export class Permission {
+  readonly grant: Grant;
   readonly #db: Queryable;
-  readonly #abort = new AbortController();
-  #grant: Grant;
+  // Not an AbortSignal, which is costly to create for every request.
+  readonly #listeners: ((reason: Error) => void)[] = [];
+  #endReason: Error | null = null;
 
   constructor(db: Queryable, grant: Grant) {
     this.#db = db;
-    this.#grant = grant;
+    this.grant = grant;
   }
 
-  get grant(): Grant {
-    return this.#grant;
+  onEnd(listener: (reason: Error) => void): void {
+    this.#listeners.push(listener);
   }
 
-  /** Aborted with the error to answer when the permission ends. */
-  get signal(): AbortSignal {
-    return this.#abort.signal;
+  throwIfEnded(): void {
+    if (this.#endReason !== null) throw this.#endReason;
   }
 
-  /** The request goes on only while the caller has this scope too. */
-  needs(scope: Scope): void {
-    this.#grant = { ...this.#grant, scopes: [...this.#grant.scopes, scope] };
-  }
-
-  /** Throws if it has ended: asked before a long change is committed. */
+  /** Like `throwIfEnded`, but asks the database. Call it before committing a long change. */
   async confirm(): Promise<void> {
-    this.judge(await selectStanding(this.#db, [this.#grant]));
-    this.signal.throwIfAborted();
+    this.check(await selectStanding(this.#db, [this.grant]));
+    this.throwIfEnded();
   }
 
-  judge(standing: Standing): void {
-    const error = endOf(this.#grant, standing);
-    if (error !== null && !this.signal.aborted) this.#abort.abort(error);
+  check(standing: Standing): void {
+    const reason = endOf(this.grant, standing);
+    if (reason === null || this.#endReason !== null) return;
+    this.#endReason = reason;
+    for (const listener of this.#listeners) listener(reason);
   }
 }
 
@@ -76,10 +67,8 @@ export class Permissions {
   hold(grant: Grant, reply: FastifyReply): Permission {
     const permission = new Permission(this.#db, grant);
     this.#held.add(permission);
-    reply.raw.once('close', () => this.#held.delete(permission));
-    permission.signal.addEventListener('abort', () => end(reply, permission.signal.reason), {
-      once: true,
-    });
+    reply.raw.on('close', () => this.#held.delete(permission));
+    permission.onEnd((reason) => end(reply, reason));
     return permission;
   }
 
@@ -94,11 +83,9 @@ export class Permissions {
     if (lasting.length === 0) return;
     this.#isLooking = true;
     try {
-      const standing = await selectStanding(
-        this.#db,
-        lasting.map(({ grant }) => grant),
-      );
-      for (const permission of lasting) permission.judge(standing);
+      const grants = lasting.map(({ grant }) => grant);
+      const standing = await selectStanding(this.#db, grants);
+      for (const permission of lasting) permission.check(standing);
     } catch (error) {
       this.#log.warn({ err: error }, 'permissions cannot be read');
     } finally {

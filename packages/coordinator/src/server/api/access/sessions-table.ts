@@ -1,43 +1,35 @@
 /** Sessions and codes to begin one with: only the SHA-256 of either is stored. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../store/database.ts';
-import type { StoredToken } from './tokens-table.ts';
+import { VALID_TOKEN, type StoredToken } from './tokens-table.ts';
 
 /** A session expires after this much inactivity. */
 export const SESSION_IDLE = "interval '12 hours'";
+const STALE = "session.last_used_at < now() - interval '1 minute'";
 
-export interface StoredSession {
-  /** What it was begun with. */
-  readonly token: StoredToken;
-  readonly expiresAt: Date;
-}
-
-interface Row {
-  uid: Uuid7;
-  name: string;
-  scopes: string[];
-  expires_at: Date;
-}
-
-/** The session with this hash (hex), while it and its token are in force. Use is noted to the minute. */
-export async function useSession(db: Queryable, hash: string): Promise<StoredSession | null> {
-  const { rows } = await db.query<Row>(
-    `with known as (
-       select session.id, uid, name, scopes, session.expires_at
-         from session join token on token.id = token_id
-        where session.hash = decode($1, 'hex') and session.expires_at > now()
-          and session.last_used_at > now() - ${SESSION_IDLE}
-          and revoked_at is null and (token.expires_at is null or token.expires_at > now())),
-     noted as (
-       update session set last_used_at = now() from known
-        where session.id = known.id and last_used_at < now() - interval '1 minute')
-     select uid, name, scopes, expires_at from known`,
+/** The session with this hash (hex), if it and its token are valid. Records use once a minute. */
+export async function useSession(
+  db: Queryable,
+  hash: string,
+): Promise<{ token: StoredToken; expiresAt: Date } | null> {
+  const { rows } = await db.query<StoredToken & { expiresAt: Date; isStale: boolean }>(
+    `select uid as id, name, scopes, session.expires_at as "expiresAt", ${STALE} as "isStale"
+       from session join token on token.id = token_id
+      where session.hash = decode($1, 'hex') and session.expires_at > now()
+        and session.last_used_at > now() - ${SESSION_IDLE} and ${VALID_TOKEN}`,
     [hash],
   );
-  const row = rows[0];
-  if (row === undefined) return null;
-  const token = { id: row.uid, name: row.name, scopes: row.scopes };
-  return { token, expiresAt: row.expires_at };
+  if (rows[0] === undefined) return null;
+  const { expiresAt, isStale, ...token } = rows[0];
+  if (isStale) await touchSession(db, hash);
+  return { token, expiresAt };
+}
+
+async function touchSession(db: Queryable, hash: string): Promise<void> {
+  await db.query(
+    `update session set last_used_at = now() where hash = decode($1, 'hex') and ${STALE}`,
+    [hash],
+  );
 }
 
 /** Begins a session of `token` that lasts for `days` at most; returns when it ends. */
@@ -79,26 +71,22 @@ export async function insertSignInCode(
 
 /** Uses up the code with this hash; its token, if code and token are in force. */
 export async function takeSignInCode(tx: Queryable, hash: string): Promise<StoredToken | null> {
-  const { rows } = await tx.query<Omit<Row, 'expires_at'>>(
+  const { rows } = await tx.query<StoredToken>(
     `with taken as (
        delete from sign_in_code where hash = decode($1, 'hex') returning token_id, expires_at)
-     select uid, name, scopes from taken join token on token.id = token_id
-      where taken.expires_at > now()
-        and revoked_at is null and (token.expires_at is null or token.expires_at > now())`,
+     select uid as id, name, scopes from taken join token on token.id = token_id
+      where taken.expires_at > now() and ${VALID_TOKEN}`,
     [hash],
   );
-  const row = rows[0];
-  return row === undefined ? null : { id: row.uid, name: row.name, scopes: row.scopes };
+  return rows[0] ?? null;
 }
 
-/** Drops sessions that are over. */
 export async function pruneSessions(db: Queryable): Promise<void> {
   await db.query(
     `delete from session where expires_at < now() or last_used_at < now() - ${SESSION_IDLE}`,
   );
 }
 
-/** Deletes expired codes. */
 export async function pruneSignInCodes(db: Queryable): Promise<void> {
   await db.query('delete from sign_in_code where expires_at < now()');
 }

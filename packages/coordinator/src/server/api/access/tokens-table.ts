@@ -12,39 +12,35 @@ export interface UsedToken extends StoredToken {
   readonly expiresAt: Date | null;
 }
 
-export interface ListedToken extends StoredToken {
+export interface ListedToken extends UsedToken {
   readonly createdAt: Date;
   readonly createdBy: string;
-  readonly expiresAt: Date | null;
   readonly lastUsedAt: Date | null;
   readonly revokedAt: Date | null;
 }
 
+export const VALID_TOKEN =
+  'revoked_at is null and (token.expires_at is null or token.expires_at > now())';
+const STALE = "(last_used_at is null or last_used_at < now() - interval '1 minute')";
+
 /**
- * The token with this hash (hex), if it has neither expired nor been revoked. That it was used is
- * noted to the minute: reading the API then does not write a row for each request.
+ * The valid token with this hash (hex). Use is recorded once a minute by a separate statement, so
+ * that other requests cost only a plain select.
  */
 export async function useToken(db: Queryable, hash: string): Promise<UsedToken | null> {
-  const { rows } = await db.query<{
-    uid: Uuid7;
-    name: string;
-    scopes: string[];
-    expires_at: Date | null;
-  }>(
-    `with known as (
-       select id, uid, name, scopes, expires_at from token
-        where hash = decode($1, 'hex') and revoked_at is null
-          and (expires_at is null or expires_at > now())),
-     noted as (
-       update token set last_used_at = now() from known
-        where token.id = known.id
-          and (last_used_at is null or last_used_at < now() - interval '1 minute'))
-     select uid, name, scopes, expires_at from known`,
+  const { rows } = await db.query<UsedToken & { isStale: boolean }>(
+    `select uid as id, name, scopes, expires_at as "expiresAt", ${STALE} as "isStale"
+       from token where hash = decode($1, 'hex') and ${VALID_TOKEN}`,
     [hash],
   );
-  const row = rows[0];
-  if (row === undefined) return null;
-  return { id: row.uid, name: row.name, scopes: row.scopes, expiresAt: row.expires_at };
+  if (rows[0] === undefined) return null;
+  const { isStale, ...token } = rows[0];
+  if (isStale) await touchToken(db, token.id);
+  return token;
+}
+
+async function touchToken(db: Queryable, id: Uuid7): Promise<void> {
+  await db.query(`update token set last_used_at = now() where uid = $1 and ${STALE}`, [id]);
 }
 
 export interface NewToken {
@@ -66,31 +62,8 @@ export async function insertToken(db: Queryable, token: NewToken): Promise<Uuid7
   return rows[0]?.uid ?? null;
 }
 
-interface Row {
-  uid: Uuid7;
-  name: string;
-  scopes: string[];
-  created_at: Date;
-  created_by: string;
-  expires_at: Date | null;
-  last_used_at: Date | null;
-  revoked_at: Date | null;
-}
-
-const COLUMNS = 'uid, name, scopes, created_at, created_by, expires_at, last_used_at, revoked_at';
-
-function toListed(row: Row): ListedToken {
-  return {
-    id: row.uid,
-    name: row.name,
-    scopes: row.scopes,
-    createdAt: row.created_at,
-    createdBy: row.created_by,
-    expiresAt: row.expires_at,
-    lastUsedAt: row.last_used_at,
-    revokedAt: row.revoked_at,
-  };
-}
+const COLUMNS = `uid as id, name, scopes, created_at as "createdAt", created_by as "createdBy",
+  expires_at as "expiresAt", last_used_at as "lastUsedAt", revoked_at as "revokedAt"`;
 
 /** One page, newest first, beginning before `before`. */
 export async function selectTokenPage(
@@ -98,16 +71,16 @@ export async function selectTokenPage(
   before: Uuid7 | null,
   limit: number,
 ): Promise<ListedToken[]> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<ListedToken>(
     `select ${COLUMNS} from token where $1::uuid is null or uid < $1 order by uid desc limit $2`,
     [before, limit],
   );
-  return rows.map(toListed);
+  return rows;
 }
 
 export async function selectToken(db: Queryable, id: Uuid7): Promise<ListedToken | null> {
-  const { rows } = await db.query<Row>(`select ${COLUMNS} from token where uid = $1`, [id]);
-  return rows[0] === undefined ? null : toListed(rows[0]);
+  const { rows } = await db.query<ListedToken>(`select ${COLUMNS} from token where uid = $1`, [id]);
+  return rows[0] ?? null;
 }
 
 /** False if there is no such token in force. */

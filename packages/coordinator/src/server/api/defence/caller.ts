@@ -2,6 +2,15 @@
 import { isIP } from 'node:net';
 import { clientName } from '@trustmonitor/alerting';
 import type { FastifyRequest } from 'fastify';
+import type { Actor } from '../../../store/audit.ts';
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** The results of `addressOf` and `subjectOf`, computed once per request. */
+    address: string;
+    addressSubject: string;
+  }
+}
 
 /** Loopback is never banned: it is an operator or a local load balancer. */
 const LOOPBACK = /^(?:127\.\d+\.\d+\.\d+|::1|::ffff:127\.\d+\.\d+\.\d+)$/;
@@ -18,6 +27,10 @@ export function addressOf({ ip, socket }: Pick<FastifyRequest, 'ip' | 'socket'>)
 /** The key under which an address is counted and banned. */
 export function subjectOf(address: string): string {
   return `address:${isIP(address) === 0 ? address : clientName(address)}`;
+}
+
+export function actorOf({ address, id }: FastifyRequest, name: string): Actor {
+  return { name, address, requestId: id };
 }
 
 export function mayBeBanned(address: string): boolean {

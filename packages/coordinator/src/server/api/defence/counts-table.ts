@@ -1,17 +1,12 @@
 /** Requests of callers in a window, by coordinator. Not logged: after a crash they are of no use. */
 import type { Queryable } from '../../../store/database.ts';
 
-export interface OwnCounts {
-  /** The coordinator that counted. */
-  readonly by: string;
-  readonly window: number;
-  readonly counts: readonly (readonly [subject: string, count: number])[];
-}
-
 /** Writes this coordinator's counts, and returns those of the others for the same callers. */
 export async function exchangeCounts(
   db: Queryable,
-  { by, window, counts }: OwnCounts,
+  coordinator: string,
+  window: number,
+  counts: readonly (readonly [subject: string, count: number])[],
 ): Promise<Map<string, number>> {
   const subjects = counts.map(([subject]) => subject);
   const { rows } = await db.query<{ subject: string; count: number }>(
@@ -22,7 +17,7 @@ export async function exchangeCounts(
        on conflict (time_window, subject, coordinator) do update set count = excluded.count)
      select subject, sum(count)::int as count from request_count
       where time_window = $2 and coordinator <> $1 and subject = any($3::text[]) group by subject`,
-    [by, window, subjects, counts.map(([, count]) => count)],
+    [coordinator, window, subjects, counts.map(([, count]) => count)],
   );
   return new Map(rows.map(({ subject, count }) => [subject, count]));
 }

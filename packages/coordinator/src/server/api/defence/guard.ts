@@ -7,22 +7,16 @@ import {
   type Ban,
   type CallerState,
   type CallerFault,
-  type CallerPolicy,
 } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
-import type { Clock } from '../../../runtime/clock.ts';
-import type { Database } from '../../../store/database.ts';
-import { BanList } from './ban-list.ts';
+import { BanList, type BanListParts } from './ban-list.ts';
 
 /** How many offenders are tracked; the least recently seen is evicted. */
 const MAX_CALLERS = 20_000;
 const REFRESH_MS = 2_000;
 
-export interface GuardParts {
-  readonly database: Database;
-  readonly clock: Clock;
+export interface GuardParts extends BanListParts {
   readonly log: Logger;
-  readonly policy: CallerPolicy;
 }
 
 export class Guard {

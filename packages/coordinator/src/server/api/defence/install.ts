@@ -30,52 +30,45 @@ export async function countRequests(
     global: false,
     max: settings.apiLimits.requests,
     timeWindow: WINDOW_MS,
-    store: storeOf(counts),
+    store: class {
+      incr(key: string, done: (error: Error | null, counted?: Counted) => void): void {
+        done(null, counts.count(key));
+      }
+
+      child(): this {
+        return this;
+      }
+    },
   });
-}
-
-/** The plug-in expects a store class. */
-function storeOf(counts: SharedCounts) {
-  return class {
-    incr(key: string, done: (error: Error | null, counted?: Counted) => void): void {
-      done(null, counts.count(key));
-    }
-
-    child(): this {
-      return this;
-    }
-  };
 }
 
 /** Before the tokens are looked at. */
 export function guardAddresses(app: FastifyInstance, guard: Guard, limits: ApiLimits): void {
-  const limit = app.createRateLimit({
-    keyGenerator: (request) => subjectOf(addressOf(request)),
+  const limit = limiter(app, guard, limits, ({ addressSubject }) => addressSubject);
+  app.decorateRequest('address', '');
+  app.decorateRequest('addressSubject', '');
+  app.addHook('onRequest', (request, reply) => {
+    request.address = addressOf(request);
+    request.addressSubject = subjectOf(request.address);
+    return limit(request, reply);
   });
-  app.addHook('onRequest', async (request, reply) => {
-    const subject = subjectOf(addressOf(request));
-    requireServed(guard, subject, reply);
-    requireAllowed(await limit(request), { guard, limits, request, reply });
-  });
-  app.addHook('onResponse', (request, reply, done) => {
-    const { headers, routeOptions } = request;
-    const gaveSecret = headers.authorization !== undefined || routeOptions.config.isSignIn === true;
-    const address = addressOf(request);
-    if (reply.statusCode === 401 && gaveSecret && mayBeBanned(address)) {
-      guard.blame(subjectOf(address), 'guess');
+  app.addHook('onResponse', (request, { statusCode }, done) => {
+    if (statusCode === 401 && sentSecret(request) && mayBeBanned(request.address)) {
+      guard.blame(request.addressSubject, 'guess');
     }
     done();
   });
   app.addHook('onClose', () => guard.stop());
 }
 
+const sentSecret = ({ headers, routeOptions }: FastifyRequest): boolean =>
+  headers.authorization !== undefined || routeOptions.config.isSignIn === true;
+
 /** Runs after authentication. The rate limit headers report this limit. */
 export function guardTokens(app: FastifyInstance, guard: Guard, limits: ApiLimits): void {
-  const limit = app.createRateLimit({ keyGenerator: ({ token }) => `token:${token?.id}` });
+  const limit = limiter(app, guard, limits, ({ token }) => `token:${token?.id}`);
   app.addHook('onRequest', async (request, reply) => {
-    if (request.token === null) return;
-    requireServed(guard, `token:${request.token.id}`, reply);
-    requireAllowed(await limit(request), { guard, limits, request, reply });
+    if (request.token !== null) await limit(request, reply);
   });
 }
 
@@ -88,25 +81,27 @@ function requireServed(guard: Guard, subject: string, reply: FastifyReply): void
   });
 }
 
-type Allowance = Awaited<ReturnType<ReturnType<FastifyInstance['createRateLimit']>>>;
-
-interface Asked {
-  readonly guard: Guard;
-  readonly limits: ApiLimits;
-  readonly request: FastifyRequest;
-  readonly reply: FastifyReply;
-}
-
-function requireAllowed(allowance: Allowance, { guard, limits, request, reply }: Asked): void {
-  if (allowance.isAllowed) return;
-  const { key, max, remaining, ttlInSeconds, isExceeded } = allowance;
-  reply.headers({
-    'ratelimit-limit': max,
-    'ratelimit-remaining': remaining,
-    'ratelimit-reset': ttlInSeconds,
-  });
-  if (!isExceeded) return;
-  if (mayBeBanned(addressOf(request))) guard.blame(key, 'refusal');
-  reply.header('retry-after', Math.max(1, ttlInSeconds));
-  throw beyond('requests', limits, 'rate.limited');
+/** Returns a hook that throws `rate.banned` or `rate.limited`. */
+function limiter(
+  app: FastifyInstance,
+  guard: Guard,
+  limits: ApiLimits,
+  keyGenerator: (request: FastifyRequest) => string,
+) {
+  const count = app.createRateLimit({ keyGenerator });
+  return async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
+    requireServed(guard, keyGenerator(request), reply);
+    const allowance = await count(request);
+    if (allowance.isAllowed) return;
+    const { key, max, remaining, ttlInSeconds, isExceeded } = allowance;
+    reply.headers({
+      'ratelimit-limit': max,
+      'ratelimit-remaining': remaining,
+      'ratelimit-reset': ttlInSeconds,
+    });
+    if (!isExceeded) return;
+    if (mayBeBanned(request.address)) guard.blame(key, 'refusal');
+    reply.header('retry-after', Math.max(1, ttlInSeconds));
+    throw beyond('requests', limits, 'rate.limited');
+  };
 }

@@ -42,7 +42,6 @@ export class SharedCounts {
     clearInterval(this.#timer);
   }
 
-  /** One more request. */
   count(key: string): Counted {
     const nowMs = this.#clock();
     this.#turnTo(Math.floor(nowMs / this.#windowMs));
@@ -58,7 +57,7 @@ export class SharedCounts {
     if (shared.length === 0) return;
     const window = this.#window;
     try {
-      const others = await exchangeCounts(this.#db, { by: this.#me, window, counts: shared });
+      const others = await exchangeCounts(this.#db, this.#me, window, shared);
       if (window === this.#window) this.#others = others;
     } catch (error) {
       this.#log.warn({ err: error }, 'counts of requests cannot be shared');

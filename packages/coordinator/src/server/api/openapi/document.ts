@@ -1,8 +1,6 @@
 /** The API's own description: OpenAPI 3.1 from the schemas that validate. */
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
-import type { TSchema } from 'typebox';
-import { Value } from 'typebox/value';
 import { scopeOf } from '../access/auth.ts';
 import { exampleOf } from './example-of.ts';
 import { HEADERS, headersOf } from './headers.ts';
@@ -101,12 +99,8 @@ function addExamples({ requestBody, responses }: Operation): void {
   const bodies = [requestBody, ...(Object.values(responses) as Response[])];
   for (const media of bodies.flatMap((body) => Object.values(body?.content ?? {}))) {
     if (media.schema === undefined || media.example !== undefined) continue;
-    const example = exampleOf(media.schema, fits);
+    const example = exampleOf(media.schema);
     // A test sees to it that there is one.
     if (example !== undefined) media.example = example;
   }
-}
-
-function fits(schema: unknown, value: unknown): boolean {
-  return Value.Check(schema as TSchema, value);
 }

@@ -2,6 +2,9 @@
  * An example for a schema, so that every operation of the document shows one: the schema's own
  * where it has one, else the smallest value that fits, with names that a reader can picture.
  */
+import type { TSchema } from 'typebox';
+import { Value } from 'typebox/value';
+
 interface Schema {
   readonly type?: string | readonly string[];
   readonly const?: unknown;
@@ -10,7 +13,6 @@ interface Schema {
   readonly examples?: readonly unknown[];
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly required?: readonly string[];
-  readonly patternProperties?: Readonly<Record<string, Schema>>;
   readonly items?: Schema;
   readonly minItems?: number;
   readonly pattern?: string;
@@ -71,25 +73,22 @@ const BY_PATTERN: readonly (readonly [RegExp, string])[] = [
   [/\[a-z0-9/, 'checkout'],
 ];
 
-export type Fits = (schema: unknown, value: unknown) => boolean;
-
-/** `fits` says whether a value is one of the schema's; undefined where no value was found. */
-export function exampleOf(schema: unknown, fits: Fits, name = ''): unknown {
-  const known = schema as Schema;
-  for (const candidate of candidates(known, fits, name)) {
-    if (fits(schema, candidate)) return candidate;
+/** Undefined if no valid value was found. */
+export function exampleOf(schema: unknown, name = ''): unknown {
+  for (const candidate of candidates(schema as Schema, name)) {
+    if (Value.Check(schema as TSchema, candidate)) return candidate;
   }
   return undefined;
 }
 
-function* candidates(schema: Schema, fits: Fits, name: string): Generator {
+function* candidates(schema: Schema, name: string): Generator {
   yield* schema.examples ?? [];
   if ('const' in schema) yield schema.const;
   yield* schema.enum ?? [];
   if (name in BY_NAME) yield BY_NAME[name];
-  for (const branch of schema.anyOf ?? []) yield exampleOf(branch, fits, name);
-  if (schema.type === 'object') yield objectOf(schema, fits);
-  if (schema.type === 'array') yield arrayOf(schema, fits, name);
+  for (const branch of schema.anyOf ?? []) yield exampleOf(branch, name);
+  if (schema.type === 'object') yield objectOf(schema);
+  if (schema.type === 'array') yield arrayOf(schema, name);
   if (schema.type === 'string') yield* textsOf(schema);
   yield Math.max(schema.minimum ?? 0, 1);
   yield schema.minimum ?? 0;
@@ -97,19 +96,17 @@ function* candidates(schema: Schema, fits: Fits, name: string): Generator {
 }
 
 /** What is required; and of the rest what readers would write first. */
-function objectOf({ properties = {}, required = [] }: Schema, fits: Fits): unknown {
+function objectOf({ properties = {}, required = [] }: Schema): unknown {
   const shown = Object.keys(properties).filter(
     (key) =>
       required.includes(key) || ['name', 'url', 'quorum', 'note', 'from', 'until'].includes(key),
   );
-  return Object.fromEntries(
-    shown.map((key) => [key, exampleOf(properties[key], fits, key)] as const),
-  );
+  return Object.fromEntries(shown.map((key) => [key, exampleOf(properties[key], key)] as const));
 }
 
-function arrayOf({ items, minItems = 0 }: Schema, fits: Fits, name: string): unknown {
+function arrayOf({ items, minItems = 0 }: Schema, name: string): unknown {
   if (items === undefined) return [];
-  const item = exampleOf(items, fits, name);
+  const item = exampleOf(items, name);
   return Array.from({ length: Math.max(1, minItems) }, () => item);
 }
 

@@ -13,31 +13,8 @@ export interface StoredBan {
   readonly liftedBy: string | null;
 }
 
-interface Row {
-  id: Uuid7;
-  subject: string;
-  reason: string;
-  offence: number;
-  started_at: Date;
-  until: Date;
-  lifted_at: Date | null;
-  lifted_by: string | null;
-}
-
-const COLUMNS = 'id, subject, reason, offence, started_at, until, lifted_at, lifted_by';
-
-function toStored(row: Row): StoredBan {
-  return {
-    id: row.id,
-    subject: row.subject,
-    reason: row.reason,
-    offence: row.offence,
-    startedAt: row.started_at,
-    until: row.until,
-    liftedAt: row.lifted_at,
-    liftedBy: row.lifted_by,
-  };
-}
+const COLUMNS = `id, subject, reason, offence, started_at as "startedAt", until,
+  lifted_at as "liftedAt", lifted_by as "liftedBy"`;
 
 export async function insertBan(
   tx: Queryable,
@@ -52,19 +29,18 @@ export async function insertBan(
 
 /** The newest ban of the subject, also one that is over or was lifted. */
 export async function selectLastBan(db: Queryable, subject: string): Promise<StoredBan | null> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<StoredBan>(
     `select ${COLUMNS} from ban where subject = $1 order by started_at desc, id desc limit 1`,
     [subject],
   );
-  return rows[0] === undefined ? null : toStored(rows[0]);
+  return rows[0] ?? null;
 }
 
-/** Bans in force. */
 export async function selectActiveBans(db: Queryable): Promise<StoredBan[]> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<StoredBan>(
     `select ${COLUMNS} from ban where lifted_at is null and until > now()`,
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 /** One page, newest first, also of those that are over. */
@@ -73,16 +49,16 @@ export async function selectBanPage(
   before: Uuid7 | null,
   limit: number,
 ): Promise<StoredBan[]> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<StoredBan>(
     `select ${COLUMNS} from ban where $1::uuid is null or id < $1 order by id desc limit $2`,
     [before, limit],
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 export async function selectBan(db: Queryable, id: Uuid7): Promise<StoredBan | null> {
-  const { rows } = await db.query<Row>(`select ${COLUMNS} from ban where id = $1`, [id]);
-  return rows[0] === undefined ? null : toStored(rows[0]);
+  const { rows } = await db.query<StoredBan>(`select ${COLUMNS} from ban where id = $1`, [id]);
+  return rows[0] ?? null;
 }
 
 /** Null if it does not exist. An expired or lifted ban is unchanged. */

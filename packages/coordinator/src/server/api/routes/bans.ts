@@ -1,17 +1,11 @@
 /** Lists and lifts API bans. */
-import {
-  BanResource,
-  PageOf,
-  PageQuery,
-  Strict,
-  TrustMonitorError,
-  Uuid7,
-} from '@trustmonitor/protocol';
+import { BanResource, PageOf, PageQuery, Strict, Uuid7 } from '@trustmonitor/protocol';
 import { insertAudit } from '../../../store/audit.ts';
 import { liftBan, selectBan, selectBanPage, type StoredBan } from './bans-table.ts';
 import type { ApiContext, Router } from '../context.ts';
 import type { Guard } from '../defence/guard.ts';
-import { NO_CONTENT, UUID7_CURSOR, pageById } from '../page.ts';
+import { NO_CONTENT, paginate, BY_UUID } from '../page.ts';
+import { found } from '../../errors.ts';
 
 const tags = ['bans'];
 const Path = Strict({ id: Uuid7 });
@@ -29,11 +23,8 @@ export function banRoutes(app: Router, { database, clock }: ApiContext, guard: G
       },
     },
     ({ query }) =>
-      pageById(
-        query,
-        UUID7_CURSOR,
-        (before, limit) => selectBanPage(database, before, limit),
-        (ban) => showBan(ban, clock()),
+      paginate(query, BY_UUID, async (before, limit) =>
+        (await selectBanPage(database, before, limit)).map((ban) => showBan(ban, clock())),
       ),
   );
 
@@ -43,11 +34,8 @@ export function banRoutes(app: Router, { database, clock }: ApiContext, guard: G
       config: { scope: 'bans:read' },
       schema: { summary: 'A ban', tags, params: Path, response: { 200: BanResource } },
     },
-    async ({ params: { id } }) => {
-      const ban = await selectBan(database, id);
-      if (ban === null) throw noBan(id);
-      return showBan(ban, clock());
-    },
+    async ({ params: { id } }) =>
+      showBan(found(await selectBan(database, id), `ban ${id}`), clock()),
   );
 
   app.delete(
@@ -63,8 +51,7 @@ export function banRoutes(app: Router, { database, clock }: ApiContext, guard: G
     },
     async ({ params: { id }, actor }, reply) => {
       await database.transaction(async (tx) => {
-        const ban = await liftBan(tx, id, actor.name);
-        if (ban === null) throw noBan(id);
+        const ban = found(await liftBan(tx, id, actor.name), `ban ${id}`);
         const detail = { subject: ban.subject };
         await insertAudit(tx, { actor, action: 'ban.lifted', subject: id, detail });
       });
@@ -74,21 +61,13 @@ export function banRoutes(app: Router, { database, clock }: ApiContext, guard: G
   );
 }
 
-function noBan(id: Uuid7): TrustMonitorError {
-  return new TrustMonitorError('not_found', `there is no ban ${id}`);
-}
-
 function showBan(ban: StoredBan, nowMs: number): BanResource {
-  const { id, subject, reason, offence, startedAt, until, liftedAt, liftedBy } = ban;
+  const { startedAt, until, liftedAt } = ban;
   return {
-    id,
-    subject,
-    reason,
-    offence,
+    ...ban,
     state: liftedAt !== null ? 'lifted' : until.getTime() <= nowMs ? 'over' : 'active',
     startedAt: startedAt.toISOString(),
     until: until.toISOString(),
     liftedAt: liftedAt?.toISOString() ?? null,
-    liftedBy,
   };
 }

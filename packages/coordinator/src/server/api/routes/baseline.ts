@@ -30,7 +30,9 @@ export function baselineRoutes(app: Router, { database, anomalies, clock }: ApiC
           since: sinceMs === null ? null : formatTimestamp(sinceMs),
         })),
         form: facetSummariesOf(facets, nowMs).map(({ facet, isSteady, values, sinceMs }) => ({
-          ...{ facet, steady: isSteady, values: [...values] },
+          facet,
+          steady: isSteady,
+          values: [...values],
           since: formatTimestamp(sinceMs),
         })),
       };

@@ -25,8 +25,9 @@ import {
 import type { Queryable } from '../../../store/database.ts';
 import type { StoredToken } from '../access/tokens-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, SLUG_CURSOR, pageById } from '../page.ts';
-import { PreconditionHeaders, requireUnchanged } from '../preconditions.ts';
+import { NO_CONTENT, paginate, BY_SLUG } from '../page.ts';
+import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../preconditions.ts';
+import { found, requireSameId } from '../../errors.ts';
 
 const tags = ['channels'];
 const READ = { scope: 'channels:read' as const };
@@ -52,11 +53,8 @@ function readRoutes(app: Router, { database }: ApiContext): void {
       },
     },
     ({ query, token }) =>
-      pageById(
-        query,
-        SLUG_CURSOR,
-        (after, limit) => selectChannelPage(database, after ?? '', limit),
-        (channel) => shown(channel, token),
+      paginate(query, BY_SLUG, async (after, limit) =>
+        (await selectChannelPage(database, after ?? '', limit)).map((one) => shown(one, token)),
       ),
   );
 
@@ -68,7 +66,7 @@ function readRoutes(app: Router, { database }: ApiContext): void {
     },
     async ({ params, token }, reply) => {
       const channel = await requireChannel(database, params.id);
-      return sendChannel(reply, channel, shown(channel.definition, token));
+      return shown(sendChannel(reply, channel), token);
     },
   );
 }
@@ -109,11 +107,7 @@ function writeRoutes(app: Router, { database, secretBox }: ApiContext): void {
       },
     },
     async ({ params: { id }, body, actor, headers }, reply) => {
-      if (body.id !== id) {
-        throw new TrustMonitorError('input.invalid', `/id is ${body.id}, the path says ${id}`, {
-          where: '/id',
-        });
-      }
+      requireSameId(body.id, id);
       const written = await database.transaction(async (tx) => {
         await lockById(tx, 'channel', id);
         const stored = await selectChannel(tx, id);
@@ -156,20 +150,14 @@ function deleteRoute(app: Router, { database }: ApiContext): void {
 }
 
 export async function requireChannel(db: Queryable, id: string): Promise<StoredChannel> {
-  const stored = await selectChannel(db, id);
-  if (stored === null) throw new TrustMonitorError('not_found', `there is no channel ${id}`);
-  return stored;
+  return found(await selectChannel(db, id), `channel ${id}`);
 }
 
-const etagOf = (channel: StoredChannel): string => `"${digestOfChannel(channel).slice(0, 32)}"`;
+const etagOf = (channel: StoredChannel): string => etagOfDigest(digestOfChannel(channel));
 
-function sendChannel(
-  reply: FastifyReply,
-  channel: StoredChannel,
-  as: Channel = channel.definition,
-): Channel {
+function sendChannel(reply: FastifyReply, channel: StoredChannel): Channel {
   reply.header('etag', etagOf(channel));
-  return as;
+  return channel.definition;
 }
 
 /**

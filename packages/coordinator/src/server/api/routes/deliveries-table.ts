@@ -5,7 +5,7 @@ import type { Queryable } from '../../../store/database.ts';
 export interface StoredDelivery {
   readonly id: string;
   /** Order of writing; the cursor of lists. */
-  readonly number: number;
+  readonly number: string;
   readonly channel: string;
   readonly incident: Uuid7 | null;
   /** `incident.opened`, `channel.test`, ... */
@@ -14,56 +14,29 @@ export interface StoredDelivery {
   readonly attempts: number;
   readonly lastError: string | null;
   readonly nextAttemptAt: Date;
-  readonly deliveredAt: Date | null;
-  readonly givenUpAt: Date | null;
+  readonly state: 'pending' | 'delivered' | 'given_up';
+  readonly endedAt: Date | null;
 }
 
-interface Row {
-  id: string;
-  number: string;
-  channel: string;
-  incident: Uuid7 | null;
-  type: string;
-  created_at: Date;
-  attempts: number;
-  last_error: string | null;
-  next_attempt_at: Date;
-  delivered_at: Date | null;
-  given_up_at: Date | null;
-}
-
-const COLUMNS = `id, number, channel, incident, payload->>'type' as type, created_at, attempts,
-  last_error, next_attempt_at, delivered_at, given_up_at`;
-
-function toStored(row: Row): StoredDelivery {
-  return {
-    id: row.id,
-    number: Number(row.number),
-    channel: row.channel,
-    incident: row.incident,
-    type: row.type,
-    createdAt: row.created_at,
-    attempts: row.attempts,
-    lastError: row.last_error,
-    nextAttemptAt: row.next_attempt_at,
-    deliveredAt: row.delivered_at,
-    givenUpAt: row.given_up_at,
-  };
-}
+const COLUMNS = `id, number, channel, incident, payload->>'type' as type, created_at as "createdAt",
+  attempts, last_error as "lastError", next_attempt_at as "nextAttemptAt",
+  coalesce(delivered_at, given_up_at) as "endedAt",
+  case when delivered_at is not null then 'delivered'
+       when given_up_at is not null then 'given_up' else 'pending' end as state`;
 
 /** One page of what a channel was sent, newest first, beginning before `before`. */
 export async function selectDeliveryPage(
   db: Queryable,
   channel: string,
-  before: number | null,
+  before: string | null,
   limit: number,
 ): Promise<StoredDelivery[]> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<StoredDelivery>(
     `select ${COLUMNS} from outbox
       where channel = $1 and ($2::bigint is null or number < $2) order by number desc limit $3`,
     [channel, before, limit],
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 /** What was sent about an incident, oldest first. */
@@ -72,12 +45,12 @@ export async function selectDeliveriesOf(
   incident: Uuid7,
   limit: number,
 ): Promise<StoredDelivery[]> {
-  const { rows } = await db.query<Row>(
+  const { rows } = await db.query<StoredDelivery>(
     `select ${COLUMNS} from outbox
       where incident = $1 or incidents @> array[$1::uuid] order by number limit $2`,
     [incident, limit],
   );
-  return rows.map(toStored);
+  return rows;
 }
 
 export interface DoneDelivery {
@@ -91,7 +64,7 @@ export interface DoneDelivery {
 
 /** Notes a message that was sent at once, beside the outbox, and is not tried again. */
 export async function insertDone(tx: Queryable, done: DoneDelivery): Promise<StoredDelivery> {
-  const { rows } = await tx.query<Row>(
+  const { rows } = await tx.query<StoredDelivery>(
     `insert into outbox (id, channel, payload, created_at, attempts, last_error, delivered_at,
                          given_up_at)
      values ($1, $2, $3, $4, 1, $5, case when $5::text is null then now() end,
@@ -99,7 +72,7 @@ export async function insertDone(tx: Queryable, done: DoneDelivery): Promise<Sto
      returning ${COLUMNS}`,
     [done.id, done.channel, done.payload, done.createdAt, done.error],
   );
-  const [stored] = rows.map(toStored);
+  const [stored] = rows;
   if (stored === undefined) throw new TrustMonitorError('internal', 'a delivery was not noted');
   return stored;
 }

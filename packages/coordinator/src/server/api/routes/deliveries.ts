@@ -18,11 +18,11 @@ import type { StoredChannel } from '../../../store/channels.ts';
 import { insertDone, selectDeliveryPage, type StoredDelivery } from './deliveries-table.ts';
 import { requireChannel } from './channels.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { limitOf, pageOf, readCursor } from '../page.ts';
+import { paginate } from '../page.ts';
 
 const tags = ['channels'];
 const Path = Strict({ id: Slug });
-const NUMBER_CURSOR = /^[1-9]\d{0,15}$/;
+const BY_NUMBER = { key: 'number', pattern: /^[1-9]\d{0,15}$/ } as const;
 /** A user is waiting for the result. */
 const TEST_TIMEOUT_MS = 10_000;
 
@@ -58,11 +58,10 @@ export function deliveryRoutes(app: Router, context: ApiContext): void {
     },
     async ({ params, query }) => {
       await requireChannel(database, params.id);
-      const limit = limitOf(query);
-      const before = readCursor(query.cursor, NUMBER_CURSOR);
-      const from = before === null ? null : Number(before);
-      const rows = await selectDeliveryPage(database, params.id, from, limit + 1);
-      return pageOf(rows, limit, (row) => String(row.number), showDelivery);
+      const page = await paginate(query, BY_NUMBER, (before, limit) =>
+        selectDeliveryPage(database, params.id, before, limit),
+      );
+      return { ...page, data: page.data.map(showDelivery) };
     },
   );
 }
@@ -95,18 +94,10 @@ async function sendTest(
   });
 }
 
-function showDelivery(row: StoredDelivery): DeliveryResource {
-  const { id, channel, incident, type, attempts, lastError, deliveredAt, givenUpAt } = row;
-  const endedAt = deliveredAt ?? givenUpAt;
+function showDelivery({ number: _number, endedAt, ...row }: StoredDelivery): DeliveryResource {
   return {
-    id,
-    channel,
-    incident,
-    type,
-    state: deliveredAt !== null ? 'delivered' : givenUpAt !== null ? 'given_up' : 'pending',
+    ...row,
     createdAt: row.createdAt.toISOString(),
-    attempts,
-    lastError,
     endedAt: endedAt?.toISOString() ?? null,
     nextAttemptAt: endedAt === null ? row.nextAttemptAt.toISOString() : null,
   };

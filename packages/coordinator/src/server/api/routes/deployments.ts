@@ -8,7 +8,6 @@ import {
   PageQuery,
   ServiceName,
   Strict,
-  TrustMonitorError,
   Uuid7,
   parseDuration,
   parseInstant,
@@ -24,7 +23,8 @@ import {
   type StoredDeployment,
 } from '../../../deployments/deployments-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { Instant, UUID7_CURSOR, instantOf, limitOf, pageOf, readCursor } from '../page.ts';
+import { Instant, instantOf, paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';
+import { found, invalidInput } from '../../errors.ts';
 
 const tags = ['deployments'];
 const READ = { scope: 'deployments:read' as const };
@@ -40,8 +40,7 @@ const [SHORTEST_WINDOW_MS, LONGEST_WINDOW_MS] = [60_000, 7 * DAY_MS];
 const ListQuery = Strict({
   ...PageQuery.properties,
   service: Type.Optional(ServiceName),
-  from: Type.Optional(Instant('Deployed at this time or later.')),
-  to: Type.Optional(Instant('Deployed before this time.')),
+  ...TimeRange('Deployed'),
 });
 
 const DoraQuery = Strict({
@@ -59,7 +58,6 @@ const DoraQuery = Strict({
 export function deploymentRoutes(app: Router, context: ApiContext): void {
   writeRoute(app, context);
   readRoutes(app, context);
-  doraRoute(app, context);
 }
 
 function writeRoute(app: Router, { database, clock }: ApiContext): void {
@@ -99,26 +97,22 @@ function deploymentOf(
   const deployed = deployedAt === undefined ? new Date(nowMs) : timeOf(deployedAt, '/deployedAt');
   const committed = committedAt === undefined ? null : timeOf(committedAt, '/committedAt');
   if (deployed.getTime() > nowMs + MOST_AHEAD_MS) {
-    throw invalid('/deployedAt', `${deployed.toISOString()} is in the future`);
+    throw invalidInput('/deployedAt', `${deployed.toISOString()} is in the future`);
   }
   if (committed !== null && committed > deployed) {
-    throw invalid('/committedAt', 'the change was committed after it was deployed');
+    throw invalidInput('/committedAt', 'the change was committed after it was deployed');
   }
-  return {
-    ...{ service, version, outcome, createdBy },
-    committedAt: committed,
-    deployedAt: deployed,
-  };
+  return { service, version, outcome, createdBy, committedAt: committed, deployedAt: deployed };
 }
 
 /** With any offset from UTC. Dates are checked in UTC, by what they would be without the offset. */
 function timeOf(text: string, where: string): Date {
   const ms = parseInstant(text);
-  if (ms === null) throw invalid(where, `${text} is not a time`);
+  if (ms === null) throw invalidInput(where, `${text} is not a time`);
   return new Date(ms);
 }
 
-function readRoutes(app: Router, { database }: ApiContext): void {
+function readRoutes(app: Router, { database, clock }: ApiContext): void {
   app.get(
     '/v1/deployments',
     {
@@ -130,17 +124,11 @@ function readRoutes(app: Router, { database }: ApiContext): void {
         response: { 200: PageOf(DeploymentResource) },
       },
     },
-    async ({ query }) => {
-      const limit = limitOf(query);
-      const filter = {
-        service: query.service ?? null,
-        from: instantOf(query.from, '/from'),
-        to: instantOf(query.to, '/to'),
-        before: readCursor(query.cursor, UUID7_CURSOR),
-      };
-      const rows = await selectDeploymentPage(database, filter, limit + 1);
-      return pageOf(rows, limit, ({ id }) => id, show);
-    },
+    ({ query }) =>
+      paginate(query, BY_UUID, async (before, limit) => {
+        const filter = { service: query.service ?? null, before, ...timeRangeOf(query) };
+        return (await selectDeploymentPage(database, filter, limit)).map(show);
+      }),
   );
 
   app.get(
@@ -154,15 +142,10 @@ function readRoutes(app: Router, { database }: ApiContext): void {
         response: { 200: DeploymentResource },
       },
     },
-    async ({ params: { id } }) => {
-      const deployment = await selectDeployment(database, id);
-      if (deployment !== null) return show(deployment);
-      throw new TrustMonitorError('not_found', `there is no deployment ${id}`);
-    },
+    async ({ params: { id } }) =>
+      show(found(await selectDeployment(database, id), `deployment ${id}`)),
   );
-}
 
-function doraRoute(app: Router, { database, clock }: ApiContext): void {
   app.get(
     '/v1/dora',
     {
@@ -187,23 +170,24 @@ function doraRoute(app: Router, { database, clock }: ApiContext): void {
 }
 
 function requireSensible({ fromMs, toMs, windowMs }: DoraRequest): void {
-  if (fromMs >= toMs) throw invalid('/to', 'the period ends before it begins');
+  if (fromMs >= toMs) throw invalidInput('/to', 'the period ends before it begins');
   if (toMs - fromMs > LONGEST_PERIOD_MS)
-    throw invalid('/to', 'the period is longer than five years');
+    throw invalidInput('/to', 'the period is longer than five years');
   if (windowMs < SHORTEST_WINDOW_MS || windowMs > LONGEST_WINDOW_MS) {
-    throw invalid('/window', 'the window is not from 1m to 7d');
+    throw invalidInput('/window', 'the window is not from 1m to 7d');
   }
 }
 
 function show(deployment: StoredDeployment): DeploymentResource {
   const { id, service, version, committedAt, deployedAt, outcome } = deployment;
   return {
-    ...{ id, service, version, outcome, createdBy: deployment.createdBy },
+    id,
+    service,
+    version,
+    outcome,
+    createdBy: deployment.createdBy,
     committedAt: committedAt?.toISOString() ?? null,
     deployedAt: deployedAt.toISOString(),
     createdAt: deployment.createdAt.toISOString(),
   };
 }
-
-const invalid = (where: string, message: string): TrustMonitorError =>
-  new TrustMonitorError('input.invalid', message, { where });

@@ -1,12 +1,12 @@
 /** Recipients of the weekly digest. */
-import { TrustMonitorError, WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
+import { WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import { replaceRecipients, selectDigest } from '../../../digest/digest-table.ts';
 import { insertAudit } from '../../../store/audit.ts';
-import { selectChannel } from '../../../store/channels.ts';
 import { requireScope } from '../access/auth.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
+import { requireEmailChannel } from '../../errors.ts';
 
 const tags = ['channels'];
 const WRITE = { scope: 'channels:write' as const };
@@ -46,12 +46,7 @@ export function digestRoutes(app: Router, { database }: ApiContext): void {
     async (request) => {
       const { body, actor } = request;
       requireScope(request, 'monitors:read');
-      if ((await selectChannel(database, body.channel))?.definition.type !== 'email') {
-        throw new TrustMonitorError('input.invalid', `there is no email channel ${body.channel}`, {
-          where: '/channel',
-          hint: 'Add it under Notifications first.',
-        });
-      }
+      await requireEmailChannel(database, body.channel, '/channel');
       return database.transaction(async (tx) => {
         const before = await selectDigest(tx);
         await replaceRecipients(tx, body);

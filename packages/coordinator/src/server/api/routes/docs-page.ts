@@ -1,7 +1,8 @@
 /** `/docs`: the API reference, as one page that loads nothing from other servers. */
 import { readFile } from 'node:fs/promises';
-import type { FastifyInstance } from 'fastify';
 import { documentOf } from '../openapi/document.ts';
+import { PUBLIC_PAGE, secured } from '../browser.ts';
+import type { Router } from '../context.ts';
 
 const PAGES = new URL('../../../../pages/', import.meta.url);
 const POLICY =
@@ -14,17 +15,13 @@ const FILES = [
   ['/docs/api.css', 'api.css', 'text/css; charset=utf-8'],
 ] as const;
 
-export function docsRoutes(app: FastifyInstance): void {
-  const options = { config: { scope: 'public' as const }, schema: { hide: true } };
+export function docsRoutes(app: Router): void {
   let document: unknown;
-  app.get('/openapi.json', options, () => (document ??= documentOf(app)));
+  app.get('/openapi.json', PUBLIC_PAGE, () => (document ??= documentOf(app)));
   for (const [path, file, type] of FILES) {
-    app.get(path, options, async (_request, reply) =>
-      reply
+    app.get(path, PUBLIC_PAGE, async (_request, reply) =>
+      secured(reply, POLICY)
         .type(type)
-        .header('content-security-policy', POLICY)
-        .header('x-content-type-options', 'nosniff')
-        .header('referrer-policy', 'no-referrer')
         .header('cache-control', 'no-cache')
         .send(await readFile(new URL(file, PAGES))),
     );

@@ -4,122 +4,92 @@ import {
   DrainResource,
   Slug,
   Strict,
-  TrustMonitorError,
   formatTimestamp,
   isPush,
 } from '@trustmonitor/protocol';
 import { drain, undrain, type Drainable } from '../../../fleet/drains/drain.ts';
-import type { Actor } from '../../../store/audit.ts';
 import type { Drain } from '../../../fleet/drains/drains-table.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
+import { notFound, found } from '../../errors.ts';
 
 const WRITE = { scope: 'agents:write' as const };
-const RegionPath = Strict({ region: Slug });
-const AgentPath = Strict({ agent: Slug });
-const DRAINED = { 200: DrainResource };
-const UNDRAINED = { 204: NO_CONTENT };
+
+const KINDS = [
+  {
+    kind: 'region',
+    noun: 'a region',
+    tags: ['network'],
+    find: regionOf,
+    description:
+      'It stays a member of every round and abstains, so the quorum is unchanged. Unless forced, ' +
+      'the request is refused if a monitor could not reach a verdict without it.',
+  },
+  {
+    kind: 'agent',
+    noun: 'an agent',
+    tags: ['agents'],
+    find: agentOf,
+    description:
+      'The agent learns of it with its next keepalive, and sets `confirmed` with the one after. ' +
+      'Unless forced, the request is refused if no other agent of its region is online.',
+  },
+];
 
 export function drainRoutes(app: Router, context: ApiContext): void {
-  regionRoutes(app, context);
-  agentRoutes(app, context);
-}
+  const { clock, drains } = context;
+  for (const { kind, noun, tags, find, description } of KINDS) {
+    const url = `/v1/${kind}s/:${kind}/drain`;
+    const Path = Strict({ [kind]: Slug });
 
-function regionRoutes(app: Router, context: ApiContext): void {
-  const tags = ['network'];
-  const url = '/v1/regions/:region/drain';
-  app.put(
-    url,
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Drain a region for planned work',
-        description:
-          'It stays a member of every round and abstains, so that k stays. Refused where a monitor ' +
-          'could not be judged without it, unless it is forced.',
-        ...{ tags, params: RegionPath, body: DrainInput, response: DRAINED },
+    app.put(
+      url,
+      {
+        config: WRITE,
+        schema: {
+          summary: `Drain ${noun} for planned work`,
+          description,
+          tags,
+          params: Path,
+          body: DrainInput,
+          response: { 200: DrainResource },
+        },
       },
-    },
-    ({ params, body, actor }) => drainNow(regionOf(params, context), body, actor, context),
-  );
-  app.delete(
-    url,
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Undrain a region',
-        ...{ tags, params: RegionPath, response: UNDRAINED },
+      async ({ params, body, actor }) => {
+        const target = find(params[kind] ?? '', context);
+        const drained = await drain(target, body, actor, context, clock());
+        // The other coordinators see it within seconds; this one need not wait.
+        await drains.look();
+        return showDrain(drained);
       },
-    },
-    async ({ params, actor }, reply) => {
-      await undrainNow(regionOf(params, context), actor, context);
-      return reply.status(204).send(null);
-    },
-  );
-}
+    );
 
-function agentRoutes(app: Router, context: ApiContext): void {
-  const tags = ['agents'];
-  const url = '/v1/agents/:agent/drain';
-  app.put(
-    url,
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Drain an agent for planned work',
-        description:
-          'The agent learns of it with its next keepalive, and sets `confirmed` with the one after. ' +
-          'Refused where no other agent of its region is alive, unless it is forced.',
-        ...{ tags, params: AgentPath, body: DrainInput, response: DRAINED },
+    app.delete(
+      url,
+      {
+        config: WRITE,
+        schema: { summary: `Undrain ${noun}`, tags, params: Path, response: { 204: NO_CONTENT } },
       },
-    },
-    ({ params, body, actor }) => drainNow(agentOf(params, context), body, actor, context),
-  );
-  app.delete(
-    url,
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Undrain an agent',
-        ...{ tags, params: AgentPath, response: UNDRAINED },
+      async ({ params, actor }, reply) => {
+        await undrain(find(params[kind] ?? '', context), actor, context, clock());
+        await drains.look();
+        return reply.status(204).send(null);
       },
-    },
-    async ({ params, actor }, reply) => {
-      await undrainNow(agentOf(params, context), actor, context);
-      return reply.status(204).send(null);
-    },
-  );
+    );
+  }
 }
 
-async function drainNow(
-  what: Drainable,
-  input: DrainInput,
-  actor: Actor,
-  context: ApiContext,
-): Promise<DrainResource> {
-  const drained = await drain(what, input, actor, context, context.clock());
-  // The other coordinators see it within seconds; this one need not wait.
-  await context.drains.look();
-  return showDrain(drained);
-}
-
-async function undrainNow(what: Drainable, actor: Actor, context: ApiContext): Promise<void> {
-  await undrain(what, actor, context, context.clock());
-  await context.drains.look();
-}
-
-function regionOf({ region }: { region: string }, { keyRings }: ApiContext): Drainable {
+function regionOf(region: string, { keyRings }: ApiContext): Drainable {
   if (keyRings.members.some((member) => member.region === region && !isPush(member))) {
     return { kind: 'region', name: region, region };
   }
-  throw new TrustMonitorError('not_found', `there is no region ${region}`);
+  throw notFound(`region ${region}`);
 }
 
-function agentOf({ agent }: { agent: string }, { keyRings }: ApiContext): Drainable {
+function agentOf(agent: string, { keyRings }: ApiContext): Drainable {
   const keys = keyRings.ring.standingKeysOf('agent-vote').filter((key) => !isPush(key));
-  const region = keys.find((key) => key.agent === agent)?.region ?? null;
-  if (region !== null) return { kind: 'agent', name: agent, region };
-  throw new TrustMonitorError('not_found', `there is no agent ${agent}`);
+  const region = found(keys.find((key) => key.agent === agent)?.region, `agent ${agent}`);
+  return { kind: 'agent', name: agent, region };
 }
 
 export function showDrain({ sinceMs, by, reason }: Drain): DrainResource {

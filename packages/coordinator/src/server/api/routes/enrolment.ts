@@ -17,15 +17,14 @@ import {
   credentialRequestText,
   parseTimestamp,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyBaseLogger, FastifyInstance, RawServerDefault } from 'fastify';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import Type from 'typebox';
 import { isBadRequest, type Enrolled } from '../../../fleet/enrolment/enrolment.ts';
 import { joinTokenHash, newJoinToken } from '../../../fleet/enrolment/token.ts';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
 import { insertJoinToken, selectEnrolledNkey } from '../../../fleet/enrolment/enrolment-table.ts';
 import { claimsFor, installLine } from '../../installer/line.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
+import { actorOf } from '../defence/caller.ts';
 
 const PUBLIC = { scope: 'public' as const };
 const AGENTS = { scope: 'agents:write' as const };
@@ -35,21 +34,12 @@ const Path = Strict({ agent: Slug });
 /** A request to renew is good for as long as clocks may differ. */
 const REQUEST_GOOD_MS = 120_000;
 
-export function enrolmentRoutes(instance: FastifyInstance, context: ApiContext): void {
-  const app = instance.withTypeProvider<TypeBoxTypeProvider>();
+export function enrolmentRoutes(app: Router, context: ApiContext): void {
   joinRoutes(app, context);
   ringRoutes(app, context);
 }
 
-type App = FastifyInstance<
-  RawServerDefault,
-  IncomingMessage,
-  ServerResponse,
-  FastifyBaseLogger,
-  TypeBoxTypeProvider
->;
-
-function joinRoutes(app: App, context: ApiContext): void {
+function joinRoutes(app: Router, context: ApiContext): void {
   const { enrolment } = context;
 
   app.post(
@@ -81,9 +71,9 @@ function joinRoutes(app: App, context: ApiContext): void {
         response: { 201: JoinedResource },
       },
     },
-    async ({ body, ip, id }, reply) => {
-      const actor: Actor = { name: 'join token', address: ip, requestId: id };
-      const enrolled = await enrolment.join(body, actor).catch(blameCaller);
+    async (request, reply) => {
+      const actor = actorOf(request, 'join token');
+      const enrolled = await enrolment.join(request.body, actor).catch(blameCaller);
       return reply.status(201).send(await describe(enrolled, context));
     },
   );
@@ -106,7 +96,7 @@ function joinRoutes(app: App, context: ApiContext): void {
   );
 }
 
-function ringRoutes(app: App, { enrolment }: ApiContext): void {
+function ringRoutes(app: Router, { enrolment }: ApiContext): void {
   app.post(
     '/v1/agents/:agent/revoke',
     {
@@ -136,6 +126,19 @@ function ringRoutes(app: App, { enrolment }: ApiContext): void {
       version: await enrolment.publish(body.envelopes, actor).catch(blameCaller),
     }),
   );
+
+  app.get(
+    '/v1/join-regions',
+    {
+      config: { scope: 'agents:read' },
+      schema: {
+        summary: 'List the regions that agents can join, including empty ones',
+        tags,
+        response: { 200: Strict({ regions: Type.Array(Slug) }) },
+      },
+    },
+    () => ({ regions: [...enrolment.regions] }),
+  );
 }
 
 async function invite(
@@ -149,12 +152,7 @@ async function invite(
   const hash = joinTokenHash(token);
   const expiresAt = await database.transaction(async (tx) => {
     const at = await insertJoinToken(tx, { ...grant, hash, createdBy: actor.name, ttlSeconds });
-    await insertAudit(tx, {
-      actor,
-      action: 'agent.invited',
-      subject: region,
-      detail: { ...grant },
-    });
+    await insertAudit(tx, { actor, action: 'agent.invited', subject: region, detail: grant });
     return at.toISOString();
   });
   const command = `trustmonitor agent join --url ${settings.publicUrl}`;

@@ -9,7 +9,6 @@ import {
   PageQuery,
   ServiceName,
   Strict,
-  TrustMonitorError,
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
@@ -22,7 +21,8 @@ import {
   type StoredDecision,
 } from '../../../gate/gate-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { Instant, UUID7_CURSOR, instantOf, limitOf, pageOf, readCursor } from '../page.ts';
+import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';
+import { found } from '../../errors.ts';
 
 const tags = ['gate'];
 const READ = { scope: 'gate:read' as const };
@@ -32,17 +32,11 @@ const ListQuery = Strict({
   ...PageQuery.properties,
   service: Type.Optional(ServiceName),
   outcome: Type.Optional(GateOutcome),
-  from: Type.Optional(Instant('Decided at this time or later.')),
-  to: Type.Optional(Instant('Decided before this time.')),
+  ...TimeRange('Decided'),
 });
 
 export function gateRoutes(app: Router, context: ApiContext): void {
-  askRoute(app, context);
-  readRoutes(app, context);
-}
-
-function askRoute(app: Router, context: ApiContext): void {
-  const { transparency, settings, gateStats: stats } = context;
+  const { database, transparency, settings, gateStats: stats } = context;
   const { network, gate } = settings;
   const fleet: Fleet = new Kept(1, FLEET_KEPT_MS);
   const parts = { ...context, network, gate, stats, fleet, isLogged: transparency !== null };
@@ -64,9 +58,7 @@ function askRoute(app: Router, context: ApiContext): void {
     async ({ body, actor }) =>
       show(await askGate(body, actor, { ...parts, signer: context.reportKey.inForce() })),
   );
-}
 
-function readRoutes(app: Router, { database }: ApiContext): void {
   app.get(
     '/v1/gate/decisions',
     {
@@ -78,18 +70,12 @@ function readRoutes(app: Router, { database }: ApiContext): void {
         response: { 200: PageOf(GateDecision) },
       },
     },
-    async ({ query }) => {
-      const limit = limitOf(query);
-      const filter = {
-        service: query.service ?? null,
-        outcome: query.outcome ?? null,
-        from: instantOf(query.from, '/from'),
-        to: instantOf(query.to, '/to'),
-        before: readCursor(query.cursor, UUID7_CURSOR),
-      };
-      const rows = await selectDecisionPage(database, filter, limit + 1);
-      return pageOf(rows, limit, ({ id }) => id, show);
-    },
+    ({ query }) =>
+      paginate(query, BY_UUID, async (before, limit) => {
+        const { service = null, outcome = null } = query;
+        const filter = { service, outcome, before, ...timeRangeOf(query) };
+        return (await selectDecisionPage(database, filter, limit)).map(show);
+      }),
   );
 
   app.get(
@@ -103,11 +89,7 @@ function readRoutes(app: Router, { database }: ApiContext): void {
         response: { 200: GateDecision },
       },
     },
-    async ({ params: { id } }) => {
-      const decision = await selectDecision(database, id);
-      if (decision !== null) return show(decision);
-      throw new TrustMonitorError('not_found', `there is no decision ${id}`);
-    },
+    async ({ params: { id } }) => show(found(await selectDecision(database, id), `decision ${id}`)),
   );
 }
 
@@ -117,7 +99,17 @@ function show({ id, digest, envelope }: StoredDecision): GateDecision {
   const { facts, outcome, reasons, policy, thresholds, rules, recordedAt } = predicate;
   const { service, stage } = facts;
   return {
-    ...{ id, service, stage, outcome, reasons, policy, facts, thresholds, rules },
-    ...{ decidedAt: recordedAt, digest, envelope },
+    id,
+    service,
+    stage,
+    outcome,
+    reasons,
+    policy,
+    facts,
+    thresholds,
+    rules,
+    decidedAt: recordedAt,
+    digest,
+    envelope,
   };
 }

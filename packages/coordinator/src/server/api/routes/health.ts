@@ -1,13 +1,12 @@
 /** `/healthz`: the process lives. `/readyz`: it can do its job, and if not, why. */
 import { HealthResource, Strict, isPush } from '@trustmonitor/protocol';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { within } from '@trustmonitor/timeouts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 
 const PUBLIC = { scope: 'public' as const };
 
-export function healthRoutes(app: FastifyInstance, context: ApiContext): void {
+export function healthRoutes(app: Router, context: ApiContext): void {
   app.get(
     '/healthz',
     {
@@ -18,7 +17,7 @@ export function healthRoutes(app: FastifyInstance, context: ApiContext): void {
         response: { 200: Strict({ status: Type.Literal('ok') }) },
       },
     },
-    () => ({ status: 'ok' }),
+    () => ({ status: 'ok' as const }),
   );
   app.get(
     '/readyz',
@@ -38,7 +37,13 @@ export function healthRoutes(app: FastifyInstance, context: ApiContext): void {
 }
 
 export async function healthOf(context: ApiContext): Promise<HealthResource> {
-  const checks = await checksOf(context);
+  const { bus } = context;
+  const checks: Check[] = [
+    await databaseCheck(context),
+    leaseCheck(context),
+    { name: 'broker', ok: bus.connected, detail: bus.connected ? 'connected' : 'away' },
+    keyRingCheck(context),
+  ];
   return { status: checks.every(({ ok }) => ok) ? 'ok' : 'failing', checks };
 }
 
@@ -47,20 +52,10 @@ type Check = HealthResource['checks'][number];
 /** A slower database counts as unavailable. */
 const DATABASE_LIMIT_MS = 2_000;
 
-async function checksOf(context: ApiContext): Promise<Check[]> {
-  const { bus } = context;
-  return [
-    await databaseCheck(context),
-    leaseCheck(context),
-    { name: 'broker', ok: bus.connected, detail: bus.connected ? 'connected' : 'away' },
-    keyRingCheck(context),
-  ];
-}
-
 async function databaseCheck({ database, cycle }: ApiContext): Promise<Check> {
   const answer = database.query('select 1').then(
     () => null,
-    (error: unknown) => messageOf(error),
+    (error: unknown) => (error instanceof Error ? error.message : String(error)),
   );
   const late = () => `no answer in ${DATABASE_LIMIT_MS} ms`;
   const error = await within(DATABASE_LIMIT_MS, answer, late);
@@ -80,16 +75,8 @@ function leaseCheck({ leases: { isFresh, held, shardCount } }: ApiContext): Chec
 function keyRingCheck({ keyRings: { members, ring }, clock }: ApiContext): Check {
   const regions = members.filter((member) => !isPush(member)).length;
   if (!ring.inForceAt(clock())) {
-    const { version, ring: document } = ring;
-    return {
-      name: 'keyring',
-      ok: false,
-      detail: `version ${version} expired at ${document.expires}`,
-    };
+    const detail = `version ${ring.version} expired at ${ring.ring.expires}`;
+    return { name: 'keyring', ok: false, detail };
   }
   return { name: 'keyring', ok: regions > 0, detail: `${regions} regions enrolled` };
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -26,6 +26,7 @@ import { selectMonitor } from '../../../store/monitors.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { changeSigned } from '../signed-change.ts';
 import { showIncident } from './show-incident.ts';
+import { found } from '../../errors.ts';
 
 const tags = ['incidents'];
 const config = { scope: 'incidents:write' as const };
@@ -59,8 +60,7 @@ function resolveRoute(app: Router, context: ApiContext): void {
       await changeSigned(context, actor, (_tx, { closings }) =>
         closings.add(id, { by: 'hand', reason }),
       );
-      const closed = await selectIncident(database, id);
-      if (closed === null) throw new TrustMonitorError('internal', 'a closed incident is gone');
+      const closed = found(await selectIncident(database, id), `incident ${id}`);
       return showIncident(closed, (await selectAcks(database, [id])).get(id));
     },
   );
@@ -69,7 +69,7 @@ function resolveRoute(app: Router, context: ApiContext): void {
 function noteRoutes(app: Router, { database, settings }: ApiContext): void {
   const acknowledge = (incident: Uuid7, note: string | null, actor: Actor) =>
     database.transaction(async (tx) => {
-      const stored = await lockStored(tx, incident);
+      const stored = found(await lockIncident(tx, incident), `incident ${incident}`);
       const addition = { incident, kind: 'ack', note, isPublic: false, actor } as const;
       const added = await add(tx, addition);
       const isAgain = added === null && (await hasAckLapsed(tx, incident));
@@ -115,7 +115,7 @@ function noteRoutes(app: Router, { database, settings }: ApiContext): void {
     async ({ params: { id: incident }, body, actor }, reply) => {
       const { note, public: isPublic = false } = body;
       const added = await database.transaction(async (tx) => {
-        const stored = await lockStored(tx, incident);
+        const stored = found(await lockIncident(tx, incident), `incident ${incident}`);
         const written = await add(tx, { incident, kind: 'note', note, isPublic, actor });
         if (written === null) throw new TrustMonitorError('internal', 'a note was not written');
         await showListeners(tx, stored, written);
@@ -132,12 +132,6 @@ interface Addition {
   readonly note: string | null;
   readonly isPublic: boolean;
   readonly actor: Actor;
-}
-
-async function lockStored(tx: Queryable, incident: Uuid7): Promise<StoredIncident> {
-  const stored = await lockIncident(tx, incident);
-  if (stored !== null) return stored;
-  throw new TrustMonitorError('not_found', `there is no incident ${incident}`);
 }
 
 /** Null for a second acknowledgement. */

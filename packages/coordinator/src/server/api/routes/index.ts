@@ -20,7 +20,6 @@ import { historyRoutes } from './history.ts';
 import { incidentActionRoutes } from './incident-actions.ts';
 import { incidentRoutes } from './incidents.ts';
 import { installRoutes } from './install.ts';
-import { joinRegionRoutes } from './join-regions.ts';
 import { keyRoutes } from './keys.ts';
 import { logRoutes } from './log.ts';
 import { maintenanceRoutes } from './maintenance.ts';
@@ -91,7 +90,6 @@ export const ROUTES: readonly Routes[] = [
   noticeRoutes,
   enrolmentRoutes,
   installRoutes,
-  joinRegionRoutes,
   pingHistoryRoutes,
   pingRoutes,
   tokenRoutes,

@@ -4,18 +4,10 @@ import { createReadStream, existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { machine, type } from 'node:os';
 import { Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
-import type { FastifyInstance } from 'fastify';
 import { authoritiesOf, pinOf, type InstallerSettings } from '../../installer/line.ts';
-import {
-  agentEnv,
-  banHelperUnit,
-  launchdJob,
-  systemUnit,
-  upgradeTimer,
-  upgradeUnit,
-  userUnit,
-} from '../../installer/services.ts';
-import type { ApiContext } from '../context.ts';
+import { SERVICE_FILES } from '../../installer/services.ts';
+import type { ApiContext, Router } from '../context.ts';
+import { PUBLIC_PAGE } from '../browser.ts';
 
 const SCRIPT = new URL('../../../../pages/install.sh', import.meta.url);
 const AGENT = [
@@ -27,11 +19,10 @@ const AGENT = [
 /** As `uname -s` and `uname -m` name it. */
 const PLATFORM = `${type()}-${machine()}`;
 
-export function installRoutes(app: FastifyInstance, context: ApiContext): void {
+export function installRoutes(app: Router, context: ApiContext): void {
   const { settings, roster, keyRings } = context;
-  const options = { config: { scope: 'public' as const }, schema: { hide: true } };
   const text = (path: string, answer: () => Promise<string> | string): void => {
-    app.get(path, options, async (_request, reply) =>
+    app.get(path, PUBLIC_PAGE, async (_request, reply) =>
       reply.type('text/plain; charset=utf-8').send(await answer()),
     );
   };
@@ -40,30 +31,23 @@ export function installRoutes(app: FastifyInstance, context: ApiContext): void {
   text('/install/agent.js', () => readFile(agentFile(), 'utf8'));
   text('/install/package.json', () => readManifest());
   text('/install/ca.pem', () => authoritiesOf(settings));
-  text('/install/agent.env', () => agentEnv());
-  text('/install/system-unit', () => systemUnit());
-  text('/install/user-unit', () => userUnit());
-  text('/install/upgrade-unit', () => upgradeUnit());
-  text('/install/upgrade-timer', () => upgradeTimer());
-  text('/install/ban-helper-unit', () => banHelperUnit());
-  text('/install/launchd', () => launchdJob());
+  for (const [name, content] of Object.entries(SERVICE_FILES)) {
+    text(`/install/${name}`, () => content);
+  }
 
-  app.get('/install/node', options, (_request, reply) =>
+  app.get('/install/node', PUBLIC_PAGE, (_request, reply) =>
     reply.type('application/octet-stream').send(createReadStream(process.execPath)),
   );
   // The install script polls this without a token. The time distinguishes a new process from the
   // previous one.
-  app.get<{ Params: { agent: string } }>(
+  app.get(
     '/install/votes/:agent',
-    { config: options.config, schema: { hide: true, params: Strict({ agent: Slug }) } },
-    async ({ params: { agent } }, reply) =>
-      reply
-        .type('text/plain')
-        .send(
-          keyRings.ring.hasAgent(agent) && roster.isAlive(agent)
-            ? `since ${roster.status(agent)?.startedAtMs ?? 0}\n`
-            : 'no\n',
-        ),
+    { config: { scope: 'public' }, schema: { hide: true, params: Strict({ agent: Slug }) } },
+    ({ params: { agent } }, reply) => {
+      const isVoting = keyRings.ring.hasAgent(agent) && roster.isAlive(agent);
+      const startedAtMs = roster.status(agent)?.startedAtMs ?? 0;
+      return reply.type('text/plain').send(isVoting ? `since ${startedAtMs}\n` : 'no\n');
+    },
   );
 }
 
@@ -72,9 +56,8 @@ async function scriptFor(settings: InstallerSettings): Promise<string> {
   const { version } = JSON.parse(await readManifest()) as { version: string };
   const digest = sha256(await readFile(agentFile()));
   const pin = (await pinOf(settings)) ?? '';
-  const build = sha256(
-    [digest, script, systemUnit(), process.version, settings.publicUrl, pin].join('\n'),
-  );
+  const unit = SERVICE_FILES['system-unit'];
+  const build = sha256([digest, script, unit, process.version, settings.publicUrl, pin].join('\n'));
   const values = {
     URL: settings.publicUrl,
     PIN: pin,

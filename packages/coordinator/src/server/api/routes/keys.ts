@@ -1,13 +1,12 @@
 /** Public keys: what an outsider pins, and the key rings that it vouches for. */
 import { Envelope, RootFile } from '@trustmonitor/protocol';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { sigstoreOf } from '../../../evidence/sigstore/export.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 
 const PUBLIC = { scope: 'public' as const };
 
-export function keyRoutes(app: FastifyInstance, context: ApiContext): void {
+export function keyRoutes(app: Router, context: ApiContext): void {
   const { keyRings } = context;
   app.get(
     '/v1/keys/root',
@@ -33,7 +32,7 @@ export function keyRoutes(app: FastifyInstance, context: ApiContext): void {
         response: { 200: Type.Record(Type.String(), Type.Unknown()) },
       },
     },
-    async () => (await sigstoreOf(context)).trustedRoot,
+    async () => ({ ...(await sigstoreOf(context)).trustedRoot }),
   );
   app.get(
     '/.well-known/trustmonitor/keyring.json',
@@ -45,6 +44,6 @@ export function keyRoutes(app: FastifyInstance, context: ApiContext): void {
         response: { 200: Type.Array(Envelope) },
       },
     },
-    () => keyRings.envelopes,
+    () => [...keyRings.envelopes],
   );
 }

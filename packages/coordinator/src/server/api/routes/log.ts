@@ -20,13 +20,13 @@ import {
   tileKey,
 } from '../../../store/log.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { limitOf, pageOf, readCursor } from '../page.ts';
+import { paginate } from '../page.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
 
 const PUBLIC = { scope: 'public' as const };
 const tags = ['log'];
 const HASH_BYTES = 32;
-const SIZE_CURSOR = /^\d{1,15}$/;
+const BY_SIZE = { key: 'size', pattern: /^\d{1,15}$/ } as const;
 
 export function logRoutes(app: Router, context: ApiContext): void {
   checkpointRoutes(app, context);
@@ -64,13 +64,11 @@ function checkpointRoutes(app: Router, { database }: ApiContext): void {
         response: { 200: PageOf(CheckpointResource) },
       },
     },
-    async ({ query }) => {
-      const limit = limitOf(query);
-      const below = readCursor(query.cursor, SIZE_CURSOR);
-      const before = below === null ? null : Number(below);
-      const rows = await selectCheckpointPage(database, before, limit + 1);
-      return pageOf(rows, limit, ({ size }) => String(size), showCheckpoint);
-    },
+    ({ query }) =>
+      paginate(query, BY_SIZE, async (last, limit) => {
+        const before = last === null ? null : Number(last);
+        return (await selectCheckpointPage(database, before, limit)).map(showCheckpoint);
+      }),
   );
 }
 
@@ -90,13 +88,9 @@ function contentRoutes(app: Router, { database }: ApiContext): void {
       const path = (params as { readonly '*': string })['*'];
       const bytes = await tileBytes(database, `tile/${path}`);
       if (bytes === null) throw new TrustMonitorError('not_found', 'the log has no such tile');
-      return (
-        reply
-          .type('application/octet-stream')
-          // A tile never changes: what is at the edge has its width in its name.
-          .header('cache-control', 'public, max-age=31536000, immutable')
-          .send(Buffer.from(bytes))
-      );
+      // A tile never changes: a partial one has its width in its name.
+      reply.header('cache-control', 'public, max-age=31536000, immutable');
+      return reply.type('application/octet-stream').send(Buffer.from(bytes));
     },
   );
 

@@ -7,7 +7,6 @@ import {
   PageQuery,
   Slug,
   Strict,
-  TrustMonitorError,
   parserOf,
   writtenMaintenance,
 } from '@trustmonitor/protocol';
@@ -28,9 +27,10 @@ import {
   type StoredWindow,
 } from '../../../maintenance/maintenance-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, SLUG_CURSOR, limitOf, readCursor } from '../page.ts';
+import { NO_CONTENT, paginate, BY_SLUG } from '../page.ts';
 import { changeSigned } from '../signed-change.ts';
 import { writtenBody } from '../written.ts';
+import { found, invalidInput, requireSameId } from '../../errors.ts';
 
 const tags = ['maintenance'];
 const READ = { scope: 'maintenance:read' as const };
@@ -49,9 +49,7 @@ export function maintenanceRoutes(app: Router, context: ApiContext): void {
 }
 
 async function requireWindow(db: Queryable, id: string): Promise<StoredWindow> {
-  const stored = await selectWindow(db, id);
-  if (stored === null) throw new TrustMonitorError('not_found', `there is no window ${id}`);
-  return stored;
+  return found(await selectWindow(db, id), `window ${id}`);
 }
 
 async function shown({ database, clock }: ApiContext, id: string): Promise<MaintenanceResource> {
@@ -73,14 +71,13 @@ function readRoutes(app: Router, context: ApiContext): void {
       },
     },
     async ({ query }) => {
-      const limit = limitOf(query);
-      const after = readCursor(query.cursor, SLUG_CURSOR) ?? '';
-      const rows = await selectWindowPage(database, after, limit + 1);
+      const page = await paginate(query, BY_SLUG, async (after, limit) => {
+        const rows = await selectWindowPage(database, after ?? '', limit);
+        return rows.map((row) => ({ id: row.definition.id, row }));
+      });
       const data: MaintenanceResource[] = [];
-      for (const row of rows.slice(0, limit)) data.push(await showWindow(database, row, clock()));
-      const last = data.at(-1)?.id ?? '';
-      const hasMore = rows.length > limit;
-      return { data, nextCursor: hasMore ? Buffer.from(last).toString('base64url') : null };
+      for (const { row } of page.data) data.push(await showWindow(database, row, clock()));
+      return { ...page, data };
     },
   );
 
@@ -114,9 +111,8 @@ function writeRoutes(app: Router, context: ApiContext): void {
       },
     },
     async ({ body, actor }, reply) => {
-      const window = prepareWindow(body, clock());
+      const window = prepareUpcoming(body, clock());
       const { id } = window;
-      if (isPast(window, clock())) throw past();
       await changeSigned(context, actor, async (tx, change) => {
         await lockById(tx, 'window', id);
         const stored = await selectWindow(tx, id);
@@ -146,13 +142,8 @@ function writeRoutes(app: Router, context: ApiContext): void {
       },
     },
     async ({ params: { id }, body, actor }) => {
-      if (body.id !== id) {
-        throw new TrustMonitorError('input.invalid', `/id is ${body.id}, the path says ${id}`, {
-          where: '/id',
-        });
-      }
-      const window = prepareWindow(body, clock());
-      if (isPast(window, clock())) throw past();
+      requireSameId(body.id, id);
+      const window = prepareUpcoming(body, clock());
       await changeSigned(context, actor, async (tx, change) => {
         await lockById(tx, 'window', id);
         const stored = await requireWindow(tx, id);
@@ -205,9 +196,9 @@ function endRoutes(app: Router, context: ApiContext): void {
   );
 }
 
-function past(): TrustMonitorError {
-  return new TrustMonitorError('input.invalid', 'the window is over already', {
-    where: '/until',
-    hint: 'What was not announced before it began cannot be taken out of a figure afterwards.',
-  });
+function prepareUpcoming(input: MaintenanceInput, nowMs: number): MaintenanceWindow {
+  const window = prepareWindow(input, nowMs);
+  if (!isPast(window, nowMs)) return window;
+  const hint = 'Maintenance is excluded from uptime only if it is announced in advance.';
+  throw invalidInput('/until', 'the window is over already', hint);
 }

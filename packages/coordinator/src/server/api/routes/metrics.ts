@@ -3,11 +3,10 @@
  * `TM_METRICS_PUBLIC=1` is for trusted networks. It keeps responding during a database outage, in
  * order to report it.
  */
-import type { FastifyInstance } from 'fastify';
 import { METRICS_TYPE } from '../../../metrics/exposition.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 
-export function metricsRoutes(app: FastifyInstance, { metrics, settings }: ApiContext): void {
+export function metricsRoutes(app: Router, { metrics, settings }: ApiContext): void {
   app.get(
     '/metrics',
     {

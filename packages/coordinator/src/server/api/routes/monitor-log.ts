@@ -1,5 +1,4 @@
 /** One monitor's part of the transparency log, for an outsider who may see no other. */
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import {
   Count,
   evidenceScopeOf,
@@ -8,18 +7,17 @@ import {
   Strict,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { FastifyInstance } from 'fastify';
 import Type from 'typebox';
 import { provenRule } from '../../../evidence/evidence.ts';
 import { selectMarkedDocuments } from '../../../evidence/rules/markers-table.ts';
 import { selectFirstRule } from '../../../evidence/rules/rules-table.ts';
 import { requireScope } from '../access/auth.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 
 const PAGE = 200;
 
-export function monitorLogRoutes(app: FastifyInstance, { database, keyRings }: ApiContext): void {
-  app.withTypeProvider<TypeBoxTypeProvider>().get(
+export function monitorLogRoutes(app: Router, { database, keyRings }: ApiContext): void {
+  app.get(
     '/log/monitors/:id',
     {
       config: { scope: 'token' },

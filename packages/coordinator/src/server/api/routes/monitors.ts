@@ -15,9 +15,6 @@ import {
   writtenMonitor,
   type Member,
 } from '@trustmonitor/protocol';
-import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
-import type { FastifyBaseLogger, FastifyInstance, RawServerDefault } from 'fastify';
-import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Static, TSchema } from 'typebox';
 import { requireDependencies } from '../../../alerts/dependencies.ts';
 import { runningWindows } from '../../../maintenance/running.ts';
@@ -27,7 +24,6 @@ import {
   removeMonitors,
   requireChannels,
   writeMonitor,
-  type Writer,
 } from '../../../monitors/monitors.ts';
 import { shareLock } from '../../../store/advisory-locks.ts';
 import { countMonitors, selectMonitorPlaces } from '../../../store/monitor-lists.ts';
@@ -54,11 +50,13 @@ import { validatorOf } from '../validate.ts';
 import { anyPatch, merged, writtenBody } from '../written.ts';
 import { etagOf, requireMonitor, sendMonitor, showMonitor } from './show-monitor.ts';
 import { changeSigned } from '../signed-change.ts';
+import { requireSameId } from '../../errors.ts';
 
 const tags = ['monitors'];
 const READ = { scope: 'monitors:read' as const };
 const WRITE = { scope: 'monitors:write' as const };
 const Path = Strict({ id: Slug });
+const FIXED_ID = 'An id cannot be changed: create a new monitor and delete the old one.';
 const FORMS = {
   complete: monitorParser,
   fields: Object.keys(Monitor.properties),
@@ -74,21 +72,12 @@ const ListQuery = Strict({
 
 export function monitorRoutes(app: Router, context: ApiContext): void {
   readRoutes(app, context);
-  createRoute(app, context);
-  replaceRoute(app, context);
+  writeRoutes(app, context);
   patchRoute(app, context);
   deleteRoute(app, context);
 }
 
-type App = FastifyInstance<
-  RawServerDefault,
-  IncomingMessage,
-  ServerResponse,
-  FastifyBaseLogger,
-  TypeBoxTypeProvider
->;
-
-function readRoutes(app: App, context: ApiContext): void {
+function readRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
 
   app.get(
@@ -108,15 +97,13 @@ function readRoutes(app: App, context: ApiContext): void {
       const filter = filterOf(query);
       const order = orderOf(query.sort, query.cursor);
       const places = await selectMonitorPlaces(database, filter, order, limit + 1);
-      const stored = await selectMonitors(
-        database,
-        places.map(({ id }) => id),
-      );
+      const page = pageOf(places, limit, cursorOf);
+      const ids = page.data.map(({ id }) => id);
+      const stored = await selectMonitors(database, ids);
       const byId = new Map(stored.map((monitor) => [monitor.definition.id, monitor]));
       const running = await runningWindows(database, context.clock());
-      const page = pageOf(places, limit, cursorOf, ({ id }) => byId.get(id) ?? null);
-      // One that was deleted between the two statements is not there any more.
-      const data = page.data.filter((monitor) => monitor !== null);
+      // A monitor may have been deleted between the two statements.
+      const data = ids.flatMap((id) => byId.get(id) ?? []);
       return {
         ...page,
         data: await mapInSlices(data, (monitor) => showMonitor(monitor, context, request, running)),
@@ -136,7 +123,13 @@ function readRoutes(app: App, context: ApiContext): void {
   );
 }
 
-function createRoute(app: App, context: ApiContext): void {
+/** Checks that the monitor's channels and dependencies exist. */
+async function requireReferences(tx: Queryable, prepared: PreparedMonitor): Promise<void> {
+  requireChannels(prepared, await selectChannels(tx));
+  await requireDependencies(tx, { written: [prepared.definition], removed: [] });
+}
+
+function writeRoutes(app: Router, context: ApiContext): void {
   const { database, secretBox, cycle, keyRings } = context;
   app.post(
     '/v1/monitors',
@@ -154,8 +147,7 @@ function createRoute(app: App, context: ApiContext): void {
       const { id } = prepared.definition;
       await changeSigned(context, actor, async (tx, { closings }) => {
         await shareLock(tx, 'telling');
-        requireChannels(prepared, await selectChannels(tx));
-        await requireDependencies(tx, { written: [prepared.definition], removed: [] });
+        await requireReferences(tx, prepared);
         await lockMonitor(tx, id);
         if ((await selectMonitor(tx, id)) !== null) {
           throw new TrustMonitorError('monitor.exists', `there is a monitor ${id} already`, {
@@ -170,10 +162,7 @@ function createRoute(app: App, context: ApiContext): void {
       return sendMonitor(reply, await requireMonitor(database, id), context);
     },
   );
-}
 
-function replaceRoute(app: App, context: ApiContext): void {
-  const { database, secretBox, cycle, keyRings } = context;
   app.put(
     '/v1/monitors/:id',
     {
@@ -194,11 +183,10 @@ function replaceRoute(app: App, context: ApiContext): void {
     },
     async ({ params: { id }, body, actor, headers }, reply) => {
       const prepared = prepareMonitor({ ...body, id }, {}, keyRings.members);
-      if (body.id !== undefined && body.id !== id) throw otherId(body.id, id);
+      requireSameId(body.id, id, FIXED_ID);
       await changeSigned(context, actor, async (tx, { closings }) => {
         await shareLock(tx, 'telling');
-        requireChannels(prepared, await selectChannels(tx));
-        await requireDependencies(tx, { written: [prepared.definition], removed: [] });
+        await requireReferences(tx, prepared);
         if (!prepared.definition.enabled) await closings.expect([id]);
         await lockMonitor(tx, id);
         const stored = await selectMonitor(tx, id);
@@ -211,7 +199,7 @@ function replaceRoute(app: App, context: ApiContext): void {
   );
 }
 
-function patchRoute(app: App, context: ApiContext): void {
+function patchRoute(app: Router, context: ApiContext): void {
   const { database, secretBox, cycle, keyRings } = context;
   app.patch(
     '/v1/monitors/:id',
@@ -239,8 +227,7 @@ function patchRoute(app: App, context: ApiContext): void {
         const stored = await requireMonitor(tx, id);
         requireUnchanged(headers, etagOf(stored), id);
         const prepared = patched(stored, body, keyRings.members);
-        requireChannels(prepared, await selectChannels(tx));
-        await requireDependencies(tx, { written: [prepared.definition], removed: [] });
+        await requireReferences(tx, prepared);
         await writeMonitor(tx, prepared, secretBox, { actor, closings, expectedRevision: null });
       });
       cycle.monitorsChanged([id]);
@@ -261,11 +248,11 @@ function patched(
   }
   const patch = { ...others, ...(enabled === undefined ? {} : { enabled }) };
   const input = monitorInputParser.parse(merged(writtenMonitor(definition), patch), 'the monitor');
-  if (input.id !== undefined && input.id !== id) throw otherId(input.id, id);
+  requireSameId(input.id, id, FIXED_ID);
   return prepareMonitor({ ...input, id }, {}, enrolled);
 }
 
-function deleteRoute(app: App, context: ApiContext): void {
+function deleteRoute(app: Router, context: ApiContext): void {
   app.delete(
     '/v1/monitors/:id',
     {
@@ -278,32 +265,18 @@ function deleteRoute(app: App, context: ApiContext): void {
         response: { 204: NO_CONTENT },
       },
     },
-    async ({ params, actor, headers }, reply) => {
-      await changeSigned(context, actor, (tx, by) => deleteMonitor(tx, params.id, headers, by));
-      context.cycle.monitorsChanged([params.id]);
+    async ({ params: { id }, actor, headers }, reply) => {
+      await changeSigned(context, actor, async (tx, change) => {
+        await requireDependencies(tx, { written: [], removed: [id] });
+        await change.closings.expect([id]);
+        // Serialises the deletion with the opening of an incident.
+        await lockMonitor(tx, id);
+        const stored = await requireMonitor(tx, id);
+        requireUnchanged(headers, etagOf(stored), id);
+        await removeMonitors(tx, [stored], change);
+      });
+      context.cycle.monitorsChanged([id]);
       return reply.status(204).send(null);
     },
   );
-}
-
-async function deleteMonitor(
-  tx: Queryable,
-  id: string,
-  headers: PreconditionHeaders,
-  by: Writer,
-): Promise<void> {
-  await requireDependencies(tx, { written: [], removed: [id] });
-  await by.closings.expect([id]);
-  // An incident that is being opened waits for this, and then does not open, or the other way round.
-  await lockMonitor(tx, id);
-  const stored = await requireMonitor(tx, id);
-  requireUnchanged(headers, etagOf(stored), id);
-  await removeMonitors(tx, [stored], by);
-}
-
-function otherId(inBody: string, inPath: string): TrustMonitorError {
-  return new TrustMonitorError('input.invalid', `/id is ${inBody}, the path says ${inPath}`, {
-    where: '/id',
-    hint: 'An id cannot be changed: create a new monitor and delete the old one.',
-  });
 }

@@ -5,7 +5,6 @@ import {
   RegionResource,
   Slug,
   Strict,
-  TrustMonitorError,
   formatTimestamp,
   isPush,
   type RingKey,
@@ -30,12 +29,16 @@ import type { Queryable } from '../../../store/database.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { drainRoutes, showDrain } from './drains.ts';
 import { regionLocationRoutes } from './region-location.ts';
+import { found } from '../../errors.ts';
 
 const tags = ['network'];
 const READ = { scope: 'agents:read' as const };
 
 export function networkRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
+  const loadAgents = async () => agentsOf(context, await selectStanding(database));
+  const loadRegions = async () =>
+    regionsOf(context, await selectStanding(database), await selectRegionLocations(database));
   regionLocationRoutes(app, context);
   drainRoutes(app, context);
   app.get(
@@ -44,10 +47,7 @@ export function networkRoutes(app: Router, context: ApiContext): void {
       config: READ,
       schema: { summary: 'Agents', tags, response: { 200: PageOf(AgentResource) } },
     },
-    async () => ({
-      data: agentsOf(context, await selectStanding(database)),
-      nextCursor: null,
-    }),
+    async () => ({ data: await loadAgents(), nextCursor: null }),
   );
   app.get(
     '/v1/agents/:agent',
@@ -61,8 +61,8 @@ export function networkRoutes(app: Router, context: ApiContext): void {
       },
     },
     async ({ params: { agent } }) => {
-      const agents = agentsOf(context, await selectStanding(database));
-      return found('agent', agent, (name) => agents.find((one) => one.agent === name));
+      const match = (await loadAgents()).find((one) => one.agent === agent);
+      return found(match, `agent ${agent}`);
     },
   );
   app.get(
@@ -71,10 +71,7 @@ export function networkRoutes(app: Router, context: ApiContext): void {
       config: READ,
       schema: { summary: 'Regions', tags, response: { 200: PageOf(RegionResource) } },
     },
-    async () => ({
-      data: regionsOf(context, await selectStanding(database)),
-      nextCursor: null,
-    }),
+    async () => ({ data: await loadRegions(), nextCursor: null }),
   );
   app.get(
     '/v1/regions/:region',
@@ -88,16 +85,10 @@ export function networkRoutes(app: Router, context: ApiContext): void {
       },
     },
     async ({ params: { region } }) => {
-      const regions = regionsOf(context, await selectStanding(database));
-      return found('region', region, (name) => regions.find((one) => one.region === name));
+      const match = (await loadRegions()).find((one) => one.region === region);
+      return found(match, `region ${region}`);
     },
   );
-}
-
-function found<T>(kind: string, name: string, find: (name: string) => T | undefined): T {
-  const one = find(name);
-  if (one === undefined) throw new TrustMonitorError('not_found', `there is no ${kind} ${name}`);
-  return one;
 }
 
 /** What is known of agents' votes, by their names, and of regions and agents that are not asked. */
@@ -105,16 +96,16 @@ export interface Standing {
   readonly trust: ReadonlyMap<string, StoredTrust>;
   readonly quarantine: ReadonlyMap<string, RegionRecord>;
   readonly drains: Drains;
-  /** Region locations set by operators. */
-  readonly locations: ReadonlyMap<string, Coordinates>;
 }
+
+/** Region locations set by operators. */
+type Locations = ReadonlyMap<string, Coordinates>;
 
 async function selectStanding(db: Queryable): Promise<Standing> {
   return {
     trust: await selectTrust(db),
     quarantine: await selectQuarantine(db),
     drains: await selectDrains(db),
-    locations: await selectRegionLocations(db),
   };
 }
 
@@ -157,16 +148,7 @@ function showAgentDrain(drain: Drain | undefined, confirmed: boolean): AgentReso
   return drain === undefined ? null : { ...showDrain(drain), confirmed };
 }
 
-type TrustFields =
-  | 'agreement'
-  | 'abstention'
-  | 'refused'
-  | 'forged'
-  | 'replayed'
-  | 'flagged'
-  | 'flaggedAt';
-
-function showTrust(score: TrustScore): Pick<AgentResource, TrustFields | 'doubtfulMonitors'> {
+function showTrust(score: TrustScore) {
   const { totals, flaggedAtMs } = score;
   const flagged = flaggedAtMs !== null;
   return {
@@ -184,26 +166,31 @@ function mean(values: readonly number[]): number | null {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }
 
-export function regionsOf(context: ApiContext, standing: Standing): RegionResource[] {
+export function regionsOf(
+  context: ApiContext,
+  standing: Standing,
+  locations: Locations = new Map(),
+): RegionResource[] {
   const agents = agentsOf(context, standing);
   const regions = context.keyRings.members.filter((member) => !isPush(member));
   return regions.map(({ region, group }) => {
     const here = agents.filter((agent) => agent.region === region);
-    const alive = here.filter(({ state }) => state === 'alive').length;
-    const flagged = here.filter((agent) => agent.flagged).length;
-    const agreement = mean(here.flatMap((agent) => agent.agreement ?? []));
-    const quarantine = showQuarantine(standing.quarantine.get(region));
-    const location = showLocation(region, standing);
-    const drained = standing.drains.region.get(region);
-    const drain = drained === undefined ? null : showDrain(drained);
+    const drain = standing.drains.region.get(region);
     return {
-      ...{ region, group, agents: here.length, alive, flagged, agreement },
-      ...{ quarantine, drain, location },
+      region,
+      group,
+      agents: here.length,
+      alive: here.filter(({ state }) => state === 'alive').length,
+      flagged: here.filter((agent) => agent.flagged).length,
+      agreement: mean(here.flatMap((agent) => agent.agreement ?? [])),
+      quarantine: showQuarantine(standing.quarantine.get(region)),
+      drain: drain === undefined ? null : showDrain(drain),
+      location: showLocation(region, locations),
     };
   });
 }
 
-function showLocation(region: string, { locations }: Standing): RegionResource['location'] {
+function showLocation(region: string, locations: Locations): RegionResource['location'] {
   const configured = locations.get(region);
   if (configured !== undefined) return { ...configured, source: 'set' };
   const named = placeNamed(region);

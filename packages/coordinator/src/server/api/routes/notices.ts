@@ -6,7 +6,7 @@ import {
   type StoredNotice,
 } from '../../../self-monitoring/notices/notices-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { UUID7_CURSOR, pageById } from '../page.ts';
+import { paginate, BY_UUID } from '../page.ts';
 
 const Query = Strict({
   ...PageQuery.properties,
@@ -26,25 +26,14 @@ export function noticeRoutes(app: Router, { database }: ApiContext): void {
       },
     },
     ({ query }) =>
-      pageById(
-        query,
-        UUID7_CURSOR,
-        (before, limit) =>
-          selectNoticePage(database, { state: query.state ?? null, before }, limit),
-        show,
+      paginate(query, BY_UUID, async (before, limit) =>
+        (await selectNoticePage(database, { state: query.state ?? null, before }, limit)).map(show),
       ),
   );
 }
 
-function show({
-  id,
-  topic,
-  subject,
-  detail,
-  told,
-  beganAt,
-  endedAt,
-}: StoredNotice): NoticeResource {
+function show(notice: StoredNotice): NoticeResource {
+  const { id, topic, subject, detail, told, beganAt, endedAt } = notice;
   return {
     id,
     topic,

@@ -1,11 +1,12 @@
 /** Heartbeat pings. No token is needed: the URL is the credential. */
-import { Strict, TrustMonitorError } from '@trustmonitor/protocol';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { Strict } from '@trustmonitor/protocol';
+import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 import Type, { type Static } from 'typebox';
 import { cleanMessage, lastLinesOf } from '../../../monitors/heartbeats/message.ts';
 import { storePing, type PingKind } from '../../../monitors/heartbeats/heartbeats-table.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
+import { notFound } from '../../errors.ts';
 
 /** Any text: what is no monitor at all is answered like a wrong secret. */
 const Path = Strict({ monitor: Type.String(), secret: Type.String() });
@@ -19,11 +20,11 @@ const ExitPath = Strict({
 });
 const Recorded = Strict({ recorded: Type.Enum(['ok', 'fail', 'start']) });
 
-const SUMMARIES = {
-  ok: 'A job reports success',
-  fail: 'A job reports that it failed; the body says why',
-  start: 'A job reports that it starts',
-} as const;
+const SIGNALS = [
+  { kind: 'ok', suffix: '', summary: 'Report that a job succeeded' },
+  { kind: 'fail', suffix: '/fail', summary: 'Report that a job failed; the body is the reason' },
+  { kind: 'start', suffix: '/start', summary: 'Report that a job started' },
+] as const;
 
 /** A job may send its whole output. The ping still counts, and the start and end are kept. */
 const FIRST_BYTES = 2_048;
@@ -34,7 +35,7 @@ interface Output {
   readonly last: string;
 }
 
-export function pingRoutes(app: FastifyInstance, context: ApiContext): void {
+export function pingRoutes(app: Router, context: ApiContext): void {
   // Check the URL's secret before reading the body.
   app.addHook<{ Params: Static<typeof Path> }>('onRequest', ({ params }, _reply, done) => {
     done(context.pings.isRight(params.monitor, params.secret) ? undefined : unknownAddress());
@@ -43,29 +44,18 @@ export function pingRoutes(app: FastifyInstance, context: ApiContext): void {
   app.addContentTypeParser('*', (_request: FastifyRequest, payload: IncomingMessage) =>
     endsOf(payload),
   );
-  for (const [kind, path] of [
-    ['ok', '/ping/:monitor/:secret'],
-    ['fail', '/ping/:monitor/:secret/fail'],
-    ['start', '/ping/:monitor/:secret/start'],
-  ] as const) {
-    for (const method of ['GET', 'POST'] as const) {
-      // HEAD comes with GET.
-      app.route<{ Params: Static<typeof Path> }>({
+  // Fastify adds HEAD to GET.
+  for (const method of ['GET', 'POST'] as const) {
+    for (const { kind, suffix, summary } of SIGNALS) {
+      app.route({
         method,
-        url: path,
+        url: `/ping/:monitor/:secret${suffix}`,
         config: { scope: 'public' },
-        schema: {
-          summary: SUMMARIES[kind],
-          tags: ['pings'],
-          params: Path,
-          response: { 200: Recorded },
-        },
+        schema: { summary, tags: ['pings'], params: Path, response: { 200: Recorded } },
         handler: ({ params, body }) => take(params, kind, null, body, context),
       });
     }
-  }
-  for (const method of ['GET', 'POST'] as const) {
-    app.route<{ Params: Static<typeof ExitPath> }>({
+    app.route({
       method,
       url: '/ping/:monitor/:secret/:exitCode',
       config: { scope: 'public' },
@@ -102,9 +92,7 @@ async function take(
 }
 
 /** The same for a wrong secret, for no such monitor and for one of another kind. */
-function unknownAddress(): TrustMonitorError {
-  return new TrustMonitorError('not_found', 'there is no such ping address');
-}
+const unknownAddress = () => notFound('such ping address');
 
 /** The two ends of a body, as text; what is between them is read and let go. */
 async function endsOf(payload: IncomingMessage): Promise<Output> {

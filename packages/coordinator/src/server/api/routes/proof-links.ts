@@ -3,14 +3,7 @@
  * link.
  */
 import { readProofPage } from '@trustmonitor/evidence/node';
-import {
-  ProofLinkResource,
-  Strict,
-  TrustMonitorError,
-  Uuid7,
-  type Uuid7 as Id,
-} from '@trustmonitor/protocol';
-import type { FastifyReply } from 'fastify';
+import { ProofLinkResource, Strict, TrustMonitorError, Uuid7 } from '@trustmonitor/protocol';
 import { bundleOf } from '../../../evidence/evidence.ts';
 import {
   deleteProofLink,
@@ -19,18 +12,17 @@ import {
 } from '../../../evidence/proof-links-table.ts';
 import { placeNamed } from '../../../fleet/regions/places.ts';
 import { selectRegionLocations } from '../../../fleet/regions/region-locations-table.ts';
-import { insertAudit, type Actor } from '../../../store/audit.ts';
-import type { Queryable } from '../../../store/database.ts';
+import { insertAudit } from '../../../store/audit.ts';
 import { selectIncident, selectRecords } from '../../../store/incidents.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
 import { noEvidence } from './incidents.ts';
 import { showProofLink } from './show-incident.ts';
+import { found } from '../../errors.ts';
+import { PUBLIC_PAGE, sendStandalonePage } from '../browser.ts';
 
 const tags = ['incidents'];
 const WRITE = { scope: 'incidents:write' as const };
-/** HTML pages, left out of the OpenAPI document. */
-const FOR_PEOPLE = { config: { scope: 'public' as const }, schema: { hide: true } };
 const Path = Strict({ id: Uuid7 });
 
 export function proofLinkRoutes(app: Router, context: ApiContext): void {
@@ -39,9 +31,6 @@ export function proofLinkRoutes(app: Router, context: ApiContext): void {
 }
 
 function sharingRoutes(app: Router, { database, settings }: ApiContext): void {
-  const audit = (tx: Queryable, actor: Actor, action: string, subject: Id) =>
-    insertAudit(tx, { actor, action, subject });
-
   app.put(
     '/v1/incidents/:id/proof-link',
     {
@@ -58,7 +47,7 @@ function sharingRoutes(app: Router, { database, settings }: ApiContext): void {
       if ((await selectRecords(database, id)).length === 0) throw await noEvidence(database, id);
       const link = await database.transaction(async (tx) => {
         if (await insertProofLink(tx, id, actor.name)) {
-          await audit(tx, actor, 'incident.proof_shared', id);
+          await insertAudit(tx, { actor, action: 'incident.proof_shared', subject: id });
         }
         return selectProofLink(tx, id);
       });
@@ -81,7 +70,7 @@ function sharingRoutes(app: Router, { database, settings }: ApiContext): void {
     async ({ params: { id }, actor }, reply) => {
       await database.transaction(async (tx) => {
         if (await deleteProofLink(tx, id)) {
-          await audit(tx, actor, 'incident.proof_withdrawn', id);
+          await insertAudit(tx, { actor, action: 'incident.proof_withdrawn', subject: id });
         }
       });
       return reply.status(204).send(null);
@@ -91,15 +80,13 @@ function sharingRoutes(app: Router, { database, settings }: ApiContext): void {
 
 /** The page's resources are below its path, so it works behind any prefix. */
 function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
-  const options = { ...FOR_PEOPLE, schema: { ...FOR_PEOPLE.schema, params: Path } };
-  const requireShared = async (id: Id): Promise<void> => {
-    if ((await selectProofLink(database, id)) !== null) return;
-    throw new TrustMonitorError('not_found', 'there is no proof at this address');
-  };
+  const options = { ...PUBLIC_PAGE, schema: { hide: true, params: Path } };
+  const requireShared = async (id: Uuid7) =>
+    found(await selectProofLink(database, id), 'proof at this address');
 
   app.get('/proof/:id', options, async ({ params: { id } }, reply) => {
     const isShared = (await selectProofLink(database, id)) !== null;
-    return sendPage(reply.status(isShared ? 200 : 404));
+    return sendStandalonePage(reply.status(isShared ? 200 : 404), await readProofPage());
   });
   app.get('/proof/:id/evidence', options, async ({ params: { id } }, reply) => {
     await requireShared(id);
@@ -125,17 +112,4 @@ function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
       }),
     );
   });
-}
-
-async function sendPage(reply: FastifyReply): Promise<FastifyReply> {
-  return (
-    reply
-      .type('text/html; charset=utf-8')
-      // The page declares its own script policy.
-      .header('content-security-policy', "frame-ancestors 'none'")
-      .header('x-content-type-options', 'nosniff')
-      .header('referrer-policy', 'no-referrer')
-      .header('cache-control', 'no-cache')
-      .send(Buffer.from(await readProofPage()))
-  );
 }

@@ -1,5 +1,5 @@
 /** Sets a region's location on the map, if its name implies none or a wrong one. */
-import { RegionLocationInput, Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
+import { RegionLocationInput, Slug, Strict } from '@trustmonitor/protocol';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
 import {
   deleteRegionLocation,
@@ -8,6 +8,7 @@ import {
 } from '../../../fleet/regions/region-locations-table.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
+import { notFound } from '../../errors.ts';
 
 const tags = ['network'];
 const Path = Strict({ region: Slug });
@@ -16,7 +17,7 @@ const WRITE = { scope: 'agents:write' as const };
 export function regionLocationRoutes(app: Router, { database, keyRings }: ApiContext): void {
   const requireRegion = (region: string): void => {
     if (keyRings.members.some((member) => member.region === region)) return;
-    throw new TrustMonitorError('not_found', `there is no region ${region}`);
+    throw notFound(`region ${region}`);
   };
   const locate = (region: string, coordinates: Coordinates, actor: Actor) =>
     database.transaction(async (tx) => {

@@ -1,22 +1,16 @@
 /** A monitor's revisions: every edit is kept. */
-import {
-  MonitorRevisionResource,
-  PageOf,
-  PageQuery,
-  Slug,
-  Strict,
-  TrustMonitorError,
-} from '@trustmonitor/protocol';
+import { MonitorRevisionResource, PageOf, PageQuery, Slug, Strict } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { selectRevisionPage } from '../../../store/revisions.ts';
 import { mapInSlices } from '../../../runtime/map-in-slices.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { limitOf, pageOf, readCursor } from '../page.ts';
+import { paginate } from '../page.ts';
 import { showRevision } from './show-monitor.ts';
+import { notFound } from '../../errors.ts';
 
 const tags = ['monitors'];
 const config = { scope: 'monitors:read' as const };
-const REVISION_CURSOR = /^[1-9]\d{0,8}$/;
+const BY_REVISION = { key: 'revision', pattern: /^[1-9]\d{0,8}$/ } as const;
 
 export function revisionRoutes(app: Router, { database }: ApiContext): void {
   app.get(
@@ -31,18 +25,11 @@ export function revisionRoutes(app: Router, { database }: ApiContext): void {
         response: { 200: PageOf(MonitorRevisionResource) },
       },
     },
-    async ({ params, query }) => {
-      const limit = limitOf(query);
-      const before = readCursor(query.cursor, REVISION_CURSOR);
-      const from = before === null ? null : Number(before);
-      const rows = await selectRevisionPage(database, params.id, from, limit + 1);
-      if (rows.length === 0 && from === null) throw noRevision(`monitor ${params.id}`);
-      const page = pageOf(
-        rows,
-        limit,
-        ({ revision }) => String(revision),
-        (row) => row,
+    async ({ params: { id }, query }) => {
+      const page = await paginate(query, BY_REVISION, (last, limit) =>
+        selectRevisionPage(database, id, last === null ? null : Number(last), limit),
       );
+      if (page.data.length === 0 && query.cursor === undefined) throw notFound(`monitor ${id}`);
       return { ...page, data: await mapInSlices(page.data, (row) => showRevision(row, database)) };
     },
   );
@@ -60,12 +47,8 @@ export function revisionRoutes(app: Router, { database }: ApiContext): void {
     },
     async ({ params: { id, revision } }) => {
       const [stored] = await selectRevisionPage(database, id, revision + 1, 1);
-      if (stored?.revision !== revision) throw noRevision(`revision ${revision} of ${id}`);
+      if (stored?.revision !== revision) throw notFound(`revision ${revision} of ${id}`);
       return showRevision(stored, database);
     },
   );
-}
-
-function noRevision(what: string): TrustMonitorError {
-  return new TrustMonitorError('not_found', `there is no ${what}`);
 }

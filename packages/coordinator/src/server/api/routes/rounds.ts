@@ -13,28 +13,23 @@ import {
   uuid7Time,
   type Warning,
 } from '@trustmonitor/protocol';
-import Type from 'typebox';
 import { firstKeptMs } from '../../../history/retention.ts';
-import { selectFirstMonitorAt, selectMonitor } from '../../../store/monitors.ts';
+import { selectFirstMonitorAt } from '../../../store/monitors.ts';
 import { selectResults, selectWarnings, type StoredWarnings } from '../../../store/results.ts';
 import { selectRound, selectRoundPage, type StoredRound } from '../../../store/rounds.ts';
 import { traceUrlOf } from '../../../alerts/trace-url.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { Instant, UUID7_CURSOR, instantOf, limitOf, pageOf, readCursor } from '../page.ts';
+import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';
+import { notFound } from '../../errors.ts';
+import { requireMonitor } from './show-monitor.ts';
 
 const tags = ['rounds'];
 const READ = { scope: 'monitors:read' as const };
 
-const ListQuery = Strict({
-  ...PageQuery.properties,
-  from: Type.Optional(Instant('Opened at this time or later.')),
-  to: Type.Optional(Instant('Opened before this time.')),
-});
+const ListQuery = Strict({ ...PageQuery.properties, ...TimeRange('Opened') });
 
 export function roundRoutes(app: Router, context: ApiContext): void {
   const { database, settings } = context;
-  const show = (round: StoredRound, warnings: readonly StoredWarnings[]): RoundResource =>
-    showRound(round, warnings, settings.traceUrlTemplate);
   app.get(
     '/v1/monitors/:id/rounds',
     {
@@ -48,26 +43,14 @@ export function roundRoutes(app: Router, context: ApiContext): void {
       },
     },
     async ({ params, query }) => {
-      if ((await selectMonitor(database, params.id)) === null) {
-        throw new TrustMonitorError('not_found', `there is no monitor ${params.id}`);
-      }
-      const limit = limitOf(query);
-      const filter = {
-        from: instantOf(query.from, '/from'),
-        to: instantOf(query.to, '/to'),
-        before: readCursor(query.cursor, UUID7_CURSOR),
-      };
-      const rows = await selectRoundPage(database, params.id, filter, limit + 1);
-      const warnings = await selectWarnings(
-        database,
-        rows.map(({ id }) => id),
-      );
-      return pageOf(
-        rows,
-        limit,
-        ({ id }) => id,
-        (row) => show(row, warnings),
-      );
+      await requireMonitor(database, params.id);
+      return paginate(query, BY_UUID, async (before, limit) => {
+        const filter = { before, ...timeRangeOf(query) };
+        const rows = await selectRoundPage(database, params.id, filter, limit);
+        const ids = rows.map(({ id }) => id);
+        const warnings = await selectWarnings(database, ids);
+        return rows.map((row) => showRound(row, warnings, settings.traceUrlTemplate));
+      });
     },
   );
 
@@ -88,7 +71,7 @@ export function roundRoutes(app: Router, context: ApiContext): void {
       const results = await selectResults(database, [round.id]);
       const warnings = await selectWarnings(database, [round.id]);
       return {
-        ...show(round, warnings),
+        ...showRound(round, warnings, settings.traceUrlTemplate),
         results: results.map(({ result, counted, batch, index, receivedAtMs }) => ({
           result,
           counted,
@@ -111,7 +94,7 @@ async function absence(
   const isOfOurTime = firstAt !== null && bornAtMs >= firstAt.getTime();
   const { rawDays } = settings.retention;
   if (!isOfOurTime || bornAtMs >= firstKeptMs(clock(), rawDays)) {
-    return new TrustMonitorError('not_found', `there is no closed round ${id}`);
+    return notFound(`closed round ${id}`);
   }
   const day = formatTimestamp(bornAtMs).slice(0, 10);
   return new TrustMonitorError('gone', `rounds of ${day} are not kept any more, so nor is ${id}`, {

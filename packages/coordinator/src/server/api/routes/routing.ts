@@ -8,7 +8,6 @@ import {
   completeRouting,
   parserOf,
   writtenRouting,
-  type FieldError,
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import { digestOfState } from '../../../runtime/state-digest.ts';
@@ -18,7 +17,7 @@ import { insertAudit, type Actor } from '../../../store/audit.ts';
 import { selectChannels } from '../../../store/channels.ts';
 import type { Queryable } from '../../../store/database.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { PreconditionHeaders, requireUnchanged } from '../preconditions.ts';
+import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../preconditions.ts';
 import { writtenBody } from '../written.ts';
 
 const tags = ['routing'];
@@ -88,13 +87,12 @@ export function requireNamedChannels(
 ): void {
   const fields = channelsOf(input, at)
     .filter(({ channel }) => !channels.some(({ id }) => id === channel))
-    .map(({ channel, pointer }): FieldError => {
-      return { pointer, detail: `there is no channel ${channel}` };
-    });
+    .map(({ channel, pointer }) => ({ pointer, detail: `there is no channel ${channel}` }));
   const [first] = fields;
   if (first === undefined) return;
   throw new TrustMonitorError('input.invalid', first.detail, {
-    ...{ fields, where: first.pointer },
+    fields,
+    where: first.pointer,
     hint: 'Create it first: PUT /v1/channels/ID, or `notifications` of the same file.',
   });
 }
@@ -104,4 +102,4 @@ function sendRouting(reply: FastifyReply, routing: Routing): RoutingResource {
   return { ...routing, spec: writtenRouting(routing) };
 }
 
-const etagOf = (routing: Routing): string => `"${digestOfState(routing).slice(0, 32)}"`;
+const etagOf = (routing: Routing): string => etagOfDigest(digestOfState(routing));

@@ -4,14 +4,17 @@ import { formatTimestamp, type CheckpointResource, type RecordLog } from '@trust
 import type { CosignedCheckpoint, CosignedPlace } from '../../../store/log.ts';
 
 export function showCheckpoint(checkpoint: CosignedCheckpoint): CheckpointResource {
-  const { size, signedAtMs, cosigned } = checkpoint;
+  const { size, signedAtMs, cosignedAtMs, cosigned } = checkpoint;
   const cosignatures = statedCosignatures(parseNote(cosigned));
+  // The fallback for an unrecorded time. A policy may require no cosignatures.
+  const lastSignedMs = Math.max(signedAtMs, ...cosignatures.map(({ timeS }) => timeS * 1_000));
   return {
     size,
     signedAt: formatTimestamp(signedAtMs),
-    cosignedAt: formatTimestamp(cosignedMs(checkpoint, cosignatures)),
+    cosignedAt: formatTimestamp(cosignedAtMs ?? lastSignedMs),
     cosignatures: cosignatures.map(({ witness, timeS }) => ({
-      ...{ witness, at: formatTimestamp(timeS * 1_000) },
+      witness,
+      at: formatTimestamp(timeS * 1_000),
     })),
     note: cosigned,
   };
@@ -22,12 +25,4 @@ export function showPlace({ index, checkpoint }: CosignedPlace): RecordLog | nul
   if (checkpoint === null) return null;
   const { size, cosignedAt, cosignatures } = showCheckpoint(checkpoint);
   return { index, size, cosignedAt, witnesses: cosignatures.map(({ witness }) => witness) };
-}
-
-/** If it was not measured, the time of the last cosignature. A policy may require none. */
-function cosignedMs(
-  { signedAtMs, cosignedAtMs }: CosignedCheckpoint,
-  cosignatures: readonly { readonly timeS: number }[],
-): number {
-  return cosignedAtMs ?? Math.max(signedAtMs, ...cosignatures.map(({ timeS }) => timeS * 1_000));
 }

@@ -1,5 +1,5 @@
 /** Converts a stored incident, with its notes and notifications, to its API resource. */
-import type { AlertState, Track } from '@trustmonitor/alerting';
+import type { Track } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
   type IncidentAlert,
@@ -10,13 +10,19 @@ import {
   type Uuid7,
   type Warning,
 } from '@trustmonitor/protocol';
-import type { StoredDelivery } from './deliveries-table.ts';
-import type { IncidentNote } from '../../../alerts/incident-notes-table.ts';
-import type { StoredIncident, StoredRecord } from '../../../store/incidents.ts';
-import type { CosignedPlace } from '../../../store/log.ts';
-import type { StoredWarnings } from '../../../store/results.ts';
-import type { ProofLink } from '../../../evidence/proof-links-table.ts';
+import { selectDeliveriesOf, type StoredDelivery } from './deliveries-table.ts';
+import { selectIncidentNotes, type IncidentNote } from '../../../alerts/incident-notes-table.ts';
+import { selectRecords, type StoredIncident, type StoredRecord } from '../../../store/incidents.ts';
+import { selectCosignedPlaces, type CosignedPlace } from '../../../store/log.ts';
+import { selectWarnings, type StoredWarnings } from '../../../store/results.ts';
+import { selectProofLink, type ProofLink } from '../../../evidence/proof-links-table.ts';
 import { showPlace } from './show-checkpoint.ts';
+import type { Queryable } from '../../../store/database.ts';
+import { selectAlert } from '../../../alerts/alerts-table.ts';
+import { roundsOf } from '../../../evidence/evidence.ts';
+import { selectMonitor } from '../../../store/monitors.ts';
+import { usersSentence } from '../../../alerts/users-sentence.ts';
+import { usersFindings } from '../../../traffic/users.ts';
 
 export function showIncident(
   incident: StoredIncident,
@@ -42,36 +48,35 @@ export function showIncident(
   };
 }
 
-export interface IncidentParts {
-  readonly records: readonly StoredRecord[];
-  /** The records' positions in the log, by digest. */
-  readonly places: ReadonlyMap<string, CosignedPlace>;
-  readonly notes: readonly IncidentNote[];
-  readonly deliveries: readonly StoredDelivery[];
-  /** Null before it is routed. */
-  readonly alert: AlertState | null;
-  /** Warnings from the rounds behind the records. */
-  readonly warnings: readonly StoredWarnings[];
-  /** Null where the proof is not shared. */
-  readonly proofLink: ProofLink | null;
-  readonly publicUrl: string;
-  /** What users' requests say; null where nothing is known. */
-  readonly users: string | null;
-}
+/** More than any incident has, unless a channel fails for days. */
+const MAX_DELIVERIES_SHOWN = 500;
 
-export function showIncidentDetail(incident: StoredIncident, parts: IncidentParts): IncidentDetail {
-  const { records, places, notes, deliveries, alert, warnings, users } = parts;
-  const { proofLink, publicUrl } = parts;
+export async function loadIncidentDetail(
+  db: Queryable,
+  incident: StoredIncident,
+  publicUrl: string,
+): Promise<IncidentDetail> {
+  const { id, openedAtMs, resolvedAtMs } = incident;
+  const records = await selectRecords(db, id);
+  const digests = records.map(({ digest }) => digest);
+  const places = await selectCosignedPlaces(db, digests);
+  const notes = await selectIncidentNotes(db, [id]);
+  const ack = notes.find(({ kind }) => kind === 'ack');
+  const deliveries = await selectDeliveriesOf(db, id, MAX_DELIVERIES_SHOWN);
+  const alert = await selectAlert(db, id);
+  const warnings = await selectWarnings(db, roundsOf(records));
+  const proofLink = await selectProofLink(db, id);
+  // The impact on users follows the monitor's current definition.
+  const monitor = await selectMonitor(db, incident.monitor);
+  const users =
+    monitor && usersSentence(await usersFindings(db, monitor.definition, openedAtMs, resolvedAtMs));
   const timeline = [
     ...records.map(recordEntry),
     ...notes.map(noteEntry),
     ...deliveries.map(deliveryEntry),
   ];
   return {
-    ...showIncident(
-      incident,
-      notes.find(({ kind }) => kind === 'ack'),
-    ),
+    ...showIncident(incident, ack),
     records: records.map((record) => showRecord(record, places.get(record.digest))),
     timeline: timeline.toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)),
     alerts: alert?.tracks.map(showTrack) ?? [],
@@ -82,7 +87,6 @@ export function showIncidentDetail(incident: StoredIncident, parts: IncidentPart
   };
 }
 
-/** The link as its recipients open it. */
 export function showProofLink(
   incident: Uuid7,
   { by, at }: ProofLink,
@@ -133,8 +137,7 @@ function noteEntry({ kind, actor, at, note, isPublic }: IncidentNote): TimelineE
 }
 
 function deliveryEntry(delivery: StoredDelivery): TimelineEntry {
-  const { channel, type: message, attempts, lastError, deliveredAt, givenUpAt } = delivery;
-  const at = deliveredAt ?? givenUpAt ?? delivery.createdAt;
-  const state = deliveredAt !== null ? 'delivered' : givenUpAt !== null ? 'given_up' : 'pending';
+  const { channel, type: message, state, attempts, lastError } = delivery;
+  const at = delivery.endedAt ?? delivery.createdAt;
   return { at: at.toISOString(), type: 'notified', channel, message, state, attempts, lastError };
 }

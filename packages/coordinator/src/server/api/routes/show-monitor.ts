@@ -1,7 +1,6 @@
 /** A monitor as it is stored -> as the API shows it. */
 import type { PlannedWindow } from '@trustmonitor/alerting';
 import {
-  TrustMonitorError,
   anomalyModeOf,
   covers,
   writtenMonitor,
@@ -18,6 +17,7 @@ import { selectMonitor, type StoredMonitor } from '../../../store/monitors.ts';
 import type { StoredRevision } from '../../../store/revisions.ts';
 import { membersOf } from '../../../loop/watch-list.ts';
 import type { ApiContext } from '../context.ts';
+import { found } from '../../errors.ts';
 
 /** A revision never changes, and finding its shortest form takes a fraction of a millisecond. */
 const MOST_SPECS = 20_000;
@@ -38,9 +38,7 @@ function specOf({ definition, revision }: StoredRevision | StoredMonitor, db: Qu
 }
 
 export async function requireMonitor(db: Queryable, id: string): Promise<StoredMonitor> {
-  const stored = await selectMonitor(db, id);
-  if (stored === null) throw new TrustMonitorError('not_found', `there is no monitor ${id}`);
-  return stored;
+  return found(await selectMonitor(db, id), `monitor ${id}`);
 }
 
 export const etagOf = ({ revision }: Pick<StoredMonitor, 'revision'>): string => `"${revision}"`;

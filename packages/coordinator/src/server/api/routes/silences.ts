@@ -23,7 +23,8 @@ import {
   type StoredSilence,
 } from '../../../alerts/silences-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, UUID7_CURSOR, limitOf, pageOf, readCursor } from '../page.ts';
+import { NO_CONTENT, paginate, BY_UUID } from '../page.ts';
+import { found } from '../../errors.ts';
 
 const tags = ['silences'];
 const READ = { scope: 'incidents:read' as const };
@@ -36,12 +37,7 @@ const ListQuery = Strict({
   ),
 });
 
-export function silenceRoutes(app: Router, context: ApiContext): void {
-  readRoutes(app, context);
-  writeRoutes(app, context);
-}
-
-function readRoutes(app: Router, { database, clock }: ApiContext): void {
+export function silenceRoutes(app: Router, { database, clock }: ApiContext): void {
   app.get(
     '/v1/silences',
     {
@@ -53,20 +49,12 @@ function readRoutes(app: Router, { database, clock }: ApiContext): void {
         response: { 200: PageOf(SilenceResource) },
       },
     },
-    async ({ query }) => {
-      const limit = limitOf(query);
-      const filter = {
-        state: query.state ?? null,
-        before: readCursor(query.cursor, UUID7_CURSOR),
-      };
-      const rows = await selectSilencePage(database, filter, limit + 1);
-      return pageOf(
-        rows,
-        limit,
-        ({ id }) => id,
-        (row) => showSilence(row, clock()),
-      );
-    },
+    ({ query }) =>
+      paginate(query, BY_UUID, async (before, limit) => {
+        const filter = { state: query.state ?? null, before };
+        const rows = await selectSilencePage(database, filter, limit);
+        return rows.map((row) => showSilence(row, clock()));
+      }),
   );
 
   app.get(
@@ -77,9 +65,7 @@ function readRoutes(app: Router, { database, clock }: ApiContext): void {
     },
     async ({ params }) => showSilence(await requireSilence(database, params.id), clock()),
   );
-}
 
-function writeRoutes(app: Router, { database, clock }: ApiContext): void {
   app.post(
     '/v1/silences',
     {
@@ -131,8 +117,11 @@ export async function createSilence(
     requireMatch(match, all, await selectSelectable(tx));
     const stored = await insertSilence(tx, { match, reason, ...time, createdBy: actor.name });
     await insertAudit(tx, {
-      ...{ actor, action: 'silence.created', subject: stored.id },
-      ...{ detail: { until: body.until, reason }, after: digestOfState(body) },
+      actor,
+      action: 'silence.created',
+      subject: stored.id,
+      detail: { until: body.until, reason },
+      after: digestOfState(body),
     });
     return stored;
   });
@@ -154,16 +143,18 @@ function timeOf({ from, until }: SilenceInput, nowMs: number): { startsAt: Date;
 }
 
 async function requireSilence(db: Queryable, id: Uuid7): Promise<StoredSilence> {
-  const stored = await selectSilence(db, id);
-  if (stored === null) throw new TrustMonitorError('not_found', `there is no silence ${id}`);
-  return stored;
+  return found(await selectSilence(db, id), `silence ${id}`);
 }
 
 function showSilence(silence: StoredSilence, nowMs: number): SilenceResource {
   const { id, match, startsAt, endsAt, reason, createdAt, createdBy, endedAt, endedBy } = silence;
   const isOver = endedAt !== null || endsAt.getTime() <= nowMs;
   return {
-    ...{ id, match, reason, createdBy, endedBy },
+    id,
+    match,
+    reason,
+    createdBy,
+    endedBy,
     state: isOver ? 'ended' : startsAt.getTime() > nowMs ? 'pending' : 'active',
     from: startsAt.toISOString(),
     until: endsAt.toISOString(),

@@ -19,13 +19,13 @@ import {
 import { selectReportedMonitor } from '../../../evidence/uptime/reports-table.ts';
 import { digestOfState } from '../../../runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
-import { selectChannel } from '../../../store/channels.ts';
 import type { Queryable } from '../../../store/database.ts';
 import { selectMonitor } from '../../../store/monitors.ts';
 import { requireScope } from '../access/auth.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { NO_CONTENT } from '../page.ts';
 import { writtenBody } from '../written.ts';
+import { notFound, requireEmailChannel } from '../../errors.ts';
 
 const PATH = '/v1/monitors/:id/sla';
 const tags = ['reports'];
@@ -103,22 +103,14 @@ async function writeSla(
 ): Promise<void> {
   await database.transaction(async (tx) => {
     const known = (await selectMonitor(tx, id)) && (await selectReportedMonitor(tx, id));
-    if (known === null) throw new TrustMonitorError('not_found', `there is no monitor ${id}`);
-    if (sla.email !== undefined) await requireEmailChannel(tx, sla.email.channel);
+    if (known === null) throw notFound(`monitor ${id}`);
+    await requireEmailChannel(tx, sla.email?.channel, '/email/channel');
     const stored = await selectSla(tx, id);
     const [before, after] = [stored && digestOfState(stored.definition), digestOfState(sla)];
     if (before === after) return;
     const fromMs = firstReportFromMs({ ...known, ...settings.retention, nowMs: clock() });
     await upsertSla(tx, id, sla, fromMs);
     await insertAudit(tx, { actor, action: 'sla.updated', subject: id, before, after });
-  });
-}
-
-async function requireEmailChannel(db: Queryable, id: string): Promise<void> {
-  if ((await selectChannel(db, id))?.definition.type === 'email') return;
-  throw new TrustMonitorError('input.invalid', `there is no email channel ${id}`, {
-    where: '/email/channel',
-    hint: 'Name a channel of type email: `trustmonitor channels` lists them.',
   });
 }
 

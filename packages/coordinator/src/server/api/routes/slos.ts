@@ -21,11 +21,11 @@ import { statusesOf } from '../../../slo/status.ts';
 import { removeSlo, requireSloChannels, writeSlo } from '../../../slo/write.ts';
 import { shareLock } from '../../../store/advisory-locks.ts';
 import { selectChannels } from '../../../store/channels.ts';
-import type { Queryable } from '../../../store/database.ts';
 import { lockSlos, selectSlo, type StoredSlo } from '../../../slo/slos-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, limitOf, pageOf, readCursor } from '../page.ts';
+import { NO_CONTENT, paginate } from '../page.ts';
 import { writtenBody } from '../written.ts';
+import { notFound, requireSameId } from '../../errors.ts';
 
 const tags = ['service levels'];
 const READ = { scope: 'monitors:read' as const };
@@ -35,7 +35,7 @@ const FORMS = {
   fields: Object.keys(Slo.properties),
   written: writtenSlo,
 };
-const CURSOR = /^[a-z0-9:-]{1,80}$/;
+const BY_ID = { key: 'id', pattern: /^[a-z0-9:-]{1,80}$/ } as const;
 
 const Query = Strict({
   ...PageQuery.properties,
@@ -46,8 +46,7 @@ const Query = Strict({
 
 export function sloRoutes(app: Router, context: ApiContext): void {
   readRoutes(app, context);
-  createRoute(app, context);
-  replaceRoute(app, context);
+  writeRoutes(app, context);
   deleteRoute(app, context);
 }
 
@@ -64,20 +63,13 @@ function readRoutes(app: Router, { database, clock, settings }: ApiContext): voi
       },
     },
     async ({ query }) => {
-      const limit = limitOf(query);
-      const after = readCursor(query.cursor, CURSOR) ?? '';
       const selection = query.monitor === undefined ? {} : { monitor: query.monitor };
-      const found = await loadObjectives(database, selection);
-      const rows = found.filter(({ id }) => id > after).slice(0, limit + 1);
-      const statuses = await statusesOf(database, rows.slice(0, limit), clock());
-      const shown = new Map(statuses.map((status) => [status.id, status]));
-      const page = pageOf(
-        rows,
-        limit,
-        ({ id }) => id,
-        ({ id }) => id,
+      const page = await paginate(query, BY_ID, async (after) =>
+        (await loadObjectives(database, selection)).filter(({ id }) => id > (after ?? '')),
       );
-      return { ...page, data: page.data.flatMap((id) => shown.get(id) ?? []) };
+      const statuses = await statusesOf(database, page.data, clock());
+      const byId = new Map(statuses.map((status) => [status.id, status]));
+      return { ...page, data: page.data.flatMap(({ id }) => byId.get(id) ?? []) };
     },
   );
 
@@ -94,18 +86,15 @@ function readRoutes(app: Router, { database, clock, settings }: ApiContext): voi
     },
     async ({ params: { id } }) => {
       const [objective] = await loadObjectives(database, { id });
+      if (objective === undefined) throw noSlo(id);
       const nowMs = clock();
-      const [status] = await statusesOf(
-        database,
-        objective === undefined ? [] : [objective],
-        nowMs,
-      );
+      const [status] = await statusesOf(database, [objective], nowMs);
       const availability = status?.indicators[0];
-      if (objective === undefined || status === undefined || availability === undefined) {
-        throw noSlo(id);
-      }
+      if (status === undefined || availability === undefined) throw noSlo(id);
       const spending = await budgetSpending(database, objective, {
-        ...{ nowMs, retention: settings.retention, totalMs: availability.budget.totalMs },
+        nowMs,
+        retention: settings.retention,
+        totalMs: availability.budget.totalMs,
         fromMs: Date.parse(availability.from),
       });
       return { ...status, spending };
@@ -113,7 +102,7 @@ function readRoutes(app: Router, { database, clock, settings }: ApiContext): voi
   );
 }
 
-function createRoute(app: Router, { database }: ApiContext): void {
+function writeRoutes(app: Router, { database }: ApiContext): void {
   app.post(
     '/v1/slos',
     {
@@ -143,9 +132,7 @@ function createRoute(app: Router, { database }: ApiContext): void {
       return reply.status(201).header('location', `/v1/slos/${id}`).send(definition);
     },
   );
-}
 
-function replaceRoute(app: Router, { database }: ApiContext): void {
   app.put(
     '/v1/slos/:id',
     {
@@ -165,15 +152,7 @@ function replaceRoute(app: Router, { database }: ApiContext): void {
     },
     async ({ params: { id }, body, actor }) => {
       const definition = completeSlo({ id, ...body });
-      if (definition.id !== id) {
-        throw new TrustMonitorError(
-          'input.invalid',
-          `/id is ${definition.id}, the path says ${id}`,
-          {
-            where: '/id',
-          },
-        );
-      }
+      requireSameId(definition.id, id);
       await database.transaction(async (tx) => {
         await shareLock(tx, 'telling');
         await lockSlos(tx);
@@ -202,19 +181,14 @@ function deleteRoute(app: Router, { database }: ApiContext): void {
     async ({ params: { id }, actor }, reply) => {
       await database.transaction(async (tx) => {
         await lockSlos(tx);
-        const stored = await requireSlo(tx, id);
+        const stored = await selectSlo(tx, id);
+        if (stored === null) throw noSlo(id);
         requireMadeHere(stored);
         await removeSlo(tx, stored, actor);
       });
       return reply.status(204).send(null);
     },
   );
-}
-
-async function requireSlo(db: Queryable, id: string): Promise<StoredSlo> {
-  const stored = await selectSlo(db, id);
-  if (stored === null) throw noSlo(id);
-  return stored;
 }
 
 /** The next apply would undo a change to an SLO from a file. */
@@ -227,7 +201,6 @@ function requireMadeHere(stored: StoredSlo | null): void {
 }
 
 function noSlo(id: string): TrustMonitorError {
-  return new TrustMonitorError('not_found', `there is no objective ${id}`, {
-    hint: "A monitor's own objective is monitor:ID; it is written with the monitor.",
-  });
+  const hint = "A monitor's own objective is monitor:ID; it is written with the monitor.";
+  return notFound(`objective ${id}`, hint);
 }

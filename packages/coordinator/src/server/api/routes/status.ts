@@ -1,17 +1,16 @@
 /** The whole network in one answer. */
 import { StatusResource, formatTimestamp } from '@trustmonitor/protocol';
-import type { FastifyInstance } from 'fastify';
 import { countFlapping } from '../../../alerts/alerts-table.ts';
 import { countInMaintenance } from '../../../maintenance/running.ts';
 import { countOpenIncidents } from '../../../store/incidents.ts';
 import { selectDrains } from '../../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../../fleet/quarantine/quarantine-table.ts';
 import { countByVerdict } from '../../../store/monitors.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { healthOf } from './health.ts';
 import { agentsOf, regionsOf } from './network.ts';
 
-export function statusRoutes(app: FastifyInstance, context: ApiContext): void {
+export function statusRoutes(app: Router, context: ApiContext): void {
   app.get(
     '/v1/status',
     {
@@ -30,7 +29,7 @@ async function statusOf(context: ApiContext): Promise<StatusResource> {
   const { database, keyRings, clock } = context;
   const quarantine = await selectQuarantine(database);
   const drains = await selectDrains(database);
-  const standing = { trust: new Map(), quarantine, drains, locations: new Map() };
+  const standing = { trust: new Map(), quarantine, drains };
   const agents = agentsOf(context, standing);
   const regions = regionsOf(context, standing);
   const { ring } = keyRings;

@@ -12,29 +12,16 @@ export interface StoredSystem {
 }
 
 export async function selectSystem(db: Queryable): Promise<StoredSystem> {
-  const { rows } = await db.query<{
-    version: string;
-    bytes: string;
-    now_ms: string;
-    replicas: StoredSystem['replicas'];
-    given_up: string;
-  }>(
+  const { rows } = await db.query<StoredSystem>(
     `select current_setting('server_version') as version,
-            pg_database_size(current_database()) as bytes,
-            (extract(epoch from clock_timestamp()) * 1000)::bigint as now_ms,
+            pg_database_size(current_database())::float8 as bytes,
+            round(extract(epoch from clock_timestamp()) * 1000)::float8 as "nowMs",
             (select coalesce(json_agg(one order by name), '[]') from (
                select name, broker <> 'away' as connected,
                       (select count(*) from shard
                         where owner = coordinator.id and shard.expires_at > clock_timestamp()) as shards
                  from coordinator where expires_at > clock_timestamp()) as one) as replicas,
-            (select count(*) from outbox where given_up_at > now() - interval '1 day') as given_up`,
+            (select count(*)::int from outbox where given_up_at > now() - interval '1 day') as "givenUp"`,
   );
-  const [row] = rows;
-  return {
-    version: row?.version ?? '',
-    bytes: Number(row?.bytes),
-    nowMs: Number(row?.now_ms),
-    replicas: row?.replicas ?? [],
-    givenUp: Number(row?.given_up),
-  };
+  return rows[0] as StoredSystem;
 }

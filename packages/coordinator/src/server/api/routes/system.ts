@@ -1,19 +1,18 @@
 /** System status, for `trustmonitor doctor` and operators. */
 import { logsRules } from '@trustmonitor/evidence';
 import { SystemResource, formatTimestamp } from '@trustmonitor/protocol';
-import type { FastifyInstance } from 'fastify';
 import { within } from '@trustmonitor/timeouts';
 import { selectGauges } from '../../../metrics/gauges-table.ts';
 import { selectNewestCheckpoint } from '../../../store/log.ts';
 import { selectSystem } from './system-table.ts';
 import { COORDINATOR_VERSION } from '../../../runtime/version.ts';
-import type { ApiContext } from '../context.ts';
+import type { ApiContext, Router } from '../context.ts';
 import { healthOf } from './health.ts';
 
 /** A slower component counts as unavailable. */
 const ANSWER_LIMIT_MS = 2_000;
 
-export function systemRoutes(app: FastifyInstance, context: ApiContext): void {
+export function systemRoutes(app: Router, context: ApiContext): void {
   const startedAt = formatTimestamp(context.clock());
   app.get(
     '/v1/system',
@@ -37,6 +36,7 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
     bus.connected ? inTime(timed(() => bus.flush())) : null,
     inTime(storedOf(context)),
   ]);
+  const { kid, endsAt, missing } = context.reportKey.state();
   return {
     network: ring.network,
     at: formatTimestamp(clock()),
@@ -54,7 +54,7 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
       root: { threshold: ring.root.threshold, keys: ring.root.keys.length },
       delegationExpiresAt: ring.delegation?.expires ?? null,
       logsRules: logsRules(context.keyRings.ring),
-      reportKey: reportKeyOf(context),
+      reportKey: { kid, endsAt, missing: [...missing] },
     },
     endings: context.endings.known.map(({ name, endsAtMs }) => ({
       name,
@@ -62,11 +62,6 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
     })),
     stored,
   };
-}
-
-function reportKeyOf({ reportKey }: ApiContext) {
-  const { kid, endsAt, missing } = reportKey.state();
-  return { kid, endsAt, missing: [...missing] };
 }
 
 type Stored = NonNullable<SystemResource['stored']>;

@@ -13,7 +13,7 @@ import {
   type Scope,
 } from '@trustmonitor/protocol';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
-import type { Database, Queryable } from '../../../store/database.ts';
+import type { Queryable } from '../../../store/database.ts';
 import {
   countLastingAdmins,
   insertToken,
@@ -24,8 +24,9 @@ import {
 } from '../access/tokens-table.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { digestOfState } from '../../../runtime/state-digest.ts';
-import { NO_CONTENT, UUID7_CURSOR, pageById } from '../page.ts';
+import { NO_CONTENT, paginate, BY_UUID } from '../page.ts';
 import { hashToken, newToken } from '../../../runtime/token.ts';
+import { found, invalidInput } from '../../errors.ts';
 
 const tags = ['tokens'];
 const Path = Strict({ id: Uuid7 });
@@ -47,11 +48,8 @@ export function tokenRoutes(app: Router, context: ApiContext): void {
       },
     },
     ({ query }) =>
-      pageById(
-        query,
-        UUID7_CURSOR,
-        (before, limit) => selectTokenPage(database, before, limit),
-        (row) => showToken(row, clock()),
+      paginate(query, BY_UUID, async (before, limit) =>
+        (await selectTokenPage(database, before, limit)).map((row) => showToken(row, clock())),
       ),
   );
 
@@ -96,16 +94,14 @@ export function tokenRoutes(app: Router, context: ApiContext): void {
       },
     },
     async ({ params, actor, token }, reply) => {
-      await revoke(database, params.id, token?.scopes ?? [], actor);
+      await database.transaction((tx) => revoke(tx, params.id, token?.scopes ?? [], actor));
       return reply.status(204).send(null);
     },
   );
 }
 
 async function requireToken(db: Queryable, id: Uuid7): Promise<ListedToken> {
-  const stored = await selectToken(db, id);
-  if (stored === null) throw new TrustMonitorError('not_found', `there is no token ${id}`);
-  return stored;
+  return found(await selectToken(db, id), `token ${id}`);
 }
 
 /** A token cannot grant or revoke scopes that it lacks. */
@@ -120,16 +116,14 @@ function requireHeld(scopes: readonly string[], held: readonly string[]): void {
 
 async function storeToken(
   { database, clock }: ApiContext,
-  { name, scopes, expiresAt }: TokenInput,
+  { name, scopes, expiresAt = null }: TokenInput,
   made: string,
   actor: Actor,
 ): Promise<ListedToken> {
-  const expiresAtMs = (expiresAt ?? null) === null ? null : parseTimestamp(expiresAt ?? '');
+  const expiresAtMs = expiresAt === null ? null : parseTimestamp(expiresAt);
   // Written so that an impossible date (NaN) is refused too.
   if (expiresAtMs !== null && !(expiresAtMs > clock())) {
-    throw new TrustMonitorError('input.invalid', '/expiresAt is not a time in the future', {
-      where: '/expiresAt',
-    });
+    throw invalidInput('/expiresAt', '/expiresAt is not a time in the future');
   }
   return database.transaction(async (tx) => {
     const expires = expiresAtMs === null ? null : new Date(expiresAtMs);
@@ -137,32 +131,20 @@ async function storeToken(
     const id = await insertToken(tx, row);
     const stored = id && (await selectToken(tx, id));
     if (!stored) throw new TrustMonitorError('internal', 'a new token was not stored');
-    const after = digestOfState({ name, scopes, expiresAt: expiresAt ?? null });
-    await insertAudit(tx, {
-      actor,
-      action: 'token.created',
-      subject: stored.id,
-      detail: { name, scopes },
-      after,
-    });
+    const after = digestOfState({ name, scopes, expiresAt });
+    const detail = { name, scopes };
+    await insertAudit(tx, { actor, action: 'token.created', subject: stored.id, detail, after });
     return stored;
   });
 }
 
-async function revoke(
-  database: Database,
-  id: Uuid7,
-  held: readonly string[],
-  actor: Actor,
-): Promise<void> {
-  await database.transaction(async (tx) => {
-    const stored = await requireToken(tx, id);
-    requireHeld(stored.scopes.filter(isScope), held);
-    await requireAnotherAdmin(tx, stored);
-    if (!(await revokeToken(tx, id))) return;
-    const detail = { name: stored.name };
-    await insertAudit(tx, { actor, action: 'token.revoked', subject: id, detail });
-  });
+async function revoke(tx: Queryable, id: Uuid7, held: readonly string[], actor: Actor) {
+  const stored = await requireToken(tx, id);
+  requireHeld(stored.scopes.filter(isScope), held);
+  await requireAnotherAdmin(tx, stored);
+  if (!(await revokeToken(tx, id))) return;
+  const detail = { name: stored.name };
+  await insertAudit(tx, { actor, action: 'token.revoked', subject: id, detail });
 }
 
 function isScope(scope: string): boolean {

@@ -5,7 +5,6 @@ import {
   ServiceName,
   Strict,
   TrafficBanResource,
-  TrustMonitorError,
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
@@ -17,7 +16,8 @@ import {
   selectTrafficBanPage,
 } from '../../../traffic/bans/bans-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, UUID7_CURSOR, pageById } from '../page.ts';
+import { NO_CONTENT, paginate, BY_UUID } from '../page.ts';
+import { found } from '../../errors.ts';
 
 const tags = ['traffic'];
 const Path = Strict({ id: Uuid7 });
@@ -43,11 +43,8 @@ export function trafficBanRoutes(app: Router, { database }: ApiContext): void {
     },
     async ({ query }) => {
       const { service = null, state = null } = query;
-      return pageById(
-        query,
-        UUID7_CURSOR,
-        (before, limit) => selectTrafficBanPage(database, { service, state, before }, limit),
-        (ban) => ban,
+      return paginate(query, BY_UUID, (before, limit) =>
+        selectTrafficBanPage(database, { service, state, before }, limit),
       );
     },
   );
@@ -89,7 +86,5 @@ export function trafficBanRoutes(app: Router, { database }: ApiContext): void {
 }
 
 async function requireBan(db: Queryable, id: Uuid7): Promise<TrafficBanResource> {
-  const ban = await selectTrafficBan(db, id);
-  if (ban === null) throw new TrustMonitorError('not_found', `there is no ban ${id}`);
-  return ban;
+  return found(await selectTrafficBan(db, id), `ban ${id}`);
 }

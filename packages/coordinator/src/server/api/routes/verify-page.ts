@@ -1,20 +1,10 @@
 /** The browser verifier: one page, which trusts this server no more than any other. */
 import { readVerifyPage } from '@trustmonitor/evidence/node';
-import type { FastifyInstance } from 'fastify';
+import { PUBLIC_PAGE, sendStandalonePage } from '../browser.ts';
+import type { Router } from '../context.ts';
 
-export function verifyPageRoutes(app: FastifyInstance): void {
-  app.get(
-    '/verify',
-    // An HTML page, left out of the OpenAPI document.
-    { config: { scope: 'public' }, schema: { hide: true } },
-    async (_request, reply) =>
-      reply
-        .type('text/html; charset=utf-8')
-        // The page declares its own script policy, which then also applies to a saved copy.
-        .header('content-security-policy', "frame-ancestors 'none'")
-        .header('x-content-type-options', 'nosniff')
-        .header('referrer-policy', 'no-referrer')
-        .header('cache-control', 'no-cache')
-        .send(Buffer.from(await readVerifyPage())),
+export function verifyPageRoutes(app: Router): void {
+  app.get('/verify', PUBLIC_PAGE, async (_request, reply) =>
+    sendStandalonePage(reply, await readVerifyPage()),
   );
 }

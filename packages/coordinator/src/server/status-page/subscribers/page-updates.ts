@@ -24,7 +24,7 @@ import {
   selectSubscribers,
   type Subscriber,
 } from './subscribers-table.ts';
-import { newsOf, updateLetter } from './texts.ts';
+import { newsOf, updateLetter, type IncidentNews } from './texts.ts';
 
 const EVERY_MS = 15_000;
 /** A slow webhook holds up one of these lanes only. */
@@ -82,14 +82,12 @@ export class PageUpdates implements Duty {
     const untilMs = clock() - settleMs;
     const since = new Date(Math.min(...subscribers.map(({ sentUntil }) => sentUntil.getTime())));
     const incidents = await this.#incidentsOf(page, since);
-    const waiting = subscribers.filter(
-      ({ kind, sentUntil }) =>
-        kindsOf(page).includes(kind) && newsOf(incidents, sentUntil.getTime(), untilMs).length > 0,
-    );
-    const queue = waiting.values();
+    const queue = subscribers.filter(({ kind }) => kindsOf(page).includes(kind)).values();
     const lane = async (): Promise<void> => {
       for (const subscriber of queue) {
-        if (!this.#isStopping) await this.#notify(subscriber, { page, incidents, untilMs });
+        if (this.#isStopping) return;
+        const news = newsOf(incidents, subscriber.sentUntil.getTime(), untilMs);
+        if (news.length > 0) await this.#notify(subscriber, page, news, untilMs);
       }
     };
     await Promise.all(Array.from({ length: LANES }, lane));
@@ -105,12 +103,12 @@ export class PageUpdates implements Duty {
     return view.incidents.filter((one) => !isHiddenBlip(page, one));
   }
 
-  async #notify(subscriber: Subscriber, { page, incidents, untilMs }: News): Promise<void> {
+  async #notify(subscriber: Subscriber, page: StatusPage, news: IncidentNews[], untilMs: number) {
     const { database, publicUrl, log } = this.#parts;
-    const { secret, sentUntil } = subscriber;
+    const { secret } = subscriber;
     try {
-      for (const news of newsOf(incidents, sentUntil.getTime(), untilMs)) {
-        await deliver(updateLetter(page, news, publicUrl, secret), subscriber, page, this.#parts);
+      for (const one of news) {
+        await deliver(updateLetter(page, one, publicUrl, secret), subscriber, page, this.#parts);
       }
       await markSent(database, secret, new Date(untilMs));
     } catch (error) {
@@ -118,10 +116,4 @@ export class PageUpdates implements Duty {
       await markUnreachable(database, secret);
     }
   }
-}
-
-interface News {
-  readonly page: StatusPage;
-  readonly incidents: readonly IncidentView[];
-  readonly untilMs: number;
 }

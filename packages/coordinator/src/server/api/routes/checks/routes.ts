@@ -1,12 +1,5 @@
 /** `POST /v1/checks`: runs a check once and streams its progress. */
-import {
-  CheckEvent,
-  CheckInput,
-  ONE_OFF,
-  TrustMonitorError,
-  makeUuid7,
-  targetOf,
-} from '@trustmonitor/protocol';
+import { CheckEvent, CheckInput, ONE_OFF, makeUuid7, targetOf } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { randomBytes } from 'node:crypto';
 import { openSecrets } from '../../../../monitors/monitor-secrets.ts';
@@ -19,13 +12,13 @@ import { asReleased } from '../../released.ts';
 import { beyond, type ApiLimits } from '../../limits.ts';
 import { requireMonitor } from '../show-monitor.ts';
 import { OutStream, sseEvent } from '../../stream.ts';
-import { CheckRun, type OneOffCheck } from './run.ts';
+import { CheckRun, brokerUnreachable, type OneOffCheck } from './run.ts';
 
 const SSE = 'text/event-stream';
 const NDJSON = 'application/x-ndjson';
 
 export function checkRoutes(app: Router, context: ApiContext): void {
-  const running = new Running(context.settings.apiLimits);
+  const running = new Set<{ token: string }>();
 
   app.post(
     '/v1/checks',
@@ -51,8 +44,8 @@ export function checkRoutes(app: Router, context: ApiContext): void {
     async (request, reply) => {
       const { body, actor, token, headers } = request;
       const check = await prepare(body, request, context);
-      requireBroker(context);
-      const leave = running.enter(token?.id ?? '');
+      if (!context.bus.connected) throw brokerUnreachable();
+      const leave = takeSlot(running, token?.id ?? '', context.settings.apiLimits);
       const stream = new OutStream();
       const abort = new AbortController();
       stream.onClose(() => abort.abort());
@@ -120,37 +113,12 @@ async function prepare(
   return { ...prepared, secrets, id: makeUuid7(clock(), randomBytes(10)), members, asked };
 }
 
-function requireBroker({ bus }: ApiContext): void {
-  if (bus.connected) return;
-  throw new TrustMonitorError(
-    'nats.unavailable',
-    'the broker is unreachable: no agent can run the check',
-  );
-}
-
-class Running {
-  readonly #limits: ApiLimits;
-  readonly #byToken = new Map<string, number>();
-  #total = 0;
-
-  constructor(limits: ApiLimits) {
-    this.#limits = limits;
-  }
-
-  /** Returns a function that frees the slot. Throws `rate.limited`. */
-  enter(token: string): () => void {
-    const mine = this.#byToken.get(token) ?? 0;
-    const limits = this.#limits;
-    if (mine >= limits['checks-per-token'])
-      throw beyond('checks-per-token', limits, 'rate.limited');
-    if (this.#total >= limits.checks) throw beyond('checks', limits, 'rate.limited');
-    this.#byToken.set(token, mine + 1);
-    this.#total += 1;
-    return () => {
-      this.#total -= 1;
-      const left = (this.#byToken.get(token) ?? 1) - 1;
-      if (left === 0) this.#byToken.delete(token);
-      else this.#byToken.set(token, left);
-    };
-  }
+/** Takes a slot and returns a function that frees it. Throws `rate.limited`. */
+function takeSlot(running: Set<{ token: string }>, token: string, limits: ApiLimits): () => void {
+  const own = [...running].filter((slot) => slot.token === token).length;
+  if (own >= limits['checks-per-token']) throw beyond('checks-per-token', limits, 'rate.limited');
+  if (running.size >= limits.checks) throw beyond('checks', limits, 'rate.limited');
+  const slot = { token };
+  running.add(slot);
+  return () => running.delete(slot);
 }

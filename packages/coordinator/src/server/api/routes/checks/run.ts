@@ -3,7 +3,7 @@
  * bus here, whichever coordinator owns their shard and stores them, and the quorum is counted over
  * the full membership: a region that says nothing abstains.
  */
-import { onBatch, sendJob, type Bus } from '@trustmonitor/bus';
+import { onBatch, sendJob } from '@trustmonitor/bus';
 import {
   checkDigest,
   isFresh,
@@ -27,21 +27,20 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { decideRound, type CountedVote } from '@trustmonitor/quorum';
-import type { Clock } from '../../../../runtime/clock.ts';
 import { takeIn } from '../../../../loop/intake.ts';
-import type { AgentRoster } from '../../../../fleet/agents.ts';
-import type { KeyRings } from '../../../../fleet/keyrings.ts';
 import type { PreparedMonitor } from '../../../../monitors/monitor-secrets.ts';
+import type { ApiContext } from '../../context.ts';
 
 /** How long a finished job may take to come back, as in rounds. */
 const SETTLE_MS = 1_000;
 
-export interface CheckParts {
-  readonly bus: Bus;
-  readonly roster: Pick<AgentRoster, 'recipientOf'>;
-  readonly keyRings: KeyRings;
-  readonly clock: Clock;
-}
+type CheckParts = Pick<ApiContext, 'bus' | 'roster' | 'keyRings' | 'clock'>;
+
+export const brokerUnreachable = () =>
+  new TrustMonitorError(
+    'nats.unavailable',
+    'the broker is unreachable: no agent can run the check',
+  );
 
 export interface OneOffCheck extends PreparedMonitor {
   readonly id: Uuid7;
@@ -72,16 +71,17 @@ export class CheckRun {
 
   /** Resolves when every region has voted, time is over, or `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
+    const { bus, roster } = this.#parts;
     const { timeoutMs } = this.#check.definition.check;
-    const results = onBatch(this.#parts.bus, this.#shard, (agent, message) =>
-      this.#receive(agent, message),
-    );
+    const results = onBatch(bus, this.#shard, (agent, message) => this.#receive(agent, message));
     const timer = setTimeout(() => this.#done(), timeoutMs + SETTLE_MS);
     try {
       this.#emit(this.#started());
       const finished = new Promise<void>((resolve) => (this.#done = resolve));
       signal.addEventListener('abort', () => this.#done());
-      for (const job of this.#jobs()) this.#send(job);
+      for (const job of this.#jobs()) {
+        if (!sendJob(bus, job, roster.recipientOf(job))) throw brokerUnreachable();
+      }
       if (!signal.aborted && !this.#isComplete) await finished;
       this.#close();
     } finally {
@@ -128,14 +128,6 @@ export class CheckRun {
       secrets,
       resultFormat: RESULT_FORMAT,
     }));
-  }
-
-  #send(job: Job): void {
-    if (sendJob(this.#parts.bus, job, this.#parts.roster.recipientOf(job))) return;
-    throw new TrustMonitorError(
-      'nats.unavailable',
-      'the broker is unreachable: no agent can run the check',
-    );
   }
 
   #receive(agent: string, message: Uint8Array): void {

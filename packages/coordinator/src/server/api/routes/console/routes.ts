@@ -1,7 +1,10 @@
 /** The web console at `/`. Its files are public; the API protects the data. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyReply } from 'fastify';
 import { ConsoleSite, type SiteFile } from './site.ts';
+import { found } from '../../../errors.ts';
+import { PUBLIC_PAGE, secured } from '../../browser.ts';
+import type { Router } from '../../context.ts';
 
 /** Where `packages/console` is built to: it is served if it is there, and nothing here imports it. */
 const BUILT = new URL('../../../../../../console/dist/', import.meta.url);
@@ -34,13 +37,18 @@ const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; manifest-src 'self'; " +
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
-export function consoleRoutes(app: FastifyInstance): void {
+export function consoleRoutes(app: Router): void {
   const site = new ConsoleSite(BUILT);
-  const options = { config: { scope: 'public' as const }, schema: { hide: true } };
+  const sendPage = async (reply: FastifyReply, name: string): Promise<FastifyReply> => {
+    const file = await site.page(name);
+    if (file !== null) return send(reply, file, 'no-cache');
+    throw new TrustMonitorError('not_found', 'the console has not been built', {
+      hint: 'Build it with `npm run build`. The API is described at /docs.',
+    });
+  };
 
   for (const path of CONSOLE_PATHS) {
-    app.get(path, options, async (request, reply) => {
-      const { headers, url } = request;
+    app.get(path, PUBLIC_PAGE, async ({ headers, url }, reply) => {
       // A program that follows a link of a message with its token wants what the page shows.
       const resource = path.endsWith('/*') ? `/v1${url}` : LINKED[path];
       // Proxies in front of the console may send their own credentials.
@@ -50,48 +58,26 @@ export function consoleRoutes(app: FastifyInstance): void {
       // People see what is unusual on the monitor's page.
       const monitor = /^(\/monitors\/[\w-]+)\/baseline(?:$|\?)/.exec(url)?.[1];
       if (monitor !== undefined) return reply.redirect(monitor, 307);
-      const index = await site.page('index.html');
-      if (index === null) {
-        throw new TrustMonitorError('not_found', 'the console has not been built', {
-          hint: 'Build it with `npm run build`. The API is described at /docs.',
-        });
-      }
-      return send(request, reply.header('cache-control', 'no-cache'), index);
+      return sendPage(reply, 'index.html');
     });
   }
 
   for (const name of ['push-worker.js', 'event-worker.js', 'manifest.webmanifest']) {
-    app.get(`/${name}`, options, async (request, reply) => {
-      const file = await site.page(name);
-      if (file === null) throw new TrustMonitorError('not_found', 'the console has not been built');
-      return send(request, reply.header('cache-control', 'no-cache'), file);
-    });
+    app.get(`/${name}`, PUBLIC_PAGE, (_request, reply) => sendPage(reply, name));
   }
 
-  app.get<{ Params: { name: string } }>('/assets/:name', options, async (request, reply) => {
-    const asset = await site.asset(request.params.name);
-    if (asset === null) {
-      throw new TrustMonitorError('not_found', 'there is no such part of the console', {
-        hint: 'The console may have been upgraded: reload the page.',
-      });
-    }
-    return send(
-      request,
-      reply.header('cache-control', 'public, max-age=31536000, immutable'),
-      asset,
-    );
+  app.get<{ Params: { name: string } }>('/assets/:name', PUBLIC_PAGE, async ({ params }, reply) => {
+    const hint = 'The console may have been upgraded: reload the page.';
+    const asset = found(await site.asset(params.name), 'such part of the console', hint);
+    return send(reply, asset, 'public, max-age=31536000, immutable');
   });
 }
 
-function send(
-  { headers }: FastifyRequest,
-  reply: FastifyReply,
-  { type, bytes, gzipped, etag }: SiteFile,
-): FastifyReply {
-  reply
-    .header('content-security-policy', POLICY)
-    .header('x-content-type-options', 'nosniff')
-    .header('referrer-policy', 'no-referrer')
+function send(reply: FastifyReply, file: SiteFile, cacheControl: string): FastifyReply {
+  const { type, bytes, gzipped, etag } = file;
+  const { headers } = reply.request;
+  secured(reply, POLICY)
+    .header('cache-control', cacheControl)
     .header('cross-origin-opener-policy', 'same-origin')
     .header('vary', 'accept-encoding')
     .header('etag', etag);

@@ -25,14 +25,9 @@ export interface SiteFile {
   readonly etag: string;
 }
 
-interface Versioned {
-  readonly version: string;
-  readonly file: Promise<SiteFile | null>;
-}
-
 export class ConsoleSite {
   readonly #folder: URL;
-  readonly #pages = new Map<string, Versioned>();
+  readonly #pages = new Map<string, { version: string; file: Promise<SiteFile | null> }>();
   readonly #assets = new Map<string, Promise<SiteFile | null>>();
 
   /** `folder` ends with a slash. It may be missing: in a checkout without its console. */

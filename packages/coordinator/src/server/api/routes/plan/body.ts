@@ -4,11 +4,12 @@
  * the rounds of this process.
  */
 import { TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 import { beyond, type ApiLimits } from '../../limits.ts';
+import type { Router } from '../../context.ts';
 
-export function readPlans(app: FastifyInstance, limits: ApiLimits): void {
+export function readPlans(app: Router, limits: ApiLimits): void {
   app.addContentTypeParser(
     'application/x-ndjson',
     (_request: FastifyRequest, payload: IncomingMessage) => planOf(payload, limits),
@@ -21,17 +22,13 @@ async function planOf(payload: AsyncIterable<Buffer>, limits: ApiLimits): Promis
   for await (const { text, number } of linesOf(payload, limits)) {
     const value = parsed(text, number);
     if (plan === null) plan = value;
-    else if (monitors.push(value) > limits['apply-monitors']) throw tooMany(limits);
+    else monitors.push(value);
+    requireCount('monitors', monitors.length, limits);
   }
   return { ...plan, monitors };
 }
 
-interface Line {
-  readonly text: string;
-  readonly number: number;
-}
-
-async function* linesOf(payload: AsyncIterable<Buffer>, limits: ApiLimits): AsyncGenerator<Line> {
+async function* linesOf(payload: AsyncIterable<Buffer>, limits: ApiLimits) {
   const decoder = new TextDecoder();
   let [bytes, number, rest] = [0, 0, ''];
   for await (const chunk of payload) {
@@ -63,15 +60,14 @@ function parsed(text: string, number: number): object {
   throw new TrustMonitorError('input.malformed', `line ${number} is not a JSON object`);
 }
 
-const tooMany = (limits: ApiLimits) =>
-  beyond('apply-monitors', limits, 'input.too_large', '/monitors');
+const LISTS = ['monitors', 'channels', 'slos', 'maintenance'] as const;
+
+function requireCount(list: (typeof LISTS)[number], count: number, limits: ApiLimits): void {
+  const limit = `apply-${list}` as const;
+  if (count > limits[limit]) throw beyond(limit, limits, 'input.too_large', `/${list}`);
+}
 
 /** Throws `input.too_large` and names the limit. */
 export function requireWithin(plan: Partial<PlanInput>, limits: ApiLimits): void {
-  const { monitors = [], channels = [], slos = [], maintenance = [] } = plan;
-  if (monitors.length > limits['apply-monitors']) throw tooMany(limits);
-  for (const [name, list] of Object.entries({ channels, slos, maintenance })) {
-    const limit = `apply-${name}` as const as 'apply-channels' | 'apply-slos' | 'apply-maintenance';
-    if (list.length > limits[limit]) throw beyond(limit, limits, 'input.too_large', `/${name}`);
-  }
+  for (const list of LISTS) requireCount(list, plan[list]?.length ?? 0, limits);
 }

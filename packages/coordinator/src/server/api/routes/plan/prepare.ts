@@ -26,6 +26,7 @@ import type { Queryable } from '../../../../store/database.ts';
 import type { ApiContext } from '../../context.ts';
 import { requireNamedChannels } from '../routing.ts';
 import { requireWithin } from './body.ts';
+import { invalidInput } from '../../../errors.ts';
 
 /** Windows of maintenance, each complete. Throws `input.invalid` with the fields of all of them. */
 export function prepareWindows(
@@ -34,16 +35,10 @@ export function prepareWindows(
 ): MaintenanceWindow[] {
   const faults: FieldError[] = [];
   const ids = new Set<string>();
-  const windows = inputs.flatMap((input, i) => {
-    try {
-      if (ids.has(input.id)) throw exists(input.id, '/id', null);
-      ids.add(input.id);
-      return [prepareWindow(input, nowMs)];
-    } catch (error) {
-      if (!isTrustMonitorError(error)) throw error;
-      faults.push(...faultsOf(error, `/maintenance/${i}`));
-      return [];
-    }
+  const windows = prepareEach(inputs, '/maintenance', faults, (input) => {
+    if (ids.has(input.id)) throw exists(input.id, '/id', null);
+    ids.add(input.id);
+    return prepareWindow(input, nowMs);
   });
   const [first] = faults;
   if (first === undefined) return windows;
@@ -65,21 +60,15 @@ export async function preparePlan(
   const faults: FieldError[] = await faultsOfChannels(body.channels ?? [], context);
   const monitorIds = new Set<string>();
   const monitors: PreparedMonitor[] = [];
+  const prepareOne = (input: PlanInput['monitors'][number]): PreparedMonitor => {
+    const monitor = prepareMonitor(input, body.defaults ?? {}, context.keyRings.members);
+    requireChannels(monitor, channels);
+    requireNewId(monitor.definition, monitorIds, 'monitors');
+    return monitor;
+  };
   let checked = 0;
   for (const part of partsOf(body.monitors)) {
-    const prepared = prepareEach(
-      part,
-      '/monitors',
-      faults,
-      (input) => {
-        const monitor = prepareMonitor(input, body.defaults ?? {}, context.keyRings.members);
-        requireChannels(monitor, channels);
-        requireNewId(monitor.definition, monitorIds, 'monitors');
-        return monitor;
-      },
-      checked,
-    );
-    monitors.push(...prepared);
+    monitors.push(...prepareEach(part, '/monitors', faults, prepareOne, checked));
     checked += part.length;
     onChecked(checked);
     // Yield, so that rounds keep running.
@@ -92,11 +81,12 @@ export async function preparePlan(
     requireNewId(slo, sloIds, 'objectives');
     return slo;
   });
-  faults.push(
-    ...faultsOfRouting(body, channels),
-    ...(await faultsOfDependencies(monitors, body, context.database)),
-    ...(await faultsOfSecrets(monitors, body, context.database)),
-  );
+  faults.push(...faultsOfRouting(body, channels));
+  // These checks need every monitor, at its position in the plan.
+  if (monitors.length === body.monitors.length) {
+    faults.push(...(await faultsOfDependencies(monitors, body, context.database)));
+    faults.push(...(await faultsOfSecrets(monitors, context.database)));
+  }
   const [first] = faults;
   if (first !== undefined) {
     throw new TrustMonitorError('input.invalid', first.detail, { fields: faults });
@@ -161,13 +151,12 @@ async function faultsOfDependencies(
   plan: PlanInput,
   db: Queryable,
 ): Promise<FieldError[]> {
-  // One that is at fault itself has no place among the others.
-  if (prepared.length < plan.monitors.length) return [];
   const written = prepared.map(({ definition }) => definition);
-  const removed = await prunedBy(db, plan, written);
+  const ids = written.map(({ id }) => id);
+  const removed = plan.prune === true ? await selectOwnedBeside(db, ownerOf(plan), ids) : [];
   const faults = await faultyDependencies(db, { written, removed });
   return faults.map(({ monitor, pointer, detail }) => ({
-    pointer: `/monitors/${written.findIndex(({ id }) => id === monitor)}${pointer}`,
+    pointer: `/monitors/${ids.indexOf(monitor)}${pointer}`,
     detail,
   }));
 }
@@ -175,41 +164,23 @@ async function faultsOfDependencies(
 /** Looked for here for their pointers, and again when they are written. */
 async function faultsOfSecrets(
   prepared: readonly PreparedMonitor[],
-  plan: PlanInput,
   db: Queryable,
 ): Promise<FieldError[]> {
-  if (prepared.length < plan.monitors.length) return [];
   const faults: FieldError[] = [];
   let first = 0;
   for (const part of partsOf(prepared)) {
     const stored = await storedOf(db, part);
-    const check = (monitor: PreparedMonitor): PreparedMonitor => {
+    const check = (monitor: PreparedMonitor) =>
       requireKept(monitor, stored.get(monitor.definition.id) ?? null);
-      return monitor;
-    };
     prepareEach(part, '/monitors', faults, check, first);
     first += part.length;
   }
   return faults;
 }
 
-/** Ids of what applying the plan would delete. */
-async function prunedBy(
-  db: Queryable,
-  plan: PlanInput,
-  written: readonly { readonly id: string }[],
-): Promise<string[]> {
-  if (plan.prune !== true) return [];
-  const ids = written.map(({ id }) => id);
-  return selectOwnedBeside(db, ownerOf(plan), ids);
-}
-
 function requireNewId({ id }: { readonly id: string }, before: Set<string>, what: string): void {
-  if (!before.has(id)) {
-    before.add(id);
-    return;
-  }
-  throw new TrustMonitorError('input.invalid', `two ${what} have the id ${id}`, { where: '/id' });
+  if (before.has(id)) throw invalidInput('/id', `two ${what} have the id ${id}`);
+  before.add(id);
 }
 
 export function faultsOf(error: TrustMonitorError, prefix: string): FieldError[] {

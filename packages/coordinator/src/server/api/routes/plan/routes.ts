@@ -8,12 +8,11 @@ import {
   covers,
   isTrustMonitorError,
   type ChannelInput,
-  type Slo,
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { writeChannel } from '../../../../alerts/channels/channels.ts';
 import { applyWindows, touchesWindows } from '../../../../maintenance/windows.ts';
-import { applyChanges, planChanges, type PreparedPlan } from '../../../../monitors/apply.ts';
+import { applyChanges, planChanges } from '../../../../monitors/apply.ts';
 import { withEarlierIds } from '../../../../monitors/earlier-ids.ts';
 import { requireChannels } from '../../../../monitors/monitors.ts';
 import type { SecretBox } from '../../../../runtime/secret-box.ts';
@@ -126,10 +125,14 @@ async function applyPlan(
   const { changes, ...others } = await changeSigned(context, actor, async (tx, change) => {
     await (body.routing === undefined ? shareLock : lock)(tx, 'telling');
     await applyChannels(tx, body.channels ?? [], secretBox, actor);
-    requireAlertChannels(body, plan, slos ?? [], await selectChannels(tx));
+    // A channel may have been deleted since the plan was prepared; the lock now prevents that.
+    const channels = await selectChannels(tx);
+    if (body.routing !== undefined) requireNamedChannels(body.routing, channels, '/routing');
+    for (const monitor of plan.monitors) requireChannels(monitor, channels);
+    for (const slo of slos ?? []) requireSloChannels(slo, channels);
     if (body.routing !== undefined) await writeRouting(tx, completeRouting(body.routing), actor);
     const changes = await applyChanges(tx, plan, secretBox, change, (done) => {
-      request.permission?.signal.throwIfAborted();
+      request.permission?.throwIfEnded();
       onProgress('written', done);
     });
     if (body.maintenance !== undefined) {
@@ -137,34 +140,14 @@ async function applyPlan(
       if (await touchesWindows(tx, maintenance)) requireScope(request, 'maintenance:write');
       await applyWindows(tx, maintenance, change);
     }
-    const written = slos === null ? {} : { slos: await writeSlos(tx, { ...plan, slos }, actor) };
+    if (slos !== null) await lockSlos(tx);
+    const written = slos === null ? {} : { slos: await applySlos(tx, { ...plan, slos }, actor) };
     await request.permission?.confirm();
     return { changes, ...written };
   });
   const written = changes.filter(({ action }) => action !== 'unchanged');
   context.cycle.monitorsChanged(written.map(({ id }) => id));
   return { owner: plan.owner, changes, ...others };
-}
-
-/** Channels that were there when the plan was prepared may be gone; from here on none can go. */
-function requireAlertChannels(
-  { routing }: PlanInput,
-  { monitors }: PreparedPlan,
-  slos: readonly Slo[],
-  channels: readonly { readonly id: string }[],
-): void {
-  if (routing !== undefined) requireNamedChannels(routing, channels, '/routing');
-  for (const monitor of monitors) requireChannels(monitor, channels);
-  for (const slo of slos) requireSloChannels(slo, channels);
-}
-
-async function writeSlos(
-  tx: Queryable,
-  plan: PreparedPlan & { slos: readonly Slo[] },
-  actor: Actor,
-) {
-  await lockSlos(tx);
-  return applySlos(tx, plan, actor);
 }
 
 /** In id order, so that concurrent applies cannot deadlock. */

@@ -5,7 +5,7 @@ import type { Queryable } from '../../../../store/database.ts';
 import { insertSession } from '../../access/sessions-table.ts';
 import type { StoredToken } from '../../access/tokens-table.ts';
 import type { ApiContext } from '../../context.ts';
-import { addressOf } from '../../defence/caller.ts';
+import { actorOf } from '../../defence/caller.ts';
 import { hashToken, newSecret } from '../../../../runtime/token.ts';
 import { isOverHttps, sessionCookie } from './cookie.ts';
 
@@ -27,21 +27,17 @@ export async function beginSession(
   const id = newSecret();
   const days = SESSION_DAYS;
   const endsAt = await insertSession(tx, { hash: hashToken(id), token: token.id, days });
-  await insertAudit(tx, {
-    actor: { name: token.name, address: addressOf(request), requestId: request.id },
-    action: 'session.begun',
-    subject: token.id,
-    detail: how,
-  });
+  const actor = actorOf(request, token.name);
+  await insertAudit(tx, { actor, action: 'session.begun', subject: token.id, detail: how });
   return { id, endsAt };
 }
 
 export function setSession(
   reply: FastifyReply,
   { id, endsAt }: BegunSession,
-  request: FastifyRequest,
   { settings, clock }: ApiContext,
 ): void {
   const seconds = Math.floor((endsAt.getTime() - clock()) / 1_000);
-  reply.header('set-cookie', sessionCookie(id, seconds, isOverHttps(request, settings.publicUrl)));
+  const isSecure = isOverHttps(reply.request, settings.publicUrl);
+  reply.header('set-cookie', sessionCookie(id, seconds, isSecure));
 }

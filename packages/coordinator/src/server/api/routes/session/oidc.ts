@@ -8,21 +8,21 @@ import {
   isTrustMonitorError,
   type ErrorCode,
 } from '@trustmonitor/protocol';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { PENDING_SECONDS, nextPath, openPending, sealPending } from '../../../oidc/pending.ts';
 import { admit, nameOf } from '../../../oidc/people.ts';
 import { OidcProvider, type Person } from '../../../oidc/provider.ts';
 import type { OidcSettings } from '../../../oidc/settings.ts';
 import { insertAudit } from '../../../../store/audit.ts';
-import type { ApiContext } from '../../context.ts';
-import { addressOf } from '../../defence/caller.ts';
+import type { ApiContext, Router } from '../../context.ts';
+import { actorOf } from '../../defence/caller.ts';
 import { beginSession, setSession, type BegunSession } from './begin.ts';
 import { isOverHttps, pendingCookie, pendingOf } from './cookie.ts';
+import { PUBLIC_PAGE } from '../../browser.ts';
 
 const BEGIN = '/v1/session/oidc';
 /** Registered with the provider, behind `TM_PUBLIC_URL`. */
 const CALLBACK = '/v1/session/oidc/callback';
-const hidden = { config: { scope: 'public' as const }, schema: { hide: true } };
 
 interface Parts {
   readonly context: ApiContext;
@@ -30,7 +30,7 @@ interface Parts {
   readonly provider: OidcProvider;
 }
 
-export function oidcRoutes(app: FastifyInstance, context: ApiContext): void {
+export function oidcRoutes(app: Router, context: ApiContext): void {
   const { settings, clock, log } = context;
   const { oidc, publicUrl } = settings;
   const provider =
@@ -55,10 +55,10 @@ export function oidcRoutes(app: FastifyInstance, context: ApiContext): void {
 
   if (oidc === null || provider === null) return;
   const parts = { context, oidc, provider };
-  app.get<{ Querystring: { next?: unknown } }>(BEGIN, hidden, (request, reply) =>
+  app.get<{ Querystring: { next?: unknown } }>(BEGIN, PUBLIC_PAGE, (request, reply) =>
     onConsole(reply, parts, () => begin(request, reply, parts)),
   );
-  app.get(CALLBACK, hidden, (request, reply) =>
+  app.get(CALLBACK, PUBLIC_PAGE, (request, reply) =>
     onConsole(reply, parts, () => finish(request, reply, parts)),
   );
 }
@@ -111,7 +111,7 @@ async function finish(
   }
   const query = request.url.split('?')[1] ?? '';
   const person = await provider.finish(query, pending);
-  setSession(reply, await signIn(person, request, context, oidc), request, context);
+  setSession(reply, await signIn(person, request, context, oidc), context);
   return settings.publicUrl + pending.next;
 }
 
@@ -129,7 +129,7 @@ async function signIn(
     });
   } catch (error) {
     if (isTrustMonitorError(error, 'oidc.unlisted')) {
-      const actor = { name: nameOf(person), address: addressOf(request), requestId: request.id };
+      const actor = actorOf(request, nameOf(person));
       const entry = { actor, action: 'session.refused', subject: actor.name };
       await insertAudit(database, { ...entry, detail: { by: 'oidc', issuer, subject } });
     }

@@ -9,20 +9,21 @@ import type { FastifyRequest } from 'fastify';
 import { insertAudit, type Actor } from '../../../../store/audit.ts';
 import type { Queryable } from '../../../../store/database.ts';
 import { deleteSession, insertSignInCode, takeSignInCode } from '../../access/sessions-table.ts';
-import { useToken, type StoredToken } from '../../access/tokens-table.ts';
+import type { StoredToken } from '../../access/tokens-table.ts';
 import type { ApiContext, Router } from '../../context.ts';
 import { NO_CONTENT } from '../../page.ts';
-import { hashToken, isWellFormed, newSecret } from '../../../../runtime/token.ts';
-import { beginSession, setSession, type BegunSession } from './begin.ts';
+import { hashToken, newSecret } from '../../../../runtime/token.ts';
+import { beginSession, setSession } from './begin.ts';
 import { isOverHttps, sessionCookie, sessionIdOf } from './cookie.ts';
 import { oidcRoutes } from './oidc.ts';
 import { requireSameOrigin } from './same-origin.ts';
+import { findToken } from '../../access/auth.ts';
 
 const tags = ['session'];
 const CODE_MINUTES = 30;
 
 export function sessionRoutes(app: Router, context: ApiContext): void {
-  const { settings } = context;
+  const { database, settings } = context;
   oidcRoutes(app, context);
 
   app.get(
@@ -52,8 +53,12 @@ export function sessionRoutes(app: Router, context: ApiContext): void {
     },
     async (request, reply) => {
       requireSameOrigin(request);
-      const { token, begun } = await begin(context, request.body, request);
-      setSession(reply.status(201), begun, request, context);
+      const { token, begun } = await database.transaction(async (tx) => {
+        const token = await tokenOf(tx, request.body);
+        const by = 'code' in request.body ? 'code' : 'token';
+        return { token, begun: await beginSession(tx, token, request, { by }) };
+      });
+      setSession(reply.status(201), begun, context);
       return showSession(token, begun.endsAt, settings.network);
     },
   );
@@ -87,8 +92,7 @@ export function sessionRoutes(app: Router, context: ApiContext): void {
           hint: 'Send the token itself.',
         });
       }
-      reply.status(201);
-      return makeCode(context, requireKnown(token), actor);
+      return reply.status(201).send(await makeCode(context, requireKnown(token), actor));
     },
   );
 }
@@ -106,18 +110,6 @@ function showSession(
   return { name, scopes: [...scopes], network, expiresAt: endsAt?.toISOString() ?? null };
 }
 
-async function begin(
-  { database }: ApiContext,
-  given: SessionInput,
-  request: FastifyRequest,
-): Promise<{ token: StoredToken; begun: BegunSession }> {
-  return database.transaction(async (tx) => {
-    const token = await tokenOf(tx, given);
-    const by = 'code' in given ? 'code' : 'token';
-    return { token, begun: await beginSession(tx, token, request, { by }) };
-  });
-}
-
 async function tokenOf(tx: Queryable, given: SessionInput): Promise<StoredToken> {
   if ('code' in given) {
     const token = await takeSignInCode(tx, hashToken(given.code));
@@ -126,8 +118,7 @@ async function tokenOf(tx: Queryable, given: SessionInput): Promise<StoredToken>
       hint: 'Sign in with a token, or make a new link: trustmonitor console.',
     });
   }
-  const text = given.token.trim();
-  const token = isWellFormed(text) ? await useToken(tx, hashToken(text)) : null;
+  const token = await findToken(tx, given.token.trim());
   if (token !== null) return token;
   throw new TrustMonitorError('auth.refused', 'the token is not valid', {
     hint: 'A local stack keeps its own in .trustmonitor/admin.token.',

@@ -1,7 +1,7 @@
 /** Access to a private page: by its password, or by a console session. */
 import { covers } from '@trustmonitor/protocol';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { hashToken, isWellFormed } from '../../../../runtime/token.ts';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { hashToken } from '../../../../runtime/token.ts';
 import { NO_ACCESS, passwordForm } from '../../../status-page/forms.ts';
 import {
   PASS_SECONDS,
@@ -12,10 +12,13 @@ import {
 } from '../../../status-page/passwords.ts';
 import type { StoredPage } from '../../../status-page/status-pages-table.ts';
 import { useSession } from '../../access/sessions-table.ts';
-import { useToken, type StoredToken } from '../../access/tokens-table.ts';
+import type { StoredToken } from '../../access/tokens-table.ts';
 import { isOverHttps, sessionIdOf } from '../session/cookie.ts';
 import type { PageContext } from './context.ts';
-import { VISITED, formOf, homeOf, sendForm, type PagePath } from './visit.ts';
+import { formOf, homeOf, sendForm, type PagePath } from './visit.ts';
+import { PUBLIC_PAGE } from '../../browser.ts';
+import type { Router } from '../../context.ts';
+import { bearerOf, findToken } from '../../access/auth.ts';
 
 /** Only documents of the page itself are returned to. */
 const nextOf = (path: string): string =>
@@ -41,7 +44,7 @@ export async function admit(
   }
   const token = await tokenOf(request, context);
   if (token !== null && covers(token.scopes, 'pages:read')) return true;
-  if (token === null && bearerOf(request) === undefined) {
+  if (token === null && bearerOf(request) === null) {
     // The console signs the visitor in and leads back.
     reply
       .header('cache-control', 'no-store')
@@ -65,26 +68,22 @@ function knowsPassword(
   return isPassword(secretBox, stored, pair.slice(pair.indexOf(':') + 1));
 }
 
-const bearerOf = ({ headers }: FastifyRequest): string | undefined =>
-  /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1];
-
 async function tokenOf(
   request: FastifyRequest,
   { database, settings }: PageContext,
 ): Promise<StoredToken | null> {
   const bearer = bearerOf(request);
-  if (bearer !== undefined)
-    return isWellFormed(bearer) ? useToken(database, hashToken(bearer)) : null;
+  if (bearer !== null) return findToken(database, bearer);
   const id = sessionIdOf(request, isOverHttps(request, settings.publicUrl));
   return id === null ? null : ((await useSession(database, hashToken(id)))?.token ?? null);
 }
 
 export function unlockRoutes(
-  app: FastifyInstance,
+  app: Router,
   { directory, secretBox, clock, settings }: PageContext,
 ): void {
   // As a sign-in, wrong passwords count towards a ban.
-  const options = { ...VISITED, config: { ...VISITED.config, isSignIn: true } };
+  const options = { ...PUBLIC_PAGE, config: { ...PUBLIC_PAGE.config, isSignIn: true } };
   app.post<PagePath>('/status/:id/unlock', options, async (request, reply) => {
     const stored = await directory.get(request.params.id);
     const form = formOf(request);

@@ -23,10 +23,11 @@ import {
   selectStatusPages,
 } from '../../../status-page/status-pages-table.ts';
 import { requireScope } from '../../access/auth.ts';
-import { pageById, NO_CONTENT, SLUG_CURSOR } from '../../page.ts';
-import { PreconditionHeaders, requireUnchanged } from '../../preconditions.ts';
+import { NO_CONTENT, paginate, BY_SLUG } from '../../page.ts';
+import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../preconditions.ts';
 import type { PageContext } from './context.ts';
 import { hostnameOf } from './domains.ts';
+import { requireSameId } from '../../../errors.ts';
 
 const tags = ['status pages'];
 const READ = { scope: 'pages:read' as const };
@@ -53,12 +54,7 @@ function readRoutes(app: Router, context: PageContext): void {
       },
     },
     ({ query }) =>
-      pageById(
-        query,
-        SLUG_CURSOR,
-        (after, limit) => selectStatusPages(database, after ?? '', limit),
-        (page) => page,
-      ),
+      paginate(query, BY_SLUG, (after, limit) => selectStatusPages(database, after ?? '', limit)),
   );
 
   app.get(
@@ -113,11 +109,7 @@ function writeRoutes(app: Router, { database, directory, secretBox, settings }: 
     async (request, reply) => {
       const { body, actor, headers } = request;
       const { id } = request.params;
-      if (body.id !== id) {
-        throw new TrustMonitorError('input.invalid', `/id is ${body.id}, the path says ${id}`, {
-          where: '/id',
-        });
-      }
+      requireSameId(body.id, id);
       requirePresentable(body);
       const page = await database.transaction(async (tx) => {
         await lockById(tx, 'statusPage', id);
@@ -171,4 +163,4 @@ function requireAssignable(domain: string, request: FastifyRequest, publicUrl: s
   });
 }
 
-const etagOf = (page: StatusPage): string => `"${digestOfState(page).slice(0, 32)}"`;
+const etagOf = (page: StatusPage): string => etagOfDigest(digestOfState(page));

@@ -1,16 +1,13 @@
 /** Custom domains: every path of such a host leads into its page, so console and API are not exposed there. */
 import type { IncomingMessage } from 'node:http';
-import type { FastifyInstance } from 'fastify';
 import { STALE_MS } from '../../../status-page/directory.ts';
 import type { PageContext } from './context.ts';
+import type { Router } from '../../context.ts';
 
 export const hostnameOf = ({ headers }: Pick<IncomingMessage, 'headers'>): string =>
   (headers.host ?? '').toLowerCase().replace(/\.?(?::\d*)?$/, '');
 
-export function serveDomains(
-  app: FastifyInstance,
-  { directory, settings, log }: PageContext,
-): void {
+export function serveDomains(app: Router, { directory, settings, log }: PageContext): void {
   const own = new URL(settings.publicUrl).hostname;
   // Before the router, which Fastify's hooks come after.
   app.server.prependListener('request', (request: IncomingMessage) => {

@@ -1,7 +1,6 @@
 /** Status pages: the API for operators, and what visitors see. */
-import type { FastifyInstance } from 'fastify';
 import { PageDirectory } from '../../../status-page/directory.ts';
-import type { ApiContext } from '../../context.ts';
+import type { ApiContext, Router } from '../../context.ts';
 import { unlockRoutes } from './access.ts';
 import { definitionRoutes } from './definitions.ts';
 import { serveDomains } from './domains.ts';
@@ -10,7 +9,7 @@ import { subscribeRoutes } from './subscribe.ts';
 import { subscriberRoutes } from './subscribers.ts';
 import { readForms } from './visit.ts';
 
-export function statusPageRoutes(app: FastifyInstance, api: ApiContext): void {
+export function statusPageRoutes(app: Router, api: ApiContext): void {
   const context = { ...api, directory: new PageDirectory(api.database, api.clock) };
   definitionRoutes(app, context);
   subscriberRoutes(app, context);

@@ -1,6 +1,5 @@
 /** "Get updates": visitors subscribe, confirm and unsubscribe. */
 import { TrustMonitorError, type StatusPage } from '@trustmonitor/protocol';
-import type { FastifyInstance } from 'fastify';
 import { newSecret } from '../../../../runtime/token.ts';
 import { requireStatusPage } from '../../../status-page/directory.ts';
 import {
@@ -23,21 +22,23 @@ import {
 import { confirmationLetter } from '../../../status-page/subscribers/texts.ts';
 import { admit } from './access.ts';
 import type { PageContext } from './context.ts';
-import { VISITED, formOf, sendForm, type PagePath } from './visit.ts';
+import { formOf, sendForm, type PagePath } from './visit.ts';
+import { PUBLIC_PAGE } from '../../browser.ts';
+import type { Router } from '../../context.ts';
 
 interface SecretPath {
   Params: { id: string; secret: string };
 }
 
-export function subscribeRoutes(app: FastifyInstance, context: PageContext): void {
+export function subscribeRoutes(app: Router, context: PageContext): void {
   const { database, directory, secretBox } = context;
 
-  app.get<PagePath>('/status/:id/subscribe', VISITED, async ({ params }, reply) => {
+  app.get<PagePath>('/status/:id/subscribe', PUBLIC_PAGE, async ({ params }, reply) => {
     const stored = await directory.get(params.id);
     if (!(await admit(reply, stored, 'subscribe', context))) return reply;
     return sendForm(reply, stored.page, subscribeForm(stored.page));
   });
-  app.post<PagePath>('/status/:id/subscribe', VISITED, async (request, reply) => {
+  app.post<PagePath>('/status/:id/subscribe', PUBLIC_PAGE, async (request, reply) => {
     // Not from the cache: a subscription would outlast the access that has just ended.
     const stored = await requireStatusPage(database, request.params.id);
     const { page } = stored;
@@ -52,23 +53,27 @@ export function subscribeRoutes(app: FastifyInstance, context: PageContext): voi
     return sendForm(reply, page, CONFIRMATION_SENT);
   });
 
-  app.get<SecretPath>('/status/:id/confirm/:secret', VISITED, async ({ params }, reply) =>
+  app.get<SecretPath>('/status/:id/confirm/:secret', PUBLIC_PAGE, async ({ params }, reply) =>
     sendForm(reply, (await directory.get(params.id)).page, CONFIRM),
   );
-  app.post<SecretPath>('/status/:id/confirm/:secret', VISITED, async ({ params }, reply) => {
+  app.post<SecretPath>('/status/:id/confirm/:secret', PUBLIC_PAGE, async ({ params }, reply) => {
     const { page } = await directory.get(params.id);
     const isKnown = await confirmSubscription(database, page.id, params.secret);
     return isKnown ? sendForm(reply, page, CONFIRMED) : sendForm(reply.status(404), page, EXPIRED);
   });
 
-  app.get<SecretPath>('/status/:id/unsubscribe/:secret', VISITED, async ({ params }, reply) =>
+  app.get<SecretPath>('/status/:id/unsubscribe/:secret', PUBLIC_PAGE, async ({ params }, reply) =>
     sendForm(reply, (await directory.get(params.id)).page, UNSUBSCRIBE),
   );
-  app.post<SecretPath>('/status/:id/unsubscribe/:secret', VISITED, async ({ params }, reply) => {
-    const { page } = await directory.get(params.id);
-    await deleteSubscription(database, page.id, params.secret);
-    return sendForm(reply, page, UNSUBSCRIBED);
-  });
+  app.post<SecretPath>(
+    '/status/:id/unsubscribe/:secret',
+    PUBLIC_PAGE,
+    async ({ params }, reply) => {
+      const { page } = await directory.get(params.id);
+      await deleteSubscription(database, page.id, params.secret);
+      return sendForm(reply, page, UNSUBSCRIBED);
+    },
+  );
 }
 
 /** The message goes out after the response, which is the same and as quick for every address. */

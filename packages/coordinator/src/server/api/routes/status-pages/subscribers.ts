@@ -15,7 +15,7 @@ import {
   selectSubscriberList,
 } from '../../../status-page/subscribers/subscribers-table.ts';
 import type { ApiContext, Router } from '../../context.ts';
-import { NO_CONTENT, UUID7_CURSOR, pageById } from '../../page.ts';
+import { NO_CONTENT, paginate, BY_UUID } from '../../page.ts';
 
 const tags = ['status pages'];
 /** Also to list them: `pages:read` is what every visitor of a private page has. */
@@ -36,11 +36,8 @@ export function subscriberRoutes(app: Router, { database }: ApiContext): void {
     },
     async ({ params, query }) => {
       await requireStatusPage(database, params.id);
-      return pageById(
-        query,
-        UUID7_CURSOR,
-        (after, limit) => selectSubscriberList(database, params.id, after, limit),
-        (row) => row,
+      return paginate(query, BY_UUID, (after, limit) =>
+        selectSubscriberList(database, params.id, after, limit),
       );
     },
   );
@@ -61,12 +58,8 @@ export function subscriberRoutes(app: Router, { database }: ApiContext): void {
         if (!(await deleteSubscriber(tx, id, subscriber))) {
           throw new TrustMonitorError('not_found', `${id} has no subscriber ${subscriber}`);
         }
-        await insertAudit(tx, {
-          actor,
-          action: 'status_page.unsubscribed',
-          subject: id,
-          detail: { subscriber },
-        });
+        const detail = { subscriber };
+        await insertAudit(tx, { actor, action: 'status_page.unsubscribed', subject: id, detail });
       });
       return reply.status(204).send(null);
     },

@@ -1,17 +1,18 @@
 /** Requests of visitors: their forms, and the documents that answer them. */
 import type { StatusPage } from '@trustmonitor/protocol';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { formDocument, type Form } from '../../../status-page/forms.ts';
 import { hostnameOf } from './domains.ts';
+import { secured } from '../../browser.ts';
+import type { Router } from '../../context.ts';
 
-export const VISITED = { config: { scope: 'public' as const }, schema: { hide: true } };
 const MOST_FORM_BYTES = 4_096;
 
 export interface PagePath {
   Params: { id: string };
 }
 
-export function readForms(app: FastifyInstance): void {
+export function readForms(app: Router): void {
   app.addContentTypeParser(
     'application/x-www-form-urlencoded',
     { parseAs: 'string', bodyLimit: MOST_FORM_BYTES },
@@ -28,11 +29,8 @@ export const homeOf = (request: FastifyRequest, { id, domain }: StatusPage): str
 
 export function sendForm(reply: FastifyReply, page: StatusPage, form: Form): FastifyReply {
   const { text, policy } = formDocument(page, homeOf(reply.request, page), form);
-  return reply
-    .header('content-security-policy', policy)
+  return secured(reply, policy)
     .header('cache-control', 'no-store')
-    .header('referrer-policy', 'no-referrer')
-    .header('x-content-type-options', 'nosniff')
     .type('text/html; charset=utf-8')
     .send(text);
 }

@@ -3,7 +3,6 @@
  * once every few seconds.
  */
 import { createHash } from 'node:crypto';
-import type { StatusPage } from '@trustmonitor/protocol';
 import { Kept } from '../../runtime/kept.ts';
 import { addressOf } from './address.ts';
 import { loadSite, type LoadParts } from './load.ts';
@@ -24,46 +23,32 @@ export interface MadeFile {
   readonly policy: string | null;
 }
 
-export class MadePage {
-  readonly page: StatusPage;
-  readonly #site: Site;
-  readonly #files = new Kept<MadeFile>(MOST_FILES);
+export class MadePages {
+  readonly #parts: LoadParts;
+  readonly #pages = new Kept<{ site: Site; files: Kept<MadeFile> }>(MOST_PAGES, MADE_EVERY_MS);
 
-  constructor(page: StatusPage, site: Site) {
-    this.page = page;
-    this.#site = site;
+  constructor(parts: LoadParts) {
+    this.#parts = parts;
   }
 
-  /** Null where the page has no such file. */
-  async file(path: string): Promise<MadeFile | null> {
-    const make = this.#site.get(path);
+  /** Null if the page has no such file. */
+  async file({ page, version }: StoredPage, path: string): Promise<MadeFile | null> {
+    const { clock, settings } = this.#parts;
+    const { site, files } = await this.#pages.get(`${page.id} ${version}`, clock(), async () => ({
+      site: await loadSite(page, addressOf(page, settings.publicUrl), this.#parts),
+      files: new Kept(MOST_FILES),
+    }));
+    const make = site.get(path);
     if (make === undefined) return null;
-    return this.#files.get(path, 0, async () => {
+    return files.get(path, 0, async () => {
       const made = await make();
       const content = typeof made === 'string' ? made : Buffer.from(made);
       const digest = createHash('sha256').update(content).digest('base64url');
       const type = mediaTypeOf(path);
       // The verifier says of itself what may run in it.
       const isPage = path.endsWith('.html') && path !== 'verify.html';
-      const policy = isPage ? servedPolicyOf(this.page) : null;
+      const policy = isPage ? servedPolicyOf(page) : null;
       return { type, content, etag: `"${digest.slice(0, 22)}"`, policy };
-    });
-  }
-}
-
-export class MadePages {
-  readonly #parts: LoadParts;
-  readonly #pages = new Kept<MadePage>(MOST_PAGES, MADE_EVERY_MS);
-
-  constructor(parts: LoadParts) {
-    this.#parts = parts;
-  }
-
-  get({ page, version }: StoredPage): Promise<MadePage> {
-    return this.#pages.get(`${page.id} ${version}`, this.#parts.clock(), async () => {
-      const base = addressOf(page, this.#parts.settings.publicUrl);
-      const { site } = await loadSite(page, base, this.#parts);
-      return new MadePage(page, site);
     });
   }
 }

@@ -1,6 +1,8 @@
 /** Checks whether the permissions of running requests are still valid. */
+import type { Scope } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../store/database.ts';
 import { SESSION_IDLE } from './sessions-table.ts';
+import { VALID_TOKEN } from './tokens-table.ts';
 
 export interface Standing {
   /** The scopes of valid tokens, by id. */
@@ -9,18 +11,19 @@ export interface Standing {
   readonly sessions: ReadonlySet<string>;
 }
 
-export interface Held {
+export interface Grant {
   readonly token: string;
+  /** SHA-256 of the session's id, in hex; null for a bearer token. */
   readonly session: string | null;
+  /** The scopes that the request has needed so far. */
+  readonly scopes: Scope[];
 }
 
-export async function selectStanding(db: Queryable, held: readonly Held[]): Promise<Standing> {
-  const tokens = [...new Set(held.map(({ token }) => token))];
-  const sessions = [...new Set(held.flatMap(({ session }) => session ?? []))];
+export async function selectStanding(db: Queryable, grants: readonly Grant[]): Promise<Standing> {
+  const tokens = [...new Set(grants.map(({ token }) => token))];
+  const sessions = [...new Set(grants.flatMap(({ session }) => session ?? []))];
   const { rows } = await db.query<{ id: string; scopes: string[] | null }>(
-    `select uid::text as id, scopes from token
-      where uid = any($1::uuid[]) and revoked_at is null
-        and (expires_at is null or expires_at > now())
+    `select uid::text as id, scopes from token where uid = any($1::uuid[]) and ${VALID_TOKEN}
      union all
      select encode(hash, 'hex'), null from session
       where hash = any(select decode(hex, 'hex') from unnest($2::text[]) hex) and expires_at > now()

@@ -15,15 +15,10 @@ const MAX_TOKENS = 100;
 /** A database can also hang; Prometheus gives a scrape ten seconds in all. */
 const LOOK_UP_LIMIT_MS = 2_000;
 
-interface Seen {
-  readonly token: UsedToken;
-  readonly validAtMs: number;
-}
-
-export class LastingTokens {
+export class TokenCache {
   readonly #db: Queryable;
   readonly #clock: Clock;
-  readonly #seen = new Map<string, Seen>();
+  readonly #seen = new Map<string, { token: UsedToken; validAtMs: number }>();
 
   constructor(db: Queryable, clock: Clock) {
     this.#db = db;
