@@ -4,7 +4,7 @@ import { ONE_OFF } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { DEFAULT_LIMITS, LIMITS, readLimits, type LimitName } from '../src/server/api/limits.ts';
-import { quick, type Answer } from './support/api-client.ts';
+import { quick, type Answer, type ApiClient } from './support/api-client.ts';
 import { Listener } from './support/listener.ts';
 import { testNetwork } from './support/network.ts';
 import { until } from './support/until.ts';
@@ -60,22 +60,38 @@ const USES: Readonly<Record<LimitName, Use>> = {
   },
   checks: async (count) => {
     const callers = await Promise.all(many(count, token));
-    return lastOf(callers.map((caller) => check(caller)));
+    return checkTogether(callers, 'checks');
   },
   'checks-per-token': async (count) => {
     const caller = await token();
-    return lastOf(many(count, () => check(caller)));
+    return checkTogether(Array<ApiClient>(count).fill(caller), 'checks-per-token');
   },
   'check-seconds': (seconds) => check(limited, `${seconds}s`),
   requests: async (count) => {
-    const caller = await token();
-    const headers = { 'x-forwarded-for': `203.0.113.${count}` };
-    return lastOf(many(count, () => caller.call<unknown>('GET', '/v1/session', { headers })));
+    // Counts reset when a new window starts, so repeat until all requests fall into one.
+    for (let attempt = 1; ; attempt += 1) {
+      const caller = await token();
+      const headers = { 'x-forwarded-for': `2001:db8:${count}:${attempt}::1` };
+      const startedIn = rateWindow();
+      const last = await lastOf(many(count, () => caller.call('GET', '/v1/session', { headers })));
+      if (rateWindow() === startedIn) return last;
+    }
   },
 };
 
-const check = (caller: typeof limited, timeout = '300ms') =>
+const check = (caller: ApiClient, timeout = '300ms') =>
   caller.call<unknown>('POST', '/v1/checks', { body: { url: 'https://once.example/', timeout } });
+
+const rateWindow = () => Math.floor(Date.now() / 10_000);
+
+/** A check keeps its slot while it waits to be audited, so none ends before the excess one starts. */
+async function checkTogether(callers: readonly ApiClient[], limit: LimitName) {
+  const release = await sql.hold('lock table audit in share mode');
+  const checks = callers.map((caller) => check(caller));
+  if (callers.length > readLimits(SMALL)[limit]) await Promise.race(checks);
+  await release();
+  return lastOf(checks);
+}
 
 /** The one that was refused, if any was. */
 async function lastOf(asked: readonly Promise<Answer<unknown>>[]): Promise<Answer<unknown>> {

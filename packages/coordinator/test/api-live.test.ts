@@ -90,7 +90,7 @@ const steps = ({ text }: Answer<unknown>): CheckEvent[] =>
     .map((line) => JSON.parse(line) as CheckEvent);
 const check = (settings: Record<string, unknown> = {}, headers = {}) =>
   api.call('POST', '/v1/checks', {
-    body: { url: 'https://once.example/', timeout: '300ms', ...settings },
+    body: { url: 'https://once.example/', timeout: '30s', ...settings },
     headers,
   });
 const last = (events: readonly CheckEvent[]) => events.at(-1)!;
@@ -114,7 +114,7 @@ describe('a check that is run once', () => {
 
   test('counts silence as no vote, over the full membership', async () => {
     network.vote(ONE_OFF, { eu: 'down' });
-    const events = steps(await check());
+    const events = steps(await check({ timeout: '300ms' }));
     expect(events.filter(({ type }) => type === 'check.silent')).toHaveLength(2);
     expect(last(events)).toMatchObject({ verdict: 'unknown', abstained: ['ap', 'us'] });
     const one = steps(await check({ regions: ['e*'] }));
@@ -189,10 +189,14 @@ describe('a check that is run once', () => {
   });
 
   test('is one of few at a time', async () => {
-    network.vote(ONE_OFF, {});
-    const answers = await Promise.all(Array.from({ length: 6 }, () => check()));
-    expect(answers.map(({ status }) => status).toSorted()).toEqual([200, 200, 200, 200, 429, 429]);
     network.voteAll(ONE_OFF, 'up');
+    // A check keeps its slot while it waits to be audited.
+    const release = await sql.hold('lock table audit in share mode');
+    let settled = 0;
+    const checks = Array.from({ length: 6 }, () => check().finally(() => (settled += 1)));
+    await until('two refusals', () => settled >= 2).finally(release);
+    const answers = await Promise.all(checks);
+    expect(answers.map(({ status }) => status).toSorted()).toEqual([200, 200, 200, 200, 429, 429]);
     expect((await check()).status).toBe(200);
   });
 });
