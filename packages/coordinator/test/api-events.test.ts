@@ -2,12 +2,15 @@
 import Fastify from 'fastify';
 import { pino } from 'pino';
 import type { TSchema } from 'typebox';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { ApiContext } from '../src/server/api/context.ts';
 import { readLimits } from '../src/server/api/limits.ts';
+import { EventFeed } from '../src/server/api/routes/events/feed.ts';
 import { eventRoutes } from '../src/server/api/routes/events/routes.ts';
 import { validatorOf } from '../src/server/api/validate.ts';
+import { selectNewestEvent } from '../src/store/events.ts';
 import { testStore } from './support/database.ts';
+import { until } from './support/until.ts';
 
 const { database } = await testStore();
 const app = Fastify();
@@ -57,4 +60,23 @@ test('a stream that broke before its first event resumes with megabytes, while m
     if (text.includes('event: last\n')) break;
   }
   expect(text.match(/(?<=^event: ).*/gm)).toEqual([...Array<string>(550).fill('missed'), 'last']);
+});
+
+test('a listener that joins during a poll gets the rows before it', async () => {
+  const received: string[] = [];
+  let hasJoined = false;
+  const query: typeof database.query = (text, values) => {
+    if (!hasJoined)
+      feed.listen(first, (rows) => received.push(...rows.map(({ event }) => event.type)));
+    hasJoined = true;
+    return database.query(text, values);
+  };
+  const feed = new EventFeed({ ...database, query }, pino({ level: 'silent' }));
+  onTestFinished(() => feed.close());
+  await insert(1, 'first');
+  const first = await selectNewestEvent(database);
+  await insert(1, 'second');
+  feed.listen(first + 1, () => undefined);
+  await until('the second event', () => received.includes('second'));
+  expect(received).toEqual(['first', 'second']);
 });

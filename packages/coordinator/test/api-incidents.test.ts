@@ -357,3 +357,13 @@ test('what has become worse is acknowledged again, and who was first stays', asy
     2,
   );
 });
+
+test.each([
+  ['until', '2999-13-01T00:00:00.000Z'],
+  ['until', '2999-02-31T00:00:00.000Z'],
+  ['from', '2998-13-01T00:00:00.000Z'],
+])('a silence with %s %s is refused', async (field, time) => {
+  const valid = { match: {}, all: true, until: '2999-01-01T00:00:00.000Z', reason: 'x' };
+  const { body } = await api.call('POST', '/v1/silences', { body: { ...valid, [field]: time } });
+  expect(body).toMatchObject({ status: 422, errors: [{ pointer: `/${field}` }] });
+});

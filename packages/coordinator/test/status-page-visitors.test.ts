@@ -212,3 +212,8 @@ test('incidents of a deleted monitor stay on the pages that showed it', async ()
   expect(await text('before/api/v2/components.json')).not.toContain('legacy');
   expect(await text('after/history.html')).not.toContain(past);
 });
+
+test.each(['confirm', 'unsubscribe'])('a mangled %s link is a client error', async (action) => {
+  await put('mangled');
+  expect((await submit(`mangled/${action}/a%00`)).status).toBe(422);
+});

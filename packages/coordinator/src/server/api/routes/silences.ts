@@ -7,7 +7,6 @@ import {
   Strict,
   TrustMonitorError,
   Uuid7,
-  parseTimestamp,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { requireMatch } from '../../../alerts/require-match.ts';
@@ -23,7 +22,7 @@ import {
   type StoredSilence,
 } from '../../../alerts/silences-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, paginate, BY_UUID } from '../page.ts';
+import { NO_CONTENT, paginate, BY_UUID, requireInstant } from '../page.ts';
 import { found } from '../../errors.ts';
 
 const tags = ['silences'];
@@ -129,8 +128,8 @@ export async function createSilence(
 
 /** Throws `input.invalid` for a time that is over, or that ends before it begins. */
 function timeOf({ from, until }: SilenceInput, nowMs: number): { startsAt: Date; endsAt: Date } {
-  const startsAtMs = from === undefined ? nowMs : parseTimestamp(from);
-  const endsAtMs = parseTimestamp(until);
+  const startsAtMs = from === undefined ? nowMs : requireInstant(from, '/from').getTime();
+  const endsAtMs = requireInstant(until, '/until').getTime();
   if (endsAtMs <= Math.max(nowMs, startsAtMs)) {
     const detail = endsAtMs <= nowMs ? 'is over already' : 'is not after from';
     throw new TrustMonitorError('input.invalid', `/until ${detail}`, {

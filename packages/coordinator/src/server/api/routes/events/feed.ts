@@ -83,7 +83,8 @@ export class EventFeed {
       isMore = rows.length === ROWS_PER_LOOK;
       const after = (rows.at(-1)?.seq ?? 0) + 1;
       for (const [emit, next] of this.#listeners) {
-        if (after <= next) continue;
+        // A listener that joined during the query may need earlier rows: it waits for the next poll.
+        if (next < from || after <= next) continue;
         this.#listeners.set(emit, after);
         emit(rows.filter(({ seq }) => seq >= next).flatMap(number));
       }

@@ -1,5 +1,6 @@
 /** "Get updates": visitors subscribe, confirm and unsubscribe. */
-import { TrustMonitorError, type StatusPage } from '@trustmonitor/protocol';
+import { Strict, TrustMonitorError, type StatusPage } from '@trustmonitor/protocol';
+import Type from 'typebox';
 import { newSecret } from '../../../../runtime/token.ts';
 import { requireStatusPage } from '../../../status-page/directory.ts';
 import {
@@ -26,9 +27,9 @@ import { formOf, sendForm, type PagePath } from './visit.ts';
 import { PUBLIC_PAGE } from '../../browser.ts';
 import type { Router } from '../../context.ts';
 
-interface SecretPath {
-  Params: { id: string; secret: string };
-}
+/** Validation rejects text that PostgreSQL cannot take. */
+const SecretPath = Strict({ id: Type.String(), secret: Type.String() });
+const LINK = { ...PUBLIC_PAGE, schema: { hide: true, params: SecretPath } };
 
 export function subscribeRoutes(app: Router, context: PageContext): void {
   const { database, directory, secretBox } = context;
@@ -53,27 +54,23 @@ export function subscribeRoutes(app: Router, context: PageContext): void {
     return sendForm(reply, page, CONFIRMATION_SENT);
   });
 
-  app.get<SecretPath>('/status/:id/confirm/:secret', PUBLIC_PAGE, async ({ params }, reply) =>
+  app.get('/status/:id/confirm/:secret', LINK, async ({ params }, reply) =>
     sendForm(reply, (await directory.get(params.id)).page, CONFIRM),
   );
-  app.post<SecretPath>('/status/:id/confirm/:secret', PUBLIC_PAGE, async ({ params }, reply) => {
+  app.post('/status/:id/confirm/:secret', LINK, async ({ params }, reply) => {
     const { page } = await directory.get(params.id);
     const isKnown = await confirmSubscription(database, page.id, params.secret);
     return isKnown ? sendForm(reply, page, CONFIRMED) : sendForm(reply.status(404), page, EXPIRED);
   });
 
-  app.get<SecretPath>('/status/:id/unsubscribe/:secret', PUBLIC_PAGE, async ({ params }, reply) =>
+  app.get('/status/:id/unsubscribe/:secret', LINK, async ({ params }, reply) =>
     sendForm(reply, (await directory.get(params.id)).page, UNSUBSCRIBE),
   );
-  app.post<SecretPath>(
-    '/status/:id/unsubscribe/:secret',
-    PUBLIC_PAGE,
-    async ({ params }, reply) => {
-      const { page } = await directory.get(params.id);
-      await deleteSubscription(database, page.id, params.secret);
-      return sendForm(reply, page, UNSUBSCRIBED);
-    },
-  );
+  app.post('/status/:id/unsubscribe/:secret', LINK, async ({ params }, reply) => {
+    const { page } = await directory.get(params.id);
+    await deleteSubscription(database, page.id, params.secret);
+    return sendForm(reply, page, UNSUBSCRIBED);
+  });
 }
 
 /** The message goes out after the response, which is the same and as quick for every address. */
