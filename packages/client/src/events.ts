@@ -1,13 +1,13 @@
-/** `GET /v1/events` as an endless list: connecting -> open -> lost -> connecting, until it is aborted. */
+/** `GET /v1/events` as an async iterator that reconnects until it is aborted. */
 import { EventSourceParserStream } from 'eventsource-parser/stream';
 import type { paths } from './openapi.ts';
 
 type Listen = paths['/v1/events']['get'];
 export type LiveEvent = Listen['responses'][200]['content']['text/event-stream'];
 
-/** `stream.reset`: what was missed is no longer kept; read again what you show. */
+/** `stream.reset` means that missed events have expired: reload your data. */
 export type StreamedEvent = (LiveEvent | { readonly type: 'stream.reset' }) & {
-  /** Go on after it with `after`, in another process too. */
+  /** Pass it as `after` to resume, even in another process. */
   readonly id: string;
 };
 
@@ -27,7 +27,7 @@ export interface Connection {
   readonly fetch: typeof fetch;
 }
 
-/** The server does not let this token listen, or not any more. */
+/** The token lacks access to events, or has lost it. */
 export class StreamRefused extends Error {
   override readonly name = 'StreamRefused';
 }
@@ -51,7 +51,7 @@ export async function* streamEvents(
       }
     } catch (error) {
       if (isOver()) return;
-      // What never worked is reported at once; later it may pass.
+      // A failed first connection is reported at once; later failures are retried.
       if (!wasOpen || error instanceof StreamRefused) throw error;
     }
     await pause(retryMs, signal);

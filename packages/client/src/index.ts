@@ -1,4 +1,4 @@
-/** The API, typed by its own document: `openapi.ts` is generated from it. */
+/** The typed API client. `openapi.ts` is generated from the OpenAPI document. */
 import createFetchClient, { type Client as FetchClient } from 'openapi-fetch';
 import { streamEvents, type EventOptions, type StreamedEvent } from './events.ts';
 import type { components, paths } from './openapi.ts';
@@ -6,21 +6,21 @@ import type { components, paths } from './openapi.ts';
 export { StreamRefused, type EventOptions, type LiveEvent, type StreamedEvent } from './events.ts';
 export type { components, operations, paths } from './openapi.ts';
 
-/** What the API takes and gives, by the names of the document: `Schemas['MonitorResource']`. */
+/** Request and response types by name: `Schemas['MonitorResource']`. */
 export type Schemas = components['schemas'];
 
 export interface ClientOptions {
   /** `https://status.example` */
   readonly url: string;
-  /** `tm_...`; without one only what is public can be read. */
+  /** `tm_...`; without a token, only public routes work. */
   readonly token?: string | undefined;
   readonly fetch?: typeof fetch;
 }
 
 export interface Client extends FetchClient<paths> {
   /**
-   * What happens, live, until `signal` aborts. A connection that breaks is made again, and what was missed comes
-   * first. Throws `StreamRefused` where the token may not listen, or not any more.
+   * Streams live events until `signal` aborts. After a lost connection it reconnects and replays
+   * missed events. Throws `StreamRefused` if the token lacks or loses access.
    */
   readonly events: (options?: EventOptions) => AsyncGenerator<StreamedEvent>;
 }

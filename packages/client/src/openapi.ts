@@ -7,7 +7,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Whether the process lives */
+        /** Check liveness */
         get: operations["getHealthz"];
         put?: never;
         post?: never;
@@ -24,7 +24,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Whether it can do its job */
+        /** Check readiness */
         get: operations["getReadyz"];
         put?: never;
         post?: never;
@@ -42,7 +42,7 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * The public root file that verifiers pin
+         * Get the public root file that verifiers pin
          * @description Confirm it with the operator through a separate channel before you trust it.
          */
         get: operations["getKeysRoot"];
@@ -81,7 +81,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** All versions of the key ring, oldest first */
+        /** List all versions of the key ring, oldest first */
         get: operations["listKeyring"];
         put?: never;
         post?: never;
@@ -98,7 +98,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The newest cosigned checkpoint, as a signed note */
+        /** Get the newest cosigned checkpoint, as a signed note */
         get: operations["getLogCheckpoint"];
         put?: never;
         post?: never;
@@ -115,7 +115,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Cosigned checkpoints that are kept, newest first, and who cosigned them when */
+        /** List retained checkpoints with their cosignatures, newest first */
         get: operations["listLogCheckpoints"];
         put?: never;
         post?: never;
@@ -132,7 +132,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A tile of hashes or of entries: <level>/<n> or entries/<n>, .p/<width> at the edge */
+        /** Get a tile: <level>/<n> or entries/<n>, with .p/<width> for a partial one */
         get: operations["getLogTile"];
         put?: never;
         post?: never;
@@ -149,7 +149,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A logged document by the SHA-256 of its payload */
+        /** Get a logged document by the SHA-256 of its payload */
         get: operations["getLogPayload"];
         put?: never;
         post?: never;
@@ -183,7 +183,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Monitors, by id */
+        /** List monitors, by id */
         get: operations["listMonitors"];
         put?: never;
         /** Create a monitor */
@@ -201,7 +201,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A monitor */
+        /** Show a monitor */
         get: operations["getMonitor"];
         /** Create or replace a monitor; If-Match guards against lost updates */
         put: operations["replaceMonitor"];
@@ -224,7 +224,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Revisions of a monitor, newest first; also of one that was deleted */
+        /** List the revisions of a monitor, newest first, even after its deletion */
         get: operations["listMonitorRevisions"];
         put?: never;
         post?: never;
@@ -241,7 +241,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** One revision of a monitor */
+        /** Show a revision of a monitor */
         get: operations["getMonitorRevision"];
         put?: never;
         post?: never;
@@ -261,7 +261,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Pause, resume, label, silence or delete all monitors that a selector names
+         * Pause, resume, label, silence or delete all monitors that match a selector
          * @description Atomic. Needs `monitors:write`, or `incidents:write` to silence; a dry run needs neither.
          */
         post: operations["changeMonitors"];
@@ -281,8 +281,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * What applying these monitors would change; nothing is written
-         * @description For a token without `monitors:write`, a monitor that a secret is written for is always an `update`: whether the value is the stored one is not revealed. Many monitors are sent as lines (application/x-ndjson): first the plan without `monitors`, then a monitor a line.
+         * Preview the changes that an apply would make
+         * @description For a token without `monitors:write`, a monitor with a secret value is always an `update`: whether the value is the stored one is not revealed. Send large plans as application/x-ndjson: first the plan without `monitors`, then one monitor per line.
          */
         post: operations["plan"];
         delete?: never;
@@ -301,8 +301,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Write these monitors and channels, all or none
-         * @description Many monitors are sent as lines (application/x-ndjson): first the plan without `monitors`, then a monitor a line. With `Accept: application/x-ndjson` the response streams progress: `apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.
+         * Apply monitors and channels atomically
+         * @description Send large plans as application/x-ndjson: first the plan without `monitors`, then one monitor per line. With `Accept: application/x-ndjson` the response streams progress: `apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.
          */
         post: operations["apply"];
         delete?: never;
@@ -318,7 +318,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Rounds of a monitor, newest first */
+        /** List the rounds of a monitor, newest first */
         get: operations["listMonitorRounds"];
         put?: never;
         post?: never;
@@ -335,7 +335,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A round with every signed result that agents sent for it */
+        /** Show a round with all its signed results */
         get: operations["getRound"];
         put?: never;
         post?: never;
@@ -403,7 +403,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Uptime, state and last latency of all monitors, over any period that is kept */
+        /** Show uptime, state and last latency of all monitors, over any retained period */
         get: operations["getUptimeOverview"];
         put?: never;
         post?: never;
@@ -420,7 +420,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Services whose own requests are read, with those of the last five minutes */
+        /** List services that report traffic, with their requests of the last five minutes */
         get: operations["listTraffic"];
         put?: never;
         post?: never;
@@ -437,7 +437,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Requests, errors, latency and saturation of a service, the last day by default */
+        /** Show requests, errors, latency and saturation of a service; default: the last day */
         get: operations["getTraffic"];
         put?: never;
         post?: never;
@@ -506,7 +506,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The signed uptime of a period: made, signed and logged when first asked for, and the same from then on. Checked offline by `trustmonitor verify` */
+        /** Get the uptime report of a period, which `trustmonitor verify` checks offline. It is signed and logged on the first request, and never changes */
         get: operations["getMonitorReport"];
         put?: never;
         post?: never;
@@ -542,7 +542,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Incidents, newest first */
+        /** List incidents, newest first */
         get: operations["listIncidents"];
         put?: never;
         post?: never;
@@ -559,7 +559,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** An incident with its signed records and its timeline */
+        /** Show an incident with its signed records and timeline */
         get: operations["getIncident"];
         put?: never;
         post?: never;
@@ -576,7 +576,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The evidence bundle: checked offline by `trustmonitor verify` */
+        /** Download the evidence bundle, which `trustmonitor verify` checks offline */
         get: operations["getIncidentEvidence"];
         put?: never;
         post?: never;
@@ -662,7 +662,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Windows of maintenance, by id */
+        /** List maintenance windows, by id */
         get: operations["listMaintenance"];
         put?: never;
         /** Schedule a maintenance window; occurrences within a day are announced at once */
@@ -716,7 +716,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Notification channels, by id */
+        /** List notification channels, by id */
         get: operations["listChannels"];
         put?: never;
         /** Create a channel */
@@ -734,7 +734,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A channel */
+        /** Show a channel */
         get: operations["getChannel"];
         /** Create or replace a channel */
         put: operations["replaceChannel"];
@@ -753,7 +753,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Public key that browsers subscribe to notifications with */
+        /** Get the public key for Web Push subscriptions */
         get: operations["getWebPushKey"];
         put?: never;
         post?: never;
@@ -804,7 +804,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Recipients of the weekly digest, and its last deliveries */
+        /** Show the recipients and latest deliveries of the weekly digest */
         get: operations["getDigest"];
         /**
          * Set the recipients of the weekly digest
@@ -844,7 +844,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A deployment */
+        /** Show a deployment */
         get: operations["getDeployment"];
         put?: never;
         post?: never;
@@ -880,7 +880,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Ask whether a deployment may go on. The answer is signed, stored and logged; only `allowed` lets it through */
+        /** Ask whether a deployment may proceed. The decision is signed, stored and logged; only `allowed` lets it through */
         post: operations["askGate"];
         delete?: never;
         options?: never;
@@ -895,7 +895,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Decisions of the gate with their facts and signatures, newest first */
+        /** List gate decisions with their facts and signatures, newest first */
         get: operations["listGateDecisions"];
         put?: never;
         post?: never;
@@ -912,7 +912,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A decision of the gate */
+        /** Show a gate decision */
         get: operations["getGateDecision"];
         put?: never;
         post?: never;
@@ -965,7 +965,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A silence */
+        /** Show a silence */
         get: operations["getSilence"];
         put?: never;
         post?: never;
@@ -1004,7 +1004,7 @@ export interface paths {
         get?: never;
         /**
          * Drain a region for planned work
-         * @description It stays a member of every round and abstains, so that k stays. Refused where a monitor could not be judged without it, unless it is forced.
+         * @description It stays a member of every round and abstains, so the quorum is unchanged. Unless forced, the request is refused if a monitor could not reach a verdict without it.
          */
         put: operations["replaceRegionDrain"];
         post?: never;
@@ -1025,7 +1025,7 @@ export interface paths {
         get?: never;
         /**
          * Drain an agent for planned work
-         * @description The agent learns of it with its next keepalive, and sets `confirmed` with the one after. Refused where no other agent of its region is alive, unless it is forced.
+         * @description The agent learns of it with its next keepalive, and sets `confirmed` with the one after. Unless forced, the request is refused if no other agent of its region is online.
          */
         put: operations["replaceAgentDrain"];
         post?: never;
@@ -1043,7 +1043,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Agents */
+        /** List agents */
         get: operations["listAgents"];
         put?: never;
         post?: never;
@@ -1060,7 +1060,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** An agent */
+        /** Show an agent */
         get: operations["getAgent"];
         put?: never;
         post?: never;
@@ -1077,7 +1077,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Regions */
+        /** List regions */
         get: operations["listRegions"];
         put?: never;
         post?: never;
@@ -1094,7 +1094,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A region */
+        /** Show a region */
         get: operations["getRegion"];
         put?: never;
         post?: never;
@@ -1131,7 +1131,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Let one agent join a region
+         * Create a token for one agent to join a region
          * @description The token can be used once, within an hour at most, and is shown only in this response.
          */
         post: operations["createJoinToken"];
@@ -1168,7 +1168,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Renew the credential of an agent that was away for too long
+         * Renew the credential of an agent that was offline for too long
          * @description Signed by the NKey that the agent joined with.
          */
         post: operations["renewAgentCredential"];
@@ -1204,7 +1204,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Put signed versions of the key ring into force */
+        /** Publish signed versions of the key ring */
         post: operations["createKeyring"];
         delete?: never;
         options?: never;
@@ -1219,7 +1219,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Regions that agents can join */
+        /** List the regions that agents can join, including empty ones */
         get: operations["getJoinRegions"];
         put?: never;
         post?: never;
@@ -1253,10 +1253,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A job reports success */
+        /** Report that a job succeeded */
         get: operations["getPing"];
         put?: never;
-        /** A job reports success */
+        /** Report that a job succeeded */
         post: operations["ping"];
         delete?: never;
         options?: never;
@@ -1271,10 +1271,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A job reports that it failed; the body says why */
+        /** Report that a job failed; the body is the reason */
         get: operations["getPingFail"];
         put?: never;
-        /** A job reports that it failed; the body says why */
+        /** Report that a job failed; the body is the reason */
         post: operations["failPing"];
         delete?: never;
         options?: never;
@@ -1289,10 +1289,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A job reports that it starts */
+        /** Report that a job started */
         get: operations["getPingStart"];
         put?: never;
-        /** A job reports that it starts */
+        /** Report that a job started */
         post: operations["startPing"];
         delete?: never;
         options?: never;
@@ -1307,10 +1307,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A job reports how it ended, by its exit code; the body is what it printed */
+        /** Report the exit code of a job; the body is its output */
         get: operations["getPingExit"];
         put?: never;
-        /** A job reports how it ended, by its exit code; the body is what it printed */
+        /** Report the exit code of a job; the body is its output */
         post: operations["exitPing"];
         delete?: never;
         options?: never;
@@ -1343,7 +1343,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A token */
+        /** Show a token */
         get: operations["getToken"];
         put?: never;
         post?: never;
@@ -1414,7 +1414,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The audit log, newest first */
+        /** List audit log entries, newest first */
         get: operations["listAudit"];
         put?: never;
         post?: never;
@@ -1448,7 +1448,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A ban */
+        /** Show a ban */
         get: operations["getBan"];
         put?: never;
         post?: never;
@@ -1469,7 +1469,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Run a check once, from the regions that are named
+         * Run a check once from the given regions
          * @description Each line, or each event where `Accept` asks for text/event-stream, is one step: `check.started`, a `check.result` for every attempt as its region reports, `check.silent` for regions that did not, and `check.verdict`.
          */
         post: operations["runCheck"];
@@ -1487,8 +1487,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * What happens, live
-         * @description Server-sent events. When `Last-Event-ID` is too old to go on from, the first event is `stream.reset`: read again what you show, and go on listening. When the token or the session ends, the last event is `stream.ended`.
+         * Stream live events
+         * @description Server-sent events. If `Last-Event-ID` is too old to resume from, the first event is `stream.reset`: reload your data and keep listening. When the token or the session ends, the last event is `stream.ended`.
          */
         get: operations["streamEvents"];
         put?: never;
@@ -1506,10 +1506,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Service level objectives with their error budgets, by id */
+        /** List SLOs with their error budgets, by id */
         get: operations["listSlos"];
         put?: never;
-        /** Create an objective about several monitors */
+        /** Create an SLO for several monitors */
         post: operations["createSlo"];
         delete?: never;
         options?: never;
@@ -1524,12 +1524,12 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** An objective, and which incidents spent its budget */
+        /** Show an SLO and the incidents that used its budget */
         get: operations["getSlo"];
-        /** Create or replace an objective about several monitors */
+        /** Create or replace an SLO for several monitors */
         put: operations["replaceSlo"];
         post?: never;
-        /** Delete an objective about several monitors */
+        /** Delete an SLO for several monitors */
         delete: operations["deleteSlo"];
         options?: never;
         head?: never;
@@ -1543,7 +1543,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The whole network at a glance */
+        /** Show a summary of monitors, incidents, regions and agents */
         get: operations["getStatus"];
         put?: never;
         post?: never;
@@ -1560,7 +1560,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Public status pages, by id */
+        /** List status pages, by id */
         get: operations["listStatusPages"];
         put?: never;
         post?: never;
@@ -1577,12 +1577,12 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What a status page is made of */
+        /** Show the definition of a status page */
         get: operations["getStatusPage"];
         /** Create or replace a status page */
         put: operations["replaceStatusPage"];
         post?: never;
-        /** Take a status page away */
+        /** Delete a status page */
         delete: operations["deleteStatusPage"];
         options?: never;
         head?: never;
@@ -1596,7 +1596,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** A status page as files, to be served from another host */
+        /** Export a status page as files for another host */
         get: operations["getStatusPageFiles"];
         put?: never;
         post?: never;
@@ -5053,7 +5053,7 @@ export interface components {
         };
     };
     responses: {
-        /** @description What went wrong, by a stable code (RFC 9457) */
+        /** @description An error with a stable code (RFC 9457) */
         Problem: {
             headers: {
                 "RateLimit-Limit": components["headers"]["RateLimit-Limit"];
@@ -5088,11 +5088,11 @@ export interface components {
     headers: {
         /** @description The version that was read: send it back as If-Match. */
         ETag: string;
-        /** @description Path of what was made. */
+        /** @description The path of the created resource. */
         Location: string;
         /** @description Where the stream starts: resume with it if no event has come yet. */
         "Last-Event-ID": string;
-        /** @description `true`: the answer to an earlier request with the same key. */
+        /** @description `true`: the response to an earlier request with the same key. */
         "Idempotency-Replayed": string;
         /** @description Requests that are allowed in the current window. */
         "RateLimit-Limit": number;
@@ -5487,7 +5487,7 @@ export interface operations {
                 group?: string;
                 /** @description `key=value`. Repeat to require several labels. */
                 label?: string[];
-                /** @description Part of the id, the name, the group or the target, in any case. */
+                /** @description A case-insensitive substring of the id, name, group or target. */
                 q?: string;
                 /** @description Repeat to match any of several. */
                 state?: ("up" | "degraded" | "partial" | "down" | "unknown" | "pending" | "paused")[];
@@ -7074,7 +7074,7 @@ export interface operations {
                 group?: string;
                 /** @description `key=value`. Repeat to require several labels. */
                 label?: string[];
-                /** @description Part of the id, the name, the group or the target, in any case. */
+                /** @description A case-insensitive substring of the id, name, group or target. */
                 q?: string;
                 /** @description Repeat to match any of several. */
                 state?: ("up" | "degraded" | "partial" | "down" | "unknown" | "pending" | "paused")[];
@@ -7625,9 +7625,9 @@ export interface operations {
                 group?: string;
                 /** @description `key=value`. Repeat to require several labels. */
                 label?: string[];
-                /** @description Part of the monitor's id or name, the target or the reason, in any case. */
+                /** @description A case-insensitive substring of the monitor's id or name, target or reason. */
                 q?: string;
-                /** @description Newest first, if not given. */
+                /** @description Default: newest first. */
                 sort?: "-openedAt" | "openedAt";
                 /** @description Whether to return the total count over all pages. */
                 total?: boolean;
@@ -11362,7 +11362,7 @@ export interface operations {
                 monitor?: components["schemas"]["Slug"];
             };
             header?: {
-                /** @description The id of the last event that was seen: what came after it is sent first. */
+                /** @description The id of the last event received. Missed events are sent first. */
                 "last-event-id"?: string;
             };
             path?: never;
@@ -11370,7 +11370,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A stream that does not end */
+            /** @description An endless stream */
             200: {
                 headers: {
                     "Last-Event-ID": components["headers"]["Last-Event-ID"];

@@ -1,4 +1,4 @@
-/** The typed client: made of the API's document, and used as a program would. */
+/** The generated TypeScript client, against a running coordinator. */
 import openapiTS, { astToString, type OpenAPI3 } from 'openapi-typescript';
 import { beforeEach, expect, test } from 'vitest';
 import { testNetwork } from '../../coordinator/test/support/network.ts';
@@ -10,7 +10,7 @@ const { url } = network.api;
 const client = createClient({ url, token: await network.token() });
 beforeEach(() => network.showLogsOnFailure());
 
-test('its types are made of the document', async () => {
+test('the types match the OpenAPI document', async () => {
   const response = await fetch(`${url}/openapi.json`);
   const types = astToString(await openapiTS((await response.json()) as OpenAPI3));
   // After a change of the API: npx vitest run packages/client -u
@@ -19,7 +19,7 @@ test('its types are made of the document', async () => {
   ).toMatchFileSnapshot('../src/openapi.ts');
 });
 
-/** The first event of a type that comes after another one. */
+/** The first event of a type after the given id. */
 async function next(type: StreamedEvent['type'], after = ''): Promise<StreamedEvent> {
   for await (const event of client.events({ monitor: 'shop', after })) {
     if (event.type === type) return event;
@@ -51,7 +51,7 @@ test('creates a monitor, waits for a verdict, acknowledges, and resumes events',
   expect(shown?.state).toBe('resolved');
 });
 
-test('says what went wrong, and who may not listen', async () => {
+test('reports errors and refused streams', async () => {
   const { error } = await client.GET('/v1/monitors/{id}', { params: { path: { id: 'none' } } });
   expect(error?.code).toBe('not_found');
   const stranger = createClient({ url, token: 'tm_wrong' });

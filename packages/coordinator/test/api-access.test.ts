@@ -1,4 +1,4 @@
-/** What goes on after a caller was let in ends when they lose the permission, at every coordinator. */
+/** Running requests end when the caller loses permission, at every coordinator. */
 import type { CreatedToken, SessionResource } from '@trustmonitor/protocol';
 import { ONE_OFF } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
@@ -21,7 +21,7 @@ type Headers = Record<string, string>;
 
 interface Caller {
   readonly headers: Headers;
-  /** Takes the permission away, through the other coordinator. */
+  /** Revokes the permission through the other coordinator. */
   readonly lose: () => Promise<unknown>;
 }
 
@@ -57,7 +57,7 @@ const LOSSES: Readonly<Record<string, () => Promise<Caller>>> = {
   },
 };
 
-/** Sends a request and reads what comes back until the connection ends. */
+/** Sends a request and collects the response until the connection closes. */
 function listen(
   api: ApiClient,
   request: { method: string; path: string; body?: unknown },
@@ -95,21 +95,21 @@ await sql.rows(
      from monitor_revision, generate_series(2, 200) number`,
 );
 
-/** As the kernel has the server's end of the connection (proc(5)): 01 is established. */
+/** The kernel's state of the server's socket (proc(5)): 01 is established. */
 async function isOpenAtServer({ localPort = 0, remotePort = 0 }: Socket): Promise<boolean> {
   const port = (number: number): string => number.toString(16).toUpperCase().padStart(4, '0');
   const ends = new RegExp(`:${port(remotePort)} [0-9A-F]+:${port(localPort)} 01 `);
   return ends.test(await readFile('/proc/net/tcp', 'utf8'));
 }
 
-test.each(Object.keys(LOSSES))('when %s, all that goes on for the caller ends', async (loss) => {
+test.each(Object.keys(LOSSES))('when %s, all running requests of the caller end', async (loss) => {
   network.vote(ONE_OFF, {});
   const { headers, lose } = await LOSSES[loss]!();
   const open = (api: ApiClient, method: string, path: string, body?: unknown) =>
     listen(api, { method, path, body }, headers);
-  // First: it takes long to begin, and the check below ends by itself.
+  // Opened first: it is slow to start, and the check below has a timeout.
   const download = open(first, 'GET', '/v1/monitors/big/revisions?limit=200');
-  // At once: a download that has ended cannot be cut.
+  // Pause at once: a finished download cannot be aborted.
   download.socket.once('data', () => download.socket.pause());
   await until('the download', () => download.text().includes('HTTP/1.1 200'));
   const streams = [first, second].map((api) => open(api, 'GET', '/v1/events'));
@@ -126,7 +126,7 @@ test.each(Object.keys(LOSSES))('when %s, all that goes on for the caller ends', 
   await lose();
 
   for (const { text } of streams) {
-    // It says why, and ends as it should.
+    // The stream gives the reason and ends cleanly.
     await until('its end', () => /event: stream\.ended\ndata: .*\n\n\r\n0\r\n/.test(text()));
   }
   await until('the end of the check', () => check.text().endsWith('\r\n0\r\n\r\n'));

@@ -1,4 +1,4 @@
-/** Secrets of channels over the API: written once, kept, moved to no other place, shown nowhere. */
+/** Channel secrets over the API: write-only, kept across edits, and bound to their destination. */
 import {
   CHANNEL_KINDS,
   type AuditResource,
@@ -63,7 +63,7 @@ const put = (channel: Record<string, unknown>, headers: Record<string, string> =
   api.call<Channel>('PUT', `/v1/channels/${String(channel['id'])}`, { body: channel, headers });
 
 describe('a secret', () => {
-  test('of any kind is shown nowhere: not in answers, deliveries, audit, logs or the database', async () => {
+  test('never appears in responses, deliveries, audit entries, logs or the database', async () => {
     const answers: unknown[] = [];
     for (const channel of WRITTEN) {
       const id = String(channel['id']);
@@ -84,13 +84,13 @@ describe('a secret', () => {
     }
     const shown = JSON.stringify([answers, network.logs]);
     expect(shown).toContain('"secretRef"');
-    // The beginning of a secret is one, too.
+    // A prefix of a secret must not leak either.
     for (const spelling of [PLANTED.slice(0, 22), base64]) expect(shown).not.toContain(spelling);
     expect(new Set(WRITTEN.map(({ type }) => type)).size).toBe(CHANNEL_KINDS.length);
     expect(receiver.messages.map(({ path }) => path)).toContain(`/slack/${PLANTED}`);
   });
 
-  test('is kept by its reference, and replaced under another ETag', async () => {
+  test('is kept by reference, and replacing it changes the ETag', async () => {
     const channel = { id: 'kept', type: 'slack', url: `${origin}/kept/${PLANTED}` };
     const first = await put(channel);
     expect(first.body).toEqual({ ...channel, url: { secretRef: 'url' } });
@@ -108,7 +108,7 @@ describe('a secret', () => {
     expect(written).toHaveLength(2);
   });
 
-  test('of several moves up when one before it is taken out', async () => {
+  test('in a list is renumbered when an earlier one is removed', async () => {
     const [one, two] = ['A', 'B'].map((letter) => `whsec_${letter.repeat(40)}`);
     const channel = {
       id: 'rotated',
@@ -129,12 +129,12 @@ describe('a secret', () => {
       secrets: [{ secretRef: 'secrets.0' }, { secretRef: 'secrets.1' }],
     });
     expect(await signatures()).toBe(2);
-    // The secrets sign and are not sent: they are kept at another address.
+    // Signing secrets are never sent, so they survive a change of URL.
     const moved = { ...rotated.body, url: `${origin}/rotated?x` };
     expect((await put(moved)).status).toBe(200);
   });
 
-  test('is not sent to another place by who does not know it', async () => {
+  test('must be entered again for a new destination', async () => {
     const channel = { id: 'bound', type: 'opsgenie', apiUrl: origin, apiKey: PLANTED };
     const { body } = await put(channel);
     const stolen = await put({ ...body, apiUrl: NOWHERE });
@@ -165,7 +165,7 @@ describe('a secret', () => {
   });
 });
 
-test('one that is being deleted is not named meanwhile, and one that is named not deleted', async () => {
+test('a channel cannot be deleted while a route to it is being written', async () => {
   expect((await put({ id: 'going', type: 'webhook', url: receiver.url })).status).toBe(200);
   const release = await network.sql.lock('routing', 'share');
   const routed = api.call('PUT', '/v1/routing', { body: { notify: ['going'] } });

@@ -40,7 +40,7 @@ test("an incident shows each record's position in the log once it is cosigned", 
   const first = await head(7, [1_800_000_009, 1_800_000_004]);
   await head(8, [1_800_000_100]);
   const place = { index: 5, size: 7, witnesses: ['test/eu-1', 'test/eu-2'] };
-  // An older release has not measured it: there is the witnesses' word, in whole seconds.
+  // Older releases did not record the time, so it comes from the witnesses, in whole seconds.
   expect(await logs()).toEqual([{ ...place, cosignedAt: '2027-01-15T08:00:09.000Z' }]);
   const measured = '2027-01-15T08:00:09.417Z';
   await sql.rows('update checkpoint set cosigned_at = $1 where size = 7', [measured]);

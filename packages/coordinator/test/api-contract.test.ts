@@ -1,7 +1,6 @@
 /**
- * Every operation of the document, called wrongly in every way that the document lets one think
- * of, and about what is others': never a fault of ours, always a problem by its code, and nothing
- * changed by what is refused. Each is called well in api-document.test.ts.
+ * Calls every documented operation with invalid input, and on resources of other owners. Each
+ * rejection must be a 4xx problem that changes nothing. Valid calls are in api-document.test.ts.
  */
 import {
   SCOPES,
@@ -36,12 +35,12 @@ interface Call {
   readonly raw?: string;
   readonly headers?: Record<string, string>;
   readonly token?: string | null;
-  /** What the answer must be, where only one is right. */
+  /** The expected status, if only one is correct. */
   readonly status?: number;
 }
 
 const network = await testNetwork();
-// As small as other bodies, so that "too much" is quickly made.
+// The same limit as for other bodies, so that an oversized one is quick to build.
 const apiLimits = { ...DEFAULT_LIMITS, 'apply-bytes': DEFAULT_LIMITS['body-bytes'] };
 await network.start({ apiLimits });
 const { api, sql } = network;
@@ -141,7 +140,7 @@ function* wrongPlaces(path: string, base: Omit<Call, 'what'>): Generator<Call> {
     yield { ...base, what: `the place ${text.slice(0, 20)}`, path: fill(path, () => text) };
   }
   const absent = fill(path, (name) => ABSENT[name] ?? 'absent');
-  yield { ...base, what: 'what is not there', path: absent };
+  yield { ...base, what: 'a missing resource', path: absent };
 }
 
 function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>): Generator<Call> {
@@ -153,7 +152,7 @@ function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>)
     }
   }
   if (names.length === 0) return;
-  yield { ...base, what: 'a parameter that is none', path: `${base.path}?nonsense=1`, status: 422 };
+  yield { ...base, what: 'an unknown parameter', path: `${base.path}?nonsense=1`, status: 422 };
 }
 
 function* wrongBodies({ schema, example }: Media, base: Omit<Call, 'what'>): Generator<Call> {
@@ -162,12 +161,12 @@ function* wrongBodies({ schema, example }: Media, base: Omit<Call, 'what'>): Gen
   yield { ...base, what: 'no JSON', raw: '{"a":', status: 400 };
   yield { ...base, what: 'no JSON at all', headers: { 'content-type': 'text/plain' } };
   yield { ...base, what: 'a poisoned key', raw: '{"__proto__":{"a":1}}', status: 400 };
-  yield { ...base, what: 'too much', raw: `"${'x'.repeat(4_200_000)}"`, status: 413 };
+  yield { ...base, what: 'an oversized body', raw: `"${'x'.repeat(4_200_000)}"`, status: 413 };
   for (const value of [null, [], 'text', 7]) {
     yield { ...base, what: `a body of ${JSON.stringify(value)}`, raw: JSON.stringify(value) };
   }
   const more = { ...known, nonsense: 1 };
-  yield { ...base, what: 'a field that is none', raw: JSON.stringify(more), status: 422 };
+  yield { ...base, what: 'an unknown field', raw: JSON.stringify(more), status: 422 };
   for (const [i, name] of properties.entries()) {
     // Two of the wrong values for each field: all of them come up, and the test stays short.
     for (const k of [0, 5]) {
@@ -179,7 +178,7 @@ function* wrongBodies({ schema, example }: Media, base: Omit<Call, 'what'>): Gen
   }
 }
 
-/** All that requests can change. */
+/** All state that requests can change. */
 const STORED = [
   'monitor',
   'monitor_revision',
@@ -188,7 +187,7 @@ const STORED = [
   `(select * from audit where actor <> 'system')`,
   'incident',
   'incident_note',
-  // Without what the network says of itself meanwhile.
+  // Ignore self-monitoring notifications.
   `(select * from outbox where payload ->> 'type' not like 'monitoring.%')`,
   'idempotency',
   'ban',
@@ -212,7 +211,7 @@ const STORED = [
   )
   .join(' union all ');
 
-/** The same, in one text. */
+/** A digest of that state. */
 async function stored(): Promise<string> {
   const rows = await sql.prepared<{ d: string }>('stored', STORED);
   return rows.map(({ d }) => d).join();
@@ -231,7 +230,7 @@ async function ask({ method, path, raw, headers, token = admin }: Call) {
   });
   const type = response.headers.get('content-type') ?? '';
   if (response.ok) {
-    // Some go on permanently.
+    // Some responses are endless streams.
     await response.body?.cancel();
     return { status: response.status, type, body: null };
   }
@@ -239,7 +238,7 @@ async function ask({ method, path, raw, headers, token = admin }: Call) {
 }
 
 let called = 0;
-describe('an operation that is called wrongly', () => {
+describe('invalid calls', () => {
   test.each(operations)('$name', async (operation) => {
     const caller = { name: 'caller', scopes: ['admin'] };
     admin = (await api.call<CreatedToken>('POST', '/v1/tokens', { body: caller })).body.token;
@@ -261,12 +260,12 @@ describe('an operation that is called wrongly', () => {
     }
   });
 
-  test('has been in some hundreds of ways', () => {
+  test('cover hundreds of cases', () => {
     expect(called).toBeGreaterThan(300);
   });
 });
 
-test('what is others’ is refused, and left as it was', async () => {
+test('resources of other owners cannot be changed', async () => {
   const call = <T = Problem>(method: string, path: string, body?: unknown, headers = {}) =>
     api.call<T>(method, path, { body, headers });
   const window = { from: '2999-01-01T00:00:00Z', until: '2999-01-01T01:00:00Z', reason: 'r' };
@@ -300,7 +299,7 @@ test('what is others’ is refused, and left as it was', async () => {
     await call('DELETE', '/v1/slos/theirs', undefined, { 'if-match': '*' }),
     await as.call('DELETE', `/v1/tokens/${theirs.id}`),
     await as.call('POST', '/v1/tokens', { body: { name: 'more', scopes: ['admin'] } }),
-    // The key of another token is another key: nothing of their answer is given out.
+    // Idempotency keys are per token, so the other token's response is not replayed.
     await as.call('POST', '/v1/channels', { body: hook, headers: keyed }),
   ];
   expect(answers.map(({ status, body }) => `${status} ${body.code}`)).toEqual([
@@ -312,14 +311,14 @@ test('what is others’ is refused, and left as it was', async () => {
     '409 channel.exists',
   ]);
   expect(await stored()).toBe(before);
-  // Pruning under a name takes what bears it, and nothing else.
+  // Pruning removes only the owner's own resources.
   const pruned = { ...mine, monitors: [], slos: [], maintenance: [], prune: true };
   expect((await call('POST', '/v1/apply', pruned)).status).toBe(200);
   expect(await stored()).toBe(before);
 });
 
 describe('the examples of the document', () => {
-  test.each(operations)('$name fit what they are examples of', ({ operation }) => {
+  test.each(operations)('$name: examples match their schemas', ({ operation }) => {
     const bodies = [operation.requestBody, ...Object.values(operation.responses)];
     for (const { schema, example } of bodies.flatMap((body) =>
       Object.values(body?.content ?? {}),

@@ -1,4 +1,4 @@
-/** Bans as they are kept, seen and lifted; the rules for them are in pure/defence.test.ts. */
+/** Storing, sharing and lifting bans. Their rules are tested in pure/defence.test.ts. */
 import type { BanResource } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -40,7 +40,7 @@ test('a caller that keeps exceeding the limit is banned at every replica, and au
   expect(rows.map(({ action }) => action)).toEqual(['ban.started']);
 });
 
-test('offences count over restarts and replicas, and a ban that is lifted is forgiven by all', async () => {
+test('offences count across restarts and replicas, and lifting a ban resets them', async () => {
   const subject = 'address:198.51.100.7';
   const overdo = (at: Guard) => Array.from({ length: 3 }, () => at.blame(subject, 'refusal'));
   const offences = async () => {
@@ -72,7 +72,7 @@ test('offences count over restarts and replicas, and a ban that is lifted is for
   expect(await offences()).toEqual([1, 2, 1]);
 });
 
-test('a ban that could not be written holds to its end; one whose answer was lost can be lifted', async () => {
+test('an unstored ban lasts until it expires; one with a lost commit reply can be lifted', async () => {
   const proxy = await startPostgresProxy(store.url);
   const far = await store.open({ url: proxy.url, poolSize: 1 });
   let nowMs = Date.now();
@@ -96,7 +96,7 @@ test('a ban that could not be written holds to its end; one whose answer was los
   await proxy.close();
 });
 
-test('what a caller asks of several coordinators counts together', async () => {
+test('request counts add up across coordinators', async () => {
   const nowMs = Date.now();
   const counts = [1, 2].map(
     () => new SharedCounts(database, () => nowMs, pino({ level: 'silent' }), 10_000),
@@ -210,7 +210,7 @@ test('over https, a session cookie that another subdomain could plant is ignored
   await statusOf('DELETE', `${plain}; ${cookie}`);
   expect(await statusOf('GET', `${plain}; ${cookie}`)).toBe(401);
   expect([await statusOf('GET', plain), await statusOf('DELETE', plain)]).toEqual([401, 401]);
-  // On the server's own machine, where the API is asked without the proxy.
+  // Direct access on the server's machine, without the proxy.
   expect([await statusOf('GET', plain, ours), await statusOf('GET', cookie, ours)]).toEqual([
     200, 401,
   ]);

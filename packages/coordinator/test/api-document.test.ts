@@ -74,7 +74,7 @@ interface Sample {
   readonly headers?: Record<string, string>;
 }
 
-/** A call that needs nothing of what was made before. */
+/** A call that does not depend on earlier ones. */
 const at =
   (path: string, status = 200, body?: unknown) =>
   (): Sample => ({ path, status, body });
@@ -240,7 +240,7 @@ describe('the document', () => {
     }
   });
 
-  test('has schemas that compile, for whatever goes in and comes out', () => {
+  test('has request and response schemas that compile', () => {
     for (const { operation } of operations) {
       const contents = [operation.requestBody, ...Object.values(operation.responses)].flatMap(
         (part) => Object.values(part?.content ?? {}),
@@ -250,7 +250,7 @@ describe('the document', () => {
     }
   });
 
-  test('says which routes need no token', async () => {
+  test('marks the routes that need no token', async () => {
     for (const { name, path, operation } of operations) {
       if (!name.startsWith('GET ')) continue;
       const status = (await api.as(null).call('GET', path.replace('{path}', 'x'))).status;
@@ -262,7 +262,7 @@ describe('the document', () => {
     expect(here.map(({ name }) => name).toSorted()).toEqual(Object.keys(SAMPLES).toSorted());
   });
 
-  test.each(Object.keys(SAMPLES))('%s answers as it is described', async (name) => {
+  test.each(Object.keys(SAMPLES))('%s responds as documented', async (name) => {
     const { path, status, body, headers = {} } = SAMPLES[name]!();
     const [method = ''] = name.split(' ');
     const { operation } = operations.find((candidate) => candidate.name === name)!;
@@ -286,7 +286,7 @@ describe('the document', () => {
 });
 
 describe('lists', () => {
-  /** Walks a list to its end while something is done between its pages. */
+  /** Reads every page of a list, and runs `between` after each. */
   async function walk(path: string, between: () => Promise<unknown>): Promise<string[]> {
     const ids: string[] = [];
     let cursor: string | null = null;
@@ -301,7 +301,7 @@ describe('lists', () => {
     return ids;
   }
 
-  test('of monitors: every one that was there comes exactly once while others are added', async () => {
+  test('of monitors return each exactly once while others are added', async () => {
     const first = Array.from({ length: 10 }, (_, i) => `page-${i}x`);
     const asleep = { enabled: false };
     for (const id of first) await api.create(id, asleep);
@@ -316,7 +316,7 @@ describe('lists', () => {
     expect(first.filter((id) => !ids.includes(id))).toEqual([]);
   });
 
-  test('of rounds: each comes exactly once while new ones are made', async () => {
+  test('of rounds return each exactly once while new ones are added', async () => {
     const before = await until('some rounds', async () => {
       const { data } = await api.rounds('shown');
       return data.length >= 4 ? data.map(({ id }) => id) : null;
@@ -329,7 +329,7 @@ describe('lists', () => {
     expect(ids).toEqual(ids.toSorted().toReversed());
   });
 
-  test('of incidents can be asked for by state and monitor', async () => {
+  test('of incidents can be filtered by state and monitor', async () => {
     const list = (query: string) => api.get<List<{ id: string }>>(`/v1/incidents?${query}`);
     expect((await list('monitor=shown&state=open')).data).toMatchObject([{ id: incident }]);
     expect((await list('monitor=shown&state=resolved')).data).toEqual([]);
@@ -337,7 +337,7 @@ describe('lists', () => {
   });
 });
 
-test('the evidence that it gives out verifies, byte for byte', async () => {
+test('downloaded evidence verifies, and is identical each time', async () => {
   await expectVerified(network, incident);
   const answer = await api.call('GET', `/v1/incidents/${incident}/evidence`);
   expect(answer.headers.get('content-disposition')).toContain(`incident-${incident}.json`);
@@ -345,7 +345,7 @@ test('the evidence that it gives out verifies, byte for byte', async () => {
   expect(again.text).toBe(answer.text);
 });
 
-test('agents and regions are those of the key ring, alive by their heartbeats', async () => {
+test('agents and regions come from the key ring, and their state from keepalives', async () => {
   await network.agent('eu-1').beat({ version: '9.9.9', spooledBatches: 3 });
   const agents = (await api.agents()).data;
   expect(agents.map(({ agent, state }) => [agent, state])).toEqual([

@@ -1,4 +1,4 @@
-/** The stream of events: failures take no place of a listener, and resuming loses nothing. */
+/** The event stream: failures leak no slots, and resuming loses nothing. */
 import Fastify from 'fastify';
 import { pino } from 'pino';
 import type { TSchema } from 'typebox';
@@ -26,7 +26,7 @@ async function listen(): Promise<number> {
   return response.status;
 }
 
-test('as many failures as there are places take none of them', async () => {
+test('failed requests do not use up stream slots', async () => {
   await database.query('alter table event rename to event_away');
   const statuses = new Set<number>();
   for (let i = 0; i < 20; i++) {
@@ -44,7 +44,7 @@ const insert = (rows: number, type: string) =>
     rows,
   ]);
 
-test('a stream that broke before its first event resumes with megabytes, while more is written', async () => {
+test('a stream lost before its first event replays megabytes while more is written', async () => {
   await insert(1, 'before');
   const broken = await fetch(url);
   await broken.body?.cancel();

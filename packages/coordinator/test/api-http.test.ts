@@ -1,4 +1,4 @@
-/** The API as HTTP: methods, bodies, other origins, and errors that name every field. */
+/** HTTP behaviour of the API: methods, bodies, CORS and field errors. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { quick } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
@@ -13,13 +13,13 @@ test.each([
   ['POST', '/v1/monitors/shop', 'GET, HEAD, PUT, PATCH, DELETE'],
   ['DELETE', '/v1/status?x=1', 'GET, HEAD'],
   ['GET', '/v1/apply', 'POST'],
-])('%s %s is answered with the methods that there are', async (method, path, allowed) => {
+])('%s %s returns the allowed methods', async (method, path, allowed) => {
   const { status, headers, body } = await api.call(method, path);
   expect([status, body.code]).toEqual([405, 'method.not_allowed']);
   expect(headers.get('allow')?.split(', ').toSorted()).toEqual(allowed.split(', ').toSorted());
 });
 
-test('a content type without a body is no fault', async () => {
+test('a content type without a body is ignored', async () => {
   await api.create('typed', { enabled: false });
   const headers = { 'content-type': 'application/json' };
   expect((await api.call('DELETE', '/v1/monitors/typed', { headers })).status).toBe(204);
@@ -27,7 +27,7 @@ test('a content type without a body is no fault', async () => {
   expect([empty.status, empty.body.detail]).toEqual([400, 'the request has no body']);
 });
 
-describe('a page of another origin', () => {
+describe('a cross-origin request', () => {
   const ask = (origin: string) =>
     api.as(null).call('OPTIONS', '/v1/monitors', {
       headers: {
@@ -37,7 +37,7 @@ describe('a page of another origin', () => {
       },
     });
 
-  test('may ask with a token where the operator allows it', async () => {
+  test('is allowed with a token from a configured origin', async () => {
     const { status, headers } = await ask('https://app.example');
     expect([status, headers.get('access-control-allow-origin')]).toEqual([
       204,
@@ -45,7 +45,7 @@ describe('a page of another origin', () => {
     ]);
     expect(headers.get('access-control-allow-methods')).toContain('PATCH');
     expect(headers.get('access-control-allow-headers')).toContain('authorization');
-    // A session is never good for it.
+    // Session cookies are never allowed.
     expect(headers.get('access-control-allow-credentials')).toBeNull();
     const answer = await api.call('GET', '/v1/monitors', {
       headers: { origin: 'https://app.example' },
@@ -54,7 +54,7 @@ describe('a page of another origin', () => {
     expect(answer.headers.get('access-control-expose-headers')).toContain('ETag');
   });
 
-  test('may not elsewhere', async () => {
+  test('is not allowed from other origins', async () => {
     expect(
       (await ask('https://evil.example')).headers.get('access-control-allow-origin'),
     ).toBeNull();
@@ -79,20 +79,23 @@ test.each([
   ['/incidents/1/evidence', '/v1/incidents/1/evidence'],
   ['/regions', '/v1/agents'],
   ['/', '/v1/notices'],
-])('a link to %s leads programs to %s, and no browser behind a proxy', async (page, resource) => {
-  const locationWith = async (authorization: string) => {
-    const response = await fetch(api.url + page, {
-      headers: { authorization },
-      redirect: 'manual',
-    });
-    await response.body?.cancel();
-    return response.headers.get('location');
-  };
-  expect(await locationWith(`Bearer ${await network.token()}`)).toBe(resource);
-  expect(await locationWith('Basic YTpi')).toBeNull();
-});
+])(
+  'a link to %s redirects programs to %s, but not browsers behind a proxy',
+  async (page, resource) => {
+    const locationWith = async (authorization: string) => {
+      const response = await fetch(api.url + page, {
+        headers: { authorization },
+        redirect: 'manual',
+      });
+      await response.body?.cancel();
+      return response.headers.get('location');
+    };
+    expect(await locationWith(`Bearer ${await network.token()}`)).toBe(resource);
+    expect(await locationWith('Basic YTpi')).toBeNull();
+  },
+);
 
-test('the link to a baseline leads programs to it, and people to the monitor', async () => {
+test('a baseline link redirects programs to the API, and browsers to the monitor', async () => {
   await api.create('usual');
   const link = `${api.url}/monitors/usual/baseline`;
   const headers = { authorization: `Bearer ${await network.token()}` };

@@ -29,10 +29,10 @@ const dead = { id: 'dead', type: 'webhook', url: 'http://127.0.0.1:9/' } as cons
 const deliveries = async (id: string) =>
   (await api.get<List<DeliveryResource>>(`/v1/channels/${id}/deliveries`)).data;
 
-/** Odd, and beside the point. */
+/** A warning unrelated to the outage. */
 const WARNING = { code: 'address_slow', detail: '192.0.2.9: no connection in 250 ms' };
 
-/** Found beside a vote, and signed. */
+/** A signed finding that accompanies a vote. */
 const FINDING = {
   code: 'http_says',
   detail: '/health says db: timeout',
@@ -94,7 +94,7 @@ describe('an incident', () => {
     expect(timeline).toContainEqual(expect.objectContaining(noted));
   });
 
-  test('says what was odd about the answers, and so do its rounds', async () => {
+  test('shows warnings, and so do its rounds', async () => {
     const { warnings, regions } = await api.incident(id);
     const all = regions.toSorted().map((region) => ({ region, ...WARNING }));
     expect(warnings?.toSorted((a, b) => (a.region < b.region ? -1 : 1))).toEqual(all);
@@ -105,14 +105,14 @@ describe('an incident', () => {
     expect(votes.map(({ vote }) => vote)).toContain('up');
   });
 
-  test('says why it is likely down, and what that rests on', async () => {
+  test('shows its likely cause and the supporting findings', async () => {
     const { cause, findings, regions } = await api.incident(id);
     expect(cause).toBe('Likely the database: /health says `db: timeout` in all regions');
     expect(findings).toEqual(regions.toSorted().map((region) => ({ region, ...FINDING })));
     expect(receiver.messages.map(({ body }) => body['cause'])).toContain(cause);
   });
 
-  test('shares its proof with anyone who has the link, until that ends', async () => {
+  test('shares its proof by link, until sharing is stopped', async () => {
     const path = `/v1/incidents/${id}/proof-link`;
     const open = (part: string) => api.as(null).call('GET', `/proof/${id}${part}`);
     expect((await open('/evidence')).status).toBe(404);
@@ -128,7 +128,7 @@ describe('an incident', () => {
     expect((await api.incident(id)).proofLink).toBeNull();
   });
 
-  test('is explained again by what is found later, and by monitors that fail with it', async () => {
+  test('gains findings that arrive later', async () => {
     const [agent] = network.agents;
     const job = agent!.lastJob('broken')!;
     const late = { code: 'path', detail: 'ends', values: { last: ['192.0.2.1'] } };
@@ -144,7 +144,7 @@ describe('an incident', () => {
     expect(cause).toContain('the database');
   });
 
-  test('is found by when it was opened', async () => {
+  test('can be filtered by opening time', async () => {
     const { openedAt } = await api.incident(id);
     const later = new Date(Date.parse(openedAt) + 1).toISOString();
     const found = async (query: string) =>
@@ -161,7 +161,7 @@ describe('an incident', () => {
     }
   });
 
-  test('has rounds that are found by when they were opened', async () => {
+  test('has rounds that can be filtered by opening time', async () => {
     const all = await until('three rounds', async () => {
       const { data } = await api.rounds('broken');
       return data.length < 3 ? null : data;
@@ -194,7 +194,7 @@ describe('an incident', () => {
 });
 
 describe('a channel', () => {
-  test('is written under its ETag', async () => {
+  test('is guarded by its ETag', async () => {
     const read = await api.call<Channel>('GET', '/v1/channels/hook');
     const etag = read.headers.get('etag')!;
     expect(read.body).toEqual(hook);
@@ -271,7 +271,7 @@ test('a silenced incident is shown as such, and notified when the silence ends',
     held: { kind: 'silence', why: 'moving racks', by: made.id, until: until_ },
   });
   expect((await api.call('DELETE', `/v1/silences/${made.id}`)).status).toBe(204);
-  await until('it to be told', async () =>
+  await until('the notification', async () =>
     ((await alertOf())?.firstToldAt ?? null) === null ? null : true,
   );
   expect(await alertOf()).toMatchObject({ held: null });
@@ -281,7 +281,7 @@ test('a silenced incident is shown as such, and notified when the silence ends',
   expect(open.data.map(({ id: each }) => each)).not.toContain(made.id);
 });
 
-test('the tree is read as it is written, and names channels that there are', async () => {
+test('the routing reads back as written, and must refer to existing channels', async () => {
   const put = (body: object) => api.call('PUT', '/v1/routing', { body });
   const tree = { groupInterval: '0s', routes: [{ severity: ['info'], notify: ['hook'] }] };
   expect((await put(tree)).status).toBe(200);
@@ -296,7 +296,7 @@ test('the tree is read as it is written, and names channels that there are', asy
   expect((await put({ quietHours: zone })).status).toBe(422);
 });
 
-describe('an incident that no vote will end', () => {
+describe('an incident that does not recover', () => {
   const resolve = (incident: string, reason = 'retired') =>
     api.call<IncidentResource>('POST', `/v1/incidents/${incident}/resolve`, { body: { reason } });
 
@@ -324,7 +324,7 @@ describe('an incident that no vote will end', () => {
     expect(data.map(({ action }) => action)).toEqual(['incident.resolved']);
   });
 
-  test('of a monitor that is watched and still fails is followed by another', async () => {
+  test('is followed by another if the monitor still fails', async () => {
     network.voteAll('watched', 'down');
     await api.create('watched');
     const first = await api.incidentOf('watched', 'open');
@@ -340,7 +340,7 @@ describe('an incident that no vote will end', () => {
   });
 });
 
-test('what has become worse is acknowledged again, and who was first stays', async () => {
+test('a worsened incident can be acknowledged again, and keeps the first acknowledgement', async () => {
   const { sql } = network;
   await sql.rows(
     `update alert set state = jsonb_set(state, '{acknowledged}', 'null') where key = $1`,

@@ -39,7 +39,7 @@ const plan = (body: object) =>
 const raw = (path: string, bytes: number) =>
   limited.call<unknown>('POST', path, { raw: `{"x":"${'x'.repeat(bytes - 8)}"}` });
 
-/** Uses so much of what each limit is about; the answer to the last of it. */
+/** Uses `count` units of each limit, and returns the last response. */
 const USES: Readonly<Record<LimitName, Use>> = {
   'body-bytes': (bytes) => raw('/v1/monitors', bytes),
   'apply-bytes': (bytes) => raw('/v1/apply', bytes),
@@ -93,7 +93,7 @@ async function checkTogether(callers: readonly ApiClient[], limit: LimitName) {
   return lastOf(checks);
 }
 
-/** The one that was refused, if any was. */
+/** The rejected response, or else the last one. */
 async function lastOf(asked: readonly Promise<Answer<unknown>>[]): Promise<Answer<unknown>> {
   const answers = await Promise.all(asked);
   return answers.find(({ status }) => status === 429) ?? answers.at(-1)!;
@@ -162,7 +162,7 @@ test('many monitors are applied as NDJSON, atomically and with progress', async 
   expect((await api.call('POST', '/v1/apply', { body: pruned })).status).toBe(200);
   expect(await sql.count('monitor', "id like 'many-%' and deleted_at is null")).toBe(0);
   await until(
-    'the loop to have heard of it',
+    'the coordinator to be ready',
     async () => (await api.call('GET', '/readyz')).status === 200,
   );
 });

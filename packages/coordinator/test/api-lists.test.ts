@@ -1,4 +1,4 @@
-/** Lists that are filtered, sorted and counted; all monitors at a glance; and changes of many at once. */
+/** Filtering, sorting and counting lists; the uptime overview; bulk changes. */
 import type {
   BulkResult,
   IncidentResource,
@@ -43,7 +43,7 @@ describe('monitors', () => {
     expect(await ids(query)).toEqual(expected);
   });
 
-  test('are counted, and come page by page in any order', async () => {
+  test('are counted, and paginated in any sort order', async () => {
     type Page = List<MonitorResource> & { total?: number };
     const first = await api.get<Page>('/v1/monitors?sort=name&limit=2&total=true&q=example');
     expect([first.total, first.data.map(({ name }) => name)]).toEqual([3, ['apple', 'Mango']]);
@@ -61,7 +61,7 @@ test('incidents are found by the monitor’s group, labels and text, sorted and 
   expect((await list('q=nonsense')).data).toEqual([]);
 });
 
-test('all monitors at a glance: state, uptime and last latency', async () => {
+test('the overview shows state, uptime and last latency', async () => {
   const half = new Date(Math.floor(Date.now() / 3_600_000) * 3_600_000 - 7_200_000);
   await sql.rows(
     `insert into verdict_hour (monitor, at, up, degraded, partial, down, unknown,
@@ -86,11 +86,11 @@ test('all monitors at a glance: state, uptime and last latency', async () => {
   expect(now[0]?.latencyUs).toBeGreaterThan(0);
 });
 
-describe('many monitors at once', () => {
+describe('monitors in bulk', () => {
   const bulk = <T = BulkResult>(body: unknown) => api.call<T>('POST', '/v1/bulk', { body });
   const shop = { groups: ['Shop'] };
 
-  test('a dry run says what would be changed, and changes nothing', async () => {
+  test('a dry run lists the changes without making them', async () => {
     const before = await sql.count('audit');
     const { body } = await bulk({ match: shop, action: 'pause', dryRun: true });
     expect(body).toEqual({

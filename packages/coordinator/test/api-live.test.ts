@@ -1,4 +1,4 @@
-/** What goes on while one listens: events, one-off checks; and what is not done twice. */
+/** Event streams, one-off checks and idempotency keys. */
 import type {
   CheckEvent,
   CreatedToken,
@@ -46,7 +46,7 @@ describe('events', () => {
     const at = listener.events.findIndex(({ event }) => event === 'verdict.changed');
     const missed = listener.events.slice(at + 1).map(({ id }) => id);
     const resumed = await listen('?monitor=lively', listener.events[at]!.id);
-    await until('what was missed', () => resumed.events.length >= missed.length);
+    await until('the missed events', () => resumed.events.length >= missed.length);
     expect(resumed.events.slice(0, missed.length).map(({ id }) => id)).toEqual(missed);
   });
 
@@ -95,7 +95,7 @@ const check = (settings: Record<string, unknown> = {}, headers = {}) =>
   });
 const last = (events: readonly CheckEvent[]) => events.at(-1)!;
 
-describe('a check that is run once', () => {
+describe('a one-off check', () => {
   test('is streamed region by region, then decided by quorum', async () => {
     network.vote(ONE_OFF, { eu: 'up', us: 'down', ap: 'up' });
     const answer = await check({ quorum: 2 });
@@ -121,14 +121,14 @@ describe('a check that is run once', () => {
     expect(last(one)).toMatchObject({ verdict: 'down', required: 1 });
   });
 
-  test('comes as server-sent events where they are asked for', async () => {
+  test('is streamed as server-sent events on request', async () => {
     network.voteAll(ONE_OFF, 'up');
     const answer = await check({}, { accept: 'text/event-stream' });
     expect(answer.type).toContain('text/event-stream');
     expect(answer.text).toMatch(/event: check\.verdict\ndata: \{.*"verdict":"up"/);
   });
 
-  test('is stored with what was signed, and is no vote and no round', async () => {
+  test('stores its signed results, but creates no vote or round', async () => {
     network.voteAll(ONE_OFF, 'down');
     const [started] = steps(await check());
     const id = (started as { id: string }).id;
@@ -156,7 +156,7 @@ describe('a check that is run once', () => {
     expect([answer.status, answer.body.errors[0]?.pointer]).toEqual([422, pointer]);
   });
 
-  test('keeps the secrets of a monitor for who may write it, and where they were written for', async () => {
+  test('reuses stored secrets only with write access, and for their original destination', async () => {
     const url = 'https://kept.example/';
     const withToken = (value: unknown) => ({ headers: { authorization: value } });
     const http = withToken({ secret: 'Bearer s3cret' });
@@ -188,7 +188,7 @@ describe('a check that is run once', () => {
     }
   });
 
-  test('is one of few at a time', async () => {
+  test('has a concurrency limit', async () => {
     network.voteAll(ONE_OFF, 'up');
     // A check keeps its slot while it waits to be audited.
     const release = await sql.hold('lock table audit in share mode');
@@ -206,7 +206,7 @@ describe('an Idempotency-Key', () => {
     by.call<T>('POST', path, { body, headers: { 'idempotency-key': key } });
   const body = { name: 'once', scopes: ['read'] };
 
-  test('makes one of several, and gives the same answer to all', async () => {
+  test('runs a repeated request once, and replays its response', async () => {
     const first = await post<CreatedToken>('k-1', body);
     const again = await post<CreatedToken>('k-1', body);
     expect([first.status, again.status]).toEqual([201, 201]);
@@ -219,7 +219,7 @@ describe('an Idempotency-Key', () => {
     expect(row!.text).not.toContain(first.body.token);
   });
 
-  test('is for one request, of one token', async () => {
+  test('belongs to one request and one token', async () => {
     const other = await post('k-1', { ...body, name: 'other' });
     expect([other.status, other.body.code]).toEqual([422, 'idempotency.reused']);
     const maker = (await post<CreatedToken>('k-2', { name: 'maker', scopes: ['admin'] })).body;
@@ -236,7 +236,7 @@ describe('an Idempotency-Key', () => {
     expect((await post('k-3', taken, '/v1/monitors')).status).toBe(409);
   });
 
-  test('of a request that is in progress is refused, also when it never ended', async () => {
+  test('is refused while the first request is running, or if it never finished', async () => {
     const release = await sql.hold('lock table audit in share mode');
     const slow = post('k-4', { ...body, name: 'slow' });
     await until('it to wait', () => sql.count('idempotency', "key = 'k-4'"));
@@ -250,7 +250,7 @@ describe('an Idempotency-Key', () => {
     expect((await post('k-4', { ...body, name: 'slow' })).body.hint).toContain('new key');
   });
 
-  test('also keeps a stream', async () => {
+  test('also replays a stream', async () => {
     network.voteAll(ONE_OFF, 'up');
     const headers = { 'idempotency-key': 'k-5' };
     const first = await check({}, headers);

@@ -1,4 +1,4 @@
-/** Monitors over the API: written, guarded, planned, applied, and never giving a secret back. */
+/** Monitors over the API: CRUD, preconditions, plan and apply, and write-only secrets. */
 import type { CreatedToken, MonitorResource, PlanResult, Problem } from '@trustmonitor/protocol';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { quick, type List } from './support/api-client.ts';
@@ -42,7 +42,7 @@ describe('a monitor', () => {
     expect(audited.every(({ actor }) => actor === 'admin')).toBe(true);
   });
 
-  test('is not created twice, not even by two at once', async () => {
+  test('is created only once by concurrent requests', async () => {
     const create = () => api.call('POST', '/v1/monitors', { body: quick('twice') });
     // Block writes, so that all four look it up before the first one writes.
     const release = await sql.hold('lock table monitor in share mode');
@@ -61,7 +61,7 @@ describe('a monitor', () => {
     expect(refused?.body).toMatchObject({ code: 'monitor.exists', errors: [{ pointer: '/id' }] });
   });
 
-  test('is changed by one of two who saw the same revision', async () => {
+  test('accepts only one of several updates to the same revision', async () => {
     await put('guarded', quick('guarded'));
     const change = (name: string) =>
       put<Problem>('guarded', quick('guarded', { name }), { 'if-match': '"1"' });
@@ -149,7 +149,7 @@ describe('monitors as code', () => {
   const apply = (body: unknown) => call('/v1/apply', body);
   const refused = async (path: string, body: unknown) => (await call<Problem>(path, body)).body;
 
-  test('a plan says what applying will do, and applying does it', async () => {
+  test('a plan previews the changes that apply makes', async () => {
     const file = (name: string) => ({
       channels: [{ id: 'hook', type: 'webhook', url: 'https://hook.example/' }],
       monitors: [
@@ -168,7 +168,7 @@ describe('monitors as code', () => {
     expect((await api.monitor('code-b')).revision).toBe(2);
   });
 
-  test('the faults of several monitors come together, and nothing is written', async () => {
+  test('all errors are reported together, and nothing is written', async () => {
     const hook = { id: 'hook-2', type: 'webhook', url: 'https://hook.example/' };
     const mail = { host: 'smtp.example', from: 'a@example.com', to: ['b@example.com'] };
     const login = { security: 'none', username: 'me', password: 'secret' };
@@ -201,12 +201,12 @@ describe('monitors as code', () => {
     expect(await sql.count('monitor', "id = 'fine' or id like 'bad-%'")).toBe(0);
   });
 
-  test('a quorum above the number of groups is named by its place', async () => {
+  test('a quorum above the number of groups is reported with its pointer', async () => {
     const problem = await refused('/v1/apply', { monitors: [{ ...quick('q'), quorum: 4 }] });
     expect(problem.errors).toMatchObject([{ pointer: '/monitors/0/quorum' }]);
   });
 
-  test('what the database refuses in the middle leaves nothing', async () => {
+  test('a database error midway rolls everything back', async () => {
     await sql.rows("alter table monitor add constraint no_late check (id <> 'late')");
     const monitors = ['early', 'late', 'zeta'].map((id) => ({ ...quick(id), id }));
     expect((await apply({ monitors })).status).toBe(500);
@@ -215,7 +215,7 @@ describe('monitors as code', () => {
     expect((await apply({ monitors })).status).toBe(200);
   });
 
-  test('two that apply the same monitors in different order both succeed', async () => {
+  test('concurrent applies of the same monitors in different order all succeed', async () => {
     const ids = Array.from({ length: 20 }, (_, i) => `order-${i}`);
     const monitors = (name: string) => ids.map((id) => ({ ...quick(id), id, name }));
     const answers = await Promise.all([
@@ -286,7 +286,7 @@ describe('a secret', () => {
     expect(await dumpOfEverything()).not.toContain(PLANTED);
   });
 
-  test('is kept by writing back what was read, and asked for where there is none', async () => {
+  test('survives a write-back, and is required if none is stored', async () => {
     const shown = (await api.monitor('secretive')).check as { http: Record<string, unknown> };
     const { headers, body } = shown.http;
     const back = await put('secretive', { ...written, name: 'Renamed', http: { headers, body } });
@@ -303,7 +303,7 @@ describe('a secret', () => {
     expect(other.body.errors).toHaveLength(3);
   });
 
-  test('is sent nowhere that it was not written for, and no guess at it is confirmed', async () => {
+  test('is bound to its destination, and a plan does not confirm guesses', async () => {
     const made = async (scopes: string[]) => {
       const body = { name: scopes.join(), scopes };
       return api.as((await api.call<CreatedToken>('POST', '/v1/tokens', { body })).body.token);
@@ -363,7 +363,7 @@ describe('a secret', () => {
     for (const { name } of tables) {
       const rows = await sql.rows<{ line: string }>(`select t::text as line from ${name} t`);
       dump += rows.map(({ line }) => line).join('\n');
-      // What is stored as bytes, or as base64 in an envelope, could hide it.
+      // Hex bytes or base64 in an envelope could hide the secret.
       dump += rows.map(({ line }) => decoded(line)).join('\n');
     }
     return dump;

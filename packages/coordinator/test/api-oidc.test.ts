@@ -23,7 +23,7 @@ const oidc: OidcSettings = {
   admission: { admin: ['email:ada@example.com'], operator: ['group:sre'], reader: ['group:staff'] },
   sessionHours: 2,
 };
-/** Browsers here are behind a proxy that ends TLS. */
+/** These browsers are behind a TLS-terminating proxy. */
 const trustedProxies = ['127.0.0.0/8'];
 const SESSION = '__Host-tm_session';
 const SIGN_IN = '__Host-tm_sign_in';
@@ -41,7 +41,7 @@ const failed = (code: string) => `${PUBLIC_URL}/#sign-in-failed=${code}`;
 const sessionOf = (browser: TestBrowser) =>
   network.api.as(null).call<SessionResource>('GET', '/v1/session', { headers: browser.headers() });
 
-/** A browser that has been to the provider, and has not come back yet; where it is sent. */
+/** A browser that has signed in at the provider, and the callback URL that it has yet to open. */
 async function onItsWay(next = '/'): Promise<{ browser: TestBrowser; back: string }> {
   const browser = browse();
   const begin = `${PUBLIC_URL}/v1/session/oidc?next=${encodeURIComponent(next)}`;
@@ -56,7 +56,7 @@ function tamper(browser: TestBrowser, changes: Partial<Pending>): void {
 }
 
 describe('a listed user', () => {
-  test('is let in as who they are, for as long as it is configured, and is in the audit log', async () => {
+  test('is signed in by name for the configured time, and audited', async () => {
     const { body } = await network.api.as(null).call<SignInWays>('GET', '/v1/session/ways');
     const url = `${PUBLIC_URL}/v1/session/oidc`;
     expect(body.oidc).toEqual({ name: 'Example ID', url, isReachable: true });
@@ -81,7 +81,7 @@ describe('a listed user', () => {
     });
   });
 
-  test('gets what the group gives, and is the same person the next time', async () => {
+  test('gets the scopes of their group, and keeps one token across sign-ins', async () => {
     provider.become('bob', { email: 'bob@example.com', email_verified: true, groups: ['staff'] });
     for (const scopes of [['read'], ['read', 'monitors:write']]) {
       const { browser, back } = await onItsWay();
@@ -95,7 +95,7 @@ describe('a listed user', () => {
     expect(await network.sql.count('token', `name = 'oidc:bob@example.com'`, [])).toBe(1);
   });
 
-  test('is sent nowhere but to the public address', async () => {
+  test('is redirected only to the public URL', async () => {
     for (const next of ['//evil.example/', 'https://evil.example/', '/\\evil.example']) {
       const { browser, back } = await onItsWay(next);
       const landed = await browser.go(back);
@@ -113,7 +113,7 @@ describe('sign-in is refused', () => {
     ],
     ['without a state', 'oidc.refused', (_browser, back) => back.replace(/state=[^&]+/, '')],
     [
-      'with an answer of another issuer',
+      'with a response from another issuer',
       'oidc.refused',
       (_browser, back) => back.replace(/iss=[^&]+/, 'iss=https%3A%2F%2Fevil.example'),
     ],
@@ -123,7 +123,7 @@ describe('sign-in is refused', () => {
       (browser, back) => (tamper(browser, { nonce: 'another' }), back),
     ],
     [
-      'with a code that was asked for elsewhere',
+      'with a code from another sign-in',
       'oidc.refused',
       (browser, back) => (tamper(browser, { verifier: 'v'.repeat(43) }), back),
     ],
@@ -138,12 +138,12 @@ describe('sign-in is refused', () => {
       (browser, back) => (browser.setCookie(SIGN_IN, null), back),
     ],
     [
-      'with a cookie that is none of ours',
+      'with an invalid cookie',
       'oidc.expired',
       (browser, back) => (browser.setCookie(SIGN_IN, 'AAAA'), back),
     ],
     [
-      'whom the provider turned away',
+      'if the provider denies access',
       'oidc.refused',
       (_browser, back) => back.replace(/code=[^&]+/, 'error=access_denied'),
     ],
@@ -172,10 +172,13 @@ describe('sign-in is refused', () => {
   });
 
   test.each([
-    ['whom no list has', { email: 'eve@example.com', email_verified: true, groups: ['guests'] }],
-    ['whose address nobody has verified', { email: 'ada@example.com', email_verified: false }],
-    ['of whom nothing is told', {}],
-  ])('%s, and it is noted who tried', async (_who, claims) => {
+    [
+      'for an unlisted user',
+      { email: 'eve@example.com', email_verified: true, groups: ['guests'] },
+    ],
+    ['for an unverified address', { email: 'ada@example.com', email_verified: false }],
+    ['for a user without claims', {}],
+  ])('%s, and the attempt is audited', async (_who, claims) => {
     provider.become('eve-1', claims);
     const { browser, back } = await onItsWay();
     expect(await browser.go(back)).toBe(failed('oidc.unlisted'));
@@ -185,7 +188,7 @@ describe('sign-in is refused', () => {
   });
 });
 
-describe('a session by a provider', () => {
+describe('an OIDC session', () => {
   test('ends when its token is revoked; a user who is still listed can sign in again', async () => {
     const { browser, back } = await onItsWay();
     await browser.go(back);
@@ -199,7 +202,7 @@ describe('a session by a provider', () => {
     expect((await sessionOf(again.browser)).status).toBe(200);
   });
 
-  test('ends when its user is removed from the list, while others go on', async () => {
+  test('ends when its user is removed from the list, while others continue', async () => {
     const [ada, bob] = [await onItsWay(), browse()];
     await ada.browser.go(ada.back);
     provider.become('bob', { groups: ['sre'] });
@@ -219,15 +222,15 @@ describe('a session by a provider', () => {
   });
 
   test.each([
-    ['is away', { issuer: 'http://localhost:9' }, false],
+    ['is unreachable', { issuer: 'http://localhost:9' }, false],
     [
-      'is another one than it says',
+      'reports another issuer',
       { issuer: provider.issuer.replace('localhost', '127.0.0.1') },
       false,
     ],
-    ['does not know us', { clientSecret: 'another' }, true],
+    ['rejects the client', { clientSecret: 'another' }, true],
   ])(
-    'cannot begin where the provider %s; a token still does',
+    'cannot start if the provider %s, but a token still works',
     async (_how, changes, isReachable) => {
       await network.stop();
       await network.start({ trustedProxies, oidc: { ...oidc, ...changes } });
@@ -251,7 +254,7 @@ describe('a client', () => {
     return browser.go(back);
   };
 
-  test('shows its secret as it is registered, and in no other way where a setting says which', async () => {
+  test('detects its authentication method, unless a setting fixes it', async () => {
     const redirects = [`${PUBLIC_URL}/v1/session/oidc/callback`];
     const byPost = await startIdentityProvider(redirects, 'client_secret_post');
     onTestFinished(() => byPost.close());

@@ -27,7 +27,7 @@ const nobody = api.as(null);
 const OURS = { 'x-trustmonitor-console': '1' };
 beforeEach(() => network.showLogsOnFailure());
 
-/** A browser that has signed in; `cookie` is what it sends along. */
+/** Signs in and returns the session cookie. */
 async function signIn(by: { token: string } | { code: string }): Promise<string> {
   const answer = await nobody.call<SessionResource>('POST', '/v1/session', {
     body: by,
@@ -102,7 +102,7 @@ describe('a session', () => {
     expect(pushed.status).toBe(403);
   });
 
-  test('is begun by a link once, and by no wrong token', async () => {
+  test('needs an unused link or a valid token', async () => {
     const { code } = (await api.call<SignInCode>('POST', '/v1/session/codes')).body;
     const cookie = await signIn({ code });
     const again = await nobody.call('POST', '/v1/session', { body: { code }, headers: OURS });
@@ -119,7 +119,7 @@ describe('a session', () => {
   });
 });
 
-test('the cookie is for https alone where there is https', () => {
+test('over https, only the secure cookie is used', () => {
   const asked = (protocol: 'http' | 'https', host: string) =>
     isOverHttps({ protocol, host }, 'https://tm.example');
   const ways = [asked('http', 'tm.example'), asked('https', 'x'), asked('http', '127.0.0.1:8080')];
@@ -146,7 +146,7 @@ test('the cookie is for https alone where there is https', () => {
   }
 });
 
-test('the console is served where it was built, and no path leads out of it', async () => {
+test('the console is served from its build folder, without path traversal', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tm-console-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const site = new ConsoleSite(pathToFileURL(`${folder}/dist/`));
@@ -158,7 +158,7 @@ test('the console is served where it was built, and no path leads out of it', as
   const index = await site.page('index.html');
   expect(index?.bytes.toString()).toBe('<p>console');
   expect(await site.page('index.html')).toBe(index);
-  // The next version, with the time that its archive says.
+  // The next version, with the mtime from its archive.
   await writeFile(join(folder, 'dist/index.html'), '<p>another console');
   await utimes(join(folder, 'dist/index.html'), 0, 0);
   const next = await site.page('index.html');

@@ -20,7 +20,7 @@ async function make(scopes: readonly string[], by = api, more = {}): Promise<Cre
 const tokens = async () => (await api.get<List<TokenResource>>('/v1/tokens?limit=200')).data;
 
 describe('a token', () => {
-  test('is shown once, stored as its hash, and does what its scopes say', async () => {
+  test('is shown once, stored as a hash, and limited to its scopes', async () => {
     const made = await make(['monitors:write']);
     const hash = createHash('sha256').update(made.token).digest('hex');
     expect(await sql.count('token', "hash = decode($1, 'hex')", [hash])).toBe(1);
@@ -46,7 +46,7 @@ describe('a token', () => {
     expect(listed.lastUsedAt).not.toBeNull();
   });
 
-  test('that may read everything reads neither tokens nor the audit log', async () => {
+  test('with the read scope reads neither tokens nor the audit log', async () => {
     const reader = api.as((await make(['read'])).token);
     expect((await reader.call('GET', '/v1/agents')).status).toBe(200);
     expect((await reader.call('GET', '/v1/tokens')).status).toBe(403);
@@ -54,7 +54,7 @@ describe('a token', () => {
     expect((await reader.call('DELETE', '/v1/monitors/by-token')).status).toBe(403);
   });
 
-  test('gives and takes away nothing that it lacks', async () => {
+  test('cannot grant or revoke scopes that it lacks', async () => {
     const maker = api.as((await make(['tokens:write', 'monitors:read'])).token);
     await make(['monitors:read'], maker);
     const more = { name: 'more', scopes: ['monitors:read', 'incidents:read'] };
@@ -84,13 +84,13 @@ describe('a token', () => {
     expect([states.get(made.id), states.get(short.id)]).toEqual(['revoked', 'expired']);
   });
 
-  test('of the last admin stays', async () => {
+  test('cannot be revoked if it is the last admin token', async () => {
     const admin = (await tokens()).find(({ name }) => name === 'admin')!;
     const refused = await api.call('DELETE', `/v1/tokens/${admin.id}`);
     expect([refused.status, refused.body.code]).toEqual([409, 'token.last_admin']);
   });
 
-  test('has a name of one line, whatever was sent', async () => {
+  test('has its name reduced to one line', async () => {
     const body = { name: 'a\nb', scopes: ['read'] };
     expect((await api.call('POST', '/v1/tokens', { body })).status).toBe(201);
     const names = (await tokens()).map(({ name }) => name);
@@ -114,7 +114,7 @@ describe('a token', () => {
 });
 
 describe('the audit log', () => {
-  test('has who did what from where, with digests of both sides', async () => {
+  test('records actor, action and address, with digests before and after', async () => {
     await api.create('audited', { enabled: false });
     await api.create('audited', { enabled: false, name: 'Other' });
     await api.call('DELETE', '/v1/monitors/audited');
@@ -131,7 +131,7 @@ describe('the audit log', () => {
     expect(deleted).toMatchObject({ before: updated!.after, after: null });
   });
 
-  test('comes in pages and by what is asked for', async () => {
+  test('can be paginated and filtered', async () => {
     const page = await api.get<List<AuditResource>>('/v1/audit?action=token.created&limit=2');
     expect(page.data).toHaveLength(2);
     const next = await api.get<List<AuditResource>>(
@@ -142,7 +142,7 @@ describe('the audit log', () => {
   });
 
   test.each(['update audit set actor = $$me$$', 'delete from audit', 'truncate audit'])(
-    'is refused by the database: %s',
+    'is protected by the database against: %s',
     async (statement) => {
       const before = await sql.count('audit');
       await expect(sql.rows(statement)).rejects.toThrow(/never changed/);

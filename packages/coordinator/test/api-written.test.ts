@@ -1,4 +1,4 @@
-/** What is read can be written back: whole, as its `spec`, or in part. */
+/** A GET response can be written back: whole, as its `spec`, or as a patch. */
 import type {
   MaintenanceResource,
   MonitorResource,
@@ -43,7 +43,7 @@ const night = { cron: '0 3 * * 0', duration: '1h', timezone: 'Europe/Berlin' };
 const maintenance = { id: 'night', selector: {}, reason: 'updates', ...night };
 const routing = { remindEvery: '1h', routes: [{ match: { groups: ['Shop'] }, groupWait: '10s' }] };
 
-/** Every resource that PUT writes, as it is written first. */
+/** The initial body of every resource that PUT writes. */
 const RESOURCES: Readonly<Record<string, unknown>> = {
   '/v1/channels/ops': channel,
   '/v1/channels/mail': smtp.channel,
@@ -68,7 +68,7 @@ beforeAll(async () => {
   expect([made.status, made.text]).toEqual([201, made.text]);
 });
 
-/** What a read shows there: a region and an agent show their own location and drain. */
+/** Reads a resource. Locations and drains are fields of their region or agent. */
 async function read(path: string): Promise<Record<string, unknown>> {
   const [, place, part] = /^(\/v1\/(?:regions|agents)\/[\w-]+)\/(\w+)$/.exec(path) ?? [];
   const shown = await api.get<Record<string, unknown>>(place ?? path);
@@ -77,7 +77,7 @@ async function read(path: string): Promise<Record<string, unknown>> {
 
 const changes = () => sql.count('audit', "actor <> 'system'");
 
-describe('what GET gives, PUT takes, and nothing has changed', () => {
+describe('a PUT of a GET response changes nothing', () => {
   test.each([...Object.keys(RESOURCES), '/v1/maintenance/night'])('%s', async (path) => {
     const before = await read(path);
     const written = await changes();
@@ -90,7 +90,7 @@ describe('what GET gives, PUT takes, and nothing has changed', () => {
     expect(await changes()).toBe(written);
   });
 
-  test('is so for every resource that PUT writes', async () => {
+  test('is tested for every resource that PUT writes', async () => {
     const { paths } = await api.get<{ paths: Record<string, { put?: object }> }>('/openapi.json');
     // One without a body is a switch: there is nothing to write back.
     const writable = Object.keys(paths).filter((path) => 'requestBody' in (paths[path]!.put ?? {}));
@@ -101,7 +101,7 @@ describe('what GET gives, PUT takes, and nothing has changed', () => {
   });
 });
 
-test('of a whole read, the form that was changed counts', async () => {
+test('a PUT of a whole response uses the form that was changed', async () => {
   const shop = await api.monitor('shop');
   const put = (body: unknown) => api.call<MonitorResource>('PUT', '/v1/monitors/shop', { body });
   const renamed = await put({ ...shop, name: 'Renamed', intervalMs: 90_000 });
@@ -140,7 +140,7 @@ describe('PATCH', () => {
     expect(body.alerts).toEqual(before.alerts);
   });
 
-  test('names the field that does not fit', async () => {
+  test('reports invalid fields', async () => {
     const answer = await api.call('PATCH', '/v1/monitors/shop', {
       body: { interval: '1h', retries: 'two', nonsense: 1 },
       headers: { 'if-match': '*' },
@@ -152,7 +152,7 @@ describe('PATCH', () => {
   });
 });
 
-test('the spec of a read is what a person would have written', async () => {
+test('`spec` is the shortest input form', async () => {
   expect((await api.get<SloResource>('/v1/slos/all')).spec).toEqual({
     ...{ id: 'all', name: 'All', selector: { groups: ['Shop'] }, target: 99.5, window: '7d' },
     alerts: [],

@@ -1,4 +1,4 @@
-/** The API's border: who may ask, and what every refusal looks like. */
+/** Authentication and error responses of the API. */
 import { ERROR_CATALOGUE, makeUuid7, problemParser, type Problem } from '@trustmonitor/protocol';
 import { connect } from 'node:net';
 import { createHash } from 'node:crypto';
@@ -80,13 +80,13 @@ describe('tokens', () => {
     }
   });
 
-  test('are asked for before anything is read', async () => {
+  test('are checked before the input is parsed', async () => {
     const raw = '{"this is": not json';
     expectProblem(await api.as(null).call('POST', '/v1/apply', { raw }), 'auth.missing');
     expectProblem(await api.as(null).call('GET', '/v1/monitors/NOT A SLUG'), 'auth.missing');
   });
 
-  test('are not needed by what an outsider and a load balancer ask', async () => {
+  test('are not needed for public keys and health checks', async () => {
     const paths = ['/healthz', '/readyz', '/openapi.json', '/v1/keys/root'];
     for (const path of [...paths, '/.well-known/trustmonitor/keyring.json']) {
       expect((await api.as(null).call('GET', path)).status).toBe(200);
@@ -128,30 +128,30 @@ describe('refusals', () => {
       { retries: 'two', enabled: 1, regionz: [] },
       ['/retries', '/enabled', '/regionz'],
     ],
-    ['a duration that is none', { interval: 'soon' }, ['/interval']],
+    ['an invalid duration', { interval: 'soon' }, ['/interval']],
     ['an interval that is too short', { interval: '10ms' }, ['/interval']],
     ['an interval that is too long', { interval: '400d' }, ['/interval']],
     ['a timeout that agents would refuse', { interval: '1h', timeout: '30m' }, ['/timeout']],
     ['a timeout longer than the interval', { interval: '5s', timeout: '6s' }, ['/timeout']],
-    ['a quorum that is none', { quorum: 'most' }, ['/quorum']],
+    ['an invalid quorum', { quorum: 'most' }, ['/quorum']],
     ['a quorum that cannot be reached', { quorum: 4 }, ['/quorum']],
-    ['a region that is not there', { regions: ['mars'] }, ['/regions']],
-    ['an assertion that is none', { assertions: ['status is fine'] }, ['/assertions/0']],
+    ['an unknown region', { regions: ['mars'] }, ['/regions']],
+    ['an invalid assertion', { assertions: ['status is fine'] }, ['/assertions/0']],
     [
       'a path that does not compile',
       { assertions: ['status < 400', 'json($.) == 1'] },
       ['/assertions/1'],
     ],
-    ['a channel that is not there', { alerts: [{ notify: 'nobody' }] }, ['/alerts/0/notify']],
-    ['a dependency that is not there', { dependsOn: ['nobody'] }, ['/dependsOn/0']],
+    ['an unknown channel', { alerts: [{ notify: 'nobody' }] }, ['/alerts/0/notify']],
+    ['an unknown dependency', { dependsOn: ['nobody'] }, ['/dependsOn/0']],
     ['a monitor that depends on itself', { dependsOn: ['refused'] }, ['/dependsOn/0']],
     [
-      'a reminder that never rests',
+      'a reminder interval that is too short',
       { alerts: [{ notify: 'x', remindEvery: '1s' }] },
       ['/alerts/0/remindEvery'],
     ],
     ['a NUL in a name', { name: 'a\0b' }, ['/name']],
-    ['half a character', { runbook: 'a\ud800' }, ['/runbook']],
+    ['a lone surrogate', { runbook: 'a\ud800' }, ['/runbook']],
     ['a NUL in a key', { labels: { 'a\0': 'b' } }, ['/labels']],
   ])('%s is named by its pointer', async (_what, settings, expected) => {
     const answer = await post({ body: quick('refused', settings) });
@@ -162,7 +162,7 @@ describe('refusals', () => {
     expect(await sql.count('monitor', "id = 'refused'")).toBe(0);
   });
 
-  test('a check that no job could carry', async () => {
+  test('a check that is too large for a job', async () => {
     const big = Array.from({ length: 60 }, (_, i) => `body contains "${'x'.repeat(4_000)}${i}"`);
     const assertions = [...big];
     const body = { ...quick('big', { assertions }), http: { body: 'x'.repeat(65_000) } };
@@ -202,7 +202,7 @@ describe('refusals', () => {
     else expectProblem(answer, code);
   });
 
-  test('what is no HTTP is answered in the same form, and hung up on', async () => {
+  test('invalid HTTP gets a problem response, and the connection is closed', async () => {
     const { hostname, port } = new URL(api.url);
     const socket = connect(Number(port), hostname);
     socket.write('NONSENSE\r\n\r\n');
@@ -241,7 +241,7 @@ function* manyHeaders(): Generator<[string, string]> {
   for (let i = 0; i < 100; i++) yield [`x-header-${i}`, 'y'.repeat(4_000)];
 }
 
-test('a round of days that are dropped is gone; one of days before or since never was', async () => {
+test('a round from an expired day is gone; one from any other day is not found', async () => {
   await sql.rows(`update monitor set created_at = now() - interval '30 days'`);
   const answerTo = (daysAgo: number) => {
     const id = makeUuid7(Date.now() - daysAgo * 86_400_000, new Uint8Array(10));

@@ -1,4 +1,4 @@
-/** Documents as other programs read them: Poppler, and veraPDF in the long run. */
+/** Checks PDFs with Poppler, and with veraPDF in `npm run test:long`. */
 import { rootFingerprint } from '@trustmonitor/evidence';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

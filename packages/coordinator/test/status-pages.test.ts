@@ -53,7 +53,7 @@ describe('a page', () => {
     expect((await anybody.call('GET', `/status/shop/incidents/${incident}.html`)).status).toBe(200);
   });
 
-  test('writes to those who subscribed and confirmed it, until they unsubscribe', async () => {
+  test('emails confirmed subscribers until they unsubscribe', async () => {
     const smtp = await startSmtp();
     onTestFinished(smtp.close);
     const { channel } = smtp;
@@ -89,7 +89,7 @@ describe('a page', () => {
     for (let i = 0; i < 2; i++) await post(`${at}/subscribe`, { email: 'ada@example.com' });
     const [asked] = await until('a confirmation', () => (sent().length > 0 ? sent() : null));
     const confirm = linkIn(asked!.text, 'confirm');
-    // Looking at the link confirms nothing.
+    // Opening the link confirms nothing.
     expect(await (await fetch(confirm)).text()).toContain('<button>');
     await postNote('Too early for anybody');
     expect(sent()).toHaveLength(1);
@@ -107,7 +107,7 @@ describe('a page', () => {
     expect((await post(confirm)).status).toBe(404);
   });
 
-  test('says in its own documents what may run in them, as the header says it', async () => {
+  test('has the same content security policy in its documents and headers', async () => {
     for (const path of ['', 'history.html', `incidents/${incident}.html`]) {
       const { text, headers } = await anybody.call('GET', `/status/shop/${path}`);
       const [, said] = /http-equiv="content-security-policy" content="([^"]+)"/.exec(text) ?? [];
@@ -166,7 +166,7 @@ describe('a page', () => {
   });
 
   test.each([true, false])(
-    'holds nothing of how a monitor is configured, in no file but its evidence (evidence: %s)',
+    'reveals no monitor configuration, except in its evidence (evidence: %s)',
     async (evidence) => {
       await put({ ...PAGE, id: 'bare', evidence });
       const { files } = await api.get<StatusPageFiles>(
@@ -180,7 +180,7 @@ describe('a page', () => {
       for (const { path, text } of files) {
         const isBundle = path.startsWith('evidence/');
         expect(isBundle && !evidence).toBe(false);
-        // What is signed is the check as it was made: where, with which headers, and what was wanted.
+        // The signed check definition includes the URL, header names and assertions.
         if (isBundle) expect(text).toContain('authorization');
         const secrets = isBundle ? [] : [SECRET, 'cost-centre-7', 'Nobody hears', address];
         for (const secret of secrets) {
@@ -191,15 +191,15 @@ describe('a page', () => {
   );
 
   test.each(['/status/none/', '/status/shop/other.html', '/status/shop/../../etc/passwd'])(
-    'that is not there is not found: %s',
+    'that does not exist returns 404: %s',
     async (path) => {
       expect((await anybody.call('GET', path)).status).toBe(404);
     },
   );
 });
 
-describe('what a page is made of', () => {
-  test('is written, read, guarded by its ETag, audited and taken away', async () => {
+describe('a page definition', () => {
+  test('is written, read, guarded by its ETag, audited and deleted', async () => {
     const made = await put({ ...PAGE, id: 'made' });
     const stale = { 'if-match': made.headers.get('etag') ?? '' };
     expect((await put({ ...PAGE, id: 'made', title: 'Other' }, stale)).status).toBe(200);
@@ -228,7 +228,7 @@ describe('what a page is made of', () => {
     expect(response.headers.get('x-content-type-options')).toBe('nosniff');
   });
 
-  test('is named where there are several, unless it is not to be', async () => {
+  test('appears in the index, unless it is unlisted', async () => {
     await put({ ...PAGE, id: 'other', title: 'Another <shop>' });
     await put({ ...PAGE, id: 'quiet', title: 'For those who know', listed: false });
     const { status, text, headers } = await anybody.call('GET', '/status');
@@ -241,14 +241,14 @@ describe('what a page is made of', () => {
 
   test.each([
     ['a selector with an unknown field', { groups: [{ name: 'All', select: { tags: ['x'] } }] }],
-    ['a logo that is no address', { logo: 'javascript:alert(1)' }],
-    ['a colour that is none', { accent: 'red;}' }],
+    ['an invalid logo URL', { logo: 'javascript:alert(1)' }],
+    ['an invalid colour', { accent: 'red;}' }],
     [
       'colours that cannot be read',
       { colours: { dark: { background: '#777777', text: '#888888' } } },
     ],
     ['a logo that can hold scripts', { logo: 'data:image/svg+xml;base64,PHN2Zy8+' }],
-    ['a logo that is no picture', { logo: 'data:image/png;base64,PHN2Zy8+' }],
+    ['a logo that is not an image', { logo: 'data:image/png;base64,PHN2Zy8+' }],
     ['no group', { groups: [] }],
   ])('is refused with %s', async (_name, changes) => {
     const body = { ...PAGE, id: 'bad', ...changes };

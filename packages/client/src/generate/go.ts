@@ -1,6 +1,6 @@
 /**
- * The Go client. Optional fields are pointers, lists too: `alerts: []` means something else than no `alerts`.
- * Go has no unions: one of objects is a struct with the fields of all, and a mixed one is `any`.
+ * The Go client. Optional fields are pointers, even lists: `alerts: []` differs from no `alerts`.
+ * Go has no unions, so a union of objects is a struct with all their fields, and a mixed one `any`.
  */
 import {
   pascalCase,

@@ -76,7 +76,7 @@ export const pascalCase = (text: string): string =>
 
 export class Model {
   readonly operations: readonly Operation[];
-  /** What every operation fails with. */
+  /** The error type of every operation. */
   readonly problem: Type;
   readonly #schemas: Document['components']['schemas'];
   readonly #shared = new Map<string, Type>();
@@ -91,7 +91,7 @@ export class Model {
     );
   }
 
-  /** A name for a type that the document does not name, after its place. */
+  /** A unique name for an anonymous type. */
   newName(wanted: string): string {
     let name = wanted;
     for (let i = 2; this.#names.has(name); i += 1) name = `${wanted}${i}`;

@@ -1,11 +1,11 @@
-/** Writes the Python and Go clients: the transports in `runtime/`, and what is generated beside them. */
+/** Writes the Python and Go clients: the transports in `runtime/` plus the generated code. */
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { goOf } from './go.ts';
 import { Model, type Document } from './model.ts';
 import { pythonOf } from './python.ts';
 
-/** Into `python/` and `go/` of the folder, from the document of the server at `url`. */
+/** Writes `python/` and `go/` in `folder`, from the OpenAPI document of the server at `url`. */
 export async function writeClients(url: string, folder: string): Promise<void> {
   const response = await fetch(`${url.replace(/\/(?:openapi\.json)?$/, '')}/openapi.json`);
   if (!response.ok) throw new Error(`${response.url} answered HTTP ${response.status}`);

@@ -1,4 +1,4 @@
-/** The API over TLS, beside its plain port: for servers without a proxy in front. */
+/** Serves the API over TLS on a second port, for servers without a reverse proxy. */
 import { once } from 'node:events';
 import { readFile, stat } from 'node:fs/promises';
 import type { Server as HttpServer } from 'node:http';
@@ -8,7 +8,7 @@ import type { Logger } from 'pino';
 import type { TlsSettings } from './tls-settings.ts';
 
 /** A renewed certificate is in use within this time. */
-const LOOK_EVERY_MS = 60_000;
+const POLL_EVERY_MS = 60_000;
 
 /** Hands decrypted connections to `http`. Throws `config.invalid`. */
 export async function listenTls(
@@ -20,13 +20,13 @@ export async function listenTls(
   const server = createServer({ ...files, ALPNProtocols: ['http/1.1'] }, (socket) => {
     http.emit('connection', socket);
   });
-  server.on('tlsClientError', (error) => log.debug({ err: error }, 'a TLS client gave up'));
+  server.on('tlsClientError', (error) => log.debug({ err: error }, 'a TLS handshake failed'));
   await open(server, settings);
   const timer = setInterval(() => {
     read(settings)
       .then(([now, atMs]) => {
         if (atMs === changedMs) return;
-        // Throws for a certificate whose key is not there yet: the pair before it stays in use.
+        // Throws if the new key is not written yet; the previous pair then stays in use.
         server.setSecureContext(now);
         [files, changedMs] = [now, atMs];
         log.info('the API uses its renewed certificate');
@@ -34,7 +34,7 @@ export async function listenTls(
       .catch((error: unknown) =>
         log.warn({ err: error }, 'the new certificate of the API cannot be used'),
       );
-  }, LOOK_EVERY_MS);
+  }, POLL_EVERY_MS);
   return {
     close() {
       clearInterval(timer);

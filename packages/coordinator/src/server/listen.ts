@@ -1,10 +1,10 @@
-/** Opens the API's port, and says what to do when it cannot. */
+/** Opens the API's port, with actionable errors. */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Api } from './api/app.ts';
 
-/** Returns the URL. Throws `port.taken`, or `config.invalid` for an address that is not ours. */
+/** Returns the URL. Throws `port.taken`, or `config.invalid` for an unusable address. */
 export async function listen(api: Api, host: string, port: number): Promise<string> {
   try {
     return await api.listen({ host, port });

@@ -1,4 +1,4 @@
-/** TLS of the API, without a proxy in front: `TM_TLS_ADDR` and the files of its certificate. */
+/** Settings for serving TLS without a proxy: `TM_TLS_ADDR` and the certificate files. */
 import { readAll } from '@trustmonitor/protocol';
 import { address, given, type Environment } from '../runtime/environment.ts';
 import { invalid } from '../runtime/setting-problem.ts';
@@ -12,9 +12,9 @@ export interface TlsSettings {
 }
 
 export interface TrustSettings {
-  /** Where the API also answers over TLS; null, or nothing: a proxy in front does. */
+  /** The API's TLS listener; null or absent if a proxy terminates TLS. */
   readonly tls?: TlsSettings | null;
-  /** Certificates of authorities that Node trusts besides the public ones; null for none. */
+  /** The file of extra CA certificates that Node trusts, if any. */
   readonly authoritiesFile?: string | null;
 }
 

@@ -20,9 +20,9 @@ const ADMISSION = {
 const scopesFor = (claims: Record<string, unknown>, groups = 'groups') =>
   scopesOf(entriesOf(claims, groups, ADMISSION), ADMISSION);
 
-test('lets in by a verified address or a group, with the most that any of them gives', () => {
+test('admits by verified address or group, with the highest matching role', () => {
   const ada = { email: 'Ada@Example.com', email_verified: true };
-  // As Amazon Cognito's user info endpoint has it.
+  // The format of Amazon Cognito's UserInfo endpoint.
   expect(verifiedEmail({ ...ada, email_verified: 'true' })).toBe('ada@example.com');
   expect(scopesFor(ada)).toEqual(['admin']);
   expect(scopesFor({ groups: ['staff', 'sre'] })).toContain('incidents:write');
@@ -32,23 +32,17 @@ test('lets in by a verified address or a group, with the most that any of them g
 });
 
 test.each([
-  ['nobody in particular', {}],
-  ['an address that nobody has verified', { email: 'ada@example.com' }],
-  [
-    'one whose verification is some other text',
-    { email: 'ada@example.com', email_verified: 'false' },
-  ],
-  ['a stranger', { email: 'eve@example.com', email_verified: true }],
-  [
-    'a group that has the address for its name',
-    { groups: ['ada@example.com', 'email:ada@example.com'] },
-  ],
-  ['an address that has a group for its name', { email: 'root', email_verified: true }],
+  ['empty claims', {}],
+  ['an unverified address', { email: 'ada@example.com' }],
+  ['an address with email_verified "false"', { email: 'ada@example.com', email_verified: 'false' }],
+  ['an unlisted address', { email: 'eve@example.com', email_verified: true }],
+  ['a group named like a listed address', { groups: ['ada@example.com', 'email:ada@example.com'] }],
+  ['an address named like a listed group', { email: 'root', email_verified: true }],
   ['a group of another case', { groups: ['ROOT'] }],
   ['groups in another form', { groups: { root: true } }],
   ['nested groups', { groups: [['root']] }],
   ['an address in a list', { email: ['ada@example.com'], email_verified: true }],
-])('does not let in %s', (_who, claims) => {
+])('does not admit %s', (_who, claims) => {
   expect(scopesFor(claims)).toEqual([]);
 });
 
@@ -77,7 +71,7 @@ const read = (changes: Record<string, string>) =>
     file: (name) => (name in changes ? 'from a file' : null),
   });
 
-test('has a default for what has one, and is nothing without an issuer', () => {
+test('applies defaults, and is off without an issuer', () => {
   expect(read({})).toEqual({
     issuer: 'https://id.example/realm',
     clientId: 'trustmonitor',
@@ -120,7 +114,7 @@ function faultOf(changes: Record<string, string>): string | undefined {
   }
 }
 
-test('what waits in the browser is ours, and not for long', () => {
+test('the pending sign-in cookie is authenticated, and expires', () => {
   const box = new SecretBox(Buffer.alloc(32, 1));
   const pending = { state: 's', nonce: 'n', verifier: 'v', next: '/', expiresAt: 1_000 };
   const sealed = sealPending(box, pending);
@@ -143,7 +137,7 @@ test.each([
   [undefined, '/'],
   [['/a', '/b'], '/'],
   [`/${'x'.repeat(600)}`, '/'],
-])('goes on to %j as %s, behind our own address', (given, path) => {
+])('redirects %j to %s on our own origin', (given, path) => {
   expect(nextPath(given)).toBe(path);
   expect(new URL(`https://tm.example${path}`).origin).toBe('https://tm.example');
 });

@@ -1,4 +1,4 @@
-/** When callers of the API are banned, and who is counted as one. */
+/** When API callers are banned, and which addresses count as one caller. */
 import {
   blame,
   doubling,

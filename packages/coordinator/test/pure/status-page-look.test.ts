@@ -8,11 +8,11 @@ import { styleSheet } from '../../src/server/status-page/style.ts';
 import { pageView } from '../../src/server/status-page/view.ts';
 import { NOW, INCIDENT, PAGE, NOTHING, SITE } from '../support/public-page.ts';
 
-describe('what a page looks like', () => {
+describe('the appearance of a page', () => {
   const PNG = Buffer.from('89504e470d0a1a0a0000000d', 'hex');
   const logo = `data:image/png;base64,${PNG.toString('base64')}`;
 
-  test('is its own, with a logo that is one of its files', async () => {
+  test('can be customised, with the logo served as a file', async () => {
     const colours = { light: { background: '#fff8e1', text: '#3e2723' } };
     const page = { ...PAGE, logo, colours, accent: '#ffeb3b' };
     expect(() => requirePresentable(page)).not.toThrow();
@@ -33,7 +33,7 @@ describe('what a page looks like', () => {
   });
 
   test.each(['#000000', '#777777', '#ffffff', '#3355aa', '#c62828', '#ffdd00'])(
-    'can be read in all its words, on a ground of %s',
+    'keeps all text readable on a background of %s',
     (background) => {
       const text = contrastOf(background, '#000000') > 4.5 ? '#000000' : '#ffffff';
       const style = styleSheet({ colours: { light: { background, text } } });
@@ -56,7 +56,7 @@ describe('what a page looks like', () => {
     ],
     ['/logo', { logo: logo.replace('png', 'jpeg') }, 'is not a jpg by its content'],
     ['/logo', { logo: `data:image/png;base64,${'A'.repeat(87_384)}AAAA` }, 'may have 65536'],
-  ])('is refused where %s will not do', (pointer, changes, said) => {
+  ])('is refused if %s is invalid', (pointer, changes, said) => {
     expect(() => requirePresentable({ ...PAGE, ...changes })).toThrow(
       expect.objectContaining({
         code: 'input.invalid',

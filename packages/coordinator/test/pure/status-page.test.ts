@@ -1,4 +1,4 @@
-/** What a public page says, and that nothing else is in it. */
+/** The content of a status page, and that nothing else leaks into it. */
 import { describe, expect, test } from 'vitest';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { filesOf } from '../../src/server/status-page/export.ts';
@@ -23,7 +23,7 @@ test.each([
   [0.57, '57 %'],
   [0.999_999_999_999, '99.999 %'],
   [1, '100 %'],
-])('a share of %d is %s: rounded down, and only then', (share, words) => {
+])('a share of %d is %s: rounded down, without floating-point error', (share, words) => {
   expect(percent(share)).toBe(words);
 });
 
@@ -74,7 +74,7 @@ describe('a view', () => {
     expect(component!.measuredMs).toBe(1.5 * DAY_MS);
   });
 
-  test('of a monitor in maintenance says so, and announces the windows of what it shows', () => {
+  test('shows monitors in maintenance, and only the windows of its own monitors', () => {
     const window = {
       ...{ id: 'w', fromMs: NOW - 1, untilMs: NOW + 60_000, reason: 'New disks' },
       ...{ announcedAtMs: NOW - DAY_MS, monitors: [] },
@@ -131,7 +131,7 @@ describe('the files', () => {
   const textOf = (path: string): string => site.get(path)!() as string;
   const json = (path: string): unknown => JSON.parse(textOf(path));
 
-  test('lead to no file that is not there', async () => {
+  test('have no broken links', async () => {
     for (const [path, make] of site) {
       if (!path.endsWith('.html')) continue;
       const text = (await make()) as string;
@@ -142,7 +142,7 @@ describe('the files', () => {
     }
   });
 
-  test('say in every form what is open', async () => {
+  test('show open incidents in every format', async () => {
     expect(textOf('index.html')).toContain('<bdi>The api</bdi> is down');
     expect(await site.get(`incidents/${INCIDENT.id}.html`)!()).toContain('4 of 5 regions agreed');
     expect(textOf('feed.atom')).toContain(`<id>urn:uuid:${INCIDENT.id}</id>`);
@@ -240,7 +240,7 @@ describe('the files', () => {
     expect(textOf('api/v2/summary.json')).not.toContain('New rack');
   });
 
-  test('announce maintenance to calendars, in lines that they take', () => {
+  test('include a maintenance calendar with folded lines', () => {
     const lines = textOf('calendar.ics').split('\r\n');
     expect(lines).toContain('DTSTART:20261122T120000Z');
     expect(textOf('calendar.ics').replaceAll('\r\n ', '')).toContain(
@@ -249,7 +249,7 @@ describe('the files', () => {
     expect(Math.max(...lines.map((line) => Buffer.byteLength(line)))).toBeLessThanOrEqual(75);
   });
 
-  test('hold no markup that was in a name, a title or a reason', async () => {
+  test('escape markup in names, titles and reasons', async () => {
     const page = {
       ...PAGE,
       title: HOSTILE,
@@ -272,7 +272,7 @@ describe('the files', () => {
     }
   });
 
-  test('of fifty monitors with bad days, incidents and maintenance make pages under 50 kB', async () => {
+  test('stay under 50 kB for fifty monitors with bad days, incidents and maintenance', async () => {
     const ids = Array.from({ length: 50 }, (_, i) => `service-${i}`);
     const days = ids.flatMap((id, i) =>
       Array.from({ length: 90 }, (_, ago) =>
@@ -316,7 +316,7 @@ describe('the files', () => {
     );
   });
 
-  test('give evidence away only where the page says so', async () => {
+  test('include evidence only if it is enabled', async () => {
     const incident = `incidents/${INCIDENT.id}.html`;
     expect(await site.get(incident)!()).not.toContain('evidence/');
     expect(site.has('verify.html')).toBe(false);
@@ -327,7 +327,7 @@ describe('the files', () => {
     );
   });
 
-  test('are exported without the evidence that witnesses have not cosigned, and say so', async () => {
+  test('are exported with a note in place of evidence that is not cosigned yet', async () => {
     const other = { ...INCIDENT, id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d18' };
     const lost = { ...INCIDENT, id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d19' };
     const parts = {

@@ -7,7 +7,7 @@ const { database, url } = await testStore();
 const sql = new Sql(url);
 afterAll(() => sql.close());
 
-test('a token is known by its hash alone, until it expires', async () => {
+test('a token is found by its hash until it expires', async () => {
   const hash = hashToken(newToken());
   await insertToken(database, { name: 'ci', hash, scopes: ['read'] });
   expect(await useToken(database, hash)).toMatchObject({ name: 'ci', scopes: ['read'] });
@@ -16,7 +16,7 @@ test('a token is known by its hash alone, until it expires', async () => {
   expect(await useToken(database, hash)).toBeNull();
 });
 
-test('its use is noted to the minute, and not for every request', async () => {
+test('its use is recorded once a minute, not for every request', async () => {
   const hash = hashToken(newToken());
   await insertToken(database, { name: 'busy', hash, scopes: [] });
   const used = async () => {

@@ -1,4 +1,4 @@
-/** The HTTP API: one plug-in per resource, one error form, one document of it all. */
+/** The HTTP API: shared hooks, error handling, and one plug-in per resource. */
 import swagger from '@fastify/swagger';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import { makeUuid7 } from '@trustmonitor/protocol';
@@ -10,11 +10,11 @@ import type { ApiContext } from './context.ts';
 import { allowOrigins } from './cors.ts';
 import { Guard } from './defence/guard.ts';
 import { POLICY, countRequests, guardAddresses, guardTokens } from './defence/install.ts';
-import { keepHouse } from './housekeeping.ts';
+import { startHousekeeping } from './housekeeping.ts';
 import { installIdempotency } from './idempotency.ts';
 import { SWAGGER, describeRoutes } from './openapi/document.ts';
-import { answerClientError, answerFrameworkError, installProblems } from './problems.ts';
-import { answerReleased } from './released.ts';
+import { handleClientError, handleFrameworkError, installProblems } from './problems.ts';
+import { supportReleasedCli } from './released.ts';
 import { ROUTES } from './routes/index.ts';
 import { validatorOf } from './validate.ts';
 
@@ -28,20 +28,20 @@ export async function createApi(context: ApiContext): Promise<Api> {
     trustProxy: trustedProxies.length > 0 && [...trustedProxies],
     genReqId: () => makeUuid7(context.clock(), randomBytes(10)),
     forceCloseConnections: true,
-    frameworkErrors: answerFrameworkError,
-    clientErrorHandler: answerClientError,
+    frameworkErrors: handleFrameworkError,
+    clientErrorHandler: handleClientError,
   }).withTypeProvider<TypeBoxTypeProvider>();
   app.setValidatorCompiler(({ schema, httpPart }) => validatorOf(schema as TSchema, httpPart));
-  // The response schemas document; what is sent is what the handler returned.
+  // Response schemas are documentation only: the handler's value is sent unchanged.
   app.setSerializerCompiler(() => (value) => JSON.stringify(value));
-  // Changes of a part (RFC 7396) are JSON like everything else.
+  // JSON Merge Patch (RFC 7396).
   app.addContentTypeParser(
     'application/merge-patch+json',
     { parseAs: 'string' },
     app.getDefaultJsonParser('error', 'error'),
   );
   installProblems(app, context.log, apiLimits);
-  // Many clients name a type on every request, also where they send nothing.
+  // Many clients set a content type even without a body.
   app.addHook('onRequest', ({ headers }, _reply, done) => {
     const isEmpty =
       headers['transfer-encoding'] === undefined && !Number(headers['content-length']);
@@ -56,8 +56,8 @@ export async function createApi(context: ApiContext): Promise<Api> {
   guardTokens(app, guard, apiLimits);
   installIdempotency(app, context);
   describeRoutes(app);
-  answerReleased(app);
-  keepHouse(app, context);
+  supportReleasedCli(app);
+  startHousekeeping(app, context);
   await guard.refresh();
   await app.register(swagger, SWAGGER);
   for (const routes of ROUTES) {

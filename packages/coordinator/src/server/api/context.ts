@@ -1,4 +1,4 @@
-/** What the routes may use of the coordinator. */
+/** The parts of the coordinator that routes may use. */
 import type { Bus } from '@trustmonitor/bus';
 import type { Logger } from 'pino';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
@@ -22,18 +22,18 @@ import type { PingAddresses } from '../../monitors/heartbeats/addresses.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import type { Database } from '../../store/database.ts';
 
-/** The part of the monitors that this coordinator decides about. */
+/** This coordinator's shard leases. */
 export interface Leases {
-  /** Whether they are known to hold. */
+  /** Whether they were renewed in time. */
   readonly isFresh: boolean;
-  /** How many shards it has; the rest is other coordinators'. */
+  /** The number of shards held. */
   readonly held: number;
   readonly shardCount: number;
 }
 
 export interface ApiContext {
   readonly database: Database;
-  /** For history, which may be ten seconds old: a replica, where there is one. */
+  /** For history, which may be ten seconds old: the read replica, if there is one. */
   readonly reader: Database;
   readonly bus: Bus;
   readonly cycle: Cycle;
@@ -44,7 +44,7 @@ export interface ApiContext {
   readonly secretBox: SecretBox;
   /** The key that records are signed with. */
   readonly reportKey: Pick<ReportKey, 'current' | 'inForce' | 'state'>;
-  /** The network's log; null while it keeps none. */
+  /** Null if the network has no transparency log. */
   readonly transparency: Transparency | null;
   readonly pings: PingAddresses;
   readonly enrolment: Enrolment;
@@ -54,7 +54,7 @@ export interface ApiContext {
   readonly endings: Pick<Endings, 'known'>;
   readonly settings: CoordinatorConfig;
   readonly leases: Leases;
-  /** What is usual for each monitor. */
+  /** The baselines of monitors. */
   readonly anomalies: Pick<AnomalyKeeper, 'usualOf' | 'usualFormOf'>;
   readonly metrics: Pick<Metrics, 'text'>;
   readonly gateStats: GateStats;

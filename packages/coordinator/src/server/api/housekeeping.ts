@@ -19,7 +19,10 @@ const WATCH_EVERY_MS = 2_000;
 /** Gives agents time to reconnect after this coordinator starts. */
 const WATCH_AFTER_MS = 30_000;
 
-export function keepHouse(app: FastifyInstance, { database, clock, log }: ApiContext): void {
+export function startHousekeeping(
+  app: FastifyInstance,
+  { database, clock, log }: ApiContext,
+): void {
   const startedAt = clock();
   const attempt = (work: Promise<void>): void => {
     work.catch((error: unknown) => log.warn({ err: error }, 'housekeeping of the API failed'));

@@ -1,8 +1,8 @@
-/** Answers under an Idempotency-Key, for a day. */
+/** Responses stored for a day by Idempotency-Key. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 
-const KEPT = "interval '24 hours'";
+const RETENTION = "interval '24 hours'";
 
 export interface IdempotencyKey {
   readonly token: Uuid7;
@@ -20,46 +20,46 @@ export async function claimKey(
      on conflict (token, key) do update
        set request = excluded.request, status = null, headers = null, sealed_body = null,
            created_at = now()
-     where idempotency.created_at < now() - ${KEPT}`,
+     where idempotency.created_at < now() - ${RETENTION}`,
     [token, key, request],
   );
   return rowCount === 1;
 }
 
-export interface KeptAnswer {
+export interface IdempotencyEntry {
   /** SHA-256 of the request, in hex. */
   readonly request: string;
   readonly ageMs: number;
-  /** Null while the request is being carried out. */
-  readonly answer: Answer | null;
+  /** Null while the request is in progress. */
+  readonly response: StoredResponse | null;
 }
 
-export interface Answer {
+export interface StoredResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly sealedBody: string;
 }
 
-export async function selectAnswer(
+export async function selectEntry(
   db: Queryable,
   { token, key }: IdempotencyKey,
-): Promise<KeptAnswer | null> {
-  const { rows } = await db.query<KeptAnswer>(
+): Promise<IdempotencyEntry | null> {
+  const { rows } = await db.query<IdempotencyEntry>(
     `select encode(request, 'hex') as request,
             (extract(epoch from now() - created_at) * 1000)::float8 as "ageMs",
             case when status is not null then
               json_build_object('status', status, 'headers', headers, 'sealedBody', sealed_body)
-            end as answer
+            end as response
        from idempotency where token = $1 and key = $2`,
     [token, key],
   );
   return rows[0] ?? null;
 }
 
-export async function keepAnswer(
+export async function storeResponse(
   db: Queryable,
   { token, key }: IdempotencyKey,
-  { status, headers, sealedBody }: Answer,
+  { status, headers, sealedBody }: StoredResponse,
 ): Promise<void> {
   await db.query(
     `update idempotency set status = $3, headers = $4, sealed_body = $5
@@ -68,11 +68,11 @@ export async function keepAnswer(
   );
 }
 
-/** For a request that was refused: nothing happened, and it may come again. */
+/** For a rejected request, which changed nothing and may be retried. */
 export async function releaseKey(db: Queryable, { token, key }: IdempotencyKey): Promise<void> {
   await db.query('delete from idempotency where token = $1 and key = $2', [token, key]);
 }
 
 export async function pruneIdempotency(db: Queryable): Promise<void> {
-  await db.query(`delete from idempotency where created_at < now() - ${KEPT}`);
+  await db.query(`delete from idempotency where created_at < now() - ${RETENTION}`);
 }

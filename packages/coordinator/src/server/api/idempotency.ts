@@ -1,5 +1,5 @@
 /**
- * `Idempotency-Key` on POST: a request that is sent again is not carried out again.
+ * `Idempotency-Key` on POST: a repeated request runs only once.
  *
  *     free -> claimed -> answered (2xx) -> free after a day
  *               |  \
@@ -18,24 +18,24 @@ import type {
 } from 'fastify';
 import {
   claimKey,
-  keepAnswer,
+  storeResponse,
   releaseKey,
-  selectAnswer,
-  type Answer,
+  selectEntry,
+  type StoredResponse,
   type IdempotencyKey,
 } from './idempotency-table.ts';
 import type { ApiContext } from './context.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** The key that this request has claimed; null for one without. */
+    /** The idempotency key that this request has claimed, if any. */
     claimed: IdempotencyKey | null;
   }
 }
 
 const KEY_PATTERN = /^[\x21-\x7e]{1,200}$/;
 const KEPT_HEADERS = ['content-type', 'location', 'etag'];
-/** No request takes longer; one that did not end by then never will. */
+/** A request that has not finished by then never will. */
 const LONGEST_REQUEST_MS = 60_000;
 const MAX_KEPT_BYTES = 4 * 1024 * 1024;
 /** Used in place of a monitor id when sealing bodies; no monitor can have it. */
@@ -52,7 +52,7 @@ export function installIdempotency(app: FastifyInstance, context: ApiContext): v
     const key = { token: request.token.id, key: header };
     const digest = digestOf(request);
     if (await claimKey(context.database, key, digest)) request.claimed = key;
-    else return replay(reply, await answerTo(key, digest, context), key, context);
+    else return replay(reply, await responseTo(key, digest, context), key, context);
   };
   const settle: onSendAsyncHookHandler = async (request, reply, payload) => {
     const { claimed } = request;
@@ -73,18 +73,18 @@ export function installIdempotency(app: FastifyInstance, context: ApiContext): v
   });
 }
 
-/** What makes two requests the same: where they go, what they say, and the form they ask for. */
+/** Two requests are the same if their URL, `Accept` header and body are. */
 function digestOf({ url, headers, body }: FastifyRequest): string {
   const parts = [url, headers.accept ?? '', JSON.stringify(body ?? null)];
   return createHash('sha256').update(parts.join('\n')).digest('hex');
 }
 
-async function answerTo(
+async function responseTo(
   key: IdempotencyKey,
   digest: string,
   { database }: ApiContext,
-): Promise<Answer> {
-  const kept = await selectAnswer(database, key);
+): Promise<StoredResponse> {
+  const kept = await selectEntry(database, key);
   if (kept !== null && kept.request !== digest) {
     throw new TrustMonitorError(
       'idempotency.reused',
@@ -92,24 +92,22 @@ async function answerTo(
       { hint: 'Use a new key for each request.' },
     );
   }
-  if (kept?.answer) return kept.answer;
+  if (kept?.response) return kept.response;
   const isLost = kept !== null && kept.ageMs > LONGEST_REQUEST_MS;
   throw new TrustMonitorError(
     'idempotency.busy',
     isLost
-      ? 'the first request under this Idempotency-Key never ended: it may have been carried out'
-      : 'the first request under this Idempotency-Key is still being carried out',
+      ? 'the first request with this Idempotency-Key never finished: it may have taken effect'
+      : 'the first request with this Idempotency-Key is still in progress',
     {
-      hint: isLost
-        ? 'Check the current state, then retry with a new key.'
-        : 'Send it again in a moment.',
+      hint: isLost ? 'Check the current state, then retry with a new key.' : 'Retry in a moment.',
     },
   );
 }
 
 function replay(
   reply: FastifyReply,
-  { status, headers, sealedBody }: Answer,
+  { status, headers, sealedBody }: StoredResponse,
   { key }: IdempotencyKey,
   { secretBox }: ApiContext,
 ): FastifyReply {
@@ -134,10 +132,10 @@ async function keep(
     }),
   );
   const sealedBody = secretBox.seal(SEALED_UNDER, key.key, body);
-  await keepAnswer(database, key, { status: reply.statusCode, headers, sealedBody });
+  await storeResponse(database, key, { status: reply.statusCode, headers, sealedBody });
 }
 
-/** A stream is sent on as it comes, and kept when it has ended. */
+/** Passes a stream through, and stores its content when it ends. */
 function copying(
   payload: Readable,
   key: IdempotencyKey,
@@ -154,7 +152,7 @@ function copying(
   payload.on('end', () => {
     if (bytes > MAX_KEPT_BYTES) return;
     keep(key, reply, Buffer.concat(chunks).toString('utf8'), context).catch((error: unknown) =>
-      context.log.warn({ err: error }, 'an answer could not be kept for its Idempotency-Key'),
+      context.log.warn({ err: error }, 'a response could not be stored for its Idempotency-Key'),
     );
   });
   // A client that disconnects cancels the work, as it does without a key.

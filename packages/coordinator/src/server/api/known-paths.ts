@@ -6,14 +6,14 @@ export class KnownPaths {
 
   constructor(app: FastifyInstance) {
     app.addHook('onRoute', ({ url, method }) => {
-      // Browsers may ask about any path.
+      // The catch-all route for CORS preflights.
       if (url === '*') return;
       const pattern = patternOf(url);
       for (const one of [method].flat()) this.#paths.push({ pattern, method: one });
     });
   }
 
-  /** None for a path that is no route. */
+  /** Empty if no route matches. */
   methodsOf(url: string): string[] {
     const path = url.split('?', 1)[0] ?? '';
     const fitting = this.#paths.filter(({ pattern }) => pattern.test(path));
@@ -21,7 +21,7 @@ export class KnownPaths {
   }
 }
 
-/** A whole path that may match: `*` takes any rest, `:name` one part. */
+/** `*` matches the rest of a path, and `:name` one segment. */
 function patternOf(url: string): RegExp {
   const parts = url.split('/').map((part) => {
     if (part === '*') return '.*';

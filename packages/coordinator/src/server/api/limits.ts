@@ -29,7 +29,7 @@ export const DEFAULT_LIMITS = Object.fromEntries(
   NAMES.map((name) => [name, LIMITS[name].value]),
 ) as ApiLimits;
 
-/** `name=number`, several by commas. Throws `config.invalid`. */
+/** Parses comma-separated `name=number` pairs. Throws `config.invalid`. */
 export function readLimits(text: string): ApiLimits {
   const parts = text.split(',').map((part) => part.trim());
   const given = parts.filter(Boolean).map((part) => {
@@ -41,7 +41,7 @@ export function readLimits(text: string): ApiLimits {
 }
 
 /** The error for exceeding a limit. */
-export function beyond(
+export function limitExceeded(
   name: LimitName,
   limits: ApiLimits,
   code: ErrorCode,

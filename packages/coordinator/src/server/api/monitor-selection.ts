@@ -22,7 +22,7 @@ export const MonitorSelection = {
       Type.String({
         minLength: 1,
         maxLength: 200,
-        description: 'Part of the id, the name, the group or the target, in any case.',
+        description: 'A case-insensitive substring of the id, name, group or target.',
       }),
     ),
   ),
@@ -66,7 +66,7 @@ export function labelsOf(labels: readonly string[] = []): Record<string, string>
   return Object.fromEntries(pairs);
 }
 
-/** The cursor of a page by id is the id alone; of another order, the key with it. */
+/** A cursor is the id when sorting by id, and `[key, id]` otherwise. */
 const PLACE = /^(?:[a-z0-9-]{1,63}|\[.{1,500}\])$/s;
 
 export function orderOf(sort: string | undefined, cursor: string | undefined): Order {
@@ -85,7 +85,7 @@ function placeOf(text: string): Place {
     const [key, id] = JSON.parse(text) as readonly unknown[];
     if (typeof key === 'string' && typeof id === 'string') return { key, id };
   } catch {
-    // Refused below, as any other cursor that was not given out.
+    // Rejected below, like any other invalid cursor.
   }
   throw invalidCursor();
 }

@@ -1,4 +1,4 @@
-/** Cursors: opaque to callers, the last id of the page to us. */
+/** Pagination and time filters. A cursor is opaque to callers, and encodes a page's last key. */
 import { UUID7_PATTERN, type PageQuery } from '@trustmonitor/protocol';
 import { invalidInput } from '../errors.ts';
 import Type, { type Static } from 'typebox';
@@ -26,8 +26,7 @@ export function readCursor(cursor: string | undefined, pattern: RegExp): string 
   return id;
 }
 
-export const invalidCursor = () =>
-  invalidInput('/cursor', 'the cursor is not one that this list gave out');
+export const invalidCursor = () => invalidInput('/cursor', 'the cursor is not valid for this list');
 
 /** Select `limit + 1` rows: the extra one shows that there is a next page. */
 export function pageOf<T>(rows: readonly T[], limit: number, keyOf: (row: T) => string): Page<T> {

@@ -2,7 +2,7 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 
-/** For `schema.headers` of routes that change something; other headers pass. */
+/** For `schema.headers` of routes that write. Other headers are allowed. */
 export const PreconditionHeaders = Type.Object({
   'if-match': Type.Optional(Type.String({ maxLength: 200, description: 'An ETag, or `*`.' })),
   'if-none-match': Type.Optional(
@@ -21,12 +21,12 @@ export function requireUnchanged(
 ): void {
   const match = headers['if-match'];
   if (headers['if-none-match'] !== undefined && etag !== null) {
-    throw new TrustMonitorError('conflict', `${what} is there already`);
+    throw new TrustMonitorError('conflict', `${what} already exists`);
   }
   if (match === undefined) return;
   if (match === '*' ? etag !== null : listOf(match).includes(etag ?? '')) return;
-  throw new TrustMonitorError('conflict', `${what} was changed by somebody else`, {
-    hint: etag === null ? 'It is not there.' : `Its ETag is ${etag}: read it again, then write.`,
+  throw new TrustMonitorError('conflict', `${what} has changed since it was read`, {
+    hint: etag === null ? 'It does not exist.' : `Its ETag is ${etag}: read it again, then write.`,
   });
 }
 
@@ -34,12 +34,12 @@ export function requireUnchanged(
 export function requireCondition(headers: PreconditionHeaders): void {
   if (headers['if-match'] !== undefined) return;
   throw new TrustMonitorError('precondition.required', 'If-Match is missing', {
-    hint: 'Send the ETag that you read, or "If-Match: *" to change it whatever it is.',
+    hint: 'Send the ETag that you read, or "If-Match: *" to update unconditionally.',
   });
 }
 
 function listOf(header: string): string[] {
   const tags = header.split(',').map((tag) => tag.trim());
   if (tags.every((tag) => /^"[\x21\x23-\x7e]{1,100}"$/.test(tag))) return tags;
-  throw new TrustMonitorError('input.malformed', `If-Match: ${header} is not an ETag of ours`);
+  throw new TrustMonitorError('input.malformed', `If-Match: ${header} is not a valid ETag`);
 }

@@ -1,4 +1,4 @@
-/** Every failure of a request -> RFC 9457 problem details with a stable code. */
+/** Converts every failed request to RFC 9457 problem details with a stable code. */
 import {
   ERROR_CATALOGUE,
   TrustMonitorError,
@@ -10,12 +10,12 @@ import { randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
 import { KnownPaths } from './known-paths.ts';
-import { beyond, type ApiLimits } from './limits.ts';
+import { limitExceeded, type ApiLimits } from './limits.ts';
 import { notFound } from '../errors.ts';
 
 const MEDIA_TYPE = 'application/problem+json';
 const PROBLEM_RESPONSE = {
-  description: 'What went wrong, by a stable code (RFC 9457)',
+  description: 'An error with a stable code (RFC 9457)',
   content: { 'application/problem+json': { schema: Problem } },
 };
 const DOCS = 'https://trustmonitor.dev/errors';
@@ -25,7 +25,7 @@ const isTooLarge = (error: unknown): boolean =>
 
 function tooLarge({ routeOptions }: FastifyRequest, limits: ApiLimits): TrustMonitorError {
   const isApply = routeOptions.bodyLimit === limits['apply-bytes'];
-  return beyond(isApply ? 'apply-bytes' : 'body-bytes', limits, 'input.too_large');
+  return limitExceeded(isApply ? 'apply-bytes' : 'body-bytes', limits, 'input.too_large');
 }
 
 export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLimits): void {
@@ -37,7 +37,7 @@ export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLi
     }
     return sendProblem(problem, reply);
   });
-  // Every route says in the document how it fails, and whether it needs a token.
+  // Documents each route's error response, and whether it needs a token.
   app.addHook('onRoute', ({ schema, config }) => {
     if (schema === undefined) return;
     const documented = schema.response as Record<string, unknown> | undefined;
@@ -49,7 +49,7 @@ export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLi
     if (allowed.length > 0) reply.header('allow', allowed.join(', '));
     const problem =
       allowed.length === 0
-        ? notFound(`${method} ${url}`, 'See /openapi.json for all there is.')
+        ? notFound(`${method} ${url}`, 'See /openapi.json for all routes.')
         : new TrustMonitorError('method.not_allowed', `${url} does not take ${method}`, {
             hint: `Use ${allowed.join(', ')}.`,
           });
@@ -64,12 +64,12 @@ function loggedUrl({ params, routeOptions, url }: FastifyRequest): string {
 }
 
 /** For errors before routing, such as a malformed URL. */
-export function answerFrameworkError(error: Error, _request: unknown, reply: FastifyReply): void {
+export function handleFrameworkError(error: Error, _request: unknown, reply: FastifyReply): void {
   sendProblem(asKnown(error), reply);
 }
 
 /** Responds to invalid HTTP in the same format, and closes the connection. */
-export function answerClientError(error: NodeJS.ErrnoException, socket: Socket): void {
+export function handleClientError(error: NodeJS.ErrnoException, socket: Socket): void {
   if (!socket.writable || error.code === 'ECONNRESET') {
     socket.destroy();
     return;
@@ -129,8 +129,8 @@ function fieldsOf(error: TrustMonitorError): Problem['errors'] {
 function asKnown(error: unknown): TrustMonitorError {
   if (isTrustMonitorError(error)) return error;
   const { statusCode } = error as { statusCode?: unknown };
-  const isTheirs = typeof statusCode === 'number' && statusCode < 500;
-  if (!isTheirs) return new TrustMonitorError('internal', 'internal error', { cause: error });
+  const isClientError = typeof statusCode === 'number' && statusCode < 500;
+  if (!isClientError) return new TrustMonitorError('internal', 'internal error', { cause: error });
   return new TrustMonitorError(
     'input.malformed',
     error instanceof Error ? error.message : String(error),

@@ -1,18 +1,16 @@
 /**
- * The command line of release 0.1.0 refuses an answer with a field that it does not know, so it is answered with
- * the fields of that release (`pages/answers-0.1.0.json`). It alone names no user agent.
+ * The CLI of release 0.1.0 rejects responses with unknown fields, so it gets only the fields of
+ * that release (`pages/answers-0.1.0.json`). It is recognised by its missing user agent.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { readFileSync } from 'node:fs';
 
 const FILE = new URL('../../../pages/answers-0.1.0.json', import.meta.url);
 
-/** 1: anything; else the number of a shape, from 2 on. */
+/** 1 matches anything; from 2 on, an index into `shapes` plus 2. */
 type Reference = number;
 
-/**
- * Fields by name; or `[]` for the members of a list, `*` for those of a record, `?` for a shape that has those of each `type`.
- */
+/** Fields by name. Special keys: `[]` list items, `*` record values, `?` variants by `type`. */
 type Shape = Readonly<Record<string, Reference>>;
 
 interface Answers {
@@ -28,7 +26,7 @@ function isReleased({ headers }: FastifyRequest): boolean {
   return headers['user-agent'] === undefined && ACCEPTED.includes(headers.accept ?? '');
 }
 
-export function answerReleased(app: FastifyInstance): void {
+export function supportReleasedCli(app: FastifyInstance): void {
   app.addHook('preSerialization', (request, { statusCode }, payload, done) => {
     // Errors have the same form in all releases.
     done(null, statusCode >= 400 ? payload : asReleased(request, payload));

@@ -1,4 +1,4 @@
-/** One transaction of a request that may sign: maintenance is announced and incidents are closed in it. */
+/** A transaction that can sign: it may announce maintenance and close incidents. */
 import { Closings } from '../../evidence/close-incidents.ts';
 import { underNewestRing } from '../../fleet/keyrings.ts';
 import type { Announcer } from '../../maintenance/announce.ts';
@@ -26,7 +26,7 @@ export async function changeSigned<T>(
       const announcer: Announcer = {
         ...signing,
         network,
-        // Asked for where something is announced: other changes need no key.
+        // Lazy: only announcements need the key.
         get signer() {
           return reportKey.inForce();
         },

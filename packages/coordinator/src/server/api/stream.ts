@@ -13,7 +13,7 @@ export class OutStream {
 
   constructor() {
     this.readable = new Readable({ read: () => this.#onRead() });
-    // A reader that hangs up is no fault of ours.
+    // A client that disconnects is not a server error.
     this.readable.on('error', () => undefined);
     this.readable.on('close', () => {
       this.#ended = true;
@@ -34,7 +34,7 @@ export class OutStream {
     return false;
   }
 
-  /** Resolves when the reader wants more, or reads no more. */
+  /** Resolves when the buffer has room or the stream has closed. */
   async caughtUp(): Promise<void> {
     if (this.#ended || this.readable.readableLength < this.readable.readableHighWaterMark) return;
     await new Promise<void>((resolve) => {

@@ -4,12 +4,12 @@ import type { TSchema } from 'typebox';
 import { Value } from 'typebox/value';
 import { requireStorable } from './storable.ts';
 
-/** Texts of query strings and paths are converted to what the schema asks for; bodies never are. */
+/** Query and path strings are coerced to the schema's types; bodies never are. */
 export function validatorOf(schema: TSchema, httpPart: string | undefined) {
   const parser = inputParserOf(schema);
   return (value: unknown) => {
     try {
-      // What Fastify makes of no body at all.
+      // Fastify passes null for a missing body.
       if (httpPart === 'body' && value === null && !parser.check(null)) throw noBody();
       // Valid input skips `Convert`, which builds a regular expression per property on every call.
       const given =

@@ -19,7 +19,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** A body as it was sent -> the written form. `stored`: what is there now. Throws `input.invalid`. */
+/** Converts a request body to the input form. Throws `input.invalid`. */
 export async function writtenBody<Spec extends object, Complete extends object>(
   body: unknown,
   { complete, fields, written }: Forms<Spec, Complete>,
@@ -28,27 +28,30 @@ export async function writtenBody<Spec extends object, Complete extends object>(
   // The route's schema validates it next.
   if (!isFields(body) || !isFields(body['spec'])) return body as Spec;
   const spec = body['spec'] as Spec;
-  const beside = Object.fromEntries(Object.entries(body).filter(([name]) => fields.includes(name)));
-  if (Object.keys(beside).length === 0) return spec;
-  const shown = complete.parse(beside);
+  const topLevel = Object.fromEntries(
+    Object.entries(body).filter(([name]) => fields.includes(name)),
+  );
+  if (Object.keys(topLevel).length === 0) return spec;
+  const shown = complete.parse(topLevel);
   const before = await stored();
   if (before === null || isDeepStrictEqual(shown, before)) return spec;
-  const said = written(shown);
-  if (isDeepStrictEqual(said, spec) || isDeepStrictEqual(written(before), spec)) return said;
+  const converted = written(shown);
+  if (isDeepStrictEqual(converted, spec) || isDeepStrictEqual(written(before), spec))
+    return converted;
   throw changedTwice(shown as Fields, before as Fields);
 }
 
 function changedTwice(shown: Fields, before: Fields): TrustMonitorError {
   const errors = Object.keys({ ...shown, ...before })
     .filter((name) => !isDeepStrictEqual(shown[name], before[name]))
-    .map((name) => ({ pointer: `/${name}`, detail: 'is not what is stored, and nor is spec' }));
+    .map((name) => ({ pointer: `/${name}`, detail: 'was changed, and so was spec' }));
   return new TrustMonitorError(
     'input.invalid',
-    `${errors[0]?.pointer ?? '/spec'} says one thing and /spec another`,
+    `${errors[0]?.pointer ?? '/spec'} conflicts with /spec`,
     {
       fields: errors,
       where: errors[0]?.pointer,
-      hint: 'Change `spec` alone, or send only what `spec` holds.',
+      hint: 'Change only `spec`, or send only its content.',
     },
   );
 }
@@ -63,7 +66,7 @@ export function merged(target: unknown, patch: unknown): unknown {
   return Object.fromEntries([...kept, ...changed]);
 }
 
-/** Passes any object: the whole that a patch makes is judged, and not its parts. */
+/** Accepts any object: the patched result is validated instead. */
 export function anyPatch(body: unknown): { value: unknown } | { error: Error } {
   return isFields(body)
     ? { value: body }

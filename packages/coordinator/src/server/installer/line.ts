@@ -1,4 +1,4 @@
-/** The one line that installs an agent, and what it pins. */
+/** The one-line command that installs an agent, and its certificate pin. */
 import { X509Certificate, createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { JoinTokenClaims } from '@trustmonitor/protocol';
@@ -7,8 +7,8 @@ import type { CoordinatorConfig } from '../../config.ts';
 export type InstallerSettings = Pick<CoordinatorConfig, 'publicUrl' | 'tls' | 'authoritiesFile'>;
 
 /**
- * `sha256//...` as curl takes it: the key of the API's certificate, where an authority of one's own has
- * signed it. Null where a public one has: then the name is enough.
+ * The API's public key pin for curl (`sha256//...`) if a private CA signed its certificate. Null
+ * for a public CA, where the host name suffices.
  */
 export async function pinOf({ tls, authoritiesFile }: InstallerSettings): Promise<string | null> {
   if (!tls || !authoritiesFile) return null;
@@ -23,7 +23,7 @@ export async function pinOf({ tls, authoritiesFile }: InstallerSettings): Promis
   return `sha256//${createHash('sha256').update(key).digest('base64')}`;
 }
 
-/** What `/install/ca.pem` serves. */
+/** The content of `/install/ca.pem`. */
 export async function authoritiesOf({ authoritiesFile }: InstallerSettings): Promise<string> {
   return (await certificatesIn(authoritiesFile)).map(String).join('');
 }
@@ -37,18 +37,15 @@ export async function claimsFor(
   return { url: new URL(settings.publicUrl).origin, region, ...(authorities !== '' && { ca }) };
 }
 
-/** Nothing else of a PEM file, which may hold a private key, too. */
+/** Only the certificates: a PEM file may also hold a private key. */
 async function certificatesIn(file: string | null | undefined): Promise<X509Certificate[]> {
-  // Node goes on without a file of authorities that is missing.
+  // Node ignores a missing CA file too.
   const text = file ? await readFile(file, 'utf8').catch(() => '') : '';
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return blocks.map((block) => new X509Certificate(block));
 }
 
-/**
- * The token goes through a pipe, from a command that is part of the shell: it is on no command line, which
- * every user of the machine can read.
- */
+/** The token is piped from a shell builtin, so that it never appears in the process list. */
 export async function installLine(settings: InstallerSettings, token: string): Promise<string> {
   const pin = await pinOf(settings);
   const curl = pin === null ? 'curl -fsS' : `curl -fsSk --pinnedpubkey '${pin}'`;

@@ -1,4 +1,4 @@
-/** The agent as a service: units for systemd and a job for launchd, with places that the script fills. */
+/** The agent's systemd units and launchd job, with placeholders that the install script fills. */
 
 const SERVICE = `[Unit]
 Description=TrustMonitor agent
@@ -23,7 +23,7 @@ Environment=MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=16384
 LimitNOFILE=65536
 `;
 
-/** As in deploy/systemd/trustmonitor-agent.service, which says why. */
+/** Mirrors deploy/systemd/trustmonitor-agent.service, which explains each setting. */
 const HARDENED = `DynamicUser=yes
 StateDirectory=trustmonitor-agent
 StateDirectoryMode=0700
@@ -57,7 +57,7 @@ SystemCallErrorNumber=EPERM
 UMask=0077
 `;
 
-/** As deploy/systemd/trustmonitor-ban-helper.service. */
+/** Mirrors deploy/systemd/trustmonitor-ban-helper.service. */
 const BAN_HELPER = `[Unit]
 Description=TrustMonitor ban helper
 Before=trustmonitor-agent.service
@@ -101,12 +101,12 @@ Description=Upgrade the TrustMonitor agent to the version of its server
 
 [Service]
 Type=oneshot
-# One that was stopped stays so.
+# A stopped agent stays stopped.
 ExecCondition=systemctl --@SCOPE@ --quiet is-active trustmonitor-agent
 ExecStart="@BASE@/current/manage" upgrade
 `;
 
-/** At any time of the day, so that regions do not restart together. */
+/** Randomised over the day, so that regions do not restart together. */
 const UPGRADE_TIMER = `[Unit]
 Description=Daily upgrade of the TrustMonitor agent
 
@@ -119,9 +119,9 @@ WantedBy=timers.target
 `;
 
 const AGENT_ENV = `# Settings of the agent; docs/configuration.md has all of them.
-# What shows that this region's own network works: three addresses of three providers.
+# Canaries test this region's own network: three addresses at three providers.
 TM_CANARIES=https://www.example.com,tcp://1.1.1.1:443,tcp://9.9.9.9:443
-# Private targets that it may check; none without this.
+# Private networks that the agent may check. Default: none.
 #TM_ALLOW_TARGETS=10.20.0.0/16
 `;
 

@@ -8,7 +8,7 @@ import type { Scope } from '@trustmonitor/protocol';
 
 export type Role = 'admin' | 'operator' | 'reader';
 
-/** Entries by the role that they give. */
+/** List entries by the role that they grant. */
 export type Admission = Readonly<Record<Role, readonly string[]>>;
 
 /** Most privileged first: a user on several lists gets the highest role. */
@@ -55,7 +55,7 @@ export function mergeClaims(idToken: Claims, userInfo: Claims): Claims {
     : { ...merged, email_verified: userInfo['email_verified'] };
 }
 
-/** Which entries of the lists this person has. */
+/** The list entries that match the user. */
 export function entriesOf(claims: Claims, groupsClaim: string, admission: Admission): string[] {
   const email = verifiedEmail(claims);
   const groups = [claims[groupsClaim]].flat().filter((group) => typeof group === 'string');

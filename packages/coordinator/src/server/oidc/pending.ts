@@ -2,8 +2,8 @@
  * The state of a sign-in in progress. It is kept in a sealed cookie, so that unauthenticated requests
  * write nothing to the database.
  *
- *     begun -> finished, or given up: the cookie is taken away with the first answer that brings it
- *          \-> expired after ten minutes
+ *     started -> finished or failed: the first callback clears the cookie
+ *            \-> expired after ten minutes
  *
  * A copy of the cookie is useless: the provider accepts each code once.
  */
@@ -20,9 +20,9 @@ const Pending = Type.Object({
   nonce: Type.String(),
   /** The PKCE code verifier (RFC 7636). */
   verifier: Type.String(),
-  /** Path of the console to go on to. */
+  /** The console path to redirect to afterwards. */
   next: Type.String(),
-  /** Ms since 1970. */
+  /** Unix time in ms. */
   expiresAt: Type.Number(),
 });
 export type Pending = Static<typeof Pending>;

@@ -10,7 +10,7 @@ import type { Database, Queryable } from '../../store/database.ts';
 import {
   renewPersonToken,
   selectPersonToken,
-  selectStandingPeople,
+  selectActivePeople,
   upsertPerson,
 } from '../api/access/people-table.ts';
 import { insertToken, revokeToken, type StoredToken } from '../api/access/tokens-table.ts';
@@ -32,8 +32,8 @@ export async function admit(
   const entries = entriesOf(person.claims, groupsClaim, admission);
   const [name, scopes] = [nameOf(person), scopesOf(entries, admission)];
   if (scopes.length === 0) {
-    throw new TrustMonitorError('oidc.unlisted', `${name} may not come in`, {
-      hint: `${provider} knows you, but no list of this server has your verified address or a group of yours.`,
+    throw new TrustMonitorError('oidc.unlisted', `${name} is not allowed to sign in`, {
+      hint: `${provider} authenticated you, but neither your verified address nor a group of yours has access here.`,
     });
   }
   const { issuer, subject } = person;
@@ -60,8 +60,8 @@ export async function dismissUnlisted(
   database: Database,
   settings: OidcSettings | null,
 ): Promise<void> {
-  const standing = await selectStandingPeople(database);
-  for (const { issuer, entries, scopes, token, name } of standing) {
+  const people = await selectActivePeople(database);
+  for (const { issuer, entries, scopes, token, name } of people) {
     const isOurs = settings !== null && new URL(settings.issuer).href === new URL(issuer).href;
     const now = isOurs ? scopesOf(entries, settings.admission) : [];
     if (now.length > 0 && now.join() === scopes.join()) continue;

@@ -11,15 +11,15 @@ import { CLIENT_AUTHS, isPlain, type ClientAuth, type OidcSettings } from './set
 
 type Library = typeof openid;
 
-/** A person waits for it, in front of a page. */
+/** A user is waiting for the response. */
 const TIMEOUT_SECONDS = 5;
 /** How long the discovery document is cached, and how soon a failure is retried. */
-const KNOWN_FOR_MS = 3_600_000;
-const FAILED_FOR_MS = 5_000;
-const CLOCKS_DIFFER_SECONDS = 30;
+const DISCOVERY_TTL_MS = 3_600_000;
+const RETRY_AFTER_MS = 5_000;
+const CLOCK_TOLERANCE_SECONDS = 30;
 
-/** What is sent along, and must come back or be shown later. */
-export interface Begun {
+/** The authorization URL, and the values needed to verify the callback. */
+export interface AuthorizationRequest {
   readonly url: URL;
   readonly state: string;
   readonly nonce: string;
@@ -33,13 +33,13 @@ export interface Person {
   readonly claims: Claims;
 }
 
-interface Known {
+interface Discovery {
   readonly library: Library;
   readonly configuration: openid.Configuration;
 }
 
 export interface ProviderParts {
-  /** Where the provider sends browsers back to: fixed, whatever a request says. */
+  /** The callback URL. It is never derived from a request. */
   readonly redirectUri: string;
   readonly clock: Clock;
   readonly log: Logger;
@@ -48,9 +48,9 @@ export interface ProviderParts {
 export class OidcProvider {
   readonly #settings: OidcSettings;
   readonly #parts: ProviderParts;
-  #known: Promise<Known> | null = null;
+  #discovery: Promise<Discovery> | null = null;
   #staleAt = 0;
-  /** How the client proves that it has its secret: the usual way, until the provider refuses it. */
+  /** The client authentication method: the default, until the provider rejects it. */
   #clientAuth: ClientAuth;
 
   constructor(settings: OidcSettings, parts: ProviderParts) {
@@ -68,7 +68,7 @@ export class OidcProvider {
   }
 
   /** Throws `oidc.unavailable`. */
-  async begin(): Promise<Begun> {
+  async begin(): Promise<AuthorizationRequest> {
     const { library, configuration } = await this.#discover();
     const state = library.randomState();
     const nonce = library.randomNonce();
@@ -88,7 +88,7 @@ export class OidcProvider {
    * Completes a sign-in from the callback's `query`. Throws `oidc.unavailable`, or `oidc.refused` if
    * the response does not match the request.
    */
-  async finish(query: string, begun: Omit<Begun, 'url'>): Promise<Person> {
+  async finish(query: string, begun: Omit<AuthorizationRequest, 'url'>): Promise<Person> {
     const { library, configuration } = await this.#discover();
     try {
       const answer = new URL(`${this.#parts.redirectUri}?${query}`);
@@ -119,8 +119,8 @@ export class OidcProvider {
   }
 
   /**
-   * Whether a refused client may show its secret the other way. The provider authenticates the client
-   * before it looks at the code (RFC 6749 section 4.1.3), so the code can be sent again.
+   * Whether to retry with the other authentication method. The provider authenticates the client
+   * before it redeems the code (RFC 6749 section 4.1.3), so the code can be sent again.
    */
   #mayTryOther(): boolean {
     const { clientAuth, clientSecret } = this.#settings;
@@ -128,17 +128,17 @@ export class OidcProvider {
   }
 
   /** Concurrent callers share one request. */
-  #discover(): Promise<Known> {
+  #discover(): Promise<Discovery> {
     const { clock } = this.#parts;
-    if (this.#known !== null && clock() < this.#staleAt) return this.#known;
-    const asked = this.#ask();
-    this.#known = asked;
-    this.#staleAt = clock() + KNOWN_FOR_MS;
-    asked.catch(() => (this.#staleAt = clock() + FAILED_FOR_MS));
-    return asked;
+    if (this.#discovery !== null && clock() < this.#staleAt) return this.#discovery;
+    const pending = this.#fetchDiscovery();
+    this.#discovery = pending;
+    this.#staleAt = clock() + DISCOVERY_TTL_MS;
+    pending.catch(() => (this.#staleAt = clock() + RETRY_AFTER_MS));
+    return pending;
   }
 
-  async #ask(): Promise<Known> {
+  async #fetchDiscovery(): Promise<Discovery> {
     const { issuer, clientId, clientSecret } = this.#settings;
     const library = await import('openid-client');
     const url = new URL(issuer);
@@ -146,14 +146,14 @@ export class OidcProvider {
       const configuration = await library.discovery(
         url,
         clientId,
-        { [library.clockTolerance]: CLOCKS_DIFFER_SECONDS },
+        { [library.clockTolerance]: CLOCK_TOLERANCE_SECONDS },
         this.#authentication(library, clientSecret),
         {
           timeout: TIMEOUT_SECONDS,
-          // The signature of an ID token counts, even one that came over TLS.
+          // Verify the ID token's signature even over TLS.
           execute: [
             library.enableNonRepudiationChecks,
-            // Said to be deprecated only to make one look twice: it is for this machine's own addresses.
+            // Marked deprecated only as a warning. It is used for loopback addresses alone.
             // eslint-disable-next-line @typescript-eslint/no-deprecated
             ...(isPlain(url) ? [library.allowInsecureRequests] : []),
           ],
@@ -179,9 +179,9 @@ export class OidcProvider {
     const { issuer, name } = this.#settings;
     const reason = reasonOf(error);
     this.#parts.log.warn({ issuer, ...reason }, 'a sign-in with the identity provider failed');
-    if (isItsFault(error, library)) return unavailable(name, error);
-    return new TrustMonitorError('oidc.refused', `${name} did not vouch for you`, {
-      hint: 'Try again. If it stays so, the log of the coordinator has the reason.',
+    if (isProviderError(error, library)) return unavailable(name, error);
+    return new TrustMonitorError('oidc.refused', `${name} did not confirm your identity`, {
+      hint: 'Try again. If it keeps failing, see the coordinator log for the reason.',
       cause: error,
     });
   }
@@ -195,7 +195,7 @@ function unavailable(name: string, cause: unknown): TrustMonitorError {
 }
 
 /** The provider is down, broken or misconfigured: nothing that the user can fix. */
-function isItsFault(error: unknown, library: Library): boolean {
+function isProviderError(error: unknown, library: Library): boolean {
   if (isClientRefused(error, library)) return true;
   if (error instanceof library.ResponseBodyError) {
     return error.status >= 500 || error.error === 'unauthorized_client';
@@ -205,13 +205,13 @@ function isItsFault(error: unknown, library: Library): boolean {
   return code === 'OAUTH_TIMEOUT' || (error instanceof TypeError && code === undefined);
 }
 
-/** By its code, or by a challenge alone (RFC 6749 section 5.2). */
+/** Indicated by the error code, or only by a challenge (RFC 6749 section 5.2). */
 function isClientRefused(error: unknown, library: Library): boolean {
   if (error instanceof library.ResponseBodyError) return error.error === 'invalid_client';
   return error instanceof library.WWWAuthenticateChallengeError;
 }
 
-/** Without the answers themselves: tokens could be in them. */
+/** Omits the provider's responses, which may contain tokens. */
 function reasonOf(error: unknown): Readonly<Record<string, unknown>> {
   const fields = error as Record<string, unknown>;
   const { message, code, error: oauthError, error_description: words, cause } = fields;

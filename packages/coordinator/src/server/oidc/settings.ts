@@ -3,12 +3,12 @@ import { invalid } from '../../runtime/setting-problem.ts';
 import { readEntry, type Admission } from './admission.ts';
 
 export interface OidcSettings {
-  /** URL of the provider, under which its `/.well-known/openid-configuration` is. */
+  /** The provider's URL, without `/.well-known/openid-configuration`. */
   readonly issuer: string;
   readonly clientId: string;
   /** Null for a public client, which PKCE alone protects. */
   readonly clientSecret: string | null;
-  /** How the client is registered to prove that it has the secret; null: whichever the provider takes. */
+  /** The client's registered authentication method; null tries both. */
   readonly clientAuth: ClientAuth | null;
   /** The provider's display name. */
   readonly name: string;
@@ -25,17 +25,17 @@ export interface OidcSettings {
 export const CLIENT_AUTHS = ['client_secret_basic', 'client_secret_post'] as const;
 export type ClientAuth = (typeof CLIENT_AUTHS)[number];
 
-/** What of the environment this needs. */
+/** Access to the environment. */
 export interface Given {
-  /** A variable that is set to something. */
+  /** A variable's value, unless it is empty. */
   readonly text: (name: string) => string | undefined;
   /** The content of the file that a variable names. */
   readonly file: (name: string) => string | null;
 }
 
-const MOST_HOURS = 168;
+const MAX_HOURS = 168;
 
-/** Null while no provider is named. Throws `config.invalid`. */
+/** Null if no provider is configured. Throws `config.invalid`. */
 export function readOidcSettings(given: Given): OidcSettings | null {
   const issuer = given.text('TM_OIDC_ISSUER');
   if (issuer === undefined) return null;
@@ -61,7 +61,7 @@ function clientAuthOf(text: string | undefined): ClientAuth | null {
   throw invalid('TM_OIDC_CLIENT_AUTH', `is "${text}", not one of ${CLIENT_AUTHS.join(', ')}`);
 }
 
-/** Secrets and identities go there, so only over TLS; a provider on this machine needs none. */
+/** Requires TLS, except on loopback: secrets and identities are sent there. */
 function requireIssuer(issuer: string): void {
   const name = 'TM_OIDC_ISSUER';
   if (!URL.canParse(issuer)) throw invalid(name, `is "${issuer}", not a URL`);
@@ -74,7 +74,7 @@ function requireIssuer(issuer: string): void {
   throw invalid(name, `is "${issuer}", not an https URL; http is for this machine's own addresses`);
 }
 
-/** Whether it is asked without TLS. */
+/** Whether it is a loopback URL without TLS. */
 export function isPlain({ protocol, hostname }: URL): boolean {
   return protocol === 'http:' && /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])$/.test(hostname);
 }
@@ -103,7 +103,7 @@ function entriesIn(given: Given, name: string): string[] {
 
 function hoursOf(text: string): number {
   const hours = /^\d{1,3}$/.test(text) ? Number(text) : 0;
-  if (hours >= 1 && hours <= MOST_HOURS) return hours;
-  const what = `is "${text}", not a number of hours from 1 to ${MOST_HOURS}`;
+  if (hours >= 1 && hours <= MAX_HOURS) return hours;
+  const what = `is "${text}", not a number of hours from 1 to ${MAX_HOURS}`;
   throw invalid('TM_OIDC_SESSION_HOURS', what);
 }

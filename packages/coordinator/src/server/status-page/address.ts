@@ -1,4 +1,4 @@
-/** Where visitors find a page. */
+/** The public URL of a page. */
 import type { StatusPage } from '@trustmonitor/protocol';
 
 /** Ends with a slash. */

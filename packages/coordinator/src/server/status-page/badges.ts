@@ -1,4 +1,4 @@
-/** Badges: a picture of two words, and the same for shields.io (its endpoint schema, version 1). */
+/** Status badges, as SVG and in the endpoint schema of shields.io (version 1). */
 import { markup } from '../../runtime/markup.ts';
 import type { State } from './view.ts';
 

@@ -1,11 +1,10 @@
 /**
- * Ninety days as one small picture. All components of a page end at the same day, so bars line up.
- * Consecutive equal days are one rectangle, and the gaps between days are one line over all of it: a
- * good year costs no more than a good day.
+ * Ninety days as one small SVG. All components end on the same day, so bars line up. To save bytes,
+ * consecutive equal days are one rectangle, and the gaps are one shared path on top.
  */
 import { markup, type Markup } from '../../runtime/markup.ts';
 import { DAYS, type ComponentView, type DayView } from './view.ts';
-import { dayWords, durationWords } from './words.ts';
+import { formatDay, formatMinutes } from './words.ts';
 
 const WORST_WORDS = {
   operational: null,
@@ -17,11 +16,11 @@ const WORST_WORDS = {
 /** Thin lines between the days, which all bars of a document use. */
 export const GAPS: Markup = markup`<svg width="0" height="0" aria-hidden="true"><path id="gaps" d="M1 0v20${'m1-20v20'.repeat(DAYS - 2)}"/></svg>`;
 
-/** Where a day's bar begins, of 20: the worse the higher, as colour alone says nothing to many. */
+/** The top of a bar, out of 20. Worse days are taller, so that colour is not the only cue. */
 const TOP = { operational: 6, degraded: 4, partial: 2, down: 0, none: 16 } as const;
 
 interface Run {
-  /** Numbers of days, the oldest is 0; `to` is not part of it. */
+  /** Day indexes, with 0 the oldest; `to` is exclusive. */
   readonly from: number;
   readonly to: number;
   readonly worst: DayView['worst'];
@@ -49,9 +48,9 @@ function rectangleOf({ from, to, worst, downMs }: Run): Markup {
   const top = TOP[worst ?? 'none'];
   const shape = markup`x="${from}" y="${top}" width="${to - from}" height="${20 - top}"`;
   const words = worst === null ? 'no data' : WORST_WORDS[worst];
-  // A good day needs no words, and most days are good.
+  // Good days, which are the majority, need no tooltip.
   if (words === null) return markup`<rect ${shape}/>`;
-  const how = worst === 'down' ? ` for ${durationWords(downMs)}` : '';
+  const how = worst === 'down' ? ` for ${formatMinutes(downMs)}` : '';
   return markup`<rect class="${worst ?? 'none'}" ${shape}><title>${words}${how}</title></rect>`;
 }
 
@@ -62,6 +61,6 @@ function summaryOf(days: readonly DayView[]): string {
   const down =
     bad.length === 0
       ? 'never down'
-      : `down on ${bad.map(({ atMs, downMs }) => `${dayWords(atMs)} for ${durationWords(downMs)}`).join(', ')}`;
+      : `down on ${bad.map(({ atMs, downMs }) => `${formatDay(atMs)} for ${formatMinutes(downMs)}`).join(', ')}`;
   return none === 0 ? down : `${down}; no data of ${none} days`;
 }

@@ -1,6 +1,6 @@
-/** Whether one colour can be read on another, as WCAG 2.2 counts it, and colours in between. All are `#rrggbb`. */
+/** WCAG 2.2 contrast and colour mixing. All colours are `#rrggbb`. */
 
-/** For text that is not large (1.4.3), and for shapes that mean something (1.4.11). */
+/** The minimum contrast of normal text (1.4.3) and of meaningful graphics (1.4.11). */
 export const READABLE = 4.5;
 export const VISIBLE = 3;
 
@@ -10,7 +10,7 @@ export function contrastOf(a: string, b: string): number {
   return (lighter + 0.05) / (darker + 0.05);
 }
 
-/** `share` of the second in the first. */
+/** `share` is the proportion of `b`. */
 export function mixed(a: string, b: string, share: number): string {
   const others = channelsOf(b);
   const channels = channelsOf(a).map((x, i) => Math.round(x + ((others[i] ?? 0) - x) * share));

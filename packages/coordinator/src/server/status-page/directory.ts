@@ -7,12 +7,12 @@ import { found } from '../errors.ts';
 
 /** A change made at another coordinator takes effect here within this time. */
 export const STALE_MS = 10_000;
-const MOST_PAGES = 200;
+const MAX_PAGES = 200;
 
 export class PageDirectory {
   readonly #db: Queryable;
   readonly #clock: Clock;
-  #pages = new Kept<StoredPage>(MOST_PAGES, STALE_MS);
+  #pages = new Kept<StoredPage>(MAX_PAGES, STALE_MS);
   #domains: ReadonlyMap<string, string> = new Map();
   #started = 0;
   #applied = 0;
@@ -32,7 +32,7 @@ export class PageDirectory {
   }
 
   async refresh(): Promise<void> {
-    this.#pages = new Kept(MOST_PAGES, STALE_MS);
+    this.#pages = new Kept(MAX_PAGES, STALE_MS);
     const turn = ++this.#started;
     const domains = await selectPageDomains(this.#db);
     // A slow read must not undo a later one.

@@ -5,8 +5,8 @@ import { markup, said, type Markup } from '../../runtime/markup.ts';
 import { policyOf } from './policy.ts';
 import type { PageView } from './view.ts';
 
-/** No document of a page is larger. */
-export const MOST_BYTES = 50_000;
+/** The size limit of each HTML document. */
+export const MAX_BYTES = 50_000;
 
 /** The start of every document, up to the shared part of its `<head>`. */
 export const preamble = (policy: string): Markup => markup`<!doctype html>
@@ -17,7 +17,7 @@ export const preamble = (policy: string): Markup => markup`<!doctype html>
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">`;
 
-/** `up` leads from the document to the folder of the page. */
+/** `up` is the relative path from the document to the page's folder. */
 export function document(
   { page, atMs, subscribeUrl }: PageView,
   title: string,

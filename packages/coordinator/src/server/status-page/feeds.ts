@@ -1,14 +1,14 @@
-/** What readers subscribe to: incidents as Atom (RFC 4287) and RSS 2.0, maintenance as iCalendar (RFC 5545). */
+/** Feeds: incidents as Atom (RFC 4287) and RSS 2.0, maintenance as iCalendar (RFC 5545). */
 import { cleanText } from '@trustmonitor/protocol';
 import { markup, type Markup } from '../../runtime/markup.ts';
 import type { IncidentView, PageView } from './view.ts';
-import { incidentTitle, storyOf, timeWords } from './words.ts';
+import { incidentTitle, timelineOf, formatTime } from './words.ts';
 
-const MOST_ENTRIES = 50;
+const MAX_ENTRIES = 50;
 
-/** `base` is the address of the page's folder, with a slash at its end. */
+/** `base` is the URL of the page's folder, with a trailing slash. */
 export function atomFeed({ page, incidents, atMs }: PageView, base: string): string {
-  const some = incidents.slice(0, MOST_ENTRIES);
+  const some = incidents.slice(0, MAX_ENTRIES);
   // An old incident may have the latest update.
   const changed = some.map(changedAt).toSorted().at(-1) ?? new Date(atMs).toISOString();
   return markup`<?xml version="1.0" encoding="utf-8"?>
@@ -26,7 +26,7 @@ ${some.map(
 <published>${new Date(incident.openedAtMs).toISOString()}</published>
 <updated>${changedAt(incident)}</updated>
 <link rel="alternate" type="text/html" href="${base}incidents/${incident.id}.html"/>
-<content type="html">${storyMarkup(incident)}</content>
+<content type="html">${timelineMarkup(incident)}</content>
 </entry>
 `,
 )}</feed>
@@ -40,13 +40,13 @@ export function rssFeed({ page, incidents }: PageView, base: string): string {
 <link>${base}</link>
 <description>${page.description ?? `Incidents of ${page.title}`}</description>
 <atom:link href="${base}feed.rss" rel="self" type="application/rss+xml"/>
-${incidents.slice(0, MOST_ENTRIES).map(
+${incidents.slice(0, MAX_ENTRIES).map(
   (incident) => markup`<item>
 <title>${incidentTitle(incident)}</title>
 <link>${base}incidents/${incident.id}.html</link>
 <guid isPermaLink="false">${incident.id}</guid>
 <pubDate>${new Date(incident.openedAtMs).toUTCString()}</pubDate>
-<description>${storyMarkup(incident)}</description>
+<description>${timelineMarkup(incident)}</description>
 </item>
 `,
 )}</channel></rss>
@@ -54,18 +54,18 @@ ${incidents.slice(0, MOST_ENTRIES).map(
 }
 
 /** Newest step first; both formats want its HTML escaped again. */
-function storyMarkup(incident: IncidentView): string {
-  const entries: Markup[] = storyOf(incident)
+function timelineMarkup(incident: IncidentView): string {
+  const entries: Markup[] = timelineOf(incident)
     .toReversed()
-    .map(({ at, words }) => markup`<p>${timeWords(Date.parse(at))}: ${words}</p>`);
+    .map(({ at, words }) => markup`<p>${formatTime(Date.parse(at))}: ${words}</p>`);
   return markup`${entries}`.text;
 }
 
 function changedAt(incident: IncidentView): string {
-  return storyOf(incident).at(-1)?.at ?? new Date(incident.openedAtMs).toISOString();
+  return timelineOf(incident).at(-1)?.at ?? new Date(incident.openedAtMs).toISOString();
 }
 
-/** What is planned, and what is over. */
+/** Scheduled and past maintenance. */
 export function calendar({ page, maintenance, past, atMs }: PageView, base: string): string {
   const events = [...past.toReversed(), ...maintenance].flatMap(
     ({ id, fromMs, untilMs, reason, components }) => [
@@ -102,7 +102,7 @@ function escapeText(text: string): string {
     .replaceAll(/\r?\n|\r/g, '\\n');
 }
 
-/** At most 75 octets a line; what goes on begins with a space. Characters stay whole. */
+/** Folds at 75 octets without splitting a character. Continuation lines start with a space. */
 function fold(line: string): string {
   let folded = '';
   let octets = 0;

@@ -12,7 +12,7 @@ export interface Form {
   readonly isGate?: boolean;
 }
 
-/** Unlike the other pages these send something: to their own server. */
+/** Unlike other pages, these may submit forms to their own server. */
 const withForms = (policy: string): string =>
   policy.replace("form-action 'none'", "form-action 'self'");
 

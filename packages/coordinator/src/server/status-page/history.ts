@@ -1,14 +1,11 @@
-/**
- * The last 90 days: incidents and maintenance that is over, newest first under their months, on as many
- * pages as keep each small.
- */
-import { MOST_BYTES, document } from './document.ts';
+/** Incidents and past maintenance of the last 90 days, by month, paginated by size. */
+import { MAX_BYTES, document } from './document.ts';
 import { incidentItem, maintenanceItem } from './items.ts';
 import { bytesOf, markup, type Markup } from '../../runtime/markup.ts';
 import type { PageView } from './view.ts';
 
 /** Leaves room for the rest of the page. */
-const MOST_ENTRY_BYTES = MOST_BYTES - 10_000;
+const MAX_ENTRY_BYTES = MAX_BYTES - 10_000;
 /** Reserved for a heading, which may precede any entry. */
 const HEADING_BYTES = 80;
 const MONTH = { month: 'long', year: 'numeric', timeZone: 'UTC' } as const;
@@ -18,7 +15,7 @@ interface Entry {
   readonly item: Markup;
 }
 
-/** What makes each of the pages, by its path. */
+/** The render function of each page, by path. */
 export function historyPages(view: PageView): (readonly [path: string, make: () => string])[] {
   const parts = partsOf(entriesOf(view));
   return parts.map((entries, i) => [pathOf(i), () => historyPage(view, entries, i, parts.length)]);
@@ -40,7 +37,7 @@ function partsOf(entries: readonly Entry[]): Entry[][] {
   for (const entry of entries) {
     const more = bytesOf(entry.item) + HEADING_BYTES;
     const last = parts.at(-1);
-    if (last === undefined || (bytes + more > MOST_ENTRY_BYTES && last.length > 0)) {
+    if (last === undefined || (bytes + more > MAX_ENTRY_BYTES && last.length > 0)) {
       parts.push([entry]);
       bytes = more;
     } else {
@@ -59,12 +56,12 @@ function historyPage(view: PageView, entries: readonly Entry[], i: number, of: n
       ([month, items]) =>
         markup`<section><h3>${month}</h3><ul class="incidents">${items}</ul></section>`,
     ),
-    of === 1 ? markup`` : wayToOthers(i, of),
+    of === 1 ? markup`` : pagination(i, of),
     markup`<p><a href="index.html">Back to current status</a></p>`,
   ]);
 }
 
-function wayToOthers(i: number, of: number): Markup {
+function pagination(i: number, of: number): Markup {
   const newer = i === 0 ? null : markup`<a href="${pathOf(i - 1)}" rel="prev">Newer</a> · `;
   const older = i === of - 1 ? null : markup` · <a href="${pathOf(i + 1)}" rel="next">Older</a>`;
   return markup`<nav aria-label="Pages of the history"><p>${newer}Page ${i + 1} of ${of}${older}</p></nav>`;

@@ -1,22 +1,22 @@
-/** The page of one incident: what happened, and what proves it. */
+/** An incident's page, with its timeline and proof. */
 import { document } from './document.ts';
 import { noteOf, spanOf, timeOf, titleOf } from './items.ts';
 import { firstWithin, markup, type Markup } from '../../runtime/markup.ts';
 import type { IncidentView, PageView } from './view.ts';
-import { agreementOf, incidentTitle, storyOf, type StoryEntry } from './words.ts';
+import { agreementOf, incidentTitle, timelineOf, type TimelineItem } from './words.ts';
 
-/** Where its evidence is: to be had from the operator, beside the page, or there before long. */
+/** Whether the evidence is available from the operator, for download, or not yet. */
 export type Proof = 'on request' | 'here' | 'to follow';
 
 /** A long incident's timeline may not fit the page. */
-const MOST_STORY_BYTES = 40_000;
+const MAX_TIMELINE_BYTES = 40_000;
 
 export function incidentPage(view: PageView, incident: IncidentView, proof: Proof): string {
   const { openedAtMs, resolvedAtMs, id } = incident;
   const title = incidentTitle(incident);
-  const story = storyOf(incident).toReversed().map(entryItem);
-  const shown = firstWithin(story, MOST_STORY_BYTES).toReversed();
-  const left = story.length - shown.length;
+  const timeline = timelineOf(incident).toReversed().map(entryItem);
+  const shown = firstWithin(timeline, MAX_TIMELINE_BYTES).toReversed();
+  const left = timeline.length - shown.length;
   return document(view, `${title} - ${view.page.title}`, '../', [
     markup`<h2>${titleOf(incident)}</h2>`,
     markup`<p>${spanOf(incident, view.atMs)}. ${agreementOf(incident)}.</p>`,
@@ -29,7 +29,7 @@ export function incidentPage(view: PageView, incident: IncidentView, proof: Proo
   ]);
 }
 
-function entryItem({ kind, at, words, id }: StoryEntry): Markup {
+function entryItem({ kind, at, words, id }: TimelineItem): Markup {
   const time = markup`<small>${timeOf(Date.parse(at))}</small>`;
   return kind === 'note'
     ? markup`<li>${time}${noteOf(words)}</li>`

@@ -1,9 +1,9 @@
-/** Incidents and maintenance as entries of a list, on more than one page. */
+/** List items for incidents and maintenance, shared by several pages. */
 import { markup, said, type Markup } from '../../runtime/markup.ts';
 import type { IncidentView, MaintenanceView, State } from './view.ts';
-import { STATE_SIGNS, durationWords, happened, phaseOf, timeWords } from './words.ts';
+import { STATE_SIGNS, formatMinutes, happened, phaseOf, formatTime } from './words.ts';
 
-const MOST_NOTE_CHARACTERS = 300;
+const MAX_NOTE_CHARACTERS = 300;
 
 /** An open incident includes its latest update. */
 export function incidentItem(incident: IncidentView, nowMs: number): Markup {
@@ -21,18 +21,18 @@ export function noteOf(note: string): Markup {
   return markup`<p class="note" dir="auto">${label}${text}</p>`;
 }
 
-/** In UTC; the page's script makes it the reader's own time. */
+/** In UTC; the page's script converts it to local time. */
 export const timeOf = (atMs: number): Markup =>
-  markup`<time datetime="${new Date(atMs).toISOString()}">${timeWords(atMs)}</time>`;
+  markup`<time datetime="${new Date(atMs).toISOString()}">${formatTime(atMs)}</time>`;
 
-/** When it was and how long, or since when it is. */
+/** An incident's start and duration. */
 export function spanOf({ openedAtMs, resolvedAtMs }: IncidentView, nowMs: number): Markup {
   return resolvedAtMs === null
-    ? markup`Down for ${durationWords(nowMs - openedAtMs)}, since ${timeOf(openedAtMs)}`
-    : markup`${timeOf(openedAtMs)}, for ${durationWords(resolvedAtMs - openedAtMs)}`;
+    ? markup`Down for ${formatMinutes(nowMs - openedAtMs)}, since ${timeOf(openedAtMs)}`
+    : markup`${timeOf(openedAtMs)}, for ${formatMinutes(resolvedAtMs - openedAtMs)}`;
 }
 
-/** What is over says from when to when; what goes on, until when. */
+/** Maintenance in progress shows only its end. */
 export function maintenanceItem(one: MaintenanceView): Markup {
   const { fromMs, untilMs, reason, stage, components } = one;
   const when = stage === 'in_progress' ? markup`Now, until` : markup`${timeOf(fromMs)} to`;
@@ -53,6 +53,6 @@ export function sign(state: State): Markup {
 
 function shortened(text: string): string {
   const characters = Array.from(text);
-  if (characters.length <= MOST_NOTE_CHARACTERS) return text;
-  return `${characters.slice(0, MOST_NOTE_CHARACTERS - 1).join('')}…`;
+  if (characters.length <= MAX_NOTE_CHARACTERS) return text;
+  return `${characters.slice(0, MAX_NOTE_CHARACTERS - 1).join('')}…`;
 }

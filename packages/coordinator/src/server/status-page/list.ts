@@ -1,10 +1,10 @@
-/** The pages of a system, where there are several. */
+/** The index at `/status`, if there are several pages. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { markup, said } from '../../runtime/markup.ts';
 import { policyOf, servedPolicyOf } from './policy.ts';
 import { preamble } from './document.ts';
 
-/** In the colours of the first one. */
+/** Uses the first page's style sheet. */
 export function listPage(pages: readonly Pick<StatusPage, 'id' | 'title'>[]) {
   const { text } = markup`${preamble(policyOf({}))}
 <title>Status pages</title>

@@ -1,4 +1,4 @@
-/** A page and its files, from what is stored. */
+/** Loads a page's data and builds its site. */
 import { readFile } from 'node:fs/promises';
 import { readVerifyPage } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, uuid7Time, type StatusPage } from '@trustmonitor/protocol';
@@ -19,8 +19,8 @@ import { addressOf } from './address.ts';
 import { readVerdictDays } from './verdict-days.ts';
 import { DAYS, DAY_MS, pageView, selectedFor, type PageView, type PublicWindow } from './view.ts';
 
-const MOST_INCIDENTS = 500;
-const MOST_PAST_WINDOWS = 500;
+const MAX_INCIDENTS = 500;
+const MAX_PAST_WINDOWS = 500;
 const SCRIPT = new URL('../../../pages/status-live.js', import.meta.url);
 
 export interface LoadParts {
@@ -31,7 +31,7 @@ export interface LoadParts {
   readonly settings: { readonly publicUrl: string };
 }
 
-/** `base` is the address that the page's folder is served at, with a slash at its end. */
+/** `base` is the URL of the page's folder, with a trailing slash. */
 export async function loadSite(
   page: StatusPage,
   base: string,
@@ -66,10 +66,10 @@ async function loadView(database: Database, page: StatusPage, nowMs: number): Pr
   const ids = selectedFor(page, monitors).flatMap((some) => some.map(({ id }) => id));
   const from = new Date((Math.floor(nowMs / DAY_MS) - DAYS + 1) * DAY_MS);
   const days = await readVerdictDays(database, ids, { days: DAYS, nowMs });
-  const incidents = await selectPublicIncidents(database, ids, from, MOST_INCIDENTS);
+  const incidents = await selectPublicIncidents(database, ids, from, MAX_INCIDENTS);
   const windows = (await selectAnnounced(database, nowMs)).map(publicWindow);
   const span = { fromMs: from.getTime(), toMs: nowMs };
-  const past = (await selectPast(database, ids, span, MOST_PAST_WINDOWS)).map(publicWindow);
+  const past = (await selectPast(database, ids, span, MAX_PAST_WINDOWS)).map(publicWindow);
   return pageView(page, { monitors, days, incidents, windows, past }, nowMs);
 }
 

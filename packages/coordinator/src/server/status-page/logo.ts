@@ -1,15 +1,15 @@
-/** The logo of a page: an address, or an image that is a file of the page like any other. */
+/** A page's logo: a URL, or an embedded image that is served as a file. */
 import type { StatusPage } from '@trustmonitor/protocol';
 
-const MOST_BYTES = 65_536;
+const MAX_BYTES = 65_536;
 
 interface Form {
   readonly extension: string;
-  /** What such a file begins with; null for any byte. */
+  /** The file's magic bytes; null matches any byte. */
   readonly start: readonly (number | null)[];
 }
 
-/** Pictures only: an SVG is a document, which can hold scripts. */
+/** Raster images only: an SVG can contain scripts. */
 const FORMS: Readonly<Record<string, Form>> = {
   'image/png': { extension: 'png', start: [0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a] },
   'image/jpeg': { extension: 'jpg', start: [0xff, 0xd8, 0xff] },
@@ -25,14 +25,14 @@ export function ownLogoOf({ logo }: Pick<StatusPage, 'logo'>) {
   return parsed && { path: `logo.${parsed.form.extension}`, bytes: parsed.bytes };
 }
 
-/** What is wrong with it, in words; null when nothing is. */
+/** Why the logo is invalid; null if it is valid. */
 export function faultOfLogo({ logo }: Pick<StatusPage, 'logo'>): string | null {
   const parsed = parseLogo(logo);
   if (parsed === null) return null;
   const { form, bytes } = parsed;
-  if (bytes.length > MOST_BYTES) return `has ${bytes.length} bytes, and may have ${MOST_BYTES}`;
-  const isSo = form.start.every((byte, i) => byte === null || byte === bytes[i]);
-  return isSo ? null : `is not a ${form.extension} by its content`;
+  if (bytes.length > MAX_BYTES) return `has ${bytes.length} bytes, and may have ${MAX_BYTES}`;
+  const hasMagicBytes = form.start.every((byte, i) => byte === null || byte === bytes[i]);
+  return hasMagicBytes ? null : `is not a ${form.extension} by its content`;
 }
 
 function parseLogo(logo: string | undefined): { form: Form; bytes: Uint8Array } | null {

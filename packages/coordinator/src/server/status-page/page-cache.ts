@@ -10,33 +10,33 @@ import { servedPolicyOf } from './policy.ts';
 import { mediaTypeOf, type Site } from './site.ts';
 import type { StoredPage } from './status-pages-table.ts';
 
-const MADE_EVERY_MS = 10_000;
-const MOST_PAGES = 20;
-const MOST_FILES = 50;
+const TTL_MS = 10_000;
+const MAX_PAGES = 20;
+const MAX_FILES = 50;
 
-export interface MadeFile {
+export interface RenderedFile {
   readonly type: string;
   readonly content: string | Buffer;
   /** Quoted, as in HTTP. */
   readonly etag: string;
-  /** The content security policy that it is served with; null where it says itself, or nothing runs. */
+  /** The content security policy; null if the file declares its own or needs none. */
   readonly policy: string | null;
 }
 
-export class MadePages {
+export class PageCache {
   readonly #parts: LoadParts;
-  readonly #pages = new Kept<{ site: Site; files: Kept<MadeFile> }>(MOST_PAGES, MADE_EVERY_MS);
+  readonly #pages = new Kept<{ site: Site; files: Kept<RenderedFile> }>(MAX_PAGES, TTL_MS);
 
   constructor(parts: LoadParts) {
     this.#parts = parts;
   }
 
   /** Null if the page has no such file. */
-  async file({ page, version }: StoredPage, path: string): Promise<MadeFile | null> {
+  async file({ page, version }: StoredPage, path: string): Promise<RenderedFile | null> {
     const { clock, settings } = this.#parts;
     const { site, files } = await this.#pages.get(`${page.id} ${version}`, clock(), async () => ({
       site: await loadSite(page, addressOf(page, settings.publicUrl), this.#parts),
-      files: new Kept(MOST_FILES),
+      files: new Kept(MAX_FILES),
     }));
     const make = site.get(path);
     if (make === undefined) return null;
@@ -45,7 +45,7 @@ export class MadePages {
       const content = typeof made === 'string' ? made : Buffer.from(made);
       const digest = createHash('sha256').update(content).digest('base64url');
       const type = mediaTypeOf(path);
-      // The verifier says of itself what may run in it.
+      // The verifier declares its own policy.
       const isPage = path.endsWith('.html') && path !== 'verify.html';
       const policy = isPage ? servedPolicyOf(page) : null;
       return { type, content, etag: `"${digest.slice(0, 22)}"`, policy };

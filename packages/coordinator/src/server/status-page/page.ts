@@ -1,15 +1,15 @@
 /** The main page: current status, 90 days of each component, and the last two weeks. */
 import { formatCoverage } from '@trustmonitor/protocol';
 import { GAPS, barsOf } from './bars.ts';
-import { MOST_BYTES, document } from './document.ts';
+import { MAX_BYTES, document } from './document.ts';
 import { incidentItem, maintenanceItem, sign } from './items.ts';
 import { firstWithin, markup, said, type Markup } from '../../runtime/markup.ts';
 import { DAYS, DAY_MS, isHiddenBlip, type ComponentView, type PageView } from './view.ts';
-import { HEADLINES, STATE_WORDS, durationWords, percent } from './words.ts';
+import { HEADLINES, STATE_WORDS, formatMinutes, percent } from './words.ts';
 
 const RECENT_MS = 14 * DAY_MS;
-/** What all lists have together, however much the components take. */
-const LEAST_LIST_BYTES = 9_000;
+/** The minimum for all lists together, however large the components are. */
+const MIN_LIST_BYTES = 9_000;
 /** Reserved for headings and "more" links. */
 const SECTION_BYTES = 1_000;
 
@@ -23,8 +23,8 @@ interface Lists {
 export function indexPage(view: PageView): string {
   const all = listsOf(view);
   const bare = indexWith(view, { open: [], maintenance: [], recent: [] }, all);
-  const left = MOST_BYTES - SECTION_BYTES - Buffer.byteLength(bare);
-  const share = Math.max(left, LEAST_LIST_BYTES) / 3;
+  const left = MAX_BYTES - SECTION_BYTES - Buffer.byteLength(bare);
+  const share = Math.max(left, MIN_LIST_BYTES) / 3;
   const shown = {
     open: firstWithin(all.open, share),
     maintenance: firstWithin(all.maintenance, share),
@@ -78,7 +78,7 @@ function componentItem(component: ComponentView, spanMs: number): Markup {
   const { name, state, uptime, measuredMs } = component;
   const isShort = measuredMs < 0.9 * DAYS * DAY_MS;
   const basis = isShort
-    ? `${durationWords(measuredMs)} of data`
+    ? `${formatMinutes(measuredMs)} of data`
     : `${formatCoverage(measuredMs, spanMs)} measured`;
   return markup`<li><div><b>${name}</b> <span class="s-${state}">${sign(state)} ${STATE_WORDS[state]}</span></div>${barsOf(component)}<p${isShort ? markup` class="new"` : ''}>${uptime === null ? 'No data yet' : `${percent(uptime)} uptime (${basis})`}</p></li>`;
 }

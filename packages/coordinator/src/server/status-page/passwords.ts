@@ -1,4 +1,4 @@
-/** Passwords of private pages, and the passes that browsers keep in their place. */
+/** Passwords of private pages, and the signed passes that browsers store instead. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { StatusPage } from '@trustmonitor/protocol';
 import type { SecretBox } from '../../runtime/secret-box.ts';
@@ -18,7 +18,7 @@ export const isPassword = (
   given: string,
 ): boolean => isSame(digestOfPassword(box, page.id, given), passwordDigest ?? '');
 
-/** Valid until then, or until the password changes. */
+/** Valid until `untilMs`, or until the password changes. */
 export function passOf(box: SecretBox, { passwordDigest }: StoredPage, untilMs: number): string {
   return `${untilMs}.${mac(box, 'status page pass', `${passwordDigest}\n${untilMs}`)}`;
 }

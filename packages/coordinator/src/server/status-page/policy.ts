@@ -1,8 +1,8 @@
-/** What a page's document may load: its own files, and the logo from where it is. */
+/** The content security policy of a page: only its own files and its logo. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { ownLogoOf } from './logo.ts';
 
-/** As the document itself says it, so that it holds on any host. */
+/** For the document's meta tag, so that it applies on any host. */
 export function policyOf({ logo }: Pick<StatusPage, 'logo'>): string {
   const isElsewhere = logo !== undefined && ownLogoOf({ logo }) === null;
   const images = isElsewhere ? ` ${new URL(logo).origin}` : '';
@@ -12,6 +12,6 @@ export function policyOf({ logo }: Pick<StatusPage, 'logo'>): string {
   );
 }
 
-/** And in a header, where a page can also say who may show it in a frame. */
+/** For the response header, which can also forbid framing. */
 export const servedPolicyOf = (page: Pick<StatusPage, 'logo'>): string =>
   `${policyOf(page)}; frame-ancestors 'none'`;

@@ -1,6 +1,6 @@
 /**
- * A page as a folder of files: what the server answers with, file by file, and what is exported to
- * another host as a whole. Links between them are relative, so that both work the same.
+ * A page as a folder of files, which are served individually or exported together. Links between
+ * them are relative, so that both work the same.
  */
 import { badge, shield } from './badges.ts';
 import { atomFeed, calendar, rssFeed } from './feeds.ts';
@@ -12,7 +12,7 @@ import { STATUSPAGE_FILES, pageOf } from './statuspage-api.ts';
 import { styleSheet } from './style.ts';
 import type { IncidentView, PageView } from './view.ts';
 
-/** What makes each file, by its path in the folder. A file is made when it is asked for. */
+/** The render function of each file, by relative path. Files are rendered on demand. */
 export type Site = ReadonlyMap<string, () => Content | Promise<Content>>;
 
 export type Content = string | Uint8Array;
@@ -36,15 +36,15 @@ export function mediaTypeOf(path: string): string {
 }
 
 export interface SiteParts {
-  /** The address of the folder, with a slash at its end; feeds need whole addresses. */
+  /** The folder's URL with a trailing slash; feeds need absolute URLs. */
   readonly base: string;
-  /** What renews a page in a browser. */
+  /** The script that refreshes a page in the browser. */
   readonly script: () => Promise<string>;
   /** The verifier as a page. */
   readonly verifier: () => Promise<string>;
   /** The bundle of an incident. Throws `evidence.pending` while the witnesses have not cosigned it. */
   readonly evidence: (incident: string) => Promise<string>;
-  /** Whether they have, as far as the view knows it. */
+  /** Whether the incident's latest record in the view is cosigned. */
   readonly isProven: (incident: IncidentView) => Promise<boolean>;
 }
 

@@ -1,4 +1,4 @@
-/** Public status pages, and what they are made of. */
+/** Status pages and the data that they show. */
 import type { StatusPage, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 
@@ -71,13 +71,13 @@ export async function deleteStatusPage(tx: Queryable, id: string): Promise<void>
   await tx.query('delete from status_page where id = $1', [id]);
 }
 
-/** What a page may be made of: no field of a check. */
+/** The public part of a monitor, without any field of its check. */
 export interface PublicMonitor {
   readonly id: string;
   readonly name: string;
   readonly group: string | null;
   readonly labels: Readonly<Record<string, string>>;
-  /** Null before the first. */
+  /** Null before the first verdict. */
   readonly verdict: Verdict | null;
   readonly createdAt: Date;
   /** Paused or deleted: only its past incidents are shown. */
@@ -108,7 +108,7 @@ export interface PublicIncident {
   readonly kind: 'down' | 'partial';
   readonly openedAt: Date;
   readonly resolvedAt: Date | null;
-  /** Regions that saw it, and all that were asked, when it opened. */
+  /** Regions that voted down, and all regions, when the incident opened. */
   readonly regionsDown: number;
   readonly regions: number;
   readonly steps: readonly PublicStep[];
@@ -137,7 +137,7 @@ const TIMESTAMP = `'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"'`;
 const VERDICT_OF_RECORD = `convert_from(decode(r.envelope ->> 'payload', 'base64'), 'UTF8')::json
                               -> 'predicate' ->> 'verdict'`;
 
-/** Open ones, and those that were open or updated after `since`; newest first. */
+/** Incidents that are open, or were open or updated after `since`; newest first. */
 export async function selectPublicIncidents(
   db: Queryable,
   monitors: readonly string[],

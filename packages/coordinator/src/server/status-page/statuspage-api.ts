@@ -11,7 +11,7 @@ import {
   type PageView,
   type State,
 } from './view.ts';
-import { HEADLINES, incidentTitle, phaseAfter, storyOf } from './words.ts';
+import { HEADLINES, incidentTitle, phaseAfter, timelineOf } from './words.ts';
 
 const COMPONENT_STATUS = {
   operational: 'operational',
@@ -109,31 +109,31 @@ function componentsOf(view: PageView) {
   });
 }
 
-/** Those that an incident or maintenance is about. */
-function membersOf(view: PageView, isMeant: (component: Pick<Shown, 'id' | 'name'>) => boolean) {
-  return componentsOf(view).filter((component) => !component.group && isMeant(component));
+/** The components that an incident or maintenance affects. */
+function membersOf(view: PageView, isAffected: (component: Pick<Shown, 'id' | 'name'>) => boolean) {
+  return componentsOf(view).filter((component) => !component.group && isAffected(component));
 }
 
 function incidentOf(incident: IncidentView, view: PageView, base: string): object {
   const { id, openedAtMs, resolvedAtMs } = incident;
-  const story = storyOf(incident);
+  const timeline = timelineOf(incident);
   const resolved = resolvedAtMs === null ? null : iso(resolvedAtMs);
   return {
     id,
     name: incidentTitle(incident),
-    status: resolved === null ? phaseAfter(story) : 'resolved',
+    status: resolved === null ? phaseAfter(timeline) : 'resolved',
     impact: incident.kind === 'down' ? 'critical' : 'major',
     created_at: iso(openedAtMs),
     started_at: iso(openedAtMs),
-    updated_at: story.at(-1)?.at ?? iso(openedAtMs),
+    updated_at: timeline.at(-1)?.at ?? iso(openedAtMs),
     monitoring_at: null,
     resolved_at: resolved,
     shortlink: `${base}incidents/${id}.html`,
     page_id: view.page.id,
-    incident_updates: story.toReversed().map(({ id: update, at, words, isOver }, i) => ({
+    incident_updates: timeline.toReversed().map(({ id: update, at, words, isOver }, i) => ({
       id: update,
       incident_id: id,
-      status: isOver ? 'resolved' : phaseAfter(story.slice(0, story.length - i)),
+      status: isOver ? 'resolved' : phaseAfter(timeline.slice(0, timeline.length - i)),
       body: words,
       ...updateTimes(at),
     })),
@@ -141,7 +141,7 @@ function incidentOf(incident: IncidentView, view: PageView, base: string): objec
   };
 }
 
-/** As it was announced, began and ended; the newest first. */
+/** Its updates are the announcement, the start and the end, newest first. */
 function maintenanceOf(one: MaintenanceView, view: PageView, base: string): object {
   const { fromMs, untilMs, reason, stage, announcedAtMs, components } = one;
   const id = `${one.id}-${fromMs}`;
@@ -174,7 +174,7 @@ function maintenanceOf(one: MaintenanceView, view: PageView, base: string): obje
   };
 }
 
-/** What is the same of all updates. */
+/** The fields that all updates share. */
 function updateTimes(at: string): object {
   return {
     created_at: at,

@@ -1,11 +1,11 @@
-/** The one style sheet of a page: light and dark, phone and desk. */
+/** A page's responsive style sheet, with light and dark schemes. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { READABLE, VISIBLE, contrastOf, mixed } from './colours.ts';
 
 const DEFAULT_ACCENT = '#1a5fb4';
 
 const LIGHT = {
-  ground: { bg: '#ffffff', fg: '#1b1f24', dim: '#57606a', line: '#d0d7de', none: '#e5e8eb' },
+  base: { bg: '#ffffff', fg: '#1b1f24', dim: '#57606a', line: '#d0d7de', none: '#e5e8eb' },
   states: {
     ok: '#2e7d32',
     degraded: '#a06a00',
@@ -16,7 +16,7 @@ const LIGHT = {
 };
 
 const DARK: typeof LIGHT = {
-  ground: { bg: '#0d1117', fg: '#e6edf3', dim: '#9aa4ae', line: '#30363d', none: '#2a3038' },
+  base: { bg: '#0d1117', fg: '#e6edf3', dim: '#9aa4ae', line: '#30363d', none: '#2a3038' },
   states: {
     ok: '#56b35c',
     degraded: '#d9a03c',
@@ -41,19 +41,19 @@ function variables(
   own: NonNullable<StatusPage['colours']>['light'],
   accent: string,
 ): string {
-  const ground = own === undefined ? scheme.ground : groundOf(own.background, own.text);
-  const { bg, fg } = ground;
+  const base = own === undefined ? scheme.base : baseColours(own.background, own.text);
+  const { bg, fg } = base;
   const orText = (colour: string, least: number): string =>
     contrastOf(colour, bg) >= least ? colour : fg;
   const states = Object.entries(scheme.states).flatMap(([name, colour]) => [
     [name, orText(colour, VISIBLE)],
     [`on-${name}`, orText(colour, READABLE)],
   ]);
-  const all = [['accent', accent], ['link', orText(accent, READABLE)], ...Object.entries(ground)];
+  const all = [['accent', accent], ['link', orText(accent, READABLE)], ...Object.entries(base)];
   return [...all, ...states].map(([name, colour]) => `--${name}:${colour}`).join(';');
 }
 
-function groundOf(bg: string, fg: string): typeof LIGHT.ground {
+function baseColours(bg: string, fg: string): typeof LIGHT.base {
   const dim = mixed(fg, bg, 0.25);
   return {
     bg,
@@ -72,7 +72,7 @@ header img{max-width:50%;object-fit:contain}
 header h1 a{display:flex;align-items:center;gap:.75rem;color:inherit;text-decoration:none}
 a{color:var(--link);text-decoration-color:var(--line);text-underline-offset:.2em}
 a:hover{text-decoration-color:currentcolor}
-h1{margin:0;font-size:1.5rem;letter-spacing:-.02em}
+h1{margin:0;font-size:1.5rem;message-spacing:-.02em}
 h2{font-size:1.1rem;margin:2.5rem 0 .75rem}
 h3{font-size:1rem;margin:1.5rem 0 .5rem}
 ul,ol{list-style:none;margin:0;padding:0}

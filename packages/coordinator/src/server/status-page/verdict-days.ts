@@ -1,4 +1,4 @@
-/** How the days of monitors went, for the bars and the uptime of a page. */
+/** Daily verdict totals, for a page's bars and uptime. */
 import { HOUR_MS, type Verdict } from '@trustmonitor/protocol';
 import { excludedTimes } from '../../evidence/uptime/excluded-times.ts';
 import { selectVerdictSums } from '../../slo/slo-sums-table.ts';

@@ -1,6 +1,6 @@
 /**
- * What a public page says, as data. Pure. It is made of names, verdicts and times only: nothing in it
- * comes from a check's definition, so nothing of one can be shown.
+ * The view model of a status page. Pure. It holds only names, verdicts and times, so nothing from a
+ * check's definition can leak.
  */
 import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
 import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
@@ -18,7 +18,7 @@ export type State = (typeof ORDER)[number];
 export interface DayView {
   /** Milliseconds since the epoch, at 00:00 UTC. */
   readonly atMs: number;
-  /** The worst that was seen; null: nothing is known of the day. */
+  /** The day's worst state; null without data. */
   readonly worst: 'operational' | 'degraded' | 'partial' | 'down' | null;
   readonly downMs: number;
 }
@@ -27,7 +27,7 @@ export interface ComponentView {
   readonly id: string;
   readonly name: string;
   readonly state: State;
-  /** `DAYS` of them, the last is today. */
+  /** `DAYS` entries, ending today. */
   readonly days: readonly DayView[];
   /** Share of the measured time in which it was not down; null when nothing was measured. */
   readonly uptime: number | null;
@@ -63,9 +63,9 @@ export interface PageView {
   }[];
   /** Newest first. */
   readonly incidents: readonly IncidentView[];
-  /** What is not over, in order of its beginning. */
+  /** Running and scheduled maintenance, by start time. */
   readonly maintenance: readonly MaintenanceView[];
-  /** What is over, newest first. */
+  /** Completed maintenance, newest first. */
   readonly past: readonly MaintenanceView[];
   /** The subscription URL. Absolute, since an exported page is on another host. */
   readonly subscribeUrl?: string;
@@ -74,7 +74,7 @@ export interface PageView {
 /** The public part of a maintenance occurrence. */
 export interface PublicWindow extends PlannedWindow {
   readonly announcedAtMs: number;
-  /** Ids of those that it was announced for. */
+  /** Ids of the monitors that it was announced for. */
   readonly monitors: readonly string[];
 }
 
@@ -82,13 +82,13 @@ export interface PageParts {
   readonly monitors: readonly PublicMonitor[];
   readonly days: readonly VerdictDay[];
   readonly incidents: readonly PublicIncident[];
-  /** Occurrences that are not over. */
+  /** Running and scheduled occurrences. */
   readonly windows: readonly PublicWindow[];
-  /** Occurrences that are over, newest first. */
+  /** Completed occurrences, newest first. */
   readonly past: readonly PublicWindow[];
 }
 
-/** From the mildest. */
+/** From best to worst. */
 const ORDER = ['operational', 'maintenance', 'unknown', 'degraded', 'partial', 'down'] as const;
 
 export const STATES: Readonly<Record<Verdict, State>> = {

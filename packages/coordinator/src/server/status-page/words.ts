@@ -46,7 +46,7 @@ function stepWords(step: PublicStep['step'], verdict: Verdict | null): string {
 }
 
 /** An entry in an incident's public timeline. */
-export interface StoryEntry {
+export interface TimelineItem {
   /** The digest of a signed record in hex, or the id of a note. */
   readonly id: string;
   readonly at: string;
@@ -58,10 +58,10 @@ export interface StoryEntry {
 }
 
 /** Signed steps and posted updates, oldest first. */
-export function storyOf(incident: IncidentView): StoryEntry[] {
+export function timelineOf(incident: IncidentView): TimelineItem[] {
   const { steps, notes, resolvedAtMs } = incident;
   const isOver = (at: string): boolean => resolvedAtMs !== null && Date.parse(at) >= resolvedAtMs;
-  const records = steps.map(({ at, step, verdict, digest }): StoryEntry => {
+  const records = steps.map(({ at, step, verdict, digest }): TimelineItem => {
     const words = stepWords(step, verdict);
     return {
       id: digest,
@@ -71,17 +71,17 @@ export function storyOf(incident: IncidentView): StoryEntry[] {
       words: step === 'open' ? `${words}. ${agreementOf(incident)}` : words,
     };
   });
-  const said = notes.map(({ id, at, note }): StoryEntry => ({
+  const updates = notes.map(({ id, at, note }): TimelineItem => ({
     id,
     at,
     words: note,
     kind: 'note',
     isOver: isOver(at),
   }));
-  return [...records, ...said].toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
+  return [...records, ...updates].toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));
 }
 
-/** Where there is no markup. */
+/** The title as plain text. */
 export function incidentTitle(incident: IncidentView): string {
   return `${isolated(incident.component.name)} ${happened(incident)}`;
 }
@@ -106,29 +106,29 @@ export function agreementOf({ regionsDown, regions }: IncidentView): string {
 export const percent = (share: number): string => `${percentOf(share, 3)} %`;
 
 /** `2026-01-31 12:00 UTC` */
-export function timeWords(atMs: number): string {
+export function formatTime(atMs: number): string {
   const text = new Date(atMs).toISOString();
   return `${text.slice(0, 10)} ${text.slice(11, 16)} UTC`;
 }
 
-export const dayWords = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
+export const formatDay = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
 
 /** To the minute, and never less than one: `1 h 5 min`. */
-export const durationWords = (ms: number): string =>
+export const formatMinutes = (ms: number): string =>
   formatSpan(Math.max(1, Math.round(ms / 60_000)) * 60_000);
 
 /** The phase of an incident, with which the console's templates begin. */
 const PHASE = /^(Investigating|Identified|Monitoring|Resolved):\s*/;
 
-/** `Identified: the disk is full` -> its phase and the rest; no phase where a note has none. */
+/** Splits `Identified: the disk is full` into its phase, if any, and the text. */
 export function phaseOf(note: string): { readonly phase: string | null; readonly text: string } {
   const found = PHASE.exec(note);
   return { phase: found?.[1] ?? null, text: note.slice(found?.[0].length ?? 0) };
 }
 
 /** The phase of an ongoing incident after these entries. Only a recovery resolves it, not a note. */
-export function phaseAfter(story: readonly StoryEntry[]): string {
-  const phases = story.flatMap(({ kind, words }) =>
+export function phaseAfter(timeline: readonly TimelineItem[]): string {
+  const phases = timeline.flatMap(({ kind, words }) =>
     kind === 'note' ? (phaseOf(words).phase ?? []) : [],
   );
   const last = phases.at(-1)?.toLowerCase() ?? 'investigating';

@@ -20,7 +20,7 @@ declare module 'fastify' {
     actor: Actor;
     /** The token that authorised the request; null on public routes. */
     token: StoredToken | null;
-    /** When the caller's session ends; null for one that sent the token itself. */
+    /** When the caller's session expires; null for a bearer token. */
     sessionEndsAt: Date | null;
     /** Ends with the token or the session; null on public routes. */
     permission: Permission | null;
@@ -34,7 +34,7 @@ declare module 'fastify' {
   }
 }
 
-/** What a token must have; for `token` any will do, and `public` routes need none. */
+/** The required scope. `token` accepts any valid token, and `public` needs none. */
 export type RouteScope = Scope | 'token' | 'public';
 
 /** Deny by default: a route without a scope needs `read` to be read and `admin` to be changed. */
@@ -71,7 +71,7 @@ export function requireTokens(app: FastifyInstance, context: ApiContext): void {
 
 interface Caller {
   readonly token: StoredToken;
-  /** Null for one that sent the token itself. */
+  /** Null for a bearer token. */
   readonly session: { readonly hash: string; readonly endsAt: Date } | null;
 }
 
@@ -105,7 +105,7 @@ async function identifySession(
   const id = sessionIdOf(request, isOverHttps(request, settings.publicUrl));
   if (id === null) {
     throw new TrustMonitorError('auth.missing', 'this needs a token', {
-      hint: 'Send "Authorization: Bearer TOKEN". A local stack keeps its own in .trustmonitor/admin.token.',
+      hint: 'Send "Authorization: Bearer TOKEN". A local stack has one in .trustmonitor/admin.token.',
     });
   }
   requireSameOrigin(request);
@@ -127,7 +127,7 @@ export function requireScope(
 function lacking(token: StoredToken | null, scope: Scope): TrustMonitorError {
   const who = token === null ? 'the caller' : `the token ${token.name}`;
   return new TrustMonitorError('auth.forbidden', `${who} lacks "${scope}"`, {
-    hint: `Use a token with the scope ${scope}: POST /v1/tokens makes one.`,
+    hint: `Use a token with the scope ${scope}: POST /v1/tokens creates one.`,
   });
 }
 
@@ -135,13 +135,13 @@ export function bearerOf({ headers }: FastifyRequest): string | null {
   return /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? null;
 }
 
-/** Makes the admin token at the first start, and makes sure that the database knows it. */
+/** Creates the admin token at the first start, and ensures that it is in the database. */
 export async function ensureAdminToken(db: Queryable, file: string): Promise<void> {
   const token = await readOrCreate(file, newToken);
   if (!isWellFormed(token)) {
     throw new TrustMonitorError('config.invalid', `${file} does not hold a token`, {
       where: file,
-      hint: 'Remove the file: the next start makes a new token.',
+      hint: 'Remove the file: the next start creates a new token.',
     });
   }
   await insertToken(db, { name: 'admin', hash: hashToken(token), scopes: ['admin'] });

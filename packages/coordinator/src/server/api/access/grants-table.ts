@@ -4,10 +4,10 @@ import type { Queryable } from '../../../store/database.ts';
 import { SESSION_IDLE } from './sessions-table.ts';
 import { VALID_TOKEN } from './tokens-table.ts';
 
-export interface Standing {
+export interface ValidGrants {
   /** The scopes of valid tokens, by id. */
   readonly scopes: ReadonlyMap<string, readonly string[]>;
-  /** Hashes (hex) of the sessions in force. */
+  /** Hashes (hex) of valid sessions. */
   readonly sessions: ReadonlySet<string>;
 }
 
@@ -19,7 +19,10 @@ export interface Grant {
   readonly scopes: Scope[];
 }
 
-export async function selectStanding(db: Queryable, grants: readonly Grant[]): Promise<Standing> {
+export async function selectValidGrants(
+  db: Queryable,
+  grants: readonly Grant[],
+): Promise<ValidGrants> {
   const tokens = [...new Set(grants.map(({ token }) => token))];
   const sessions = [...new Set(grants.flatMap(({ session }) => session ?? []))];
   const { rows } = await db.query<{ id: string; scopes: string[] | null }>(

@@ -3,7 +3,7 @@ import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../store/database.ts';
 import type { StoredToken } from './tokens-table.ts';
 
-/** The token of this person, if it is in force or has only expired. */
+/** The user's token, even if expired, unless it was revoked. */
 export async function selectPersonToken(
   tx: Queryable,
   issuer: string,
@@ -35,7 +35,7 @@ export async function upsertPerson(tx: Queryable, person: PersonRow): Promise<vo
   );
 }
 
-/** What a person's token is from now on: provider and lists may have changed. */
+/** Extends a user's token and updates its name and scopes, which may have changed. */
 export async function renewPersonToken(
   tx: Queryable,
   { id, name, scopes }: StoredToken,
@@ -48,14 +48,14 @@ export async function renewPersonToken(
   );
 }
 
-export interface StandingPerson extends PersonRow {
+export interface ActivePerson extends PersonRow {
   readonly name: string;
   readonly scopes: readonly string[];
 }
 
 /** All users with a valid token. */
-export async function selectStandingPeople(db: Queryable): Promise<StandingPerson[]> {
-  const { rows } = await db.query<StandingPerson>(
+export async function selectActivePeople(db: Queryable): Promise<ActivePerson[]> {
+  const { rows } = await db.query<ActivePerson>(
     `select issuer, subject, entries, uid as token, name, scopes
        from person join token on token.id = token_id
       where revoked_at is null and expires_at > now()`,

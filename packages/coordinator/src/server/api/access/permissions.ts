@@ -7,10 +7,10 @@ import { TrustMonitorError, covers } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import type { Logger } from 'pino';
 import type { Queryable } from '../../../store/database.ts';
-import { selectStanding, type Standing, type Grant } from './grants-table.ts';
+import { selectValidGrants, type ValidGrants, type Grant } from './grants-table.ts';
 
-const LOOK_EVERY_MS = 1_000;
-/** Time that a stream has to end in its own way before it is cut. */
+const POLL_EVERY_MS = 1_000;
+/** How long a stream has to end gracefully before its connection is closed. */
 const GRACE_MS = 1_000;
 
 /** A request's permission, which can end while it runs. */
@@ -36,12 +36,12 @@ export class Permission {
 
   /** Like `throwIfEnded`, but asks the database. Call it before committing a long change. */
   async confirm(): Promise<void> {
-    this.check(await selectStanding(this.#db, [this.grant]));
+    this.check(await selectValidGrants(this.#db, [this.grant]));
     this.throwIfEnded();
   }
 
-  check(standing: Standing): void {
-    const reason = endOf(this.grant, standing);
+  check(valid: ValidGrants): void {
+    const reason = endOf(this.grant, valid);
     if (reason === null || this.#endReason !== null) return;
     this.#endReason = reason;
     for (const listener of this.#listeners) listener(reason);
@@ -55,15 +55,15 @@ export class Permissions {
   readonly #timer: NodeJS.Timeout;
   /** Those present at the last check; newer ones were only just authenticated. */
   #older = new Set<Permission>();
-  #isLooking = false;
+  #isPolling = false;
 
   constructor(db: Queryable, log: Logger) {
     this.#db = db;
     this.#log = log;
-    this.#timer = setInterval(() => void this.#look(), LOOK_EVERY_MS);
+    this.#timer = setInterval(() => void this.#poll(), POLL_EVERY_MS);
   }
 
-  /** Holds a request until its answer has left, and ends it if the permission ends first. */
+  /** Tracks a request until its response is sent, and ends it if the permission ends first. */
   hold(grant: Grant, reply: FastifyReply): Permission {
     const permission = new Permission(this.#db, grant);
     this.#held.add(permission);
@@ -76,30 +76,30 @@ export class Permissions {
     clearInterval(this.#timer);
   }
 
-  async #look(): Promise<void> {
-    if (this.#isLooking) return;
-    const lasting = [...this.#older].filter((permission) => this.#held.has(permission));
+  async #poll(): Promise<void> {
+    if (this.#isPolling) return;
+    const longRunning = [...this.#older].filter((permission) => this.#held.has(permission));
     this.#older = new Set(this.#held);
-    if (lasting.length === 0) return;
-    this.#isLooking = true;
+    if (longRunning.length === 0) return;
+    this.#isPolling = true;
     try {
-      const grants = lasting.map(({ grant }) => grant);
-      const standing = await selectStanding(this.#db, grants);
-      for (const permission of lasting) permission.check(standing);
+      const grants = longRunning.map(({ grant }) => grant);
+      const valid = await selectValidGrants(this.#db, grants);
+      for (const permission of longRunning) permission.check(valid);
     } catch (error) {
       this.#log.warn({ err: error }, 'permissions cannot be read');
     } finally {
-      this.#isLooking = false;
+      this.#isPolling = false;
     }
   }
 }
 
-function endOf({ token, session, scopes }: Grant, standing: Standing): TrustMonitorError | null {
-  const held = standing.scopes.get(token);
+function endOf({ token, session, scopes }: Grant, valid: ValidGrants): TrustMonitorError | null {
+  const held = valid.scopes.get(token);
   if (held === undefined) {
     return new TrustMonitorError('auth.refused', 'the token was revoked or has expired');
   }
-  if (session !== null && !standing.sessions.has(session)) {
+  if (session !== null && !valid.sessions.has(session)) {
     return new TrustMonitorError('auth.refused', 'the session has ended');
   }
   const lost = scopes.find((scope) => !covers(held, scope));

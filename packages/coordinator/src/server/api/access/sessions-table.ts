@@ -1,4 +1,4 @@
-/** Sessions and codes to begin one with: only the SHA-256 of either is stored. */
+/** Sessions and one-time sign-in codes. Only their SHA-256 is stored. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../store/database.ts';
 import { VALID_TOKEN, type StoredToken } from './tokens-table.ts';
@@ -32,7 +32,7 @@ async function touchSession(db: Queryable, hash: string): Promise<void> {
   );
 }
 
-/** Begins a session of `token` that lasts for `days` at most; returns when it ends. */
+/** Creates a session that lasts at most `days`, and returns its expiry. */
 export async function insertSession(
   tx: Queryable,
   { hash, token, days }: { hash: string; token: Uuid7; days: number },
@@ -54,7 +54,7 @@ export async function deleteSession(tx: Queryable, hash: string): Promise<boolea
   return rowCount === 1;
 }
 
-/** Keeps a code of `token`; returns when it expires. */
+/** Stores a sign-in code and returns its expiry. */
 export async function insertSignInCode(
   tx: Queryable,
   { hash, token, minutes }: { hash: string; token: Uuid7; minutes: number },
@@ -69,7 +69,7 @@ export async function insertSignInCode(
   return rows[0].expires_at;
 }
 
-/** Uses up the code with this hash; its token, if code and token are in force. */
+/** Consumes the code with this hash. Returns its token if both are valid. */
 export async function takeSignInCode(tx: Queryable, hash: string): Promise<StoredToken | null> {
   const { rows } = await tx.query<StoredToken>(
     `with taken as (

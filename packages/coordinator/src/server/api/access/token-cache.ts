@@ -9,11 +9,11 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { Queryable } from '../../../store/database.ts';
 import { useToken, type UsedToken } from './tokens-table.ts';
 
-const LASTS_MS = 3_600_000;
-/** Far more than scrapers; beyond it, the one that was looked up longest ago is forgotten. */
+const TTL_MS = 3_600_000;
+/** Far more than there are scrapers. The least recently used token is evicted. */
 const MAX_TOKENS = 100;
-/** A database can also hang; Prometheus gives a scrape ten seconds in all. */
-const LOOK_UP_LIMIT_MS = 2_000;
+/** A database can also hang, and Prometheus allows a scrape only ten seconds. */
+const LOOKUP_TIMEOUT_MS = 2_000;
 
 export class TokenCache {
   readonly #db: Queryable;
@@ -25,15 +25,15 @@ export class TokenCache {
     this.#clock = clock;
   }
 
-  /** Null for one that is not valid. Throws `postgres.unavailable` where nothing is known of it. */
+  /** Null for an invalid token. Throws `postgres.unavailable` only if it is not cached. */
   async use(hash: string): Promise<UsedToken | null> {
-    const remembered = this.#remembered(hash);
+    const cached = this.#cached(hash);
     const lookedUp = this.#lookUp(hash);
-    if (remembered === null) return lookedUp;
+    if (cached === null) return lookedUp;
     try {
-      return await within(LOOK_UP_LIMIT_MS, lookedUp, () => remembered);
+      return await within(LOOKUP_TIMEOUT_MS, lookedUp, () => cached);
     } catch (error) {
-      if (isTrustMonitorError(error, 'postgres.unavailable')) return remembered;
+      if (isTrustMonitorError(error, 'postgres.unavailable')) return cached;
       throw error;
     }
   }
@@ -48,12 +48,12 @@ export class TokenCache {
     return token;
   }
 
-  #remembered(hash: string): UsedToken | null {
+  #cached(hash: string): UsedToken | null {
     const seen = this.#seen.get(hash);
     if (seen === undefined) return null;
     const nowMs = this.#clock();
     const { token, validAtMs } = seen;
     const isExpired = token.expiresAt !== null && token.expiresAt.getTime() <= nowMs;
-    return isExpired || nowMs - validAtMs > LASTS_MS ? null : token;
+    return isExpired || nowMs - validAtMs > TTL_MS ? null : token;
   }
 }

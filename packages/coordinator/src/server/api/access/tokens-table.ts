@@ -51,7 +51,7 @@ export interface NewToken {
   readonly expiresAt?: Date | null;
 }
 
-/** Keeps a token; one that is kept already stays as it is, also when it was revoked. */
+/** Null if the token already exists. It is then left unchanged, even if revoked. */
 export async function insertToken(db: Queryable, token: NewToken): Promise<Uuid7 | null> {
   const { rows } = await db.query<{ uid: Uuid7 }>(
     `insert into token (name, hash, scopes, created_by, expires_at)
@@ -83,7 +83,7 @@ export async function selectToken(db: Queryable, id: Uuid7): Promise<ListedToken
   return rows[0] ?? null;
 }
 
-/** False if there is no such token in force. */
+/** False if the token does not exist or is already revoked. */
 export async function revokeToken(tx: Queryable, id: Uuid7): Promise<boolean> {
   const { rowCount } = await tx.query(
     'update token set revoked_at = now() where uid = $1 and revoked_at is null',
@@ -92,8 +92,8 @@ export async function revokeToken(tx: Queryable, id: Uuid7): Promise<boolean> {
   return rowCount === 1;
 }
 
-/** How many tokens in force may do everything and never expire; locks them against each other. */
-export async function countLastingAdmins(tx: Queryable): Promise<number> {
+/** Counts and locks the valid admin tokens that never expire. */
+export async function countPermanentAdmins(tx: Queryable): Promise<number> {
   const { rows } = await tx.query<{ id: string }>(
     `select id from token
       where 'admin' = any(scopes) and revoked_at is null and expires_at is null

@@ -26,7 +26,7 @@ interface OwnBan {
 
 export class BanList {
   readonly #parts: BanListParts;
-  /** Until when, by subject, as it was read last. */
+  /** The end of each stored ban by subject, as of the last refresh. */
   #read = new Map<string, number>();
   readonly #own = new Map<string, OwnBan>();
 
@@ -46,7 +46,7 @@ export class BanList {
     const before = new Map(this.#read);
     for (const [subject, ban] of written) {
       before.set(subject, ban.until);
-      // Not one that began meanwhile.
+      // Keep a ban that started during the query.
       if (this.#own.get(subject) === ban) this.#own.delete(subject);
     }
     this.#read = new Map(active.map(({ subject, until }) => [subject, until.getTime()]));

@@ -1,4 +1,4 @@
-/** Where a request comes from, as limits, bans and the audit log have it. */
+/** The client address used by rate limits, bans and the audit log. */
 import { isIP } from 'node:net';
 import { clientName } from '@trustmonitor/alerting';
 import type { FastifyRequest } from 'fastify';

@@ -1,4 +1,4 @@
-/** Requests of callers in a window, by coordinator. Not logged: after a crash they are of no use. */
+/** Request counts by window, caller and coordinator. Unlogged: they are useless after a crash. */
 import type { Queryable } from '../../../store/database.ts';
 
 /** Writes this coordinator's counts, and returns those of the others for the same callers. */

@@ -35,7 +35,7 @@ export class Guard {
     clearInterval(this.#timer);
   }
 
-  /** Reads what is banned now: by other replicas too, and without what was lifted by any. */
+  /** Reloads the bans of all replicas, and forgives callers whose ban was lifted. */
   async refresh(): Promise<void> {
     try {
       for (const subject of await this.#bans.refresh()) {
@@ -47,13 +47,13 @@ export class Guard {
     }
   }
 
-  /** Seconds until the subject may ask again; null when it is not banned. */
+  /** Seconds until the ban ends; null if the subject is not banned. */
   bannedFor(subject: string): number | null {
     const left = this.#bans.until(subject) - this.#parts.clock();
     return left > 0 ? Math.ceil(left / 1_000) : null;
   }
 
-  /** Notes a fault; enough of them are a ban. */
+  /** Records a fault, and bans the subject after too many. */
   blame(subject: string, fault: CallerFault): void {
     const { clock, policy } = this.#parts;
     const { state, ban } = blame(this.#of(subject), clock(), fault, policy);

@@ -4,7 +4,7 @@ import rateLimit from '@fastify/rate-limit';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { ApiContext } from '../context.ts';
-import { beyond, type ApiLimits } from '../limits.ts';
+import { limitExceeded, type ApiLimits } from '../limits.ts';
 import { addressOf, mayBeBanned, subjectOf } from './caller.ts';
 import type { Guard } from './guard.ts';
 import { SharedCounts, type Counted } from './shared-counts.ts';
@@ -19,7 +19,7 @@ export const POLICY: CallerPolicy = {
   forgiveMs: 24 * 3_600_000,
 };
 
-/** Call it before the hooks that limit. */
+/** Call before `guardAddresses` and `guardTokens`. */
 export async function countRequests(
   app: FastifyInstance,
   { database, clock, log, settings }: ApiContext,
@@ -42,7 +42,7 @@ export async function countRequests(
   });
 }
 
-/** Before the tokens are looked at. */
+/** Runs before authentication. */
 export function guardAddresses(app: FastifyInstance, guard: Guard, limits: ApiLimits): void {
   const limit = limiter(app, guard, limits, ({ addressSubject }) => addressSubject);
   app.decorateRequest('address', '');
@@ -72,7 +72,7 @@ export function guardTokens(app: FastifyInstance, guard: Guard, limits: ApiLimit
   });
 }
 
-function requireServed(guard: Guard, subject: string, reply: FastifyReply): void {
+function requireNotBanned(guard: Guard, subject: string, reply: FastifyReply): void {
   const seconds = guard.bannedFor(subject);
   if (seconds === null) return;
   reply.header('retry-after', seconds);
@@ -90,7 +90,7 @@ function limiter(
 ) {
   const count = app.createRateLimit({ keyGenerator });
   return async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
-    requireServed(guard, keyGenerator(request), reply);
+    requireNotBanned(guard, keyGenerator(request), reply);
     const allowance = await count(request);
     if (allowance.isAllowed) return;
     const { key, max, remaining, ttlInSeconds, isExceeded } = allowance;
@@ -102,6 +102,6 @@ function limiter(
     if (!isExceeded) return;
     if (mayBeBanned(request.address)) guard.blame(key, 'refusal');
     reply.header('retry-after', Math.max(1, ttlInSeconds));
-    throw beyond('requests', limits, 'rate.limited');
+    throw limitExceeded('requests', limits, 'rate.limited');
   };
 }

@@ -60,7 +60,7 @@ export class SharedCounts {
       const others = await exchangeCounts(this.#db, this.#me, window, shared);
       if (window === this.#window) this.#others = others;
     } catch (error) {
-      this.#log.warn({ err: error }, 'counts of requests cannot be shared');
+      this.#log.warn({ err: error }, 'request counts cannot be shared');
     }
   }
 

@@ -1,4 +1,4 @@
-/** The API's own description: OpenAPI 3.1 from the schemas that validate. */
+/** The OpenAPI 3.1 document, generated from the validation schemas. */
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
 import { scopeOf } from '../access/auth.ts';
@@ -15,10 +15,10 @@ interface Document {
 
 const DESCRIPTION = `Monitors, rounds, incidents and their evidence.
 
-Errors are problem details (RFC 9457) with a stable \`code\`. Lists are pages: \`limit\` and \`cursor\`
-in, \`data\` and \`nextCursor\` out. POST takes an \`Idempotency-Key\`; what is changed is guarded by
-\`ETag\` and \`If-Match\`. \`RateLimit-Limit\`, \`-Remaining\` and \`-Reset\` say how much may be asked.
-\`x-required-scope\` is what a token must have.`;
+Errors are problem details (RFC 9457) with a stable \`code\`. Lists take \`limit\` and \`cursor\`, and
+return \`data\` and \`nextCursor\`. POST accepts an \`Idempotency-Key\`; \`ETag\` and \`If-Match\` prevent
+lost updates. \`RateLimit-Limit\`, \`-Remaining\` and \`-Reset\` report the rate limit.
+\`x-required-scope\` is the scope that a token needs.`;
 
 export const SWAGGER: FastifyDynamicSwaggerOptions = {
   openapi: {
@@ -53,10 +53,10 @@ const IDEMPOTENT = {
   },
 };
 
-/** Every operation fails in the same form. */
+/** The error response of every operation. */
 const PROBLEM = { $ref: '#/components/responses/Problem' };
 
-/** The document with names, headers and an example for every body, made once. */
+/** Builds the document, with operation ids, headers and an example for every body. */
 export function documentOf(app: FastifyInstance): unknown {
   const { components, paths, ...head } = structuredClone(app.swagger()) as unknown as Document;
   const shared = new SharedSchemas();
@@ -65,17 +65,17 @@ export function documentOf(app: FastifyInstance): unknown {
     const isList = isListed(methods['get']?.responses['200'] as Response | undefined);
     for (const [method, operation] of Object.entries(methods)) {
       addExamples(operation);
-      // The rest of a path has no name in a router, and needs one here.
+      // OpenAPI needs a name for the router's wildcard.
       for (const parameter of operation.parameters ?? []) {
         if (parameter.name === '*') parameter.name = 'path';
       }
-      const { default: failure, ...answers } = operation.responses;
+      const { default: failure, ...successes } = operation.responses;
       problem ??= failure;
-      for (const [status, answer] of Object.entries(answers as Record<string, Response>)) {
-        answer.headers = headersOf({ path, method, status, paths });
-        if (answer.description === 'Default Response') answer.description = 'Success';
+      for (const [status, response] of Object.entries(successes as Record<string, Response>)) {
+        response.headers = headersOf({ path, method, status, paths });
+        if (response.description === 'Default Response') response.description = 'Success';
       }
-      operation.responses = { ...answers, default: PROBLEM };
+      operation.responses = { ...successes, default: PROBLEM };
       operation.operationId ??= operationIdOf({ method, path, isList });
     }
     return [path.replace('{*}', '{path}'), shared.refer(methods)] as const;
@@ -88,8 +88,8 @@ export function documentOf(app: FastifyInstance): unknown {
   };
 }
 
-function isListed(answer: Response | undefined): boolean {
-  const schema = Object.values(answer?.content ?? {})[0]?.schema as
+function isListed(response: Response | undefined): boolean {
+  const schema = Object.values(response?.content ?? {})[0]?.schema as
     | { type?: string; properties?: object }
     | undefined;
   return schema?.type === 'array' || 'nextCursor' in (schema?.properties ?? {});
@@ -100,7 +100,7 @@ function addExamples({ requestBody, responses }: Operation): void {
   for (const media of bodies.flatMap((body) => Object.values(body?.content ?? {}))) {
     if (media.schema === undefined || media.example !== undefined) continue;
     const example = exampleOf(media.schema);
-    // A test sees to it that there is one.
+    // A test ensures that every body gets one.
     if (example !== undefined) media.example = example;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * An example for a schema, so that every operation of the document shows one: the schema's own
- * where it has one, else the smallest value that fits, with names that a reader can picture.
+ * Example values for the OpenAPI document: the schema's own example, or else the smallest valid
+ * value, with realistic names.
  */
 import type { TSchema } from 'typebox';
 import { Value } from 'typebox/value';
@@ -21,7 +21,7 @@ interface Schema {
   readonly minimum?: number;
 }
 
-/** By the name of the field; used where it fits the field's type. */
+/** By field name; used only if valid for the field. */
 const BY_NAME: Readonly<Record<string, unknown>> = {
   id: 'checkout',
   name: 'Checkout',
@@ -58,7 +58,7 @@ const BY_NAME: Readonly<Record<string, unknown>> = {
   detail: 'reachable',
 };
 
-/** By what the text must look like. */
+/** By the string's pattern. */
 const BY_PATTERN: readonly (readonly [RegExp, string])[] = [
   [/7\[0-9a-f\]\{3\}/, '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17'],
   [/\[0-9a-f\]\{64\}/, 'c0ffee00'.repeat(8)],
@@ -95,7 +95,7 @@ function* candidates(schema: Schema, name: string): Generator {
   yield* [true, null, 'example', {}];
 }
 
-/** What is required; and of the rest what readers would write first. */
+/** The required fields, plus a few common optional ones. */
 function objectOf({ properties = {}, required = [] }: Schema): unknown {
   const shown = Object.keys(properties).filter(
     (key) =>

@@ -1,4 +1,4 @@
-/** Headers of answers, as the document declares them. */
+/** Response headers in the OpenAPI document. */
 import type { Operation } from './operation.ts';
 
 const text = (description: string) => ({ description, schema: { type: 'string' } });
@@ -6,9 +6,9 @@ const count = (description: string) => ({ description, schema: { type: 'integer'
 
 export const HEADERS = {
   ETag: text('The version that was read: send it back as If-Match.'),
-  Location: text('Path of what was made.'),
+  Location: text('The path of the created resource.'),
   'Last-Event-ID': text('Where the stream starts: resume with it if no event has come yet.'),
-  'Idempotency-Replayed': text('`true`: the answer to an earlier request with the same key.'),
+  'Idempotency-Replayed': text('`true`: the response to an earlier request with the same key.'),
   'RateLimit-Limit': count('Requests that are allowed in the current window.'),
   'RateLimit-Remaining': count('Requests remaining in the current window.'),
   'RateLimit-Reset': count('Seconds until the next window.'),
@@ -19,7 +19,7 @@ type Header = keyof typeof HEADERS;
 
 const ALWAYS: readonly Header[] = ['RateLimit-Limit', 'RateLimit-Remaining', 'RateLimit-Reset'];
 
-export interface Answered {
+export interface ResponseSite {
   readonly path: string;
   readonly method: string;
   readonly status: string;
@@ -27,14 +27,14 @@ export interface Answered {
 }
 
 /** The headers of one response; pass null for an error. */
-export function headersOf(answered: Answered | null): Record<string, { $ref: string }> {
-  const names = answered === null ? [...ALWAYS, 'Retry-After' as const] : namesOf(answered);
+export function headersOf(site: ResponseSite | null): Record<string, { $ref: string }> {
+  const names = site === null ? [...ALWAYS, 'Retry-After' as const] : namesOf(site);
   return Object.fromEntries(
     names.map((name) => [name, { $ref: `#/components/headers/${name}` }] as const),
   );
 }
 
-function namesOf({ path, method, status, paths }: Answered): Header[] {
+function namesOf({ path, method, status, paths }: ResponseSite): Header[] {
   // An item created in a collection can be read below its path.
   const items = Object.keys(paths).find(
     (other) => other.startsWith(`${path}/{`) && other.indexOf('/', path.length + 1) < 0,

@@ -2,22 +2,22 @@
 
 export interface Described {
   readonly method: string;
-  /** As OpenAPI writes it, with parameters in braces. */
+  /** In OpenAPI syntax, with parameters in braces. */
   readonly path: string;
-  /** Whether GET answers with several things there. */
+  /** Whether a GET of the path returns a list. */
   readonly isList: boolean;
 }
 
 const VERBS: Readonly<Record<string, string>> = { put: 'replace', patch: 'update' };
 const PREFIXES = ['v1', '.well-known', 'trustmonitor'];
 
-/** Made of the path; a route whose path says too little names itself in its schema. */
+/** Derived from the path. A route can set a better `operationId` in its schema. */
 export function operationIdOf({ method, path, isList }: Described): string {
   const parts = path.split('/').filter((part) => part !== '' && !PREFIXES.includes(part));
-  const isPlace = (part: string | undefined): boolean => part?.startsWith('{') === true;
+  const isParameter = (part: string | undefined): boolean => part?.startsWith('{') === true;
   const names = parts.flatMap((part, i) => {
-    if (isPlace(part)) return [];
-    const isOne = isPlace(parts[i + 1]) || method === 'post';
+    if (isParameter(part)) return [];
+    const isOne = isParameter(parts[i + 1]) || method === 'post';
     return [capital(isOne ? singular(part) : part)];
   });
   const last = parts.at(-1) ?? '';

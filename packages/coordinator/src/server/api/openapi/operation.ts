@@ -1,4 +1,4 @@
-/** Parts of an OpenAPI document that are looked into. */
+/** The parts of an OpenAPI operation that are post-processed. */
 export interface Media {
   readonly schema?: unknown;
   example?: unknown;

@@ -1,6 +1,6 @@
 /**
- * Schemas that the document writes once, by the names that the protocol gives them: what a client generates
- * from it has a type of that name. Found by their form, so that no list has to be kept.
+ * Moves the protocol's schemas into `components`, so that generated clients have types of the same
+ * names. They are matched by structure, so no list needs maintaining.
  */
 import * as protocol from '@trustmonitor/protocol';
 
@@ -14,7 +14,7 @@ interface Union {
 const SHORTEST = 90;
 
 export class SharedSchemas {
-  /** By form. */
+  /** By serialised schema. */
   readonly #names = new Map<string, string>();
   readonly #found = new Map<string, unknown>();
   /** Each part is serialised once, not again for every level above it. */
@@ -43,12 +43,12 @@ export class SharedSchemas {
     }
   }
 
-  /** Those that were met, by name. */
+  /** The referenced schemas, by name. */
   get all(): Record<string, unknown> {
     return Object.fromEntries([...this.#found].toSorted(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  /** The value with references in the place of every schema that has a name. */
+  /** Replaces every named schema in the value with a reference. */
   refer(value: unknown): unknown {
     if (Array.isArray(value))
       return value
@@ -58,7 +58,7 @@ export class SharedSchemas {
     const name = this.#names.get(formOf(value, this.#forms));
     if (name === undefined) return this.#inside(value);
     if (!this.#found.has(name)) {
-      // Set before its parts are looked at, for one that holds itself.
+      // Set first, in case the schema is recursive.
       this.#found.set(name, null);
       this.#found.set(name, this.#inside(value));
     }
@@ -87,8 +87,8 @@ function isSchema(value: unknown): value is object {
 }
 
 /**
- * The same for two values that differ in the order of their keys only. The document writes a constant as a list
- * of one, and the members of a record as `additionalProperties`.
+ * Serialises a schema regardless of key order. Like the document, it writes a constant as an enum
+ * of one, and a record's values as `additionalProperties`.
  */
 function formOf(value: unknown, known: Map<object, string>): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value ?? null);

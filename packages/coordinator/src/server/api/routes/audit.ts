@@ -1,4 +1,4 @@
-/** The audit log: read only; it is written with each change. */
+/** Reads the audit log, which every change writes to. */
 import { AuditResource, PageOf, PageQuery, Strict } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { selectAuditPage, type StoredAudit } from '../../../store/audit.ts';
@@ -20,7 +20,7 @@ export function auditRoutes(app: Router, { database }: ApiContext): void {
     {
       config: { scope: 'audit:read' },
       schema: {
-        summary: 'The audit log, newest first',
+        summary: 'List audit log entries, newest first',
         tags: ['audit'],
         querystring: Query,
         response: { 200: PageOf(AuditResource) },

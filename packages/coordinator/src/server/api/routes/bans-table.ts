@@ -1,4 +1,4 @@
-/** Addresses and tokens that no coordinator's API serves for a while. */
+/** Temporary API bans of addresses and tokens, shared by all coordinators. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../store/database.ts';
 
@@ -27,7 +27,7 @@ export async function insertBan(
   return rows[0]?.id ?? null;
 }
 
-/** The newest ban of the subject, also one that is over or was lifted. */
+/** The subject's latest ban, even if expired or lifted. */
 export async function selectLastBan(db: Queryable, subject: string): Promise<StoredBan | null> {
   const { rows } = await db.query<StoredBan>(
     `select ${COLUMNS} from ban where subject = $1 order by started_at desc, id desc limit 1`,
@@ -43,7 +43,7 @@ export async function selectActiveBans(db: Queryable): Promise<StoredBan[]> {
   return rows;
 }
 
-/** One page, newest first, also of those that are over. */
+/** One page, newest first, including expired bans. */
 export async function selectBanPage(
   db: Queryable,
   before: Uuid7 | null,

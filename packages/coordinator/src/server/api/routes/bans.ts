@@ -32,7 +32,7 @@ export function banRoutes(app: Router, { database, clock }: ApiContext, guard: G
     '/v1/bans/:id',
     {
       config: { scope: 'bans:read' },
-      schema: { summary: 'A ban', tags, params: Path, response: { 200: BanResource } },
+      schema: { summary: 'Show a ban', tags, params: Path, response: { 200: BanResource } },
     },
     async ({ params: { id } }) =>
       showBan(found(await selectBan(database, id), `ban ${id}`), clock()),

@@ -1,4 +1,4 @@
-/** What is usual for a monitor, by region. */
+/** A monitor's baselines, by region. */
 import { facetSummariesOf, summariesOf } from '@trustmonitor/alerting';
 import { BaselineResource, Slug, Strict, formatTimestamp } from '@trustmonitor/protocol';
 import { anomaliesOf, requireMonitor } from './show-monitor.ts';

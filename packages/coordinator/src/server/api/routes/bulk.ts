@@ -1,4 +1,4 @@
-/** `POST /v1/bulk`: pause, resume, label, silence or delete all monitors that a selector names. */
+/** `POST /v1/bulk`: changes all monitors that match a selector. */
 import { BulkInput, BulkResult, isEverything } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import {
@@ -22,7 +22,7 @@ export function bulkRoutes(app: Router, context: ApiContext): void {
       config: { scope: 'monitors:read' },
       schema: {
         operationId: 'changeMonitors',
-        summary: 'Pause, resume, label, silence or delete all monitors that a selector names',
+        summary: 'Pause, resume, label, silence or delete all monitors that match a selector',
         description:
           'Atomic. Needs `monitors:write`, or `incidents:write` to silence; a dry run needs neither.',
         tags: ['monitors'],

@@ -46,7 +46,7 @@ function readRoutes(app: Router, { database }: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'Notification channels, by id',
+        summary: 'List notification channels, by id',
         tags,
         querystring: PageQuery,
         response: { 200: PageOf(Channel) },
@@ -62,7 +62,7 @@ function readRoutes(app: Router, { database }: ApiContext): void {
     '/v1/channels/:id',
     {
       config: READ,
-      schema: { summary: 'A channel', tags, params: Path, response: { 200: Channel } },
+      schema: { summary: 'Show a channel', tags, params: Path, response: { 200: Channel } },
     },
     async ({ params, token }, reply) => {
       const channel = await requireChannel(database, params.id);
@@ -175,12 +175,12 @@ async function requireUnused(tx: Queryable, id: string): Promise<void> {
   const routing = channelsOf((await selectRouting(tx)) ?? {});
   if (routing.some(({ channel }) => channel === id)) {
     throw new TrustMonitorError('channel.busy', `the routing names ${id}`, {
-      hint: 'Take the channel out of it first: PUT /v1/routing.',
+      hint: 'Remove the channel from the routing first: PUT /v1/routing.',
     });
   }
   const monitors = await selectMonitorsNotifying(tx, id, 5);
   if (monitors.length === 0) return;
   throw new TrustMonitorError('channel.busy', `${monitors.join(', ')} would lose notifications`, {
-    hint: 'Take the channel out of their alerts first.',
+    hint: 'Remove the channel from their alerts first.',
   });
 }

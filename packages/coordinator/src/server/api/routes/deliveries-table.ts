@@ -1,10 +1,10 @@
-/** The outbox as a log: what was sent where, and how it ended. */
+/** Delivery history, read from the outbox. */
 import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../store/database.ts';
 
 export interface StoredDelivery {
   readonly id: string;
-  /** Order of writing; the cursor of lists. */
+  /** Insertion order (a bigint), used as the cursor. */
   readonly number: string;
   readonly channel: string;
   readonly incident: Uuid7 | null;
@@ -24,7 +24,7 @@ const COLUMNS = `id, number, channel, incident, payload->>'type' as type, create
   case when delivered_at is not null then 'delivered'
        when given_up_at is not null then 'given_up' else 'pending' end as state`;
 
-/** One page of what a channel was sent, newest first, beginning before `before`. */
+/** One page of a channel's deliveries, newest first. */
 export async function selectDeliveryPage(
   db: Queryable,
   channel: string,
@@ -39,7 +39,7 @@ export async function selectDeliveryPage(
   return rows;
 }
 
-/** What was sent about an incident, oldest first. */
+/** An incident's deliveries, oldest first. */
 export async function selectDeliveriesOf(
   db: Queryable,
   incident: Uuid7,
@@ -62,7 +62,7 @@ export interface DoneDelivery {
   readonly error: string | null;
 }
 
-/** Notes a message that was sent at once, beside the outbox, and is not tried again. */
+/** Records a message that was sent directly, and will not be retried. */
 export async function insertDone(tx: Queryable, done: DoneDelivery): Promise<StoredDelivery> {
   const { rows } = await tx.query<StoredDelivery>(
     `insert into outbox (id, channel, payload, created_at, attempts, last_error, delivered_at,
@@ -73,6 +73,6 @@ export async function insertDone(tx: Queryable, done: DoneDelivery): Promise<Sto
     [done.id, done.channel, done.payload, done.createdAt, done.error],
   );
   const [stored] = rows;
-  if (stored === undefined) throw new TrustMonitorError('internal', 'a delivery was not noted');
+  if (stored === undefined) throw new TrustMonitorError('internal', 'a delivery was not recorded');
   return stored;
 }

@@ -31,7 +31,7 @@ const READ = { scope: 'deployments:read' as const };
 const WRITE = { scope: 'deployments:write' as const };
 
 /** How far the client's clock may be ahead. */
-const MOST_AHEAD_MS = 5 * 60_000;
+const MAX_AHEAD_MS = 5 * 60_000;
 const DEFAULT_PERIOD_MS = 30 * DAY_MS;
 const LONGEST_PERIOD_MS = 5 * 366 * DAY_MS;
 const DEFAULT_WINDOW = '1h';
@@ -88,7 +88,7 @@ function writeRoute(app: Router, { database, clock }: ApiContext): void {
   );
 }
 
-/** Throws `input.invalid` for times that cannot be. */
+/** Throws `input.invalid` for impossible times. */
 function deploymentOf(
   { service, version, committedAt, deployedAt, outcome = 'succeeded' }: DeploymentInput,
   createdBy: string,
@@ -96,7 +96,7 @@ function deploymentOf(
 ): NewDeployment {
   const deployed = deployedAt === undefined ? new Date(nowMs) : timeOf(deployedAt, '/deployedAt');
   const committed = committedAt === undefined ? null : timeOf(committedAt, '/committedAt');
-  if (deployed.getTime() > nowMs + MOST_AHEAD_MS) {
+  if (deployed.getTime() > nowMs + MAX_AHEAD_MS) {
     throw invalidInput('/deployedAt', `${deployed.toISOString()} is in the future`);
   }
   if (committed !== null && committed > deployed) {
@@ -105,7 +105,7 @@ function deploymentOf(
   return { service, version, outcome, createdBy, committedAt: committed, deployedAt: deployed };
 }
 
-/** With any offset from UTC. Dates are checked in UTC, by what they would be without the offset. */
+/** Accepts any UTC offset. */
 function timeOf(text: string, where: string): Date {
   const ms = parseInstant(text);
   if (ms === null) throw invalidInput(where, `${text} is not a time`);
@@ -136,7 +136,7 @@ function readRoutes(app: Router, { database, clock }: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'A deployment',
+        summary: 'Show a deployment',
         tags,
         params: Strict({ id: Uuid7 }),
         response: { 200: DeploymentResource },
@@ -163,18 +163,18 @@ function readRoutes(app: Router, { database, clock }: ApiContext): void {
       const fromMs = instantOf(query.from, '/from')?.getTime() ?? toMs - DEFAULT_PERIOD_MS;
       const windowMs = parseDuration(query.window ?? DEFAULT_WINDOW);
       const request = { service: query.service, fromMs, toMs, windowMs };
-      requireSensible(request);
+      requireValidPeriod(request);
       return doraMetricsOf(database, request, nowMs);
     },
   );
 }
 
-function requireSensible({ fromMs, toMs, windowMs }: DoraRequest): void {
+function requireValidPeriod({ fromMs, toMs, windowMs }: DoraRequest): void {
   if (fromMs >= toMs) throw invalidInput('/to', 'the period ends before it begins');
   if (toMs - fromMs > LONGEST_PERIOD_MS)
     throw invalidInput('/to', 'the period is longer than five years');
   if (windowMs < SHORTEST_WINDOW_MS || windowMs > LONGEST_WINDOW_MS) {
-    throw invalidInput('/window', 'the window is not from 1m to 7d');
+    throw invalidInput('/window', 'the window must be between 1m and 7d');
   }
 }
 

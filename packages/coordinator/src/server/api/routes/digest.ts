@@ -17,7 +17,7 @@ export function digestRoutes(app: Router, { database }: ApiContext): void {
     {
       config: { scope: 'channels:read' },
       schema: {
-        summary: 'Recipients of the weekly digest, and its last deliveries',
+        summary: 'Show the recipients and latest deliveries of the weekly digest',
         tags,
         response: { 200: WeeklyDigest },
       },
@@ -29,7 +29,7 @@ export function digestRoutes(app: Router, { database }: ApiContext): void {
     '/v1/digest',
     {
       config: WRITE,
-      // A whole read can be written back.
+      // Also accept the whole GET response.
       preValidation: (request, _reply, done) => {
         const read = request.body as Partial<WeeklyDigest> | null | undefined;
         request.body = read?.spec ?? request.body;

@@ -1,4 +1,4 @@
-/** Regions and agents that operators take out for planned work: see `drains/drain.ts`. */
+/** Drains regions and agents for planned work: see `fleet/drains/drain.ts`. */
 import {
   DrainInput,
   DrainResource,

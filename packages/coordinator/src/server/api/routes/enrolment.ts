@@ -1,4 +1,4 @@
-/** Agents join, are let into the broker again, and are revoked; key rings are published. */
+/** Enrols and revokes agents, renews their broker credentials, and publishes key rings. */
 import { verifyWithNkey } from '@trustmonitor/bus';
 import { decodeBase64, encodeUtf8 } from '@trustmonitor/evidence';
 import {
@@ -31,8 +31,8 @@ const AGENTS = { scope: 'agents:write' as const };
 const KEYS = { scope: 'keys:write' as const };
 const tags = ['agents'];
 const Path = Strict({ agent: Slug });
-/** A request to renew is good for as long as clocks may differ. */
-const REQUEST_GOOD_MS = 120_000;
+/** The clock skew allowed in a renewal request. */
+const MAX_SKEW_MS = 120_000;
 
 export function enrolmentRoutes(app: Router, context: ApiContext): void {
   joinRoutes(app, context);
@@ -48,7 +48,7 @@ function joinRoutes(app: Router, context: ApiContext): void {
       config: AGENTS,
       schema: {
         operationId: 'createJoinToken',
-        summary: 'Let one agent join a region',
+        summary: 'Create a token for one agent to join a region',
         description:
           'The token can be used once, within an hour at most, and is shown only in this response.',
         tags,
@@ -84,7 +84,7 @@ function joinRoutes(app: Router, context: ApiContext): void {
       config: PUBLIC,
       schema: {
         operationId: 'renewAgentCredential',
-        summary: 'Renew the credential of an agent that was away for too long',
+        summary: 'Renew the credential of an agent that was offline for too long',
         description: 'Signed by the NKey that the agent joined with.',
         tags,
         params: Path,
@@ -116,7 +116,7 @@ function ringRoutes(app: Router, { enrolment }: ApiContext): void {
     {
       config: KEYS,
       schema: {
-        summary: 'Put signed versions of the key ring into force',
+        summary: 'Publish signed versions of the key ring',
         tags: ['keys'],
         body: KeyRingInput,
         response: { 200: KeyRingResource },
@@ -177,26 +177,26 @@ async function describe(
   };
 }
 
-/** Throws `auth.refused` for whatever is wrong, the same for all: a stranger learns nothing. */
+/** Throws the same `auth.refused` for every failure, so that it reveals nothing. */
 async function renew(
   agent: string,
   { nkey, at, signature }: CredentialRequest,
   { database, credentials, keyRings, settings, clock }: ApiContext,
 ): Promise<string> {
   const message = encodeUtf8(credentialRequestText(settings.network, agent, at));
-  const isFresh = Math.abs(clock() - parseTimestamp(at)) <= REQUEST_GOOD_MS;
+  const isFresh = Math.abs(clock() - parseTimestamp(at)) <= MAX_SKEW_MS;
   const isSigned = verifyWithNkey(nkey, message, decodeBase64(signature));
   const region = keyRings.ring.regionOf(agent);
   const isKnown = isFresh && isSigned && (await selectEnrolledNkey(database, agent)) === nkey;
   if (!isKnown || region === null || credentials === null) {
     throw new TrustMonitorError('auth.refused', `no credential for ${agent}`, {
-      hint: 'The agent must have joined, not be revoked, and its clock be right to two minutes.',
+      hint: 'The agent must be enrolled and not revoked, with a clock accurate to two minutes.',
     });
   }
   return credentials.issue(agent, region, nkey);
 }
 
-/** A signature that does not verify is no fault of ours here: it came with the request. */
+/** A bad signature is a client error here, since it came with the request. */
 function blameCaller(error: unknown): never {
   if (!isBadRequest(error)) throw error;
   const { message } = error as Error;

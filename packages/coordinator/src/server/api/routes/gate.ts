@@ -1,4 +1,4 @@
-/** The gate: asks it, and shows what it decided. */
+/** The deployment gate and its past decisions. */
 import { parseGateStatement, payloadOf } from '@trustmonitor/evidence';
 import {
   GateDecision,
@@ -48,7 +48,7 @@ export function gateRoutes(app: Router, context: ApiContext): void {
       schema: {
         operationId: 'askGate',
         summary:
-          'Ask whether a deployment may go on. The answer is signed, stored and logged; only ' +
+          'Ask whether a deployment may proceed. The decision is signed, stored and logged; only ' +
           '`allowed` lets it through',
         tags,
         body: GateInput,
@@ -64,7 +64,7 @@ export function gateRoutes(app: Router, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'Decisions of the gate with their facts and signatures, newest first',
+        summary: 'List gate decisions with their facts and signatures, newest first',
         tags,
         querystring: ListQuery,
         response: { 200: PageOf(GateDecision) },
@@ -83,7 +83,7 @@ export function gateRoutes(app: Router, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'A decision of the gate',
+        summary: 'Show a gate decision',
         tags,
         params: Strict({ id: Uuid7 }),
         response: { 200: GateDecision },
@@ -93,7 +93,7 @@ export function gateRoutes(app: Router, context: ApiContext): void {
   );
 }
 
-/** As it was signed. */
+/** Read from the signed statement. */
 function show({ id, digest, envelope }: StoredDecision): GateDecision {
   const { predicate } = parseGateStatement(payloadOf(envelope, PAYLOAD_TYPES.record));
   const { facts, outcome, reasons, policy, thresholds, rules, recordedAt } = predicate;

@@ -1,4 +1,4 @@
-/** `/healthz`: the process lives. `/readyz`: it can do its job, and if not, why. */
+/** Liveness (`/healthz`) and readiness (`/readyz`). */
 import { HealthResource, Strict, isPush } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { within } from '@trustmonitor/timeouts';
@@ -12,7 +12,7 @@ export function healthRoutes(app: Router, context: ApiContext): void {
     {
       config: PUBLIC,
       schema: {
-        summary: 'Whether the process lives',
+        summary: 'Check liveness',
         tags: ['health'],
         response: { 200: Strict({ status: Type.Literal('ok') }) },
       },
@@ -24,7 +24,7 @@ export function healthRoutes(app: Router, context: ApiContext): void {
     {
       config: PUBLIC,
       schema: {
-        summary: 'Whether it can do its job',
+        summary: 'Check readiness',
         tags: ['health'],
         response: { 200: HealthResource, 503: HealthResource },
       },
@@ -71,7 +71,7 @@ function leaseCheck({ leases: { isFresh, held, shardCount } }: ApiContext): Chec
   return { name: 'lease', ok: isFresh, detail };
 }
 
-/** What is recorded under a ring that has expired verifies nowhere. */
+/** Records signed under an expired key ring do not verify. */
 function keyRingCheck({ keyRings: { members, ring }, clock }: ApiContext): Check {
   const regions = members.filter((member) => !isPush(member)).length;
   if (!ring.inForceAt(clock())) {

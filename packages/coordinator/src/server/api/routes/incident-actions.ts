@@ -78,7 +78,7 @@ function noteRoutes(app: Router, { database, settings }: ApiContext): void {
         const acknowledgement = added ?? { actor: actor.name, at: new Date(), note };
         await notifyOfAck(tx, stored, acknowledgement, settings.publicUrl);
       }
-      if (added !== null) await showListeners(tx, stored, added);
+      if (added !== null) await emitUpdate(tx, stored, added);
       return added ?? firstAck(await selectAcks(tx, [incident]), incident);
     });
 
@@ -118,7 +118,7 @@ function noteRoutes(app: Router, { database, settings }: ApiContext): void {
         const stored = found(await lockIncident(tx, incident), `incident ${incident}`);
         const written = await add(tx, { incident, kind: 'note', note, isPublic, actor });
         if (written === null) throw new TrustMonitorError('internal', 'a note was not written');
-        await showListeners(tx, stored, written);
+        await emitUpdate(tx, stored, written);
         return written;
       });
       return reply.status(201).send(showNote(added));
@@ -142,7 +142,7 @@ async function add(tx: Queryable, addition: Addition): Promise<IncidentNote | nu
   return added;
 }
 
-async function showListeners(
+async function emitUpdate(
   tx: Queryable,
   { id: incident, monitor, verdict }: StoredIncident,
   added: IncidentNote,

@@ -43,11 +43,11 @@ const ListQuery = Strict({
     Type.String({
       minLength: 1,
       maxLength: 200,
-      description: "Part of the monitor's id or name, the target or the reason, in any case.",
+      description: "A case-insensitive substring of the monitor's id or name, target or reason.",
     }),
   ),
   sort: Type.Optional(
-    Type.Enum(['-openedAt', 'openedAt'], { description: 'Newest first, if not given.' }),
+    Type.Enum(['-openedAt', 'openedAt'], { description: 'Default: newest first.' }),
   ),
   ...TotalQuery,
 });
@@ -74,7 +74,7 @@ function readRoutes(app: Router, { database, settings }: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'Incidents, newest first',
+        summary: 'List incidents, newest first',
         tags,
         querystring: ListQuery,
         response: { 200: PageOf(IncidentResource) },
@@ -106,7 +106,7 @@ function readRoutes(app: Router, { database, settings }: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'An incident with its signed records and its timeline',
+        summary: 'Show an incident with its signed records and timeline',
         tags,
         params: Path,
         response: { 200: IncidentDetail },
@@ -127,7 +127,7 @@ function evidenceRoute(app: Router, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'The evidence bundle: checked offline by `trustmonitor verify`',
+        summary: 'Download the evidence bundle, which `trustmonitor verify` checks offline',
         tags,
         params: Path,
         querystring: EvidenceQuery,
@@ -147,7 +147,7 @@ function evidenceRoute(app: Router, context: ApiContext): void {
   );
 }
 
-/** The newest record in a form that the tools of others read. */
+/** Sends the newest record in a format for third-party tools. */
 async function sendForeign(
   reply: FastifyReply,
   incident: Uuid7,
@@ -164,10 +164,10 @@ async function sendForeign(
   return sendSigstore(reply, JSON.stringify(evidence.sigstore));
 }
 
-/** An incident without a record opened while the coordinator had no key to sign it with. */
+/** An incident has no record if it opened while the coordinator had no signing key. */
 export async function noEvidence(db: Queryable, id: Uuid7): Promise<TrustMonitorError> {
   if ((await selectIncident(db, id)) === null) return notFound(`incident ${id}`);
   return new TrustMonitorError('not_found', `incident ${id} has no signed record`, {
-    hint: 'No report key was in force when it opened. `trustmonitor doctor` says whether one is.',
+    hint: 'No report key was valid when it opened. `trustmonitor doctor` checks the current one.',
   });
 }

@@ -1,4 +1,4 @@
-/** `/install`: the script that makes a machine an agent, and what it fetches. Nothing here is secret. */
+/** `/install`: the agent's install script and the files that it fetches. None is secret. */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -84,5 +84,5 @@ function agentFile(): URL {
   });
 }
 
-/** One word for a shell. */
+/** Quotes a shell argument. */
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;

@@ -1,4 +1,4 @@
-/** Public keys: what an outsider pins, and the key rings that it vouches for. */
+/** Public keys: the root that verifiers pin, and the key rings that it signs. */
 import { Envelope, RootFile } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { sigstoreOf } from '../../../evidence/sigstore/export.ts';
@@ -13,7 +13,7 @@ export function keyRoutes(app: Router, context: ApiContext): void {
     {
       config: PUBLIC,
       schema: {
-        summary: 'The public root file that verifiers pin',
+        summary: 'Get the public root file that verifiers pin',
         description: 'Confirm it with the operator through a separate channel before you trust it.',
         tags: ['keys'],
         response: { 200: RootFile },
@@ -39,7 +39,7 @@ export function keyRoutes(app: Router, context: ApiContext): void {
     {
       config: PUBLIC,
       schema: {
-        summary: 'All versions of the key ring, oldest first',
+        summary: 'List all versions of the key ring, oldest first',
         tags: ['keys'],
         response: { 200: Type.Array(Envelope) },
       },

@@ -1,4 +1,4 @@
-/** The transparency log in public, as https://c2sp.org/tlog-tiles lays it out. */
+/** Serves the transparency log in the layout of https://c2sp.org/tlog-tiles. */
 import { TILE_WIDTH, formatEntries, parseTilePath } from '@trustmonitor/evidence';
 import {
   CheckpointResource,
@@ -38,7 +38,7 @@ function checkpointRoutes(app: Router, { database }: ApiContext): void {
     '/log/checkpoint',
     {
       config: PUBLIC,
-      schema: { summary: 'The newest cosigned checkpoint, as a signed note', tags },
+      schema: { summary: 'Get the newest cosigned checkpoint, as a signed note', tags },
     },
     async (_request, reply) => {
       const newest = await selectNewestCheckpoint(database, { cosigned: true });
@@ -58,7 +58,7 @@ function checkpointRoutes(app: Router, { database }: ApiContext): void {
     {
       config: PUBLIC,
       schema: {
-        summary: 'Cosigned checkpoints that are kept, newest first, and who cosigned them when',
+        summary: 'List retained checkpoints with their cosignatures, newest first',
         tags,
         querystring: PageQuery,
         response: { 200: PageOf(CheckpointResource) },
@@ -78,8 +78,7 @@ function contentRoutes(app: Router, { database }: ApiContext): void {
     {
       config: PUBLIC,
       schema: {
-        summary:
-          'A tile of hashes or of entries: <level>/<n> or entries/<n>, .p/<width> at the edge',
+        summary: 'Get a tile: <level>/<n> or entries/<n>, with .p/<width> for a partial one',
         tags,
         // No schema for the path: typebox makes a regular expression of its name, which is `*`.
       },
@@ -98,7 +97,7 @@ function contentRoutes(app: Router, { database }: ApiContext): void {
     '/log/payload/:digest',
     {
       schema: {
-        summary: 'A logged document by the SHA-256 of its payload',
+        summary: 'Get a logged document by the SHA-256 of its payload',
         tags,
         params: Strict({ digest: Sha256Hex }),
         response: { 200: Envelope },
@@ -116,12 +115,12 @@ function contentRoutes(app: Router, { database }: ApiContext): void {
 async function missing(db: Queryable, digest: string): Promise<TrustMonitorError> {
   const isLogged = (await selectLogIndexes(db, [digest])).size > 0;
   if (!isLogged) return new TrustMonitorError('not_found', 'no such document is logged');
-  return new TrustMonitorError('gone', 'the batch was dropped when its time was over', {
+  return new TrustMonitorError('gone', 'the batch has expired', {
     hint: 'Its leaf stays in the log. TM_RETENTION_RAW_DAYS says how long batches are kept.',
   });
 }
 
-/** A whole tile, or exactly as much of one as was asked for; null when there is not that much. */
+/** Exactly the requested width of a tile; null if the log is not that long yet. */
 async function tileBytes(db: Queryable, path: string): Promise<Uint8Array | null> {
   const { level, index, width } = requireTilePath(path);
   if (level === 'entries') {
@@ -138,6 +137,6 @@ function requireTilePath(path: string): ReturnType<typeof parseTilePath> {
   try {
     return parseTilePath(path);
   } catch (cause) {
-    throw new TrustMonitorError('not_found', 'the path names no tile', { cause });
+    throw new TrustMonitorError('not_found', 'the path is not a tile path', { cause });
   }
 }

@@ -1,4 +1,4 @@
-/** Windows of maintenance: written, announced in the log, ended. */
+/** Maintenance windows, which are announced in the transparency log. */
 import {
   MaintenanceInput,
   MaintenanceResource,
@@ -64,7 +64,7 @@ function readRoutes(app: Router, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'Windows of maintenance, by id',
+        summary: 'List maintenance windows, by id',
         tags,
         querystring: PageQuery,
         response: { 200: PageOf(MaintenanceResource) },

@@ -14,7 +14,7 @@ export function metricsRoutes(app: Router, { metrics, settings }: ApiContext): v
         scope: settings.metrics.isPublic ? 'public' : 'read',
         outlivesDatabase: true,
       },
-      // Not of the API that OpenAPI describes: its form is Prometheus's.
+      // The Prometheus format is not part of the OpenAPI document.
       schema: { hide: true },
     },
     async (_request, reply) =>

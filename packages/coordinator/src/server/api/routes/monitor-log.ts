@@ -1,4 +1,4 @@
-/** One monitor's part of the transparency log, for an outsider who may see no other. */
+/** One monitor's part of the transparency log, for a third party with access to only that one. */
 import {
   Count,
   evidenceScopeOf,

@@ -85,7 +85,7 @@ function readRoutes(app: Router, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'Monitors, by id',
+        summary: 'List monitors, by id',
         tags,
         querystring: ListQuery,
         response: { 200: PageOf(MonitorResource) },
@@ -116,7 +116,7 @@ function readRoutes(app: Router, context: ApiContext): void {
     '/v1/monitors/:id',
     {
       config: READ,
-      schema: { summary: 'A monitor', tags, params: Path, response: { 200: MonitorResource } },
+      schema: { summary: 'Show a monitor', tags, params: Path, response: { 200: MonitorResource } },
     },
     async ({ params }, reply) =>
       sendMonitor(reply, await requireMonitor(database, params.id), context),

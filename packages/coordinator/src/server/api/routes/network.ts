@@ -1,4 +1,4 @@
-/** Regions and agents: enrolled by the key ring, alive by their heartbeats. */
+/** Regions and agents: membership comes from the key ring, and liveness from keepalives. */
 import {
   AgentResource,
   PageOf,
@@ -36,16 +36,16 @@ const READ = { scope: 'agents:read' as const };
 
 export function networkRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
-  const loadAgents = async () => agentsOf(context, await selectStanding(database));
+  const loadAgents = async () => agentsOf(context, await selectFleetState(database));
   const loadRegions = async () =>
-    regionsOf(context, await selectStanding(database), await selectRegionLocations(database));
+    regionsOf(context, await selectFleetState(database), await selectRegionLocations(database));
   regionLocationRoutes(app, context);
   drainRoutes(app, context);
   app.get(
     '/v1/agents',
     {
       config: READ,
-      schema: { summary: 'Agents', tags, response: { 200: PageOf(AgentResource) } },
+      schema: { summary: 'List agents', tags, response: { 200: PageOf(AgentResource) } },
     },
     async () => ({ data: await loadAgents(), nextCursor: null }),
   );
@@ -54,7 +54,7 @@ export function networkRoutes(app: Router, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'An agent',
+        summary: 'Show an agent',
         tags,
         params: Strict({ agent: Slug }),
         response: { 200: AgentResource },
@@ -69,7 +69,7 @@ export function networkRoutes(app: Router, context: ApiContext): void {
     '/v1/regions',
     {
       config: READ,
-      schema: { summary: 'Regions', tags, response: { 200: PageOf(RegionResource) } },
+      schema: { summary: 'List regions', tags, response: { 200: PageOf(RegionResource) } },
     },
     async () => ({ data: await loadRegions(), nextCursor: null }),
   );
@@ -78,7 +78,7 @@ export function networkRoutes(app: Router, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'A region',
+        summary: 'Show a region',
         tags,
         params: Strict({ region: Slug }),
         response: { 200: RegionResource },
@@ -91,8 +91,8 @@ export function networkRoutes(app: Router, context: ApiContext): void {
   );
 }
 
-/** What is known of agents' votes, by their names, and of regions and agents that are not asked. */
-export interface Standing {
+/** Trust scores by agent, quarantines by region, and drains. */
+export interface FleetState {
   readonly trust: ReadonlyMap<string, StoredTrust>;
   readonly quarantine: ReadonlyMap<string, RegionRecord>;
   readonly drains: Drains;
@@ -101,7 +101,7 @@ export interface Standing {
 /** Region locations set by operators. */
 type Locations = ReadonlyMap<string, Coordinates>;
 
-async function selectStanding(db: Queryable): Promise<Standing> {
+async function selectFleetState(db: Queryable): Promise<FleetState> {
   return {
     trust: await selectTrust(db),
     quarantine: await selectQuarantine(db),
@@ -109,18 +109,18 @@ async function selectStanding(db: Queryable): Promise<Standing> {
   };
 }
 
-export function agentsOf({ keyRings, roster }: ApiContext, standing: Standing): AgentResource[] {
+export function agentsOf({ keyRings, roster }: ApiContext, fleet: FleetState): AgentResource[] {
   // The coordinator's vote key belongs to no agent, and would always look offline.
   const keys = keyRings.ring.standingKeysOf('agent-vote').filter((key) => !isPush(key));
   // An agent may have more than one key.
   const newest = new Map(keys.map((key) => [key.agent, key]));
-  return [...newest.values()].flatMap((key) => showAgent(key, roster, standing));
+  return [...newest.values()].flatMap((key) => showAgent(key, roster, fleet));
 }
 
 function showAgent(
   key: RingKey,
   roster: ApiContext['roster'],
-  { trust, quarantine, drains }: Standing,
+  { trust, quarantine, drains }: FleetState,
 ): AgentResource[] {
   const { agent, region, group } = key;
   if (agent === null || region === null || group === null) return [];
@@ -168,14 +168,14 @@ function mean(values: readonly number[]): number | null {
 
 export function regionsOf(
   context: ApiContext,
-  standing: Standing,
+  fleet: FleetState,
   locations: Locations = new Map(),
 ): RegionResource[] {
-  const agents = agentsOf(context, standing);
+  const agents = agentsOf(context, fleet);
   const regions = context.keyRings.members.filter((member) => !isPush(member));
   return regions.map(({ region, group }) => {
     const here = agents.filter((agent) => agent.region === region);
-    const drain = standing.drains.region.get(region);
+    const drain = fleet.drains.region.get(region);
     return {
       region,
       group,
@@ -183,7 +183,7 @@ export function regionsOf(
       alive: here.filter(({ state }) => state === 'alive').length,
       flagged: here.filter((agent) => agent.flagged).length,
       agreement: mean(here.flatMap((agent) => agent.agreement ?? [])),
-      quarantine: showQuarantine(standing.quarantine.get(region)),
+      quarantine: showQuarantine(fleet.quarantine.get(region)),
       drain: drain === undefined ? null : showDrain(drain),
       location: showLocation(region, locations),
     };

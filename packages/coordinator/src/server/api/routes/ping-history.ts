@@ -1,4 +1,4 @@
-/** The latest reports of a job, with what it printed. */
+/** A heartbeat monitor's latest pings, with the job's output. */
 import { PingResource, Slug, Strict, formatTimestamp } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { selectPings } from '../../../monitors/heartbeats/heartbeats-table.ts';

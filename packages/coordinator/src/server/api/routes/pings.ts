@@ -8,7 +8,7 @@ import { storePing, type PingKind } from '../../../monitors/heartbeats/heartbeat
 import type { ApiContext, Router } from '../context.ts';
 import { notFound } from '../../errors.ts';
 
-/** Any text: what is no monitor at all is answered like a wrong secret. */
+/** Any text, so that an invalid id gets the same response as a wrong secret. */
 const Path = Strict({ monitor: Type.String(), secret: Type.String() });
 const ExitPath = Strict({
   ...Path.properties,
@@ -61,7 +61,7 @@ export function pingRoutes(app: Router, context: ApiContext): void {
       config: { scope: 'public' },
       schema: {
         operationId: method === 'GET' ? 'getPingExit' : 'exitPing',
-        summary: 'A job reports how it ended, by its exit code; the body is what it printed',
+        summary: 'Report the exit code of a job; the body is its output',
         tags: ['pings'],
         params: ExitPath,
         response: { 200: Recorded },
@@ -72,7 +72,7 @@ export function pingRoutes(app: Router, context: ApiContext): void {
   }
 }
 
-/** Stored before it is answered: a job that gets no 200 sends it again. */
+/** Stores the ping before responding, so that a job can retry on any other status than 200. */
 async function take(
   { monitor }: Static<typeof Path>,
   kind: PingKind,
@@ -81,7 +81,7 @@ async function take(
   { database, clock, cycle }: ApiContext,
 ): Promise<Static<typeof Recorded>> {
   const { first, last } = (body ?? { first: '', last: '' }) as Output;
-  // With an exit code the body is what the job printed, which is not for the signed result.
+  // With an exit code the body is the job's output, which stays out of the signed result.
   const message = kind === 'fail' && exitCode === null ? cleanMessage(first) : null;
   const output = lastLinesOf(last);
   const report = { monitor, kind, atMs: clock(), message, exitCode, output };
@@ -91,10 +91,10 @@ async function take(
   return { recorded: kind };
 }
 
-/** The same for a wrong secret, for no such monitor and for one of another kind. */
+/** The same error for a wrong secret, a missing monitor and a monitor of another type. */
 const unknownAddress = () => notFound('such ping address');
 
-/** The two ends of a body, as text; what is between them is read and let go. */
+/** The start and end of a body as text; the middle is discarded. */
 async function endsOf(payload: IncomingMessage): Promise<Output> {
   let first = Buffer.alloc(0);
   let last = Buffer.alloc(0);

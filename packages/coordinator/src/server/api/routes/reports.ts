@@ -43,8 +43,8 @@ export function reportRoutes(app: Router, context: ApiContext): void {
       config: { scope: 'incidents:read' },
       schema: {
         summary:
-          'The signed uptime of a period: made, signed and logged when first asked for, and the ' +
-          'same from then on. Checked offline by `trustmonitor verify`',
+          'Get the uptime report of a period, which `trustmonitor verify` checks offline. It is ' +
+          'signed and logged on the first request, and never changes',
         tags: ['reports'],
         params: Path,
         querystring: Query,

@@ -18,7 +18,7 @@ export function revisionRoutes(app: Router, { database }: ApiContext): void {
     {
       config,
       schema: {
-        summary: 'Revisions of a monitor, newest first; also of one that was deleted',
+        summary: 'List the revisions of a monitor, newest first, even after its deletion',
         tags,
         params: Strict({ id: Slug }),
         querystring: PageQuery,
@@ -39,7 +39,7 @@ export function revisionRoutes(app: Router, { database }: ApiContext): void {
     {
       config,
       schema: {
-        summary: 'One revision of a monitor',
+        summary: 'Show a revision of a monitor',
         tags,
         params: Strict({ id: Slug, revision: Type.Integer({ minimum: 1, maximum: 999_999_999 }) }),
         response: { 200: MonitorRevisionResource },

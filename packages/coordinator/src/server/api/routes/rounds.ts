@@ -35,7 +35,7 @@ export function roundRoutes(app: Router, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'Rounds of a monitor, newest first',
+        summary: 'List the rounds of a monitor, newest first',
         tags,
         params: Strict({ id: Slug }),
         querystring: ListQuery,
@@ -59,7 +59,7 @@ export function roundRoutes(app: Router, context: ApiContext): void {
     {
       config: READ,
       schema: {
-        summary: 'A round with every signed result that agents sent for it',
+        summary: 'Show a round with all its signed results',
         tags,
         params: Strict({ id: Uuid7 }),
         response: { 200: RoundDetail },
@@ -89,16 +89,16 @@ async function absence(
   id: Uuid7,
   { database, settings, clock }: ApiContext,
 ): Promise<TrustMonitorError> {
-  const bornAtMs = uuid7Time(id);
+  const createdAtMs = uuid7Time(id);
   const firstAt = await selectFirstMonitorAt(database);
-  const isOfOurTime = firstAt !== null && bornAtMs >= firstAt.getTime();
+  const isAfterInstall = firstAt !== null && createdAtMs >= firstAt.getTime();
   const { rawDays } = settings.retention;
-  if (!isOfOurTime || bornAtMs >= firstKeptMs(clock(), rawDays)) {
+  if (!isAfterInstall || createdAtMs >= firstKeptMs(clock(), rawDays)) {
     return notFound(`closed round ${id}`);
   }
-  const day = formatTimestamp(bornAtMs).slice(0, 10);
-  return new TrustMonitorError('gone', `rounds of ${day} are not kept any more, so nor is ${id}`, {
-    hint: `Rounds are kept for ${rawDays} days (TM_RETENTION_RAW_DAYS), and permanently where an incident rests on them.`,
+  const day = formatTimestamp(createdAtMs).slice(0, 10);
+  return new TrustMonitorError('gone', `round ${id} has expired, like all rounds of ${day}`, {
+    hint: `Rounds are kept for ${rawDays} days (TM_RETENTION_RAW_DAYS), or permanently as evidence of an incident.`,
   });
 }
 

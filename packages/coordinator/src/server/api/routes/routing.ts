@@ -1,4 +1,4 @@
-/** The tree that says who is notified of which alert. */
+/** The alert routing tree. */
 import {
   Routing,
   RoutingInput,
@@ -69,7 +69,7 @@ export function routingRoutes(app: Router, { database }: ApiContext): void {
   );
 }
 
-/** Writes the tree, unless it is there already. */
+/** Writes the tree, unless it is unchanged. */
 export async function writeRouting(tx: Queryable, routing: Routing, actor: Actor): Promise<void> {
   const stored = await selectRouting(tx);
   const [before, after] = [digestOfState(stored ?? {}), digestOfState(routing)];

@@ -5,7 +5,7 @@ import { notFound } from '../../errors.ts';
 import { PUBLIC_PAGE } from '../browser.ts';
 import type { Router } from '../context.ts';
 
-/** From `src` and from `dist` alike. */
+/** The same from `src` and `dist`. */
 const FOLDER = new URL('../../../../../../docs/runbooks/', import.meta.url);
 
 export function runbookRoutes(app: Router): void {

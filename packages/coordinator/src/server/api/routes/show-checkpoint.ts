@@ -1,4 +1,4 @@
-/** Checkpoints of the log as they are stored -> as the API shows them. */
+/** Converts stored checkpoints to API resources. */
 import { parseNote, statedCosignatures } from '@trustmonitor/evidence';
 import { formatTimestamp, type CheckpointResource, type RecordLog } from '@trustmonitor/protocol';
 import type { CosignedCheckpoint, CosignedPlace } from '../../../store/log.ts';

@@ -81,7 +81,7 @@ export async function loadIncidentDetail(
     timeline: timeline.toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)),
     alerts: alert?.tracks.map(showTrack) ?? [],
     findings: [...(incident.summary.explanation?.findings ?? [])],
-    warnings: eachOnce(warnings),
+    warnings: uniqueWarnings(warnings),
     proofLink: proofLink === null ? null : showProofLink(incident.id, proofLink, publicUrl),
     users,
   };
@@ -96,7 +96,7 @@ export function showProofLink(
 }
 
 /** Deduplicated: a warning usually repeats in every round. */
-function eachOnce(stored: readonly StoredWarnings[]): (Warning & { region: string })[] {
+function uniqueWarnings(stored: readonly StoredWarnings[]): (Warning & { region: string })[] {
   const found = new Map<string, Warning & { region: string }>();
   for (const { region, warnings } of stored) {
     for (const { code, detail } of warnings) {

@@ -1,4 +1,4 @@
-/** A monitor as it is stored -> as the API shows it. */
+/** Converts stored monitors to API resources. */
 import type { PlannedWindow } from '@trustmonitor/alerting';
 import {
   anomalyModeOf,
@@ -20,10 +20,10 @@ import type { ApiContext } from '../context.ts';
 import { found } from '../../errors.ts';
 
 /** A revision never changes, and finding its shortest form takes a fraction of a millisecond. */
-const MOST_SPECS = 20_000;
+const MAX_SPECS = 20_000;
 const specsOf = new WeakMap<Queryable, Map<string, MonitorInput>>();
 
-/** The monitor as a person would have written it. */
+/** The monitor's shortest input form. */
 function specOf({ definition, revision }: StoredRevision | StoredMonitor, db: Queryable) {
   const specs = specsOf.get(db) ?? new Map<string, MonitorInput>();
   specsOf.set(db, specs);
@@ -33,7 +33,7 @@ function specOf({ definition, revision }: StoredRevision | StoredMonitor, db: Qu
   const spec = writtenMonitor(definition);
   specs.set(key, spec);
   const [oldest] = specs.keys();
-  if (specs.size > MOST_SPECS && oldest !== undefined) specs.delete(oldest);
+  if (specs.size > MAX_SPECS && oldest !== undefined) specs.delete(oldest);
   return spec;
 }
 

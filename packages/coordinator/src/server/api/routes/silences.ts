@@ -60,7 +60,7 @@ export function silenceRoutes(app: Router, { database, clock }: ApiContext): voi
     '/v1/silences/:id',
     {
       config: READ,
-      schema: { summary: 'A silence', tags, params: Path, response: { 200: SilenceResource } },
+      schema: { summary: 'Show a silence', tags, params: Path, response: { 200: SilenceResource } },
     },
     async ({ params }) => showSilence(await requireSilence(database, params.id), clock()),
   );
@@ -126,7 +126,7 @@ export async function createSilence(
   });
 }
 
-/** Throws `input.invalid` for a time that is over, or that ends before it begins. */
+/** Throws `input.invalid` unless the end is after both the start and the present. */
 function timeOf({ from, until }: SilenceInput, nowMs: number): { startsAt: Date; endsAt: Date } {
   const startsAtMs = from === undefined ? nowMs : requireInstant(from, '/from').getTime();
   const endsAtMs = requireInstant(until, '/until').getTime();
@@ -135,7 +135,7 @@ function timeOf({ from, until }: SilenceInput, nowMs: number): { startsAt: Date;
     throw new TrustMonitorError('input.invalid', `/until ${detail}`, {
       where: '/until',
       fields: [{ pointer: '/until', detail }],
-      hint: 'Give the time when alerts are to be sent again.',
+      hint: 'Give the time at which notifications should resume.',
     });
   }
   return { startsAt: new Date(startsAtMs), endsAt: new Date(endsAtMs) };

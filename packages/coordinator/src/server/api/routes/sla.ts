@@ -1,4 +1,4 @@
-/** A monitor's SLA: its table of credits, and who gets its monthly report. */
+/** A monitor's SLA: its credits, and the recipients of its monthly report. */
 import {
   formatTimestamp,
   parserOf,
@@ -31,7 +31,7 @@ const PATH = '/v1/monitors/:id/sla';
 const tags = ['reports'];
 const params = Strict({ id: Slug });
 const DELIVERIES_SHOWN = 100;
-/** A read shows it as `spec` only. */
+/** A GET returns it only as `spec`. */
 const FORMS = { complete: parserOf(Sla), fields: [], written: (sla: Sla) => sla };
 
 export function slaRoutes(app: Router, context: ApiContext): void {

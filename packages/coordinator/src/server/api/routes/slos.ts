@@ -56,7 +56,7 @@ function readRoutes(app: Router, { database, clock, settings }: ApiContext): voi
     {
       config: READ,
       schema: {
-        summary: 'Service level objectives with their error budgets, by id',
+        summary: 'List SLOs with their error budgets, by id',
         tags,
         querystring: Query,
         response: { 200: PageOf(SloResource) },
@@ -78,7 +78,7 @@ function readRoutes(app: Router, { database, clock, settings }: ApiContext): voi
     {
       config: READ,
       schema: {
-        summary: 'An objective, and which incidents spent its budget',
+        summary: 'Show an SLO and the incidents that used its budget',
         tags,
         params: Strict({ id: SloId }),
         response: { 200: SloDetail },
@@ -108,7 +108,7 @@ function writeRoutes(app: Router, { database }: ApiContext): void {
     {
       config: WRITE,
       schema: {
-        summary: 'Create an objective about several monitors',
+        summary: 'Create an SLO for several monitors',
         tags,
         body: SloInput,
         response: { 201: Slo },
@@ -143,7 +143,7 @@ function writeRoutes(app: Router, { database }: ApiContext): void {
         request.body = await writtenBody(request.body, FORMS, stored);
       },
       schema: {
-        summary: 'Create or replace an objective about several monitors',
+        summary: 'Create or replace an SLO for several monitors',
         tags,
         params: Strict({ id: Slug }),
         body: SloInput,
@@ -157,7 +157,7 @@ function writeRoutes(app: Router, { database }: ApiContext): void {
         await shareLock(tx, 'telling');
         await lockSlos(tx);
         const stored = await selectSlo(tx, id);
-        requireMadeHere(stored);
+        requireUnowned(stored);
         requireSloChannels(definition, await selectChannels(tx));
         await writeSlo(tx, { definition, owner: null }, stored, actor);
       });
@@ -172,7 +172,7 @@ function deleteRoute(app: Router, { database }: ApiContext): void {
     {
       config: WRITE,
       schema: {
-        summary: 'Delete an objective about several monitors',
+        summary: 'Delete an SLO for several monitors',
         tags,
         params: Strict({ id: Slug }),
         response: { 204: NO_CONTENT },
@@ -183,7 +183,7 @@ function deleteRoute(app: Router, { database }: ApiContext): void {
         await lockSlos(tx);
         const stored = await selectSlo(tx, id);
         if (stored === null) throw noSlo(id);
-        requireMadeHere(stored);
+        requireUnowned(stored);
         await removeSlo(tx, stored, actor);
       });
       return reply.status(204).send(null);
@@ -192,7 +192,7 @@ function deleteRoute(app: Router, { database }: ApiContext): void {
 }
 
 /** The next apply would undo a change to an SLO from a file. */
-function requireMadeHere(stored: StoredSlo | null): void {
+function requireUnowned(stored: StoredSlo | null): void {
   if (stored === null || stored.owner === null) return;
   const { definition, owner } = stored;
   throw new TrustMonitorError('conflict', `${definition.id} was applied by "${owner}"`, {

@@ -1,4 +1,4 @@
-/** The whole network in one answer. */
+/** A summary of the whole network. */
 import { StatusResource, formatTimestamp } from '@trustmonitor/protocol';
 import { countFlapping } from '../../../alerts/alerts-table.ts';
 import { countInMaintenance } from '../../../maintenance/running.ts';
@@ -16,7 +16,7 @@ export function statusRoutes(app: Router, context: ApiContext): void {
     {
       config: { scope: 'monitors:read' },
       schema: {
-        summary: 'The whole network at a glance',
+        summary: 'Show a summary of monitors, incidents, regions and agents',
         tags: ['health'],
         response: { 200: StatusResource },
       },
@@ -29,9 +29,9 @@ async function statusOf(context: ApiContext): Promise<StatusResource> {
   const { database, keyRings, clock } = context;
   const quarantine = await selectQuarantine(database);
   const drains = await selectDrains(database);
-  const standing = { trust: new Map(), quarantine, drains };
-  const agents = agentsOf(context, standing);
-  const regions = regionsOf(context, standing);
+  const fleet = { trust: new Map(), quarantine, drains };
+  const agents = agentsOf(context, fleet);
+  const regions = regionsOf(context, fleet);
   const { ring } = keyRings;
   return {
     network: ring.network,
@@ -63,17 +63,17 @@ function summed(
 ): Omit<StatusResource['monitors'], 'flapping' | 'inMaintenance'> {
   const sum = (test: (row: (typeof rows)[number]) => boolean): number =>
     rows.filter(test).reduce((total, { count }) => total + count, 0);
-  const judged = (verdict: string | null): number =>
+  const withVerdict = (verdict: string | null): number =>
     sum((row) => row.enabled && row.verdict === verdict);
   return {
     total: sum(() => true),
     paused: sum(({ enabled }) => !enabled),
-    up: judged('up'),
-    degraded: judged('degraded'),
-    partial: judged('partial'),
-    down: judged('down'),
-    unknown: judged('unknown'),
-    pending: judged(null),
+    up: withVerdict('up'),
+    degraded: withVerdict('degraded'),
+    partial: withVerdict('partial'),
+    down: withVerdict('down'),
+    unknown: withVerdict('unknown'),
+    pending: withVerdict(null),
     anomalous: rows
       .filter(({ enabled, verdict }) => enabled && verdict === 'up')
       .reduce((total, { anomalous }) => total + anomalous, 0),

@@ -1,13 +1,13 @@
-/** What the database says of itself and of those who share it. */
+/** The status of the database and of the coordinators that share it. */
 import type { Queryable } from '../../../store/database.ts';
 
 export interface StoredSystem {
   readonly version: string;
   readonly bytes: number;
   readonly nowMs: number;
-  /** Coordinators whose registration holds, by name. */
+  /** Coordinators with a current registration, by name. */
   readonly replicas: { name: string; connected: boolean; shards: number }[];
-  /** Messages that were given up in the last 24 hours. */
+  /** Deliveries that failed permanently in the last 24 hours. */
   readonly givenUp: number;
 }
 

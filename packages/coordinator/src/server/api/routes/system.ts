@@ -104,7 +104,7 @@ async function timed(work: () => Promise<void>): Promise<number> {
   return Math.round(performance.now() - began);
 }
 
-/** Null where it fails, or takes too long. */
+/** Null on failure or timeout. */
 const inTime = <T>(answer: Promise<T>): Promise<T | null> =>
   within(
     ANSWER_LIMIT_MS,

@@ -1,4 +1,4 @@
-/** API tokens: made, listed, revoked. A token is shown once, and gives nothing its maker lacks. */
+/** Creates, lists and revokes API tokens. */
 import {
   CreatedToken,
   PageOf,
@@ -15,7 +15,7 @@ import {
 import { insertAudit, type Actor } from '../../../store/audit.ts';
 import type { Queryable } from '../../../store/database.ts';
 import {
-  countLastingAdmins,
+  countPermanentAdmins,
   insertToken,
   revokeToken,
   selectToken,
@@ -57,7 +57,7 @@ export function tokenRoutes(app: Router, context: ApiContext): void {
     '/v1/tokens/:id',
     {
       config: READ,
-      schema: { summary: 'A token', tags, params: Path, response: { 200: TokenResource } },
+      schema: { summary: 'Show a token', tags, params: Path, response: { 200: TokenResource } },
     },
     async ({ params: { id } }) => showToken(await requireToken(database, id), clock()),
   );
@@ -110,7 +110,7 @@ function requireHeld(scopes: readonly string[], held: readonly string[]): void {
   if (lacking === undefined) return;
   throw new TrustMonitorError('auth.forbidden', `your own token lacks "${lacking}"`, {
     where: '/scopes',
-    hint: 'A token can give only scopes that it has.',
+    hint: 'A token can grant only scopes that it has.',
   });
 }
 
@@ -153,9 +153,9 @@ function isScope(scope: string): boolean {
 
 /** Without an admin token, no new token could be created. */
 async function requireAnotherAdmin(tx: Queryable, token: ListedToken): Promise<void> {
-  const isLasting = token.scopes.includes('admin') && token.expiresAt === null;
-  if (!isLasting || token.revokedAt !== null) return;
-  if ((await countLastingAdmins(tx)) > 1) return;
+  const isPermanent = token.scopes.includes('admin') && token.expiresAt === null;
+  if (!isPermanent || token.revokedAt !== null) return;
+  if ((await countPermanentAdmins(tx)) > 1) return;
   throw new TrustMonitorError('token.last_admin', `${token.name} is the last admin token`, {
     hint: 'First create another with the scope "admin" and no expiry.',
   });

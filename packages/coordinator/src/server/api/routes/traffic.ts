@@ -1,4 +1,4 @@
-/** What the users' own requests say: golden signals by service and stage. */
+/** Golden signals of real user traffic, by service and stage. */
 import { ServiceName, Strict, Traffic, TrafficQuery, TrafficSource } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { trafficOf, trafficSources } from '../../../traffic/figures.ts';
@@ -14,7 +14,7 @@ export function trafficRoutes(app: Router, { reader, clock }: ApiContext): void 
     {
       config: READ,
       schema: {
-        summary: 'Services whose own requests are read, with those of the last five minutes',
+        summary: 'List services that report traffic, with their requests of the last five minutes',
         tags,
         response: { 200: Type.Array(TrafficSource) },
       },
@@ -27,7 +27,8 @@ export function trafficRoutes(app: Router, { reader, clock }: ApiContext): void 
     {
       config: READ,
       schema: {
-        summary: 'Requests, errors, latency and saturation of a service, the last day by default',
+        summary:
+          'Show requests, errors, latency and saturation of a service; default: the last day',
         tags,
         params: Strict({ service: ServiceName }),
         querystring: TrafficQuery,

@@ -1,4 +1,4 @@
-/** `GET /v1/uptime`: uptime, state and last latency of all monitors in one answer. */
+/** `GET /v1/uptime`: uptime, state and last latency of all monitors in one response. */
 import type { Grid } from '@trustmonitor/alerting';
 import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
 import {
@@ -34,7 +34,7 @@ export function uptimeRoutes(app: Router, { database, reader, clock, settings }:
       config: { scope: 'monitors:read' },
       schema: {
         operationId: 'getUptimeOverview',
-        summary: 'Uptime, state and last latency of all monitors, over any period that is kept',
+        summary: 'Show uptime, state and last latency of all monitors, over any retained period',
         tags: ['history'],
         querystring: Query,
         response: { 200: UptimeOverview },
@@ -69,8 +69,8 @@ export function uptimeRoutes(app: Router, { database, reader, clock, settings }:
 }
 
 /**
- * Days, then hours, then minutes up to the end of the period. Where minutes are not kept any more it ends at a
- * whole hour, and where hours are not, at a whole day.
+ * Days, then hours, then minutes up to the end of the period. Once minutes have expired it ends at
+ * a whole hour, and once hours have, at a whole day.
  */
 function gridOf(
   fromMs: number,

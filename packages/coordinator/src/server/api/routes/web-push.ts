@@ -1,4 +1,4 @@
-/** What a browser needs to subscribe to notifications; the subscription is a channel. */
+/** The key for Web Push subscriptions, each of which is a channel. */
 import { WebPushKey } from '@trustmonitor/protocol';
 import { vapidKeysOf } from '../../../alerts/channels/vapid.ts';
 import type { ApiContext, Router } from '../context.ts';
@@ -9,7 +9,7 @@ export function webPushRoutes(app: Router, { secretBox }: ApiContext): void {
     {
       config: { scope: 'channels:read' },
       schema: {
-        summary: 'Public key that browsers subscribe to notifications with',
+        summary: 'Get the public key for Web Push subscriptions',
         tags: ['channels'],
         response: { 200: WebPushKey },
       },

@@ -1,11 +1,11 @@
-/** One letter to one subscriber, by email, Slack or webhook. */
+/** Sends one message to one subscriber, by email, Slack or webhook. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { guardedPost } from '../../../alerts/channels/guarded-post.ts';
 import { sendMail } from '../../../alerts/channels/send-mail.ts';
 import type { SecretBox } from '../../../runtime/secret-box.ts';
 import type { Database } from '../../../store/database.ts';
 import { openUrl, type Destination } from './destination.ts';
-import type { Letter } from './texts.ts';
+import type { Message } from './texts.ts';
 
 const TIMEOUT_MS = 8_000;
 
@@ -16,14 +16,14 @@ export interface DeliveryParts {
   readonly subscriberNetworks: readonly string[];
 }
 
-/** Throws if the letter was not accepted. */
+/** Throws if the message was not accepted. */
 export async function deliver(
-  letter: Letter,
+  message: Message,
   { kind, address, sealedUrl }: Destination,
   page: StatusPage,
   parts: DeliveryParts,
 ): Promise<void> {
-  const { subject, text, unsubscribeUrl } = letter;
+  const { subject, text, unsubscribeUrl } = message;
   if (sealedUrl === null) {
     // RFC 8058
     const headers =
@@ -45,14 +45,14 @@ export async function deliver(
   const { createGuard } = await import('@trustmonitor/probes');
   return guardedPost(
     new URL(openUrl(sealedUrl, page, parts.secretBox)),
-    kind === 'slack' ? slackMessage(letter) : letter.event,
+    kind === 'slack' ? slackMessage(message) : message.event,
     createGuard({ allow: parts.subscriberNetworks }),
     AbortSignal.timeout(TIMEOUT_MS),
   );
 }
 
 /** Escaped, so that no update can mention anyone. */
-function slackMessage({ subject, text }: Letter): object {
+function slackMessage({ subject, text }: Message): object {
   const escaped = `${subject}\n\n${text}`
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')

@@ -1,4 +1,4 @@
-/** Where a subscriber's updates go: as a visitor types it, and as it is stored. */
+/** Parses a subscriber's destination from a form into its stored format. */
 import { createHmac } from 'node:crypto';
 import type { PageSubscriber, StatusPage } from '@trustmonitor/protocol';
 import type { SecretBox } from '../../../runtime/secret-box.ts';
@@ -28,7 +28,7 @@ export function readDestination(
   box: SecretBox,
 ): Destination | { readonly fault: string } {
   const kind = kindsOf(page).find((one) => form.has(one));
-  if (kind === undefined) return { fault: 'Choose one of the ways below.' };
+  if (kind === undefined) return { fault: 'Choose one of the options below.' };
   const text = (form.get(kind) ?? '').trim();
   if (kind === 'email') {
     if (!EMAIL.test(text)) return { fault: 'Enter an address such as you@example.com' };

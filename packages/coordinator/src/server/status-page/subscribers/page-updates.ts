@@ -24,12 +24,12 @@ import {
   selectSubscribers,
   type Subscriber,
 } from './subscribers-table.ts';
-import { newsOf, updateLetter, type IncidentNews } from './texts.ts';
+import { newsOf, updateMessage, type IncidentNews } from './texts.ts';
 
 const EVERY_MS = 15_000;
-/** A slow webhook holds up one of these lanes only. */
+/** Concurrent deliveries, so that a slow webhook does not block the others. */
 const LANES = 8;
-const MOST_INCIDENTS = 100;
+const MAX_INCIDENTS = 100;
 
 interface UpdatesParts extends DeliveryParts {
   readonly clock: Clock;
@@ -41,7 +41,7 @@ interface UpdatesParts extends DeliveryParts {
 
 export class PageUpdates implements Duty {
   readonly #parts: UpdatesParts;
-  readonly #repeater = new Repeater(() => this.#look());
+  readonly #repeater = new Repeater(() => this.#poll());
   #isStopping = false;
 
   constructor(parts: UpdatesParts) {
@@ -58,7 +58,7 @@ export class PageUpdates implements Duty {
     return this.#repeater.stop();
   }
 
-  async #look(): Promise<number> {
+  async #poll(): Promise<number> {
     try {
       await this.sendDue();
     } catch (error) {
@@ -97,7 +97,7 @@ export class PageUpdates implements Duty {
     const { database, clock } = this.#parts;
     const monitors = await selectPublicMonitors(database, page.id);
     const ids = selectedFor(page, monitors).flatMap((some) => some.map(({ id }) => id));
-    const incidents = await selectPublicIncidents(database, ids, since, MOST_INCIDENTS);
+    const incidents = await selectPublicIncidents(database, ids, since, MAX_INCIDENTS);
     const nothing = { days: [], windows: [], past: [] };
     const view = pageView(page, { monitors, incidents, ...nothing }, clock());
     return view.incidents.filter((one) => !isHiddenBlip(page, one));
@@ -108,7 +108,7 @@ export class PageUpdates implements Duty {
     const { secret } = subscriber;
     try {
       for (const one of news) {
-        await deliver(updateLetter(page, one, publicUrl, secret), subscriber, page, this.#parts);
+        await deliver(updateMessage(page, one, publicUrl, secret), subscriber, page, this.#parts);
       }
       await markSent(database, secret, new Date(untilMs));
     } catch (error) {

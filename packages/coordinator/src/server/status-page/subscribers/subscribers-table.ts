@@ -5,10 +5,10 @@ import type { Destination } from './destination.ts';
 
 /** Anyone can enter any address, so confirmations are limited per address and per page. */
 const ASK_AGAIN = '1 hour';
-const MOST_PENDING = 500;
+const MAX_PENDING = 500;
 const PENDING_FOR = '2 days';
-/** About 20 hours of trying. */
-const MOST_FAILURES = 48;
+/** About 20 hours of retries. */
+const MAX_FAILURES = 48;
 
 /** The secret for the confirmation to send; null if none is due. */
 export async function requestSubscription(
@@ -25,7 +25,7 @@ export async function requestSubscription(
     `insert into status_page_subscriber as s (secret, page, address, kind, sealed_url)
      select $3, $1, $2, $4, $5
       where (select count(*) from status_page_subscriber
-              where page = $1 and confirmed_at is null) < ${MOST_PENDING}
+              where page = $1 and confirmed_at is null) < ${MAX_PENDING}
      on conflict (page, address) do update set asked_at = now()
       where s.confirmed_at is null and s.asked_at < now() - interval '${ASK_AGAIN}'
      returning secret`,
@@ -67,7 +67,7 @@ export interface Subscriber extends Destination {
   readonly sentUntil: Date;
 }
 
-/** All who may be written to now, by page. */
+/** Confirmed subscribers that are not in backoff, by page. */
 export async function selectSubscribers(db: Queryable): Promise<Subscriber[]> {
   const { rows } = await db.query<Subscriber>(
     `select secret, page, kind, address, sealed_url as "sealedUrl", sent_until as "sentUntil"
@@ -95,7 +95,7 @@ export async function markUnreachable(db: Queryable, secret: string): Promise<vo
     [secret],
   );
   await db.query(
-    `delete from status_page_subscriber where secret = $1 and failures > ${MOST_FAILURES}`,
+    `delete from status_page_subscriber where secret = $1 and failures > ${MAX_FAILURES}`,
     [secret],
   );
 }

@@ -1,4 +1,4 @@
-/** What subscribers read, as text. Pure. */
+/** Messages to subscribers. Pure. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { addressOf } from '../address.ts';
 import type { IncidentView } from '../view.ts';
@@ -6,15 +6,15 @@ import {
   incidentTitle,
   isolated,
   phaseAfter,
-  storyOf,
-  timeWords,
-  type StoryEntry,
+  timelineOf,
+  formatTime,
+  type TimelineItem,
 } from '../words.ts';
 
-/** An incident with what is new about it, oldest first. */
+/** An incident with its new timeline entries, oldest first. */
 export interface IncidentNews {
   readonly incident: IncidentView;
-  readonly entries: readonly StoryEntry[];
+  readonly entries: readonly TimelineItem[];
 }
 
 /** After `sinceMs` and up to `untilMs`. */
@@ -24,7 +24,7 @@ export function newsOf(
   untilMs: number,
 ): IncidentNews[] {
   return incidents.flatMap((incident) => {
-    const entries = storyOf(incident).filter(({ at }) => {
+    const entries = timelineOf(incident).filter(({ at }) => {
       const atMs = Date.parse(at);
       return atMs > sinceMs && atMs <= untilMs;
     });
@@ -32,7 +32,7 @@ export function newsOf(
   });
 }
 
-export interface Letter {
+export interface Message {
   readonly subject: string;
   readonly text: string;
   /** The same as JSON, for webhooks. */
@@ -40,14 +40,14 @@ export interface Letter {
   readonly unsubscribeUrl?: string;
 }
 
-export function updateLetter(
+export function updateMessage(
   page: StatusPage,
   { incident, entries }: IncidentNews,
   publicUrl: string,
   secret: string,
-): Letter {
+): Message {
   const url = addressOf(page, publicUrl);
-  const lines = entries.map(({ at, words }) => `${timeWords(Date.parse(at))}\n${words}\n`);
+  const lines = entries.map(({ at, words }) => `${formatTime(Date.parse(at))}\n${words}\n`);
   const details = `${url}incidents/${incident.id}.html`;
   const unsubscribeUrl = `${url}unsubscribe/${secret}`;
   return {
@@ -61,7 +61,7 @@ export function updateLetter(
         id: incident.id,
         title: incidentTitle(incident),
         component: incident.component,
-        status: incident.resolvedAtMs === null ? phaseAfter(storyOf(incident)) : 'resolved',
+        status: incident.resolvedAtMs === null ? phaseAfter(timelineOf(incident)) : 'resolved',
         url: details,
       },
       updates: entries.map(({ id, at, words }) => ({ id, at, text: words })),
@@ -70,7 +70,7 @@ export function updateLetter(
   };
 }
 
-export function confirmationLetter(page: StatusPage, publicUrl: string, secret: string): Letter {
+export function confirmationMessage(page: StatusPage, publicUrl: string, secret: string): Message {
   const { id, title } = page;
   const url = addressOf(page, publicUrl);
   const confirmUrl = `${url}confirm/${secret}`;

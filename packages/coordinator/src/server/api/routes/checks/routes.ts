@@ -9,7 +9,7 @@ import { membersOf } from '../../../../loop/watch-list.ts';
 import { requireScope } from '../../access/auth.ts';
 import type { ApiContext, Router } from '../../context.ts';
 import { asReleased } from '../../released.ts';
-import { beyond, type ApiLimits } from '../../limits.ts';
+import { limitExceeded, type ApiLimits } from '../../limits.ts';
 import { requireMonitor } from '../show-monitor.ts';
 import { OutStream, sseEvent } from '../../stream.ts';
 import { CheckRun, brokerUnreachable, type OneOffCheck } from './run.ts';
@@ -26,7 +26,7 @@ export function checkRoutes(app: Router, context: ApiContext): void {
       config: { scope: 'checks:run' },
       schema: {
         operationId: 'runCheck',
-        summary: 'Run a check once, from the regions that are named',
+        summary: 'Run a check once from the given regions',
         description:
           'Each line, or each event where `Accept` asks for text/event-stream, is one step: ' +
           '`check.started`, a `check.result` for every attempt as its region reports, ' +
@@ -67,7 +67,7 @@ export function checkRoutes(app: Router, context: ApiContext): void {
       }
       void new CheckRun(check, context, emit)
         .run(abort.signal)
-        .catch((error: unknown) => context.log.warn({ err: error }, 'a check was broken off'))
+        .catch((error: unknown) => context.log.warn({ err: error }, 'a one-off check was aborted'))
         .finally(() => {
           leave();
           stream.end();
@@ -88,12 +88,12 @@ async function prepare(
   { database, drains, keyRings, clock, roster, secretBox, settings }: ApiContext,
 ): Promise<OneOffCheck> {
   const limits = settings.apiLimits;
-  // A day is longer than any timeout that the next line lets pass.
+  // The interval only has to exceed any valid timeout.
   const input = { ...body, id: ONE_OFF, name: 'One-off check', interval: '1d' };
   const prepared = prepareCheck(input, {}, keyRings.members);
   const { check } = prepared.definition;
   if (check.timeoutMs > limits['check-seconds'] * 1_000) {
-    throw beyond('check-seconds', limits, 'input.invalid', '/timeout');
+    throw limitExceeded('check-seconds', limits, 'input.invalid', '/timeout');
   }
   if (secretsOf !== undefined) requireScope(caller, 'monitors:write');
   const stored = secretsOf === undefined ? null : await requireMonitor(database, secretsOf);
@@ -101,7 +101,7 @@ async function prepare(
   const named = membersOf(prepared.definition, keyRings.members);
   const unable = roster.unable(check);
   const able = named.filter(({ region }) => !unable.has(region));
-  // As in rounds: where no region is able, all are asked, and say so.
+  // As in rounds: if no region supports the check, all get a job and report that.
   const members = able.length > 0 ? able : named;
   // A drained region can be named explicitly, to test whether it works again.
   const unaware = roster.unaware(check.type);
@@ -116,8 +116,9 @@ async function prepare(
 /** Takes a slot and returns a function that frees it. Throws `rate.limited`. */
 function takeSlot(running: Set<{ token: string }>, token: string, limits: ApiLimits): () => void {
   const own = [...running].filter((slot) => slot.token === token).length;
-  if (own >= limits['checks-per-token']) throw beyond('checks-per-token', limits, 'rate.limited');
-  if (running.size >= limits.checks) throw beyond('checks', limits, 'rate.limited');
+  if (own >= limits['checks-per-token'])
+    throw limitExceeded('checks-per-token', limits, 'rate.limited');
+  if (running.size >= limits.checks) throw limitExceeded('checks', limits, 'rate.limited');
   const slot = { token };
   running.add(slot);
   return () => running.delete(slot);

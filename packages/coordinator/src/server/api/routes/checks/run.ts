@@ -1,7 +1,6 @@
 /**
- * One check, run once from several regions: the jobs go out, the signed results are taken off the
- * bus here, whichever coordinator owns their shard and stores them, and the quorum is counted over
- * the full membership: a region that says nothing abstains.
+ * Runs a check once from several regions. Signed results are read directly from the bus, whichever
+ * coordinator stores them. The quorum counts all members: a silent region abstains.
  */
 import { onBatch, sendJob } from '@trustmonitor/bus';
 import {
@@ -45,7 +44,7 @@ export const brokerUnreachable = () =>
 export interface OneOffCheck extends PreparedMonitor {
   readonly id: Uuid7;
   readonly members: readonly Member[];
-  /** Those of them that are sent a job; the others abstain. */
+  /** The members that get a job; the others abstain. */
   readonly asked: readonly Member[];
 }
 
@@ -55,7 +54,7 @@ export class CheckRun {
   readonly #emit: (event: CheckEvent) => void;
   readonly #digest: string;
   readonly #shard: number;
-  readonly #heard = new Set<string>();
+  readonly #seenAttempts = new Set<string>();
   readonly #votes = new Map<string, CountedVote>();
   readonly #startedAt: number;
   #done: () => void = () => undefined;
@@ -69,7 +68,7 @@ export class CheckRun {
     this.#startedAt = parts.clock();
   }
 
-  /** Resolves when every region has voted, time is over, or `signal` aborts. */
+  /** Resolves when every region has voted, the timeout expires, or `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { bus, roster } = this.#parts;
     const { timeoutMs } = this.#check.definition.check;
@@ -131,7 +130,7 @@ export class CheckRun {
   }
 
   #receive(agent: string, message: Uint8Array): void {
-    // Most batches are not about this check, and looking is cheaper than verifying.
+    // Most batches are unrelated, and a search is cheaper than verification.
     if (!Buffer.from(message.buffer, message.byteOffset, message.length).includes(this.#check.id)) {
       return;
     }
@@ -150,8 +149,8 @@ export class CheckRun {
     const { region, agent, attempt } = result;
     if (result.round !== id || result.monitor !== ONE_OFF || result.check !== this.#digest) return;
     if (!asked.some((member) => member.region === region)) return;
-    if (this.#votes.has(region) || this.#heard.has(`${agent}/${attempt}`)) return;
-    this.#heard.add(`${agent}/${attempt}`);
+    if (this.#votes.has(region) || this.#seenAttempts.has(`${agent}/${attempt}`)) return;
+    this.#seenAttempts.add(`${agent}/${attempt}`);
     // As in rounds, a result with a skewed clock does not count.
     const clocks = [result.startedAt, batch.sealedAt].map(parseTimestamp);
     const fresh = clocks.every((at) => isFresh(at, this.#startedAt, arrivedAtMs));

@@ -6,10 +6,10 @@ import { found } from '../../../errors.ts';
 import { PUBLIC_PAGE, secured } from '../../browser.ts';
 import type { Router } from '../../context.ts';
 
-/** Where `packages/console` is built to: it is served if it is there, and nothing here imports it. */
+/** The build output of `packages/console`. It is served if present, and never imported. */
 const BUILT = new URL('../../../../../../console/dist/', import.meta.url);
 
-/** Its pages; one script shows all of them (`packages/console/src/routes.ts`). */
+/** The routes of the single-page app (`packages/console/src/routes.ts`). */
 export const CONSOLE_PATHS = [
   '/',
   '/monitors/*',
@@ -30,7 +30,7 @@ export const CONSOLE_PATHS = [
   '/wall',
 ] as const;
 
-/** What messages linked to in release 0.1.0, by the page that they link to now. */
+/** Maps pages that notifications link to now to the resources that release 0.1.0 linked to. */
 const LINKED: Readonly<Record<string, string>> = { '/': '/v1/notices', '/regions': '/v1/agents' };
 
 const POLICY =
@@ -49,13 +49,13 @@ export function consoleRoutes(app: Router): void {
 
   for (const path of CONSOLE_PATHS) {
     app.get(path, PUBLIC_PAGE, async ({ headers, url }, reply) => {
-      // A program that follows a link of a message with its token wants what the page shows.
+      // A program that follows a notification's link with a token wants the API resource.
       const resource = path.endsWith('/*') ? `/v1${url}` : LINKED[path];
       // Proxies in front of the console may send their own credentials.
       if (resource !== undefined && /^bearer +tm_/i.test(headers.authorization ?? '')) {
         return reply.redirect(resource, 307);
       }
-      // People see what is unusual on the monitor's page.
+      // The console shows anomalies on the monitor's page.
       const monitor = /^(\/monitors\/[\w-]+)\/baseline(?:$|\?)/.exec(url)?.[1];
       if (monitor !== undefined) return reply.redirect(monitor, 307);
       return sendPage(reply, 'index.html');

@@ -15,7 +15,7 @@ const TYPES: Readonly<Record<string, string>> = {
   webmanifest: 'application/manifest+json',
 };
 
-/** One name, so that no path leads out of the folder. */
+/** A single segment, which prevents path traversal. */
 const NAME = /^[A-Za-z0-9_-][A-Za-z0-9._-]*\.([a-z]+)$/;
 
 export interface SiteFile {
@@ -30,7 +30,7 @@ export class ConsoleSite {
   readonly #pages = new Map<string, { version: string; file: Promise<SiteFile | null> }>();
   readonly #assets = new Map<string, Promise<SiteFile | null>>();
 
-  /** `folder` ends with a slash. It may be missing: in a checkout without its console. */
+  /** `folder` ends with a slash. It is missing if the console has not been built. */
   constructor(folder: URL) {
     this.#folder = folder;
   }
@@ -43,7 +43,7 @@ export class ConsoleSite {
     const url = new URL(name, this.#folder);
     const known = await stat(url).catch(() => null);
     if (known === null) return null;
-    // Not `mtimeMs`, which an archive sets: that of every version can be the same.
+    // Not `mtimeMs`: archives set it, so it can be the same in every version.
     const version = `${known.ctimeMs}/${known.size}`;
     const cached = this.#pages.get(name);
     if (cached?.version === version) return cached.file;
@@ -52,7 +52,7 @@ export class ConsoleSite {
     return file;
   }
 
-  /** By its name in `assets`; its content never changes, so it is read and compressed once. */
+  /** A file in `assets`. It never changes, so it is read and compressed once. */
   async asset(name: string): Promise<SiteFile | null> {
     const extension = NAME.exec(name)?.[1];
     if (extension === undefined || !(extension in TYPES)) return null;

@@ -7,11 +7,11 @@ import type { Logger } from 'pino';
 import type { Database } from '../../../../store/database.ts';
 import { selectEvents, selectNewestEvent } from '../../../../store/events.ts';
 
-const LOOK_EVERY_MS = 200;
-const ROWS_PER_LOOK = 200;
+const POLL_EVERY_MS = 200;
+const ROWS_PER_POLL = 200;
 
 export interface NumberedEvent {
-  /** `<row>-<place in it>`: what `Last-Event-ID` names. */
+  /** `<row>-<index>`, as used in `Last-Event-ID`. */
   readonly id: string;
   readonly event: LiveEvent;
 }
@@ -37,24 +37,24 @@ export class EventFeed {
    */
   listen(from: number, listener: Listener): () => void {
     this.#listeners.set(listener, from);
-    this.#schedule(LOOK_EVERY_MS);
+    this.#schedule(POLL_EVERY_MS);
     return () => this.#listeners.delete(listener);
   }
 
-  /** The row that is not written yet. */
+  /** The number of the next row. */
   async position(): Promise<number> {
     return (await selectNewestEvent(this.#database)) + 1;
   }
 
-  /** Events from row `from` up to, and without, row `to`; at most one look's worth. */
+  /** One batch of events from row `from` up to, but excluding, row `to`. */
   async readFrom(from: number, to: number): Promise<{ events: NumberedEvent[]; next: number }> {
-    const rows = await selectEvents(this.#database, from, ROWS_PER_LOOK);
+    const rows = await selectEvents(this.#database, from, ROWS_PER_POLL);
     const missed = rows.filter(({ seq }) => seq < to);
-    const isAll = missed.length < rows.length || rows.length < ROWS_PER_LOOK;
+    const isAll = missed.length < rows.length || rows.length < ROWS_PER_POLL;
     return { events: missed.flatMap(number), next: isAll ? to : (missed.at(-1)?.seq ?? to) + 1 };
   }
 
-  /** Whether this row is still kept, so that what follows it is known to be whole. */
+  /** Whether this row is still retained, which means that all later ones are. */
   async keeps(seq: number): Promise<boolean> {
     const [row] = await selectEvents(this.#database, seq, 1);
     return row?.seq === seq;
@@ -70,17 +70,17 @@ export class EventFeed {
     if (this.#timer !== null || this.#closed) return;
     this.#timer = setTimeout(() => {
       // The last listener may have gone since.
-      if (this.#listeners.size > 0) void this.#look();
+      if (this.#listeners.size > 0) void this.#poll();
       else this.#timer = null;
     }, waitMs);
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     let isMore = false;
     try {
       const from = Math.min(...this.#listeners.values());
-      const rows = await selectEvents(this.#database, from, ROWS_PER_LOOK);
-      isMore = rows.length === ROWS_PER_LOOK;
+      const rows = await selectEvents(this.#database, from, ROWS_PER_POLL);
+      isMore = rows.length === ROWS_PER_POLL;
       const after = (rows.at(-1)?.seq ?? 0) + 1;
       for (const [emit, next] of this.#listeners) {
         // A listener that joined during the query may need earlier rows: it waits for the next poll.
@@ -92,7 +92,7 @@ export class EventFeed {
       this.#log.warn({ err: error }, 'events cannot be read');
     }
     this.#timer = null;
-    if (this.#listeners.size > 0) this.#schedule(isMore ? 0 : LOOK_EVERY_MS);
+    if (this.#listeners.size > 0) this.#schedule(isMore ? 0 : POLL_EVERY_MS);
   }
 }
 

@@ -2,7 +2,7 @@
 import { LIVE_EVENT_TYPES, LiveEvent, Slug, Strict } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import type { ApiContext, Router } from '../../context.ts';
-import { beyond } from '../../limits.ts';
+import { limitExceeded } from '../../limits.ts';
 import { OutStream, sseEvent } from '../../stream.ts';
 import { EventFeed, type NumberedEvent } from './feed.ts';
 
@@ -19,7 +19,7 @@ const Headers = Type.Object({
   'last-event-id': Type.Optional(
     Type.String({
       pattern: '^(?:\\d{1,15}-\\d{1,9})?$',
-      description: 'The id of the last event that was seen: what came after it is sent first.',
+      description: 'The id of the last event received. Missed events are sent first.',
     }),
   ),
 });
@@ -40,17 +40,17 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
       config: { scope: 'events:read' },
       schema: {
         operationId: 'streamEvents',
-        summary: 'What happens, live',
+        summary: 'Stream live events',
         description:
-          'Server-sent events. When `Last-Event-ID` is too old to go on from, the first event is ' +
-          '`stream.reset`: read again what you show, and go on listening. When the token or the session ' +
+          'Server-sent events. If `Last-Event-ID` is too old to resume from, the first event is ' +
+          '`stream.reset`: reload your data and keep listening. When the token or the session ' +
           'ends, the last event is `stream.ended`.',
         tags: ['events'],
         querystring: Query,
         headers: Headers,
         response: {
           200: {
-            description: 'A stream that does not end',
+            description: 'An endless stream',
             content: { 'text/event-stream': { schema: LiveEvent } },
           },
         },
@@ -58,7 +58,7 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
     },
     async ({ query, headers, permission }, reply) => {
       if (streams.size >= limits['event-streams']) {
-        throw beyond('event-streams', limits, 'rate.limited');
+        throw limitExceeded('event-streams', limits, 'rate.limited');
       }
       const stream = new OutStream();
       streams.add(stream);
@@ -94,7 +94,7 @@ interface Start {
   readonly index: number;
 }
 
-/** Behind every event of a row. */
+/** An index after every event of a row. */
 const ROW_END = 999_999_999;
 
 async function startOf(stream: OutStream, feed: EventFeed, lastId: string): Promise<Start> {
@@ -107,7 +107,7 @@ async function startOf(stream: OutStream, feed: EventFeed, lastId: string): Prom
   return { row: (await feed.position()) - 1, index: ROW_END };
 }
 
-/** Sends what was missed as fast as it is read, then what happens, until the stream closes. */
+/** Replays missed events at the reader's pace, then sends live ones until the stream closes. */
 async function follow(
   stream: OutStream,
   feed: EventFeed,
@@ -128,7 +128,7 @@ async function follow(
       if (!write(one)) return;
     }
     next = missed.next;
-    // A slow reader must not skip what has expired meanwhile: it gets `stream.reset` when it is back.
+    // A slow reader must not skip expired events: it gets `stream.reset` when it reconnects.
     if (next < to && !(await feed.keeps(next - 1))) stream.end();
   }
   // Closed while catching up: a listener added now would leak.

@@ -1,12 +1,11 @@
 /**
- * A whole plan as it arrives: one JSON object, or, for many monitors, a line for each (NDJSON): first the plan
- * without its monitors, then a monitor a line. So no text of many megabytes is read at once, which would hold up
- * the rounds of this process.
+ * Parses a plan sent as NDJSON: first the plan without its monitors, then one monitor per line.
+ * Parsing many megabytes of JSON at once would delay this process's rounds.
  */
 import { TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
-import { beyond, type ApiLimits } from '../../limits.ts';
+import { limitExceeded, type ApiLimits } from '../../limits.ts';
 import type { Router } from '../../context.ts';
 
 export function readPlans(app: Router, limits: ApiLimits): void {
@@ -33,7 +32,8 @@ async function* linesOf(payload: AsyncIterable<Buffer>, limits: ApiLimits) {
   let [bytes, number, rest] = [0, 0, ''];
   for await (const chunk of payload) {
     bytes += chunk.length;
-    if (bytes > limits['apply-bytes']) throw beyond('apply-bytes', limits, 'input.too_large');
+    if (bytes > limits['apply-bytes'])
+      throw limitExceeded('apply-bytes', limits, 'input.too_large');
     const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
     rest = lines.pop() ?? '';
     for (const text of lines) {
@@ -64,7 +64,7 @@ const LISTS = ['monitors', 'channels', 'slos', 'maintenance'] as const;
 
 function requireCount(list: (typeof LISTS)[number], count: number, limits: ApiLimits): void {
   const limit = `apply-${list}` as const;
-  if (count > limits[limit]) throw beyond(limit, limits, 'input.too_large', `/${list}`);
+  if (count > limits[limit]) throw limitExceeded(limit, limits, 'input.too_large', `/${list}`);
 }
 
 /** Throws `input.too_large` and names the limit. */

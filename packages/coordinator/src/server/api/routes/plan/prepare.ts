@@ -28,7 +28,7 @@ import { requireNamedChannels } from '../routing.ts';
 import { requireWithin } from './body.ts';
 import { invalidInput } from '../../../errors.ts';
 
-/** Windows of maintenance, each complete. Throws `input.invalid` with the fields of all of them. */
+/** Completes maintenance windows. Throws one `input.invalid` with the errors of all. */
 export function prepareWindows(
   inputs: readonly MaintenanceInput[],
   nowMs: number,
@@ -45,10 +45,10 @@ export function prepareWindows(
   throw new TrustMonitorError('input.invalid', first.detail, { fields: faults });
 }
 
-/** `slos` null: the plan says nothing of them. */
+/** `slos` is null if the plan omits them. */
 type WholePlan = PreparedPlan & { readonly slos: readonly Slo[] | null };
 
-/** Prepares every monitor and objective, and reports the faults of all of them together. */
+/** Prepares every monitor and SLO, and reports all errors together. */
 export async function preparePlan(
   body: PlanInput,
   context: ApiContext,
@@ -95,7 +95,7 @@ export async function preparePlan(
   return { owner, prune, takeOver, monitors, slos: body.slos === undefined ? null : slos };
 }
 
-/** Sealed to see whether they can be, and again when they are written. */
+/** A trial run: channels are sealed again when they are written. */
 async function faultsOfChannels(
   channels: readonly ChannelInput[],
   { database, secretBox }: ApiContext,
@@ -111,7 +111,7 @@ async function faultsOfChannels(
   return faults;
 }
 
-/** What is to be written is completed again when it is. */
+/** A trial run: the routing is completed again when it is written. */
 function faultsOfRouting(
   { routing }: PlanInput,
   channels: readonly { readonly id: string }[],
@@ -161,7 +161,7 @@ async function faultsOfDependencies(
   }));
 }
 
-/** Looked for here for their pointers, and again when they are written. */
+/** Checked here to report pointers into the plan, and again on write. */
 async function faultsOfSecrets(
   prepared: readonly PreparedMonitor[],
   db: Queryable,

@@ -12,17 +12,17 @@ export async function streamProgress(
   apply: (emit: (step: ApplyStep, done: number) => void) => Promise<PlanResult>,
   { log }: Pick<ApiContext, 'log'>,
 ): Promise<void> {
-  const say = (event: ApplyEvent): boolean => stream.write(`${JSON.stringify(event)}\n`);
+  const send = (event: ApplyEvent): boolean => stream.write(`${JSON.stringify(event)}\n`);
   try {
-    const result = await apply((step, done) => say({ type: 'apply.progress', step, done }));
+    const result = await apply((step, done) => send({ type: 'apply.progress', step, done }));
     for (const changes of partsOf(result.changes)) {
-      say({ type: 'apply.changes', changes });
+      send({ type: 'apply.changes', changes });
       await stream.caughtUp();
     }
     const { owner, slos } = result;
-    say({ type: 'apply.done', owner, ...(slos === undefined ? {} : { slos }) });
+    send({ type: 'apply.done', owner, ...(slos === undefined ? {} : { slos }) });
   } catch (error) {
-    say({ type: 'apply.failed', problem: problemOfError(error, log) });
+    send({ type: 'apply.failed', problem: problemOfError(error, log) });
   }
   stream.end();
 }

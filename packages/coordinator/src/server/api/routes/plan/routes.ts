@@ -35,8 +35,8 @@ const tags = ['monitors as code'];
 
 const NDJSON = 'application/x-ndjson';
 const AS_LINES =
-  'Many monitors are sent as lines (application/x-ndjson): first the plan without `monitors`, then a ' +
-  'monitor a line.';
+  'Send large plans as application/x-ndjson: first the plan without `monitors`, then one ' +
+  'monitor per line.';
 
 export function planRoutes(app: Router, context: ApiContext): void {
   const { database, secretBox, settings } = context;
@@ -49,9 +49,9 @@ export function planRoutes(app: Router, context: ApiContext): void {
       config: { scope: 'monitors:read' },
       bodyLimit,
       schema: {
-        summary: 'What applying these monitors would change; nothing is written',
+        summary: 'Preview the changes that an apply would make',
         description:
-          'For a token without `monitors:write`, a monitor that a secret is written for is always ' +
+          'For a token without `monitors:write`, a monitor with a secret value is always ' +
           `an \`update\`: whether the value is the stored one is not revealed. ${AS_LINES}`,
         tags,
         body: PlanInput,
@@ -77,7 +77,7 @@ export function planRoutes(app: Router, context: ApiContext): void {
       config: { scope: 'monitors:write' },
       bodyLimit,
       schema: {
-        summary: 'Write these monitors and channels, all or none',
+        summary: 'Apply monitors and channels atomically',
         description:
           `${AS_LINES} With \`Accept: application/x-ndjson\` the response streams progress: ` +
           '`apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.',

@@ -11,8 +11,8 @@ import { isOverHttps, sessionCookie } from './cookie.ts';
 
 const SESSION_DAYS = 7;
 
-export interface BegunSession {
-  /** What the browser gets. */
+export interface NewSession {
+  /** The cookie's value. */
   readonly id: string;
   readonly endsAt: Date;
 }
@@ -23,7 +23,7 @@ export async function beginSession(
   token: StoredToken,
   request: FastifyRequest,
   how: Readonly<Record<string, string>>,
-): Promise<BegunSession> {
+): Promise<NewSession> {
   const id = newSecret();
   const days = SESSION_DAYS;
   const endsAt = await insertSession(tx, { hash: hashToken(id), token: token.id, days });
@@ -34,7 +34,7 @@ export async function beginSession(
 
 export function setSession(
   reply: FastifyReply,
-  { id, endsAt }: BegunSession,
+  { id, endsAt }: NewSession,
   { settings, clock }: ApiContext,
 ): void {
   const seconds = Math.floor((endsAt.getTime() - clock()) / 1_000);

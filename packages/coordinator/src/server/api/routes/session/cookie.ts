@@ -17,18 +17,18 @@ const SEALED = '[A-Za-z0-9+/=]{1,2000}';
 
 type Headers = Pick<FastifyRequest, 'headers'>;
 
-/** The session's id; null where the request has none. `isSecure`: as `isOverHttps` says of it. */
+/** The session id, if any. `isSecure` is the result of `isOverHttps`. */
 export function sessionIdOf(request: Headers, isSecure: boolean): string | null {
   return cookieOf(request, nameOf(SESSION, isSecure), ID);
 }
 
-/** `Set-Cookie` for a session that has begun; with an empty id and 0 seconds for one that is over. */
+/** The `Set-Cookie` value for a session. An empty id and 0 seconds clear it. */
 export function sessionCookie(id: string, seconds: number, isSecure: boolean): string {
   const secure = isSecure ? '; Secure' : '';
   return `${nameOf(SESSION, isSecure)}=${id}; Path=/; Max-Age=${seconds}; HttpOnly; SameSite=Strict${secure}`;
 }
 
-/** The sign-in that this browser has begun elsewhere; null where it has begun none. */
+/** The sealed state of a sign-in in progress, if any. */
 export function pendingOf(request: Headers, isSecure: boolean): string | null {
   return cookieOf(request, nameOf(SIGN_IN, isSecure), SEALED);
 }
@@ -44,7 +44,7 @@ export function isOverHttps(
   { protocol, host }: Pick<FastifyRequest, 'protocol' | 'host'>,
   publicUrl: string,
 ): boolean {
-  // Behind a proxy that ends TLS, it or the public address says so.
+  // Behind a TLS-terminating proxy, its headers or the public URL indicate https.
   const known = new URL(publicUrl);
   return protocol === 'https' || (known.protocol === 'https:' && known.host === host);
 }

@@ -1,6 +1,6 @@
 /**
- * Signing in with an identity provider. A browser goes there and comes back; whatever goes wrong on the
- * way, it ends on the console's own page, with the code of the error behind `#sign-in-failed=`.
+ * Sign-in with an identity provider. Every failure redirects to the console, with the error code
+ * after `#sign-in-failed=`.
  */
 import {
   SignInWays,
@@ -16,12 +16,12 @@ import type { OidcSettings } from '../../../oidc/settings.ts';
 import { insertAudit } from '../../../../store/audit.ts';
 import type { ApiContext, Router } from '../../context.ts';
 import { actorOf } from '../../defence/caller.ts';
-import { beginSession, setSession, type BegunSession } from './begin.ts';
+import { beginSession, setSession, type NewSession } from './begin.ts';
 import { isOverHttps, pendingCookie, pendingOf } from './cookie.ts';
 import { PUBLIC_PAGE } from '../../browser.ts';
 
 const BEGIN = '/v1/session/oidc';
-/** Registered with the provider, behind `TM_PUBLIC_URL`. */
+/** Registered with the provider, below `TM_PUBLIC_URL`. */
 const CALLBACK = '/v1/session/oidc/callback';
 
 interface Parts {
@@ -63,7 +63,7 @@ export function oidcRoutes(app: Router, context: ApiContext): void {
   );
 }
 
-/** Sends the browser where `work` says, or to the console with what went wrong. */
+/** Redirects to the URL that `work` returns, or to the console with the error code. */
 async function onConsole(
   reply: FastifyReply,
   { context }: Parts,
@@ -106,7 +106,7 @@ async function finish(
   const pending = sealed === null ? null : openPending(secretBox, sealed, clock());
   if (pending === null) {
     throw new TrustMonitorError('oidc.expired', 'this browser has no sign-in in progress', {
-      hint: 'Begin again. It must end within ten minutes, in the browser that it began in.',
+      hint: 'Start again, and finish within ten minutes in the same browser.',
     });
   }
   const query = request.url.split('?')[1] ?? '';
@@ -120,7 +120,7 @@ async function signIn(
   request: FastifyRequest,
   { database }: ApiContext,
   oidc: OidcSettings,
-): Promise<BegunSession> {
+): Promise<NewSession> {
   const { issuer, subject } = person;
   try {
     return await database.transaction(async (tx) => {

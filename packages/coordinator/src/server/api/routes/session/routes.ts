@@ -1,4 +1,4 @@
-/** Signing in to the console with a token or a one-time code, and out again. */
+/** Console sign-in with a token or a one-time code, and sign-out. */
 import {
   SessionInput,
   SessionResource,
@@ -88,7 +88,7 @@ export function sessionRoutes(app: Router, context: ApiContext): void {
     },
     async ({ token, actor, sessionEndsAt }, reply) => {
       if (sessionEndsAt !== null) {
-        throw new TrustMonitorError('auth.forbidden', 'a session cannot begin another one', {
+        throw new TrustMonitorError('auth.forbidden', 'a session cannot create sign-in codes', {
           hint: 'Send the token itself.',
         });
       }
@@ -115,13 +115,13 @@ async function tokenOf(tx: Queryable, given: SessionInput): Promise<StoredToken>
     const token = await takeSignInCode(tx, hashToken(given.code));
     if (token !== null) return token;
     throw new TrustMonitorError('auth.refused', 'the link has been used, or is too old', {
-      hint: 'Sign in with a token, or make a new link: trustmonitor console.',
+      hint: 'Sign in with a token, or create a new link: trustmonitor console.',
     });
   }
   const token = await findToken(tx, given.token.trim());
   if (token !== null) return token;
   throw new TrustMonitorError('auth.refused', 'the token is not valid', {
-    hint: 'A local stack keeps its own in .trustmonitor/admin.token.',
+    hint: 'A local stack has one in .trustmonitor/admin.token.',
   });
 }
 

@@ -19,8 +19,8 @@ export function requireSameOrigin({ method, headers, host }: FastifyRequest): vo
   if (!isForeign && headers[CONSOLE_HEADER] !== undefined) return;
   throw new TrustMonitorError(
     'auth.forbidden',
-    isForeign ? 'another site asked for this' : `the header ${CONSOLE_HEADER} is missing`,
-    { hint: 'Sessions are for the console alone: programs send a token.' },
+    isForeign ? 'the request came from another site' : `the header ${CONSOLE_HEADER} is missing`,
+    { hint: 'Sessions are only for the console: programs send a token.' },
   );
 }
 

@@ -20,7 +20,7 @@ import { PUBLIC_PAGE } from '../../browser.ts';
 import type { Router } from '../../context.ts';
 import { bearerOf, findToken } from '../../access/auth.ts';
 
-/** Only documents of the page itself are returned to. */
+/** Redirect only to the page's own documents. */
 const nextOf = (path: string): string =>
   /^(?:incidents\/)?[\w-]+(?:\.html)?$/.test(path) ? path : '';
 
@@ -45,7 +45,7 @@ export async function admit(
   const token = await tokenOf(request, context);
   if (token !== null && covers(token.scopes, 'pages:read')) return true;
   if (token === null && bearerOf(request) === null) {
-    // The console signs the visitor in and leads back.
+    // The console signs the visitor in and redirects back.
     reply
       .header('cache-control', 'no-store')
       .redirect(`/status-pages/${page.id}/view?next=${nextOf(path)}`, 303);

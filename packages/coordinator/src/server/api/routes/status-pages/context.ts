@@ -1,4 +1,4 @@
-/** What the routes of status pages share. */
+/** The context of status page routes. */
 import type { PageDirectory } from '../../../status-page/directory.ts';
 import type { ApiContext } from '../../context.ts';
 

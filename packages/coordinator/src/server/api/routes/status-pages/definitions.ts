@@ -1,4 +1,4 @@
-/** Definitions of status pages. What they show is served by `files.ts`. */
+/** Status page definitions. `files.ts` serves their content. */
 import {
   PageOf,
   PageQuery,
@@ -47,7 +47,7 @@ function readRoutes(app: Router, context: PageContext): void {
     {
       config: READ,
       schema: {
-        summary: 'Public status pages, by id',
+        summary: 'List status pages, by id',
         tags,
         querystring: PageQuery,
         response: { 200: PageOf(StatusPage) },
@@ -62,7 +62,7 @@ function readRoutes(app: Router, context: PageContext): void {
     {
       config: READ,
       schema: {
-        summary: 'What a status page is made of',
+        summary: 'Show the definition of a status page',
         tags,
         params: Path,
         response: { 200: StatusPage },
@@ -80,7 +80,7 @@ function readRoutes(app: Router, context: PageContext): void {
     {
       config: READ,
       schema: {
-        summary: 'A status page as files, to be served from another host',
+        summary: 'Export a status page as files for another host',
         tags,
         params: Path,
         querystring: Strict({ base: StatusPageFiles.properties.base }),
@@ -131,7 +131,7 @@ function writeRoutes(app: Router, { database, directory, secretBox, settings }: 
     {
       config: WRITE,
       schema: {
-        summary: 'Take a status page away',
+        summary: 'Delete a status page',
         tags,
         params: Path,
         headers: PreconditionHeaders,
@@ -153,7 +153,7 @@ function writeRoutes(app: Router, { database, directory, secretBox, settings }: 
   );
 }
 
-/** A domain takes its host away from console and API, so only administrators assign one. */
+/** A custom domain hides the console and API on that host, so only admins may assign one. */
 function requireAssignable(domain: string, request: FastifyRequest, publicUrl: string): void {
   requireScope(request, 'admin');
   if (domain !== hostnameOf(request) && domain !== new URL(publicUrl).hostname) return;

@@ -1,4 +1,4 @@
-/** Custom domains: every path of such a host leads into its page, so console and API are not exposed there. */
+/** Custom domains: every path on such a host maps into its page, which hides console and API. */
 import type { IncomingMessage } from 'node:http';
 import { STALE_MS } from '../../../status-page/directory.ts';
 import type { PageContext } from './context.ts';
@@ -9,7 +9,7 @@ export const hostnameOf = ({ headers }: Pick<IncomingMessage, 'headers'>): strin
 
 export function serveDomains(app: Router, { directory, settings, log }: PageContext): void {
   const own = new URL(settings.publicUrl).hostname;
-  // Before the router, which Fastify's hooks come after.
+  // Fastify's hooks run after routing, which is too late.
   app.server.prependListener('request', (request: IncomingMessage) => {
     const hostname = hostnameOf(request);
     const id = hostname === own ? undefined : directory.idAt(hostname);

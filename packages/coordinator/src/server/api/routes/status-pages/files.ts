@@ -1,8 +1,5 @@
-/**
- * Status pages as visitors see them: `/status/PAGE/`.
- * A page is made at most every few seconds, however many look.
- */
-import { MadePages } from '../../../status-page/page-cache.ts';
+/** Serves status pages to visitors at `/status/PAGE/`. */
+import { PageCache } from '../../../status-page/page-cache.ts';
 import { listPage } from '../../../status-page/list.ts';
 import { selectListedPages } from '../../../status-page/status-pages-table.ts';
 import { isPrivate } from '../../../status-page/passwords.ts';
@@ -12,8 +9,8 @@ import { notFound } from '../../../errors.ts';
 import { PUBLIC_PAGE, secured } from '../../browser.ts';
 import type { Router } from '../../context.ts';
 
-/** At `/status`. */
-const MOST_LISTED = 200;
+/** The most pages that `/status` lists. */
+const MAX_LISTED = 200;
 
 const PUBLIC = {
   'cache-control': 'public, max-age=15, stale-if-error=86400',
@@ -23,12 +20,12 @@ const PRIVATE = { 'cache-control': 'private, no-store', 'x-robots-tag': 'noindex
 
 export function fileRoutes(app: Router, context: PageContext): void {
   const { database, directory } = context;
-  const pages = new MadePages(context);
+  const pages = new PageCache(context);
 
   app.get('/status', PUBLIC_PAGE, async (_request, reply) => {
-    const listed = await selectListedPages(database, MOST_LISTED);
+    const listed = await selectListedPages(database, MAX_LISTED);
     const [first] = listed;
-    if (first === undefined) throw noPage('There is none yet: PUT /v1/status-pages/ID makes one.');
+    if (first === undefined) throw noPage('Create one with PUT /v1/status-pages/ID.');
     if (listed.length === 1) return reply.redirect(`/status/${first.id}/`);
     const { text, policy } = listPage(listed);
     return secured(reply, policy).headers(PUBLIC).type('text/html; charset=utf-8').send(text);
@@ -47,7 +44,7 @@ export function fileRoutes(app: Router, context: PageContext): void {
       // The password form needs the style sheet, which holds only colours.
       if (path !== 'style.css' && !(await admit(reply, stored, path, context))) return reply;
       const file = await pages.file(stored, path === '' ? 'index.html' : path);
-      if (file === null) throw noPage('Begin at the address of the page itself.');
+      if (file === null) throw noPage('Start at the main URL of the page.');
       const { type, content, etag, policy } = file;
       secured(reply, policy).header('etag', etag);
       reply.headers(isPrivate(stored.page) ? PRIVATE : PUBLIC);

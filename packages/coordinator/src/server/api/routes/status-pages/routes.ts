@@ -1,4 +1,4 @@
-/** Status pages: the API for operators, and what visitors see. */
+/** Status pages: the operators' API and the visitors' routes. */
 import { PageDirectory } from '../../../status-page/directory.ts';
 import type { ApiContext, Router } from '../../context.ts';
 import { unlockRoutes } from './access.ts';

@@ -20,7 +20,7 @@ import {
   deleteSubscription,
   requestSubscription,
 } from '../../../status-page/subscribers/subscribers-table.ts';
-import { confirmationLetter } from '../../../status-page/subscribers/texts.ts';
+import { confirmationMessage } from '../../../status-page/subscribers/texts.ts';
 import { admit } from './access.ts';
 import type { PageContext } from './context.ts';
 import { formOf, sendForm, type PagePath } from './visit.ts';
@@ -84,8 +84,8 @@ async function askToConfirm(
     requestSubscription(tx, page.id, destination, newSecret()),
   );
   if (secret === null) return;
-  const letter = confirmationLetter(page, publicUrl, secret);
-  deliver(letter, destination, page, { database, secretBox, subscriberNetworks }).catch(
+  const message = confirmationMessage(page, publicUrl, secret);
+  deliver(message, destination, page, { database, secretBox, subscriberNetworks }).catch(
     (err: unknown) =>
       log.warn({ err, page: page.id }, 'cannot send the confirmation of a subscription'),
   );

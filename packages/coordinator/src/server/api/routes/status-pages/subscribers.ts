@@ -18,7 +18,7 @@ import type { ApiContext, Router } from '../../context.ts';
 import { NO_CONTENT, paginate, BY_UUID } from '../../page.ts';
 
 const tags = ['status pages'];
-/** Also to list them: `pages:read` is what every visitor of a private page has. */
+/** Even for listing, since every visitor of a private page has `pages:read`. */
 const config = { scope: 'pages:write' as const };
 
 export function subscriberRoutes(app: Router, { database }: ApiContext): void {

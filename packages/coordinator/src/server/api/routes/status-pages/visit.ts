@@ -1,4 +1,4 @@
-/** Requests of visitors: their forms, and the documents that answer them. */
+/** Parses and serves the forms of status pages. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { formDocument, type Form } from '../../../status-page/forms.ts';
@@ -6,7 +6,7 @@ import { hostnameOf } from './domains.ts';
 import { secured } from '../../browser.ts';
 import type { Router } from '../../context.ts';
 
-const MOST_FORM_BYTES = 4_096;
+const MAX_FORM_BYTES = 4_096;
 
 export interface PagePath {
   Params: { id: string };
@@ -15,7 +15,7 @@ export interface PagePath {
 export function readForms(app: Router): void {
   app.addContentTypeParser(
     'application/x-www-form-urlencoded',
-    { parseAs: 'string', bodyLimit: MOST_FORM_BYTES },
+    { parseAs: 'string', bodyLimit: MAX_FORM_BYTES },
     (_request, body, done) => done(null, new URLSearchParams(String(body))),
   );
 }
