@@ -13,7 +13,7 @@ import { testStore } from './support/database.ts';
 import { until } from './support/until.ts';
 
 const { database } = await testStore();
-const app = Fastify();
+const app = Fastify({ forceCloseConnections: true });
 app.setValidatorCompiler(({ schema, httpPart }) => validatorOf(schema as TSchema, httpPart));
 const settings = { apiLimits: readLimits('') };
 eventRoutes(app, { database, settings, log: pino({ level: 'silent' }) } as ApiContext);
