@@ -1,4 +1,4 @@
-/** What baselines are made of: the latencies in the rollups. */
+/** Queries for the rollup latencies that baselines are built from. */
 import type { Histogram } from '@trustmonitor/alerting';
 import type { Queryable } from '../store/database.ts';
 import { epochMs } from '../store/epoch.ts';
@@ -14,7 +14,7 @@ export interface LatencyRow extends Histogram {
 const COLUMNS = `p.monitor, p.region, ${epochMs('p.at')} as "atMs",
   p.total_us::float8 as "totalUs", to_json(p.buckets) as buckets, to_json(p.counts) as counts`;
 
-/** Since when each of these monitors has the check that it has now: what is older is of another. */
+/** When each monitor's current check was defined. Older data belongs to a different check. */
 export async function selectCheckedSince(
   db: Queryable,
   monitors: readonly string[],
@@ -32,7 +32,10 @@ export async function selectCheckedSince(
   return new Map(rows.map(({ id, since }) => [id, since.getTime()]));
 }
 
-/** Minutes in which a region was up, each monitor's in order of time. `since`: of each monitor. */
+/**
+ * Minutes in which a region was up, in time order per monitor. `since` holds each monitor's start
+ * time.
+ */
 export async function selectMinuteLatencies(
   db: Queryable,
   since: ReadonlyMap<string, number>,
@@ -49,7 +52,7 @@ export async function selectMinuteLatencies(
   return rows;
 }
 
-/** These hours, where a region was up in them, since each monitor's time. */
+/** The given hours in which a region was up, from each monitor's start time. */
 export async function selectHourLatencies(
   db: Queryable,
   since: ReadonlyMap<string, number>,

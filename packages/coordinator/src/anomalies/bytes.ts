@@ -9,7 +9,7 @@ export class Bytes {
   #buffer = Buffer.alloc(4_096);
   #at = 0;
 
-  /** Starts again: to write, or to read `stored`. */
+  /** Rewinds, either to write or to read `stored`. */
   reset(stored?: ArrayBuffer): this {
     this.#at = 0;
     if (stored === undefined) return this;
@@ -56,7 +56,7 @@ export class Bytes {
     return this.number() === 1;
   }
 
-  /** By UTF-16 code unit, as a text that was cut short may end in half a character. */
+  /** Writes UTF-16 code units, because truncated text may end in half a surrogate pair. */
   putText(value: string): this {
     this.putNumber(value.length);
     for (let i = 0; i < value.length; i += 1) this.putNumber(value.charCodeAt(i));

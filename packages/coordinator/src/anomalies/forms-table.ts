@@ -1,4 +1,4 @@
-/** The forms that answers usually have, as they were learnt. */
+/** The learnt response shapes of each monitor. */
 import type { Facets } from '@trustmonitor/alerting';
 import type { Queryable } from '../store/database.ts';
 
@@ -8,7 +8,6 @@ export interface StoredForms {
   readonly facets: Facets;
 }
 
-/** By monitor. */
 export async function selectForms(
   db: Queryable,
   monitors: readonly string[],

@@ -1,8 +1,9 @@
 /**
- * Reads the past of monitors that were not followed yet, and what is usual at each hour; writes what
- * began and ended, and an alert of it for the router (`alerts/`) where a monitor asks for that. A few
- * monitors at a time: fifty thousand that were taken over are learnt within two minutes, and their hours
- * as fast, from ten minutes before the hour on.
+ * Loads the history and hourly baselines of newly tracked monitors, stores the start and end of
+ * anomalies, and queues alerts for the router (`alerts/`) if the monitor enables them.
+ *
+ * Works in batches: 50,000 monitors load within two minutes of a takeover. Hourly baselines load at
+ * the same rate, starting ten minutes before the hour.
  */
 import type { Logger } from 'pino';
 import {
@@ -37,21 +38,21 @@ import { writeChanges } from './write.ts';
 
 const LOOK_EVERY_MS = 1_000;
 const LEARN_AT_ONCE = 500;
-/** All monitors are looked through for it, and what ended by no answer is no news within seconds. */
+/** A sweep scans all monitors, and ending an orphaned anomaly is not urgent. */
 const SWEEP_EVERY_MS = 5_000;
 const HOUR_MS = 3_600_000;
-/** What changes at each request is new each hour; the rest is written once. */
+/** Shapes that change on every request are saved hourly; stable ones are saved once. */
 const SAVE_EVERY_MS = HOUR_MS;
-/** With each sweep: fifty thousand are saved within two minutes. */
+/** Per sweep, so 50,000 monitors are saved within two minutes. */
 const SAVE_AT_ONCE = 2_500;
-/** The next hour is read so long before it begins: what runs at the full hour is known by then. */
+/** Load the next hour's baseline early, so that jobs running on the hour are expected. */
 const AHEAD_MS = 600_000;
 
 export interface AnomalyKeeperParts {
   readonly watchList: Pick<WatchList, 'get'>;
   readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'members'>;
-  /** The shards that are decided about here: of others nothing is written. */
+  /** The shards this coordinator holds. Nothing is written for other shards. */
   readonly tenancy: { readonly held: Epochs };
   readonly me: Pick<Registration, 'id'>;
   readonly clock: Clock;
@@ -81,22 +82,22 @@ export class AnomalyKeeper {
     return this.#repeater.stop();
   }
 
-  /** Called by the loop for what is committed: it only learns. */
+  /** Called by the loop after each commit. Only updates memory. */
   observe(decisions: Pick<Decisions, 'results' | 'rounds'>): void {
     this.#tracker.observe(decisions);
   }
 
-  /** For metrics: null while it is not known here. */
+  /** For metrics. Null until the baseline is loaded on this coordinator. */
   latencyOf(id: string): LatencyState | null {
     return this.#tracker.latencyOf(id);
   }
 
-  /** For metrics too: null also of what has no form. */
+  /** For metrics. Also null if the responses have no shape. */
   shapeOf(id: string): ShapeState | null {
     return this.#tracker.shapeOf(id);
   }
 
-  /** As it is known here; of a monitor that is decided about elsewhere, by what is stored. */
+  /** The latency baseline from memory, or from the database if it is not tracked here. */
   async usualOf(definition: Monitor): Promise<LatencyState> {
     const { database, clock } = this.#parts;
     if (!isLookedFor(definition, 'latency')) return UNKNOWN_LATENCY;
@@ -111,7 +112,7 @@ export class AnomalyKeeper {
     return withHourly(state, hours.get(definition.id) ?? new Map());
   }
 
-  /** The same of the form: what is stored is up to an hour old. */
+  /** Like `usualOf`, for the response shape. Stored shapes may be up to an hour old. */
   async usualFormOf(stored: Pick<Watched, 'definition' | 'checkDigest'>): Promise<Facets> {
     const { id } = stored.definition;
     const known = this.#tracker.shapeOf(id);
@@ -119,7 +120,7 @@ export class AnomalyKeeper {
     return formsOf((await selectForms(this.#parts.database, [id])).get(id), stored);
   }
 
-  /** One pass; what fails is tried again in the next. */
+  /** Runs one pass. Failed steps are retried in the next. */
   async look(): Promise<void> {
     const nowMs = this.#parts.clock();
     const isSweeping = nowMs - this.#sweptAtMs >= SWEEP_EVERY_MS;
@@ -137,7 +138,7 @@ export class AnomalyKeeper {
     return this.#parts.keyRings.members.filter((member) => !isPush(member)).length;
   }
 
-  /** By what is stored: a monitor may have been deleted, or changed, while nobody followed it. */
+  /** Reads the database, because a monitor may have been deleted or changed while untracked. */
   async #endOrphaned(): Promise<void> {
     const { database, clock, tenancy } = this.#parts;
     const nowMs = clock();
@@ -218,7 +219,7 @@ export class AnomalyKeeper {
     this.#tracker.saved(unsaved, nowMs);
   }
 
-  /** Shards that nobody else can decide about until the transaction ends. */
+  /** Locks the shards that are still held until the transaction ends, and returns them. */
   #stillHeld(
     tx: Queryable,
     about: readonly { readonly watched: Pick<Watched, 'shard'> }[],
@@ -228,7 +229,7 @@ export class AnomalyKeeper {
     return holdShards(tx, me.id, new Map([...tenancy.held].filter(([shard]) => shards.has(shard))));
   }
 
-  /** A form that was accepted is stored with the end that says so: whoever takes over knows it as usual. */
+  /** Stores an accepted shape with the end of its anomaly, so it stays normal after a takeover. */
   async #writeChanges(tx: Queryable, changes: readonly AnomalyChange[]): Promise<void> {
     const still = await this.#stillHeld(tx, changes);
     const held = changes.filter(({ watched }) => still.has(watched.shard));
@@ -252,7 +253,7 @@ export class AnomalyKeeper {
   }
 }
 
-/** What goes on of it. An anomaly of a check that was changed since does not. */
+/** The monitor's ongoing anomaly, unless its check has changed since. */
 function openOf(
   stored: readonly StoredAnomaly[],
   { definition, checkDigest }: Watched,
@@ -281,7 +282,7 @@ const storedFormsOf = (
   facets: Facets,
 ): StoredForms => ({ monitor: definition.id, checkDigest, facets });
 
-/** What another check answered says nothing of this one. */
+/** Shapes learnt for a different check do not apply. */
 function formsOf(
   stored: StoredForms | undefined,
   { checkDigest }: Pick<Watched, 'checkDigest'>,

@@ -1,4 +1,4 @@
-/** Rollups -> what is usual for a monitor, now and at this hour of the day. */
+/** Builds a monitor's recent and hour-of-day baselines from the rollups. */
 import {
   estimateOfHour,
   restoredLatency,
@@ -19,22 +19,22 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 86_400_000;
 
-/** Days that an hour of the day is made of. */
+/** Days of history behind an hour-of-day baseline. */
 const DAYS = 14;
-/** As far back as the window of a baseline may reach. */
+/** Bounds on how far back a baseline's window reaches. */
 const SHORTEST_PAST_MS = 30 * MINUTE_MS;
 const LONGEST_PAST_MS = 360 * MINUTE_MS;
-/** A region that answers so often has a full window in the shortest past. */
+/** Samples needed to fill a region's window. */
 const ANSWERS = 15;
 
-/** What is to be learnt of one monitor. `sinceMs`: when it got the check that it has. */
+/** A monitor whose baseline is to be loaded. `sinceMs` is when its current check was defined. */
 export interface Learner {
   readonly definition: Monitor;
   readonly sinceMs: number;
   readonly open: StoredAnomaly | null;
 }
 
-/** By monitor. Those without a past are in it too. */
+/** Keyed by monitor, including those without history. */
 export async function loadLatencies(
   db: Queryable,
   learners: readonly Learner[],
@@ -96,7 +96,7 @@ function hourOf(rows: readonly LatencyRow[], hour: number): HourlyEstimate[] {
   return estimate === null ? [] : [{ hour, estimate }];
 }
 
-/** Where regions answer seldom, a window's worth of answers; at least half an hour. */
+/** Enough history to fill a window at the monitor's rate, and at least half an hour. */
 function pastOf({ mode, intervalMs }: Monitor, regions: number): number {
   const gapMs = intervalMs * (mode === 'rotate' ? Math.max(1, regions) : 1);
   return Math.min(LONGEST_PAST_MS, Math.max(SHORTEST_PAST_MS, ANSWERS * gapMs));
@@ -105,7 +105,7 @@ function pastOf({ mode, intervalMs }: Monitor, regions: number): number {
 /** The golden ratio's multiples spread evenly, so that minutes show their whole distribution. */
 const SPREADING = 0.618_033_988_75;
 
-/** One value of the minute, as a baseline has one; each minute is asked for another quantile. */
+/** One sample per minute, as in a live baseline. Each minute uses a different quantile. */
 function latencyOf(row: LatencyRow): StoredLatency[] {
   const { atMs } = row;
   const share = ((atMs / MINUTE_MS) * SPREADING) % 1;

@@ -1,4 +1,4 @@
-/** An anomaly -> what people are notified, where the monitor asks for it. */
+/** Builds the notification for an anomaly. */
 import {
   formatTimestamp,
   targetOf,
@@ -13,17 +13,17 @@ export interface AnomalyMessage {
   readonly type: 'monitor.anomalous' | 'monitor.normal';
   readonly at: Timestamp;
   readonly since: Timestamp;
-  /** The last three are of users' requests: see docs/traffic.md. */
+  /** The last three describe user traffic: see docs/traffic.md. */
   readonly kind: AnomalyKind | 'traffic' | 'flood' | 'ban';
   readonly monitor: { readonly id: string; readonly name: string; readonly target: string };
   readonly summary: string;
-  /** What was seen, with the figures and the rule that was passed. */
+  /** The observed values and the rule that they triggered. */
   readonly reason: string;
   readonly regions: readonly string[];
   readonly runbook: string | null;
   readonly links: {
     readonly baseline: string;
-    /** Of the system, for a monitor that has none of its own. */
+    /** The built-in runbook, for monitors without one. */
     readonly runbook: string;
   };
 }
@@ -46,13 +46,13 @@ export function endReason(kind: AnomalyKind, end: AnomalyEnd): string {
 }
 
 export interface AnomalyNews {
-  /** Null for one that began. */
+  /** Null when the anomaly starts. */
   readonly end: AnomalyEnd | null;
   readonly kind: AnomalyKind;
   readonly definition: Monitor;
   readonly atMs: number;
   readonly sinceMs: number;
-  /** Of what is over: why. */
+  /** For an ended anomaly, why it ended. */
   readonly reason: string;
   readonly regions: readonly string[];
 }

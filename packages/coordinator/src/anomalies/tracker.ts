@@ -1,18 +1,17 @@
 /**
- * What is usual for each watched monitor (its latency, the form of its answers), in memory, and what is
- * not. Of one monitor:
+ * Tracks each monitor's baselines (latency and response shape) and anomalies in memory. States of a
+ * monitor:
  *
- *     unknown  -- a vote that it is up counted -------------------> unlearnt
- *     unlearnt -- its past was read (`keeper.ts`) ----------------> followed
- *     followed -- a round closed ---------------------------------> followed, perhaps with a change
- *     followed -- one kind of its anomalies is `off` -------------> followed for the other: of forms what
- *                                                  is usual stays known, and nothing goes on
- *     followed -- its latency is looked for again ----------------> unlearnt, but for its forms
- *     any      -- its check was changed --------------------------> unlearnt, and nothing goes on
- *     any      -- it is not watched, or its anomalies are `off` --> unknown   (what is stored of it
- *                                                  ends by that: `keeper.ts`)
+ *     unknown  -- an `up` vote is counted -----------> unlearnt
+ *     unlearnt -- history is loaded (`keeper.ts`) ---> followed
+ *     followed -- a round closes --------------------> followed; an anomaly may start or end
+ *     followed -- one anomaly kind is set to `off` --> followed for the other kind; the anomaly
+ *                                                      ends, and learnt shapes are kept
+ *     followed -- latency is enabled again ----------> unlearnt, keeping its shapes
+ *     any      -- the check changes -----------------> unlearnt; its anomalies end
+ *     any      -- unwatched, or all kinds `off` -----> unknown; `keeper.ts` ends stored anomalies
  *
- * Told of commits after they were made, and only of votes that counted: it decides nothing.
+ * The tracker sees only counted votes, after they are committed. It never affects a verdict.
  */
 import {
   formOf,
@@ -46,20 +45,20 @@ import type { Watched, WatchList } from '../loop/watch-list.ts';
 import { endReason, type AnomalyEnd } from './message.ts';
 import { Packed, type Baselines } from './packed.ts';
 
-/** An anomaly that began or ended, to be written and told. */
+/** The start or end of an anomaly, waiting to be stored and published. */
 export interface AnomalyChange {
-  /** Why it is over; null for one that began. */
+  /** Why the anomaly ended; null when it starts. */
   readonly end: AnomalyEnd | null;
   readonly kind: AnomalyKind;
   readonly watched: Pick<Watched, 'definition' | 'checkDigest' | 'shard'>;
   readonly atMs: number;
   readonly reason: string;
   readonly z: number | null;
-  /** What was usual where it is seen. */
+  /** The baseline of each affected region. */
   readonly regions: Readonly<Record<string, Estimate | null>>;
 }
 
-/** What the past says of one monitor. */
+/** A monitor's baselines as restored from history. */
 export interface Learnt {
   readonly latency: LatencyState;
   readonly shape: ShapeState;
@@ -67,15 +66,15 @@ export interface Learnt {
 
 interface Followed {
   readonly checkDigest: string;
-  /** By which it is judged; another one since is noticed by `sweep`. */
+  /** The definition in use. `sweep` picks up changes. */
   definition: Monitor;
-  /** Null until its past was read. */
+  /** Null until the history is loaded. */
   baselines: Packed | null;
-  /** Votes of the round that is open, or was last. */
+  /** Votes of the open or most recent round. */
   round: OpenRound | null;
-  /** The last hour that is known of; whole hours since 1970. */
+  /** The last hour with a loaded baseline, in hours since the epoch. */
   hour: number;
-  /** How often what is known of its forms has changed. */
+  /** How many times the learnt shapes have changed. */
   formChanges: number;
   formsStoredAtMs: number;
 }
@@ -86,7 +85,7 @@ interface OpenRound {
   readonly forms: FormSample[];
 }
 
-/** Forms that are not stored as they are known. */
+/** Shapes that have changed since they were last saved. */
 export interface UnsavedForms {
   readonly watched: Watched;
   readonly facets: Facets;
@@ -96,13 +95,13 @@ export interface UnsavedForms {
 export class AnomalyTracker {
   readonly #watchList: Pick<WatchList, 'get'>;
   readonly #followed = new Map<string, Followed>();
-  // Kept beside it, as looking through fifty thousand each second would take a tenth of it.
-  /** Whose past is to be read: at first, and of its latency when that is looked for again. */
+  // The sets below index `#followed`: scanning 50,000 monitors would take 0.1 s every second.
+  /** Monitors whose history must be loaded: new ones, and those with latency re-enabled. */
   readonly #unlearnt = new Set<string>();
-  /** Who may not know of the hour that was asked for last. */
+  /** Monitors that may lack a baseline for the most recently requested hour. */
   readonly #behind = new Set<string>();
   #hour = -Infinity;
-  /** Whose forms may not be stored as they are known. */
+  /** Monitors whose shapes may have unsaved changes. */
   readonly #unsaved = new Set<string>();
   readonly #changes = new Map<string, AnomalyChange>();
 
@@ -110,7 +109,7 @@ export class AnomalyTracker {
     this.#watchList = watchList;
   }
 
-  /** Called by the loop for what is committed. */
+  /** Called by the loop after each commit. */
   observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
     for (const { result, counted } of results) {
       if (!counted || result.outcome !== 'up' || result.phases.totalUs <= 0) continue;
@@ -125,23 +124,23 @@ export class AnomalyTracker {
     for (const { watched, effect } of rounds) this.#close(watched, effect.round.id);
   }
 
-  /** Null while its past is not read, and where it is not looked for. */
+  /** Null until the history is loaded, or if detection is off. */
   latencyOf(id: string): LatencyState | null {
     return this.#followed.get(id)?.baselines?.read().latency ?? null;
   }
 
-  /** Null in the same cases, and of what has no form. */
+  /** Null in the same cases, and if the responses have no shape. */
   shapeOf(id: string): ShapeState | null {
     const shape = this.#followed.get(id)?.baselines?.read().shape ?? null;
     return shape === null || shape.regions.size === 0 ? null : shape;
   }
 
-  /** Of those that are followed, whose past was not read. */
+  /** Tracked monitors whose history is not loaded yet. */
   unlearnt(limit: number): Watched[] {
     return this.#some(this.#unlearnt, limit);
   }
 
-  /** Of those that are followed, who do not know of this hour. */
+  /** Tracked monitors that lack a baseline for this hour. */
   without(hour: number, limit: number): Watched[] {
     if (hour > this.#hour) for (const id of this.#followed.keys()) this.#behind.add(id);
     this.#hour = Math.max(hour, this.#hour);
@@ -150,7 +149,7 @@ export class AnomalyTracker {
     return this.#some(this.#behind, limit, isBehind);
   }
 
-  /** Takes up what the past says of what is not known, unless the check was changed meanwhile. */
+  /** Fills in missing baselines from history, unless the check changed while it was loading. */
   learn({ definition, checkDigest }: Watched, { latency, shape }: Learnt, atMs: number): void {
     const followed = this.#followed.get(definition.id);
     if (followed?.checkDigest !== checkDigest) return;
@@ -164,7 +163,7 @@ export class AnomalyTracker {
     });
   }
 
-  /** Those that have learnt something of forms since they were stored, at this time or before. */
+  /** Changed shapes that were last saved at or before `storedByMs`. */
   unsaved(storedByMs: number, limit: number): UnsavedForms[] {
     const isOldEnough = (followed: Followed): boolean => followed.formsStoredAtMs <= storedByMs;
     return this.#some(this.#unsaved, limit, isOldEnough).map((watched) => {
@@ -173,7 +172,7 @@ export class AnomalyTracker {
     });
   }
 
-  /** What is known of forms; null of another check. */
+  /** The learnt shapes; null if they belong to a different check. */
   formsOf({ definition, checkDigest }: Pick<Watched, 'definition' | 'checkDigest'>): Facets | null {
     const followed = this.#followed.get(definition.id);
     return followed?.checkDigest === checkDigest
@@ -181,7 +180,7 @@ export class AnomalyTracker {
       : null;
   }
 
-  /** They are stored like this. */
+  /** Marks these shapes as saved. */
   saved(forms: readonly UnsavedForms[], atMs: number): void {
     for (const { watched, formChanges } of forms) {
       const followed = this.#followed.get(watched.definition.id);
@@ -191,7 +190,7 @@ export class AnomalyTracker {
     }
   }
 
-  /** `hour`: the last that `estimates`, by region, know of. */
+  /** `estimates` is keyed by region; `hour` is the last hour it covers. */
   learnHours(id: string, hour: number, estimates: ReadonlyMap<string, HourlyEstimate[]>): void {
     const followed = this.#followed.get(id);
     if (followed === undefined) return;
@@ -202,7 +201,7 @@ export class AnomalyTracker {
     this.#behind.delete(id);
   }
 
-  /** Forgets what is not watched any more, or was given to another coordinator, or is not looked for. */
+  /** Drops monitors that are no longer watched by this coordinator or have detection off. */
   sweep(): void {
     for (const [id, followed] of this.#followed) {
       const definition = this.#watchList.get(id)?.definition;
@@ -217,14 +216,14 @@ export class AnomalyTracker {
     this.#note({ end, kind, watched, atMs, reason, z: null, regions: {} });
   }
 
-  /** What is to be written; the newest of each monitor and kind. */
+  /** Removes and returns the pending changes: the latest per monitor and kind. */
   takeChanges(): AnomalyChange[] {
     const changes = [...this.#changes.values()];
     this.#changes.clear();
     return changes;
   }
 
-  /** What could not be written, unless something newer is known. */
+  /** Requeues changes after a failed write, unless newer ones have replaced them. */
   giveBack(changes: readonly AnomalyChange[]): void {
     for (const change of changes) {
       if (!this.#changes.has(keyOf(change))) this.#note(change);
@@ -273,7 +272,7 @@ export class AnomalyTracker {
     }
   }
 
-  /** To the kinds that are looked for now: of another nothing goes on, and its row ends as well (`keeper.ts`). */
+  /** Clears the anomaly state of disabled kinds. `keeper.ts` ends their stored rows. */
   #adapt(followed: Followed, definition: Monitor): void {
     followed.definition = definition;
     update(followed, (known) => {
@@ -336,7 +335,7 @@ export class AnomalyTracker {
   }
 }
 
-/** Does nothing until the monitor's past was read. */
+/** Does nothing until the monitor's history is loaded. */
 function update({ baselines }: Followed, change: (known: Baselines) => void): void {
   if (baselines === null) return;
   const known = baselines.read();
@@ -346,7 +345,7 @@ function update({ baselines }: Followed, change: (known: Baselines) => void): vo
 
 const keyOf = ({ kind, watched }: AnomalyChange): string => `${kind}/${watched.definition.id}`;
 
-/** Whether any anomaly of it is looked for. A job that reports in has no latency, and no form. */
+/** Whether any anomaly kind is enabled. Heartbeats have neither latency nor shape. */
 function isFollowed(definition: Monitor): boolean {
   return isLookedFor(definition, 'latency') || isLookedFor(definition, 'shape');
 }

@@ -1,4 +1,4 @@
-/** What began and ended: its row, what listeners hear, and an alert for whoever routes these. */
+/** Stores the start or end of an anomaly, with its live event and alert event. */
 import { anomalyModeOf, formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
 import { anomalyFacts, anomalyKey } from '../alerts/facts.ts';
 import type { LinkSettings } from '../alerts/links.ts';
@@ -27,7 +27,7 @@ export async function writeChanges(
   await insertEvents(tx, events);
 }
 
-/** Since when there is the anomaly; null where nothing changed by it. */
+/** Returns the anomaly's start time, or null if the write changed nothing. */
 async function writeChange(tx: Queryable, change: AnomalyChange): Promise<number | null> {
   const { kind, watched, atMs: beganAtMs, reason: summary, z, regions } = change;
   const { definition, checkDigest } = watched;
@@ -53,7 +53,7 @@ function eventOf(
   return { type, at, monitor: watched.definition.id, kind, summary: reason };
 }
 
-/** None where people do not hear of it: the end is for whoever heard of the beginning. */
+/** A start alerts only in `alert` mode, and an end only if its alert is open. */
 async function alertOf(
   tx: Queryable,
   { end, kind, watched: { definition } }: AnomalyChange,

@@ -1,5 +1,5 @@
-/** Batches that wait for the cycle: in order of arrival, bounded in number and in bytes. */
-/** What of a batch counts here; `message` is its bytes. */
+/** A FIFO queue of batches waiting for the cycle, bounded by count and bytes. */
+/** The fields of a batch that the queue needs; `message` is its raw bytes. */
 export interface Waiting {
   readonly agent: string;
   readonly message: { readonly length: number };
@@ -12,7 +12,7 @@ interface Bound {
 }
 
 const MOST: Bound = { batches: 2_000, bytes: 64 * 1024 * 1024 };
-/** Eight in progress in each of 16 shards are an agent's most: one that floods leaves the others their room. */
+/** An agent has at most 8 batches in flight in each of 16 shards. A flood cannot starve others. */
 const MOST_OF_AGENT: Bound = { batches: 256, bytes: 16 * 1024 * 1024 };
 const NOTHING: Bound = { batches: 0, bytes: 0 };
 
@@ -25,12 +25,12 @@ export class Backlog<Batch extends Waiting> {
     return this.#batches.length;
   }
 
-  /** When the batch arrived that has waited longest; null when none waits. */
+  /** Arrival time of the oldest batch; null if the queue is empty. */
   get oldestAtMs(): number | null {
     return this.#batches[0]?.arrivedAtMs ?? null;
   }
 
-  /** False when too much waits already: the batch stays in its agent's spool, and comes again. */
+  /** False if the queue is full. The batch stays in its agent's spool and is resent. */
   add(batch: Batch): boolean {
     const ofAgent = this.#ofAgents.get(batch.agent) ?? NOTHING;
     if (!hasRoom({ batches: this.size, bytes: this.#bytes }, MOST)) return false;
@@ -40,7 +40,7 @@ export class Backlog<Batch extends Waiting> {
     return true;
   }
 
-  /** The oldest, as many as there may be and as fit; at least one. */
+  /** Removes the oldest batches within both limits. The first may exceed `maxBytes`. */
   take(limit: number, maxBytes: number): Batch[] {
     let count = 0;
     let bytes = 0;

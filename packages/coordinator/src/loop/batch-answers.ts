@@ -1,4 +1,4 @@
-/** What agents are told of the batches of a turn, and how it gets to them. */
+/** Sends receipts to agents for the batches of a turn. */
 import { sendReceipt, type Bus } from '@trustmonitor/bus';
 import type { OpenedBatch } from '@trustmonitor/evidence';
 import { PUSH, type Receipt } from '@trustmonitor/protocol';
@@ -11,10 +11,10 @@ import { refusalOf, type Observation } from '../fleet/trust/judge.ts';
 
 export interface BatchAnswersParts {
   readonly bus: Bus;
-  /** Sends batches of its own; null where there can be none. */
+  /** The heartbeat voter, which also sends batches; null if unavailable. */
   readonly push: Pick<PushVoter, 'receive'> | null;
   readonly stats: Pick<CycleStats, 'refusedBatches'>;
-  /** Receives what was turned away. */
+  /** Called with observations of rejected batches. */
   readonly onSeen: (seen: readonly Observation[]) => void;
   readonly log: Logger;
 }
@@ -26,17 +26,17 @@ export class BatchAnswers {
     this.#parts = parts;
   }
 
-  /** To be called once what was accepted of them is committed. */
+  /** Call after the accepted batches are committed. */
   answer(intakes: readonly Intake[]): void {
     for (const receipt of intakes.flatMap((intake) => this.#receiptOf(intake))) this.#send(receipt);
   }
 
-  /** For a batch that was stored in parts. `isStored`: all of them. */
+  /** For a batch that was stored in parts. `isStored` means that every part was stored. */
   answerParts(opened: OpenedBatch, isStored: boolean): void {
     this.#send(isStored ? committed(opened) : refused(opened, 'internal: cannot be stored'));
   }
 
-  /** None where the agent is to send it again. */
+  /** Returns no receipt if the agent should resend the batch. */
   #receiptOf(intake: Intake): Receipt | [] {
     if (intake.accepted) return committed(intake.opened);
     const { stats, log, onSeen } = this.#parts;
@@ -48,7 +48,7 @@ export class BatchAnswers {
     return refusedUnopened(received.agent, received.message, error) ?? [];
   }
 
-  /** A receipt that is lost is no harm: the agent sends the batch again. */
+  /** A lost receipt is harmless: the agent resends the batch. */
   #send(receipt: Receipt): void {
     const { push, bus, log } = this.#parts;
     try {

@@ -1,7 +1,6 @@
 /**
- * One cycle's decisions -> one transaction: results, batches, rounds, states, incidents with
- * their signed records, and what alerts are to tell of them. Either all of it happened or none, and
- * only afterwards does anything leave this process.
+ * Writes one turn's decisions in a single transaction: results, batches, rounds, states, incidents
+ * with their signed records, and alert events. Nothing leaves this process before the commit.
  */
 import type { Signer } from '@trustmonitor/evidence';
 import { TrustMonitorError, isTrustMonitorError, type Result } from '@trustmonitor/protocol';
@@ -48,31 +47,31 @@ import { insertRounds } from '../store/rounds.ts';
 export interface CommitContext {
   readonly database: Database;
   readonly clock: Clock;
-  /** Null while no key is in force: people are notified all the same, and nothing is signed. */
+  /** Null while there is no valid key. Notifications are still sent, but nothing is signed. */
   readonly signer: Signer | null;
   readonly network: string;
   /** The ring that the cycle's votes were verified against. */
   readonly ring: RingReference;
   /** Id of this coordinator. */
   readonly owner: string;
-  /** Whether the key ring names a log; then what is signed is logged with what it is about. */
+  /** Whether the key ring names a log. If so, signed documents are logged in the same commit. */
   readonly isLogged: boolean;
   readonly links: LinkSettings;
 }
 
 /** What one commit writes. */
 export interface Writes {
-  /** Above that of every earlier commit of this process, and the same when it is tried again. */
+  /** Increases with each commit of this process, and stays the same on a retry. */
   readonly turn: number;
   readonly decisions: Decisions;
-  /** The shards that the decisions and their results are about, as they are held. */
+  /** Lease epochs of the shards that the decisions and results belong to. */
   readonly epochs: Epochs;
 }
 
 /**
- * Writes everything or nothing. Null when it is written; otherwise what another coordinator
- * decides about now, without which the turn is to be decided again. Throws `RingSuperseded` when
- * what was decided rests on a key ring that is not the newest.
+ * Writes atomically and returns null on success. Otherwise returns the shards or monitors that were
+ * lost; the turn must be decided again without them. Throws `RingSuperseded` if the decisions used
+ * an outdated key ring.
  */
 export async function commitWrites(writes: Writes, context: CommitContext): Promise<Lost | null> {
   const lost: { shards: number[]; monitors: string[] } = { shards: [], monitors: [] };
@@ -80,7 +79,7 @@ export async function commitWrites(writes: Writes, context: CommitContext): Prom
     await context.database.transaction(async (tx) => {
       lost.shards = await lostShards(tx, writes.epochs, context.owner);
       if (lost.shards.length > 0) throw leaseLost();
-      // Tried again because the answer to COMMIT was lost: it is all there.
+      // A retry after the response to COMMIT was lost: everything is already stored.
       if (!(await noteTurn(tx, context.owner, writes.turn))) return;
       lost.monitors = await closedMeanwhile(tx, writes.decisions);
       if (lost.monitors.length > 0) throw leaseLost();
@@ -105,7 +104,7 @@ async function lostShards(tx: Queryable, epochs: Epochs, owner: string): Promise
   return [...epochs.keys()].filter((shard) => !held.has(shard));
 }
 
-/** Returns the digests of the batches that were not there yet. */
+/** Returns the digests of the newly stored batches. */
 async function writeRounds(tx: Queryable, decisions: Decisions): Promise<ReadonlySet<string>> {
   const stored = await insertBatches(tx, decisions.batches);
   await insertResults(tx, decisions.results);
@@ -131,8 +130,8 @@ async function writeIncidents(
 }
 
 /**
- * Asked while the log is locked, as whoever logs a key ring locks it too: so no vote is logged
- * behind the version that revokes its key.
+ * Runs under the log's lock, which logging a key ring also takes. This ensures that no vote is
+ * logged after the version that revokes its key.
  */
 async function requireNewestRing(tx: Queryable, version: number): Promise<void> {
   if ((await selectNewestVersion(tx)) > version) throw new RingSuperseded();
@@ -152,7 +151,7 @@ function roundRows(decisions: Decisions): Parameters<typeof insertRounds>[1] {
   }));
 }
 
-/** A state changes permanently only when a round closes; an open round is not worth keeping. */
+/** State is persisted only when a round closes; an open round is not worth storing. */
 function stateRows(decisions: Decisions): Parameters<typeof upsertStates>[1] {
   const lastRound = new Map(
     decisions.rounds.map(({ watched, effect }) => [
@@ -166,7 +165,7 @@ function stateRows(decisions: Decisions): Parameters<typeof upsertStates>[1] {
   });
 }
 
-/** Monitors whose incident was closed without a round: what was decided rests on its being open. */
+/** Monitors whose incident was closed outside the loop while the decisions assume it is open. */
 async function closedMeanwhile(tx: Queryable, { states, incidents }: Decisions): Promise<string[]> {
   const standing = [...states.values()].flatMap(({ state }) => state.incident?.id ?? []);
   const ended = incidents.map(({ effect }) => effect.incident.id);
@@ -174,8 +173,8 @@ async function closedMeanwhile(tx: Queryable, { states, incidents }: Decisions):
 }
 
 /**
- * Monitors that were paused or deleted meanwhile, or became another kind and so another coordinator's:
- * nothing opens of them. The others stay as they are until the transaction ends.
+ * Monitors that were concurrently paused, deleted, or moved to another shard by a type change. No
+ * incident may open for them. The others stay locked until the transaction ends.
  */
 async function unwatchedMeanwhile(
   tx: Queryable,
@@ -188,7 +187,7 @@ async function unwatchedMeanwhile(
   );
 }
 
-/** The record of each; null where it could not be signed. */
+/** Returns each step's record, or null if it could not be signed. */
 async function commitIncidents(
   tx: Queryable,
   incidents: Decisions['incidents'],
@@ -211,7 +210,7 @@ function loggable({ digest, envelope }: StoredRecord, { signer }: CommitContext)
   return [{ kind: 'record', digest, envelope, publicKeys: [signer.publicKey] }];
 }
 
-/** Of an incident that opens: what was seen before, and what else goes on. */
+/** Context for a new incident: the last good results and concurrent events. */
 interface Known {
   readonly good: readonly Result[];
   readonly around: Around | null;
@@ -249,7 +248,7 @@ async function commitIncident(
   return record;
 }
 
-/** With what may explain it, where the incident opens. */
+/** Includes the likely cause when the incident opens. */
 async function summaryOf(
   tx: Queryable,
   step: About<IncidentEffect>,
@@ -265,7 +264,7 @@ async function summaryOf(
   return { ...summary, explanation: await explain(tx, opened, around) };
 }
 
-/** Null while there is no key to sign with, and for what follows a step that could not be signed. */
+/** Null if there is no signing key, or if the incident's opening could not be signed. */
 async function recordOf(
   tx: Queryable,
   decided: Pick<RecordInput, 'step' | 'results' | 'batches'>,
@@ -280,14 +279,14 @@ async function recordOf(
 
 const ALERT_STEPS = { open: 'opened', update: 'updated', resolve: 'resolved' } as const;
 
-/** What it was like when it was up is looked for when an incident opens, and then only. */
+/** The last good results are needed only when an incident opens. */
 function beforeOpening({ watched, effect }: About<IncidentEffect>): Before[] {
   const [first] = effect.rounds;
   if (effect.step !== 'open' || first === undefined) return [];
   return [{ monitor: watched.definition.id, round: first.id }];
 }
 
-/** Never before what is recorded, even when a clock was set back between two processes. */
+/** Never earlier than the recorded event, even if the clock was set back between processes. */
 function recordingTime(
   { effect }: About<IncidentEffect>,
   previous: { readonly recordedAtMs: number } | null,

@@ -1,12 +1,12 @@
-/** What the loop has counted since it started. */
+/** The loop's counters since startup. */
 import type { Verdict, Vote } from '@trustmonitor/protocol';
 import type { Decisions } from './decide.ts';
 import { Lateness } from './lateness.ts';
 
 export interface CycleStats {
-  /** How much later than their ticks rounds were opened. */
+  /** Delay between each tick and the opening of its round. */
   readonly lateness: Lateness;
-  /** Closed rounds by what they decided, and counted votes by what they say. */
+  /** Closed rounds by verdict, and counted votes by outcome. */
   readonly rounds: Record<Verdict, number>;
   readonly votes: Record<Vote, number>;
   turns: number;
@@ -22,7 +22,7 @@ export interface CycleStats {
   skippedRounds: number;
   commitRetries: number;
   setAside: number;
-  /** Now: monitors that could not be judged and whose next round waits, see `unknown-limit.ts`. */
+  /** Gauge of undecided monitors whose next round is throttled: see `unknown-limit.ts`. */
   waitingUnknown: number;
 }
 

@@ -1,15 +1,15 @@
 /**
- * The coordinator's one loop. A turn takes what has arrived and what is due, decides, commits,
- * and only then lets anything out:
+ * The coordinator's main loop. Each turn takes the received batches and due monitors, decides,
+ * commits, and only then sends anything:
  *
  *     waiting -> taking in -> deciding -> committing -> carrying out -> waiting
  *                                             |  ^
- *                                             v  | (database away: the same decisions again)
+ *                                             v  | (database unavailable: same decisions)
  *                                           retrying
  *
- * Turns never overlap, so a burst is committed as a group and the database sets the pace.
- * While it is away nothing is opened, closed or receipted: what arrives waits here up to a
- * bound, and beyond that in the agents' spools.
+ * Turns never overlap, so a burst is committed as a group and the database sets the pace. While it
+ * is unavailable, no round opens or closes and no receipt is sent. Batches queue here up to a
+ * limit, and beyond that in the agents' spools.
  */
 import type { Bus } from '@trustmonitor/bus';
 import { isTrustMonitorError } from '@trustmonitor/protocol';
@@ -38,11 +38,11 @@ import { Wakeup } from '../runtime/wakeup.ts';
 const MAX_BATCHES_PER_TURN = 400;
 const MAX_BYTES_PER_TURN = 4 * 1024 * 1024;
 /**
- * No more than a turn can take in of what comes back, also where every region answers. So when turns become
- * slow, rounds open late and are asked in time, instead of ending in silence and asking everybody.
+ * Open no more rounds than one turn can take the results of, even if every region responds. When
+ * turns slow down, rounds then open late instead of timing out and escalating to all regions.
  */
 const MAX_DUE_PER_TURN = 500;
-/** What is due waits a millisecond for each thousand monitors, so that many share a turn and a message. */
+/** Due rounds wait 1 ms per 1,000 monitors, so that many share a turn and a message. */
 const LONGEST_GRACE_MS = 50;
 const RETRY_MS = 500;
 /** The timer is never set for longer, so that a missed wake-up costs a second at most. */
@@ -50,33 +50,33 @@ const LONGEST_WAIT_MS = 1_000;
 
 export interface CycleParts {
   readonly watchList: WatchList;
-  /** The shards that it decides about; what changes there is taken up between turns. */
+  /** The held shards. Changes are applied between turns. */
   readonly tenancy: Tenancy;
-  /** Whether the leases of these shards are known to hold; while they are not, nothing is done. */
+  /** Whether the leases are known to be valid. The loop pauses while they are not. */
   readonly isFresh: () => boolean;
   readonly stats: CycleStats;
   /** Which keys may vote, and where their regions are. */
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
   readonly bus: Bus;
   readonly jobs: Pick<JobSender, 'send'>;
-  /** Which regions are not asked; told of every result that is stored. */
+  /** Regions to exclude. Observes every stored result. */
   readonly quarantine: Guard & { observe(results: Decisions['results']): void };
-  /** Holds incidents back while the fleet changes as a whole; told of every round that closed. */
+  /** Delays incidents during a fleet-wide change. Observes every closed round. */
   readonly brake: Pick<FleetBrake, 'sinceMs' | 'observe'>;
-  /** Votes on heartbeat monitors; null where there can be none. */
+  /** Votes on heartbeat monitors; null if unavailable. */
   readonly push: Pick<PushVoter, 'ask' | 'receive'> | null;
   readonly clock: Clock;
   readonly commit: Omit<CommitContext, 'ring' | 'signer'> & {
     readonly reportKey: Pick<ReportKey, 'current'>;
   };
   readonly log: Logger;
-  /** Receives what each commit shows of the agents, and what was turned away. */
+  /** Called with observations of agents from each commit and each rejected batch. */
   readonly onSeen: (seen: readonly Observation[]) => void;
-  /** Receives what is carried out, whether or not anything had to be written for it. */
+  /** Called with all applied decisions, whether or not they needed a write. */
   readonly onDecided: (decisions: Decisions) => void;
-  /** Called after each commit that wrote messages or changed what is seen. */
+  /** Called after each commit. */
   readonly onCommitted: (written: Decisions) => void;
-  /** Called for a monitor that should be asked soon and is watched elsewhere, or nowhere. */
+  /** Called when an early round is requested for a monitor that is not watched here. */
   readonly onForeign: (monitor: string) => void;
 }
 
@@ -117,7 +117,7 @@ export class Cycle {
     return this.#writer.isAway;
   }
 
-  /** For how long the turn in progress, or the monitor that is first due, has been waited for. */
+  /** Age of the current turn or delay of the most overdue monitor, whichever is greater. */
   get lagMs(): number {
     const { clock, watchList } = this.#parts;
     const now = clock();
@@ -128,7 +128,7 @@ export class Cycle {
     this.#running = this.#run();
   }
 
-  /** Ends after the turn in progress. Rounds that are open decide nothing. */
+  /** Stops after the current turn. Open rounds are abandoned. */
   async stop(): Promise<void> {
     this.#stopping = true;
     this.#writer.stop();
@@ -136,14 +136,13 @@ export class Cycle {
     await this.#running;
   }
 
-  /** There may be something to do. */
   wake(): void {
     this.#wakeup.wake();
   }
 
   /**
-   * Takes a batch message, or turns it away when too many wait or its shard is not held; there is
-   * no receipt then, and the agent sends it again.
+   * Queues a batch, or drops it if the backlog is full or its shard is not held. A dropped batch
+   * gets no receipt, so the agent resends it.
    */
   offer(batch: ReceivedBatch): boolean {
     if (this.#stopping || !this.#isHeld(batch) || !this.#backlog.add(batch)) {
@@ -154,13 +153,13 @@ export class Cycle {
     return true;
   }
 
-  /** Something is known of a monitor that its next round should not wait for. */
+  /** Requests the monitor's next round immediately. */
   hasten(id: string): void {
     if (this.#parts.watchList.get(id) === undefined) this.#parts.onForeign(id);
     else this.#parts.tenancy.hasten(id);
   }
 
-  /** Monitors were written, changed or deleted. The coordinators that have them hear of it too. */
+  /** Reports created, changed or deleted monitors. Their coordinators are notified too. */
   monitorsChanged(ids: Iterable<string>): void {
     this.#parts.tenancy.monitorsChanged(ids);
   }
@@ -188,8 +187,8 @@ export class Cycle {
   }
 
   /**
-   * What the next turn is about. While batches are left for a later turn, this one takes place
-   * when the first of them arrived: a vote that came in time is never overtaken by its deadline.
+   * Collects the next turn's input. If batches remain queued, the turn's time is the arrival of the
+   * oldest of them, so a vote that arrived in time is never overtaken by its deadline.
    */
   #gather(): Turn {
     const { clock, watchList, keyRings } = this.#parts;
@@ -220,7 +219,7 @@ export class Cycle {
     this.#answers.answer(turn.intakes.filter((intake) => this.#isHeld(intake)));
   }
 
-  /** The same input, judged by the key ring that has come into force meanwhile. */
+  /** Verifies the same input against the new key ring. */
   async #takeInAnew(turn: Turn): Promise<Turn> {
     const keys = await this.#refreshedKeys();
     return {
@@ -243,7 +242,7 @@ export class Cycle {
     }
   }
 
-  /** Votes first: what arrived before a deadline counts although the turn comes after it. */
+  /** Votes go first: one that arrived before its deadline counts even if the turn runs later. */
   #write(turn: Turn): Promise<Decisions> {
     return this.#decide(turn, (decisions) => {
       const intakes = turn.intakes.filter((intake) => this.#isHeld(intake));
@@ -255,7 +254,7 @@ export class Cycle {
     });
   }
 
-  /** Decides and writes; again with less where shards are found lost. `fill` returns shards of batches. */
+  /** Decides and writes, retrying without any lost shards. `fill` returns the batches' shards. */
   #decide(
     { keys }: Pick<Turn, 'keys'>,
     fill: (decisions: Decisions) => number[],
@@ -281,7 +280,7 @@ export class Cycle {
     return this.#parts.tenancy.held.has(shard);
   }
 
-  /** Makes what was committed so: in memory first, then on the bus. */
+  /** Applies committed decisions: first in memory, then on the bus. */
   #carryOut(decisions: Decisions, due: readonly string[]): void {
     const { watchList, push, clock, onCommitted } = this.#parts;
     for (const [id, decided] of decisions.states) watchList.adopt(id, decided);

@@ -1,7 +1,7 @@
 /**
- * One cycle's decisions, worked out and not yet carried out: events go through the engine, and
- * everything it says is collected here. Nothing outside changes until `commit.ts` has written
- * it all in one transaction; if that fails the same decisions are written again.
+ * Runs one turn's events through the engine and collects the effects. Nothing changes externally
+ * until `commit.ts` has written them in one transaction. A failed write is retried with the same
+ * decisions.
  */
 import {
   isCutShort,
@@ -38,7 +38,7 @@ export type MonitoringEffect = Extract<
   { type: 'monitoring.unknown' } | { type: 'monitoring.restored' }
 >;
 
-/** An effect together with the monitor that it is about, as it was when it was decided. */
+/** An effect with a snapshot of its monitor at decision time. */
 export interface About<E> {
   readonly watched: Watched;
   readonly effect: E;
@@ -48,36 +48,36 @@ export interface DecisionCounts {
   late: number;
   duplicate: number;
   foreign: number;
-  /** By an agent whose clock is too far off: a verifier would not count it either. */
+  /** Votes from agents with too much clock skew, which a verifier would also reject. */
   skewed: number;
   missedRounds: number;
   skippedRounds: number;
 }
 
-/** What a cycle decided of one monitor: adopted when it is committed. */
+/** A monitor's new state, adopted after the commit. */
 export interface Decided {
   readonly state: MonitorState;
   readonly nextTickAt: number;
   readonly heard: ReadonlySet<string>;
 }
 
-/** Which results of a batch are meant: all, or those of one monitor; as votes or only to be kept. */
+/** Selects all of a batch's results or one monitor's, and whether they may vote. */
 export interface BatchPart {
   readonly monitor: string | null;
   readonly counts: boolean;
 }
 
-/** What keeps votes from being asked for, or from being counted. */
+/** Excludes regions from rounds and votes from counting. */
 export interface Guard {
-  /** Regions in quarantine: no round asks them that can do without. */
+  /** Quarantined regions, used only if a round cannot do without them. */
   readonly regions: ReadonlySet<string>;
-  /** Regions that no round asks, whoever is left. */
+  /** Drained regions, never used however few others remain. */
   readonly drained: ReadonlySet<string>;
-  /** Regions whose agents say that they cannot run such a check: they are no members. */
+  /** Regions whose agents report that they cannot run this check. They are not members. */
   unable?(check: CheckDefinition): ReadonlySet<string>;
-  /** Regions whose agents are too old to know this kind: they are no members, and never asked. */
+  /** Regions whose agents are too old for this check type. They are not members and get no jobs. */
   unaware?(kind: CheckType): ReadonlySet<string>;
-  /** Whether a round is one that nothing is decided in. */
+  /** Whether this is a probation round, which decides nothing. */
   isProbation(round: Uuid7): boolean;
 }
 
@@ -91,11 +91,11 @@ export class Decisions {
   readonly incidents: About<IncidentEffect>[] = [];
   readonly monitoring: About<MonitoringEffect>[] = [];
   readonly asks: About<Ask>[] = [];
-  /** Ticks for which a round was opened: when each should have been. */
+  /** Scheduled times of the ticks that opened a round. */
   readonly ticks: number[] = [];
   readonly results: ResultRow[] = [];
   readonly batches: BatchRow[] = [];
-  /** The same batches, as the log takes them. */
+  /** The same batches, as log entries. */
   readonly batchHeads: Loggable[] = [];
   /** Votes that an agent sent again, or that belong to no open round of their monitor. */
   readonly repeats: { readonly agent: string; readonly atMs: number }[] = [];
@@ -111,7 +111,7 @@ export class Decisions {
   readonly #enrolled: readonly Member[];
   readonly #newRoundId: (atMs: number) => Uuid7;
   readonly #guard: Guard;
-  /** Since when incidents wait for one more round (see `brake/`); null while they do not. */
+  /** Since when incidents have needed an extra round (see `brake/`); null if they do not. */
   readonly heldSinceMs: number | null;
 
   constructor(
@@ -133,7 +133,7 @@ export class Decisions {
     return this.results.length + this.batches.length + this.rounds.length > 0;
   }
 
-  /** Shards of the monitors that were decided about. */
+  /** Shards of the monitors with a new state. */
   shards(): Set<number> {
     const shards = new Set<number>();
     for (const id of this.states.keys()) {
@@ -143,7 +143,7 @@ export class Decisions {
     return shards;
   }
 
-  /** A verified batch: each result is kept, and those that are votes in an open round count. */
+  /** Stores every result of a verified batch, and counts the votes for open rounds. */
   takeBatch(opened: OpenedBatch, arrivedAtMs: number, part = WHOLE_BATCH): void {
     this.batches.push({
       digest: opened.digest,
@@ -152,7 +152,7 @@ export class Decisions {
       envelope: JSON.stringify(opened.envelope),
       leafHashes: opened.leaves.map((leaf) => leaf.hash),
     });
-    // A batch that was sent again may be in one turn twice, and the log refuses a second leaf.
+    // A resent batch can appear twice in one turn, and the log rejects duplicate leaves.
     if (!this.batchHeads.some(({ digest }) => digest === opened.digest)) {
       this.batchHeads.push({
         kind: 'batch',
@@ -173,7 +173,7 @@ export class Decisions {
     }
   }
 
-  /** A monitor whose time has come: a deadline first, then, if no round is open, a new round. */
+  /** Handles a due monitor: deadlines first, then a new round if none is open. */
   takeDue(id: string, nowMs: number): void {
     const watched = this.#watchList.get(id);
     if (watched === undefined) return;
@@ -188,7 +188,7 @@ export class Decisions {
 
   #openRound(watched: Watched, nowMs: number): void {
     const members = this.#ableMembers(watched);
-    // The engine's time may be ahead of a clock that was set back; the id must tell the same.
+    // The engine's time may be ahead of a clock that was set back; the id must match it.
     const at = Math.max(nowMs, this.#current(watched).state.clock);
     const unaware = this.#guard.unaware?.(watched.definition.check.type) ?? [];
     const out = {
@@ -199,7 +199,7 @@ export class Decisions {
     this.#apply(watched, { type: 'round.due', at, round, members, ...out });
   }
 
-  /** Where no region is able, all are asked, and say so. */
+  /** If no region can run the check, all are asked so that they report why. */
   #ableMembers({ definition }: Watched): Member[] {
     const members = membersOf(definition, this.#enrolled);
     const { check } = definition;
@@ -226,7 +226,7 @@ export class Decisions {
     arrivedAtMs: number,
     { counts }: BatchPart,
   ): boolean {
-    // Nobody decides by what was asked for once.
+    // One-off checks and probation rounds never affect a verdict.
     if (isOneOff(result) || this.#guard.isProbation(result.round)) return false;
     const watched = this.#watchList.get(result.monitor);
     // Every attempt of an open round is noted, whether it votes or not.
@@ -268,9 +268,9 @@ export class Decisions {
   }
 
   /**
-   * Notes an attempt of the open round. False for one that was heard before: the store keeps the
-   * first, and a second with other contents (an agent that contradicts itself) must not decide
-   * what no stored result bears out.
+   * Records an attempt of the open round, and returns false for a duplicate. The store keeps only
+   * the first, so a conflicting second one must not produce a verdict that no stored result
+   * supports.
    */
   #hear(watched: Watched, { round, agent, attempt }: Result): boolean {
     const current = this.#current(watched);
@@ -288,7 +288,7 @@ export class Decisions {
 
   #apply(watched: Watched, event: EngineEvent): readonly Effect[] {
     const { state: before, nextTickAt, heard } = this.#current(watched);
-    // Canaries of agents say nothing of jobs that report in.
+    // Agents' canaries are irrelevant to heartbeat monitors.
     const heldSince = watched.definition.check.type === 'heartbeat' ? null : this.heldSinceMs;
     const { state, effects } = step(before, event, heldSince);
     const isSameRound = state.round?.id === before.round?.id;

@@ -1,4 +1,4 @@
-/** What decides, put together: the shards that are held, their schedule, and the loop over them. */
+/** Composes the decision loop: shard leases, the schedule and the cycle. */
 import { onBatch } from '@trustmonitor/bus';
 import { AnomalyKeeper } from '../anomalies/keeper.ts';
 import { FleetBrake } from '../fleet/brake/brake.ts';
@@ -24,9 +24,9 @@ export interface LoopParts extends Pick<
   CycleParts,
   'push' | 'log' | 'onDecided' | 'onCommitted' | 'onSeen'
 > {
-  /** The regions that operators have taken out. */
+  /** Regions drained by operators. */
   readonly drains: QuarantineParts['drains'];
-  /** What agents say that they cannot run. */
+  /** The agents' reported capabilities. */
   readonly roster: QuarantineParts['roster'] & JobSenderParts['roster'];
   /** Called when there is an alert to be routed. */
   readonly onAlert: () => void;
@@ -35,31 +35,29 @@ export interface LoopParts extends Pick<
   readonly databaseUrl: string;
   readonly network: string;
   readonly links: LinkSettings;
-  /** The network grows to so many. */
+  /** The shard count that the network grows to. */
   readonly shards: number;
   readonly leaseTimes: LeaseTimes | undefined;
 }
 
 export interface DecisionLoop {
-  /** What is usual for the monitors, and what is not. */
   readonly anomalies: AnomalyKeeper;
   readonly cycle: Cycle;
-  /** The regions that are not asked. */
   readonly quarantine: Pick<QuarantineKeeper, 'regions'>;
   /** Whether incidents are held back. */
   readonly brake: Pick<FleetBrake, 'sinceMs'>;
   /** The monitors of the shards that are held. */
   readonly monitors: Pick<WatchList, 'all'>;
-  /** Resolves when the first shards are watched, or there is none to be had. */
+  /** Resolves once the first shards are loaded, or none is available. */
   start(): Promise<void>;
-  /** Whether the leases are known to hold. */
+  /** Whether the leases are known to be valid. */
   readonly isFresh: boolean;
-  /** How many shards are decided about. */
+  /** Number of shards held. */
   readonly held: number;
   readonly shardCount: number;
 }
 
-/** Closing ends the loop first, and gives the shards back when nothing decides any more. */
+/** Closing stops the loop first, then releases the shards. */
 export function openDecisionLoop(
   foundations: Foundations,
   parts: LoopParts,
@@ -108,7 +106,7 @@ export function openDecisionLoop(
       closing.add(() => keeper.stop());
       closing.add(() => duties.stop());
       closing.add(() => tenancy.close());
-      // Before the first round is opened it is known whom not to ask.
+      // Load the excluded regions before the first round opens.
       await quarantine.start();
       closing.add(() => quarantine.stop());
       begin(new BrakeKeeper({ brake, database, clock, me, log }), closing);
@@ -141,14 +139,13 @@ function keeperFor(
   return new LeaseKeeper({ database, me, brokerLink, tenant, onFresh, log, times });
 }
 
-/** Asks whoever holds the monitor's shard for its next round at once. */
+/** Asks the coordinator that holds the monitor's shard for an immediate round. */
 function hastenElsewhere({ database }: Foundations, monitor: string, log: LoopParts['log']): void {
   notify(database, 'hasten', monitor).catch((error: unknown) =>
     log.debug({ err: error, monitor }, 'its next round comes at its time'),
   );
 }
 
-/** What was written and moved elsewhere, for the monitors that are held. */
 type NewsParts = ConstructorParameters<typeof News>[0];
 
 function newsFor(

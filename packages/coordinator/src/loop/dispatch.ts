@@ -1,4 +1,4 @@
-/** What the engine asks for -> one job per region on the bus. */
+/** Turns the engine's requests into one job per region on the bus. */
 import { sendJob, sendShortJobs, type Bus } from '@trustmonitor/bus';
 import {
   RESULT_FORMAT,
@@ -15,13 +15,13 @@ import type { About, Ask } from './decide.ts';
 import type { Watched } from './watch-list.ts';
 
 const LONGEST_HOLD_MS = 5_000;
-/** Monitors with a shorter interval are meant to be fresh, and wait a tenth of it. */
+/** Below this interval, freshness matters: results are held for at most a tenth of it. */
 const LONG_INTERVAL_MS = 30_000;
 
 /** On whose behalf jobs are sent. */
 export interface Sender {
   readonly network: string;
-  /** The coordinator's id: by its clock jobs expire. */
+  /** Id of the coordinator whose clock determines job expiry. */
   readonly coordinator: string;
 }
 
@@ -29,21 +29,21 @@ export interface DispatchContext extends Sender {
   readonly bus: Bus;
   readonly roster: Pick<AgentRoster, 'recipientOf'>;
   readonly log: Logger;
-  /** Whether agents are to ask their canaries again before they report a failure. */
+  /** Whether agents must recheck their canaries before reporting a failure. */
   readonly recheckCanaries?: boolean;
   /** Shards whose results reach the sender. */
   readonly held?: readonly number[];
-  /** Whether the region's agents should have the definition; absent where jobs cannot be asked for again. */
+  /** Whether the region's agents should have the definition. Absent if jobs cannot be resent. */
   readonly knowsCheck?: (region: string, watched: Watched) => boolean;
-  /** Results of this turn; absent for jobs whose failures are not looked into. */
+  /** This turn's results. Absent for jobs whose failures are not investigated. */
   readonly results?: readonly Pick<ResultRow, 'result'>[];
 }
 
 /**
- * Where what a job saw is to be sent. An agent makes one batch for each shard, and each batch is signed, logged
- * and kept. What nobody waits for comes together, in the lowest shard that is held: the one that is handed
- * over last. If it is, the round asks again. So do first rounds, of which an import makes thousands at once,
- * and those after an undecided one, of which an overload does.
+ * The shard that a job's result is sent to. An agent builds one batch per shard, and each batch is
+ * signed, logged and stored, so non-urgent results share the lowest held shard. That shard is
+ * handed over last; if it is, the round asks again. First rounds and rounds after an undecided one
+ * also share it, because imports and overloads produce thousands of them at once.
  */
 export function answerShard(
   { phase }: Pick<Ask, 'phase'>,
@@ -98,12 +98,12 @@ export function jobsOf(
   }));
 }
 
-/** No round has failed yet: the first that does is looked into, and no other. */
+/** True until a round fails. Only the first failing round is investigated. */
 function isWell({ standing, streak, incident }: About<Ask>['watched']['state']): boolean {
   return incident === null && streak === null && (standing ?? 'up') === 'up';
 }
 
-/** A region that got no connection in this round. */
+/** Whether the result is a failure to connect in this round. */
 function isUnreached({ result }: Pick<ResultRow, 'result'>, { round }: Ask): boolean {
   const failure = result.failure?.class;
   return (
@@ -111,7 +111,7 @@ function isUnreached({ result }: Pick<ResultRow, 'result'>, { round }: Ask): boo
   );
 }
 
-/** Sends the jobs, at most once. One that is lost is an abstention: the engine asks again. */
+/** Sends jobs at most once. A lost job is an abstention, and the engine asks again. */
 export function dispatch(asks: readonly About<Ask>[], context: DispatchContext): void {
   const { bus, roster, log, knowsCheck } = context;
   const short = new Map<string, ShortJob[]>();
@@ -134,12 +134,12 @@ export function dispatch(asks: readonly About<Ask>[], context: DispatchContext):
   }
 }
 
-/** The opening of a round of a monitor that is up. What confirms a failure never waits for a definition. */
+/** The first job of a healthy monitor's round. Confirmation never waits for a definition. */
 function isRoutine({ watched: { state } }: About<Ask>): boolean {
   return state.round === null && state.verdict === 'up' && isWell(state);
 }
 
-/** Sends the whole job to an agent that got a short one, if the open round waits for its region. */
+/** Sends the full job to an agent that got a short one, if the round still awaits its region. */
 export function dispatchAgain(
   watched: Watched,
   { agent, region }: { readonly agent: string; readonly region: string },
@@ -163,7 +163,7 @@ function sendWhole(job: Job, agent: string | null, { bus, log }: DispatchContext
   try {
     sendJob(bus, job, agent);
   } catch (error) {
-    // Larger than the broker's limit, for one: the monitor turns unknown, and no other does.
+    // For example, over the broker's size limit. Only this monitor becomes unknown.
     const { monitor, region, round } = job;
     const names = { monitor, region, round, traceId: traceIdOf(round) };
     log.error({ err: error, ...names }, 'a job cannot be sent');

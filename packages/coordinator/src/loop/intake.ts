@@ -1,4 +1,4 @@
-/** Bytes from an agent -> verified results, or a refusal that the agent is told of. */
+/** Turns an agent's message into verified results or a rejection. */
 import {
   openBatch,
   type KeySource,
@@ -8,11 +8,11 @@ import {
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
 
-/** A batch message as it came, with when it came by the coordinator's clock. */
+/** A raw batch message with its arrival time on the coordinator's clock. */
 export interface ReceivedBatch {
-  /** Who the broker let publish it, from the subject. */
+  /** The publisher that the broker authorised, taken from the subject. */
   readonly agent: string;
-  /** The shard that it was sent to, as its jobs said (`answerShard`). */
+  /** The shard it was sent to, as specified by its jobs (`answerShard`). */
   readonly shard: number;
   readonly message: Uint8Array;
   readonly arrivedAtMs: number;
@@ -36,11 +36,11 @@ export interface Rejected {
 export type Intake = Accepted | Rejected;
 
 /**
- * Opens one batch: signature, canonical bytes, tree head, and each result against the key that
- * signed. See `isFinal` for what becomes of a refused one.
+ * Verifies one batch: signature, canonical bytes, tree head, and each result against the signing
+ * key. See `isFinal` for how rejections are handled.
  *
- * What a result may then count for is decided later: freshness by the round that it is bound
- * to, repetition by the engine and by the table's key.
+ * Freshness is checked later against the result's round. Duplicates are caught by the engine and
+ * the table's primary key.
  */
 export function takeIn(
   received: ReceivedBatch,
@@ -60,7 +60,7 @@ export function takeIn(
   }
 }
 
-/** Nothing counts that such a key signs. */
+/** Rejects batches signed with a revoked key. */
 function requireStanding({ key }: OpenedBatch, keys: Pick<TrustedKeyRing, 'isStanding'>): void {
   if (keys.isStanding(key)) return;
   throw new TrustMonitorError('batch.invalid', `key ${key.kid} is revoked`);
@@ -77,9 +77,9 @@ function requireSender(opened: OpenedBatch, sender: string): void {
 }
 
 /**
- * Whether sending the same bytes again can never help. A key that is not known yet may be in
- * the next key ring, and what a newer agent says will be understood after the upgrade, so their
- * batches stay in the agent's spool.
+ * Whether resending the same bytes can never succeed. An unknown key may be in the next key ring,
+ * and a newer message version is readable after an upgrade, so those batches stay in the agent's
+ * spool.
  */
 export function isFinal(error: TrustMonitorError): boolean {
   return error.code !== 'key.unknown' && error.code !== 'message.version';

@@ -1,12 +1,11 @@
 /**
- * What becomes of a turn that can never be written, as against one that the database has no time
- * for: its inputs are tried one by one, so that the one that is at fault does not hold up the others
- * permanently.
+ * Handles a turn whose write fails permanently. Its inputs are retried one by one, so that a bad
+ * input cannot block the others.
  *
- *     a turn of several -- each by itself -----------------> written, or a turn of one
- *     a batch alone     -- monitor by monitor -------------> stored, its results voting
- *                       -- refused even so ----------------> stored, its results not voting
- *     a monitor alone   -----------------------------------> its round is given up
+ *     several inputs -- one at a time ------> written, or isolated further
+ *     one batch      -- monitor by monitor -> stored, and its results vote
+ *                    -- still rejected -----> stored, and its results do not vote
+ *     one monitor    -----------------------> its round is abandoned
  */
 import { isTrustMonitorError, traceIdOf } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -19,7 +18,7 @@ import { RingSuperseded, type KeyRingSnapshot } from '../fleet/keyrings.ts';
 import type { WatchList } from './watch-list.ts';
 
 export interface Turn {
-  /** The key rings that it decides by; a newer version counts from the next turn. */
+  /** The key rings for this turn. A newer version applies from the next turn. */
   readonly keys: KeyRingSnapshot;
   readonly intakes: readonly Intake[];
   readonly due: readonly string[];
@@ -33,9 +32,9 @@ export interface IsolationParts {
   readonly clock: Clock;
   readonly log: Logger;
   readonly isHeld: (batch: { readonly shard: number }) => boolean;
-  /** Takes a turn, which may come here again. */
+  /** Runs a turn, which may recurse into isolation. */
   readonly turn: (turn: Turn) => Promise<void>;
-  /** Decides and writes; `fill` returns shards of batches. */
+  /** Decides and writes; `fill` returns the batches' shards. */
   readonly decide: (
     turn: Pick<Turn, 'keys'>,
     fill: (decisions: Decisions) => number[],
@@ -77,8 +76,8 @@ export class Isolation {
   }
 
   /**
-   * Stores a batch monitor by monitor; where even that is refused, without letting its results
-   * vote. Evidence is refused only when the database takes it in no form.
+   * Stores a batch monitor by monitor, and if that fails, without counting its votes. Evidence is
+   * rejected only if the database accepts it in neither form.
    */
   async #storeApart(turn: Turn, intake: Accepted, error: unknown): Promise<void> {
     const { log, answers, isHeld } = this.#parts;
@@ -107,7 +106,7 @@ export class Isolation {
     } catch (error) {
       if (isPassing(error)) throw error;
       if (error instanceof RingSuperseded) {
-        // Verified by a ring that is not the newest: kept, and not counted.
+        // Verified against an outdated key ring: store it without counting it.
         const keys = await refreshedKeys();
         return this.#storePart({ ...turn, keys }, intake, { ...part, counts: false });
       }
@@ -118,7 +117,7 @@ export class Isolation {
   }
 }
 
-/** What ends the loop or is tried again, as against what can never be written. */
+/** Whether the error is transient, as opposed to data that can never be written. */
 export function isPassing(error: unknown): boolean {
   return isTrustMonitorError(error, 'postgres.unavailable');
 }

@@ -1,4 +1,4 @@
-/** The loop's jobs: short where the agents should have the definition, and whole when one says that it has not. */
+/** Sends short jobs to agents that should have the definition, and full jobs on request. */
 import type { AgentRoster } from '../fleet/agents.ts';
 import type { FleetBrake } from '../fleet/brake/brake.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
@@ -36,7 +36,7 @@ export class JobSender {
     dispatch(asks, {
       ...this.#context(heldSinceMs),
       results,
-      // An agent that has just started gets whole jobs until each region has had its turn.
+      // A newly started agent gets full jobs until each region has had its turn.
       knowsCheck: (region, { definition }) =>
         (keptMs.get(region) ?? 0) > definition.intervalMs * members.length,
     });
@@ -44,7 +44,7 @@ export class JobSender {
 
   #sendAgain(agent: string, monitors: readonly string[]): void {
     const { watchList, keyRings, brake } = this.#parts;
-    // Jobs carry secrets: the region is the key ring's, whatever the agent says.
+    // Jobs carry secrets, so take the region from the key ring and not from the agent.
     const voter = keyRings.ring.voters().find((one) => one.agent === agent);
     if (voter === undefined) return;
     const context = this.#context(brake.sinceMs);

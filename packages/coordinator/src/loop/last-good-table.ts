@@ -1,4 +1,4 @@
-/** What monitors were like when they were last up. */
+/** Finds each monitor's last good results. */
 import {
   resultParser,
   uuid7Time,
@@ -9,7 +9,7 @@ import {
 import { packedHours, selectPacked } from '../store/blocks/blocks-table.ts';
 import type { Queryable } from '../store/database.ts';
 
-/** Steady rounds ask one region each: as many as show every region of most monitors. */
+/** A steady round uses one region, so this many rounds cover all regions of most monitors. */
 const ROUNDS_BACK = 32;
 
 const GOOD = new Set<Verdict>(['up', 'degraded']);
@@ -21,10 +21,9 @@ export interface Before {
 }
 
 /**
- * For each of these monitors the newest counted result of each region that said up, of the last
- * rounds before `round` that did: by the index on a monitor's rounds, and the key of results. Of
- * nothing older than two days. One result a region is read, however many rounds are looked through:
- * in an outage of everything this is asked of every monitor at once.
+ * Each monitor's newest counted `up` result per region, from its last good rounds before `round`
+ * and at most two days old. Uses the monitor index on rounds and the primary key of results. Reads
+ * only one result per region, because a total outage runs this for every monitor at once.
  */
 export async function selectLastGood(
   db: Queryable,
@@ -60,7 +59,7 @@ export async function selectLastGood(
   return found;
 }
 
-/** Of one that was not well for so long that no good round of it is in rows. */
+/** Fallback for a monitor whose good rounds have all been packed. */
 async function lastGoodPacked(db: Queryable, { monitor, round }: Before): Promise<Result[]> {
   const range = { fromMs: uuid7Time(round) - TWO_DAYS_MS, beforeMs: uuid7Time(round) };
   for await (const { rounds } of packedHours(db, monitor, range)) {

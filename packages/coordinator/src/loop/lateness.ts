@@ -1,12 +1,12 @@
-/** A histogram of how late rounds open, in buckets that metrics can take over as they are. */
+/** A histogram of how late rounds open, with buckets that metrics can export directly. */
 
-/** Upper bounds in milliseconds, inclusive; what is above the last is in one more bucket. */
+/** Inclusive upper bounds in milliseconds. An extra bucket holds larger values. */
 export const LATENESS_BOUNDS_MS = [
   1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000,
 ] as const;
 
 export class Lateness {
-  /** Per bucket, not accumulated; one more than there are bounds. */
+  /** Non-cumulative counts: one per bound, plus the overflow bucket. */
   readonly counts: number[] = Array.from({ length: LATENESS_BOUNDS_MS.length + 1 }, () => 0);
   sumMs = 0;
   maxMs = 0;
@@ -26,8 +26,8 @@ export class Lateness {
   }
 
   /**
-   * The bound of the bucket that the quantile falls into, in milliseconds; the largest value seen
-   * where that is above all bounds, and 0 before the first.
+   * Upper bound of the quantile's bucket in milliseconds, capped at the largest value seen. Returns
+   * 0 if the histogram is empty.
    */
   quantile(q: number): number {
     const wanted = q * this.count;

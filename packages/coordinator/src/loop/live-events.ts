@@ -1,4 +1,4 @@
-/** A commit's decisions -> what listeners are told of them. */
+/** Turns a commit's decisions into live events. */
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
 import type { Decisions } from './decide.ts';
 
@@ -32,7 +32,7 @@ export function eventsOf(decisions: Decisions): LiveEvent[] {
   ];
 }
 
-/** Of the results that counted, by round and agent; 0 is that of an agent that did not probe. */
+/** Latencies of counted results by round and agent. Skips 0, which means no probe ran. */
 function latenciesOf({ results }: Decisions): Map<string, number> {
   return new Map(
     results.flatMap(({ result: { round, agent, phases }, counted }): [string, number][] =>

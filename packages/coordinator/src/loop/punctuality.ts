@@ -1,18 +1,18 @@
-/** Rounds as they were opened, against the ticks that they stand for: how late, and how many are missing. */
+/** Compares opened rounds with their scheduled ticks to find late and missed rounds. */
 import { nextTick } from './schedule.ts';
 
 export interface Punctuality {
   readonly rounds: number;
-  /** Ticks that no round stands for. */
+  /** Ticks without a round. */
   readonly missed: number;
-  /** Milliseconds between ticks and their rounds; null without any. */
+  /** Delay between ticks and their rounds; null if there are no rounds. */
   readonly lateness: { readonly medianMs: number; readonly maxMs: number } | null;
 }
 
-/** A monitor is overdue when its last round is longer ago than so many intervals, and this. */
+/** A monitor is overdue after this many intervals plus the grace period without a round. */
 export const OVERDUE = { intervals: 2, graceMs: 30_000 } as const;
 
-/** `quietSinceMs`: its last round, or when its definition was written after that. */
+/** `quietSinceMs` is the last round or the last edit, whichever is later. */
 export function isOverdue(
   { enabled, intervalMs }: { readonly enabled: boolean; readonly intervalMs: number },
   quietSinceMs: number,
@@ -22,9 +22,9 @@ export function isOverdue(
 }
 
 /**
- * `openedAt` (milliseconds, ascending) are all rounds that a monitor had between `fromMs` and
- * `toMs`. Of several between two ticks the first is the tick's; the engine asked for the others.
- * A tick whose own interval is not over at `toMs` is not missed yet.
+ * `openedAt` (milliseconds, ascending) lists all the monitor's rounds between `fromMs` and `toMs`.
+ * The first round after a tick belongs to it; the engine requested any others. A tick is not missed
+ * until its interval has ended.
  */
 export function punctualityOf(
   { id, intervalMs }: { readonly id: string; readonly intervalMs: number },

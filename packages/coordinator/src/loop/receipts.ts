@@ -1,4 +1,4 @@
-/** What agents are told about their batches. */
+/** Builds the receipts for agents' batches. */
 import { decodeBase64, decodeUtf8, digestOf, type OpenedBatch } from '@trustmonitor/evidence';
 import {
   Batch,
@@ -15,7 +15,7 @@ export function committed(opened: OpenedBatch): Receipt {
   return receipt(opened, 'committed', '');
 }
 
-/** Sending the batch again is no use: the agent sets it aside. */
+/** A permanent rejection: the agent sets the batch aside instead of resending it. */
 export function refused(opened: OpenedBatch, reason: string): Receipt {
   return receipt(opened, 'refused', reason.slice(0, MAX_REASON));
 }
@@ -24,9 +24,9 @@ const envelopes = parserOf(Envelope);
 const payloads = parserOf(Batch);
 
 /**
- * As `refused`, for a message that could not be opened: its own unproven words say which batch
- * it is, and the receipt goes to `agent`, whom the broker let publish it. Null when it does not
- * even say that.
+ * Like `refused`, for a message that failed verification. The batch is identified from its
+ * unverified header, and the receipt goes to the publisher, `agent`. Null if the header is
+ * unreadable.
  */
 export function refusedUnopened(
   agent: string,

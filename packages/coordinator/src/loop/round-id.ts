@@ -1,4 +1,4 @@
-/** Ids of rounds: UUID version 7, so the time of opening and then random bits. */
+/** Round ids are UUIDv7: the opening time followed by random bits. */
 import { randomUUID } from 'node:crypto';
 import type { Uuid7 } from '@trustmonitor/protocol';
 

@@ -4,9 +4,8 @@ import { fnv1a } from '@trustmonitor/protocol';
 /**
  * The first tick of a monitor after `afterMs`.
  *
- * Ticks lie on multiples of the interval plus an offset made from the monitor's id: load is
- * flat over the interval, and a restart or a takeover finds every monitor at its own place
- * instead of all at once.
+ * Ticks fall on multiples of the interval plus an offset derived from the monitor's id. This
+ * spreads load evenly over the interval, even after a restart or takeover.
  */
 export function nextTick(monitor: string, intervalMs: number, afterMs: number): number {
   const offset = fnv1a(monitor) % intervalMs;
@@ -18,20 +17,20 @@ export function missedTicks(intervalMs: number, dueMs: number, nowMs: number): n
   return nowMs <= dueMs ? 0 : Math.floor((nowMs - dueMs) / intervalMs);
 }
 
-/** Where a monitor is taken up that another process watched before. */
+/** Where a monitor's schedule resumes after a restart or takeover. */
 export interface Resumption {
-  /** The tick that the next round stands for; in the past when it is overdue. */
+  /** The next round's tick; in the past if it is overdue. */
   readonly nextTickAt: number;
-  /** Whether its round should not wait for a tick to come. */
+  /** Whether the round should open without waiting for a tick. */
   readonly isUrgent: boolean;
-  /** Ticks that no round will stand for. */
+  /** Ticks that will get no round. */
   readonly missed: number;
 }
 
 /**
- * A monitor that is not plainly well, or that has missed a round and another, is asked as soon
- * as may be, once for all that it missed. Any other keeps its place: half a network that changes
- * hands must not be probed in one second.
+ * A monitor that is not steady, or has missed two or more ticks, gets one round as soon as
+ * possible. Others keep their schedule, so that a takeover does not probe half the network in one
+ * second.
  */
 export function resumeSchedule(
   monitor: { readonly id: string; readonly intervalMs: number },

@@ -56,7 +56,7 @@ export class TimerHeap {
     this.#heap[b.index] = b;
   }
 
-  /** Moves an entry up or down to where its time belongs. */
+  /** Moves an entry up or down to restore heap order. */
   #sift(entry: Entry): void {
     for (;;) {
       const parent = entry.index === 0 ? undefined : this.#heap[(entry.index - 1) >> 1];

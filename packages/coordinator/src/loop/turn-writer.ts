@@ -1,10 +1,10 @@
 /**
- * Writes the decisions of one turn after the other, and tries until the database has them.
+ * Writes each turn's decisions in order, retrying while the database is unavailable.
  *
- *     decided -- committed -------------------> written
- *     decided -- database away ---------------> waiting -- a while --> decided (the same ones)
- *     decided -- shards found lost -----------> decided again, without their monitors
- *     decided -- can never be written --------> thrown
+ *     decided -- committed -------------> written
+ *     decided -- database unavailable --> waiting -- delay --> decided (same decisions)
+ *     decided -- shards lost -----------> decided again, without their monitors
+ *     decided -- permanent error -------> thrown
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -14,10 +14,10 @@ import type { Decisions } from './decide.ts';
 import type { Tenancy } from '../lease/tenancy.ts';
 
 const RETRY_MS = 500;
-/** Epochs begin at 1: what is not held is found to be lost. */
+/** Epochs start at 1, so a shard that is not held is reported as lost. */
 const NEVER_HELD = -1;
 
-/** What a turn decided, with the shards of the batches that it took in. */
+/** A turn's decisions, with the shards of its batches. */
 export interface Decided {
   readonly decisions: Decisions;
   readonly shards: readonly number[];
@@ -44,14 +44,14 @@ export class TurnWriter {
     return this.#isAway;
   }
 
-  /** What cannot be written now is given up, with `postgres.unavailable`. */
+  /** Stops retrying: a pending write fails with `postgres.unavailable`. */
   stop(): void {
     this.#stopping = true;
   }
 
-  /** Returns what was written in the end. Throws what can never be written. */
+  /** Returns the decisions that were finally written. Throws on a permanent error. */
   async write(decide: () => Decided, context: CommitContext): Promise<Decisions> {
-    // The same number also for less of it: if the whole was written, its answer was lost.
+    // Retries keep the number even after shedding: an earlier attempt may have committed.
     const turn = ++this.#turns;
     let decided = decide();
     while (decided.decisions.mustBeWritten) {

@@ -1,26 +1,24 @@
 /**
- * How many monitors are asked at once of which nothing can be said: their last round could not be
- * decided, or they had none. Such a round asks every region, several times the probes of a steady
- * one: agents that had no time for those would get the more of them the less they answer, and stay
- * overloaded permanently.
+ * Limits concurrent rounds of monitors that are new or whose last round was undecided. Such a round
+ * uses every region, several times the probes of a steady one. Without a limit, overloaded agents
+ * would get more jobs the fewer they complete, and never recover.
  *
- * A round has its place from its opening to its end, so the rate follows what comes back: rounds
- * that are decided at once make room at once, rounds that time out hold the others up. And as in a
- * network that is congested, there are fewer places for each result that an agent had no time for,
- * and more again for each other one. Who finds no place waits in the order of coming, and what is
- * missed meanwhile is counted as missed.
+ * A round holds a slot until it closes, so the rate follows the results: quick decisions free slots
+ * quickly, and timeouts delay the others. As in congestion control, each `agent_overloaded` result
+ * lowers the limit and every other result raises it. Monitors without a slot wait in FIFO order,
+ * and the ticks they skip count as missed.
  */
 import type { Result } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { WatchList } from './watch-list.ts';
 
-/** While no agent is overloaded: a broker's or a database's short absence is made good in seconds. */
+/** The limit without overload: enough to catch up in seconds after a brief outage. */
 const MOST = 100;
 const MOST_SHARE = 0.02;
 /** A larger burst of jobs stalls the agents' event loops, and they abstain. */
 const MOST_PER_TURN = 100;
 const FEWEST = 5;
-/** By what an agent without time lessens the places. Where half of them have none, ten are left. */
+/** Factor applied per overloaded result. If half are overloaded, about ten slots remain. */
 const DECREASE = 0.9;
 const INCREASE = 1;
 
@@ -39,12 +37,12 @@ export class UnknownLimit {
     this.#watchList = watchList;
   }
 
-  /** Monitors whose next round is due and has no place. */
+  /** Number of due monitors waiting for a slot. */
   get waiting(): number {
     return this.#waiting.size;
   }
 
-  /** Those of the due that may go on; the others wait until they are released. */
+  /** Returns the due monitors that may proceed. The others wait for `release`. */
   admit(due: readonly string[]): string[] {
     let room = Math.min(MOST_PER_TURN, this.#room());
     return due.filter((id) => {
@@ -57,7 +55,7 @@ export class UnknownLimit {
     });
   }
 
-  /** After a turn: takes note of which monitors have a round open, and of how agents fare. */
+  /** Updates the open rounds and the limit after a turn. */
   note({ states, results }: Turn): void {
     for (const id of states.keys()) {
       if (this.#hasPlace(id)) this.#open.add(id);
@@ -71,7 +69,7 @@ export class UnknownLimit {
     }
   }
 
-  /** Makes as many of those that wait due as there is room for. */
+  /** Reschedules as many waiting monitors as there are free slots. */
   release(): void {
     if (this.#waiting.size === 0) return;
     const room = Math.min(MOST_PER_TURN, this.#room());
@@ -92,7 +90,7 @@ export class UnknownLimit {
   #room(): number {
     const limit = Math.floor(Math.min(this.#places, this.#most));
     if (this.#open.size < limit) return limit - this.#open.size;
-    // Some may have been given up, changed, or be watched elsewhere.
+    // Some rounds may have been abandoned, or their monitors changed or moved.
     for (const id of this.#open) if (!this.#hasPlace(id)) this.#open.delete(id);
     return limit - this.#open.size;
   }

@@ -1,4 +1,4 @@
-/** The monitors this coordinator decides about, with the engine's state of each, in memory. */
+/** This coordinator's monitors and their engine states, in memory. */
 import {
   fnv1a,
   isPush,
@@ -25,10 +25,10 @@ import { TimerHeap } from './timer-heap.ts';
 /** How long a finished job may take to come back: linger, network, verification. */
 const SETTLE_MS = 1_000;
 
-/** At most so many monitors a second are asked beside their ticks, however many are taken over. */
+/** Rate limit for off-schedule rounds, however many monitors are taken over. */
 const URGENT_PER_SECOND = 500;
 
-/** Regions a hundred milliseconds further away still get a word in the record. */
+/** Long enough for regions 100 ms further away to get their votes into the record. */
 const LINGER_MS = 400;
 
 export const NONE_HEARD: ReadonlySet<string> = new Set();
@@ -39,16 +39,16 @@ export interface Watched {
   readonly revision: number;
   readonly checkDigest: string;
   readonly shard: number;
-  /** Values of the secrets that the definition refers to; they go to agents, and nowhere else. */
+  /** Values of the secrets that the definition refers to. They are sent only to agents. */
   readonly secrets: Secrets;
-  /** When the schedule wants the next round. */
+  /** When the next round is scheduled. */
   readonly nextTickAt: number;
   readonly state: MonitorState;
   /** Attempts that were received in the open round: agent and number. */
   readonly heard: ReadonlySet<string>;
 }
 
-/** What the list itself needs to know of a decision; see `Decided`. */
+/** The part of a decision that the list keeps; see `Decided`. */
 type Adopted = Pick<Watched, 'state' | 'nextTickAt' | 'heard'>;
 
 export function engineConfigOf(monitor: Monitor): EngineConfig {
@@ -68,7 +68,7 @@ export class WatchList {
   readonly #shared = new SharedValues();
   readonly #census = { settled: 0, failing: 0 };
   readonly #due = new TimerHeap();
-  /** When the next of those may be asked that do not wait for a tick. */
+  /** Earliest time for the next off-schedule round. */
   #urgentAt = 0;
 
   constructor(secretBox: SecretBox) {
@@ -79,7 +79,7 @@ export class WatchList {
     return this.#watched.size;
   }
 
-  /** Of the monitors that agents check: those with a settled verdict, and those of them that may be failing. */
+  /** Counts of agent-checked monitors with a settled verdict, and of those that may be failing. */
   get census(): { readonly settled: number; readonly failing: number } {
     return this.#census;
   }
@@ -88,29 +88,28 @@ export class WatchList {
     return this.#watched.get(id);
   }
 
-  /** All that are watched, in no order. */
   all(): Iterable<Watched> {
     return this.#watched.values();
   }
 
-  /** When something is next to be done, or null when nothing is. */
+  /** The earliest due time, or null if nothing is scheduled. */
   get nextDueAt(): number | null {
     return this.#due.earliest;
   }
 
-  /** Monitors for which a tick, a wish of the engine or a deadline has come; earliest first. */
+  /** Monitors with a due tick, requested round or deadline, earliest first. */
   takeDue(nowMs: number, limit: number): string[] {
     return this.#due.takeDue(nowMs, limit);
   }
 
   /**
-   * Takes up a monitor as it is stored, and returns how many of its rounds are left out by that.
-   * A new revision goes to the engine as an event, so that an open incident stays. It is due as
-   * soon as may be, like a monitor met for the first time; for one that is taken up as it was
-   * left, see `resumeSchedule`. A revision that is watched, or an older one, changes nothing.
+   * Starts watching a stored monitor, and returns how many rounds it missed. A new revision goes to
+   * the engine as an event, so an open incident survives. New and revised monitors are due as soon
+   * as possible; for unchanged ones see `resumeSchedule`. The current revision or an older one is
+   * ignored.
    *
-   * Throws `key.invalid` when a secret cannot be read; such a monitor is not watched, because
-   * probes without it would find a failure that is none.
+   * Throws `key.invalid` if a secret cannot be read. The monitor is then not watched, because
+   * probing without the secret would report a false failure.
    */
   watch(stored: StoredMonitor, nowMs: number): number {
     const { revision, checkDigest, shard } = stored;
@@ -141,7 +140,7 @@ export class WatchList {
     return place.missed;
   }
 
-  /** Makes it due now, or after others for which the same was asked; at its next tick at the latest. */
+  /** Queues the monitor behind other urgent ones, but no later than its next tick. */
   #hurry(id: string, intervalMs: number, nowMs: number): void {
     this.#urgentAt = Math.max(this.#urgentAt, nowMs);
     this.#due.set(id, Math.min(this.#urgentAt, nextTick(id, intervalMs, nowMs)));
@@ -157,7 +156,6 @@ export class WatchList {
     this.#due.delete(id);
   }
 
-  /** Forgets all monitors of a shard. */
   forgetShard(shard: number): void {
     for (const id of [...(this.#shards.get(shard) ?? [])]) this.forget(id);
   }
@@ -168,7 +166,7 @@ export class WatchList {
     if (watched !== undefined) this.#set(id, { ...watched, ...adopted });
   }
 
-  /** Drops the open round of a monitor, whose votes could not be written: the next tick opens another. */
+  /** Drops an open round whose votes could not be written. The next tick opens a new one. */
   giveUpRound(id: string, nowMs: number): void {
     const watched = this.#watched.get(id);
     if (watched === undefined) return;
@@ -216,7 +214,7 @@ function resume(stored: StoredMonitor, config: EngineConfig): MonitorState {
   return { ...initialState(stored.revision, config), rotation: fnv1a(stored.definition.id) >>> 8 };
 }
 
-/** When the next round is due of a monitor that `known` is known of. */
+/** When the monitor's next round is due, given its `known` state. */
 function placeOf(
   { definition, revision, lastRoundAt }: StoredMonitor,
   known: MonitorState,
@@ -229,7 +227,7 @@ function placeOf(
   return resumeSchedule(definition, last, nowMs);
 }
 
-/** Nothing stands but `up`, and nothing points away from it. */
+/** The verdict is `up` and no change is pending. */
 function isSteady({ verdict, incident, streak, unknown, wantsRoundAt }: MonitorState): boolean {
   return (
     verdict === 'up' &&
@@ -238,9 +236,8 @@ function isSteady({ verdict, incident, streak, unknown, wantsRoundAt }: MonitorS
 }
 
 /**
- * Takes up a monitor, or says in the log why it cannot be watched. One whose secrets cannot be
- * read does not stop the others, and is watched again as soon as they are written again. Returns
- * how many of its rounds are left out.
+ * Watches a monitor or logs why it cannot, and returns how many rounds it missed. A monitor with
+ * unreadable secrets does not block the others, and resumes once its secrets are saved again.
  */
 export function takeUp(list: WatchList, stored: StoredMonitor, nowMs: number, log: Logger): number {
   try {
@@ -259,8 +256,8 @@ function dueAt({ nextTickAt, state }: Watched): number {
 }
 
 /**
- * The membership of a monitor's rounds: all enrolled regions that it names. On a heartbeat only
- * the coordinator votes, and on nothing else.
+ * The members of a monitor's rounds: all enrolled regions that it names. The coordinator is the
+ * only voter on heartbeats, and votes on nothing else.
  */
 export function membersOf(
   { check, regions }: Pick<Monitor, 'check' | 'regions'>,

@@ -1,11 +1,11 @@
-/** Whether this coordinator does what it is for, told by what it gets done and not by being alive. */
+/** Whether this coordinator is making progress, not merely running. */
 import type { Bus } from '@trustmonitor/bus';
 import { within } from '@trustmonitor/timeouts';
 import type { Cycle } from './cycle.ts';
 import type { DecisionLoop } from './decision-loop.ts';
 import type { Database } from '../store/database.ts';
 
-/** Rounds that should have opened longer ago than this: the loop is stuck, or far behind. */
+/** Beyond this lag the loop is stuck or far behind. */
 const MAX_LAG_MS = 30_000;
 const DATABASE_LIMIT_MS = 5_000;
 
@@ -17,7 +17,7 @@ export interface DecidingParts {
   readonly database: Pick<Database, 'query'>;
 }
 
-/** Null while it decides; otherwise the first reason why it does not. */
+/** The first reason why the coordinator is not deciding, or null if it is. */
 export async function whyIdle({ loop, bus, database }: DecidingParts): Promise<string | null> {
   const { cycle } = loop;
   if (!loop.isFresh) return 'its leases are not known to hold';

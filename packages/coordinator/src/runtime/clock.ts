@@ -1,11 +1,11 @@
 /**
- * The coordinator's clock: wall time, carried on by the monotonic clock and never going back.
+ * The coordinator's clock: wall time advanced by the monotonic clock, so it never goes back.
  *
- * A step of the system clock (NTP at boot, an operator) must not make a round expire early or a
- * confirmation seem long; and yet it must not stay wrong either, because agents' times are held
- * against this clock. So a small difference from wall time is made up for slowly, a tenth
- * faster or at half speed, within which rounds still end in time. Only a large step ahead, as
- * after a machine slept, is taken at once: whatever was open is then stale, and expires.
+ * A step of the system clock (NTP at boot, an operator) must not expire a round early or stretch a
+ * confirmation. The clock must not stay wrong either, because agents' timestamps are compared with
+ * it. Small differences are therefore slewed, 10% faster or at half speed, which still lets rounds
+ * end in time. Only a large forward step, such as after a suspend, applies immediately: open rounds
+ * are then stale and expire.
  */
 export type Clock = () => number;
 
@@ -30,7 +30,7 @@ export function createClock(
   };
 }
 
-/** As much of the difference as may be made up for in `passed`. */
+/** Clamps the correction to the slew allowed in `passed` milliseconds. */
 function slewed(behind: number, passed: number): number {
   return Math.min(Math.max(behind, -passed * MAX_LOSS), passed * MAX_GAIN);
 }

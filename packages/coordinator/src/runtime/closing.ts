@@ -6,7 +6,7 @@ export class Closing {
     this.#steps.push(close);
   }
 
-  /** Closes everything, also when a step fails; the first failure is thrown at the end. */
+  /** Closes everything even if a step fails, then throws the first failure. */
   async close(): Promise<void> {
     const failures: unknown[] = [];
     for (const step of this.#steps.splice(0).toReversed()) {

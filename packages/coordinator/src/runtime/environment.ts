@@ -99,7 +99,7 @@ export function origins(env: Environment, name: string): string[] {
   });
 }
 
-/** What paths are appended to: an http or https URL, without a slash at its end. */
+/** An http or https base URL, without a trailing slash. */
 export function httpUrl(env: Environment, name: string, fallback: string): string {
   const value = given(env, name) ?? fallback;
   if (!/^https?:\/\//.test(value) || !URL.canParse(value)) {
@@ -138,7 +138,7 @@ export function endpoint(env: Environment, name: string): Endpoint | null {
   throw invalid(name, 'is not an http or https URL');
 }
 
-/** `fetch` refuses a URL with a user in it, in words that repeat it: both go as Basic (RFC 7617). */
+/** `fetch` rejects URLs with credentials and echoes them, so use Basic auth (RFC 7617). */
 function withoutUser(text: string, name: string): Endpoint {
   const url = new URL(text);
   if (url.username === '' && url.password === '') return { url: text, authorization: null };

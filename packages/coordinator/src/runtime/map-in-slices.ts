@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 const SLICE_MS = 20;
 
-/** `items.map(work)` for work that may take seconds in all: leases and rounds go on in between. */
+/** Like `items.map(work)`, but yields regularly so that leases and rounds keep running. */
 export async function mapInSlices<T, R>(items: readonly T[], work: (item: T) => R): Promise<R[]> {
   const done: R[] = [];
   let beganAt = performance.now();

@@ -1,4 +1,4 @@
-/** Text into HTML and XML: what is put into a template is escaped, unless it is markup already. */
+/** HTML and XML templates. Interpolated values are escaped unless they are already markup. */
 
 export class Markup {
   readonly text: string;

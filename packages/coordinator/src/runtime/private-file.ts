@@ -1,10 +1,10 @@
-/** Small private files (0600) that are made once and then only read. */
+/** Small private files (0600) that are created once and then only read. */
 import { randomUUID } from 'node:crypto';
 import { link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { TrustMonitorError, decodeText, isTrustMonitorError } from '@trustmonitor/protocol';
 
-/** Reads `file`, or writes what `create` makes; two that start together agree on one content. */
+/** Reads `file`, or writes the result of `create`. Concurrent callers get the same content. */
 export async function readOrCreate(file: string, create: () => string): Promise<string> {
   const existing = await readIfThere(file);
   if (existing !== null) return existing;

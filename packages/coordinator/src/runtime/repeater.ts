@@ -10,7 +10,7 @@ export class Repeater {
   #stopping = false;
   #running: Promise<void> = Promise.resolve();
 
-  /** `work` handles its own failures, and says after how many milliseconds it is to be done again. */
+  /** `work` handles its own errors and returns the delay until its next run, in milliseconds. */
   constructor(work: () => Promise<number>) {
     this.#work = work;
   }
@@ -20,12 +20,11 @@ export class Repeater {
     this.#running = this.#run(firstInMs);
   }
 
-  /** There may be something to do. */
   wake(): void {
     this.#wakeup.wake();
   }
 
-  /** Ends after the work in progress. */
+  /** Stops after the current run. */
   async stop(): Promise<void> {
     this.#stopping = true;
     this.#wakeup.wake();

@@ -34,7 +34,7 @@ export class SecretBox {
     return Buffer.concat([nonce, sealed, cipher.getAuthTag()]).toString('base64');
   }
 
-  /** Throws `key.invalid` when the key is another one or the value was tampered with. */
+  /** Throws `key.invalid` if the key is wrong or the value was tampered with. */
   open(monitor: string, name: string, sealed: string): string {
     const bytes = Buffer.from(sealed, 'base64');
     try {
@@ -68,7 +68,7 @@ export class SecretBox {
   }
 }
 
-/** Opens the box with the key in `file`, making the key if there is none. */
+/** Opens the box with the key in `file`, generating the key if it is missing. */
 export async function openSecretBox(file: string): Promise<SecretBox> {
   return new SecretBox(Buffer.from(await readOrCreate(file, newSecretKey), 'hex'));
 }

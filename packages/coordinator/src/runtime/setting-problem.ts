@@ -1,4 +1,3 @@
-/** The error for an invalid setting. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
 export function invalid(name: string, what: string, cause?: unknown): TrustMonitorError {

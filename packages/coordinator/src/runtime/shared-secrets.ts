@@ -11,7 +11,7 @@ export interface SharedSecretFiles {
   readonly secretKeyFile: string;
 }
 
-/** Makes those that are not there yet (0600). Throws `data.unwritable`. */
+/** Creates the missing files (0600). Throws `data.unwritable`. */
 export async function ensureSharedSecrets(files: SharedSecretFiles): Promise<void> {
   await readOrCreate(files.adminTokenFile, newToken);
   await readOrCreate(files.secretKeyFile, newSecretKey);

@@ -1,4 +1,4 @@
-/** What the audit log keeps of a subject before and after a change, and what ETags are made of. */
+/** State digests for ETags and for the audit log's before and after values. */
 import { canonicalBytes, digestOf } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 

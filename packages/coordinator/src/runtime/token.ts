@@ -1,4 +1,4 @@
-/** What callers are known by, and the form of a token: `tm_<secret>_<checksum>`. */
+/** API tokens, in the format `tm_<secret>_<checksum>`. */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
 const PREFIX = 'tm_';
@@ -26,6 +26,6 @@ export function isWellFormed(token: string): boolean {
   return given.length === expected.length && timingSafeEqual(given, expected);
 }
 
-/** What is stored of a token. */
+/** Only this hash of a token is stored. */
 export const hashToken = (token: string): string =>
   createHash('sha256').update(token).digest('hex');

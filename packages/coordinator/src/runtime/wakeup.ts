@@ -1,4 +1,4 @@
-/** Waits for a time or for a call, whichever comes first. */
+/** Waits for a timeout or a call to `wake`, whichever comes first. */
 export class Wakeup {
   #wake: (() => void) | null = null;
   #pending = false;

@@ -1,47 +1,47 @@
 /**
- * Every advisory lock that there is. Each is held until its transaction ends.
+ * All advisory locks. Each is held until its transaction ends.
  *
- * A number never changes, and never comes to mean anything else: while a release is replaced,
- * coordinators of both wait for each other by it.
+ * Never change or reuse a number: during a rolling upgrade, coordinators of both releases
+ * synchronise on it.
  *
- * Who takes several takes them in this order, and those of one kind in the order of their ids:
- * telling, channel, owner, dependencies, monitors, monitor, window; or quarantine, trust; and events last.
+ * Lock order: telling, channel, owner, dependencies, monitors, monitor, window; or quarantine,
+ * trust; and events last. Locks of the same kind are taken in id order.
  */
 import type { Queryable } from './database.ts';
 
-/** There is one of each. */
+/** Global locks. */
 const LOCKS = {
   migrations: 7_070_001,
-  /** Only one coordinator at a time drops or rolls up what is old; the others leave it to that one. */
+  /** Only one coordinator at a time runs rollups or retention; the others skip them. */
   history: 7_070_003,
-  /** Which channels there are, for who names them, and who is notified of what. */
+  /** Guards the set of channels, references to them, and alert routing. */
   telling: 7_070_025,
-  /** Two who write what depends on what might close a circle together. */
+  /** Concurrent edits of dependencies could create a cycle. */
   dependencies: 7_070_018,
-  /** Shared by who writes a monitor; taken alone by who writes more than there is room for locks. */
+  /** Shared when writing a monitor; exclusive when writing too many to lock individually. */
   monitors: 7_070_041,
   trust: 7_070_011,
-  /** Two who add regions to it: together they might be too many. */
+  /** Concurrent additions could quarantine too many regions. */
   quarantine: 7_070_014,
-  /** Rows of events become visible in the order of their numbers. */
+  /** Makes event rows visible in sequence order. */
   events: 7_070_004,
 } as const;
 
 /**
- * There is one for each id, also of what is not there yet: nobody else writes it. The second key is
- * the id's hash; PostgreSQL keeps locks of two keys apart from those of one.
+ * Write locks per id, including ids that do not exist yet. The second key is the id's hash;
+ * PostgreSQL keeps two-key locks separate from single-key locks.
  */
 const LOCKS_BY_ID = {
   channel: 7_070_003,
-  /** Nobody else applies monitors under this name. */
+  /** Serialises applying monitors under one owner name. */
   owner: 7_070_012,
   monitor: 7_070_002,
-  /** Nobody else changes, announces or ends it. */
+  /** Serialises changing, announcing and ending a maintenance window. */
   window: 7_070_019,
   statusPage: 7_070_024,
-  /** Two replicas that ban the same caller make one ban of it. */
+  /** Two replicas that ban the same caller create a single ban. */
   ban: 7_070_027,
-  /** Nobody else signs in as this person; taken alone. */
+  /** Serialises a user's sign-ins. Never combined with another lock. */
   person: 7_070_031,
 } as const;
 
@@ -49,12 +49,12 @@ export async function lock(tx: Queryable, name: keyof typeof LOCKS): Promise<voi
   await tx.query('select pg_advisory_xact_lock($1)', [LOCKS[name]]);
 }
 
-/** Beside others who share it; who locks it alone waits for all of them. */
+/** An exclusive `lock` waits for all holders of the shared lock. */
 export async function shareLock(tx: Queryable, name: keyof typeof LOCKS): Promise<void> {
   await tx.query('select pg_advisory_xact_lock_shared($1)', [LOCKS[name]]);
 }
 
-/** False when another has it. */
+/** False if another transaction holds the lock. */
 export async function tryLock(tx: Queryable, name: keyof typeof LOCKS): Promise<boolean> {
   const { rows } = await tx.query<{ mine: boolean }>(
     'select pg_try_advisory_xact_lock($1) as mine',

@@ -1,4 +1,4 @@
-/** What heartbeats said last of each agent. Regions and groups come from the key ring, not here. */
+/** Each agent's status from its last keepalive. The key ring defines regions and groups. */
 import type { Queryable } from './database.ts';
 
 export interface AgentStatus {
@@ -64,7 +64,7 @@ export async function selectAgentStatuses(db: Queryable): Promise<Map<string, Ag
   );
 }
 
-/** Agents that were heard of since `since`, without those that are drained: they answer nothing. */
+/** Agents seen since `since`, excluding drained ones, which run no jobs. */
 export async function selectAliveAgents(
   db: Queryable,
   since: Date,
@@ -84,7 +84,7 @@ export interface LostAgent {
   readonly lastSeenAt: Date;
 }
 
-/** Agents that were not heard of since `before`, each returned once until it is heard again. */
+/** Marks agents not seen since `before` as lost. Each is returned once until it reconnects. */
 export async function markAgentsLost(tx: Queryable, before: Date): Promise<LostAgent[]> {
   const { rows } = await tx.query<{ agent: string; region: string; last_seen_at: Date }>(
     `update agent_status set lost = true where not lost and last_seen_at < $1
@@ -94,7 +94,7 @@ export async function markAgentsLost(tx: Queryable, before: Date): Promise<LostA
   return rows.map(({ agent, region, last_seen_at: lastSeenAt }) => ({ agent, region, lastSeenAt }));
 }
 
-/** Regions of which an agent was ever heard, and when last: one that is drained, not since then. */
+/** When each region was last seen. A drained agent counts only until it was drained. */
 export async function selectHeardRegions(db: Queryable): Promise<Map<string, Date>> {
   const { rows } = await db.query<{ region: string; last_seen_at: Date }>(
     `select region, max(least(last_seen_at, drain.since)) as last_seen_at
@@ -105,7 +105,7 @@ export async function selectHeardRegions(db: Queryable): Promise<Map<string, Dat
   return new Map(rows.map(({ region, last_seen_at: at }) => [region, at]));
 }
 
-/** Of these agents, those that have sent results. */
+/** The given agents that have sent results. */
 export async function selectSenders(
   db: Queryable,
   agents: readonly string[],

@@ -1,4 +1,4 @@
-/** Anomalies that go on. */
+/** Ongoing anomalies. */
 import type { Estimate } from '@trustmonitor/alerting';
 import type { AnomalyKind, Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
@@ -10,11 +10,11 @@ export interface StoredAnomaly {
   readonly beganAtMs: number;
   readonly summary: string;
   readonly z: number | null;
-  /** What was usual before it, by region. */
+  /** The baseline before the anomaly, by region. */
   readonly regions: Readonly<Record<string, Estimate | null>>;
 }
 
-/** As a monitor's row carries them: `OPEN_ANOMALIES`. */
+/** An element of the `OPEN_ANOMALIES` column. */
 export type ShownAnomaly = Pick<StoredAnomaly, 'kind' | 'summary' | 'z'> & {
   readonly since: string;
   readonly regions: readonly string[];
@@ -48,10 +48,10 @@ export async function selectAnomalies(
   }));
 }
 
-/** An anomaly that no answer will end. */
+/** An anomaly that no future result can end. */
 export interface OrphanedAnomaly {
   readonly kind: AnomalyKind;
-  /** Whether its monitor is watched, with another check. */
+  /** Whether the monitor is still watched, but with a different check. */
   readonly isChanged: boolean;
   readonly watched: {
     readonly definition: Monitor;
@@ -60,10 +60,7 @@ export interface OrphanedAnomaly {
   };
 }
 
-/**
- * Of monitors that are deleted or paused, or whose anomalies are not looked for, or that have another
- * check by now.
- */
+/** Anomalies of monitors that are deleted or paused, have detection off, or have a new check. */
 export async function selectOrphanedAnomalies(db: Queryable): Promise<OrphanedAnomaly[]> {
   const { rows } = await db.query<{
     kind: AnomalyKind;
@@ -90,7 +87,7 @@ export async function selectOrphanedAnomalies(db: Queryable): Promise<OrphanedAn
   }));
 }
 
-/** False where it is known already. */
+/** False if the anomaly is already stored. */
 export async function insertAnomaly(tx: Queryable, anomaly: StoredAnomaly): Promise<boolean> {
   const { monitor, kind, checkDigest, beganAtMs, summary, z, regions } = anomaly;
   const { rowCount } = await tx.query(
@@ -101,7 +98,7 @@ export async function insertAnomaly(tx: Queryable, anomaly: StoredAnomaly): Prom
   return rowCount === 1;
 }
 
-/** When it began; null where there was none. */
+/** Returns the anomaly's start time, or null if there was none. */
 export async function deleteAnomaly(
   tx: Queryable,
   monitor: string,

@@ -1,8 +1,8 @@
-/** The audit log: appended in the same transaction as what it tells of, never changed. */
+/** The append-only audit log. Each entry is written in the same transaction as its change. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 
-/** Who asked for a change, and how the request can be found again. */
+/** Who requested a change, and the details needed to trace the request. */
 export interface Actor {
   /** Name of the token, or `system`. */
   readonly name: string;
@@ -10,7 +10,7 @@ export interface Actor {
   readonly requestId: string | null;
 }
 
-/** What the coordinator does by itself. */
+/** The actor for the coordinator's automatic changes. */
 export const SYSTEM: Actor = { name: 'system', address: null, requestId: null };
 
 export interface AuditEntry {
@@ -19,7 +19,7 @@ export interface AuditEntry {
   readonly action: string;
   readonly subject: string;
   readonly detail?: Readonly<Record<string, unknown>>;
-  /** SHA-256, in hex, of the canonical JSON of what was there before and what is there now. */
+  /** Hex SHA-256 of the subject's canonical JSON before and after the change. */
   readonly before?: string | null;
   readonly after?: string | null;
 }
@@ -28,7 +28,6 @@ export function insertAudit(tx: Queryable, entry: AuditEntry): Promise<void> {
   return insertAudits(tx, [entry]);
 }
 
-/** In this order. */
 export async function insertAudits(tx: Queryable, entries: readonly AuditEntry[]): Promise<void> {
   if (entries.length === 0) return;
   await tx.query(
@@ -65,7 +64,7 @@ export interface AuditFilter {
   readonly actor: string | null;
   readonly action: string | null;
   readonly subject: string | null;
-  /** Written from this time on, and before that one. */
+  /** Time range: `from` is inclusive, `to` exclusive. */
   readonly from: Date | null;
   readonly to: Date | null;
   readonly before: Uuid7 | null;

@@ -1,4 +1,3 @@
-/** Notification channels. */
 import type { Channel } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 
@@ -26,7 +25,7 @@ export async function selectChannels(db: Queryable): Promise<Channel[]> {
 }
 
 export interface Receiver extends Pick<Channel, 'id' | 'type'> {
-  /** The same for channels that differ in nothing but their ids; null: not known. */
+  /** Equal for channels that differ only in id; null if unknown. */
   readonly receiver: string | null;
 }
 
@@ -37,7 +36,6 @@ export async function selectReceivers(db: Queryable): Promise<Receiver[]> {
   return rows;
 }
 
-/** All of them, with their secrets. */
 export async function selectSealedChannels(db: Queryable): Promise<StoredChannel[]> {
   const { rows } = await db.query<Row>(
     'select definition, sealed_secrets from channel order by id',

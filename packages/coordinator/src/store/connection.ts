@@ -1,15 +1,15 @@
-/** How to connect to PostgreSQL as people have it: with a provider's TLS, behind a pooler, or plainly. */
+/** Connection settings for PostgreSQL: direct, with a provider's TLS, or behind a pooler. */
 import type pg from 'pg';
 
-/** For one session. */
 export interface SessionLimits {
   readonly statementTimeoutMs: number;
   readonly idleInTransactionMs: number;
 }
 
 /**
- * `sslmode=require` and `prefer` mean what they mean to libpq: encrypted, and verified where an authority
- * is named. The driver would ask for a certificate of a public authority, which most providers lack.
+ * Gives `sslmode=require` and `prefer` their libpq meaning: encrypted, and verified only if a CA is
+ * configured. By default the driver requires a certificate from a public CA, which most providers
+ * lack.
  */
 export function driverUrl(url: string, env: Readonly<NodeJS.ProcessEnv> = process.env): string {
   const mode = /[?&]sslmode=(require|prefer)(&|$)/.exec(url);
@@ -18,18 +18,18 @@ export function driverUrl(url: string, env: Readonly<NodeJS.ProcessEnv> = proces
   return mode === null || isSaid ? url : `${url}&uselibpqcompat=true`;
 }
 
-/** The limits as parameters of the session: the server keeps them, and they cost no statement. */
+/** Sets the limits as session parameters, which needs no extra statement. */
 export function startupParameters(limits: SessionLimits): pg.PoolConfig {
   return {
     statement_timeout: limits.statementTimeoutMs,
     idle_in_transaction_session_timeout: limits.idleInTransactionMs,
-    // Compiling takes longer than any statement here. It begins by estimated cost, and a rollup over
-    // a hundred partitions took 73 s with it and 0.5 s without.
+    // JIT compilation takes longer than any statement here. It is triggered by estimated cost: a
+    // rollup over 100 partitions took 73 s with it and 0.5 s without.
     options: '-c jit=off',
   };
 }
 
-/** The same for one transaction: behind a pooler the next one may run in another session. */
+/** Sets the limits per transaction, because a pooler may run the next one in another session. */
 export function beginWith(limits: SessionLimits): string {
   return [
     'begin',

@@ -1,4 +1,4 @@
-/** The connection pool, transactions, and the one place where driver errors become ours. */
+/** The connection pool, transactions, and the translation of driver errors. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import pg from 'pg';
 import {
@@ -13,8 +13,8 @@ import { asFault, isReadOnly, isUnanswered } from './faults.ts';
 /** What statements run on: the pool itself, or one client inside a transaction. */
 export interface Queryable {
   /**
-   * Throws `postgres.unavailable` for what may pass, and the driver's error for what will not.
-   * `Row` is what the caller's own SQL says the rows are; the driver cannot know.
+   * Throws `postgres.unavailable` for transient errors, and the driver's error for permanent ones.
+   * `Row` is the caller's unchecked declaration of the row type.
    */
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters
   query<Row extends pg.QueryResultRow>(
@@ -26,7 +26,8 @@ export interface Queryable {
 export interface Database extends Queryable {
   /**
    * Runs `work` in one transaction: committed if it resolves, rolled back if it throws. After
-   * `postgres.unavailable` it may be either: the answer to COMMIT can be what was lost.
+   * `postgres.unavailable` the outcome is unknown, because the response to COMMIT may have been
+   * lost.
    */
   transaction<T>(work: (tx: Queryable) => Promise<T>): Promise<T>;
   close(): Promise<void>;
@@ -36,20 +37,20 @@ const OLDEST_VERSION = 150_000;
 
 const STATEMENT_TIMEOUT_MS = 30_000;
 /**
- * The server's own limit is of no use when it does not hear us, or is not heard: TCP goes on sending
- * for a quarter of an hour before it says so. A server that gives a statement up has this much longer
- * to tell.
+ * The client-side timeout as a multiple of the server's, which leaves the server time to report its
+ * own. The server's timeout does not help if the network fails: TCP retransmits for 15 minutes
+ * before giving up.
  */
 const ANSWER_SHARE = 1.25;
-/** Of a connection on which nothing is in progress: then the system asks ten times, a second apart. */
+/** Idle time before TCP keepalive starts. The system then sends ten probes, a second apart. */
 const KEEP_ALIVE_MS = 10_000;
-/** The server works longer to open a connection than to answer on it: bursts find those of the last one. */
+/** Connecting costs the server more than a query, so keep connections between bursts. */
 const IDLE_MS = 60_000;
 
 export interface DatabaseOptions {
   readonly url: string;
   readonly poolSize?: number;
-  /** When the server gives a statement up; a quarter later nobody waits for its answer any more. */
+  /** The server's statement timeout. The client gives up 25% later. */
   readonly statementTimeoutMs?: number | undefined;
   /** See `IDLE_IN_TRANSACTION_MS`. */
   readonly idleInTransactionMs?: number;
@@ -58,15 +59,15 @@ export interface DatabaseOptions {
 }
 
 /**
- * A process that is paused inside a transaction keeps its locks, and the lease is one of them.
- * After this time the server breaks such a transaction off, and another can take over.
+ * A process that is paused inside a transaction keeps its locks, including the lease. After this
+ * time the server aborts the transaction, so that another coordinator can take over.
  */
 const IDLE_IN_TRANSACTION_MS = 10_000;
 
 /** Connects and checks the server's version. Throws `postgres.unavailable` or `postgres.too_old`. */
 export async function openDatabase(options: DatabaseOptions): Promise<Database> {
   const limits = {
-    // A statement that hangs would hold up every decision; the cycle tries it again.
+    // A hung statement would block every decision. The cycle retries after a timeout.
     statementTimeoutMs: options.statementTimeoutMs ?? STATEMENT_TIMEOUT_MS,
     idleInTransactionMs: options.idleInTransactionMs ?? IDLE_IN_TRANSACTION_MS,
   };
@@ -135,8 +136,8 @@ async function inTransaction<T>(
   work: (tx: Queryable) => Promise<T>,
 ): Promise<T> {
   const client = await pool.connect().catch(rethrow);
-  // While it is out of the pool nobody else listens, and a connection that breaks between two
-  // statements would end the process. The next statement says so to the caller.
+  // A checked-out client has no error listener, so a connection that breaks between statements
+  // would crash the process. The next statement reports the error to the caller.
   client.on('error', ignore);
   const query = onDriver(client);
   let broken: Error | undefined;
@@ -155,9 +156,9 @@ async function inTransaction<T>(
   }
 }
 
-/** What keeps the client from being used again; the server breaks off what is left open. */
+/** Returns an error if the client must be discarded. The server then aborts the transaction. */
 async function rollBack(client: pg.PoolClient, why: unknown): Promise<Error | undefined> {
-  // It would wait behind the statement that nobody answers.
+  // A rollback would queue behind the unanswered statement.
   if (isUnanswered(why)) return why;
   try {
     await client.query('rollback');
@@ -173,5 +174,5 @@ function rethrow(error: unknown): never {
 }
 
 function ignore(): void {
-  // Nothing to do: see where it is used.
+  // Intentionally empty: see the callers.
 }

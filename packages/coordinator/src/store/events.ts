@@ -1,11 +1,11 @@
-/** What happened, for listeners: one row for each transaction that has something to tell. */
+/** Live events: one row for each transaction that produced any. */
 import type { LiveEvent } from '@trustmonitor/protocol';
 import { lock } from './advisory-locks.ts';
 import type { Queryable } from './database.ts';
 
 /**
- * Call it last in a transaction. The lock makes rows visible in the order of their numbers, also
- * when several coordinators write: who has read up to one number has missed none below it.
+ * Call this last in a transaction. The lock makes rows visible in sequence order even with several
+ * coordinators, so a reader never skips a lower number.
  */
 export async function insertEvents(tx: Queryable, events: readonly LiveEvent[]): Promise<void> {
   if (events.length === 0) return;
@@ -37,7 +37,7 @@ export async function selectNewestEvent(db: Queryable): Promise<number> {
   return Number(rows[0]?.seq ?? 0);
 }
 
-/** Drops what is older than `hours`, and beyond the newest `rows` rows. */
+/** Deletes rows older than `hours`, and all but the newest `rows`. */
 export async function pruneEvents(db: Queryable, hours: number, rows: number): Promise<void> {
   await db.query(
     `delete from event

@@ -1,9 +1,9 @@
 /**
- * What the driver throws, sorted into what may pass by itself and what never will.
+ * Classifies driver errors as transient or permanent.
  *
- * The first becomes `postgres.unavailable`: connection lost, server starting or stopping, out of
- * disk, deadlock, statement timeout. The second stays as it is: the same statements with the
- * same values will meet it again.
+ * Transient errors become `postgres.unavailable`: connection lost, server starting or stopping, out
+ * of disk, deadlock, statement timeout. Permanent errors pass through unchanged, because a retry
+ * would fail the same way.
  */
 import { TrustMonitorError, certificateProblem, isTrustMonitorError } from '@trustmonitor/protocol';
 import pg from 'pg';
@@ -24,7 +24,7 @@ export function asFault(error: unknown): unknown {
 const CERTIFICATE_HINT =
   'Name the provider’s authority in DATABASE_URL: ?sslmode=verify-full&sslrootcert=/path/to/ca.pem';
 
-/** By the class of the SQLSTATE. */
+/** Chooses a hint by SQLSTATE. */
 function hintFor(error: unknown): string {
   const code = error instanceof pg.DatabaseError ? (error.code ?? '') : '';
   if (code === READ_ONLY) {
@@ -65,6 +65,6 @@ export function isUnanswered(fault: unknown): fault is TrustMonitorError {
 
 function isLasting(error: unknown): boolean {
   if (error instanceof pg.DatabaseError) return LASTING_CLASSES.has(error.code?.slice(0, 2) ?? '');
-  // A value that the driver cannot write is a fault of ours, not of the connection.
+  // A value that the driver cannot serialise is our bug, not a connection failure.
   return error instanceof TypeError || error instanceof RangeError;
 }

@@ -1,34 +1,34 @@
-/** Incidents and the chain of signed records that each of them is. */
+/** Incidents and their chains of signed records. */
 import type { Envelope, IncidentFinding, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 
 export interface Dissent {
   readonly region: string;
-  /** In words; `no vote` where nothing came that counts. */
+  /** Human-readable; `no vote` if no vote was counted. */
   readonly saw: string;
 }
 
 /** What a round showed beyond its verdict; kept with the incident. */
 export interface Insight {
-  /** The class that most regions report; null where none says why. */
+  /** The class that most regions report; null if none reports one. */
   readonly failureClass: string | null;
-  /** Regions that do not say down, and what they saw. */
+  /** Regions that did not vote down, and what they saw. */
   readonly dissent: readonly Dissent[];
-  /** Since these regions last saw it up, in words. */
+  /** Human-readable changes since these regions last saw the monitor up. */
   readonly changes: readonly string[];
 }
 
-/** Why it is likely down: it explains, and decided nothing. */
+/** The likely cause. It is informational and never affects a verdict. */
 export interface Explanation {
-  /** One sentence with its reasons; null where nothing that was found says so. */
+  /** One sentence with reasons; null if the findings are inconclusive. */
   readonly cause: string | null;
   readonly findings: readonly IncidentFinding[];
-  /** Where it was looked for, and since when it fails: other incidents are compared with that. */
+  /** The probed addresses and the start of the failure, used to correlate incidents. */
   readonly addresses: readonly string[];
   readonly failedAtMs: number;
 }
 
-/** What a list shows of an incident without opening its records. */
+/** The fields that lists show without reading an incident's records. */
 export interface IncidentSummary {
   readonly monitorName: string;
   readonly target: string;
@@ -36,7 +36,7 @@ export interface IncidentSummary {
   readonly regionsDown: readonly string[];
   readonly regions: readonly string[];
   readonly reason: string;
-  /** Absent from incidents of before it was kept. */
+  /** Absent from incidents that predate this field. */
   readonly insight?: Insight;
   readonly explanation?: Explanation;
 }
@@ -66,7 +66,7 @@ export async function insertIncident(tx: Queryable, incident: StoredIncident): P
   );
 }
 
-/** Notes the newest verdict of an open incident, and its worst kind. */
+/** Stores an open incident's latest verdict and worst kind. */
 export async function updateIncident(
   tx: Queryable,
   id: Uuid7,
@@ -133,7 +133,7 @@ export async function selectIncident(db: Queryable, id: Uuid7): Promise<StoredIn
   return rows[0] === undefined ? null : toStored(rows[0]);
 }
 
-/** Kept as it is until the transaction ends. */
+/** The lock is held until the transaction ends. */
 export async function lockIncident(tx: Queryable, id: Uuid7): Promise<StoredIncident | null> {
   const { rows } = await tx.query<Row>(
     `select ${COLUMNS} from incident where id = $1 for no key update`,
@@ -142,7 +142,6 @@ export async function lockIncident(tx: Queryable, id: Uuid7): Promise<StoredInci
   return rows[0] === undefined ? null : toStored(rows[0]);
 }
 
-/** Open incidents of monitors that are paused. */
 export async function selectPausedIncidents(db: Queryable): Promise<Uuid7[]> {
   const { rows } = await db.query<{ id: Uuid7 }>(
     `select i.id from incident i
@@ -153,7 +152,7 @@ export async function selectPausedIncidents(db: Queryable): Promise<Uuid7[]> {
   return rows.map(({ id }) => id);
 }
 
-/** Keeps the open incidents of these monitors as they are until the transaction ends. */
+/** The locks are held until the transaction ends. */
 export async function lockOpenIncidents(tx: Queryable, monitors: readonly string[]): Promise<void> {
   if (monitors.length === 0) return;
   await tx.query(
@@ -164,8 +163,8 @@ export async function lockOpenIncidents(tx: Queryable, monitors: readonly string
 }
 
 /**
- * Keeps those of these incidents that are open from being closed until the transaction ends.
- * Returns the monitors of the others; an incident that is not there yet is none.
+ * Locks these incidents so that they cannot be closed until the transaction ends. Returns the
+ * monitors of those already closed. Unknown ids are ignored.
  */
 export async function holdIncidents(tx: Queryable, ids: readonly Uuid7[]): Promise<string[]> {
   if (ids.length === 0) return [];
@@ -180,18 +179,18 @@ export async function holdIncidents(tx: Queryable, ids: readonly Uuid7[]): Promi
 export interface IncidentFilter {
   readonly state: 'open' | 'resolved' | null;
   readonly monitor: string | null;
-  /** Opened from this time on, and before that one. */
+  /** Range of opening times: `from` is inclusive, `to` exclusive. */
   readonly from: Date | null;
   readonly to: Date | null;
-  /** What the monitor is in now; of one that was deleted nothing is known. */
+  /** The monitor's current group. Deleted monitors never match. */
   readonly group: string | null;
   readonly labels: Readonly<Record<string, string>>;
-  /** Part of the monitor's id or name, the target or the reason, in any case. */
+  /** Case-insensitive substring of the monitor's id or name, the target or the reason. */
   readonly text: string | null;
 }
 
 export interface IncidentPlace {
-  /** The last one of the page before; null for the first page. */
+  /** The last id of the previous page; null for the first page. */
   readonly after: Uuid7 | null;
   readonly isOldestFirst: boolean;
 }
@@ -295,7 +294,7 @@ export async function selectRecords(db: Queryable, incident: Uuid7): Promise<Sto
   }));
 }
 
-/** Those of these monitors that have an open incident. */
+/** The given monitors that have an open incident. */
 export async function selectOpenMonitors(
   db: Queryable,
   monitors: readonly string[],

@@ -1,4 +1,4 @@
-/** Key rings as they were signed. */
+/** Storage of signed key rings. */
 import type { Envelope } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 
@@ -9,7 +9,7 @@ export interface StoredKeyRing {
   readonly envelope: Envelope;
 }
 
-/** Keeps key rings that are not stored yet. */
+/** Skips versions that are already stored. */
 export async function insertKeyRings(
   tx: Queryable,
   rings: readonly StoredKeyRing[],
@@ -23,7 +23,7 @@ export async function insertKeyRings(
   }
 }
 
-/** Number of the newest version; 0 when there is none. */
+/** Returns 0 if there is no key ring. */
 export async function selectNewestVersion(db: Queryable): Promise<number> {
   const { rows } = await db.query<{ version: string }>(
     'select coalesce(max(version), 0) as version from keyring',

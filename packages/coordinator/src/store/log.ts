@@ -1,4 +1,4 @@
-/** The transparency log as it is stored: its tree, its leaves, its checkpoints. */
+/** Storage of the transparency log: tree, leaves and checkpoints. */
 import type { LogTree, TileId, TileRow } from '@trustmonitor/evidence';
 import { TILE_WIDTH, concat, leafHash } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
@@ -27,7 +27,7 @@ export interface LogEntry {
   readonly body: Uint8Array;
 }
 
-/** The tree, locked until the transaction ends: nobody else appends meanwhile. */
+/** Reads the tree and blocks other appends until the transaction ends. */
 export async function lockLogTree(tx: Queryable): Promise<LogTree> {
   return readTree(tx, 'select size, frontier from log_state for update');
 }
@@ -48,7 +48,7 @@ export async function updateLogTree(tx: Queryable, tree: LogTree): Promise<void>
   ]);
 }
 
-/** A batch's entry names its agent, which the batch, written before, is still there to say. */
+/** A batch's entry copies its agent from the batch row, which must be written first. */
 export async function insertLogEntries(tx: Queryable, entries: readonly LogEntry[]): Promise<void> {
   await tx.query(
     `insert into log_entry (idx, kind, digest, body, agent)
@@ -65,7 +65,7 @@ export async function insertLogEntries(tx: Queryable, entries: readonly LogEntry
   );
 }
 
-/** Writes new hashes behind those that their tiles have. */
+/** Appends new hashes to their tiles. */
 export async function appendTiles(tx: Queryable, rows: readonly TileRow[]): Promise<void> {
   const parts = rows.flatMap(tileParts);
   await tx.query(
@@ -80,7 +80,7 @@ export async function appendTiles(tx: Queryable, rows: readonly TileRow[]): Prom
   );
 }
 
-/** A row of hashes, cut at the borders of tiles. */
+/** Splits a row of hashes at tile boundaries. */
 function tileParts({ level, start, hashes }: TileRow) {
   const parts: { level: number; index: number; hashes: Uint8Array }[] = [];
   for (let at = 0; at < hashes.length;) {
@@ -117,7 +117,7 @@ export async function selectTiles(
 
 export const tileKey = (level: number, index: number): string => `${level}/${index}`;
 
-/** Places of logged payloads, by digest in hex. */
+/** Log indexes of payloads, by hex digest. */
 export async function selectLogIndexes(
   db: Queryable,
   digests: readonly string[],
@@ -170,7 +170,7 @@ export interface StoredCheckpoint {
   readonly size: number;
   /** The note as the log signed it. */
   readonly note: string;
-  /** The note with the witnesses that the policy asks for; null until they have answered. */
+  /** The note with the cosignatures that the policy requires; null until they arrive. */
   readonly cosigned: string | null;
 }
 
@@ -189,7 +189,7 @@ export interface CosignedCheckpoint {
   readonly size: number;
   readonly cosigned: string;
   readonly signedAtMs: number;
-  /** When enough witnesses had answered; null where an older release published it. */
+  /** When enough witnesses had cosigned; null if an older release published it. */
   readonly cosignedAtMs: number | null;
 }
 
@@ -207,7 +207,7 @@ const toCosigned = (row: CosignedRow): CosignedCheckpoint => ({
   cosignedAtMs: row.cosigned_at?.getTime() ?? null,
 });
 
-/** Keeps a signed head; the first for a size stays, so that the log never signs two. */
+/** Stores a signed head. The first for each size wins, so the log never signs two. */
 export async function insertCheckpoint(
   tx: Queryable,
   checkpoint: { size: number; root: Uint8Array; note: string },
@@ -218,12 +218,12 @@ export async function insertCheckpoint(
   );
 }
 
-/** Notes why a witness does not cosign the head of this size. */
+/** Records why a witness refused to cosign the head of this size. */
 export async function updateRefused(db: Queryable, size: number, refused: string): Promise<void> {
   await db.query('update checkpoint set refused = $2 where size = $1', [size, refused]);
 }
 
-/** Why witnesses refuse the log, while no head was cosigned since; null while nobody does. */
+/** The latest witness refusal since the last cosigned head, or null. */
 export async function selectRefused(db: Queryable, before: Date): Promise<string | null> {
   const { rows } = await db.query<{ refused: string }>(
     `select refused from checkpoint
@@ -241,11 +241,11 @@ export interface Cosigned {
   /** The note with its witnesses, and its SHA-256 in hex. */
   readonly cosigned: string;
   readonly noteDigest: string;
-  /** When enough of them had answered. */
+  /** When enough witnesses had cosigned. */
   readonly cosignedAtMs: number;
 }
 
-/** Keeps the first cosigned note of a size, which agents may name already; false for a second. */
+/** Stores only the first cosigned note per size, since agents may cite it. False for later ones. */
 export async function updateCosigned(
   db: Queryable,
   { size, cosigned, noteDigest, cosignedAtMs }: Cosigned,
@@ -280,7 +280,7 @@ type PlaceRow = { digest: string; idx: string } & {
   [Column in keyof CosignedRow]: CosignedRow[Column] | null;
 };
 
-/** Where the payloads with these digests (hex) are logged; what is not has no entry. */
+/** Log positions by hex payload digest. Payloads that are not logged are omitted. */
 export async function selectCosignedPlaces(
   db: Queryable,
   digests: readonly string[],
@@ -347,7 +347,7 @@ export async function selectAgentBatchIndexes(
   return rows.map(({ digest, idx }) => ({ digest, index: Number(idx) }));
 }
 
-/** The logged document with this payload digest (hex), from the table that keeps its kind. */
+/** The logged document with this hex payload digest, whichever table stores it. */
 export async function selectLoggedEnvelope(
   db: Queryable,
   digest: string,

@@ -7,11 +7,11 @@ import type { Database, Queryable } from './database.ts';
 const DIRECTORY = new URL('../../migrations/', import.meta.url);
 
 /**
- * Applies what is missing, all in one transaction and under a lock, so that coordinators which
- * start together do not meet. Returns the names applied.
+ * Applies missing migrations in one transaction, under a lock so that coordinators can start
+ * concurrently. Returns the names applied.
  *
- * Throws `postgres.start_failed` when the database has a migration that this build lacks: it
- * belongs to a newer version, and writing to it could lose data.
+ * Throws `postgres.start_failed` if the database has a migration that this build lacks: it belongs
+ * to a newer version, and writing to it could lose data.
  */
 export async function migrate(database: Database): Promise<string[]> {
   const files = (await readdir(DIRECTORY)).filter((name) => name.endsWith('.sql')).toSorted();
@@ -33,8 +33,9 @@ export async function migrate(database: Database): Promise<string[]> {
 }
 
 /**
- * Those of a release that never got ready, listed by `trustmonitor upgrade` when it rolled back to this one.
- * Migrations leave the release before them working, as they must for upgrades of one coordinator at a time.
+ * Migrations of a failed release, listed by `trustmonitor upgrade` when it rolled back to this one.
+ * They are safe because rolling upgrades require migrations to be compatible with the previous
+ * release.
  */
 async function toleratedMigrations(): Promise<string[]> {
   return (await readFile(new URL('tolerated.txt', DIRECTORY), 'utf8').catch(() => '')).split('\n');

@@ -1,23 +1,23 @@
-/** Which monitors a list is about, in which order: found by id, without what only some readers want. */
+/** Filtering, sorting and paging of monitor lists, without loading whole monitors. */
 import type { OwnerName, Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 
-/** As lists show it: a monitor that is paused or was not judged yet has no verdict that counts. */
+/** The state shown in lists. Paused and pending monitors have no current verdict. */
 export type ListedState = Verdict | 'pending' | 'paused';
 
 export interface MonitorFilter {
   readonly group: string | null;
-  /** Labels that a monitor must all have, with these values. */
+  /** A monitor must have all these labels and values. */
   readonly labels: Readonly<Record<string, string>>;
   readonly verdict: Verdict | null;
   readonly states: readonly ListedState[] | null;
   readonly enabled: boolean | null;
   readonly owner: OwnerName | null;
-  /** Part of the id, the name, the group or the target, in any case. */
+  /** Case-insensitive substring of the id, name, group or target. */
   readonly text: string | null;
 }
 
-/** What comes first is the worst, the newest, or the first of the alphabet. */
+/** Sort keys. Ascending order puts the worst state first. */
 const KEYS = {
   id: 'm.id',
   name: `lower(r.definition ->> 'name')`,
@@ -33,7 +33,7 @@ export const SORT_KEYS = Object.keys(KEYS) as readonly (keyof typeof KEYS)[];
 export interface Order {
   readonly by: keyof typeof KEYS;
   readonly isDescending: boolean;
-  /** Where the page begins: behind this monitor; null for the first. */
+  /** The last monitor of the previous page; null for the first page. */
   readonly after: Place | null;
 }
 
@@ -105,11 +105,11 @@ export interface MonitorRow {
   readonly intervalMs: number;
   readonly createdAt: Date;
   readonly lastRoundAt: Date | null;
-  /** Mean of the newest minute with an answer; null where none is kept. */
+  /** Mean latency in the latest minute with a response; null if none is stored. */
   readonly latencyUs: number | null;
 }
 
-/** All that fit, by id, each with what a glance needs. */
+/** A summary of every matching monitor, ordered by id. */
 export async function selectMonitorRows(
   db: Queryable,
   filter: MonitorFilter,

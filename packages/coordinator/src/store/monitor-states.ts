@@ -1,4 +1,3 @@
-/** The engine's state of each monitor. */
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { Queryable } from './database.ts';
 import { textArray, timeArray } from './arrays.ts';
@@ -12,8 +11,8 @@ export interface StateRow {
 }
 
 /**
- * Writes the states that a cycle of decisions produced, in one statement; not those of monitors
- * that moved to another shard meanwhile, about which somebody else decides.
+ * Writes a turn's states in one statement. Skips monitors that have since moved to another shard,
+ * whose owner now decides for them.
  */
 export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Promise<void> {
   if (rows.length === 0) return;
@@ -38,7 +37,7 @@ export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Pr
   );
 }
 
-/** Forgets what rounds have shown of a monitor: it begins as one that was just written. */
+/** Resets a monitor to the state of a newly created one. */
 export async function deleteState(tx: Queryable, monitor: string): Promise<void> {
   await tx.query('delete from monitor_state where monitor = $1', [monitor]);
 }

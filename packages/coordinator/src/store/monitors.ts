@@ -1,4 +1,4 @@
-/** Monitors, each with its newest revision and the engine's state of it. */
+/** Monitors with their latest revision and engine state. */
 import type { Monitor, OwnerName, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import { lock, lockById, shareLock } from './advisory-locks.ts';
@@ -17,14 +17,13 @@ export interface StoredMonitor {
   readonly state: MonitorState | null;
   readonly verdict: Verdict | null;
   readonly openIncident: Uuid7 | null;
-  /** Null while it does not flap. */
+  /** Null unless the monitor is flapping. */
   readonly flappingSince: Date | null;
   readonly lastRoundAt: Date | null;
   readonly createdAt: Date;
   readonly updatedAt: Date;
-  /** Answers that are not as usual, for as long as they are. */
   readonly openAnomalies: readonly ShownAnomaly[];
-  /** Who has applied it as code; null for nobody. */
+  /** The owner that applied it as code, or null. */
   readonly owner: OwnerName | null;
 }
 
@@ -89,8 +88,8 @@ export interface ChangedMonitor {
 }
 
 /**
- * Monitors of these shards that were written, changed or deleted at `sinceMs` or later, and what
- * time it is, both by the database's clock.
+ * Monitors of these shards that were created, changed or deleted since `sinceMs`, and the current
+ * time. Both times use the database's clock.
  */
 export async function selectChangedMonitors(
   db: Queryable,
@@ -115,7 +114,7 @@ export async function selectChangedMonitors(
   return { changed, nowMs: Number(rows[0]?.now ?? sinceMs) };
 }
 
-/** When the first monitor was created, also one that was deleted; null before that. */
+/** When the first monitor was created, including deleted ones; null if none ever was. */
 export async function selectFirstMonitorAt(db: Queryable): Promise<Date | null> {
   const { rows } = await db.query<{ at: Date | null }>('select min(created_at) as at from monitor');
   return rows[0]?.at ?? null;
@@ -125,7 +124,7 @@ export async function selectMonitor(db: Queryable, id: string): Promise<StoredMo
   return (await selectMonitors(db, [id]))[0] ?? null;
 }
 
-/** Those of these monitors that are there, in order of id. */
+/** The given monitors that exist, ordered by id. */
 export async function selectMonitors(
   db: Queryable,
   ids: readonly string[],
@@ -153,11 +152,11 @@ export interface VerdictCount {
   readonly verdict: Verdict | null;
   readonly enabled: boolean;
   readonly count: number;
-  /** Of these, with answers that are not as usual. */
+  /** How many of these have an ongoing anomaly. */
   readonly anomalous: number;
 }
 
-/** How many monitors there are by verdict; `null` for those that no round has judged yet. */
+/** The verdict is `null` for monitors without a closed round. */
 export async function countByVerdict(db: Queryable): Promise<VerdictCount[]> {
   const { rows } = await db.query<VerdictCount>(
     `select s.verdict, (r.definition->>'enabled')::boolean as enabled, count(*)::int as count,
@@ -172,10 +171,10 @@ export async function countByVerdict(db: Queryable): Promise<VerdictCount[]> {
 }
 
 /**
- * The newest revision number, also of a deleted monitor: ids are never given a second past.
+ * Returns the latest revision number, even of a deleted monitor, so numbers are never reused.
  *
- * Until the transaction ends nobody else writes a monitor of this id, not even one that is not
- * there yet; decisions about it are not held up.
+ * Blocks other writers of this id until the transaction ends, even if the monitor does not exist
+ * yet. Decisions are not blocked.
  */
 export async function lockMonitor(tx: Queryable, id: string): Promise<LockedMonitor | null> {
   await shareLock(tx, 'monitors');
@@ -188,7 +187,7 @@ export async function lockMonitor(tx: Queryable, id: string): Promise<LockedMoni
   return rows[0] ?? null;
 }
 
-/** PostgreSQL has room for some thousand locks by id, of all transactions together. */
+/** PostgreSQL has room for only a few thousand locks across all transactions. */
 const MOST_LOCKS = 500;
 
 export interface LockedMonitor {
@@ -196,7 +195,7 @@ export interface LockedMonitor {
   readonly deleted: boolean;
 }
 
-/** As `lockMonitor`, for many, in one order for everybody. Beyond some hundreds nobody else writes any. */
+/** Like `lockMonitor`, in a consistent order. Above `MOST_LOCKS` it locks all monitors. */
 export async function lockMonitors(
   tx: Queryable,
   ids: readonly string[],
@@ -220,8 +219,8 @@ export async function lockMonitors(
 }
 
 /**
- * Which of these monitors are checked, with the shard of each; none of them is paused, deleted or
- * moved before the transaction ends.
+ * Returns the shard of each given monitor that is active. They cannot be paused, deleted or moved
+ * until the transaction ends.
  */
 export async function holdMonitors(
   tx: Queryable,
@@ -229,7 +228,7 @@ export async function holdMonitors(
 ): Promise<Map<string, number>> {
   if (ids.length === 0) return new Map();
   await tx.query('select from monitor where id = any($1::text[]) order by id for share', [ids]);
-  // A statement of its own: it sees what those have written that the lock was waited for.
+  // A separate statement, so that it sees the writes of transactions that we waited for.
   const { rows } = await tx.query<{ id: string; shard: number }>(
     `select m.id, m.shard from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
@@ -239,7 +238,7 @@ export async function holdMonitors(
   return new Map(rows.map(({ id, shard }) => [id, shard]));
 }
 
-/** Hides the monitors, and they are nobody's. Their history and incidents stay. */
+/** Soft-deletes monitors and clears their owner. History and incidents are kept. */
 export async function markMonitorsDeleted(tx: Queryable, ids: readonly string[]): Promise<void> {
   await tx.query(
     `update monitor set deleted_at = now(), updated_at = now(), owner = null

@@ -1,15 +1,15 @@
-/** What coordinators tell each other through the database, beside what its triggers tell. */
+/** LISTEN/NOTIFY channels between coordinators. */
 import type { Queryable } from './database.ts';
 
-/** `tm_monitor` and `tm_alert` are sent by triggers on the tables, whoever writes there. */
+/** `tm_monitor` and `tm_alert` are sent by table triggers, so every writer fires them. */
 export const CHANNELS = {
-  /** A monitor was written, changed or deleted; its id. */
+  /** A monitor was created, changed or deleted. The payload is its id. */
   monitor: 'tm_monitor',
-  /** The next round of a monitor should not wait for its time; its id. */
+  /** A monitor needs an immediate round. The payload is its id. */
   hasten: 'tm_hasten',
-  /** A coordinator came, left or gave a shard back. */
+  /** A coordinator joined, left or released a shard. */
   lease: 'tm_lease',
-  /** There is an alert to be routed, or it is routed by other rules now. */
+  /** An alert needs routing, or the routing rules changed. */
   alert: 'tm_alert',
 } as const;
 

@@ -1,4 +1,4 @@
-/** Partitions by time: made ahead of it, and dropped as a whole. */
+/** Time partitions, created in advance and dropped whole. */
 import type { Database, Queryable } from './database.ts';
 import { isLocked } from './faults.ts';
 
@@ -6,7 +6,7 @@ import { isLocked } from './faults.ts';
 interface Partitioned {
   readonly table: string;
   readonly key: string;
-  /** A UUIDv7 begins with its time of birth. */
+  /** A UUIDv7 starts with its creation time. */
   readonly type: 'uuid7' | 'time';
   readonly days: number;
 }
@@ -26,19 +26,19 @@ export type PartitionedTable = keyof typeof PARTITIONED;
 
 export const DAY_MS = 86_400_000;
 
-/** Made ahead: a backup that holds the tables may take its time, and a failing job is noticed. */
+/** Leaves time for a long backup to release its locks, or for a failing job to be noticed. */
 const DAYS_AHEAD = 7;
 
 /**
- * Makes the partitions from yesterday to some days ahead, where they are missing. Returns how many have to
- * wait, because a backup holds their table: until then the default partition takes their rows.
+ * Creates missing partitions from yesterday to `DAYS_AHEAD`. Returns how many were deferred because
+ * their table is locked, as by a backup. The default partition takes their rows until then.
  */
 export async function ensurePartitions(db: Database, nowMs: number): Promise<number> {
   const today = Math.floor(nowMs / DAY_MS);
   return ensurePartitionsBetween(db, today - 1, today + DAYS_AHEAD);
 }
 
-/** Days since the epoch, both included. */
+/** Days since the epoch, inclusive. */
 export async function ensurePartitionsBetween(
   db: Database,
   firstDay: number,
@@ -61,21 +61,21 @@ export async function ensurePartitionsBetween(
 }
 
 /**
- * Rows of the time that came before its partition did wait in the default one, and an agent can
- * send such a row at any time: they move with it, or PostgreSQL would refuse the partition.
- * Attached rather than created in place, the table stays usable meanwhile.
+ * Rows that arrived before their partition existed are in the default partition, and an agent can
+ * send one at any time. They must be moved, or PostgreSQL rejects the new partition. Attaching it,
+ * rather than creating it in place, keeps the table usable.
  */
 async function makePartition(tx: Queryable, partitioned: Partitioned, day: number): Promise<void> {
   const { table, key, days } = partitioned;
   const name = partitionName(partitioned, day);
   const [from, to] = [bound(partitioned, day), bound(partitioned, day + days)];
-  // A backup that reads the tables keeps them for hours, and writers would wait behind us.
+  // A backup can hold its locks for hours, and writers would queue behind us.
   await limitLockWait(tx);
-  // One at a time, by the lock that attaching needs; and what another made is seen after it.
+  // Serialise on the lock that ATTACH needs, then check whether another process got there first.
   await tx.query(`lock table only ${table} in share update exclusive mode`);
   if (await isThere(tx, name)) return;
   await tx.query(`create table ${name} (like ${table} including all)`);
-  // No row may come into the default partition between the move and the end of it all.
+  // Block inserts into the default partition between the move and the commit.
   await tx.query(`lock table ${table}_default in share row exclusive mode`);
   await tx.query(
     `with moved as (
@@ -103,20 +103,19 @@ export async function selectExpired(
   return rows.map(({ day }) => day).filter((day) => day + days <= cutoffDay);
 }
 
-/** What a waiting DROP or ATTACH holds up waits behind it: better to give up and come again. */
+/** A waiting DROP or ATTACH blocks other queries, so give up early and retry later. */
 const LOCK_TIMEOUT_MS = 2_000;
 
 async function limitLockWait(tx: Queryable): Promise<void> {
   await tx.query(`set local lock_timeout = ${LOCK_TIMEOUT_MS}`);
 }
 
-/** Locks the table against everybody, not for long, and only if it is free soon. */
+/** Takes an exclusive lock, or fails if it is not available soon. */
 export async function lockForDrop(tx: Queryable, table: PartitionedTable): Promise<void> {
   await limitLockWait(tx);
   await tx.query(`lock table ${table} in access exclusive mode`);
 }
 
-/** Throws away a partition with all that is in it. */
 export async function dropPartition(
   tx: Queryable,
   table: PartitionedTable,
@@ -125,12 +124,12 @@ export async function dropPartition(
   await tx.query(`drop table if exists ${partitionName(PARTITIONED[table], firstDay)}`);
 }
 
-/** A file of this size is not worth the lock. */
+/** Smaller partitions are not worth locking. */
 const SPARSE_BYTES = 16_000_000;
 
 /**
- * Gives back the disk of partitions that end before `cutoffDay` and were emptied but for a few rows. What is in
- * use, by a backup for one, is left for the next time. Returns how many were rewritten.
+ * Reclaims disk space from nearly empty partitions that end before `cutoffDay`. Partitions in use,
+ * for example by a backup, are left for the next run. Returns how many were rewritten.
  */
 export async function rewriteSparse(
   db: Database,
@@ -152,7 +151,7 @@ export async function rewriteSparse(
   return rewritten;
 }
 
-/** Counted only where the statistics, which a crash resets, say that few rows are left. */
+/** Scans the rows only if the statistics, which a crash resets, suggest that few remain. */
 async function isSparse(db: Queryable, name: string, sparseBytes: number): Promise<boolean> {
   const size = `pg_table_size('${name}')`;
   const { rows } = await db.query<{ sparse: boolean }>(
@@ -165,7 +164,7 @@ async function isSparse(db: Queryable, name: string, sparseBytes: number): Promi
   return rows[0]?.sparse === true;
 }
 
-/** Its new file takes the place of the old one when this is committed. */
+/** The new file replaces the old one on commit. */
 async function rewrite(tx: Queryable, name: string): Promise<void> {
   await limitLockWait(tx);
   await tx.query(`lock table ${name} in access exclusive mode`);
@@ -174,7 +173,7 @@ async function rewrite(tx: Queryable, name: string): Promise<void> {
   await tx.query(`insert into ${name} select * from remaining`);
 }
 
-/** Whether anything from before the day waits in the default partition. */
+/** Whether the default partition has rows from before `cutoffDay`. */
 export async function isInDefault(
   db: Queryable,
   table: PartitionedTable,
@@ -188,7 +187,7 @@ export async function isInDefault(
   return rows[0]?.there === true;
 }
 
-/** Throws away what came so late that its partition was gone, or never there. */
+/** Deletes late rows whose partition was already dropped or never existed. */
 export async function deleteFromDefault(
   tx: Queryable,
   table: PartitionedTable,

@@ -1,6 +1,6 @@
 /**
- * Reads of history from a streaming replica. It is used only while it is known to have all that the primary had
- * a few seconds ago; otherwise, and when a query fails there, the primary answers.
+ * Reads history from a streaming replica while it is known to be at most a few seconds behind.
+ * Otherwise, or if a query fails there, reads go to the primary.
  */
 import type { Logger } from 'pino';
 import type { Clock } from '../runtime/clock.ts';
@@ -17,7 +17,7 @@ export interface ReplicaParts {
 const CHECK_EVERY_MS = 2_000;
 const MAX_LAG_MS = 10_000;
 
-/** The primary itself where no replica is set. Transactions always run on the primary. */
+/** Returns the primary if no replica is configured. Transactions always run on the primary. */
 export function openReader(url: string | null, parts: ReplicaParts, closing: Closing): Database {
   if (url === null) return parts.database;
   const replica = new ReadReplica(url, parts);
@@ -33,7 +33,7 @@ export class ReadReplica implements Queryable {
   #replica: Database | null = null;
   /** Recent positions of the primary's write-ahead log. */
   #marks: { readonly atMs: number; readonly lsn: bigint }[] = [];
-  /** The replica has all that was committed by then. */
+  /** The replica has everything committed up to this time. */
   #currentAtMs = -Infinity;
   #problem: string | null | undefined;
 

@@ -21,15 +21,14 @@ export interface ResultRow {
   /** Digest of the batch payload, in hex, and the result's place in the batch. */
   readonly batch: string;
   readonly index: number;
-  /** Whether it is a vote that was counted; late, repeated and foreign ones are only kept. */
+  /** Whether it counted as a vote. Late, duplicate and foreign results are only stored. */
   readonly counted: boolean;
 }
 
 /**
- * Writes results; one that is stored already stays as it was first seen, unless it was not
- * counted and this one is: an agent that sends a round's attempt in the name of another monitor
- * first must not keep the vote out that was counted. The minutes that the results are about are
- * noted for the rollups.
+ * Writes results and marks their minutes for rollup. The first stored result wins, unless it was
+ * not counted and the new one is. Otherwise an agent could displace a counted vote by first sending
+ * the same attempt under another monitor's name.
  */
 export async function insertResults(tx: Queryable, rows: readonly ResultRow[]): Promise<void> {
   if (rows.length === 0) return;
@@ -122,8 +121,8 @@ const parsed = (stored: Omit<StoredResult, 'result'>): StoredResult => ({
 });
 
 /**
- * A round is packed with all its results, so what has a counted one in a row is not looked for. A row beside
- * a block came later: sent again, or too late to count.
+ * A round is packed with all its results, so rounds with a counted row need no block lookup. A row
+ * for an already packed round arrived later: it was resent, or too late to count.
  */
 async function withPacked(
   db: Queryable,
@@ -156,12 +155,12 @@ export interface StoredWarnings {
   readonly warnings: readonly Warning[];
 }
 
-/** What was odd in the votes of these rounds, in order; nothing for a vote without warnings. */
+/** The warnings in these rounds' votes, in order. Votes without warnings are omitted. */
 export async function selectWarnings(
   db: Queryable,
   rounds: readonly Uuid7[],
 ): Promise<StoredWarnings[]> {
-  // Most results have none, and reading the others costs more than finding them.
+  // Most results have no warnings, and filtering in SQL is cheaper than parsing them.
   const { rows } = await db.query<{ leaf: string }>(
     `select leaf from (
        select round, region, counted, final, leaf from kept_result
@@ -186,8 +185,8 @@ export async function selectWarnings(
 export type { BatchRow };
 
 /**
- * Keeps batches that are not stored yet, and returns the digests of those. One that is in the log
- * was stored before, and dropped when its time was over: it is not taken a second time.
+ * Stores new batches and returns their digests. A batch that is already in the log is not stored
+ * again, even if retention has deleted it.
  */
 export async function insertBatches(
   tx: Queryable,

@@ -10,7 +10,7 @@ export interface NewRevision {
   readonly sealedSecrets: Readonly<Record<string, string>>;
 }
 
-/** Writes revisions, each of another monitor, and makes them the newest; revives deleted monitors. */
+/** Writes at most one revision per monitor and makes it current. Restores deleted monitors. */
 export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]): Promise<void> {
   if (all.length === 0) return;
   const ids = all.map(({ definition }) => definition.id);

@@ -8,7 +8,7 @@ import type { StoredRound } from './stored-round.ts';
 
 export type { StoredRound };
 
-/** Writes closed rounds, and notes the minutes that they are about for the rollups. */
+/** Writes closed rounds and marks their minutes for rollup. */
 export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]): Promise<void> {
   if (rounds.length === 0) return;
   await tx.query(
@@ -36,7 +36,7 @@ export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]
   );
 }
 
-/** These are not checked any more: how long their last verdicts stood is known by that. */
+/** Marks monitors that are no longer checked for rollup, which ends their last verdicts. */
 export async function noteLastRounds(tx: Queryable, monitors: readonly string[]): Promise<void> {
   if (monitors.length === 0) return;
   await tx.query(
@@ -59,7 +59,7 @@ export async function selectRound(db: Queryable, id: Uuid7): Promise<StoredRound
 }
 
 export interface RoundFilter {
-  /** Opened from this time on, and before that one. */
+  /** Range of opening times: `from` is inclusive, `to` exclusive. */
   readonly from: Date | null;
   readonly to: Date | null;
   readonly before: Uuid7 | null;
@@ -88,7 +88,7 @@ export async function selectRoundPage(
   return withPacked(db, monitor, { filter, limit }, rows);
 }
 
-/** Of an hour that is over rounds may be in rows, in its block, or some in each. */
+/** A past hour's rounds may be in rows, in its block, or split between the two. */
 async function withPacked(
   db: Queryable,
   monitor: string,

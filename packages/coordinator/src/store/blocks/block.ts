@@ -1,11 +1,11 @@
 /**
- * The rounds that one monitor had in one hour, with all their results, as a few kB.
+ * Packs one monitor's rounds and results for one hour into a few kB.
  *
- *     rounds   one JSON text each: the id's random part, times as differences, verdict, votes
- *     results  one JSON text each about how it came, and the signed text of each
+ *     rounds   one JSON text each: the id's random part, time deltas, verdict, votes
+ *     results  one JSON text each with arrival details, plus the signed text
  *
- * Texts are arranged by `columns.ts`, then compressed with brotli, which every supported Node.js has.
- * Steady rounds differ in their ids, their times and what the target itself changes, and in nothing else.
+ * Texts are arranged by `columns.ts`, then compressed with brotli, which every supported Node.js
+ * has. Steady rounds differ only in their ids, their times and the target's response.
  */
 import { promisify } from 'node:util';
 import { brotliCompress, brotliDecompress, constants } from 'node:zlib';
@@ -17,7 +17,7 @@ export interface PackedResult {
   readonly round: Uuid7;
   /** The signed canonical text. */
   readonly leaf: string;
-  /** Its batch: the place in the log; where there is no log, the digest in hex. */
+  /** The batch's log index, or its hex digest if there is no log. */
   readonly batch: number | string;
   readonly index: number;
   readonly counted: boolean;
@@ -31,15 +31,17 @@ export interface PackedHour {
 
 const compress = promisify(brotliCompress);
 const decompress = promisify(brotliDecompress);
-/** 8 us a result. Quality 10 takes 90 for an eighth less, and a larger window 850 for nothing. */
+/**
+ * 8 us per result. Quality 10 takes 90 us to save an eighth; a larger window, 850 us for no gain.
+ */
 export const BROTLI = {
   params: { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 16 },
 };
-/** No JSON text holds it. */
+/** A separator that cannot occur in JSON text. */
 const BETWEEN = '\u0001';
 const HOUR_MS = 3_600_000;
 
-/** `rounds` ascend by id; results are of these rounds, in the rounds' order. */
+/** `rounds` must be sorted by id, and `results` must follow the same order. */
 export async function packHour(
   rounds: readonly StoredRound[],
   results: readonly PackedResult[],
@@ -52,9 +54,9 @@ export async function packHour(
 }
 
 interface RoundText extends Omit<StoredRound, 'id' | 'monitor' | 'openedAtMs' | 'closedAtMs'> {
-  /** Milliseconds since the round before; the first since the epoch. */
+  /** Milliseconds since the previous round, or since the epoch for the first. */
   readonly after: number;
-  /** What an id has behind its time. */
+  /** The part of the id after its timestamp. */
   readonly rest: string;
   /** Milliseconds from the id's time, and from the opening. */
   readonly opened: number;
@@ -106,7 +108,7 @@ function idOf(bornAtMs: number, rest: string): Uuid7 {
   ].join('-');
 }
 
-/** The round's place, its batch (as the difference to the one before), index, counted, arrival. */
+/** Round position, batch (as a delta from the previous one), index, counted, arrival delay. */
 type Arrival = [
   round: number,
   batch: number | string,
@@ -159,7 +161,7 @@ export async function unpackResults(
 const TIME = /^"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"$/;
 const TIME_LENGTH = 26;
 
-/** The round's own id, and times near it, which are all that differs in most steady results. */
+/** Abbreviates the round's id and nearby times, the only differences in most steady results. */
 function withinRound(round: Uuid7): Shorthand {
   const id = `"${round}"`;
   const bornAt = uuid7Time(round);

@@ -1,4 +1,4 @@
-/** Blocks of packed rounds: written and taken away whole, and read by monitor and time or by round. */
+/** Blocks of packed rounds: written and deleted whole, read by monitor and time or by round. */
 import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../database.ts';
 import type { StoredRound } from '../stored-round.ts';
@@ -11,7 +11,7 @@ export interface MonitorHour {
 
 export interface Block extends MonitorHour, PackedHour {}
 
-/** What a block holds. A result's batch is its digest in hex. */
+/** A block's contents. Each result names its batch by hex digest. */
 export interface Unpacked extends MonitorHour {
   readonly rounds: readonly StoredRound[];
   readonly results: readonly UnpackedResult[];
@@ -59,7 +59,7 @@ export interface TimeRange {
 
 const BLOCKS_AT_ONCE = 4;
 
-/** The packed hours of a monitor that have any of the range, the newest first. */
+/** A monitor's packed hours that overlap the range, newest first. */
 export async function* packedHours(
   db: Queryable,
   monitor: string,
@@ -80,7 +80,7 @@ export async function* packedHours(
   }
 }
 
-/** Those that a monitor had in the range and that are packed, in no order; some are from just beside it. */
+/** A monitor's packed rounds in the range, unordered. Some may lie just outside it. */
 export async function selectPackedRounds(
   db: Queryable,
   monitor: string,
@@ -91,7 +91,7 @@ export async function selectPackedRounds(
   return found;
 }
 
-/** Takes blocks away, to write their rows again. */
+/** Deletes and returns blocks, so that their rows can be restored. */
 export async function deleteBlocks(tx: Queryable, hours: readonly MonitorHour[]): Promise<Block[]> {
   const { rows } = await tx.query<Block>(
     `delete from round_block b using unnest($1::text[], $2::timestamptz[]) as d (monitor, hour)
@@ -109,7 +109,7 @@ export async function unpackBlock(db: Queryable, block: Block): Promise<Unpacked
   return { monitor, hour, rounds, results: await withDigests(db, results) };
 }
 
-/** The rounds with these ids that are packed, and their results; `warned`: only where some hold warnings. */
+/** The packed rounds with these ids, and their results. `warned` skips blocks without warnings. */
 export async function selectPacked(
   db: Queryable,
   ids: readonly Uuid7[],

@@ -1,20 +1,20 @@
 /**
- * JSON texts <-> one text that compresses well: what stands at the same place of texts of the same form
- * stands together. Each comes back byte for byte.
+ * A lossless columnar encoding that makes JSON texts compress well: values at the same position in
+ * texts of the same form are stored together.
  *
  *     {"a":1,"b":"x"}  {"a":2,"b":"x"}  ->  form {"a":_,"b":_}, its values 1 2, x x
  *
- * The texts hold no line feed, as canonical JSON does not, and nor does what is written for a value.
+ * Neither texts nor abbreviated values may contain a line feed. Canonical JSON never does.
  */
 
-/** How a value is written beside the text that it stands in, and read again. */
+/** Abbreviates and restores values in the context of one text. */
 export interface Shorthand {
-  /** What is written is no JSON value, or the value itself. */
+  /** Returns the value itself, or an abbreviation that is not valid JSON. */
   shorten(value: string): string;
   restore(written: string): string;
 }
 
-/** Strings with what follows them: a name has a colon. Else numbers and words. */
+/** Matches strings (with the colon, for keys), numbers and literals. */
 const VALUE = /"(?:[^"\\]|\\.)*":?|-?\d[\d.eE+-]*|true|false|null/g;
 const GAP = '\0';
 

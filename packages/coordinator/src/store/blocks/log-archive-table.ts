@@ -1,6 +1,6 @@
 /**
- * Finds archived leaves by digest. Ten bits of a digest choose a bucket and 32 more are its mark. A mark
- * only points to a tile: the tile's leaves say whether the digest is there.
+ * Finds archived leaves by digest. Ten bits of a digest select a bucket and 32 more are its mark. A
+ * mark only identifies a candidate tile, whose leaves must then be checked.
  */
 import { TILE_WIDTH } from '@trustmonitor/evidence';
 import type { Queryable } from '../database.ts';
@@ -39,10 +39,10 @@ export async function insertArchivedLeaves(
   );
 }
 
-/** The tile that was read last: an audit asks for the digests of a tile one after the other. */
+/** Caches the last tile read, because an audit looks up a tile's digests in sequence. */
 const lastTiles = new WeakMap<Queryable, ReadonlyMap<string, number>>();
 
-/** Places in the log of those digests (hex) that are archived. */
+/** Log indexes of the given hex digests that are archived. */
 export async function selectArchivedIndexes(
   db: Queryable,
   digests: readonly string[],

@@ -1,13 +1,13 @@
 /**
- * 256 leaves of the log, and the batches that are behind them, as two compressed texts: leaves stay
- * permanently, batches for their time.
+ * Packs 256 log leaves and their batches into two compressed texts. Leaves are kept permanently,
+ * batches for the retention period.
  *
- *     leaves   their JSON texts, by `columns.ts`: what remains is a digest and a signature each
- *     batches  three JSON texts each: who sent it and its leaf hashes, its envelope, and its payload
+ *     leaves   their JSON texts, via `columns.ts`: a digest and a signature remain of each
+ *     batches  three JSON texts each: sender and leaf hashes, envelope, and payload
  *
- * What follows from something else is not written: `#` is the envelope's payload, `!` its signature, which the
- * leaf has, `%` the tree head over the leaf hashes, and `@7` the digest of the document behind the seventh leaf,
- * which is mostly the batch before it in its agent's chain.
+ * Derivable values are abbreviated: `#` is the envelope's payload, `!` its signature (stored in the
+ * leaf), `%` the tree head over the leaf hashes, and `@7` the digest of leaf 7's document, usually
+ * the previous batch in the agent's chain.
  */
 import { promisify } from 'node:util';
 import { brotliCompress, brotliDecompress } from 'node:zlib';
@@ -27,14 +27,14 @@ import { BROTLI } from './block.ts';
 import { fromColumns, toColumns, type Shorthand } from './columns.ts';
 
 export interface TileBatch extends BatchRow {
-  /** Its leaf's place in the tile. */
+  /** Index of the batch's leaf in the tile. */
   readonly place: number;
   readonly receivedAtMs: number;
 }
 
 const compress = promisify(brotliCompress);
 const decompress = promisify(brotliDecompress);
-/** No JSON text holds it. */
+/** A separator that cannot occur in JSON text. */
 const BETWEEN = '\u0001';
 
 export const packLeaves = (bodies: readonly string[]): Promise<Buffer> =>
@@ -43,7 +43,7 @@ export const packLeaves = (bodies: readonly string[]): Promise<Buffer> =>
 export const unpackLeaves = async (packed: Buffer): Promise<string[]> =>
   fromColumns((await decompress(packed)).toString(), []);
 
-/** Of the payload behind a leaf, in hex. */
+/** Hex digest of the payload that a leaf refers to. */
 export function digestOfLeaf(body: Uint8Array): string {
   const { payloadHash } = (JSON.parse(decodeUtf8(body)) as LeafBody).spec.dsseV002;
   return encodeHex(decodeBase64(payloadHash.digest));
@@ -101,13 +101,13 @@ export async function unpackBatches(
 }
 
 interface Said {
-  /** Of the payload behind each leaf, in hex. */
+  /** Hex digest of each leaf's payload. */
   readonly digests: readonly string[];
   inPayload(leafHashes: readonly string[]): Shorthand;
   inEnvelope(place: number, payload: string): Shorthand;
 }
 
-/** What the leaves of a tile say of the batches behind them (`logLeafOf`). */
+/** The batch fields that can be derived from a tile's leaves (see `logLeafOf`). */
 function saidBy(bodies: readonly string[]): Said {
   const leaves = bodies.map((body) => (JSON.parse(body) as LeafBody).spec.dsseV002);
   const digests = leaves.map(({ payloadHash }) => encodeHex(decodeBase64(payloadHash.digest)));

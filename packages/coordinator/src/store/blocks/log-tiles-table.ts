@@ -1,4 +1,4 @@
-/** Tiles of the log that are packed: leaves by their place, batches by their digest. */
+/** Reads packed log tiles: leaves by index, batches by digest. */
 import { TILE_WIDTH } from '@trustmonitor/evidence';
 import { Kept } from '../../runtime/kept.ts';
 import type { Queryable } from '../database.ts';
@@ -10,7 +10,7 @@ interface Tile {
   readonly batches: Buffer | null;
 }
 
-/** The data of packed leaves, by their places in the log: of all tiles that have one of `places`. */
+/** Leaf data by log index, for every packed tile that contains one of `places`. */
 export async function selectPackedLeaves(
   db: Queryable,
   places: readonly number[],
@@ -29,13 +29,13 @@ export async function selectPackedLeaves(
   return found;
 }
 
-/** A log's documents are read in order: the next is mostly in the same tile. */
+/** Log documents are read in order, so the next is usually in the same tile. */
 const TILES_KEPT = 8;
 
-/** By what they were read through, as tiles of hashes are: 0.4 MB for each. */
+/** One cache per database handle, as for hash tiles. Each tile takes 0.4 MB. */
 const caches = new WeakMap<Queryable, Kept<TileBatch[]>>();
 
-/** Those of these batches (digests in hex) that are packed. */
+/** The packed batches among these hex digests. */
 export async function selectPackedBatches(
   db: Queryable,
   digests: readonly string[],
