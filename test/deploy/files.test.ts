@@ -1,4 +1,4 @@
-/** The files of deploy/ as the tools that will read them see them; nothing is started. */
+/** Validates the files in deploy/ with the tools that read them, without starting anything. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -30,9 +30,9 @@ const VARIABLES = {
 };
 const read = (...names: readonly string[]) => readFileSync(join(DEPLOY, ...names), 'utf8');
 
-test('every setting that is named anywhere is a setting', () => {
+test('every setting used in deploy/ is documented', () => {
   const known = readFileSync(join(ROOT, 'docs/configuration.md'), 'utf8');
-  // Of the scripts themselves.
+  // Variables of the scripts themselves.
   const own = ['TM_USER', 'TM_IMAGE', 'TM_STATE', 'TM_ENV_FILE'];
   const files = readdirSync(DEPLOY, { recursive: true, withFileTypes: true }).filter(
     (entry) => entry.isFile() && !entry.parentPath.includes('state'),
@@ -45,7 +45,7 @@ test('every setting that is named anywhere is a setting', () => {
   expect(names.filter((name) => !known.includes(`\`${name}\``))).toEqual([]);
 });
 
-test('what containers are given is there, and they are not given more than they need', () => {
+test('mounted files exist, and containers run with least privilege', () => {
   const { services } = readCompose(VARIABLES);
   const mounts = Object.values(services).flatMap(({ volumes = [] }) => volumes);
   const files = mounts.map((mount) => mount.split(':')[0] ?? '').filter((f) => f.startsWith('../'));
@@ -71,8 +71,8 @@ test('what containers are given is there, and they are not given more than they 
   expect(image).toMatch(/^RUN npm sbom /m);
 });
 
-test('an image and a checkout hold what they are to hold, and nobody is given a token to show', () => {
-  // What the image takes is what the installer takes.
+test('images and checkouts exclude secrets, and no token is passed as an argument', () => {
+  // The image and the installer copy the same files.
   const takenBy = (file: string) =>
     /tar -cf - ([^|]*)\|/
       .exec(read(file))?.[1]
@@ -89,7 +89,7 @@ test('an image and a checkout hold what they are to hold, and nobody is given a 
   );
   for (const script of ['systemd/join.sh', 'compose/join.sh']) {
     const commands = read(script).replaceAll('\\\n', ' ').split(/\n|\|/);
-    // `printf` is the shell's own: no process has these as its arguments.
+    // `printf` is a shell builtin, so its arguments do not appear in the process list.
     const given = commands.filter((line) => /\$\{?(?:token|join)\b/.test(line));
     expect(given.length).toBeGreaterThan(0);
     expect(given.filter((line) => !/^\s*printf /.test(line))).toEqual([]);
@@ -97,13 +97,13 @@ test('an image and a checkout hold what they are to hold, and nobody is given a 
   }
 });
 
-test('containers are given every setting of who vouches for people', () => {
+test('containers receive every OIDC setting', () => {
   const source = readFileSync(
     join(ROOT, 'packages/coordinator/src/server/oidc/settings.ts'),
     'utf8',
   );
   const names = [...source.matchAll(/'(TM_OIDC_[A-Z_]+)'/g)].map(([, name]) => name ?? '');
-  // A secret comes as itself here: a file of it would have to be mounted.
+  // Secrets are passed by value here, because a file would have to be mounted.
   const wanted = new Set(names.filter((name) => !name.endsWith('_FILE')));
   expect(wanted.size).toBeGreaterThan(8);
   const given = readCompose(VARIABLES).services['coordinator-1']?.environment ?? {};

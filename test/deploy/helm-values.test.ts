@@ -31,7 +31,7 @@ test.each([
     [`agents.regions[0].name=${'r'.repeat(50)}`, 'agents.regions[0].group=x'],
     'too long',
   ],
-])('refuses %s, and says so', (_name, values, why) => {
+])('rejects %s with a reason', (_name, values, why) => {
   const { status, stderr } = runHelm('template', 'tm', CHART, '--set', values.join(','));
   expect([status, stderr]).toEqual([1, expect.stringMatching(why)]);
 });

@@ -1,4 +1,4 @@
-/** The chart as helm renders it: by default, and with everything said; nothing is installed. */
+/** Renders the Helm chart with default and full values, without installing it. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
-// The settings alone: the rest of the two takes longer to load than all of this takes.
+// Import only the settings: loading both packages would take longer than these tests.
 import { AGENT_SETTINGS } from '../../packages/agent/src/config.ts';
 import { readConfig } from '../../packages/coordinator/src/config.ts';
 import { DEPLOY } from './support/compose.ts';
@@ -31,7 +31,7 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 let full: KubernetesObject[];
 let plain: KubernetesObject[];
-/** Of a cluster that has agents only. */
+/** An agents-only cluster. */
 let alone: KubernetesObject[];
 beforeAll(() => {
   if ('missing' in helm) return;
@@ -49,13 +49,13 @@ beforeEach(({ skip }) => {
 test.each([
   ['by default', []],
   ['with everything said', FULL],
-])('has no fault that helm sees: %s', (_name, args) => {
+])('passes helm lint: %s', (_name, args) => {
   const { status, stdout } = runHelm('lint', '--strict', CHART, ...args);
   expect([status, stdout]).toEqual([0, expect.stringContaining('0 chart(s) failed')]);
   expect(stdout).not.toMatch(/WARNING|ERROR/);
 });
 
-test('makes objects that Kubernetes would take, and no other kinds', () => {
+test('renders valid Kubernetes objects of the expected kinds', () => {
   const kinds = (objects: readonly KubernetesObject[]) =>
     objects.map(({ kind }) => kind).toSorted();
   expect(kinds(plain)).toEqual(['Deployment', 'NetworkPolicy', 'PodDisruptionBudget', 'Service']);
@@ -72,7 +72,7 @@ test('makes objects that Kubernetes would take, and no other kinds', () => {
   ]);
 });
 
-test('asks the kernel for nothing, and Kubernetes neither', () => {
+test('needs no kernel capabilities or Kubernetes API access', () => {
   const nothing = {
     allowPrivilegeEscalation: false,
     readOnlyRootFilesystem: true,
@@ -104,7 +104,7 @@ test('asks the kernel for nothing, and Kubernetes neither', () => {
   });
 });
 
-test('sets what coordinators and agents read, and lets everything else be set', () => {
+test('every coordinator and agent setting is either set or configurable', () => {
   const [coordinator, ...agents] = containersOf(full);
   const read = (file: string) =>
     readFileSync(join(DEPLOY, '../packages/coordinator', file), 'utf8');
@@ -138,7 +138,7 @@ test('sets what coordinators and agents read, and lets everything else be set', 
     }
   ).properties;
   const settable = (part: typeof inSchema) => part!.properties.settings.propertyNames.enum;
-  // Secrets come as files; what an agent was given when it joined is in its folder.
+  // Secrets are mounted as files. Settings received on joining are in the agent's folder.
   const never = ['DATABASE_URL', 'TM_OPA_TOKEN', 'TM_OIDC_CLIENT_SECRET'];
   const toldAtJoin = ['TM_NETWORK', 'TM_REGION', 'TM_AGENT', 'TM_API_URL', 'TM_LOG_VKEY'];
   expect(
@@ -152,7 +152,7 @@ test('sets what coordinators and agents read, and lets everything else be set', 
   expect(settable(agentsInSchema).filter((name) => !known.agent.has(name))).toEqual([]);
 });
 
-test('a coordinator starts with what it is given, out of the key ceremony', () => {
+test('the coordinator accepts its settings and the output of the key ceremony', () => {
   const data = join(scratch, 'ring');
   const made = spawnSync(
     process.execPath,
@@ -208,7 +208,7 @@ test('a coordinator starts with what it is given, out of the key ceremony', () =
     config.secretKeyFile,
   ]);
   expect(keys.filter((file) => !existsSync(file!))).toEqual([]);
-  // Each file that is named is in a volume that is mounted.
+  // Every referenced file is in a mounted volume.
   for (const { env, volumeMounts } of containersOf(full)) {
     const files = env.flatMap(({ value = '' }) => (/^\/(run|var)\//.test(value) ? value : []));
     const lost = files.filter(
@@ -218,7 +218,7 @@ test('a coordinator starts with what it is given, out of the key ceremony', () =
   }
 });
 
-test('an agent joins once, with the token under its name, and its folder is its own', () => {
+test('an agent joins once with the token named after it, and keeps its folder private', () => {
   const [west] = ofKind(full, 'StatefulSet');
   const join_ = west!.spec.template.spec.initContainers![0];
   const folder = join(scratch, 'agent');
@@ -229,7 +229,7 @@ test('an agent joins once, with the token under its name, and its folder is its 
   const command = join(scratch, 'bin/trustmonitor');
   writeFileSync(command, '#!/bin/sh\necho "$TM_URL $*"\ntouch "$TM_DATA_DIR/agent.json"\n');
   chmodSync(command, 0o755);
-  // Where it would wait, it ends.
+  // Make the script exit instead of waiting.
   symlinkSync('/bin/false', join(scratch, 'bin/sleep'));
   const start = () => {
     const script = join_.args.map((arg) => arg.replaceAll('/run/trustmonitor/join', tokens));
@@ -247,7 +247,7 @@ test('an agent joins once, with the token under its name, and its folder is its 
   writeFileSync(join(tokens, 'tm-trustmonitor-eu-west-0'), 'tmj_once');
   expect(start()).toEqual([
     0,
-    // Not by the public address, which the NetworkPolicy keeps them from.
+    // The NetworkPolicy blocks the public address.
     `http://tm-trustmonitor.default.svc:80 agent join --token-file ${tokens}/tm-trustmonitor-eu-west-0 ` +
       '--name tm-trustmonitor-eu-west-0\n',
   ]);
@@ -261,7 +261,7 @@ test('an agent joins once, with the token under its name, and its folder is its 
   });
 });
 
-test('a region has its own canaries, targets and places; what it leaves out is as for all', () => {
+test('a region overrides canaries, targets and placement, and inherits the rest', () => {
   const [west, office] = ofKind(full, 'StatefulSet');
   const env = (one: KubernetesObject | undefined) =>
     environmentOf(one!.spec.template.spec.containers[0]);
@@ -282,7 +282,7 @@ test('a region has its own canaries, targets and places; what it leaves out is a
   });
 });
 
-test('agents reach the world and nothing private; nobody reaches them but for metrics', () => {
+test('agents can reach only public networks, and accept only metrics requests', () => {
   const policies = new Map(
     ofKind(full, 'NetworkPolicy').map((one) => [one.metadata.name, one.spec]),
   );
@@ -304,7 +304,7 @@ test('agents reach the world and nothing private; nobody reaches them but for me
   const ports = (rules: readonly Rule[]) => rules.map((rule) => rule.ports.map(({ port }) => port));
   expect(ports(coordinator!.egress).slice(0, 3)).toEqual([[53, 53], [4222], [5432]]);
   expect(coordinator?.ingress[0]?.from).toHaveLength(3);
-  // One port for API and metrics: each list closes it, or leaves it open, by what it says of the API.
+  // The API and metrics share a port, so `apiFrom` determines whether it is restricted.
   const peers = (...lists: readonly string[]) => {
     const peer = (list: string) => `networkPolicy.${list}[0].podSelector.matchLabels.app=${list}`;
     const objects = render(...lists.flatMap((list) => ['--set', peer(list)]));
@@ -315,7 +315,7 @@ test('agents reach the world and nothing private; nobody reaches them but for me
   expect(peers('metricsFrom')).toBeUndefined();
   expect(peers('apiFrom')).toEqual(['apiFrom', 'agent']);
   expect(peers('apiFrom', 'metricsFrom')).toEqual(['apiFrom', 'metricsFrom', 'agent']);
-  // Each policy is about pods that there are.
+  // Every policy selects existing pods.
   const labels = [...ofKind(full, 'Deployment'), ...ofKind(full, 'StatefulSet')].map(
     ({ spec }) => spec.template.metadata.labels as Record<string, string>,
   );
@@ -325,7 +325,7 @@ test('agents reach the world and nothing private; nobody reaches them but for me
   }
 });
 
-test('Prometheus scrapes under the names that the rules ask for, and has these very rules', () => {
+test('Prometheus gets the shipped rules and the job names they use', () => {
   const text = readFileSync(join(DEPLOY, 'prometheus/rules.yml'), 'utf8');
   const [rule] = ofKind(full, 'PrometheusRule');
   expect(rule).toMatchObject({ apiVersion: 'monitoring.coreos.com/v1', spec: parse(text) });

@@ -1,4 +1,4 @@
-/** Rules and dashboards ask for what there is: docs/metrics.md, which another test holds to the code. */
+/** Rules and dashboards use only metrics in docs/metrics.md, which is tested against the code. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,7 +29,7 @@ const DASHBOARDS = readdirSync(join(DEPLOY, 'grafana/dashboards'));
 const rules = (parse(read('prometheus/rules.yml')) as Rules).groups.flatMap((group) => group.rules);
 const dashboard = (file: string) => JSON.parse(read('grafana/dashboards', file)) as Dashboard;
 
-/** With Grafana's variables as they could be. */
+/** Substitutes sample values for Grafana's variables. */
 const filledIn = (expr: string): string =>
   expr.replaceAll('$__rate_interval', '5m').replaceAll(/\$[a-z]+/g, '.*');
 const queriesOf = (file: string): string[] =>
@@ -51,7 +51,7 @@ function promtool(context: TestContext, ...args: readonly string[]) {
 }
 
 describe('rules', () => {
-  test('ask for metrics that there are, and record under a name that nobody else has', () => {
+  test('query existing metrics and record under non-conflicting names', () => {
     expect(documented.size).toBeGreaterThan(50);
     expect(rules.flatMap(({ expr }) => unknownIn(expr))).toEqual([]);
     expect(unknownIn('sum(trustmonitor_no_such_metric)')).toEqual(['trustmonitor_no_such_metric']);
@@ -66,7 +66,7 @@ describe('rules', () => {
 });
 
 describe.each(DASHBOARDS)('dashboard %s', (file) => {
-  test('asks for metrics that there are; no panel lies on another', () => {
+  test('queries existing metrics and has no overlapping panels', () => {
     const { uid, panels, templating } = dashboard(file);
     expect(uid).toBe(`trustmonitor-${file.replace('.json', '')}`);
     const asked = [...queriesOf(file), ...templating.list.map(({ definition }) => definition)];

@@ -1,8 +1,7 @@
 /**
- * What deploy/compose starts, as processes: the keys and certificates that prepare.sh makes, three
- * nats-servers with its configuration, both coordinators and the agents with the environment of
- * compose.yaml; one agent stands behind a leaf server (deploy/nats/leaf.conf). Only addresses and folders
- * are others.
+ * Runs deploy/compose as plain processes: the keys and certificates from prepare.sh, three
+ * nats-servers, and both coordinators and the agents with the environment of compose.yaml. One
+ * agent is behind a leaf server (deploy/nats/leaf.conf). Only addresses and folders differ.
  */
 import { execFile } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
@@ -22,7 +21,7 @@ import { startDeployedServer, type DeployedServer } from './support/broker.ts';
 import { DEPLOY, environmentOf, readCompose } from './support/compose.ts';
 import { readSettings } from './support/env-file.ts';
 
-/** A machine that is busy with other tests takes its time. */
+/** Allows for a machine that is busy with other tests. */
 const START_LIMIT_MS = 90_000;
 const DATABASE_IN_FILE = /postgresql:\/\/\S+/;
 
@@ -84,7 +83,7 @@ async function prepare(): Promise<void> {
   leafPort = await freePort();
 }
 
-/** Names that only containers know, as this machine has them. */
+/** Maps container host names to local addresses. */
 const hosts = (port: number, local: readonly number[]) =>
   [1, 2, 3].map((n) => [`nats-${n}:${port}`, `127.0.0.1:${local[n - 1]}`] as const);
 
@@ -107,7 +106,7 @@ async function startBroker(): Promise<void> {
   }
 }
 
-/** It goes out to the second of the brokers: the first will be lost. */
+/** Connects to the second broker, because a test stops the first. */
 async function startLeaf(agent: string): Promise<void> {
   const state = at('leaf-state');
   mkdirSync(state);
@@ -200,7 +199,7 @@ const showLogs = () =>
     process.stderr.write([...logs, ...servers.map(({ log }) => log())].join('\n'));
   });
 
-/** A round that is opened from now on. By the monitor's quorum all three regions must say so. */
+/** Waits for a new round with this verdict. The monitor's quorum requires all three regions. */
 async function fullRound(verdict: string): Promise<void> {
   const from = Date.now();
   const round = await until(`all three to say ${verdict}`, async () => {
@@ -231,7 +230,7 @@ test('regions decide together over a cluster with TLS', async () => {
   await fullRound('up');
 });
 
-test('both coordinators have a share, and one goes on alone', async () => {
+test('both coordinators hold shards, and one can continue alone', async () => {
   showLogs();
   const health = async () => {
     const all = await Promise.all(
@@ -244,19 +243,19 @@ test('both coordinators have a share, and one goes on alone', async () => {
   await fullRound('up');
 });
 
-test('one server of the three is lost: everybody moves to another', async () => {
+test('clients fail over when one of three brokers is lost', async () => {
   showLogs();
   await servers[0]?.stop();
   await fullRound('up');
 });
 
-test('restored from a copy of its last moment, the log is whole and the witnesses agree', async () => {
+test('after restoring an up-to-date backup, the log is intact and the witnesses cosign', async () => {
   showLogs();
   await coordinators[0]?.end('SIGTERM');
   const copy = `${testPostgres().runId}_restored`;
   const admin = new pg.Client({ connectionString: testPostgres().url });
   await admin.connect();
-  // What pg_dump and pg_restore do on a server that has them: every row, as of one moment.
+  // A consistent snapshot, equivalent to pg_dump and pg_restore.
   await admin.query(`CREATE DATABASE ${copy} TEMPLATE ${database.name}`);
   await admin.end();
   const url = new URL(database.url);

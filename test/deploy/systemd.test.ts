@@ -1,4 +1,4 @@
-/** The installer, run into a scratch folder, and the units that it installs, as systemd reads them. */
+/** Runs the installer into a scratch folder and validates its units with systemd. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readlinkSync, readdirSync, rmSync } from 'node:fs';
 import { statSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -22,7 +22,7 @@ function run(command: string, ...args: readonly string[]) {
   return { status, stdout, stderr, isMissing: error !== undefined };
 }
 
-/** Never without `--root`: run by root it would install on this machine. */
+/** Always pass `--root`: otherwise, running as root would install on this machine. */
 function runInstaller(role: string, release: string, ...more: readonly string[]) {
   const own = ['--root', root, '--node', process.execPath, '--no-dependencies'];
   const script = join(ROOT, 'deploy/systemd/install.sh');
@@ -50,14 +50,14 @@ const lines = (role: string, key: string): string[] =>
     .filter((line) => line.startsWith(`${key}=`))
     .map((line) => line.slice(key.length + 1));
 
-/** What a service gets: the unit's own variables, and those of its file of settings. */
+/** A service's environment: the unit's variables plus its settings file. */
 function environmentOf(role: string): Record<string, string> {
   const own = lines(role, 'Environment').map((line) => line.split(/=(.*)/s, 2) as [string, string]);
   const settings = readSettings(readFileSync(at('etc/trustmonitor', `${role}.env`), 'utf8'));
   return Object.fromEntries([...Object.entries(settings), ...own]);
 }
 
-test('a release is whole, and what runs is switched to it in one step', () => {
+test('installs a complete release and switches to it atomically', () => {
   expect(readlinkSync(at('opt/trustmonitor/current'))).toBe('releases/second');
   expect(readdirSync(at('opt/trustmonitor/releases'))).toEqual(['first', 'second']);
   symlinkSync(join(ROOT, 'node_modules'), at('opt/trustmonitor/current/node_modules'));
@@ -72,15 +72,15 @@ test('a release is whole, and what runs is switched to it in one step', () => {
   expect([twice.status, twice.stderr]).toEqual([1, expect.stringContaining('there already')]);
 });
 
-test('an agent may send echo requests, with no capability', () => {
+test('an agent can ping without ambient capabilities', () => {
   const range = readFileSync(at('etc/sysctl.d', '60-trustmonitor-ping.conf'), 'utf8');
   expect(range).toBe('net.ipv4.ping_group_range = 0 2147483647\n');
-  // Without it in bounds, a `ping` that has the capability in its file does not start.
+  // A `ping` with this file capability fails to start unless it is in the bounding set.
   expect(lines('agent', 'CapabilityBoundingSet')).toEqual(['CAP_NET_RAW']);
   expect(lines('agent', 'AmbientCapabilities')).toEqual([]);
 });
 
-test('settings and keys that are there stay; the root is not among them', () => {
+test('keeps existing settings and keys, and does not install the root key', () => {
   const settings = at('etc/trustmonitor/agent.env');
   writeFileSync(settings, 'TM_REGION=eu\n');
   install('agent', 'third');
@@ -99,7 +99,7 @@ test('settings and keys that are there stay; the root is not among them', () => 
   expect(new Set(modes)).toEqual(new Set([0o600]));
 });
 
-test('both start with the settings that they are given', () => {
+test('the coordinator and the agent accept their installed settings', () => {
   const secrets = at('etc/trustmonitor/secrets');
   const coordinator = environmentOf('coordinator');
   const there = (value: string) =>
@@ -119,7 +119,7 @@ test('both start with the settings that they are given', () => {
   expect(environmentOf('agent')).toMatchObject({ TM_DATA_DIR: '%S/trustmonitor-agent' });
 });
 
-test('systemd has no objection to the units, and little to fear of them', (context) => {
+test('the units pass systemd-analyze verify and security', (context) => {
   const files = ['coordinator', 'agent'].map(unitFile);
   const verified = run('systemd-analyze', 'verify', ...files, unitFile('ban-helper'));
   if (verified.isMissing) context.skip('systemd-analyze is not installed (Debian package systemd)');
@@ -127,7 +127,7 @@ test('systemd has no objection to the units, and little to fear of them', (conte
   for (const file of files) {
     const hardened = ['DynamicUser=yes', 'ProtectSystem=strict', 'NoNewPrivileges=yes'];
     expect(readFileSync(file, 'utf8').split('\n')).toEqual(expect.arrayContaining(hardened));
-    // In tenths, from 0 (nothing to fear) to 100.
+    // The exposure threshold is in tenths, from 0 (safest) to 100.
     const security = run('systemd-analyze', 'security', '--offline=true', '--threshold=20', file);
     expect([security.status, security.stderr]).toEqual([0, '']);
   }

@@ -1,4 +1,4 @@
-/** The documents say what is: paths exist, errors and settings are all there. */
+/** Checks the docs against the code: paths exist, and all errors and settings are listed. */
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { AGENT_SETTINGS } from '@trustmonitor/agent';
@@ -15,7 +15,7 @@ const DOCUMENTS = [...filesIn('.', false), ...filesIn('docs', true)].filter((pat
   path.endsWith('.md'),
 );
 
-test('there are documents to look at', () => {
+test('finds the documents', () => {
   expect(DOCUMENTS).toContain('README.md');
   expect(DOCUMENTS).toContain('ARCHITECTURE.md');
 });
@@ -30,7 +30,7 @@ describe.each(DOCUMENTS)('%s', (document) => {
     expect(named.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
-  test('links only to what exists', () => {
+  test('has no broken links', () => {
     // Regular expressions in code look like links.
     const text = read(document).replaceAll(/`[^`\n]+`/g, '');
     const links = [...text.matchAll(/\]\(([^)#\s]+)[^)]*\)/g)]

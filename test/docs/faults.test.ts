@@ -1,4 +1,4 @@
-/** The tables of docs/fault-tests.md are true: every test that they name is there. */
+/** Every test named in the tables of docs/fault-tests.md exists. */
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
@@ -19,7 +19,7 @@ interface Named {
   readonly title: string;
 }
 
-/** `[words](path) "title"`; without a title, the one that begins with the number of the fault. */
+/** Parses `[words](path) "title"`. The default title starts with the fault's number. */
 function testsIn(cell: string, fallback: string): Named[] {
   return [...cell.matchAll(/\]\(([^)]+)\)(?: "([^"]+)")?/g)].map(([, file = '', title]) => ({
     file: resolve(DOCS, file),
@@ -45,7 +45,7 @@ test.each(faults)('%s fault %s (%s) is tested where its row says', (...[, number
   expect(named.filter((one) => !isThere(one))).toEqual([]);
 });
 
-test('so is bad input', () => {
+test('each kind of bad input is tested where its row says', () => {
   const inputs = rows.filter((cells) => cells.length === 5 && cells[1] !== '').slice(1);
   expect(inputs).toHaveLength(INPUTS);
   const named = inputs.flatMap(([, , where]) => testsIn(where ?? '', 'a title'));
@@ -53,7 +53,7 @@ test('so is bad input', () => {
   expect(named.filter((one) => !isThere(one))).toEqual([]);
 });
 
-test('a fault with a test of its own is in the table', () => {
+test('every fault test is listed in the table', () => {
   const files = ['agents', 'broker', 'canaries', 'coordinators', 'database', 'targets'];
   const tested = files.flatMap((name) => {
     const source = readFileSync(resolve(DOCS, `../test/faults/${name}.test.ts`), 'utf8');

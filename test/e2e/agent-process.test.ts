@@ -75,7 +75,7 @@ async function firstResult(): Promise<void> {
 }
 
 describe('the process', () => {
-  test('works until SIGTERM, then delivers what it has and exits with 0', async () => {
+  test('delivers pending results on SIGTERM and exits with 0', async () => {
     const { env, dataDirectory } = await network.enrolAgent('eu-1');
     const agent = run(env);
     await firstResult();
@@ -100,7 +100,7 @@ describe('the process', () => {
     await slow.stop();
   });
 
-  test('abandons a probe that does not end, and is silent about it', async () => {
+  test('abandons a hung probe without reporting a result', async () => {
     const { env } = await network.enrolAgent('eu-1');
     const agent = run(env);
     await firstResult();
@@ -114,7 +114,7 @@ describe('the process', () => {
     await stuck.stop();
   });
 
-  test('stops in time when nobody receipts, and the next one delivers the rest', async () => {
+  test('stops in time without receipts, and delivers the rest after a restart', async () => {
     network.coordinator.policy = () => null;
     const { env } = await network.enrolAgent('eu-1');
     const agent = run(env);
@@ -132,7 +132,7 @@ describe('the process', () => {
     expectOneChain(network.coordinator.batches);
   });
 
-  test('killed with results in the spool, the next one delivers them, in one chain', async () => {
+  test('delivers spooled results in an unbroken chain after SIGKILL and a restart', async () => {
     network.coordinator.policy = () => null;
     const { env } = await network.enrolAgent('eu-1');
     const first = run(env);
@@ -150,7 +150,7 @@ describe('the process', () => {
     expect(second.lines.every(({ level }) => level < 50)).toBe(true);
   });
 
-  test('started before its broker, waits for it', async () => {
+  test('waits for the broker at startup', async () => {
     const { env } = await network.enrolAgent('eu-1');
     await network.broker.kill();
     const agent = run(env);
@@ -160,7 +160,7 @@ describe('the process', () => {
     await firstResult();
   });
 
-  test('stopped while it waits for its broker, exits with 0', async () => {
+  test('exits with 0 when stopped while waiting for the broker', async () => {
     const { env } = await network.enrolAgent('eu-1');
     const agent = run({ ...env, TM_NATS_URL: 'nats://127.0.0.1:1' });
     await agent.said('waiting for the broker');
@@ -176,7 +176,7 @@ describe('the process', () => {
     expect(agent.lines).toEqual([]);
   });
 
-  test('exits with 1 when the broker does not know its key, and says which key', async () => {
+  test('exits with 1 and logs its key when the broker rejects it', async () => {
     const { env, dataDirectory } = await network.enrolAgent('eu-1');
     const agent = run({ ...env, TM_DATA_DIR: `${dataDirectory}-other` });
     expect(await agent.exited).toEqual({ code: 1, signal: null });
@@ -184,7 +184,7 @@ describe('the process', () => {
     expect(agent.lines[0]?.['nkeyPublic']).toMatch(/^U[A-Z2-7]{55}$/);
   });
 
-  test('exits with 1 when its folder is another agent’s', async () => {
+  test('exits with 1 when another agent is using its folder', async () => {
     const { env } = await network.enrolAgent('eu-1');
     run(env);
     await firstResult();

@@ -1,6 +1,6 @@
 /**
- * What people do to a monitor whose incident is open, with real processes: each row of the table in
- * `docs/alerts.md`, on one stack, at the same time. What is expected is asked of the state machine.
+ * Changes to a monitor with an open incident, with real processes. All rows of the table in
+ * `docs/alerts.md` run concurrently on one stack. Expected outcomes come from the state machine.
  */
 import { CHANGE_NAMES, effectOf, type ChangeName } from '@trustmonitor/alerting';
 import { parseUptimeStatement, payloadOf } from '@trustmonitor/evidence';
@@ -28,7 +28,7 @@ const ok = async (method: string, path: string, body?: unknown): Promise<void> =
 const channel = (id: string, url: string): Promise<void> =>
   ok('PUT', `/v1/channels/${id}`, { id, type: 'webhook', url });
 
-/** Notified at once, and reminded each minute: that is the least. */
+/** Notifies immediately, with reminders at the minimum interval. */
 const to = (notify: string) => ({ alerts: [{ notify, remindEvery: '1m' }] });
 
 async function write(id: string, settings: Record<string, unknown> = {}): Promise<void> {
@@ -42,7 +42,7 @@ const soon = (ms: number): string => new Date(Date.now() + ms).toISOString();
 const HOUR = 3_600_000;
 const only = (id: string) => ({ monitors: [id] });
 
-/** Each change, to the monitor of its name; `over`: what ends it. */
+/** Each change applies to the monitor of the same name. */
 const CHANGES: Readonly<Record<ChangeName, () => Promise<void>>> = {
   pause: () => write('pause', { enabled: false }),
   resume: () => write('resume'),
@@ -72,7 +72,7 @@ const notified = (id: string, type: string, receiver = ops) =>
 
 const incidentsOf = async (id: string) => (await api.incidents(id)).data;
 
-/** Where the time of a period went, by the signed report. */
+/** The period's time breakdown, from the signed report. */
 async function timeOf(id: string, fromMs: number, toMs: number): Promise<UptimePredicate['time']> {
   const [from, to] = [fromMs, toMs].map((ms) => new Date(ms).toISOString());
   const path = `/v1/monitors/${id}/report?from=${from}&to=${to}`;
@@ -84,7 +84,7 @@ async function timeOf(id: string, fromMs: number, toMs: number): Promise<UptimeP
   return parseUptimeStatement(payloadOf(report, PAYLOAD_TYPES.record)).predicate.time;
 }
 
-test('each change does to an open incident what the table says', async () => {
+test('each change affects an open incident as documented', async () => {
   showLogsOnFailure(network, REGIONS);
   await ok('PUT', '/v1/routing', { groupInterval: '0s' });
   for (const [id, url] of [
@@ -96,7 +96,7 @@ test('each change does to an open incident what the table says', async () => {
   }
   target.fail('all');
   other.fail('all');
-  // It fails for the region that is going to be drained, and for no other.
+  // Fails only for the region that will be drained.
   const partial = await startTarget();
   partial.fail(['us-east']);
   for (const name of CHANGE_NAMES) {
@@ -104,7 +104,7 @@ test('each change does to an open incident what the table says', async () => {
     else await write(name, name === 'rename-channel' ? to('old-name') : {});
   }
   await Promise.all(CHANGE_NAMES.map((name) => notified(name, 'incident.opened')));
-  // It cannot work without a monitor that is down: held until that one is paused.
+  // Depends on a monitor that is down, so its alerts are held until that monitor is paused.
   await write('dependent', { dependsOn: ['pause'] });
   await until('the dependent monitor to be held', async () => {
     const [incident] = await incidentsOf('dependent');
@@ -140,7 +140,7 @@ test('each change does to an open incident what the table says', async () => {
     const since = typesOf(name, receiverOf(name)).slice(heard.get(name));
     const isReminded = since.includes('incident.reminder');
     expect([name, isReminded]).toEqual([name, notifications === 'sent']);
-    // Only what the checks decide may have ended it meanwhile.
+    // Only a recovery seen by the checks may have resolved it.
     const mayRecover = name === 'drain-region' && edits === 'checks';
     const isOpen = incident === 'open' && !mayRecover;
     expect([name, known?.state]).toEqual([name, isOpen ? 'open' : 'resolved']);
@@ -153,12 +153,12 @@ test('each change does to an open incident what the table says', async () => {
     if (time === 'not measured') expect([name, spent.unmeasuredMs]).toEqual([name, periodMs]);
     else expect(spent.unmeasuredMs + (spent.maintenanceMs ?? 0)).toBeLessThan(periodMs / 2);
   }
-  // Under its new name the channel goes on: nothing is said twice.
+  // The renamed channel gets no duplicate notifications.
   expect(typesOf('rename-channel').filter((type) => type === 'incident.opened')).toHaveLength(1);
   expect(typesOf('edit-alerts')).not.toContain('incident.resolved');
   expect(typesOf('edit-alerts', pager)[0]).toBe('incident.opened');
 
-  // What was held is sent once nothing holds it.
+  // Held notifications are sent when the silence or maintenance ends.
   const { body } = await api.call<{ data: { id: string }[] }>('GET', '/v1/silences?state=open');
   await ok('DELETE', `/v1/silences/${body.data[0]!.id}`);
   await ok('POST', '/v1/maintenance/disks/end');

@@ -1,4 +1,6 @@
-/** The console in a real browser, before a server that is slow, away, renewed, or does not know it any more. */
+/**
+ * The console in a real browser, with a slow, unreachable or upgraded server or an expired session.
+ */
 import { completeMonitor } from '@trustmonitor/protocol';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, describe, test } from 'vitest';
@@ -11,7 +13,7 @@ const PATIENCE_MS = 60_000;
 const MONITORS = 90;
 const MINUTE = 60_000;
 
-/** Reason to read all lists again. */
+/** An event that reloads all lists. */
 const RELEASED = { type: 'region.released', region: 'eu', at: new Date().toISOString() };
 
 const monitorOf = (id: string, isPending = false) => ({
@@ -98,12 +100,12 @@ describe('the console', async () => {
     await server.close();
   });
 
-  test('says that nothing is measured until something is, and ends a read while much happens', async () => {
+  test('waits for the first results, and finishes a slow request despite a burst of events', async () => {
     await heading('Waiting for the first results');
     const list = 'GET /v1/uptime';
     const release = server.hold(list);
     for (let i = 0; i < 3; i++) {
-      // Both are read again in the same moment, and only one of them is slow.
+      // Both lists reload together, but only one is slow.
       const other = askedAgain('GET /v1/regions');
       server.tell(RELEASED);
       await other;
@@ -118,7 +120,7 @@ describe('the console', async () => {
     expect(server.givenUp.includes(list)).toBe(false);
   });
 
-  test('reads the history of what is on the screen, and as long as it is', async () => {
+  test('loads history only while a row is visible', async () => {
     const first = 'GET /v1/monitors/m10/history';
     const last = `GET /v1/monitors/m${9 + MONITORS}/history`;
     await until('the first to be read', () => Promise.resolve(asked(first) > 0 || null));
@@ -126,7 +128,7 @@ describe('the console', async () => {
     expect(await page.locator('.monitor-row').count()).toBeLessThan(MONITORS / 2);
     await page.evaluate('scrollTo(0, document.body.scrollHeight)');
     await page.getByRole('link', { name: `M${9 + MONITORS}`, exact: true }).waitFor();
-    // Rows that only fly by are not read.
+    // Rows that merely scroll past are not loaded.
     await page.clock.runFor(200);
     await until('the last to be read', () => Promise.resolve(asked(last) > 0 || null));
     const before = asked(first);
@@ -137,23 +139,23 @@ describe('the console', async () => {
     await page.evaluate('scrollTo(0, 0)');
   });
 
-  test('shares one stream of events between all its tabs, and leaves none behind', async () => {
+  test('shares one event stream between tabs, and closes it with the last', async () => {
     const context = await browser.newContext();
-    // One more than a browser opens connections to a server.
+    // One more than the browser's connection limit per server.
     const open = async (): Promise<void> => {
       const own = await context.newPage();
       await own.goto(`${server.url}/incidents`, { timeout: PATIENCE_MS });
       await own.getByText('Live', { exact: true }).waitFor({ timeout: PATIENCE_MS });
     };
     await Promise.all(Array.from({ length: 7 }, open));
-    // One of this browser, one of the page that the other tests look at.
+    // One for this context, and one for the other tests' page.
     expect(server.streamCount()).toBe(2);
     for (const own of context.pages()) await own.goto('about:blank');
     await until('the stream to end', () => Promise.resolve(server.streamCount() === 1 || null));
     await context.close();
   });
 
-  test('names the page, begins at its top, and reads a moment of its bars by keys and by finger', async () => {
+  test('sets title and focus on navigation, and supports keyboard and touch on the bars', async () => {
     expect(await page.title()).toBe('Overview · TrustMonitor');
     await page.getByRole('link', { name: 'M10', exact: true }).click();
     await heading('M10 up');
@@ -172,7 +174,7 @@ describe('the console', async () => {
     expect(await slider.inputValue()).toBe('59');
   });
 
-  test('is live again by itself after the server was away', async () => {
+  test('reconnects automatically after a server outage', async () => {
     const vote = {
       ...{ type: 'vote.cast', monitor: 'm10', round: 'r', region: 'eu', agent: 'a' },
       ...{ vote: 'down', latencyUs: 1, at: new Date().toISOString() },
@@ -187,7 +189,7 @@ describe('the console', async () => {
     await page.locator('[data-region="eu"].tone-down').waitFor();
   });
 
-  test('says when a part is gone after an upgrade, and leaves the way to the others', async () => {
+  test('offers a reload when an upgrade has removed an asset', async () => {
     server.renew(/written/);
     await page.getByRole('link', { name: 'Edit' }).click();
     await page.getByRole('button', { name: 'Reload page' }).waitFor();
@@ -196,7 +198,7 @@ describe('the console', async () => {
     await page.getByLabel('Name').waitFor();
   });
 
-  test('stays signed in where the server cannot be reached, and leaves nothing of a session that ended', async () => {
+  test('stays signed in if the server is unavailable, and clears data when the session ends', async () => {
     await page.getByRole('link', { name: 'Overview' }).first().click();
     await heading('All monitors up');
     await page.getByRole('button', { name: 'Sign out' }).click();

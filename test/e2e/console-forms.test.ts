@@ -1,6 +1,6 @@
 /**
- * The console's forms in a real browser, against answers that stand here: what they send, and that
- * nobody's work is lost. The console on a real stack is in console.test.ts.
+ * The console's forms in a real browser with stubbed responses: checks the requests, and that no
+ * edits are lost. See console.test.ts for the console on a real stack.
  */
 import { readFile } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
@@ -13,7 +13,7 @@ const executablePath = findChromium();
 const ROOT = resolve(import.meta.dirname, '../..');
 const SITE = join(ROOT, 'packages/console/dist');
 const ORIGIN = 'http://console.test';
-/** A starved machine is no reason to fail. */
+/** Allows for a busy machine. */
 const PATIENCE_MS = 60_000;
 
 interface Sent {
@@ -36,9 +36,9 @@ describe('a form', () => {
   let browser: Browser;
   let page: Page;
   const sent: Sent[] = [];
-  /** What the server has against the next thing that is sent. */
+  /** The validation error to return for the next write. */
   let refusal: { readonly pointer: string; readonly detail: string } | null = null;
-  /** What the server has, by path. */
+  /** Stubbed responses by path. */
   const answers = new Map<string, () => Answer>();
   const monitor = {
     revision: 1,
@@ -58,7 +58,7 @@ describe('a form', () => {
     answers.clear();
     answers.set('/v1/session', () => ({ body: SESSION }));
     answers.set('/v1/monitors/shop', () => ({ body: { id: 'shop', revision: monitor.revision } }));
-    // Of any revision: the newest there is.
+    // Every revision returns the latest definition.
     answers.set('/v1/monitors/shop/revisions', () => ({
       body: { definition: completeMonitor(monitor.written) },
     }));
@@ -77,7 +77,7 @@ describe('a form', () => {
         const problem = { detail: 'The monitor is not valid.', code: 'input.invalid' };
         return route.fulfill({ status: 400, json: { ...problem, errors: [refusal] } });
       }
-      // Whose page says that there is none, which is all that is asked of it.
+      // This id leads to a "not found" page, which is enough for these tests.
       return route.fulfill({ json: { id: 'saved' } });
     }
     const known = answers.get(pathname.replace(/\/revisions\/\d+$/, '/revisions'));
@@ -86,7 +86,7 @@ describe('a form', () => {
     return route.fulfill({ json: body, headers });
   }
 
-  /** Without loading the console again: what it has kept is what may be wrong. */
+  /** Navigates without a reload, because stale cached state is what is being tested. */
   const go = (path: string) =>
     page.evaluate(
       `history.pushState(null, '', ${JSON.stringify(path)}); dispatchEvent(new Event('console:navigated'))`,
@@ -99,7 +99,7 @@ describe('a form', () => {
   };
   const last = () => sent.at(-1)!;
 
-  test('edits what is there now, and saves it over the revision that it shows', async () => {
+  test('edits the current revision and saves with If-Match', async () => {
     await page.goto('/monitors/shop/edit');
     await page.getByLabel('URL').fill('https://two.example');
     await page.getByRole('button', { name: 'Save changes' }).click();
@@ -120,7 +120,7 @@ describe('a form', () => {
     });
   });
 
-  test('copies after editing and edits after copying, each as itself', async () => {
+  test('keeps the clone and edit forms separate', async () => {
     for (const path of [
       '/monitors/new?from=shop',
       '/monitors/shop/edit',
@@ -139,7 +139,7 @@ describe('a form', () => {
     }
   });
 
-  test('makes a heartbeat that the server takes', async () => {
+  test('creates a valid heartbeat monitor', async () => {
     await go('/monitors/new');
     await page.getByLabel('Name').fill('Backup');
     await page.getByRole('radio', { name: 'Heartbeat' }).check({ force: true });
@@ -153,7 +153,7 @@ describe('a form', () => {
     expect(check).toMatchObject({ type: 'heartbeat', heartbeat: { periodMs: 86_400_000 } });
   });
 
-  test('says beside a field what is wrong with it, until it is corrected', async () => {
+  test('shows an error next to its field until it is corrected', async () => {
     await go('/monitors/new');
     await page.getByLabel('URL').fill('https://x.example');
     await page.getByLabel('Name').fill('X');
@@ -167,7 +167,7 @@ describe('a form', () => {
     expect(await page.getByRole('alert').count()).toBe(0);
   });
 
-  test('changes a channel over what was shown, without its secret', async () => {
+  test('updates a channel with If-Match, without resending its secret', async () => {
     const stored = { id: 'ops', type: 'slack', url: { secretRef: 'url' } };
     answers.set('/v1/channels', () => ({ body: { data: [stored], nextCursor: null } }));
     answers.set('/v1/channels/ops', () => ({ body: stored, headers: { etag: '"seen"' } }));
@@ -182,7 +182,7 @@ describe('a form', () => {
     });
   });
 
-  test('plans a recurring window, and is empty then', async () => {
+  test('schedules a recurring window, then resets', async () => {
     await go('/maintenance');
     const form = page.getByRole('region', { name: 'Schedule maintenance' });
     await form.getByLabel('Name').fill('nightly');
@@ -202,7 +202,7 @@ describe('a form', () => {
     });
   });
 
-  test('reads more of the audit log, of what was asked for', async () => {
+  test('keeps the filter when loading more audit entries', async () => {
     const entries = Array.from({ length: 50 }, (_, i) => ({ ...ENTRY, id: String(i) }));
     answers.set('/v1/audit', () => ({ body: { data: entries, nextCursor: 'older' } }));
     await go('/settings');
@@ -227,7 +227,7 @@ const TYPES: Readonly<Record<string, string>> = {
   '.json': 'application/json',
 };
 
-/** Whatever is no file is a page of the console. */
+/** Any path that is not a file is a console route. */
 async function fileOf(path: string): Promise<{ body: Buffer; contentType: string }> {
   const type = TYPES[extname(path)];
   const file = type === undefined ? 'index.html' : path;

@@ -1,4 +1,4 @@
-/** What people do in the console, on the stack of `npm start`, with clicks and seconds: docs/benchmarks/console.md. */
+/** Measures clicks and seconds for common console tasks: see docs/benchmarks/console.md. */
 import { exec, execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -112,7 +112,7 @@ describe('tasks in the console', async () => {
     );
   });
 
-  test('an outage: why, silence, and the link of its alert on a phone', async () => {
+  test('an outage: cause, silence, and the alert link on a phone', async () => {
     await api.call(
       'PATCH',
       '/v1/monitors/checkout',

@@ -14,7 +14,7 @@ import { until } from '../support/until.ts';
 
 const executablePath = findChromium();
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
-/** A starved machine is no reason to fail. */
+/** Allows for a busy machine. */
 const PATIENCE_MS = 60_000;
 const DESKTOP = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
@@ -24,7 +24,7 @@ async function picture(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: join(SCREENSHOTS, `console-${name}.png`), fullPage: true });
 }
 
-/** They have the page painted sixty times a second, which takes a core without a GPU. */
+/** Endless animations repaint 60 times a second, which takes a core without a GPU. */
 const PAUSE_ENDLESS_ANIMATIONS = `addEventListener('animationstart', () => {
   for (const one of document.getAnimations())
     if (one.effect.getTiming().iterations === Infinity) one.pause();
@@ -51,7 +51,7 @@ async function inspect(page: Page, name: string, colorScheme: 'light' | 'dark'):
 
 describe('the console', async () => {
   if (executablePath === null) {
-    // Nothing is started, and the report says why.
+    // Start nothing, and report why.
     test('in a browser', (context) => context.skip('there is no chromium here'));
     return;
   }
@@ -76,9 +76,9 @@ describe('the console', async () => {
   let browser: Browser;
   let context: BrowserContext;
   let page: Page;
-  /** What no page should ever do. */
+  /** Page errors and requests to other origins. */
   const faults: string[] = [];
-  /** Of this machine, in ms; kept beside the screenshots, as no test goes by them. */
+  /** Timings in ms. They are saved with the screenshots and never asserted. */
   const figures: Record<string, number> = {};
 
   beforeAll(async () => {
@@ -98,7 +98,7 @@ describe('the console', async () => {
   });
   beforeEach(() => showLogsOnFailure(network, REGIONS));
 
-  /** On the map, and in words beside it. */
+  /** Checks both the map and the list next to it. */
   async function mapShows(tone: string): Promise<void> {
     for (const region of REGIONS) {
       await page.locator(`[data-map-region="${region}"].tone-${tone}`).waitFor();
@@ -113,13 +113,13 @@ describe('the console', async () => {
       if (!url.startsWith(api.url) && !url.startsWith('blob:')) faults.push(url);
     });
     watched.on('console', (message) => {
-      // An answer that is not there yet is an error to the browser alone.
+      // The browser logs an error for resources that are merely pending.
       const isAnswer = message.text().startsWith('Failed to load resource');
       if (message.type() === 'error' && !isAnswer) faults.push(message.text());
     });
   }
 
-  test('signs in by a link, once, and keeps its secret out of the address and of scripts', async () => {
+  test('signs in with a single-use link, and hides the secret from the URL and scripts', async () => {
     await page.goto(`${api.url}/incidents`);
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
     await page.getByRole('link', { name: 'Sign in with Acme' }).waitFor();
@@ -135,7 +135,7 @@ describe('the console', async () => {
     expect(await page.evaluate('document.cookie')).toBe('');
   });
 
-  test('lets in whom the identity provider vouches for, from another site, and nobody else', async () => {
+  test('admits only authorised users through cross-site OIDC sign-in', async () => {
     for (const [email, heading] of [
       ['ada@example.com', 'Regions and agents'],
       ['eve@example.com', 'Sign in'],
@@ -151,7 +151,7 @@ describe('the console', async () => {
     }
   });
 
-  test('watches a URL, and shows it going down without being loaded again', async () => {
+  test('creates a monitor and shows it going down without a reload', async () => {
     await page.getByLabel('URL').fill(target.url);
     const clickedMs = performance.now();
     await page.getByRole('button', { name: 'Create monitor' }).click();
@@ -162,7 +162,7 @@ describe('the console', async () => {
     const id = (await monitorId()) ?? '';
     await page.getByRole('heading', { name: /is up$/ }).waitFor();
     await picture(page, 'first-run-1440-light');
-    // As often as a test has patience for.
+    // Shorten the interval to keep the test fast.
     const { status } = await api.call('PUT', `/v1/monitors/${id}`, {
       name: 'Shop',
       url: target.url,
@@ -180,7 +180,7 @@ describe('the console', async () => {
     await mapShows('down');
   });
 
-  test('shows who voted what, and what each of them saw', async () => {
+  test('shows each region’s vote and result', async () => {
     const outage = page.getByRole('article', { name: 'Shop' });
     await outage.getByText('HTTP 503 Service Unavailable').waitFor();
     await outage.getByRole('link', { name: 'Shop' }).click();
@@ -203,7 +203,7 @@ describe('the console', async () => {
     await page.getByText('We are on it').waitFor();
   });
 
-  test('silences a monitor in two clicks, and takes it back in one', async () => {
+  test('silences a monitor in two clicks, and undoes it in one', async () => {
     const silences = async () =>
       (await api.call<{ data: { match: object }[] }>('GET', '/v1/silences?state=open')).body.data;
     await page.getByRole('button', { name: 'Silence', exact: true }).click();
@@ -215,7 +215,7 @@ describe('the console', async () => {
     expect(await silences()).toEqual([]);
   });
 
-  test('verifies the evidence, by whose word, and finds a lie out', async () => {
+  test('verifies evidence against a trusted key, and detects tampering', async () => {
     await page.getByRole('link', { name: 'View proof' }).click();
     await page.locator('[data-verdict="caution"]').waitFor();
     await page.getByLabel('Root file (JSON)').fill(await readFile(network.rootFile, 'utf8'));
@@ -261,7 +261,7 @@ describe('the console', async () => {
       await page.locator(`[data-checked="${region}"].tone-up`).waitFor();
   }
 
-  test('asks something once, of every region, as each reports', async () => {
+  test('runs a one-off check from every region', async () => {
     await page.goto(`${api.url}/check`);
     await page.getByLabel('URL').fill(target.url);
     await page.getByRole('button', { name: 'Run from all regions' }).click();
@@ -270,7 +270,7 @@ describe('the console', async () => {
     expect((await api.call<{ data: unknown[] }>('GET', '/v1/monitors')).body.data).toHaveLength(1);
   });
 
-  test('tries a copy from its regions before it is watched, and pauses and deletes it', async () => {
+  test('tests a clone before creating it, then pauses and deletes it', async () => {
     await page.goto(`${api.url}/monitors/${(await monitorId()) ?? ''}`);
     await page.getByRole('link', { name: 'Clone' }).click();
     await page.getByLabel('Name').fill('Shop, the other');
@@ -285,14 +285,14 @@ describe('the console', async () => {
     await page.waitForURL(`${api.url}/`);
   });
 
-  test('holds the log to the checkpoint that it saw', async () => {
+  test('checks the log’s consistency with the remembered checkpoint', async () => {
     await page.goto(`${api.url}/transparency`);
     await page.getByRole('button', { name: 'Check consistency' }).click();
     await page.locator('[data-consistency="holds"]').waitFor();
     await fillPages(api, (await monitorId()) ?? '', target.url);
   });
 
-  test('makes and changes a public page as YAML', async () => {
+  test('creates and edits a status page as YAML', async () => {
     await page.goto(`${api.url}/status-pages`);
     await page.getByRole('button', { name: 'YAML of shop' }).click();
     const yaml = page.getByLabel('shop (YAML)');
@@ -302,7 +302,7 @@ describe('the console', async () => {
     await page.getByRole('button', { name: 'New status page' }).click();
     await page.getByRole('button', { name: 'Insert example' }).click();
     await page.getByRole('button', { name: 'Save page' }).click();
-    // The example's id is taken by now: nothing is overwritten that was not seen.
+    // The example's id is now taken, and the existing page must not be overwritten.
     await page.locator('.yaml-form [role="alert"]').waitFor();
     await page.getByRole('button', { name: 'Cancel' }).click();
     expect((await api.call<{ title: string }>('GET', '/v1/status-pages/shop')).body.title).toBe(

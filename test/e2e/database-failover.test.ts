@@ -67,7 +67,7 @@ async function startPooler(folder: string) {
   return { url: `postgresql://any@localhost:${port}/postgres`, leadTo };
 }
 
-test('an incident opens before a failover, resolves after it, and the log is whole', async ({
+test('an incident opens before a failover and resolves after it, with the log intact', async ({
   skip,
 }) => {
   if (process.env['TM_FAULTS'] !== 'full') skip('part of npm run test:long');
@@ -120,7 +120,7 @@ test('an incident opens before a failover, resolves after it, and the log is who
   await says('demo break', /503/);
   await says('incidents', /demo-shop +open/);
 
-  // An immediate shutdown, as a crash. For a while the pooler leads to a server that only reads.
+  // An immediate shutdown simulates a crash. The pooler then briefly points to a read-only server.
   process.kill(primary.pid, 'SIGQUIT');
   await primary.exited;
   await pooler.leadTo(standby);

@@ -31,7 +31,7 @@ async function run(exercise: string, ...args: readonly string[]) {
   return start(exercise, ...args).ended;
 }
 
-/** Of proc(5): `T` is one that is stopped. */
+/** The process state from proc(5); `T` means stopped. */
 async function stateOf(name: string): Promise<string> {
   const { pids } = JSON.parse(await readFile(join(data(), 'stack.json'), 'utf8')) as {
     pids: Record<string, number>;
@@ -52,21 +52,21 @@ test('the broker is lost, and comes back', async () => {
   expect(said).toMatch(/seen after .* broker\.away is on record/);
 }, 400_000);
 
-test('a deployment fails, and the gate says so', async () => {
+test('the gate reports a failed deployment', async () => {
   const { code, said } = await run('deployment-failure');
   expect([code, said]).toEqual([0, expect.stringContaining('everything was seen')]);
   expect(said).toMatch(/holds .* counts as failed, by its incident/);
   expect(said).not.toContain('NOT MENDED');
 }, 400_000);
 
-test('one region meets a slow target, then everybody does', async () => {
+test('a target is slow for one region, then for all', async () => {
   const { code, said } = await run('latency', '--region', 'us-east');
   expect([code, said]).toEqual([0, expect.stringContaining('everything was seen')]);
   expect(said).toMatch(/holds .* no round was down[^]*seen after .* an incident opens/);
 }, 400_000);
 
 test.skipIf(process.platform !== 'linux')(
-  'one that is interrupted mends what it broke',
+  'an interrupted exercise restores what it broke',
   async () => {
     const { child, ended, said } = start('broker-loss');
     await until('nats-server to be paused', async () =>
@@ -74,7 +74,7 @@ test.skipIf(process.platform !== 'linux')(
     );
     child.kill('SIGTERM');
     await until('it to say so', () => (said().includes('SIGTERM: mending') ? true : null));
-    // One who is impatient stops nothing half way.
+    // A second signal must not interrupt the cleanup.
     child.kill('SIGTERM');
     expect((await ended).code).toBe(143);
     expect(said()).toContain('mended: pause nats');
@@ -82,7 +82,7 @@ test.skipIf(process.platform !== 'linux')(
   },
 );
 
-test('what is not seen is a failure, and what cannot begin says why', async () => {
+test('an exercise fails if its effect is not observed, and explains why it cannot start', async () => {
   const nothing = ['--break', 'true', '--mend', 'true', '--patience', '0.01'];
   const blind = await run('broker-loss', ...nothing);
   expect([blind.code, blind.said]).toEqual([1, expect.stringContaining('FAILED: not seen within')]);

@@ -1,6 +1,6 @@
 /**
- * A network of one machine grows: the root names a region, an agent joins it, votes, witnesses, and
- * is revoked, while everything runs. By the command line only, as people do it; then by the console.
+ * Grows a running single-machine network: the root adds a region, and an agent joins, votes,
+ * witnesses and is revoked. First through the CLI, then through the console.
  */
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -50,7 +50,7 @@ beforeAll(async () => {
   const { apiUrl } = JSON.parse(await readFile(at('stack', 'stack.json'), 'utf8')) as {
     apiUrl: string;
   };
-  // What is waited for is asked of the API: a process for each look would take the whole machine.
+  // Poll the API: starting a CLI process for each poll would saturate the machine.
   api = new ApiClient(apiUrl, (await readFile(at('stack', 'admin.token'), 'utf8')).trim());
 });
 afterAll(async () => {
@@ -70,7 +70,7 @@ function showLogs(): void {
   });
 }
 
-test('an agent joins a running network, is counted and heard as a witness, and is revoked', async () => {
+test('an agent joins a running network, votes, witnesses and is revoked', async () => {
   showLogs();
   await until(
     'the rule to be logged, although the root has not vouched',
@@ -98,7 +98,7 @@ test('an agent joins a running network, is counted and heard as a witness, and i
   );
   const listed = (await json<Agent[]>('agents')).find(({ agent }) => agent === 'sa-1');
   expect(listed?.state).toBe('alive');
-  // In turn with the others: of a machine that is busy that takes a while.
+  // Regions take turns, which can be slow on a busy machine.
   await until('its region to vote', async () =>
     (await api.rounds('demo-shop')).data.find(({ votes }) =>
       votes.some(({ region, vote }) => region === 'sa-east' && vote === 'up'),
@@ -114,7 +114,7 @@ test('an agent joins a running network, is counted and heard as a witness, and i
   await writeFile(at('root.json'), await ok('keys', 'root'));
   const verify = () => tm('verify', at('bundle.json'), '--root', at('root.json'));
   const before = await verify();
-  // Of a machine that is busy one region may come too late for the round: it is a member all the same.
+  // On a busy machine one region may miss the round, but it is still a member.
   expect([before.code, before.out]).toEqual([0, expect.stringMatching(/[34] of 4 regions/)]);
   expect(before.err).toMatch(/witness\.policy +\d witness cosignatures: .*sa-1/);
 
@@ -125,14 +125,14 @@ test('an agent joins a running network, is counted and heard as a witness, and i
   );
   const newest = (await json<Round[]>('rounds', 'demo-shop'))[0];
   expect(newest?.members.map(({ region }) => region)).not.toContain('sa-east');
-  // It spans the revocation: what the agent said before still counts, and is proven to be before.
+  // The incident spans the revocation. The agent's votes provably precede it and still count.
   await api.evidence(incident.id);
   await writeFile(at('bundle.json'), await ok('evidence', incident.id));
   const after = await verify();
   expect([after.code, after.err]).toEqual([0, expect.stringContaining('PASSED')]);
   expect((await tm('log', 'audit', '--root', at('root.json'))).code).toBe(0);
 
-  // Two are replaced, one of them under its old name: what they signed before still verifies.
+  // Two agents are replaced, one under its old name. Their earlier signatures still verify.
   await ok('agents', 'revoke', 'us-east-1');
   const again = await json<{ token: string }>('agents', 'invite', '--region', 'sa-east');
   await writeFile(at('token'), `${again.token}\n`);
@@ -150,7 +150,7 @@ test('an agent joins a running network, is counted and heard as a witness, and i
   expect([audit.code, audit.out]).toEqual([0, expect.stringContaining('PASSED')]);
 });
 
-test('the root vouches for the agents, and the same commands go on working', async () => {
+test('the same commands work after the root vouches for the agents', async () => {
   showLogs();
   const vouched = await tm('keys', 'vouch');
   expect([vouched.code, vouched.err]).toEqual([0, expect.stringContaining('needs a majority of')]);
@@ -174,7 +174,7 @@ test('the root vouches for the agents, and the same commands go on working', asy
   expect(proven.err).toMatch(/votes\.vouched +the root vouches for \d voters/);
   expect(proven.err).toMatch(/time\.opened +witnesses saw it open at/);
 
-  // The next version needs the witnesses of the one before; then what was set aside is revoked.
+  // The next version needs the previous version's witnesses, then revokes the set-aside keys.
   await ok('keys', 'vouch');
   await api.evidence(incident.id);
   const audit = await tm('log', 'audit', '--root', at('root.json'));
@@ -185,7 +185,7 @@ test('the root vouches for the agents, and the same commands go on working', asy
 }, 300_000);
 
 test.skipIf(executablePath === null)(
-  'the console makes the token, ticks when the agent is heard, and revokes it',
+  'the console creates a join token, shows the agent online, and revokes it',
   async () => {
     showLogs();
     const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');

@@ -1,4 +1,4 @@
-/** The log held to its word: audited, tampered with behind the coordinator's back, rolled back. */
+/** The transparency log under audit, direct database tampering and rollback. */
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -88,16 +88,16 @@ async function saved(name: string, text: string): Promise<string> {
   return path;
 }
 
-/** What the log is made of, and what a copy of it is called. */
+/** The tables that make up the log. */
 const TABLES = ['log_state', 'log_entry', 'log_tile', 'checkpoint'];
 
-/** All tables as they are at one moment, while the log grows. */
+/** Takes a consistent snapshot while the log grows. */
 async function keepCopy(prefix: string): Promise<void> {
   const statements = TABLES.map((table) => `create table ${prefix}_${table} as table ${table};`);
   await sql.rows(`begin isolation level repeatable read; ${statements.join(' ')} commit;`);
 }
 
-/** Back to the copy in one transaction. */
+/** Restores a snapshot in one transaction. */
 async function restore(prefix: string): Promise<void> {
   const statements = TABLES.map(
     (table) => `delete from ${table}; insert into ${table} select * from ${prefix}_${table};`,
@@ -108,12 +108,12 @@ async function restore(prefix: string): Promise<void> {
 const DATABASE = new URL(network.databaseUrl).pathname.slice(1);
 const BACKUP = `${DATABASE}_backup`;
 
-/** A whole database in place of another, while no coordinator runs. */
+/** Replaces one database with another. No coordinator may be running. */
 async function copyDatabase(from: string, to: string): Promise<void> {
   const server = new Sql(testPostgres().url);
   try {
     await server.rows(`drop database if exists ${to} with (force)`);
-    // Those of this file, which connect again.
+    // These are this file's connections, which reconnect.
     await server.rows('select pg_terminate_backend(pid) from pg_stat_activity where datname = $1', [
       from,
     ]);
@@ -144,7 +144,7 @@ async function monitorTarget(id: string): Promise<void> {
 const askGate = (): Promise<Ran> =>
   tm('gate', '--service', 'shop', '--token-file', network.adminTokenFile);
 
-/** An early checkpoint, then an incident with its end, then quiet. */
+/** Saves an early checkpoint, then opens and resolves an incident. */
 const earlyFile = await (async () => {
   await monitorTarget('shop');
   await until('the monitor to be up', async () =>
@@ -180,7 +180,7 @@ describe('an honest log', () => {
     expect(code).toBe(0);
   });
 
-  test('holds an uptime report, which verifies, and which the audit holds to be complete', async () => {
+  test('contains an uptime report that verifies and is audited as complete', async () => {
     const from = new Date(Date.now() - 600_000).toISOString();
     const period = `from=${from}&to=${new Date().toISOString()}`;
     const file = await until('the report to be settled and cosigned', async () => {
@@ -195,7 +195,7 @@ describe('an honest log', () => {
     expect(code).toBe(0);
   });
 
-  test('holds each decision of the gate, with the incidents that were open, and they verify', async () => {
+  test('contains every gate decision with its open incidents, and they verify', async () => {
     const { stdout } = await audit();
     expect(stdout).toMatch(/^ok {4}decision\.complete +\d+ decisions, each with all/m);
     const flags = ['--service', 'shop', '--verify', '--token-file', network.adminTokenFile];
@@ -206,14 +206,14 @@ describe('an honest log', () => {
     expect(document.code).toBe(0);
   });
 
-  test('is consistent with what it said earlier, by its own tiles', async () => {
+  test('proves consistency with an earlier checkpoint from its tiles', async () => {
     const now = await saved('now', await checkpoint());
     const ran = await trustmonitor('log', 'compare', earlyFile, now);
     expect(ran).toMatchObject({ code: 0, stdout: 'consistent\n' });
   });
 });
 
-test('the coordinator serves the page that verifies', async () => {
+test('the coordinator serves the verifier page', async () => {
   const response = await fetch(`${api.url}/verify`);
   expect([response.status, response.headers.get('content-type')]).toEqual([
     200,
@@ -235,7 +235,7 @@ describe('a log that was tampered with', () => {
     ],
     [
       'an entry is dropped',
-      // With the leaves that no witness has cosigned yet: none moves up into its place.
+      // Also drop the leaves that are not cosigned yet, so that none fills the gap.
       `delete from log_entry where idx = 3 or idx >=
          (select max(size) from checkpoint where cosigned is not null)`,
       ['log.entries'],
@@ -273,13 +273,13 @@ describe('a log that was tampered with', () => {
     ],
   ];
 
-  test('is quiet first, and sound', async () => {
+  test('passes its audit before the tampering', async () => {
     for (const region of REGIONS) await network.agent(region).end('SIGTERM');
     await keepCopy('quiet');
     expect((await auditReport()).findings).toBe('');
   });
 
-  test.each(CASES)('is found out when %s', async (_what, statement, codes, findings) => {
+  test.each(CASES)('fails its audit when %s', async (_what, statement, codes, findings) => {
     showLogsOnFailure(network, REGIONS);
     await sql.rows(statement);
     try {
@@ -298,7 +298,7 @@ describe('a log that was tampered with', () => {
       'a batch',
       `update batch set envelope = jsonb_set(envelope::jsonb, '{payload}', '"e30="')::text`,
     ],
-  ])('is found out when the document of %s is changed', async (_what, statement) => {
+  ])('fails its audit when the document of %s is changed', async (_what, statement) => {
     const table = statement.split(' ')[1] ?? '';
     await sql.rows(`create table kept_${table} as table ${table}`);
     await sql.rows(`${statement} where digest in (select digest from ${table} limit 1)`);
@@ -336,7 +336,7 @@ describe('a log that is rolled back', () => {
       const { data } = (await api.call<Notices>('GET', '/v1/notices?state=open')).body;
       return data.find(({ topic, told }) => topic === 'log.refused' && told);
     });
-    // By then the old log may have grown beyond what the witness knows.
+    // By then the restored log may have outgrown the size that the witness knows.
     expect(notice.detail).toMatch(
       /has seen \d+ entries, and this database has \d+|does not extend the one of size \d+/,
     );
@@ -344,7 +344,7 @@ describe('a log that is rolled back', () => {
     expect([answer.status, answer.body.code]).toEqual([409, 'evidence.pending']);
     expect(await checkpoint()).toBe(await checkpointIn('early'));
 
-    // What the public reads does not wait for it.
+    // Status pages do not wait for cosignatures.
     const page = { id: 'all', title: 'All', groups: [{ name: 'All', select: {} }], evidence: true };
     expect((await api.call('PUT', '/v1/status-pages/all', page)).status).toBe(200);
     const exported = await api.call<StatusPageFiles>(
@@ -356,7 +356,7 @@ describe('a log that is rolled back', () => {
     expect(text).toContain('not cosigned by the witnesses yet');
     expect(exported.body.files.map(({ path }) => path)).not.toContain(`evidence/${id}.json`);
 
-    // What was served before is not what is served now, and nobody can make the two fit.
+    // The old and new checkpoints cannot be proven consistent.
     const was = await saved('was', before);
     const head = await sql.rows<{ note: string }>(
       'select note from checkpoint order by size desc limit 1',
@@ -365,7 +365,7 @@ describe('a log that is rolled back', () => {
     expect([1, 6]).toContain((await trustmonitor('log', 'compare', was, now)).code);
   });
 
-  test('goes on from the newest backup, with what agents had sent to the older one', async () => {
+  test('recovers from the latest backup, including batches sent to the older one', async () => {
     showLogsOnFailure(network, REGIONS);
     await network.coordinator.end('SIGTERM');
     await copyDatabase(BACKUP, DATABASE);
@@ -379,8 +379,8 @@ describe('a log that is rolled back', () => {
       150_000,
     );
     expect(grown).toContain('trustmonitor/e2e/log');
-    // Agents wait a minute for what has a receipt to be in the log, and then send it again.
-    // The database is asked first: an audit takes a second of CPU time.
+    // Agents resend a receipted batch if it is not in the log after a minute. Poll the database
+    // first, because an audit takes a second of CPU time.
     const gaps = 'select from batch group by agent having count(*) < max(seq)';
     await until('the gaps to close', async () => (await sql.rows(gaps)).length === 0 || null);
     let findings = '';

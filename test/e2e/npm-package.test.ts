@@ -36,7 +36,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-test('`up` reaches verdicts by three regions', async () => {
+test('`up` gets votes from three regions', async () => {
   const token = (await readFile(stack.at('stack', 'admin.token'), 'utf8')).trim();
   const headers = { authorization: `Bearer ${token}` };
   const up = await until('each region to vote', async () => {
@@ -55,7 +55,7 @@ test.each([
   ['/docs', /<!doctype html>/i],
   ['/openapi.json', /"openapi"/],
   ['/runbooks/region.lost.md', /^# /],
-])('the coordinator finds what it serves at %s', async (path, content) => {
+])('the coordinator serves %s', async (path, content) => {
   const response = await fetch(`${stack.url}${path}`);
   expect([response.status, await response.text()]).toEqual([200, expect.stringMatching(content)]);
 });

@@ -1,4 +1,4 @@
-/** The main job, with real processes: a target fails, three regions agree, evidence stands. */
+/** The main flow with real processes: a target fails, regions agree, and the evidence verifies. */
 import { readFile, stat } from 'node:fs/promises';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
@@ -29,7 +29,7 @@ const announced = (monitor: string, type: string) =>
   );
 
 describe('a healthy target', () => {
-  test('is up by the votes of all regions, then by one region a round, in turn', async () => {
+  test('is checked from all regions at first, then from one region at a time', async () => {
     await using target = await outages.watch('healthy');
     await outages.verdictOf('healthy', 'up');
     const first = (await api.rounds('healthy')).data.at(-1);
@@ -49,7 +49,7 @@ describe('a healthy target', () => {
   });
 });
 
-describe('a target that is down for everybody', () => {
+describe('a target that is down for all regions', () => {
   test('becomes one incident, announced, proven offline, and resolved when it is back', async () => {
     await using target = await outages.watch('hard-down');
     await outages.verdictOf('hard-down', 'up');
@@ -105,7 +105,7 @@ describe('a target that is down for one region only', () => {
     expect((await api.incidents('one-region')).data).toEqual([]);
   });
 
-  test('opens an incident where the monitor asks for it', async () => {
+  test('opens an incident if the monitor is configured to', async () => {
     await using target = await outages.watch('one-region-paged', {
       ...{ mode: 'all', partial: 'incident' },
     });
@@ -145,7 +145,7 @@ test('an incident names the part that fails, and the deployment before it', asyn
 });
 
 describe('a shop that loses orders, for all regions but one', () => {
-  test('is up by its front page, and down by a journey that names the step', async () => {
+  test('has a working front page, but a journey fails and names the step', async () => {
     await using shop = closing(await openShop(0, WELL));
     for (const monitor of demoMonitors({ url: `http://127.0.0.1:${shop.port}/` })) {
       const quick = {
@@ -170,7 +170,7 @@ describe('a shop that loses orders, for all regions but one', () => {
     expect(await outages.verify(bundle)).toMatchObject({ code: 0 });
     const text = new TextDecoder().decode(bundle);
     expect(text).toContain('Look at the order');
-    // Older verifiers say that they are too old.
+    // The new media type makes older verifiers report that they are too old.
     expect(text).toContain('evidence.v3+json');
     expect(text).not.toContain(DEMO_LOGIN.password);
     await shop.setState(WELL);

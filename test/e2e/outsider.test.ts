@@ -1,4 +1,4 @@
-/** What somebody who distrusts the operator gets from a real network: rules, time-stamps, a PDF, an audit. */
+/** Evidence for a third party who distrusts the operator: rules, timestamps, a PDF and an audit. */
 import type {
   Bundle,
   CreatedToken,
@@ -51,7 +51,7 @@ async function tm(command: string, ...more: string[]): Promise<string> {
   return `${code}\n${stdout}${stderr}`;
 }
 const asAdmin = (command: string) => tm(`${command} --url ${api.url} --token-file admin.token`);
-/** Slowly: the API holds back a caller that asks in vain too often. */
+/** Polls slowly, because the API throttles repeated failed requests. */
 const served = <T>(path: string, isReady: (body: T) => boolean): Promise<T> =>
   until(
     path,
@@ -65,7 +65,7 @@ const served = <T>(path: string, isReady: (body: T) => boolean): Promise<T> =>
 const marked = (count: number) =>
   served<MonitorLogResource>('/log/monitors/shop', ({ documents }) => documents.length >= count);
 
-// The monitor is older than the root's word, as after an upgrade.
+// The monitor exists before the root vouches, as after an upgrade.
 const monitor = {
   name: 'Shop',
   url: target.url,
@@ -81,7 +81,7 @@ const { id } = await until('an incident', async () =>
 );
 await marked(1);
 
-test('a token for one monitor audits that no incident is left out, and reads nothing else', async () => {
+test('a token scoped to one monitor can audit its completeness and read nothing else', async () => {
   const { body } = await api.call<CreatedToken>('POST', '/v1/tokens', {
     name: 'auditor',
     scopes: ['evidence:shop:read'],

@@ -1,6 +1,6 @@
 /**
- * What needs a separate network: plugins that operators have listed, processes that are killed in the
- * middle of an incident, and raw rows that go.
+ * Tests that need a separate network: configured plugins, processes killed during an incident, and
+ * retention of raw rows.
  */
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { applyRetention } from '../../packages/coordinator/src/history/retention.ts';
@@ -27,7 +27,7 @@ const outages = new Outages(network);
 beforeEach(() => showLogsOnFailure(network, REGIONS));
 
 describe('a plugin', () => {
-  test('is run where operators have listed it, and its status decides', async () => {
+  test('runs in the regions that list it, and its exit status sets the verdict', async () => {
     const input = {
       ...{ id: 'said', name: 'said', type: 'plugin', plugin: 'said', arguments: { port: 5432 } },
       // On a busy machine programs take long to start.
@@ -58,7 +58,7 @@ describe('a plugin', () => {
     await api.call('DELETE', '/v1/monitors/said');
   });
 
-  test('that no region has says so', async () => {
+  test('is reported as unavailable if no region lists it', async () => {
     const input = { id: 'nobody', name: 'nobody', type: 'plugin', plugin: 'other', interval: '1s' };
     expect((await api.call('POST', '/v1/monitors', input)).status).toBe(201);
     expect((await api.monitor('nobody')).unable).toBe(
@@ -90,7 +90,7 @@ describe('an agent that is killed', () => {
 });
 
 describe('a coordinator that is killed in the middle of an incident', () => {
-  test('goes on with the same incident, and records its end', async () => {
+  test('resumes the same incident and records its resolution', async () => {
     await using target = await outages.watch('coordinator-killed');
     await outages.verdictOf('coordinator-killed', 'up');
     target.fail('all');
@@ -105,7 +105,7 @@ describe('a coordinator that is killed in the middle of an incident', () => {
   });
 });
 
-test('what is proven stays proven when the raw rows and the heads of its days are gone', async () => {
+test('evidence still verifies after raw rows and checkpoints expire', async () => {
   const resolved = await until('an incident that is over', async () =>
     (await api.incidents('coordinator-killed')).data.find(({ state }) => state === 'resolved'),
   );

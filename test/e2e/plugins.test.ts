@@ -1,4 +1,4 @@
-/** Debian's check_pgsql against a real PostgreSQL, from three regions that each log in as a role of their own. */
+/** Debian's check_pgsql against a real PostgreSQL, from three regions with separate roles. */
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

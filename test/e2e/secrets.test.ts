@@ -1,6 +1,7 @@
 /**
- * Secrets are planted wherever one can be given; then everything that the system says is searched
- * for them: answers, logs, evidence, the log, metrics, traces, messages, live events, the command line.
+ * Plants a secret in every input that accepts one, then searches all output for it: responses,
+ * process logs, evidence, the transparency log, metrics, traces, notifications, live events and the
+ * CLI.
  */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -17,7 +18,7 @@ import { until } from '../support/until.ts';
 
 const REGIONS = ['eu-west', 'us-east'];
 
-/** What was planted, by where. */
+/** Planted secrets by location. */
 const planted = new Map<string, string>();
 function plant(where: string): string {
   const secret = `planted${randomBytes(9).toString('hex')}`;
@@ -25,7 +26,7 @@ function plant(where: string): string {
   return secret;
 }
 
-/** Everything that was said, by whom. */
+/** All captured output by source. */
 const said = new Map<string, string>();
 const say = (who: string, text: string): void => void said.set(who, (said.get(who) ?? '') + text);
 
@@ -36,7 +37,7 @@ const inbox = await listen(
     request.on('end', () => response.writeHead(204).end());
   }),
 );
-/** Echoes the request, in every way that HTTP has. */
+/** Echoes the request in every part of the response. */
 const echo = await listen(
   createServer((request, response) => {
     const chunks: Buffer[] = [];
@@ -67,7 +68,7 @@ afterAll(async () => {
 });
 const at = ({ port }: { port: number }) => `127.0.0.1:${port}`;
 
-/** Nobody listens there, and it is none of the ports that `fetch` refuses by itself. */
+/** A closed port that is not on the blocklist of `fetch`. */
 const NOWHERE = 'http://127.0.0.1:2';
 
 const network = await startNetwork({
@@ -84,7 +85,7 @@ const network = await startNetwork({
     planted.set('password of the database', decodeURIComponent(password));
     return {
       ...common,
-      // Nothing answers there, which is logged.
+      // Unreachable, so the failure is logged.
       TM_DEADMAN_URL: `${NOWHERE}/${plant('dead man')}`,
       TM_DEADMAN_INTERVAL: '1',
       TM_OPA_URL: `${NOWHERE}/v1/data/gate?key=${plant('query of OPA')}`,
@@ -94,7 +95,7 @@ const network = await startNetwork({
 });
 const { api } = network;
 
-/** The monitor that has all of them. */
+/** A monitor with every kind of secret. */
 const MONITOR = {
   id: 'planted',
   name: 'planted',
@@ -129,7 +130,7 @@ const TCP = {
   ...{ interval: '4s', timeout: '1s', confirm: { rounds: 2, after: '0s' } },
   tcp: { script: [{ send: { secret: plant('script') } }, { expect: 'never' }] },
 };
-/** What it sends comes back, is saved, and is sent again. */
+/** Its secrets are echoed, saved and sent again. */
 const JOURNEY = {
   ...{ id: 'journey', name: 'journey', type: 'journey', evidence: { captureBody: 'excerpt' } },
   ...{ interval: '4s', timeout: '2s', confirm: { rounds: 2, after: '0s' } },
@@ -155,7 +156,7 @@ const JOURNEY = {
     },
   ],
 };
-/** Anyone who knows where it reports can say that it is well. */
+/** The ping URL is a secret: anyone who knows it can report success. */
 const JOB = { id: 'job', name: 'job', type: 'heartbeat', heartbeat: { period: '1d' } };
 const MONITORS = ['planted', 'bearer', 'tcp', 'journey', 'job'];
 
@@ -188,13 +189,13 @@ function tm(...args: readonly string[]): Promise<void> {
   });
 }
 
-/** What came of the failures. */
+/** The incidents and rounds that the failures produced. */
 interface Seen {
   readonly incidents: readonly string[];
   readonly rounds: readonly string[];
 }
 
-/** Whatever can be read, by a token that may read it. */
+/** Reads everything that the token can access. */
 async function readAll(who: string, token: string, { incidents, rounds }: Seen): Promise<void> {
   const { paths } = JSON.parse((await ask(who, token, 'GET', '/openapi.json')).text) as {
     paths: Record<string, Record<string, unknown>>;
@@ -242,7 +243,7 @@ async function listenTo(who: string, token: string): Promise<{ close(): Promise<
   };
 }
 
-/** What a job does with its address, rightly and not; who asks knows it, so the answers may too. */
+/** Sends valid and invalid pings. The caller knows the URL, so responses may contain it. */
 async function report(): Promise<void> {
   const { body } = await api.call<{ pingUrl: string }>('POST', '/v1/monitors', JOB);
   const { pathname } = new URL(body.pingUrl);
@@ -274,7 +275,7 @@ async function joinTwice(): Promise<void> {
   await ask('joiner', '', 'POST', '/v1/agents/join', wrong);
 }
 
-/** Private keys and seeds, as they stand in files. */
+/** Adds the private keys and seeds on disk to the planted secrets. */
 async function plantKeys(folder: string): Promise<void> {
   for (const file of await readdir(folder, { recursive: true, withFileTypes: true })) {
     if (!file.isFile() || !/\.(?:key|pem|nk|seed|token)$/.test(file.name)) continue;
@@ -284,7 +285,7 @@ async function plantKeys(folder: string): Promise<void> {
   }
 }
 
-/** As it is, and in Base64 wherever it begins there. */
+/** The secret as plain text and in Base64 at each alignment. */
 const formsOf = (secret: string): string[] => [
   secret,
   ...[0, 1, 2].map((offset) => {
@@ -301,7 +302,7 @@ const leaks = (): string[] =>
     );
   });
 
-/** A caller who may change a channel sees where it is; and a monitor, where its job reports. */
+/** Callers with write access may see a channel's URL or a monitor's ping URL. */
 const FOR_OWNERS = [
   /^(?:deaf )?channel in admin: GET \/v1\/channels/,
   /^(?:deaf )?channel in trustmonitor export --notifications$/,
@@ -309,7 +310,7 @@ const FOR_OWNERS = [
   /^ping address in trustmonitor monitors --json$/,
 ];
 
-test('nothing that was planted comes out anywhere', async () => {
+test('no planted secret leaks', async () => {
   showLogsOnFailure(network, REGIONS);
   const admin = (await readFile(network.adminTokenFile, 'utf8')).trim();
   planted.set('admin token', admin);
@@ -372,7 +373,7 @@ test('nothing that was planted comes out anywhere', async () => {
   for (const name of [...network.running.keys()]) await network.running.get(name)?.end('SIGTERM');
   say('traces', collector.bodies.join('\n'));
 
-  // It looked, and at what there is.
+  // Check that the output was actually captured.
   expect(said.get('messages')).toContain('incident.opened');
   expect(said.get('log of coordinator')).toContain('the heartbeat outside was not taken');
   expect(said.get('log of eu-west')).toContain('"msg":"probed"');
@@ -381,7 +382,7 @@ test('nothing that was planted comes out anywhere', async () => {
   expect(said.get('reader: events')).toContain('incident.opened');
   expect(said.get('trustmonitor export --notifications')).toContain('id: job');
   expect(said.get('admin: GET /v1/audit')).toContain('agent.enrolled');
-  // It would find what is there.
+  // Check that the search finds secrets where they are expected.
   const found = leaks();
   expect(found).toContain('channel in admin: GET /v1/channels');
   expect(found).toContain('ping address in admin: GET /v1/monitors');

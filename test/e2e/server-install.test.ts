@@ -1,7 +1,7 @@
 /**
- * The journey of docs/operations.md as in a container, without a service manager: install, three agents, a
- * verdict, an upgrade that fails, one that works, uninstall. All of it below a scratch folder.
- * `test/machines` walks it with packages and systemd.
+ * Follows docs/operations.md in a scratch folder without a service manager, as in a container:
+ * install, three agents, a verdict, a failed upgrade, a successful one, uninstall. `test/machines`
+ * does the same with packages and systemd.
  */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -58,7 +58,7 @@ const ended = (code: number, said: RegExp) => ({
   said: expect.stringMatching(said) as string,
 });
 
-/** The line that the server has printed, as it is but for `sudo`, on a machine whose canary is that server. */
+/** Runs the printed install command without `sudo`, using the server as the canary. */
 async function runLine(region: string, machine = region) {
   const settings = at(machine, 'etc/trustmonitor/agent.env');
   await mkdir(dirname(settings), { recursive: true });
@@ -90,7 +90,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-test('one line for each region, and all of them vote', async () => {
+test('one install command per region gets all regions voting', async () => {
   for (const region of REGIONS) {
     expect(await runLine(region)).toEqual(ended(0, new RegExp(`\n${region} votes\n$`)));
   }
@@ -102,7 +102,7 @@ test('one line for each region, and all of them vote', async () => {
   });
 });
 
-test('a line works once', async () => {
+test('an install command works only once', async () => {
   expect(await runLine('eu-west', 'other')).toEqual(ended(1, /token/));
   expect(existsSync(at('other/opt/trustmonitor-agent/current'))).toBe(false);
 });
@@ -153,7 +153,7 @@ test('a version that migrates the database and then fails is rolled back', async
   await cp(join(ROOT, 'dist/program'), at('next'), { recursive: true });
   await symlink(join(ROOT, 'node_modules'), at('next/node_modules'));
   await writeFile(at('next/packages/coordinator/migrations/9999_next.sql'), 'create table next ()');
-  // A folder in the place of the file in which the server says that it is ready.
+  // Make startup fail by putting a folder where the server writes its ready file.
   const fault = `if (process.argv[3] === 'run') (await import('node:fs')).mkdirSync(process.env.TM_DATA_DIR + '/stack.json.' + process.pid + '.new');`;
   await writeFile(
     at('next/packages/cli/bin/trustmonitor.js'),

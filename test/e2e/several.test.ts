@@ -30,7 +30,7 @@ expect((await network.api.call('PUT', '/v1/channels/ops', channel)).status).toBe
 await tellSoon(network.api);
 beforeEach(() => showLogsOnFailure(network, REGIONS));
 
-/** The port of the coordinator that has the shard of the monitor, while its lease lasts. */
+/** The port of the coordinator with a valid lease on the monitor's shard. */
 async function holderOf(monitor: string): Promise<string | null> {
   const [row] = await sql.rows<{ name: string }>(
     `select c.name from shard s join coordinator c on c.id = s.owner
@@ -49,7 +49,7 @@ const shares = () =>
       where s.expires_at > clock_timestamp() group by 1`,
   );
 
-/** The one that has the monitor, and the one that has not; when no shard moves any more. */
+/** Waits for balanced shards, then returns the monitor's holder and the other coordinator. */
 async function split(monitor: string): Promise<{ holder: Replica; other: Replica }> {
   await until(
     'equal shares',
@@ -99,7 +99,7 @@ async function takenOver(monitor: string, by: Replica): Promise<void> {
   await until('more rounds', async () => ((await roundsOf(monitor)) > before + 1 ? true : null));
 }
 
-/** The same incident ends, is proven, and neither it nor anything of it is there twice. */
+/** Checks that the same incident resolves and verifies, with nothing duplicated. */
 async function endsOnce(monitor: string, incident: string, api: Replica['api']): Promise<void> {
   target.fail([]);
   expect(await incidentThat(api, monitor, 'resolved')).toBe(incident);
@@ -125,16 +125,16 @@ async function endsOnce(monitor: string, incident: string, api: Replica['api']):
     { type: 'incident.opened', n: 1 },
     { type: 'incident.resolved', n: 1 },
   ]);
-  // A coordinator that had gone on with what it knew would have closed its round among others'.
+  // A coordinator that continued with stale state would have produced overlapping rounds.
   expect(await overlapping(monitor)).toEqual([]);
-  // Lanes of several shards are in progress at once: a batch may be stored before the one ahead.
+  // Shards are sent concurrently, so batches may be stored out of order.
   await until('every batch to be there once', async () => {
     expect(await brokenChains()).toEqual([]);
     return true;
   });
 }
 
-/** Rounds that were opened before the one ahead of them was closed. */
+/** Rounds that opened before the previous one closed. */
 const overlapping = (monitor: string) =>
   sql.rows(
     `select * from (
@@ -144,14 +144,14 @@ const overlapping = (monitor: string) =>
     [monitor],
   );
 
-/** Agents that miss a batch, or have one twice: each numbers its batches from 1. */
+/** Agents with a missing or duplicate batch. Each numbers its batches from 1. */
 const brokenChains = () =>
   sql.rows(
     `select agent, count(*), max(seq) from batch group by agent
       having count(*) <> max(seq) or count(distinct seq) <> count(*)`,
   );
 
-test('one that is paused past its lease, and goes on, decides nothing of what it knew', async () => {
+test('one that is paused past its lease discards its stale state on resuming', async () => {
   const incident = await openIncident('paused');
   const { holder, other } = await split('paused');
   holder.process.signal('SIGSTOP');
@@ -167,7 +167,7 @@ test('one that is paused past its lease, and goes on, decides nothing of what it
   await endsOnce('paused', incident, holder.api);
 });
 
-test('one that is killed: the other goes on with the incident, and nothing is doubled', async () => {
+test('when one is killed, the other continues the incident without duplicates', async () => {
   const incident = await openIncident('killed');
   const { holder, other } = await split('killed');
   await holder.process.end('SIGKILL');

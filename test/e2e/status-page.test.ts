@@ -1,4 +1,4 @@
-/** The public page in a real browser: without scripts, on a phone, in the dark, and when it changes. */
+/** The status page in a real browser: without scripts, on a phone, in dark mode, and live. */
 import { createServer, type Server } from 'node:http';
 import { mkdir, readFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
@@ -66,7 +66,7 @@ describe.skipIf(executablePath === null)('the public page', () => {
   const asked: string[] = [];
   const become = async (verdict: 'up' | 'down'): Promise<void> => {
     const file = join(import.meta.dirname, '../../packages/coordinator/pages/status-live.js');
-    // Renewed sooner than people need it.
+    // Refresh faster than in production.
     const script = (await readFile(file, 'utf8')).replace('30_000', '100');
     const none = () => Promise.resolve('');
     const parts = {
@@ -102,7 +102,7 @@ describe.skipIf(executablePath === null)('the public page', () => {
     server.close();
   });
 
-  test('is whole without any script, on a phone and in the dark', async () => {
+  test('renders fully without scripts, on a phone and in dark mode', async () => {
     await become('down');
     for (const colorScheme of ['light', 'dark'] as const) {
       const page = await browser.newPage({
@@ -127,7 +127,7 @@ describe.skipIf(executablePath === null)('the public page', () => {
     }
   });
 
-  test('asks its own server only, and shows what changes without being loaded again', async () => {
+  test('contacts only its own server, and updates without a reload', async () => {
     await become('down');
     asked.length = 0;
     const page = await browser.newPage();
@@ -142,7 +142,7 @@ describe.skipIf(executablePath === null)('the public page', () => {
     await page.goto(url);
     await become('up');
     await page.getByText('All systems operational').waitFor();
-    // The browser asks for an icon by itself.
+    // The browser requests a favicon automatically.
     expect(faults.filter((text) => !text.includes('404'))).toEqual([]);
     await page.close();
   });
@@ -185,35 +185,28 @@ describe.skipIf(executablePath === null)('the page of a coordinator', async () =
   });
   afterAll(() => browser.close());
 
-  test.each(['light', 'dark'] as const)(
-    'can be used by anybody, in the %s',
-    async (colorScheme) => {
-      const context = await browser.newContext({
-        colorScheme,
-        viewport: { width: 390, height: 844 },
-      });
-      const page = await context.newPage();
-      const faults = faultsOf(page);
-      for (const path of paths) {
-        await page.goto(`${api.url}/status/shop/${path}`);
-        expect(await page.locator('main').textContent()).toContain(
-          'We know why, and are fixing it',
-        );
-        expect([path, await violationsIn(page)]).toEqual([path, []]);
-        expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(
-          390,
-        );
-        if (SCREENSHOTS === '') continue;
-        const name = path === '' ? 'index' : (path.split(/[/.]/)[0] ?? '');
-        const file = join(SCREENSHOTS, `status-real-${name}-${colorScheme}.png`);
-        await page.screenshot({ path: file, fullPage: true });
-      }
-      expect(faults).toEqual([]);
-      await context.close();
-    },
-  );
+  test.each(['light', 'dark'] as const)('is accessible in %s mode', async (colorScheme) => {
+    const context = await browser.newContext({
+      colorScheme,
+      viewport: { width: 390, height: 844 },
+    });
+    const page = await context.newPage();
+    const faults = faultsOf(page);
+    for (const path of paths) {
+      await page.goto(`${api.url}/status/shop/${path}`);
+      expect(await page.locator('main').textContent()).toContain('We know why, and are fixing it');
+      expect([path, await violationsIn(page)]).toEqual([path, []]);
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
+      if (SCREENSHOTS === '') continue;
+      const name = path === '' ? 'index' : (path.split(/[/.]/)[0] ?? '');
+      const file = join(SCREENSHOTS, `status-real-${name}-${colorScheme}.png`);
+      await page.screenshot({ path: file, fullPage: true });
+    }
+    expect(faults).toEqual([]);
+    await context.close();
+  });
 
-  test('is read and walked through without any script, from the first page to the proof', async () => {
+  test('can be navigated from the front page to the proof without scripts', async () => {
     const context = await browser.newContext({ javaScriptEnabled: false });
     const page = await context.newPage();
     await page.goto(`${api.url}/status`);
@@ -230,12 +223,12 @@ describe.skipIf(executablePath === null)('the page of a coordinator', async () =
   });
 });
 
-/** What no page should ever do: fail, break its policy, ask another server. */
+/** Collects page errors, policy violations and requests to other origins. */
 function faultsOf(page: Page): string[] {
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.message));
   page.on('console', (message) => {
-    // The browser asks for an icon by itself.
+    // The browser requests a favicon automatically.
     const isIcon = message.location().url.endsWith('/favicon.ico');
     if (message.type() === 'error' && !isIcon) faults.push(message.text());
   });

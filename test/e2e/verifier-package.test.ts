@@ -47,7 +47,7 @@ beforeAll(async () => {
   };
   expect(Object.keys(dependencies)).toEqual(['@noble/ed25519', '@noble/hashes', 'canonicalize']);
 
-  // What npm would fetch is packed from this checkout: nothing is asked of a registry.
+  // Pack the dependencies from this checkout, so that no registry is contacted.
   const sources = [
     BUILT,
     ...Object.keys(dependencies).map((name) => join(ROOT, 'node_modules', name)),
@@ -76,7 +76,7 @@ async function verifyBoth(bundle: Uint8Array, flags: readonly string[] = []) {
   return packed;
 }
 
-test('verifies a sound bundle, and says the same as the whole command', async () => {
+test('verifies a valid bundle with the same output as the full CLI', async () => {
   const { bytes } = incidentFixture();
   const { code, stdout, stderr } = await verifyBoth(bytes);
   expect(code).toBe(0);
@@ -85,7 +85,7 @@ test('verifies a sound bundle, and says the same as the whole command', async ()
   expect(stdout).toContain('https://shop.example/checkout');
 });
 
-test('is what the whole command hands `verify` over to', async () => {
+test('the full CLI delegates `verify` to this package', async () => {
   const built = JSON.stringify(join(ROOT, 'packages/cli/dist/verify/built.js'));
   const script = `const { builtVerifier } = await import(${built}); console.log(await builtVerifier() !== null);`;
   expect(await succeed(process.execPath, ['--input-type=module', '-e', script], ROOT)).toBe(
@@ -93,7 +93,7 @@ test('is what the whole command hands `verify` over to', async () => {
   );
 });
 
-test('refuses a tampered one, in words and as JSON', async () => {
+test('rejects a tampered bundle in text and JSON output', async () => {
   const { bytes } = incidentFixture();
   const text = new TextDecoder().decode(bytes);
   const tampered = new TextEncoder().encode(text.replace(/durationMs\\":84/, 'durationMs\\":85'));
@@ -106,7 +106,7 @@ test('refuses a tampered one, in words and as JSON', async () => {
   expect([code, JSON.parse(stdout)]).toEqual([1, expect.objectContaining({ passed: false })]);
 });
 
-test('tells usage from a bundle that is none, and brings its page', async () => {
+test('reports usage errors and invalid files, and includes the verifier page', async () => {
   expect(await verifyBoth(new TextEncoder().encode('hello'))).toMatchObject({ code: 2 });
   expect(await run(alone, ['bundle.json'], folder)).toMatchObject({
     code: 2,

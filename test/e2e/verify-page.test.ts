@@ -1,4 +1,4 @@
-/** The verifier as a page, in a real browser, as a saved file and as a server serves it. */
+/** The verifier page in a real browser, both as a saved file and served over HTTP. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -68,7 +68,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     await rm(folder, { recursive: true });
   });
 
-  /** A page that fails the test when it throws or asks for anything but itself. */
+  /** Opens the page, and fails if loading throws or makes any other request. */
   async function open(url = pathToFileURL(file).href): Promise<Page> {
     const page = await browser.newPage();
     const asked: string[] = [];
@@ -79,7 +79,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     return page;
   }
 
-  /** A page answers when it has read the file and verified it, not when it is given it. */
+  /** The page reads and verifies files asynchronously. */
   const PATIENT = { timeout: 120_000, interval: 50 };
   const titleOf = (page: Page) => page.locator('#verdict').textContent();
   const failedIn = async (page: Page) =>
@@ -87,7 +87,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
       (await page.locator('.checks .fail').all()).map((item) => item.getAttribute('data-code')),
     );
 
-  test('verifies a good bundle, and says what that leaves open', async () => {
+  test('verifies a valid bundle and states the limits of the proof', async () => {
     const page = await open();
     expect(await page.locator('#result').isVisible()).toBe(false);
     await page.setInputFiles('#root-file', ROOT);
@@ -97,7 +97,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     await page.setInputFiles('#bundle-file', GOOD);
     await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
     expect(await page.locator('.checks .pass').count()).toBeGreaterThan(12);
-    // This network has no log: what could not be checked bears no tick.
+    // This network has no log, so those checks are shown as skipped.
     expect(await page.locator('.checks .skip').count()).toBe(7);
     expect(await failedIn(page)).toEqual([]);
     const text = (await page.locator('#result').textContent()) ?? '';
@@ -106,7 +106,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     expect(await page.evaluate('document.activeElement.id')).toBe('verdict');
   });
 
-  test('verifies an uptime report, and refuses one whose figure was improved', async () => {
+  test('verifies an uptime report, and rejects one with an inflated figure', async () => {
     const page = await open();
     await page.setInputFiles('#root-file', ROOT);
     await page.setInputFiles('#bundle-file', REPORT);
@@ -120,7 +120,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     expect(await page.locator('#result').textContent()).not.toContain('that was measured');
   });
 
-  test('names the check that a tampered bundle fails, and shows nothing that it says', async () => {
+  test('names the check that a tampered bundle fails, and hides its contents', async () => {
     const page = await open();
     await page.setInputFiles('#bundle-file', TAMPERED);
     await page.setInputFiles('#root-file', ROOT);
@@ -128,12 +128,12 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     expect(await failedIn(page)).toEqual([expect.stringMatching(/^votes\./)]);
     expect(await page.locator('.checks .skip').count()).toBeGreaterThan(0);
     expect(await page.locator('#result').textContent()).not.toContain('What it says');
-    // Then a good one: nothing of the first is left.
+    // A valid bundle then replaces the previous result.
     await page.setInputFiles('#bundle-file', GOOD);
     await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
   });
 
-  test('tells rubbish from a bundle, and from a root file', async () => {
+  test('rejects files that are not a bundle or a root file', async () => {
     const page = await open();
     await page.setInputFiles('#root-file', RUBBISH);
     await expect
@@ -146,7 +146,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     await expect.poll(() => titleOf(page), PATIENT).toBe('Not an evidence bundle');
   });
 
-  test('takes a bundle that is dropped, and a root that is pasted, by keyboard', async () => {
+  test('accepts a dropped bundle, and a root pasted with the keyboard', async () => {
     const page = await open();
     const dropped = await page.evaluateHandle(`(() => {
       const transfer = new DataTransfer();
@@ -165,7 +165,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
   });
 
-  test('fits a phone, in the light and in the dark', async () => {
+  test('fits a phone in light and dark mode', async () => {
     const page = await open();
     await page.setViewportSize({ width: 360, height: 740 });
     await page.setInputFiles('#root-file', ROOT);
@@ -179,7 +179,7 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     expect(grounds[0]).not.toBe(grounds[1]);
   });
 
-  test('may run nothing but itself: no inline script, no eval, no foreign host', async () => {
+  test('blocks injected scripts, eval and other hosts', async () => {
     const page = await open();
     const tried = await page.evaluate(`(async () => {
       const script = document.createElement('script');
@@ -191,11 +191,11 @@ describe.skipIf(executablePath === null)('the verifier page', () => {
     expect(tried).toEqual({ wasRun: false, fetched: 'refused' });
     await page.setInputFiles('#root-file', ROOT);
     await page.setInputFiles('#bundle-file', GOOD);
-    // The schemas are checked without generated code, and come to the same.
+    // Schema validation gives the same result without generated code.
     await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
   });
 
-  test("takes a server's root only as what it is: unverified", async () => {
+  test('treats a root fetched from the server as unverified', async () => {
     const html = await readVerifyPage();
     const server = createServer((request, response) => {
       if (request.url === '/v1/keys/root') response.end(rootText);

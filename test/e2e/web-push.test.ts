@@ -1,8 +1,8 @@
 /// <reference lib="dom" />
 /**
- * Notifications of the console in a real browser, under the console's own policy: the button, the service
- * worker, and what it shows. Push services are on the internet, so the browser's own part in subscribing is
- * played here, and Chromium's debugger delivers the message.
+ * Web push in a real browser under the console's security policy: the button, the service worker
+ * and the notification. Push services need the internet, so the subscription is stubbed and
+ * Chromium's debugger delivers the message.
  */
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import Fastify, { type FastifyInstance } from 'fastify';
@@ -57,7 +57,7 @@ describe('a browser', () => {
     await app.close();
   });
 
-  test('subscribes by a button, and shows what is pushed', async () => {
+  test('subscribes on a button click and shows pushed notifications', async () => {
     const registered = new Promise<string>((done) => {
       debug.on('ServiceWorker.workerRegistrationUpdated', ({ registrations }) => {
         for (const { registrationId } of registrations) done(registrationId);

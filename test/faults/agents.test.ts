@@ -1,4 +1,4 @@
-/** Agents die, sleep, lose their names or their time; regions lose packets. */
+/** Agents are killed, paused, or get broken DNS or clocks; regions lose packets. */
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { beforeEach, expect, test } from 'vitest';
@@ -92,7 +92,7 @@ test(
     for (const id of ['lossy', 'lossy-region']) {
       expect((await api.incidents(id)).data).toEqual([]);
       expect((await api.call('DELETE', `/v1/monitors/${id}`)).status).toBe(204);
-      // Two regions that lose the same round by chance see it down: no incident, and no truth.
+      // Two regions may lose the same round by chance: a false `down`, though no incident.
       truth.forget(id);
     }
     await expectInvariants(world, 'fault 11', before);
@@ -101,7 +101,7 @@ test(
 );
 
 test('fault 13: a clock is off by ten minutes, or jumps', async () => {
-  /** Turns the region's clock, or turns it back, and waits until it is shown to be so. */
+  /** Toggles the region's clock offset and waits until the API reports the skew. */
   const turn = async (region: string, shownMs: number): Promise<void> => {
     network.agent(region).signal('SIGUSR2');
     await until(`the clock of ${region} to be shown`, async () => {
@@ -113,7 +113,7 @@ test('fault 13: a clock is off by ten minutes, or jumps', async () => {
   await turn('eu-west', TEN_MINUTES_MS);
   const since = Date.now();
   truth.set('failing', DOWN);
-  // What it says is stored, and counts for nothing: no verifier could place it in time.
+  // Its results are stored but not counted, because a verifier would reject their times.
   const incident = await incidentOf(world, 'failing', 'open');
   expect(incident.regionsDown).toEqual(['ap-south', 'us-east']);
   expect(await votesOf(world, 'steady', 'eu-west', since)).toEqual([]);
@@ -131,8 +131,8 @@ test('fault 13: a clock is off by ten minutes, or jumps', async () => {
   await expectInvariants(world, 'fault 13', before);
 });
 
-// Last: a flagged agent is put in quarantine for a while.
-test.skipIf(names === null)('fault 12: names are broken, or poisoned, for one agent', async () => {
+// Runs last, because a flagged agent stays quarantined for a while.
+test.skipIf(names === null)('fault 12: DNS is broken or poisoned for one agent', async () => {
   const url = new URL(truth.urlOf('named'));
   url.hostname = 'shop.example';
   await watch(world, 'named', { url: url.href, mode: 'all' });

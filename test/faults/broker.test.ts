@@ -1,4 +1,4 @@
-/** The broker dies, loses everything, hangs, is gone for long, or is hard to reach. */
+/** The broker crashes, loses its data, hangs, stays down or becomes unreachable. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { startFaultProxy, type FaultProxy } from '@trustmonitor/testkit/faults';
 import { afterAll, beforeEach, expect, test } from 'vitest';
@@ -35,7 +35,7 @@ beforeEach(async () => {
   before = await footprint(world);
 });
 
-/** Milliseconds until a round is decided that was opened after now. */
+/** Milliseconds until a newly opened round is decided. */
 async function resumption(monitor: string, limitMs: number): Promise<number> {
   const began = performance.now();
   const since = Date.now();
@@ -54,7 +54,7 @@ async function resumption(monitor: string, limitMs: number): Promise<number> {
   return performance.now() - began;
 }
 
-/** It fails while it is watched, and recovers, once: an incident of this scenario. */
+/** One failure and recovery, which must produce exactly one incident. */
 async function outage(): Promise<void> {
   const { data } = await api.incidents('failing');
   truth.set('failing', DOWN);
@@ -66,7 +66,7 @@ async function outage(): Promise<void> {
 
 const KILLS = { full: 50, fast: 1, unit: 'kills' };
 test(
-  'fault 1: the broker is killed -9 again and again',
+  'fault 1: the broker is killed -9 repeatedly',
   async () => {
     const taken: number[] = [];
     const count = scaled('fault 1', KILLS);
@@ -167,7 +167,7 @@ test(
   'fault 10: one region is cut off from the broker',
   async () => {
     const seconds = scaled('fault 10', CUT);
-    // What was probed and not receipted lies in the spool when the way is cut in its back.
+    // Cut only the upstream direction, so that unreceipted results pile up in the spool.
     ways.get('eu-west')!.inject({ timeout: { timeoutMs: 0 } }, 'upstream');
     truth.set('failing', DOWN);
     const incident = await incidentOf(world, 'failing', 'open');

@@ -1,4 +1,4 @@
-/** Agents lose their way out, one region or all of them: their canaries tell, and nobody is paged. */
+/** One or all regions lose outbound connectivity. Canaries detect it and prevent false alerts. */
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { startFaultProxy, type FaultProxy, type Toxics } from '@trustmonitor/testkit/faults';
 import { afterAll, beforeEach, expect, test } from 'vitest';
@@ -10,7 +10,7 @@ import { REGIONS, incidentOf, startWorld, verdict, watch, votesOf } from './supp
 
 const BLACK_HOLE: Toxics = { timeout: { timeoutMs: 0 } };
 
-/** What each region's canaries are: one place outside, by the region's own way. */
+/** Each region's canary is the same external target, reached through a separate proxy. */
 const outside = await startHttpTarget();
 const ways = new Map<string, FaultProxy>();
 for (const region of REGIONS) ways.set(region, await startFaultProxy(outside));
@@ -35,7 +35,7 @@ beforeEach(async () => {
   before = await footprint(world);
 });
 
-test('fault 7: the way out of one region is a black hole', async () => {
+test('fault 7: outbound traffic of one region is black-holed', async () => {
   const since = Date.now();
   ways.get('eu-west')!.inject(BLACK_HOLE);
   truth.set('steady', { is: 'hanging', regions: ['eu-west'] });
@@ -44,7 +44,7 @@ test('fault 7: the way out of one region is a black hole', async () => {
   );
   expect(await votesOf(world, 'steady', 'eu-west', since)).not.toContain('down');
   expect((await api.monitor('steady')).verdict).toBe('up');
-  // Two of three go on to decide.
+  // The other two regions still reach a quorum.
   truth.set('failing', DOWN);
   const incident = await incidentOf(world, 'failing', 'open');
   expect(incident.regionsDown).toEqual(['ap-south', 'us-east']);
@@ -57,7 +57,7 @@ test('fault 7: the way out of one region is a black hole', async () => {
 
 test('fault 9: all agents lose their network', async () => {
   const incidents = await sql.count('incident');
-  // What is sure first, what it comes to or its cause, is the one message: that all regions are blind.
+  // The single notification reports either the effect or the cause, whichever is confirmed first.
   const selfAlerts = () =>
     receiver.received.filter(
       ({ body: { type, topic } }) =>

@@ -1,4 +1,4 @@
-/** Two coordinators: killed at any statement, cut off, or without the key that they sign with. */
+/** Two coordinators: killed at any statement, partitioned, or missing their signing key. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -15,9 +15,9 @@ import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch } from './support/world.ts';
 
 const DIE_AT = join(import.meta.dirname, 'support/die-at.cjs');
-/** Promised; the lease is 10 s of them. */
+/** The takeover target, including the 10 s lease. */
 const TAKEOVER_MS = promisedMs(15_000);
-/** Promised of one that has lost the broker alone: it notices, waits, and hands over. */
+/** The target when only the broker is lost: the coordinator notices, waits and hands over. */
 const BROKER_TAKEOVER_MS = promisedMs(30_000);
 
 const { url: databaseUrl } = await createTestDatabase();
@@ -27,7 +27,7 @@ interface Ways {
   readonly broker: FaultProxy;
 }
 const ways = new Map<string, Ways>();
-/** The ways that are there before the processes that take them: the next ones go to the next name. */
+/** Proxies started in advance. Each new coordinator takes the next pair. */
 const spare: Ways[] = [];
 let brokerPort = 0;
 const layWays = async () =>
@@ -77,7 +77,7 @@ await watch(world, 'steady');
 await watch(world, 'failing');
 beforeEach(() => showLogsOnFailure(network, REGIONS));
 
-/** In place of one that is gone, so that there are two again. */
+/** Replaces a dead coordinator, so that there are two again. */
 async function replace(gone: Named): Promise<void> {
   replicas = replicas.filter((one) => one !== gone);
   if (gone.name === 'coordinator') {
@@ -94,7 +94,7 @@ async function addReplica(): Promise<Named> {
 
 const portOf = ({ api }: Replica): string => new URL(api.url).port;
 
-/** Who decides about the monitor, and somebody else. */
+/** The coordinator that holds the monitor, and another one. */
 async function roles(monitor: string): Promise<{ holder: Named; other: Named }> {
   const holderPort = await until(`a holder of ${monitor}`, async () => {
     const [row] = await sql.rows<{ port: string }>(
@@ -118,7 +118,7 @@ const sharesOf = (one: Named): Promise<number> =>
     [portOf(one)],
   );
 
-/** Milliseconds until the monitor is decided about by a round that is opened after now. */
+/** Milliseconds until a newly opened round of the monitor is decided. */
 async function takeover(monitor: string, limitMs = TAKEOVER_MS): Promise<number> {
   const began = performance.now();
   const since = Date.now();
@@ -180,9 +180,9 @@ test(
   limitFor(POINTS, 40_000),
 );
 
-test('fault 18: coordinators are cut from each other', async () => {
+test('fault 18: coordinators are partitioned from each other', async () => {
   const before = await footprint(world);
-  // They meet in the database only: one that does not reach it must not go on by itself.
+  // They coordinate only through the database, so one that cannot reach it must stop deciding.
   const { holder, other } = await roles('failing');
   ways.get(holder.name)!.database.inject({ timeout: { timeoutMs: 0 } });
   truth.set('failing', DOWN);
@@ -196,7 +196,7 @@ test('fault 18: coordinators are cut from each other', async () => {
   await expectInvariants(world, 'fault 18', before);
 });
 
-test('fault 18: one of the coordinators is cut from the broker alone', async () => {
+test('fault 18: one coordinator loses only its broker connection', async () => {
   const before = await footprint(world);
   truth.set('failing', DOWN);
   const incident = await incidentOf(world, 'failing', 'open');
@@ -205,7 +205,7 @@ test('fault 18: one of the coordinators is cut from the broker alone', async () 
   const took = await takeover('failing', BROKER_TAKEOVER_MS);
   say('fault 18', `without the broker: decided by the other ${Math.round(took)} ms after`);
   expect((await roles('failing')).holder.name).toBe(other.name);
-  // It stands by, with nothing to decide, and loses nothing by it.
+  // It stays on standby without shards.
   expect(await sharesOf(holder)).toBe(0);
   truth.set('failing', UP);
   await verdict({ network: other }, 'failing', 'up', 60_000);
@@ -223,7 +223,7 @@ test('fault 23: the signing key is missing', async () => {
   await layWays();
   await expect(network.startReplica()).rejects.toThrow(/no-such-key\.pem/);
   settings = {};
-  // Nothing of it is left, and the others go on.
+  // The failed start writes no record, and the other coordinators continue.
   expect(await sql.count('record')).toBe(records);
   await takeover('steady');
   await expectInvariants(world, 'fault 23', before);

@@ -1,4 +1,4 @@
-/** PostgreSQL dies, stalls, has no connection left, or is gone while agents go on probing. */
+/** PostgreSQL crashes, stalls, runs out of connections, or stays down while agents keep probing. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ let broker!: FragileServer;
 const world = await startWorld({
   databaseUrl: postgres.url,
   broker: async (config) => (broker = await fragileBroker(config)),
-  // The test asks the database itself; the coordinator goes by the way that is cut.
+  // The test connects directly; the coordinator goes through the fault proxy.
   env: (_name, usual) =>
     usual['DATABASE_URL'] === undefined
       ? {}
@@ -41,12 +41,12 @@ beforeEach(async () => {
 
 const KILLS = { full: 20, fast: 2, unit: 'kills' };
 test(
-  'fault 19: PostgreSQL is killed -9 again and again',
+  'fault 19: PostgreSQL is killed -9 repeatedly',
   async () => {
     const count = scaled('fault 19', KILLS);
     const taken: number[] = [];
     for (let i = 0; i < count; i++) {
-      // Killed on the way to an incident, and on the way out of it.
+      // Alternates between killing while an incident opens and while it resolves.
       truth.set('failing', i % 2 === 0 ? DOWN : UP);
       await truth.nextRequest('failing');
       const results = await sql.count('result');
@@ -98,7 +98,7 @@ test(
 const PAUSES = { full: 300, fast: 6, unit: 'pauses' };
 const LONGEST_MS = isFull ? 10_000 : 2_000;
 test(
-  'fault 29: any process stands still, at any moment, while a target answers slowly',
+  'fault 29: random processes are paused while a target responds slowly',
   async () => {
     await watch(world, 'slow', { timeout: '2s', interval: '2s', mode: 'all' });
     truth.set('slow', { ...UP, afterMs: 700 });
@@ -115,7 +115,7 @@ test(
       const { stop, go } = processes[i % processes.length]!;
       await pause(Math.random() * 2_000);
       stop();
-      // As many short ones as long ones.
+      // Log-uniform, so short pauses are as likely as long ones.
       await pause(100 * (LONGEST_MS / 100) ** Math.random());
       go();
     }
@@ -131,8 +131,8 @@ test(
 );
 
 /**
- * What `/readyz` says after the test has held every connection for so long. Null if the coordinator got one all
- * the same: a connection that was closing frees its place later.
+ * The `/readyz` status after the test has held every connection for `forMs`. Null if the
+ * coordinator still got one, because a closing connection frees its slot late.
  */
 async function readinessWithoutConnections(forMs: number): Promise<number | null> {
   way.down();
@@ -171,12 +171,12 @@ async function hoardConnections(): Promise<pg.Client[]> {
 const PATIENCE_MS = 60_000;
 const GONE = { full: 120, fast: 8, unit: 'seconds without a database' };
 const JOBS_PER_SECOND = 100;
-/** Most of these results are a batch each, and each batch has its place in the log. */
+/** Most of these results are separate batches, and each batch needs a log entry. */
 const DRAINED_PER_SECOND = 50;
-/** The monitor that is watched goes on all the time: some results are always in progress. */
+/** The regular monitor keeps running, so some results are always in flight. */
 const EMPTY_ENOUGH_BYTES = 50_000;
 test(
-  'a database that is gone makes spools grow, and not the memory of the coordinator',
+  'a database outage grows the agents’ spools, not the coordinator’s memory',
   async () => {
     const seconds = scaled('intake', GONE);
     const flood = await startFlood(world, 'steady', JOBS_PER_SECOND);
@@ -200,14 +200,14 @@ test(
         `${((spooled - spooledThen) / 1e6).toFixed(1)} MB, the coordinator from ` +
         `${Math.round(rssThen)} to ${Math.round(rssMb)} MB`,
     );
-    // A result takes about 1 kB and more in a spool: most of them must be there.
+    // A spooled result takes at least about 1 kB, and most results must be spooled.
     expect(spooled - spooledThen).toBeGreaterThan(probed * 500);
     expect(rssMb - rssThen).toBeLessThan(64);
 
     await flood.stop();
     await postgres.startAgain();
     const began = performance.now();
-    // What the agents took, and not what was sent: a job that reaches one too late is refused.
+    // Watch the spools rather than the number of jobs sent: agents refuse expired jobs.
     await until(
       'the spools to be as empty as before',
       async () => {
@@ -228,7 +228,7 @@ async function spooledBytes(): Promise<number> {
   const names = await Promise.all(
     folders.map(async (folder) => (await readdir(folder)).map((name) => join(folder, name))),
   );
-  // A batch may be receipted, and its file go, while this looks.
+  // A batch may be receipted and its file deleted during this scan.
   const sizes = names.flat().map((name) =>
     stat(name).then(
       ({ size }) => size,

@@ -1,4 +1,4 @@
-/** Packets are swallowed or lost on a region's way, by routers that the kernel plays. */
+/** Kernel routers black-hole or randomly drop a region's packets. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { testNats } from '@trustmonitor/testkit';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
@@ -58,7 +58,7 @@ async function watchThere(id: string, settings: Record<string, unknown>): Promis
   await watch(world, id, { url, ...settings });
 }
 
-test.skipIf(there === null)('fault 7: the router of one region swallows packets', async () => {
+test.skipIf(there === null)('fault 7: the router of one region black-holes packets', async () => {
   const { internet, world } = there!;
   const { network, truth } = world;
   await watchThere('steady', { mode: 'all' });

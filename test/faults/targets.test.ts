@@ -17,7 +17,7 @@ beforeEach(async () => {
   before = await footprint(world);
 });
 
-/** Writes monitors of sound targets all at once, and waits until each is known to be up. */
+/** Creates monitors with healthy targets in bulk, and waits until all are up. */
 async function watchMany(ids: readonly string[], settings: Record<string, unknown>): Promise<void> {
   for (const id of ids) truth.set(id, UP);
   for (let from = 0; from < ids.length; from += 500) {
@@ -44,7 +44,7 @@ async function forget(ids: readonly string[]): Promise<void> {
   }
 }
 
-/** Milliseconds from each target's end to its incident, ascending. */
+/** Milliseconds from each target's failure to its incident, ascending. */
 async function detections(diedAt: ReadonlyMap<string, number>): Promise<number[]> {
   const rows = await sql.rows<{ monitor: string; at: number }>(
     `select monitor, (extract(epoch from opened_at) * 1000)::float8 as at from incident
@@ -62,7 +62,7 @@ const named = (prefix: string, count: number): string[] =>
 
 const barOf = (intervalS: number): number => promisedMs(1_500 * intervalS + 5_000);
 
-/** In full runs only: fault 28 holds the same bar in others. */
+/** Full runs only. In other runs, fault 28 checks the same limit. */
 const HARD_INTERVAL_S = 30;
 const whenFull = isFull ? test : (): void => undefined;
 whenFull(
@@ -72,7 +72,7 @@ whenFull(
     await watchMany(ids, { interval: `${HARD_INTERVAL_S}s`, timeout: '1s' });
     const diedAt = new Map<string, number>();
     for (const id of ids) {
-      // At all phases of the interval.
+      // Spread the failures evenly over the interval.
       await pause((HARD_INTERVAL_S * 1_000) / ids.length);
       truth.set(id, DOWN);
       diedAt.set(id, Date.now());
@@ -106,7 +106,7 @@ test(
     const since = Date.now();
     for (const id of ids) truth.set(id, { is: 'failing', share: 0.3 });
     const limitMs = promisedMs(10 * intervalMs);
-    // What is seen once is not so permanently, and of some intervals nothing comes on a busy machine.
+    // A bad verdict may not last, and a busy machine may skip some intervals.
     const once = new Set<string>();
     let now = 0;
     await until(
@@ -130,7 +130,7 @@ test(
     );
     expect(now / ids.length).toBeGreaterThan(isFull ? 0.85 : 0.5);
     if (isFull) expect(once.size / ids.length).toBeGreaterThanOrEqual(0.97);
-    // Some come to be down, and a monitor with an open incident cannot be deleted.
+    // Some monitors go down. Let their incidents resolve before deleting them.
     for (const id of ids) truth.set(id, UP);
     const open = 'resolved_at is null and monitor = any($1)';
     await until(
@@ -151,7 +151,7 @@ test(
   async () => {
     const ids = named('fleet', scaled('fault 28', FLEET));
     await watchMany(ids, { interval: `${FLEET_INTERVAL_S}s`, timeout: '2s' });
-    // What so many monitors take is not of the fault.
+    // Do not attribute the monitors' own memory to the fault.
     before = await footprint(world);
     const dead = ids.filter((_, i) => i % 10 === 0);
     const diedAt = new Map<string, number>();
@@ -173,7 +173,7 @@ test(
     );
     expect(inside).toBeGreaterThanOrEqual(0.99);
     for (const id of dead) truth.set(id, UP);
-    // The recovery is seen at each one's next turn.
+    // Each monitor sees the recovery at its next check.
     await expectInvariants(world, 'fault 28', before, 60_000 + 1_000 * FLEET_INTERVAL_S);
   },
   limitFor(FLEET, 100),

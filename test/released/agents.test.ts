@@ -1,4 +1,4 @@
-/** Agents of the release under today's coordinator. */
+/** Released agents with the current coordinator. */
 import { expect, test } from 'vitest';
 import { isFull } from '../faults/support/scale.ts';
 import { startNetwork } from '../support/network.ts';
@@ -10,7 +10,7 @@ const members = ['ap', 'eu', 'us'].map((region) => ({ region, group: region }));
 const network = released && (await startNetwork({ members, agentScript: released.agent }));
 
 test.skipIf(network === null)(
-  'they find an outage and its end, and the evidence verifies (test:long)',
+  'released agents detect an outage and recovery, and the evidence verifies (test:long)',
   async () => {
     const outages = new Outages(network!);
     await using target = await outages.watch('shop');

@@ -1,4 +1,4 @@
-/** The command line of the release refuses fields that it does not know: it is answered without them. */
+/** The released CLI rejects unknown fields, so responses to it omit them. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FastifyRequest } from 'fastify';
@@ -8,7 +8,7 @@ import { asReleased } from '../../packages/coordinator/src/server/api/released.t
 const file = join(import.meta.dirname, 'data/answers.json');
 const answers = Object.entries(JSON.parse(await readFile(file, 'utf8')) as Record<string, object>);
 
-test.each(answers)('%s is answered with all that the release said, and no more', (path, answer) => {
+test.each(answers)('%s returns exactly the fields of the release', (path, answer) => {
   const url = path.replace(/(monitors|incidents)\/[^/]+/, '$1/:id');
   const request = {
     headers: { accept: 'application/json, application/problem+json' },
@@ -21,7 +21,7 @@ test.each(answers)('%s is answered with all that the release said, and no more',
   expect(asReleased(request, { ...answer, later: 1 })).not.toHaveProperty('later');
 });
 
-test('a monitor of a later kind is left out of the list', () => {
+test('monitors of newer types are omitted from the list', () => {
   const request = {
     headers: { accept: 'application/json, application/problem+json' },
     method: 'GET',

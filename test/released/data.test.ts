@@ -1,6 +1,6 @@
 /**
- * What the release left behind (`data/`, made by record.mjs), opened by the program of today: nothing is
- * lost, it verifies, and both command lines work with it.
+ * Opens the release's data (`data/`, made by record.mjs) with the current program: nothing is lost,
+ * evidence verifies, and both CLIs work.
  */
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
@@ -21,7 +21,7 @@ import { releasedProgram } from './program.ts';
 const run = promisify(execFile);
 const DATA = join(import.meta.dirname, 'data');
 const BUNDLE = join(DATA, 'incident.bundle.json');
-/** What goes on changing, or is of the address that the stack has. */
+/** Fields that keep changing or depend on the stack's address. */
 const LIVE = new Set(['indicators', 'lastRoundAt', 'lastUsedAt', 'pingUrl', 'verdict']);
 const answers = JSON.parse(
   await readFile(join(DATA, 'answers.json'), 'utf8'),
@@ -56,18 +56,18 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** The dump, and the data folder beside it. */
+/** Restores the database dump and the data folder. */
 async function restore(): Promise<void> {
   const sql = gunzipSync(await readFile(join(DATA, 'database.sql.gz'))).toString();
   const client = new pg.Client(databaseUrl);
   await client.connect();
-  // Lines with a backslash are for psql alone.
+  // Strip psql meta-commands.
   await client.query(sql.replaceAll(/^\\.*$/gm, ''));
   await client.end();
   await run('tar', ['-xzf', join(DATA, 'stack.tar.gz'), '-C', folder]);
 }
 
-test.each(Object.entries(answers))('GET %s says what it said', async (path, before) => {
+test.each(Object.entries(answers))('GET %s matches the recorded response', async (path, before) => {
   const { status, body } = await api.call<object>('GET', path);
   expect(status).toBe(200);
   expect(path === '/v1/monitors' ? withoutNew(body, before) : body).toMatchObject(before);
@@ -77,7 +77,7 @@ interface Monitors {
   readonly data: readonly { readonly id: string }[];
 }
 
-/** The demo of today has monitors that the one of the release had not. */
+/** The current demo has monitors that the release's demo lacked. */
 function withoutNew(now: object, before: object): object {
   const known = (before as Monitors).data.map(({ id }) => id);
   return { ...now, data: (now as Monitors).data.filter(({ id }) => known.includes(id)) };
@@ -100,37 +100,34 @@ describe.each(commandLines)('the command line of %s', (_of, cli) => {
   });
 });
 
-test.skipIf(released === null)(
-  'commands of the release work with the server of today',
-  async () => {
-    const commands = [
-      'agents',
-      'channels',
-      'deployments',
-      'doctor',
-      'incidents',
-      'incidents note latest seen',
-      'incidents show latest',
-      'maintenance',
-      'maintenance add upgrade --monitor checkout --for 30m --reason upgrade',
-      'monitors',
-      'regions',
-      'rounds checkout',
-      'silences',
-      'silences add --monitor check* --for 2h --reason racks',
-      'slos',
-      'slos show monitor:checkout',
-      'status',
-      'status-pages',
-    ];
-    const ask = async (command: string): Promise<string> => {
-      const args = [released?.cli ?? '', ...command.split(' '), '--json'];
-      const { stdout } = await run(process.execPath, args, { env });
-      return typeof JSON.parse(stdout) === 'object' ? 'JSON' : stdout;
-    };
-    const said = await Promise.all(
-      commands.map(async (command) => [command, await ask(command).catch(String)]),
-    );
-    expect(said).toEqual(commands.map((command) => [command, 'JSON']));
-  },
-);
+test.skipIf(released === null)('released commands work with the current server', async () => {
+  const commands = [
+    'agents',
+    'channels',
+    'deployments',
+    'doctor',
+    'incidents',
+    'incidents note latest seen',
+    'incidents show latest',
+    'maintenance',
+    'maintenance add upgrade --monitor checkout --for 30m --reason upgrade',
+    'monitors',
+    'regions',
+    'rounds checkout',
+    'silences',
+    'silences add --monitor check* --for 2h --reason racks',
+    'slos',
+    'slos show monitor:checkout',
+    'status',
+    'status-pages',
+  ];
+  const ask = async (command: string): Promise<string> => {
+    const args = [released?.cli ?? '', ...command.split(' '), '--json'];
+    const { stdout } = await run(process.execPath, args, { env });
+    return typeof JSON.parse(stdout) === 'object' ? 'JSON' : stdout;
+  };
+  const said = await Promise.all(
+    commands.map(async (command) => [command, await ask(command).catch(String)]),
+  );
+  expect(said).toEqual(commands.map((command) => [command, 'JSON']));
+});

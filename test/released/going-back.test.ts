@@ -1,4 +1,7 @@
-/** From the release to today's coordinator and back, as docs/own-servers.md has it. Runs with `TM_TEST_RELEASE=full`. */
+/**
+ * Upgrades from the release and rolls back, following docs/own-servers.md. Runs with
+ * `TM_TEST_RELEASE=full`.
+ */
 import { execFile } from 'node:child_process';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -56,7 +59,7 @@ async function copyAll(from: string, to: string): Promise<void> {
   }
 }
 
-/** Resolves once the witnesses have cosigned it. */
+/** Causes an incident, and resolves once the witnesses have cosigned it. */
 async function outageOf(monitor: string): Promise<string> {
   const outages = new Outages(network!);
   await using target = await outages.watch(monitor);
@@ -68,7 +71,7 @@ async function outageOf(monitor: string): Promise<string> {
 }
 
 test.skipIf(network === null)(
-  'going back needs the backup, and loses what came after it',
+  'a rollback needs the backup and loses later data',
   { timeout: 600_000 },
   async () => {
     const { api, rootFile } = network!;

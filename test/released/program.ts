@@ -5,7 +5,7 @@ import { mkdir, readdir, rename, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
-/** What users have; data, agents and commands of it go on working. */
+/** The released commit. Its data, agents and commands must keep working. */
 const RELEASE = '9439c5b';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -14,14 +14,14 @@ const COMPILER = join(ROOT, 'node_modules/typescript-native/bin/tsc');
 const run = promisify(execFile);
 
 export interface Released {
-  /** Its packages, built. */
+  /** Contains the built packages. */
   readonly folder: string;
   readonly cli: string;
   readonly agent: string;
   readonly coordinator: string;
 }
 
-/** Built once, in a few seconds; null, which it says, where the history is not there. */
+/** Builds once, in a few seconds. Warns and returns null if the clone lacks the commit. */
 export async function releasedProgram(): Promise<Released | null> {
   if (!existsSync(BUILT)) {
     const known = await run('git', ['cat-file', '-e', `${RELEASE}^{commit}`], { cwd: ROOT }).then(
@@ -53,7 +53,7 @@ async function build(): Promise<void> {
   await rename(folder, BUILT).catch(() => rm(folder, { recursive: true }));
 }
 
-/** Its own packages, and beside them the libraries of this checkout. */
+/** Links the release's packages and this checkout's dependencies. */
 async function linkModules(folder: string): Promise<void> {
   const modules = join(folder, 'node_modules');
   await mkdir(join(modules, '@trustmonitor'), { recursive: true });

@@ -1,9 +1,9 @@
-// Records what a release leaves behind, for tests that later versions open it whole:
+// Records a release's data, to test that later versions can read all of it:
 //
 //     git worktree add ../released REVISION     # install and build it there
 //     DATABASE_URL=postgres://... node test/released/record.mjs ../released
 //
-// The database is an empty one, of the oldest PostgreSQL that is to read the dump. `pg_dump` is needed.
+// Use an empty database on the oldest PostgreSQL that must read the dump. Requires `pg_dump`.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -43,7 +43,7 @@ async function until(what, look) {
   throw new Error(`${what}: not in ${LIMIT_MS} ms`);
 }
 
-/** One of each kind of thing that people make. */
+/** Creates one resource of each kind. */
 async function furnish() {
   const { url } = JSON.parse(run('demo', 'status', '--json'));
   const monitors = `apiVersion: trustmonitor/v1
@@ -101,7 +101,7 @@ async function incident() {
   return found.map(({ id }) => id);
 }
 
-/** What the API says, of things that do not change by themselves. */
+/** API responses for resources that change only when edited. */
 async function answers(incidents) {
   const paths = [
     ...['monitors', 'channels', 'routing', 'silences', 'slos', 'status-pages', 'tokens'],

@@ -51,7 +51,7 @@ export class ApiClient {
     return new Uint8Array(await response.arrayBuffer());
   }
 
-  /** Any call, whatever it answers. */
+  /** Returns the response whatever its status. */
   async call<T = Problem>(
     method: string,
     path: string,

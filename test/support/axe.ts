@@ -1,4 +1,4 @@
-/** What hinders people on a page, as axe-core sees it. */
+/** Accessibility checks with axe-core. */
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import type { Page } from 'playwright-core';
@@ -11,7 +11,7 @@ interface Violation {
   readonly nodes: readonly { readonly html: string }[];
 }
 
-/** With `isStrict` all of them, else what it calls serious or worse; with the first element of each. */
+/** Serious and critical violations, or all with `isStrict`, each with its first element. */
 export async function violationsIn(page: Page, isStrict = false): Promise<string[]> {
   if (!(await page.evaluate(`'axe' in window`))) await page.evaluate(await readFile(AXE, 'utf8'));
   const { violations } = await page.evaluate<{ violations: Violation[] }>(

@@ -7,12 +7,12 @@ const CHROMIUM = '/usr/bin/chromium';
 /** The same engine without a browser's windows, tabs and services, which cost more than most pages. */
 const HEADLESS_SHELL = '/usr/bin/chromium-headless-shell';
 
-/** A folder for pictures of pages, for people to look at; where nobody works, they are kept. Or ''. */
+/** The folder for screenshots, which CI keeps by default. Empty if they are disabled. */
 export const SCREENSHOTS =
   process.env['TM_SCREENSHOTS'] ??
   (process.env['CI'] === undefined ? '' : resolve(import.meta.dirname, '../../.cache/screenshots'));
 
-/** Null where tests of pages are to be skipped, which it says; `npm test` installs it where it may. */
+/** Warns and returns null if Chromium is missing. `npm test` installs it where permitted. */
 export function findChromium({ fullBrowser = false } = {}): string | null {
   if (!fullBrowser && existsSync(HEADLESS_SHELL)) return HEADLESS_SHELL;
   if (existsSync(CHROMIUM)) return CHROMIUM;
@@ -20,14 +20,14 @@ export function findChromium({ fullBrowser = false } = {}): string | null {
   return null;
 }
 
-/** Without animations: an endless one has the page painted sixty times a second, which takes a core here. */
+/** Disables animations: an endless one repaints 60 times a second, which takes a core. */
 export async function startChromium(executablePath: string): Promise<Browser> {
   const browser = await chromium.launch({
     executablePath,
     args: process.getuid?.() === 0 ? ['--no-sandbox'] : [],
   });
   const newContext = browser.newContext.bind(browser);
-  // `newPage` makes its context by it too.
+  // `newPage` also calls `newContext`.
   browser.newContext = (options) => newContext({ reducedMotion: 'reduce', ...options });
   return browser;
 }

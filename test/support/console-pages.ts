@@ -1,4 +1,4 @@
-/** All pages of the console, with something on each of them. */
+/** All pages of the console, and sample data for them. */
 import type { ApiClient } from './api-client.ts';
 
 export interface Shown {
@@ -29,7 +29,7 @@ export function pagesOf({ incident, monitor }: Shown): (readonly [name: string, 
   ];
 }
 
-/** What people add, so that the pages about it are not empty. */
+/** Creates sample resources so that no page is empty. */
 export async function fillPages(api: ApiClient, monitor: string, hookUrl: string): Promise<void> {
   const hours = (from: number): string => new Date(Date.now() + from * 3_600_000).toISOString();
   const channel = { id: 'ops', type: 'webhook', url: hookUrl };

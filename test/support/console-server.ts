@@ -1,4 +1,4 @@
-/** The console before a server of the test's own, which is slow, away or renewed whenever a test says so. */
+/** Serves the console with a stub API that tests can delay, take down or upgrade. */
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
@@ -12,29 +12,28 @@ const TYPES: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-/** What a path answers: JSON, or another status than 200 with the server's words. */
+/** A JSON response, or an error status with its detail. */
 export type Answer = object | { readonly status: number; readonly detail: string };
 
 export interface ConsoleServer {
   readonly url: string;
-  /** How often each was asked for, as `GET /v1/monitors`; without the query. */
+  /** Request counts, keyed like `GET /v1/monitors` without the query. */
   readonly asked: ReadonlyMap<string, number>;
-  /** Requests that the page gave up before they were answered. */
+  /** Requests that the page aborted. */
   readonly givenUp: readonly string[];
-  /** Answers to such a request wait until the function that it returns is called. */
+  /** Delays responses to this request until the returned function is called. */
   hold(request: string): () => void;
-  /** What matches is not there any more. */
+  /** Simulates an upgrade by removing the matching assets. */
   renew(assets: RegExp): void;
-  /** Streams of events that are open. */
   streamCount(): number;
-  /** To all that listen. */
+  /** Sends an event on every open stream. */
   tell(event: { readonly type: string }): void;
   /** Ends the streams; new ones get this status. */
   endStreams(status: number): void;
   close(): Promise<void>;
 }
 
-/** `answer`: what the API says to `GET /v1/monitors` and the like. */
+/** `answer` returns the response to requests such as `GET /v1/monitors`. */
 export async function startConsoleServer(
   answer: (request: string, query: URLSearchParams) => Answer,
 ): Promise<ConsoleServer> {

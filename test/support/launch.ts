@@ -20,20 +20,20 @@ type Environment = Readonly<Record<string, string>>;
 export interface NetworkOptions {
   /** One agent per region. */
   readonly members: readonly Member[];
-  /** Starts another broker than the usual; the caller stops it. */
+  /** Starts a custom broker, which the caller must stop. */
   readonly broker?: (config: NatsConfig) => Promise<{ readonly url: string }>;
-  /** An empty database other than the usual. */
+  /** An empty database to use instead of the default. */
   readonly databaseUrl?: string;
   /**
-   * What a process gets otherwise than the rest, given what it would get. It is named
-   * `coordinator`, `coordinator-<port>`, or as its region.
+   * Environment overrides for a process, given its defaults. The name is `coordinator`,
+   * `coordinator-<port>` or an agent's region.
    */
   readonly env?: (name: string, usual: Environment) => Environment;
   /** Runs instead of the agent, with its settings. */
   readonly agentScript?: string;
   /** Runs instead of the coordinator; see `COMPILED_COORDINATOR`. */
   readonly coordinatorScript?: string;
-  /** Receives all that the process of a name writes. */
+  /** Receives the output of each process. */
   readonly onOutput?: (name: string, text: string) => void;
   /** A command that runs the process of this name; see `TestProcess`. */
   readonly wrapper?: (name: string) => readonly string[];
@@ -44,14 +44,14 @@ export interface Network {
   /** Public root file, as `trustmonitor keys root` prints it. */
   readonly rootFile: string;
   readonly adminTokenFile: string;
-  /** For tests that go behind the coordinator's back. */
+  /** For tests that access the database directly. */
   readonly databaseUrl: string;
   readonly brokerUrl: string;
-  /** What lets a test speak to the broker as a coordinator does. */
+  /** Lets a test connect to the broker as a coordinator. */
   readonly brokerSeed: string;
   /** Where the agent of a region keeps its keys and its spool. */
   dataDirectory(region: string): string;
-  /** All processes that were started, by name, as they were started last. */
+  /** The most recently started process for each name. */
   readonly running: ReadonlyMap<string, TestProcess>;
   /** The agent of a region. */
   agent(region: string): TestProcess;
@@ -59,7 +59,7 @@ export interface Network {
   readonly coordinator: TestProcess;
   /** Starts the coordinator again, on the same database and keys. */
   startCoordinator(): Promise<void>;
-  /** Starts another one beside it, on the same database, broker and keys. */
+  /** Starts an additional coordinator on the same database, broker and keys. */
   startReplica(script?: string): Promise<Replica>;
 }
 
@@ -68,7 +68,7 @@ export interface Replica {
   readonly api: ApiClient;
 }
 
-/** `atEnd` is given what ends it, once there is anything to end. */
+/** `atEnd` registers the cleanup function as soon as there is anything to clean up. */
 export async function launchNetwork(
   options: NetworkOptions & Required<Pick<NetworkOptions, 'broker' | 'databaseUrl'>>,
   atEnd: (end: () => Promise<void>) => void,

@@ -1,4 +1,4 @@
-/** litewitness (filippo.io/torchwood), a witness program of others, with its key in a private ssh-agent. */
+/** Runs litewitness (filippo.io/torchwood), a third-party witness, with a private ssh-agent. */
 import { freePort } from '@trustmonitor/testkit/targets';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

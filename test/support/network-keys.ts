@@ -1,4 +1,4 @@
-/** Keys and key ring of a network of test processes, in files as the processes want them. */
+/** Writes the key files and key ring of a test network. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ensureIdentity } from '@trustmonitor/agent';
@@ -92,7 +92,7 @@ interface OwnKeys {
 
 function keyRingOf(own: OwnKeys, logKey: NoteKey, enrolled: readonly Enrolled[]): KeyRing {
   const now = Date.now();
-  // Keys are older than clocks are wrong.
+  // Backdate the keys by more than any clock skew in tests.
   const validFor = { start: formatTimestamp(now - YEAR_MS), end: null };
   const common = { operator: 'e2e', validFor, revokedAtLogSize: null };
   const nowhere = { agent: null, region: null, group: null };

@@ -1,4 +1,4 @@
-/** A whole network of real processes for one test file. What disturbs nobody shares one: shared.ts. */
+/** A network of real processes for one test file. Non-disruptive tests use shared.ts instead. */
 import { createTestDatabase, testNats } from '@trustmonitor/testkit';
 import { afterAll, onTestFailed } from 'vitest';
 import { template } from '../../packages/coordinator/test/support/database.ts';
@@ -7,15 +7,15 @@ import { launchNetwork, type Network, type NetworkOptions } from './launch.ts';
 
 export type { Network, NetworkOptions, Replica } from './launch.ts';
 
-/** Call it at the top of a test file, outside of hooks; it cleans up by itself. */
+/** Call at the top level of a test file, outside hooks. Cleanup is automatic. */
 export async function startNetwork(options: NetworkOptions): Promise<Network> {
   const { broker = testNats } = options;
   const databaseUrl = options.databaseUrl ?? (await createTestDatabase({ template })).url;
-  // Its end is registered after those of the servers, so that it comes before they stop.
+  // Its cleanup is registered after the servers', so it runs before they stop.
   return launchNetwork({ ...options, databaseUrl, broker }, afterAll);
 }
 
-/** Grouped notifications are sent within a second, where the usual ten are not what is tested. */
+/** Sends grouped notifications within one second instead of the default ten. */
 export async function tellSoon(api: Pick<ApiClient, 'call'>): Promise<void> {
   const { status } = await api.call('PUT', '/v1/routing', { groupInterval: '1s' });
   if (status !== 200) throw new Error(`PUT /v1/routing: ${status}`);

@@ -1,4 +1,4 @@
-/** What tests of outages do on a network: watch a target of their own, wait for verdicts, verify evidence. */
+/** Helpers for outage tests: monitor a new target, wait for verdicts and verify evidence. */
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -31,7 +31,7 @@ export class Outages {
     };
     expect((await this.#network.api.call('POST', '/v1/monitors', input)).status).toBe(201);
     const dispose = async (): Promise<void> => {
-      // The network goes on for others, and has nothing more to do for this test.
+      // The network may be shared, so remove this test's load.
       await this.#network.api.call('DELETE', `/v1/monitors/${id}`);
       await target.close();
     };

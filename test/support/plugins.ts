@@ -24,7 +24,7 @@ export async function saidPlugin(): Promise<SaidPlugin> {
     `plugins:\n  said:\n    program: ${program}\n    environment: { ANSWER: ${answer} }\n    arguments: ${rules}\n`,
   );
   const say: SaidPlugin['say'] = async (status, line) => {
-    // Never half written: a plugin may be reading it.
+    // Write atomically, because a plugin may be reading the file.
     await writeFile(`${answer}.new`, `cat <<'END'\n${line}\nEND\nexit ${status}\n`);
     await rename(`${answer}.new`, answer);
   };

@@ -1,4 +1,4 @@
-/** One real process of the system under test, with its log at hand when a test fails. */
+/** A real process of the system under test. Its log is kept for failure reports. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
@@ -8,7 +8,7 @@ export class TestProcess {
   readonly #name: string;
   readonly #child: ChildProcess;
   readonly #log: string[] = [];
-  /** Receives all that it writes, from the first character on; of the log only the end is kept. */
+  /** Receives the complete output; `log` keeps only the tail. */
   onOutput: (text: string) => void = () => undefined;
 
   constructor(
@@ -16,7 +16,7 @@ export class TestProcess {
     script: string,
     env: Readonly<Record<string, string>>,
     args: readonly string[] = [],
-    /** A command that runs the one behind it, in its own process. */
+    /** A command prefix that execs the process. */
     wrapper: readonly string[] = [],
   ) {
     this.#name = name;
@@ -43,7 +43,7 @@ export class TestProcess {
     return this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /** Ends it and waits until it is gone. Returns its exit code, or null after a signal. */
+  /** Sends the signal and waits. Returns the exit code, or null if killed by a signal. */
   async end(signal: NodeJS.Signals): Promise<number | null> {
     if (this.isRunning) {
       const gone = once(this.#child, 'exit');

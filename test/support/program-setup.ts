@@ -1,4 +1,4 @@
-/** Brings `dist/program` and all that is in it up to date, once for a run of end-to-end tests. */
+/** Rebuilds `dist/program` once per end-to-end run. */
 import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 

@@ -10,7 +10,7 @@ export const CLI = join(PACKAGES, 'cli/bin/trustmonitor.js');
 export const COORDINATOR = join(PACKAGES, 'coordinator/dist/main.js');
 export const AGENT = join(PACKAGES, 'agent/dist/main.js');
 
-/** Its libraries are modules of their own: for tests that load something before them. */
+/** The unbundled coordinator, for tests that patch its libraries with a preload script. */
 export const COMPILED_COORDINATOR = resolve(
   import.meta.dirname,
   '../../packages/coordinator/dist/main.js',

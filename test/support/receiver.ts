@@ -1,4 +1,4 @@
-/** A webhook receiver outside the system: keeps what it gets, and can refuse for a while. */
+/** A webhook receiver that records notifications and can be made to fail. */
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
@@ -6,9 +6,9 @@ import { once } from 'node:events';
 export interface Notification {
   readonly type: string;
   readonly incident: string;
-  /** Messages about the monitoring itself are about no monitor. */
+  /** Absent from self-monitoring notifications. */
   readonly monitor?: { readonly id: string };
-  /** What of the monitoring fails. */
+  /** The failing component, in self-monitoring notifications. */
   readonly topic?: string;
   readonly links: { readonly evidence: string };
   readonly summary: string;
@@ -22,7 +22,7 @@ export interface Received {
 export interface Receiver {
   readonly url: string;
   readonly received: readonly Received[];
-  /** The same, with groups taken apart. */
+  /** The received notifications, with groups flattened. */
   readonly notifications: readonly Notification[];
   /** Status to answer with from now on. */
   answerWith(status: number): void;

@@ -1,4 +1,4 @@
-/** A page on a desktop in light and on a phone in dark. */
+/** Checks a page on a desktop in light mode and on a phone in dark mode. */
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
@@ -8,7 +8,7 @@ import { SCREENSHOTS } from './chromium.ts';
 export const DESKTOP = { width: 1440, height: 900 };
 export const PHONE = { width: 390, height: 844 };
 
-/** No violation of any severity, nothing wider than a phone, and screenshots for people. */
+/** Asserts no accessibility violations or horizontal overflow, and saves screenshots. */
 export async function review(page: Page, name: string): Promise<void> {
   await page.locator('h1').first().waitFor();
   await expect.poll(() => page.locator('.loading').count()).toBe(0);

@@ -1,4 +1,4 @@
-/** One network for all end-to-end tests that disturb nobody, started when the first of them asks for it. */
+/** One network for all non-disruptive end-to-end tests, started on first use. */
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type ServerResponse } from 'node:http';
@@ -13,7 +13,7 @@ import type { SharedAddress } from './shared.ts';
 const CACHE = resolve(import.meta.dirname, '../../.cache');
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 
-/** Without a file that uses it, it ends after this time: at rest it takes as much as its next start. */
+/** Stop an unused network after this long, when idling has cost as much as a restart. */
 const IDLE_MS = 60_000;
 
 interface Started {
@@ -42,7 +42,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
       users += 1;
       clearTimeout(idle);
     }
-    // The server of the run's databases is there by the time that a test asks.
+    // The test database server is running by the time a test asks for the network.
     started ??= start(project.getProvidedContext().testPostgres);
     const network = await started.network;
     response.end(path === '/logs' ? logsOf(network) : JSON.stringify(addressOf(network)));
@@ -63,7 +63,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
 }
 
 async function stop({ network, undo }: Started): Promise<void> {
-  // At the end of the run its database is gone already, so that it could only complain.
+  // Use SIGKILL: at the end of the run the database is gone, so a clean shutdown would fail.
   const running = (await network.catch(() => undefined))?.running;
   for (const child of running?.values() ?? []) await child.end('SIGKILL');
   for (const step of undo.toReversed()) await step();
@@ -87,7 +87,7 @@ function start(server: Server): Started {
 }
 
 async function launch({ url, runId }: Server, undo: Started['undo']): Promise<Network> {
-  // Loaded only when somebody asks.
+  // Loaded lazily.
   const { findNatsServer, startNatsServer } = await import('@trustmonitor/servers');
   const { launchNetwork } = await import('./launch.ts');
   const quiet = { log: () => undefined };
@@ -111,7 +111,7 @@ async function launch({ url, runId }: Server, undo: Started['undo']): Promise<Ne
   return network;
 }
 
-/** Dropped with the others of the run. */
+/** Dropped with the run's other databases. */
 async function emptyDatabase(server: string, name: string): Promise<string> {
   const client = new pg.Client({ connectionString: server });
   await client.connect();

@@ -1,7 +1,7 @@
 /**
- * The network that end-to-end tests share: a coordinator and an agent in each of three regions. Each test
- * has monitors, channels and targets under unique names, and changes nothing that others see: it stops
- * no process, drains no region, and writes no routing. What has to do that starts its own (network.ts).
+ * The network that end-to-end tests share: a coordinator and an agent in each of three regions.
+ * Each test uses unique names for its monitors, channels and targets. Tests that stop processes,
+ * drain regions or change routing must start a separate network (network.ts).
  */
 import { afterAll, inject, onTestFailed } from 'vitest';
 import { ApiClient } from './api-client.ts';
@@ -17,7 +17,7 @@ export interface SharedAddress {
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** Starts the network at the first request, and says where it is. */
+    /** A URL that starts the network on the first request and returns its address. */
     sharedNetwork: string;
   }
 }
@@ -26,7 +26,7 @@ export interface SharedNetwork extends Pick<
   Network,
   'api' | 'rootFile' | 'adminTokenFile' | 'databaseUrl'
 > {
-  /** Prints what its processes have logged when the running test fails. */
+  /** Prints the process logs if the running test fails. */
   showLogsOnFailure(): void;
 }
 

@@ -1,4 +1,4 @@
-/** A shop's monitors as Uptime Kuma stores them, and a made-up past, so that pages look as they do in use. */
+/** A shop's monitors in Uptime Kuma's format, with synthetic history, for realistic pages. */
 import { execFileSync } from 'node:child_process';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 
@@ -10,7 +10,7 @@ const GROUPS = {
   Warehouse: 'Scanners,Labels,Returns,Picking,Packing,Routing,Suppliers,Inventory',
 };
 
-/** Forty monitors of `url`; Checkout has its own. Needs sqlite3. */
+/** Forty monitors under `url`, except that Checkout uses `checkoutUrl`. Needs sqlite3. */
 export function writeKumaDatabase(file: string, url: string, checkoutUrl: string): void {
   const rows = Object.entries(GROUPS).flatMap(([group, names], i) => [
     `(${i * 10 + 1}, '${group}', 'group', null, null)`,

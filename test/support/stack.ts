@@ -1,4 +1,4 @@
-/** The network of one machine that `npm start` runs, in a new folder and on a free port. */
+/** The single-machine stack of `npm start`, in a new folder and on a free port. */
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -10,16 +10,16 @@ import { until } from './until.ts';
 const ROOT = resolve(import.meta.dirname, '../..');
 
 export interface Stack {
-  /** Of its API. */
+  /** The API's base URL. */
   readonly url: string;
   readonly process: TestProcess;
   /** A path in the folder of the test; the stack's own data is under `stack`. */
   at(...names: readonly string[]): string;
-  /** Ends it, and deletes the folder. */
+  /** Stops the stack and deletes its folder. */
   end(): Promise<void>;
 }
 
-/** Resolves with the first verdict. `command`: of an installed package, in place of `dist/program`. */
+/** Resolves after the first verdict. `command` can name an installed package's CLI. */
 export async function startStack(name: string, command = CLI, settings = {}): Promise<Stack> {
   const folder = await mkdtemp(join(tmpdir(), `tm-${name}-`));
   // PostgreSQL runs as another user when this is root, and has to reach its data.

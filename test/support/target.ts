@@ -1,4 +1,4 @@
-/** A target that can be broken, for everybody or for one region only. */
+/** A target that can fail for all regions or only some. */
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
@@ -7,7 +7,7 @@ export interface Target {
   readonly url: string;
   /** Requests seen, by the region that the agent names in its user-agent. */
   readonly requests: ReadonlyMap<string, number>;
-  /** Answers 503 from now on: to everybody, to the given regions, or (empty) to nobody. */
+  /** Returns 503 to all or the given regions from now on. An empty list restores the target. */
   fail(regions: 'all' | readonly string[]): void;
   close(): Promise<void>;
 }

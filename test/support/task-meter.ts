@@ -10,7 +10,7 @@ export class TaskMeter {
     await context.addInitScript(`addEventListener('pointerdown', () => countClick(), true)`);
   }
 
-  /** Returns the clicks. Seconds are only reported: no test goes by them. */
+  /** Returns the click count. The duration is reported but never asserted. */
   async measure(task: string, work: () => Promise<unknown>): Promise<number> {
     this.#clicks = 0;
     const startMs = performance.now();

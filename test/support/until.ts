@@ -1,21 +1,21 @@
-/** Waiting for something to be true, and saying what was there instead when it never is. */
+/** Polls for a condition, and reports the last error on timeout. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 /**
- * Looks follow each other after a tenth of the time waited so far: what is soon there is met soon, and a
- * long wait leaves the machine to what is waited for.
+ * The polling delay is a tenth of the time waited so far, so short waits end promptly and long ones
+ * use little CPU.
  */
 const SOONEST_MS = 10;
 const LATEST_MS = 250;
-/** For what is refused until it is there: the API throttles a client that asks 20 times a second in vain. */
+/** Delay for polls that fail until ready: the API throttles at 20 failed requests a second. */
 export const IN_VAIN_MS = 250;
-/** Far above what anything takes: only what never comes is waited for that long. */
+/** Far above any normal wait, so only a real failure reaches it. */
 const DEFAULT_LIMIT_MS = 240_000;
 
 /**
- * Asks `look` again and again until it returns something other than null or undefined.
+ * Polls `look` until it returns something other than null or undefined.
  *
- * Throws after `limitMs` with `what` and the last error met on the way.
+ * Throws after `limitMs` with `what` and the last error.
  */
 export async function until<T>(
   what: string,

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { DEPLOY } from './compose.ts';
 
 export interface DeployedServer {
-  /** Its log, in full. */
   readonly log: () => string;
   stop(): Promise<void>;
 }
@@ -15,9 +14,9 @@ export interface ServerOptions {
   readonly binary: string;
   /** Path below deploy/. */
   readonly file: string;
-  /** Folder that the file knows as /etc/nats. */
+  /** The folder that replaces /etc/nats. */
   readonly folder: string;
-  /** What the file says, and what it is to say here: addresses, above all. */
+  /** Text replacements to apply to the file, mostly addresses. */
   readonly moves: ReadonlyMap<string, string>;
   readonly environment: Readonly<Record<string, string>>;
 }

@@ -1,4 +1,4 @@
-/** The chart as helm renders it, and what tests look at in it. */
+/** Helpers for rendering and inspecting the Helm chart. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
@@ -6,7 +6,7 @@ import { DEPLOY } from './compose.ts';
 import { findHelm } from './helm.ts';
 
 export const CHART = join(DEPLOY, 'kubernetes/trustmonitor');
-/** Arguments by which everything is said that can be. */
+/** Arguments that set every value. */
 export const FULL = ['--values', join(DEPLOY, 'kubernetes/example-values.yaml')];
 export const helm = findHelm();
 
@@ -40,7 +40,7 @@ export interface Rule {
   readonly to: readonly Peer[];
 }
 
-/** The specifications of all kinds at once: the compiler holds them to the API's own types. */
+/** The spec fields of all kinds combined. `kubernetes-types.ts` checks the real API types. */
 interface Spec {
   replicas: number | string;
   readonly template: { readonly metadata: { readonly labels: Labels }; readonly spec: Pod };
@@ -76,7 +76,7 @@ export function runHelm(...args: readonly string[]) {
   return { status, stdout, stderr: stderr.replaceAll(/^.*found symbolic link.*\n/gm, '') };
 }
 
-/** Throws what helm says against it, and on what is no YAML. */
+/** Throws on helm errors and invalid YAML. */
 export function render(...args: readonly string[]): KubernetesObject[] {
   const { status, stdout, stderr } = runHelm('template', 'tm', CHART, ...args);
   if (status !== 0 || stderr !== '')
@@ -89,7 +89,6 @@ export function render(...args: readonly string[]): KubernetesObject[] {
   });
 }
 
-/** Of one kind, in the order in which helm has them. */
 export const ofKind = (objects: readonly KubernetesObject[], kind: string) =>
   objects.filter((object) => object.kind === kind);
 

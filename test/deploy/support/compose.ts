@@ -1,4 +1,4 @@
-/** compose.yaml as compose itself reads it, as far as ours goes. */
+/** Reads compose.yaml, supporting only the Compose features that it uses. */
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parse } from 'yaml';
@@ -16,7 +16,7 @@ export interface Compose {
   readonly services: Readonly<Record<string, Service>>;
 }
 
-/** With `variables` in the place of `${NAME:?...}` and `${NAME:-default}`. */
+/** Substitutes `variables` for `${NAME:?...}` and `${NAME:-default}`. */
 export function readCompose(variables: Readonly<Record<string, string>>): Compose {
   const text = readFileSync(join(DEPLOY, 'compose/compose.yaml'), 'utf8');
   const filled = (value: string): string =>
@@ -33,7 +33,7 @@ export function readCompose(variables: Readonly<Record<string, string>>): Compos
   return parse(text, whole, { merge: true }) as Compose;
 }
 
-/** A service's settings, with each place (`from`) where it is on this machine (`to`). */
+/** A service's environment, with paths and addresses replaced according to `moves`. */
 export function environmentOf(
   { services }: Compose,
   service: string,

@@ -1,13 +1,12 @@
 /**
- * The types of the Kubernetes API (of its OpenAPI document, by kubernetes-types) as a schema: the compiler
- * says of an object what a strict server would say of it: fields that there are not, fields that are
- * missing, values of another type.
+ * Uses the Kubernetes API types (kubernetes-types, generated from OpenAPI) as a schema. Like a
+ * strict API server, the compiler reports unknown fields, missing fields and wrong types.
  */
 import { join } from 'node:path';
 import ts from 'typescript';
 import type { KubernetesObject } from './chart.ts';
 
-/** Where the type of a kind is, for each that the chart may make. */
+/** The type module for each kind that the chart can render. */
 const MODULES: Readonly<Record<string, string>> = {
   'v1/Service': 'core/v1',
   'v1/ConfigMap': 'core/v1',
@@ -18,12 +17,12 @@ const MODULES: Readonly<Record<string, string>> = {
   'networking.k8s.io/v1/NetworkPolicy': 'networking/v1',
 };
 
-/** True for what the API server knows by itself; a custom resource has no type here. */
+/** False for custom resources, which have no type here. */
 export function isBuiltIn({ apiVersion }: KubernetesObject): boolean {
   return !apiVersion.startsWith('monitoring.coreos.com/');
 }
 
-/** What the compiler has against the objects, each fault with the name of its object. */
+/** Compiler errors for the objects, each prefixed with its object's name. */
 export function faultsOf(objects: readonly KubernetesObject[]): string[] {
   const lines = objects.map((object, i) => {
     const { apiVersion, kind } = object;
@@ -31,7 +30,7 @@ export function faultsOf(objects: readonly KubernetesObject[]): string[] {
     if (module === undefined) throw new Error(`no type is known for ${apiVersion} ${kind}`);
     return `export const o${i}: import('kubernetes-types/${module}').${kind} = ${JSON.stringify(object)};`;
   });
-  // Never written: beside this file, so that packages are found as from here.
+  // A virtual file in this folder, so that packages resolve from here.
   const file = join(import.meta.dirname, 'rendered.ts');
   const options: ts.CompilerOptions = {
     strict: true,

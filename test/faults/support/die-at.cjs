@@ -1,6 +1,6 @@
-// Loaded before a coordinator (`node --require`): at SIGUSR2 it reads { at, after } from TM_TEST_DIE_FILE,
-// counts its statements from there, and dies by SIGKILL at number `at`: before it is sent, or (`after`)
-// when the server has carried it out and before anything comes of that.
+// Preloaded into a coordinator (`node --require`). On SIGUSR2 it reads { at, after } from
+// TM_TEST_DIE_FILE, starts counting SQL statements, and sends itself SIGKILL at number `at`: before
+// the statement is sent or, with `after`, once it has run but before its result is handled.
 const { readFileSync } = require('node:fs');
 const { Client } = require('pg');
 

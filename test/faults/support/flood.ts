@@ -1,4 +1,4 @@
-/** Jobs that no coordinator has decided on, sent to all regions: results as fast as agents can. */
+/** Sends unscheduled jobs to all regions to generate a flood of results. */
 import { connectBus, sendJob } from '@trustmonitor/bus';
 import { formatTimestamp, makeUuid7, shardOf, type HttpCheck } from '@trustmonitor/protocol';
 import type { World } from './world.ts';
@@ -10,7 +10,7 @@ export interface Flood {
   stop(): Promise<void>;
 }
 
-/** Each job names another monitor, so that the results are of all shards. */
+/** Each job names a different monitor, so that results cover all shards. */
 export async function startFlood(
   { network, regions, sql }: World,
   monitor: string,

@@ -1,34 +1,34 @@
 /**
- * Agents in network namespaces of their own, each behind a separate router, so that what happens to a
- * region happens to packets, in the kernel, and not to connections in a proxy:
+ * Runs each agent in a network namespace behind a separate router, so that faults affect packets in
+ * the kernel rather than connections in a proxy:
  *
  *     an agent's namespace --- its router's namespace --- this machine: broker, target, canaries
  *
- * Addresses are of 198.18.0.0/15, which is for tests of networks (RFC 2544): nothing real has them.
+ * Addresses are in 198.18.0.0/15, which is reserved for network tests (RFC 2544).
  */
 import { spawnSync } from 'node:child_process';
 import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { afterAll } from 'vitest';
 
-/** What agents reach, each at a separate address. */
+/** The services that agents connect to, each at a separate address. */
 const OUTSIDE = ['broker', 'target', 'canary'] as const;
 type Outside = (typeof OUTSIDE)[number];
 
 export interface Internet {
-  /** What to start the agent of a region with, so that it is in its own namespace. */
+  /** The command prefix that runs a region's agent in its namespace. */
   wrapper(region: string): readonly string[];
   /** The same URL, as agents reach it. */
   reach(outside: Outside, url: string): Promise<string>;
-  /** Its router swallows what goes there, without a word. */
+  /** Makes the region's router silently drop packets to these services. */
   swallow(region: string, ...outside: readonly Outside[]): void;
-  /** Its router loses this share of all that the region sends, at random. */
+  /** Makes the region's router randomly drop this share of outgoing packets. */
   lose(region: string, percent: number): void;
-  /** Packets that its router has lost. */
+  /** Number of packets that the region's router has dropped. */
   lostBy(region: string): number;
   heal(region: string): void;
 }
 
-/** Why there can be none here; null where there can. */
+/** Why this machine cannot run the simulated network, or null if it can. */
 export function whyNoInternet(): string | null {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'it needs Linux and root';
   for (const [tool, debian] of [
@@ -48,7 +48,7 @@ export function whyNoInternet(): string | null {
   return status === 0 ? null : 'this kernel filters no packets (nf_tables)';
 }
 
-/** Call it at the top of a test file, outside of hooks; it cleans up by itself. */
+/** Call at the top level of a test file, outside hooks. Cleanup is automatic. */
 export function startInternet(regions: readonly string[]): Internet {
   const undo: (() => unknown)[] = [];
   afterAll(() => undoAll(undo));
@@ -58,7 +58,7 @@ export function startInternet(regions: readonly string[]): Internet {
     net = takeNet(undo);
     places = new Map(regions.map((region, i) => [region, layWay(net, i, undo)]));
   } catch (error) {
-    // No hook of a file runs that could not be read to its end.
+    // Hooks do not run if the test file fails to load.
     void undoAll(undo);
     throw error;
   }
@@ -93,7 +93,7 @@ export function startInternet(regions: readonly string[]): Internet {
   };
 }
 
-/** All steps, the newest first, each once, though one of them fails. */
+/** Runs each step once in reverse order, even if one fails. */
 async function undoAll(undo: (() => unknown)[]): Promise<void> {
   const errors: unknown[] = [];
   for (const step of undo.splice(0).toReversed()) {
@@ -110,7 +110,7 @@ interface Place {
   readonly router: string;
 }
 
-/** The third number of all addresses: the first that no other run has. */
+/** Reserves a third octet that no other run is using. */
 function takeNet(undo: (() => unknown)[]): number {
   for (let i = 0; i < 250; i += 1) {
     const net = (process.pid + i) % 250;
@@ -129,7 +129,7 @@ function layWay(net: number, i: number, undo: (() => unknown)[]): Place {
   const [router, agent, here, uplink] = [1, 2, 5, 6].map((at) => `198.18.${net}.${i * 8 + at}`);
   for (const namespace of [place.agent, place.router]) {
     run(`ip netns add ${namespace}`);
-    // Its ends of the links go with it.
+    // Deleting a namespace also deletes its links.
     undo.push(() => run(`ip netns del ${namespace}`));
     within(namespace, 'ip link set lo up');
   }

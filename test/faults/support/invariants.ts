@@ -1,6 +1,6 @@
 /**
- * What must hold after every scenario, whatever went wrong in it. Each is asked of the system from
- * outside: of its database, its API, its webhook, its processes, and the offline verifier.
+ * Invariants that must hold after every fault scenario. All are checked from outside, through the
+ * database, the API, the webhook, the processes and the offline verifier.
  */
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
@@ -16,10 +16,10 @@ import type { World } from './world.ts';
 const run = promisify(execFile);
 
 const STEADY_LIMIT_MS = promisedMs(60_000);
-/** A process of the CLI takes half a second: of more incidents, as many evenly chosen ones. */
+/** Each CLI run takes half a second, so larger sets of incidents are sampled evenly. */
 const VERIFIED_AT_MOST = 8;
 const MEMORY_MB_AT_MOST = 100;
-/** In its first half hour the coordinator learns of each monitor how it usually answers, in each region. */
+/** In its first half hour the coordinator learns a baseline for each monitor and region. */
 const MEMORY_MB_OF_MONITOR = 0.01;
 const DESCRIPTORS_AT_MOST = 30;
 
@@ -37,7 +37,7 @@ export async function footprint({ network }: Pick<World, 'network'>): Promise<Fo
   return found;
 }
 
-/** Waits until all is as the truth is, then holds everything against I1 to I7. */
+/** Waits for verdicts to match the ground truth, then checks I1 to I7. */
 export async function expectInvariants(
   world: World,
   fault: string,
@@ -61,7 +61,7 @@ export async function expectInvariants(
   );
 }
 
-/** I7: within 60 s of healing all monitors are as they are in truth, and nothing waits. */
+/** I7: within 60 s of healing, all verdicts match the ground truth and there is no backlog. */
 async function becomesSteady(
   { network: { api }, truth, sql }: World,
   limitMs: number,
@@ -84,7 +84,7 @@ async function becomesSteady(
   );
 }
 
-/** I1: agents number their batches from 1, and let go of one on its receipt only. */
+/** I1: agents number their batches from 1, and delete a batch only on its receipt. */
 async function expectStoredOnce({ sql, regions }: World): Promise<void> {
   const ends = await until(
     'batches of all agents that follow each other without a gap',
@@ -106,7 +106,7 @@ async function expectStoredOnce({ sql, regions }: World): Promise<void> {
   expect(missing, 'batches whose results are not all there').toEqual([]);
 }
 
-/** I2, for all of history: no incident begins before the one ahead of it has ended. */
+/** I2: a monitor's incidents never overlap. */
 async function expectOneIncident({ sql }: World): Promise<void> {
   const doubled = await sql.rows(
     `select * from (select id, monitor, opened_at, lag(coalesce(resolved_at, 'infinity'))
@@ -116,7 +116,7 @@ async function expectOneIncident({ sql }: World): Promise<void> {
   expect(doubled, 'incidents of one monitor at once').toEqual([]);
 }
 
-/** I4: no round said that a target was down or up which was not so at any time of it. */
+/** I4: every `up` or `down` verdict was true at some time during its round. */
 async function expectTruth({ sql, truth }: World): Promise<number> {
   const rounds = await sql.rows<{ monitor: string; verdict: string; from: number; to: number }>(
     `select monitor, verdict, (extract(epoch from opened_at) * 1000)::float8 as from,
@@ -141,8 +141,8 @@ async function expectTruth({ sql, truth }: World): Promise<number> {
 }
 
 /**
- * Incidents whose notifications say anything but that they opened, and, where they did, that they
- * ended. Of monitors that flap people are notified that they do.
+ * Incidents without exactly one `opened` notification and, if resolved, one `resolved`. Flapping
+ * monitors get a flapping notification instead.
  */
 const WRONGLY_NOTIFIED = `
   select i.id, i.monitor, i.resolved_at, o.types
@@ -159,7 +159,7 @@ const WRONGLY_NOTIFIED = `
            then array['incident.opened'] else array['incident.opened', 'incident.resolved'] end
      and not exists (select from alert where key = 'flapping/' || i.monitor)`;
 
-/** I5: one message for each beginning and each end, which has arrived. */
+/** I5: one notification is delivered for each opening and each resolution. */
 async function expectNotified({ sql, receiver }: World): Promise<number> {
   // Grouped notifications wait for up to 10 s.
   await until('every incident to be notified once', async () => {
@@ -174,7 +174,7 @@ async function expectNotified({ sql, receiver }: World): Promise<number> {
   });
 }
 
-/** I6: a coordinator that went on after its lease would have closed its rounds among another's. */
+/** I6: a coordinator that outlived its lease would have produced overlapping rounds. */
 async function expectFenced({ sql }: World): Promise<void> {
   const overlapping = await sql.rows(
     `select * from (select monitor, id, opened_at,
@@ -185,7 +185,7 @@ async function expectFenced({ sql }: World): Promise<void> {
   expect(overlapping, 'rounds of one monitor at once').toEqual([]);
 }
 
-/** I3: by the command that an outsider uses, from files, without any network. */
+/** I3: evidence verifies offline with the CLI, as a third party would run it. */
 async function expectVerified({ sql, network, verified }: World): Promise<number> {
   const all = (await sql.rows<{ id: string }>('select id from incident order by id')).filter(
     ({ id }) => !verified.has(id),
@@ -210,7 +210,7 @@ async function expectVerified({ sql, network, verified }: World): Promise<number
   return chosen.length;
 }
 
-/** I7: of those processes that ran before and after. */
+/** I7: resource use is bounded in processes that ran both before and after the fault. */
 async function expectBounded(world: World, before: Footprint): Promise<void> {
   const mostMb = MEMORY_MB_AT_MOST + MEMORY_MB_OF_MONITOR * world.truth.monitors.length;
   for (const [name, now] of await footprint(world)) {

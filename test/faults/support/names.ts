@@ -1,4 +1,4 @@
-/** Agents that resolve names by a server of the test: each in a separate mount namespace. */
+/** Points each agent at a test DNS server, using a separate mount namespace. */
 import { spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -11,7 +11,7 @@ import { afterAll } from 'vitest';
 export type Names = string;
 
 export interface NameServers {
-  /** What to start the agent of a region with, so that it asks its own server. */
+  /** The command prefix that makes a region's agent use its test DNS server. */
   wrapper(region: string): readonly string[];
   set(region: string, answer: Names): void;
 }
@@ -21,7 +21,7 @@ const TYPE_A = 1;
 const FLAGS_ANSWER = 0x8180;
 const SERVFAIL = 2;
 
-/** Why there can be no such agents here; null where there can. Root, and a kernel that lets it. */
+/** Why this is unsupported here, or null if it works. Needs root and mount namespaces. */
 export function whyNoOwnNames(): string | null {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'it needs Linux and root';
   const { status } = spawnSync('unshare', [
@@ -34,7 +34,7 @@ export function whyNoOwnNames(): string | null {
   return status === 0 ? null : 'this kernel, or container, makes no mount namespaces';
 }
 
-/** Call it at the top of a test file, outside of hooks; it cleans up by itself. */
+/** Call at the top level of a test file, outside hooks. Cleanup is automatic. */
 export async function startNames(regions: readonly string[]): Promise<NameServers> {
   const answers = new Map<string, Names>(regions.map((region) => [region, '127.0.0.1']));
   const undo: (() => unknown)[] = [];
@@ -44,7 +44,7 @@ export async function startNames(regions: readonly string[]): Promise<NameServer
   const folder = await mkdtemp(join(tmpdir(), 'tm-faults-names-'));
   undo.push(() => rm(folder, { recursive: true, force: true }));
   for (const [i, region] of regions.entries()) {
-    // resolv.conf knows no ports: a separate address, of which no other run may know.
+    // resolv.conf cannot specify a port, so each server needs an address that no other run uses.
     const address = `127.77.${process.pid % 250}.${i + 1}`;
     const socket = createSocket('udp4');
     socket.on('message', (question, peer) => {
@@ -67,7 +67,7 @@ export async function startNames(regions: readonly string[]): Promise<NameServer
 
 const MOUNT_AND_RUN = 'mount --bind "$1" /etc/resolv.conf && shift && exec "$@"';
 
-/** RFC 1035: the question again, and an address where one is asked for. */
+/** RFC 1035: echoes the question, and adds an address for A queries. */
 function answerTo(question: Buffer, names: Names): Buffer | null {
   if (names === 'silence') return null;
   const end = question.indexOf(0, HEADER_BYTES) + 5;

@@ -1,12 +1,12 @@
 /**
- * How much of a scenario is run: `npm test` runs a few scaled down, `npm run test:long` all in full
- * (`TM_FAULTS=full`). What was run is printed, so that nobody takes the one for the other.
+ * Scales the scenarios: `npm test` runs a few scaled down, and `npm run test:long` runs all in full
+ * (`TM_FAULTS=full`). The scale is printed so that the two are not confused.
  */
 export const isFull = process.env['TM_FAULTS'] === 'full';
 
 /**
- * A promised time. It is enforced in the full run, which has the machine to itself; `npm test` only waits for
- * the condition.
+ * A time target. It is enforced in the full run, which has the machine to itself; `npm test` only
+ * waits for the condition.
  */
 export const promisedMs = (ms: number): number => (isFull ? ms : ms + 180_000);
 
@@ -27,7 +27,7 @@ export function scaled(fault: string, { full, fast, unit }: Scale): number {
 export const limitFor = ({ full, fast }: Scale, perUnitMs: number): number =>
   promisedMs(60_000 + 2 * perUnitMs * (isFull ? full : fast));
 
-/** A measured figure, for people and for docs/fault-tests.md. */
+/** Prints a measurement, as used in docs/fault-tests.md. */
 export function say(fault: string, what: string): void {
   process.stderr.write(`${fault}: ${what}\n`);
 }

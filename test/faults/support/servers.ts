@@ -27,7 +27,7 @@ export class FragileServer {
     this.#running = running;
   }
 
-  /** Call it at the top of a test file, outside of hooks; it cleans up by itself. */
+  /** Call at the top level of a test file, outside hooks. Cleanup is automatic. */
   static async start(name: string, start: Start): Promise<FragileServer> {
     const made: FragileServer[] = [];
     afterAll(async () => {
@@ -51,7 +51,7 @@ export class FragileServer {
     return { host: '127.0.0.1', port: this.#running.port };
   }
 
-  /** SIGKILL, and waits until it is gone. */
+  /** Sends SIGKILL and waits for the exit. */
   async kill(): Promise<void> {
     process.kill(this.#running.pid, 'SIGKILL');
     await this.#running.exited;
@@ -61,13 +61,13 @@ export class FragileServer {
     this.#running = await this.#start(this.#folder, this.#running.port);
   }
 
-  /** What it has written to disk is gone, configuration included. */
+  /** Deletes the server's files, including its configuration. */
   async loseData(): Promise<void> {
     await rm(this.#folder, { recursive: true, force: true });
     this.#folder = await emptyFolder('lost');
   }
 
-  /** Stops it and the processes it has started, as they are, until `resume`. */
+  /** Suspends the server and its child processes until `resume`. */
   pause(): void {
     const { pid } = this.#running;
     process.kill(pid, 'SIGSTOP');
@@ -87,7 +87,7 @@ export class FragileServer {
   }
 }
 
-/** To a process that may have ended meanwhile. */
+/** Ignores processes that have already exited. */
 function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
@@ -98,7 +98,7 @@ function send(pid: number, signal: NodeJS.Signals): void {
 
 async function emptyFolder(name: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), `tm-faults-${name}-`));
-  await chmod(folder, 0o711); // Run by root, PostgreSQL is another user, who passes through it.
+  await chmod(folder, 0o711); // Under root, PostgreSQL runs as another user, who must be able to traverse the folder.
   return folder;
 }
 
@@ -109,7 +109,7 @@ export async function fragileBroker(config: NatsConfig): Promise<FragileServer> 
   );
 }
 
-/** With the durability of production: what it has committed survives its being killed. */
+/** Uses production durability, so commits survive a kill. */
 export function fragilePostgres(settings: Record<string, string> = {}): Promise<FragileServer> {
   return FragileServer.start('postgres', (folder, port) =>
     startPostgres({ dataDirectory: join(folder, 'server'), port, settings, log: () => undefined }),

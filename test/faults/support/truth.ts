@@ -1,19 +1,19 @@
 /**
- * One server that is the target of all monitors of a test, each at its own path, and the truth
- * about each of them: what it was when, by this machine's clock.
+ * One server that is the target of all of a test's monitors, each at a separate path. It records
+ * the ground truth: each target's state over time, on this machine's clock.
  */
 import type { ServerResponse } from 'node:http';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 
 /** What a monitor's target does. */
 export interface Condition {
-  /** `failing` answers 503, `hanging` takes requests and says nothing. */
+  /** `failing` returns 503; `hanging` accepts requests and never responds. */
   readonly is: 'up' | 'failing' | 'hanging';
-  /** Only to these regions, known by what agents name in their user-agent; to all without it. */
+  /** The affected regions, identified by user agent. Defaults to all. */
   readonly regions?: readonly string[];
-  /** Only this share of the requests, at random; all of them without it. */
+  /** The share of requests affected, chosen at random. Defaults to all. */
   readonly share?: number;
-  /** How long every answer takes. */
+  /** Delay before each response. */
   readonly afterMs?: number;
 }
 
@@ -25,7 +25,7 @@ interface Change {
   readonly isDown: boolean;
 }
 
-/** How far the coordinator's clock may be from this process's, and an answer be on its way. */
+/** Allows for the coordinator's clock skew and for responses in flight. */
 const TOLERANCE_MS = 1_500;
 
 export class Truth {
@@ -60,7 +60,7 @@ export class Truth {
     return [...this.#conditions.keys()];
   }
 
-  /** From now on. What hung before is let go, with what is now. */
+  /** Changes the target's condition and releases hanging requests. */
   set(id: string, condition: Condition): void {
     this.#conditions.set(id, condition);
     const changes = this.#changes.get(id) ?? [];
@@ -77,7 +77,7 @@ export class Truth {
     return isDown(this.#conditions.get(id) ?? UP);
   }
 
-  /** Resolves when the next request for it has arrived, from that region or from any. */
+  /** Resolves on the target's next request, optionally from a given region. */
   nextRequest(id: string, from?: string): Promise<void> {
     return new Promise((resolve) =>
       this.#onRequest.set(id, (region) => {
@@ -88,7 +88,7 @@ export class Truth {
     );
   }
 
-  /** Whether it was down, or up, at some time between these two. */
+  /** Whether the target was in this state at any time in the range. */
   was(id: string, what: 'down' | 'up', fromMs: number, toMs: number): boolean {
     const changes = this.#changes.get(id) ?? [];
     return changes.some(({ atMs, isDown: down }, i) => {
@@ -112,7 +112,7 @@ export class Truth {
   }
 }
 
-/** What hits some regions, or some requests only, is no outage. */
+/** A fault that affects only some regions or requests is not an outage. */
 function isDown({ is, regions, share }: Condition): boolean {
   return is !== 'up' && regions === undefined && share === undefined;
 }

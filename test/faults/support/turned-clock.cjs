@@ -1,5 +1,5 @@
-// Loaded before a process (`node --require`): its wall clock jumps by TM_TEST_CLOCK_JUMP_MS at SIGUSR2,
-// and back at the next. The monotonic clock, which nobody can set, goes on as it is.
+// Preloaded into a process (`node --require`). Its wall clock jumps by TM_TEST_CLOCK_JUMP_MS on
+// SIGUSR2, and back on the next. The monotonic clock is unaffected.
 const Real = Date;
 const jumpMs = Number(process.env.TM_TEST_CLOCK_JUMP_MS);
 let offMs = 0;

@@ -1,6 +1,6 @@
 /**
- * What every scenario stands on: a network of real processes, its target with the truth about it, a
- * webhook that receives, and statements on the database from outside.
+ * The fixture for every scenario: a network of real processes, a target with its ground truth, a
+ * webhook receiver and direct database access.
  */
 import type { Member, MonitorResource } from '@trustmonitor/protocol';
 import { afterAll, expect } from 'vitest';
@@ -36,7 +36,7 @@ export interface WorldOptions extends Partial<NetworkOptions> {
   readonly regions?: readonly string[];
 }
 
-/** Call it at the top of a test file, outside of hooks; it cleans up by itself. */
+/** Call at the top level of a test file, outside hooks. Cleanup is automatic. */
 export async function startWorld(options: WorldOptions = {}): Promise<World> {
   const { regions = REGIONS, ...rest } = options;
   const network = await startNetwork({ members: membersOf(regions), ...rest });
@@ -52,7 +52,7 @@ export async function startWorld(options: WorldOptions = {}): Promise<World> {
   return { network, regions, truth, receiver, sql, verified: new Set() };
 }
 
-/** Creates a monitor whose target is up, and waits until all regions have said so. */
+/** Creates a monitor with a healthy target, and waits until it is up. */
 export async function watch(
   { network: { api }, truth }: World,
   id: string,
@@ -98,7 +98,7 @@ export function incidentOf(
   );
 }
 
-/** Rounds of the monitor that were opened after `sinceMs`, by what the region said in them. */
+/** The region's votes in the monitor's rounds opened after `sinceMs`. */
 export async function votesOf(
   { network }: World,
   monitor: string,
