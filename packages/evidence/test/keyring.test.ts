@@ -1,15 +1,18 @@
 import { Point } from '@noble/ed25519';
 import { describe, expect, it } from 'vitest';
-import type { Envelope, KeyRing, RingKey } from '@trustmonitor/protocol';
+import { PAYLOAD_TYPES, type Envelope, type KeyRing, type RingKey } from '@trustmonitor/protocol';
 import {
+  canonicalBytes,
   jwkOf,
   nobleVerifier,
   rootFileOf,
+  signEnvelope,
   signKeyRing,
   verifyKeyRings,
   type Signer,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
+import { POLICY_TEXT, loggedNetwork } from './fixture/log.ts';
 import { AGENTS, ROOT, T0, agentOf, at, keyRing, ringKey, signerOf } from './fixture/network.ts';
 
 const [root2, root3, stranger] = [signerOf('root 2'), signerOf('root 3'), signerOf('stranger')];
@@ -107,6 +110,28 @@ describe('verifyKeyRings', () => {
     const weak = { ...ringKey(stranger, 'agent-vote', AGENTS[0]), ...jwkOf(Point.ZERO.toBytes()) };
     const ring = verify([signKeyRing(keyRing({ keys: [weak] }), [ROOT])]);
     expect(() => ring.key(weak.kid)).toThrow(expect.objectContaining({ code: 'key.invalid' }));
+  });
+});
+
+describe('a root-signed key ring with a log', () => {
+  const { ring } = loggedNetwork().ring;
+  /** `signKeyRing` would reject these before the verifier sees them. */
+  const verifyWith = (changes: Partial<KeyRing>) =>
+    verify([signEnvelope(PAYLOAD_TYPES.keyring, canonicalBytes({ ...ring, ...changes }), ROOT)]);
+
+  it('is accepted unchanged', () => {
+    expect(verifyWith({}).version).toBe(1);
+  });
+
+  it('is rejected if its policy lacks the last line feed', () => {
+    const policy = { ...ring.policy, witness: POLICY_TEXT.trimEnd() };
+    expect(() => verifyWith({ policy })).toThrow('must end with a line feed');
+  });
+
+  it('is rejected if the log key does not match its kid', () => {
+    const { x } = jwkOf(stranger.publicKey);
+    const keys = ring.keys.map((key) => (key.role === 'log' ? { ...key, x } : key));
+    expect(() => verifyWith({ keys })).toThrow('thumbprint');
   });
 });
 

@@ -186,6 +186,12 @@ describe('a report that takes out what it may not', () => {
       'report.maintenance',
       'is not when',
     ],
+    [
+      'by an end that contradicts its plan',
+      { end: { endsAt: at(T0 + 400), uptime: 'counted' } },
+      'report.maintenance',
+      'contradicts its plan',
+    ],
     ['signed by a stranger', { signer: signerOf('x') }, 'report.maintenance', 'key'],
     [
       'outside of the period',

@@ -4,12 +4,14 @@ import { keyIdOf, publicKeyOf } from '../ed25519/public-key.ts';
 import { invalidKeyRing } from '../errors.ts';
 import { parsePolicy } from '../log/policy.ts';
 
-/** Throws `keyring.invalid`, or `key.invalid` for an unusable root key. */
+/** Throws `keyring.invalid`, or `key.invalid` for an unusable root, enrolment or log key. */
 export function requireSoundRing(ring: KeyRing): void {
   requireTimes(ring);
   requireRoots(ring.root);
   requireDistinctKeys(ring);
   for (const key of ring.keys) requireSoundKey(key);
+  // Checkpoints are verified with the policy's copy of a log key, so no later check reads this one.
+  for (const key of ring.keys) if (key.role === 'log') publicKeyOf(key);
   requireOnePlacePerAgent(ring.keys);
   requireOneGroupPerRegion([...ring.keys, ...(ring.delegation?.regions ?? [])]);
   requireDelegation(ring);
@@ -115,6 +117,9 @@ function requirePolicy({ policy, keys }: KeyRing): void {
     return;
   }
   const { logs, witnesses } = parsePolicy(policy.witness);
+  if (!policy.witness.endsWith('\n')) {
+    throw invalidKeyRing('the witness policy must end with a line feed');
+  }
   const roleOf = new Map(keys.map(({ kid, role }) => [kid, role]));
   if (logs.length === 0) throw invalidKeyRing('the witness policy names no log');
   for (const { name, publicKey } of logs) {

@@ -109,6 +109,9 @@ function openAnnouncement(
   if (span?.startsAt !== claim.startsAt || span.endsAt !== claim.endsAt) {
     throw new CheckFailed(`${claim.window} is not when the report says, by its statements`);
   }
+  if (second !== null && second.statement.predicate.uptime !== first.statement.predicate.uptime) {
+    throw new CheckFailed(`the end of ${claim.window} contradicts its plan's effect on uptime`);
+  }
   return { plan: first.statement, existedByMs: first.existedByMs };
 }
 
