@@ -33,7 +33,7 @@ export function boundsOf(bucket: number): { readonly lower: number; readonly upp
 
 export function histogramOf(latenciesUs: readonly number[]): Histogram {
   const byBucket = new Map<number, number>();
-  for (const latencyUs of latenciesUs) add(byBucket, bucketOf(latencyUs), 1);
+  for (const bucket of latenciesUs.map(bucketOf)) byBucket.set(bucket, (byBucket.get(bucket) ?? 0) + 1);
   return histogramFrom(byBucket);
 }
 
@@ -63,9 +63,6 @@ export function mergeHistograms(histograms: readonly Histogram[]): Histogram {
   return merged;
 }
 
-function add(byBucket: Map<number, number>, bucket: number, count: number): void {
-  byBucket.set(bucket, (byBucket.get(bucket) ?? 0) + count);
-}
 
 /** Builds a histogram from counts per bucket. */
 export function histogramFrom(byBucket: ReadonlyMap<number, number>): Histogram {

@@ -53,9 +53,7 @@ export type { KeySource, TrustedKey } from './keyring/types.ts';
 
 export { openTraffic, sealTraffic, type OpenedTraffic } from './traffic/report.ts';
 
-export { signRecord, type SignedRecord } from './record/sign.ts';
-export { parseStatement } from './record/parse.ts';
-export { predicateTypeOf } from './record/kind.ts';
+export { parseStatement, predicateTypeOf, signRecord, type Signed as SignedGate, type Signed as SignedMaintenance, type Signed as SignedUptime, type SignedRecord } from './record/statement.ts';
 export { isSlow } from './record/slow.ts';
 export { isCutShort, isCutShortInV1 } from './record/whole-time.ts';
 export { MAX_CLOCK_SKEW_MS, isFresh } from './record/fresh.ts';
@@ -94,19 +92,18 @@ export {
   standingsOf,
   type IncidentSteps,
 } from './uptime/standing.ts';
-export { parseUptimeStatement, signUptime, type SignedUptime } from './uptime/statement.ts';
+export { parseUptimeStatement, signUptime } from './uptime/statement.ts';
 export {
   heldSpan,
   parseMaintenance,
   signMaintenance,
-  type SignedMaintenance,
 } from './maintenance/statement.ts';
 export { creditOf } from './uptime/credit.ts';
 export { creditInWords, uptimeInWords } from './uptime/words.ts';
 export { parseRule, signRule, termsOf } from './rule/statement.ts';
 export { markerPayload, saltDigestOf } from './rule/marker.ts';
 export { buildReportFile } from './uptime/file.ts';
-export { parseGateStatement, signGate, type SignedGate } from './gate/statement.ts';
+export { parseGateStatement, signGate } from './gate/statement.ts';
 
 export { verifyBundle } from './verify/verify.ts';
 export { verifyReport } from './verify/uptime.ts';
@@ -139,7 +136,7 @@ export {
   type NoteSignature,
   type SignedNote,
 } from './log/note.ts';
-export { formatVkey, noteKeyOf, parseVkey, type NoteKey, type NoteType } from './log/vkey.ts';
+export { formatVkey, noteKeyOf, parseVkey, sigstoreLogId, type NoteKey, type NoteType } from './log/vkey.ts';
 export {
   checkpointText,
   parseCheckpoint,
@@ -162,10 +159,11 @@ export {
   meetsQuorum,
   parsePolicy,
   type PolicyWitness,
+type PolicyWitness as NamedWitness,
   type QuorumNode,
   type WitnessPolicy,
 } from './log/policy.ts';
-export { majorityPolicy, type NamedWitness, type StatedPolicy } from './log/witness-policy.ts';
+export { majorityPolicy, type StatedPolicy } from './log/witness-policy.ts';
 export { logLeafOf, spkiOf } from './log/leaf.ts';
 export {
   TILE_WIDTH,
@@ -190,7 +188,7 @@ export {
   type ProofPlan,
   type TileRow,
 } from './log/tree.ts';
-export { SIGSTORE_MEDIA_TYPE, buildSigstoreBundle, sigstoreLogId } from './log/sigstore.ts';
+export { SIGSTORE_MEDIA_TYPE, buildSigstoreBundle } from './log/sigstore.ts';
 export {
   formatAddCheckpoint,
   judgeCheckpoint,

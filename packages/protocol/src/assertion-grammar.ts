@@ -35,6 +35,7 @@ import {
   LATENCY_PHASES,
   type LatencyPhase,
   type StatusRange,
+type TextOperator,
   TLS_VERSIONS,
 } from './assertion.ts';
 import { Cursor } from './assertion-cursor.ts';
@@ -242,14 +243,12 @@ function presence(cursor: Cursor): 'exists' | 'not exists' | null {
   return text.startsWith('not') ? 'not exists' : 'exists';
 }
 
-type TextualOperator = '==' | '!=' | 'contains' | 'not contains' | 'matches' | 'not matches';
-
-function textual(cursor: Cursor): { op: TextualOperator; value: string } {
+function textual(cursor: Cursor): { op: TextOperator; value: string } {
   const text = cursor.take(
     /==|!=|(?:not\s+)?(?:contains|matches)\b/y,
     'one of ==, !=, contains, matches, not contains, not matches',
   );
-  return { op: text.replace(/\s+/, ' ') as TextualOperator, value: cursor.string() };
+  return { op: text.replace(/\s+/, ' ') as TextOperator, value: cursor.string() };
 }
 
 function literal(cursor: Cursor): JsonLiteral {

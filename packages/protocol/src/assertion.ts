@@ -9,16 +9,8 @@ export const COMPARISONS = ['==', '!=', '<', '<=', '>', '>='] as const;
 export const Comparison = Type.Enum([...COMPARISONS]);
 export type Comparison = Static<typeof Comparison>;
 
-export const TEXT_OPERATORS = [
-  '==',
-  '!=',
-  'contains',
-  'not contains',
-  'matches',
-  'not matches',
-] as const;
 /** `matches` takes an RE2 regular expression that may match anywhere in the text. */
-export const TextOperator = Type.Enum([...TEXT_OPERATORS]);
+export const TextOperator = Type.Enum(['==', '!=', 'contains', 'not contains', 'matches', 'not matches']);
 export type TextOperator = Static<typeof TextOperator>;
 
 const Presence = Type.Enum(['exists', 'not exists']);

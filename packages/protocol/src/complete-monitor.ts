@@ -12,7 +12,7 @@ import { completeHeartbeat } from './checks/heartbeat.ts';
 import { completeHttp } from './checks/http.ts';
 import { completeIcmp } from './checks/icmp.ts';
 import { completeJourney } from './checks/complete-journey.ts';
-import { durationAt, misfit, SecretCollector } from './checks/input.ts';
+import { durationAt, misfit, SecretCollector, refuseFields } from './checks/input.ts';
 import { completePlugin } from './checks/plugin.ts';
 import { completeReach, withFamily } from './checks/reach.ts';
 import { completeSmtp } from './checks/smtp.ts';
@@ -68,21 +68,12 @@ export function completeMonitorWithSecrets(
   defaults: MonitorDefaults = {},
 ): CompletedMonitor {
   const secrets = new SecretCollector();
-  const monitor = complete(input, defaults, secrets);
-  return { monitor, secrets: secrets.values };
-}
-
-function complete(
-  input: MonitorInput,
-  defaults: MonitorDefaults,
-  secrets: SecretCollector,
-): Monitor {
   const settings = { ...defaults, ...input };
   const intervalMs = durationAt(settings.interval, DEFAULTS.intervalMs, '/interval');
   if (intervalMs < 1_000) throw misfit('/interval', 'must be at least 1s');
   if (intervalMs > DAY_MS) throw misfit('/interval', 'must be at most 1d');
   refuseAnomalies(input.type, input.anomalies);
-  return {
+  const monitor: Monitor = {
     id: input.id ?? slugOf(input.name),
     name: input.name,
     group: input.group ?? null,
@@ -99,6 +90,7 @@ function complete(
     ...(input.type === 'heartbeat' ? {} : completeAnomalies(settings.anomalies)),
     ...completeTraffic(settings.assertions, input),
   };
+return { monitor, secrets: secrets.values };
 }
 
 function completeLevel(input: MonitorInput, { slo }: MonitorDefaults): Pick<Monitor, 'slo'> {
@@ -145,9 +137,7 @@ function completeVoters(
   if (input.type !== 'heartbeat') {
     return { regions: settings.regions ?? ['*'], policy: completePolicy(settings) };
   }
-  for (const key of ['regions', 'quorum'] as const) {
-    if (input[key] !== undefined) throw misfit(`/${key}`, 'is not used by heartbeat');
-  }
+  refuseFields(input, ['regions', 'quorum'], 'is not used by heartbeat');
   return { regions: [PUSH.region], policy: completePolicy({ ...settings, quorum: 'all' }) };
 }
 
@@ -209,10 +199,8 @@ function completeCheck(
 
 /** A block of another kind would be ignored without a word. */
 function refuseForeignBlocks(input: MonitorInput, type: CheckDefinition['type']): void {
-  const foreign = BLOCK_TYPES.find((kind) => kind !== type && input[kind] !== undefined);
-  if (foreign !== undefined) {
-    throw misfit(`/${foreign}`, `is not used by a monitor of type ${type}`);
-  }
+  const foreign = BLOCK_TYPES.filter((kind) => kind !== type);
+  refuseFields(input, foreign, `is not used by a monitor of type ${type}`);
   if (type !== 'journey' && input.steps !== undefined) {
     throw misfit('/steps', `is not used by a monitor of type ${type}: write type: journey`);
   }

@@ -18,30 +18,13 @@ interface ClassFacts {
   readonly words: string;
 }
 
-const resolver = (words: string, transient: boolean): ClassFacts => ({
-  kind: 'transport',
-  attribution: 'resolver',
-  transient,
-  words,
-});
-const transport = (words: string, transient: boolean): ClassFacts => ({
-  kind: 'transport',
-  attribution: 'target',
-  transient,
-  words,
-});
-const application = (words: string): ClassFacts => ({
-  kind: 'application',
-  attribution: 'target',
-  transient: false,
-  words,
-});
-const own = (words: string): ClassFacts => ({
-  kind: 'own',
-  attribution: 'self',
-  transient: false,
-  words,
-});
+const factsOf = (kind: FailureKind, attribution: Attribution) => (words: string, transient = false): ClassFacts => ({ kind, attribution, transient, words });
+
+const resolver = factsOf('transport', 'resolver');
+const transport = factsOf('transport', 'target');
+const application = factsOf('application', 'target');
+const own = factsOf('own', 'self');
+const policy = factsOf('policy', 'self');
 
 /**
  * The classes of format 1 of signed results. Closed: its readers, and agents that take a retry
@@ -91,12 +74,7 @@ const FORMAT_1 = {
   /** This agent cannot run such a check at all: no `ping`, for one. */
   unsupported: own('the agent cannot run this kind of check'),
   internal_error: own('a fault in the agent'),
-  blocked_target: {
-    kind: 'policy',
-    attribution: 'self',
-    transient: false,
-    words: 'the target is at an address that agents may not probe',
-  },
+  blocked_target: policy('the target is at an address that agents may not probe'),
 } as const satisfies Record<string, ClassFacts>;
 
 /** The closed list; a retry policy names these, and covers what counts as one of them. */

@@ -35,7 +35,7 @@ export * from './weekly-digest.ts';
 export * from './subjects.ts';
 export * from './text-file.ts';
 export * from './text-slips.ts';
-export * from './time.ts';
+export { Instant, formatTimestamp, parseInstant, parseTimestamp } from './time.ts';
 export * from './trace.ts';
 export { TrafficAssertion, formatTrafficAssertion } from './traffic-assertion.ts';
 export * from './uuid7.ts';
@@ -65,10 +65,10 @@ export {
   TlsSettings,
   TlsVersion,
 } from './checks/common.ts';
-export { DnsCheck } from './checks/dns.ts';
-export { GrpcCheck } from './checks/grpc.ts';
+export { DnsCheck, DnsInput } from './checks/dns.ts';
+export { GrpcCheck, GrpcInput } from './checks/grpc.ts';
 export { HeartbeatCheck } from './checks/heartbeat.ts';
-export { HttpAuth, HttpCheck } from './checks/http.ts';
+export { HttpAuth, HttpCheck, HttpInput } from './checks/http.ts';
 export { HttpProxy } from './checks/proxy.ts';
 export { IcmpCheck } from './checks/icmp.ts';
 export { JourneyCheck, type JourneyStep, StepInput } from './checks/journey.ts';
@@ -83,10 +83,10 @@ export {
 } from './checks/saved-values.ts';
 export { lastOriginOf } from './checks/last-request.ts';
 export { PluginCheck } from './checks/plugin.ts';
-export { SmtpCheck } from './checks/smtp.ts';
-export { TcpCheck, TcpStep } from './checks/tcp.ts';
-export { TlsCheck } from './checks/tls.ts';
-export { WebsocketCheck } from './checks/websocket.ts';
+export { SmtpCheck, SmtpInput } from './checks/smtp.ts';
+export { TcpCheck, TcpInput, TcpStep } from './checks/tcp.ts';
+export { TlsCheck, TlsCheckInput } from './checks/tls.ts';
+export { WebsocketCheck, WebsocketInput } from './checks/websocket.ts';
 export {
   ERROR_CATALOGUE,
   TrustMonitorError,
@@ -128,10 +128,3 @@ export { writtenSlo } from './written-slo.ts';
 
 // Parts that several inputs share: the API's document names them.
 export { DurationInput, HeadersInput, TextInput, TlsInput } from './checks/input.ts';
-export { DnsInput } from './checks/dns.ts';
-export { GrpcInput } from './checks/grpc.ts';
-export { HttpInput } from './checks/http.ts';
-export { SmtpInput } from './checks/smtp.ts';
-export { TcpInput } from './checks/tcp.ts';
-export { TlsCheckInput } from './checks/tls.ts';
-export { WebsocketInput } from './checks/websocket.ts';

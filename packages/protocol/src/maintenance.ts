@@ -1,10 +1,10 @@
 /** Maintenance windows: their input form in YAML and the API, and their stored form. */
 import Type, { type Static } from 'typebox';
-import { DurationInput, misfit, missing } from './checks/input.ts';
+import { DurationInput, misfit, missing, refuseFields } from './checks/input.ts';
 import { MINUTE_MS, formatDuration, parseDuration } from './duration.ts';
 import { Millis, Slug, Strict, Timestamp } from './schema.ts';
 import { Selector } from './selector.ts';
-import { Instant, formatTimestamp, parseInstant } from './time.ts';
+import { Instant, formatTimestamp, parseInstant, CronOf, Timezone } from './time.ts';
 import { inputParserOf, writtenText } from './text.ts';
 
 /** Published before a window begins, so it should not name people. */
@@ -22,18 +22,8 @@ export const MaintenanceEffect = Type.Enum(['excluded', 'counted'], {
 });
 export type MaintenanceEffect = Static<typeof MaintenanceEffect>;
 
-const Cron = Type.String({
-  minLength: 9,
-  maxLength: 100,
-  description: 'Five fields: minute, hour, day of the month, month, day of the week.',
-  examples: ['0 3 * * 0'],
-});
-const Timezone = Type.String({
-  minLength: 1,
-  maxLength: 64,
-  description: 'An IANA name; its changes of the clock are followed.',
-  examples: ['Europe/Berlin'],
-});
+const Cron = CronOf('0 3 * * 0');
+
 const When = {
   from: Type.Optional(Instant()),
   until: Type.Optional(Instant()),
@@ -99,14 +89,10 @@ function scheduleOf(input: MaintenanceInput): MaintenanceSchedule {
   if (cron === undefined) {
     if (from === undefined) throw missing('/from', 'or cron is required');
     if (until === undefined) throw missing('/until', 'is required');
-    for (const field of ['duration', 'timezone'] as const) {
-      if (input[field] !== undefined) throw misfit(`/${field}`, 'goes with cron only');
-    }
+    refuseFields(input, ['duration', 'timezone'], 'goes with cron only');
     return once(instantAt(from, '/from'), instantAt(until, '/until'));
   }
-  for (const field of ['from', 'until'] as const) {
-    if (input[field] !== undefined) throw misfit(`/${field}`, 'does not go with cron');
-  }
+  refuseFields(input, ['from', 'until'], 'does not go with cron');
   if (duration === undefined) throw missing('/duration', 'is required');
   if (timezone === undefined) throw missing('/timezone', 'is required');
   const durationMs = parseDuration(duration, '/duration');

@@ -7,13 +7,10 @@
 import type { TSchema } from 'typebox';
 import { Errors } from 'typebox/schema';
 import { Settings } from 'typebox/system';
-import { settleUnions } from './union-errors.ts';
+import { settleUnions, type RawError as ValidatorError } from './union-errors.ts';
+import { isObject } from './objects.ts';
 
-export interface RawError {
-  readonly keyword: string;
-  readonly instancePath: string;
-  readonly params: object;
-  readonly message: string;
+export interface RawError extends Omit<ValidatorError, 'schemaPath'> {
   /** The part of the schema that refuses the value. */
   readonly schema?: Node | undefined;
 }
@@ -58,13 +55,12 @@ function errorsOfUnion(
   value: unknown,
   pointer: string,
 ): RawError[] {
-  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-  if (!isObject) return plainErrors({ type: 'object' }, value, pointer);
+  if (!isObject(value)) return plainErrors({ type: 'object' }, value, pointer);
   if (!('type' in value)) {
     const params = { requiredProperties: ['type'] };
     return [{ keyword: 'required', instancePath: pointer, params, message: '' }];
   }
-  const meant = types.get(value.type);
+  const meant = types.get(value['type']);
   if (meant !== undefined) return plainErrors(meant, value, pointer);
   const params = { allowedValues: [...types.keys()] };
   return [{ keyword: 'enum', instancePath: `${pointer}/type`, params, message: '' }];

@@ -4,13 +4,14 @@ import { Build, Check, type EvaluateResult } from 'typebox/schema';
 import { TrustMonitorError, type ErrorCode } from './errors.ts';
 import { fieldErrorsOf } from './field-errors.ts';
 import { errorsOf } from './meant-branch.ts';
+import { isObject, pickBy } from './objects.ts';
 
 export interface Parser<T> {
   /** Returns `value` typed, or throws with `code` and one field error per fault. */
   parse(value: unknown, what?: string): T;
   /** Parses JSON text first; malformed JSON has the code `input.malformed`. */
   parseJson(text: string, what?: string): T;
-  check(value: unknown): value is T;
+  readonly check: (value: unknown) => value is T;
 }
 
 /**
@@ -38,12 +39,13 @@ export function parserOf<S extends TSchema>(
     );
   }
 
-  return {
-    parse,
-    check: fits,
-    parseJson: (text, what = 'input') => parse(parseJsonText(text, what), what),
-  };
-}
+  return parserFrom(parse, fits);
+  }
+
+  /** Completes a parser with `parseJson`. */
+  export function parserFrom<T>(parse: Parser<T>['parse'], check: Parser<T>['check']): Parser<T> {
+  return { parse, check, parseJson: (text, what) => parse(parseJsonText(text, what), what) };
+  }
 
 /**
  * A parser for a message between the parts of a network, which may be of different releases while
@@ -57,14 +59,9 @@ export function messageParserOf<P extends TProperties>(
   const known = new Set(Object.keys(schema.properties));
   const withoutUnknown = (value: unknown): unknown =>
     isObject(value) && Object.keys(value).some((name) => !known.has(name))
-      ? Object.fromEntries(Object.entries(value).filter(([name]) => known.has(name)))
+      ? pickBy(value, (_value, name) => known.has(name))
       : value;
-  const parse = (value: unknown, what?: string) => strict.parse(withoutUnknown(value), what);
-  return {
-    parse,
-    check: (value): value is Static<TObject<P>> => strict.check(value),
-    parseJson: (text, what) => parse(parseJsonText(text, what), what),
-  };
+  return parserFrom((value, what) => strict.parse(withoutUnknown(value), what), strict.check);
 }
 
 /**
@@ -90,11 +87,7 @@ export function signedMessageParserOf<S extends TSchema>(
     }
     return (parserFor(value) ?? parserOfFirst).parse(value, what);
   };
-  return {
-    parse,
-    check: (value): value is Static<S> => parserFor(value)?.check(value) ?? false,
-    parseJson: (text, what) => parse(parseJsonText(text, what), what),
-  };
+  return parserFrom(parse, (value): value is Static<S> => parserFor(value)?.check(value) ?? false);
 }
 
 /** What its `v` says; 1 where it says nothing that can be a version. */
@@ -103,11 +96,9 @@ function versionOf(value: unknown): number {
   return typeof version === 'number' && Number.isInteger(version) && version > 0 ? version : 1;
 }
 
-const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Throws `input.malformed`. */
-export function parseJsonText(text: string, what = 'input'): unknown {
+function parseJsonText(text: string, what = 'input'): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch (cause) {

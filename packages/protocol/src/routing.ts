@@ -3,7 +3,7 @@
  * parent. `RoutingInput` is the input form; `Routing` is complete.
  */
 import Type, { type Static } from 'typebox';
-import { durationAt, DurationInput, misfit } from './checks/input.ts';
+import { durationAt, DurationInput, misfit, refuseFields } from './checks/input.ts';
 import { DAY_MS, formatDuration } from './duration.ts';
 import { Millis, Slug, Strict } from './schema.ts';
 import { Selector } from './selector.ts';
@@ -107,9 +107,7 @@ const SHORTEST_REMINDER_MS = 60_000;
 
 /** Throws `input.invalid` with the pointer of the field. */
 export function completeRouting(input: RoutingInput): Routing {
-  for (const key of ['match', 'severity', 'continue'] as const) {
-    if (input[key] !== undefined) throw misfit(`/${key}`, 'is not used here: the root fits all');
-  }
+  refuseFields(input, ['match', 'severity', 'continue'], 'is not used here: the root fits all');
   return complete(input, '');
 }
 
@@ -118,24 +116,16 @@ function complete(input: RoutingInput, at: string): Routing {
   requireTimezone(common.quietHours, at);
   return {
     ...common,
-    ...(groupWait === undefined ? {} : { groupWaitMs: short(groupWait, `${at}/groupWait`) }),
-    ...(groupInterval === undefined
-      ? {}
-      : { groupIntervalMs: short(groupInterval, `${at}/groupInterval`) }),
-    ...(remindEvery === undefined
-      ? {}
-      : { remindEveryMs: reminderAt(remindEvery, `${at}/remindEvery`) }),
-    ...(escalate === undefined
-      ? {}
-      : {
-          escalate: escalate.map(({ after, notify }, i) => ({
-            afterMs: delayAt(after, `${at}/escalate/${i}/after`),
-            notify,
-          })),
-        }),
-    ...(routes === undefined
-      ? {}
-      : { routes: routes.map((route, i) => complete(route, `${at}/routes/${i}`)) }),
+    ...(groupWait !== undefined && { groupWaitMs: short(groupWait, `${at}/groupWait`) }),
+    ...(groupInterval !== undefined && { groupIntervalMs: short(groupInterval, `${at}/groupInterval`) }),
+    ...(remindEvery !== undefined && { remindEveryMs: reminderAt(remindEvery, `${at}/remindEvery`) }),
+    ...(escalate && {
+    escalate: escalate.map(({ after, notify }, i) => ({
+    afterMs: delayAt(after, `${at}/escalate/${i}/after`),
+    notify,
+    })),
+    }),
+    ...(routes && { routes: routes.map((route, i) => complete(route, `${at}/routes/${i}`)) }),
   };
 }
 
@@ -154,9 +144,8 @@ export function delayAt(value: string | number, pointer: string): number {
 
 /** Parses a reminder interval. */
 export function reminderAt(value: string | number, pointer: string): number {
-  const ms = durationAt(value, 0, pointer);
+  const ms = delayAt(value, pointer);
   if (ms < SHORTEST_REMINDER_MS) throw misfit(pointer, 'must be at least 1m');
-  if (ms > 7 * DAY_MS) throw misfit(pointer, 'must be at most 7d');
   return ms;
 }
 
@@ -200,14 +189,7 @@ export function writtenRouting(routing: Routing): RoutingInput {
     ...written('groupWait', groupWaitMs),
     ...written('groupInterval', groupIntervalMs),
     ...written('remindEvery', remindEveryMs),
-    ...(escalate === undefined
-      ? {}
-      : {
-          escalate: escalate.map(({ afterMs, notify }) => ({
-            after: formatDuration(afterMs),
-            notify,
-          })),
-        }),
+    ...(escalate && { escalate: escalate.map(({ afterMs, notify }) => ({ after: formatDuration(afterMs), notify })) }),
     ...(routes === undefined ? {} : { routes: routes.map(writtenRouting) }),
   };
 }

@@ -4,7 +4,8 @@
  * text is safe to show anywhere. docs/api.md has the rule.
  */
 import type { Static, TSchema } from 'typebox';
-import { parseJsonText, parserOf, type Parser } from './parse.ts';
+import { parserOf, parserFrom, type Parser } from './parse.ts';
+import { isObject, mapValues } from './objects.ts';
 
 /** `line`: one line. `lines`: line breaks and tabs are kept. */
 export type TextKind = 'line' | 'lines';
@@ -39,11 +40,7 @@ export function cleanText(text: string, kind: TextKind = 'line'): string {
 export function inputParserOf<S extends TSchema>(schema: S): Parser<Static<S>> {
   const parser = parserOf(schema);
   const clean = cleanerOf(schema) ?? ((value) => value);
-  return {
-    parse: (value, what) => parser.parse(clean(value), what),
-    check: (value): value is Static<S> => parser.check(value),
-    parseJson: (text, what) => parser.parse(clean(parseJsonText(text, what)), what),
-  };
+  return parserFrom((value, what) => parser.parse(clean(value), what), parser.check);
 }
 
 type Cleaner = (value: unknown) => unknown;
@@ -92,13 +89,7 @@ function cleanerOfFields({ properties = {} }: Node): Cleaner | null {
     }),
   );
   if (cleaners.size === 0) return null;
-  return (value) => {
-    if (!isObject(value)) return value;
-    const fields = Object.entries(value);
-    return Object.fromEntries(
-      fields.map(([name, member]) => [name, cleaners.get(name)?.(member) ?? member]),
-    );
-  };
+  return (value) => isObject(value) ? mapValues(value, (member, name) => cleaners.get(name)?.(member) ?? member) : value;
 }
 
 /** Its keys are user text too. */
@@ -114,5 +105,3 @@ function cleanerOfRecord({ patternProperties = {} }: Node): Cleaner | null {
       : value;
 }
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

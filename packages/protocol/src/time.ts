@@ -16,6 +16,20 @@ export const Instant = (description = 'RFC 3339, with Z or an offset.') =>
     examples: ['2026-12-01T01:00:00Z'],
   });
 
+export const CronOf = (example: string) => Type.String({
+minLength: 9,
+maxLength: 100,
+description: 'Five fields: minute, hour, day of the month, month, day of the week.',
+examples: [example],
+});
+
+export const Timezone = Type.String({
+minLength: 1,
+maxLength: 64,
+description: 'An IANA time zone; daylight saving time is observed.',
+examples: ['Europe/Berlin'],
+});
+
 /** Formats milliseconds since the epoch as RFC 3339 UTC with three decimals. */
 export function formatTimestamp(epochMs: number): Timestamp {
   return new Date(epochMs).toISOString();

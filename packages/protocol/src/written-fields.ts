@@ -1,7 +1,8 @@
 /** Converts parts of definitions back to input fields. */
 import { formatAssertion, parseAssertion } from './assertion-grammar.ts';
 import type { Assertion } from './assertion.ts';
-import type { HttpAuth } from './checks/http.ts';
+import type { HttpAuth, HttpCheck } from './checks/http.ts';
+import { isObject, mapValues, pickBy } from './objects.ts';
 
 export type Fields = Record<string, unknown>;
 
@@ -11,14 +12,11 @@ export function difference(fields: Fields, usual: Fields): Fields {
     Object.entries(fields).flatMap(([name, value]) => {
       const before = usual[name];
       if (sorted(value) === sorted(before)) return [];
-      return [[name, isFields(value) && isFields(before) ? difference(value, before) : value]];
+      return [[name, isObject(value) && isObject(before) ? difference(value, before) : value]];
     }),
   );
 }
 
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 /** Text where that says the very same. */
 export function writtenAssertion(assertion: Assertion): string | Assertion {
@@ -34,26 +32,23 @@ export function writtenAssertion(assertion: Assertion): string | Assertion {
 /** One text for values that differ in the order of their keys only. */
 function sorted(value: unknown): string {
   return JSON.stringify(value, (_key, member: unknown) =>
-    isFields(member)
+    isObject(member)
       ? Object.fromEntries(Object.entries(member).toSorted(([a], [b]) => (a < b ? -1 : 1)))
       : member,
   );
 }
 
-export function given(fields: Fields): Fields {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null));
-}
+export const given = (fields: Fields): Fields => pickBy(fields, (value) => value !== null);
 
 /** The blocks of a definition say `null` where an input says nothing. */
 export function withoutNull(fields: Fields): Fields {
-  return Object.fromEntries(
-    Object.entries(fields)
-      .filter(([, value]) => value !== null)
-      .map(([name, value]) => [name, isFields(value) ? withoutNull(value) : value]),
-  );
+  return mapValues(given(fields), (value) => (isObject(value) ? withoutNull(value) : value));
 }
 
-export function writtenAuth(auth: HttpAuth | null): Fields | null {
+/** Omits `captureBody`, which the input has under `evidence`. */
+export const writtenHttp = (http: HttpCheck['http']): Fields => withoutNull({ ...http, auth: writtenAuth(http.auth), captureBody: null });
+
+function writtenAuth(auth: HttpAuth | null): Fields | null {
   if (auth === null) return null;
   if (auth.scheme === 'bearer') return { bearer: auth.token };
   return { [auth.scheme]: { username: auth.username, password: auth.password } };

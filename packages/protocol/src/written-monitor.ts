@@ -7,18 +7,11 @@ import type { HeartbeatCheck } from './checks/heartbeat.ts';
 import { writtenArguments } from './checks/plugin.ts';
 import { formatDuration } from './duration.ts';
 import type { Monitor } from './monitor.ts';
-import {
-  difference,
-  given,
-  isFields,
-  withoutNull,
-  writtenAssertion,
-  writtenAuth,
-  type Fields,
-} from './written-fields.ts';
+import { difference, given, withoutNull, writtenAssertion, writtenHttp, type Fields } from './written-fields.ts';
 import { writtenLevel } from './written-slo.ts';
 import { writtenSteps } from './written-steps.ts';
 import { formatTrafficAssertion } from './traffic-assertion.ts';
+import { isObject, pickBy } from './objects.ts';
 
 /** Without the id a new name would make another monitor. */
 const KEPT: readonly string[] = ['id', 'name'];
@@ -53,7 +46,8 @@ function withoutUsual(full: Fields): Fields {
   const usual = bare.map(usualOf).find((found) => found !== null);
   if (!usual) return full;
   const rest = difference(full, usual);
-  return { ...rest, ...present(target), ...(block === 'steps' ? { steps: full['steps'] } : {}) };
+  const present = pickBy(target, (value) => value !== undefined);
+  return { ...rest, ...present, ...(block === 'steps' ? { steps: full['steps'] } : {}) };
 }
 
 /** Null if the fields are not enough for a monitor. */
@@ -83,10 +77,10 @@ function shortened(
   let shortest = input;
   for (const [name, value] of Object.entries(input)) {
     if (KEPT.includes(name) || !names.includes(name)) continue;
-    const rest = without(shortest, name);
+    const rest = pickBy(shortest, (_value, other) => other !== name);
     if (isSame(rest)) {
       shortest = rest;
-    } else if (isFields(value)) {
+    } else if (isObject(value)) {
       const whole = shortest;
       const inside = shortened(value, (shorter) => isSame({ ...whole, [name]: shorter }));
       shortest = { ...whole, [name]: inside };
@@ -95,9 +89,6 @@ function shortened(
   return shortest;
 }
 
-function without(fields: Fields, name: string): Fields {
-  return Object.fromEntries(Object.entries(fields).filter(([other]) => other !== name));
-}
 
 function fullInput({ check, policy, ...monitor }: Monitor): Fields {
   const isVoted = check.type !== 'heartbeat';
@@ -166,12 +157,7 @@ function writtenEvidence(check: CheckDefinition): Fields | null {
 function blockOf(check: CheckDefinition): Fields | Fields[] | string {
   switch (check.type) {
     case 'http':
-      // What is kept of the body is written under `evidence`.
-      return withoutNull({
-        ...check.http,
-        auth: writtenAuth(check.http.auth),
-        captureBody: null,
-      });
+      return writtenHttp(check.http);
     case 'grpc':
       return { ...withoutNull(check.grpc), ...(check.grpc.tls === null ? { tls: false } : {}) };
     case 'plugin':
@@ -208,6 +194,3 @@ function writtenHeartbeat(heartbeat: HeartbeatCheck['heartbeat']): Fields {
   };
 }
 
-function present(fields: Fields): Fields {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-}

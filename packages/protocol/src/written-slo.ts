@@ -9,7 +9,7 @@ export function writtenSlo({ id, name, selector, level, alerts }: Slo): SloInput
     onResolve ? { notify } : { notify, onResolve },
   );
   return {
-    ...{ id, name, selector, ...writtenLevel(level) },
+    id, name, selector, ...writtenLevel(level),
     ...(writtenAlerts === undefined ? {} : { alerts: writtenAlerts }),
   };
 }
@@ -22,10 +22,6 @@ export function writtenLevel(level: ServiceLevel): ServiceLevelInput {
     ...(source === undefined ? {} : { source }),
     ...(degraded === 'bad' ? { degraded } : {}),
     ...(partial === 'bad' ? { partial } : {}),
-    ...(latency === null
-      ? {}
-      : {
-          latency: { threshold: formatDuration(latency.thresholdMs), target: latency.target },
-        }),
+    ...(latency && { latency: { threshold: formatDuration(latency.thresholdMs), target: latency.target } }),
   };
 }

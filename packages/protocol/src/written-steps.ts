@@ -6,19 +6,13 @@ import type { JourneyCheck, JourneyStep } from './checks/journey.ts';
 import { formatSaved } from './checks/saved-values.ts';
 import { writtenContent } from './checks/step-content.ts';
 import { formatDuration } from './duration.ts';
-import {
-  difference,
-  given,
-  withoutNull,
-  writtenAssertion,
-  writtenAuth,
-  type Fields,
-} from './written-fields.ts';
+import { difference, given, writtenAssertion, writtenHttp, type Fields } from './written-fields.ts';
+import { mapValues } from './objects.ts';
 
 export function writtenSteps(check: JourneyCheck): Fields[] {
   const { budgetMs, steps } = check.journey;
   const always = steps.filter((step) => step.always === true).length;
-  const usual = settingsOf(
+  const usual = writtenHttp(
     completeHttp({ url: 'http://usual.invalid/' }, {}, check, new SecretCollector()).http,
   );
   return steps.map((step) => {
@@ -29,18 +23,15 @@ export function writtenSteps(check: JourneyCheck): Fields[] {
       timeout: step.timeoutMs === usualMs ? null : formatDuration(step.timeoutMs),
       request: requestOf(step, usual),
       assertions: writtenAssertions(step),
-      save: step.save === undefined ? null : mapped(step.save, formatSaved),
+      save: step.save === undefined ? null : mapValues(step.save, formatSaved),
     });
   });
 }
 
-function settingsOf(http: JourneyStep['http']): Fields {
-  return withoutNull({ ...http, auth: writtenAuth(http.auth), captureBody: null });
-}
 
 function requestOf({ url, http, content }: JourneyStep, usual: Fields): Fields {
   const method = content === undefined ? 'GET' : 'POST';
-  const settings = difference(settingsOf(http), { ...usual, method });
+  const settings = difference(writtenHttp(http), { ...usual, method });
   return { url, ...settings, ...(content === undefined ? {} : writtenContent(content)) };
 }
 
@@ -52,6 +43,3 @@ function writtenAssertions({ assertions }: JourneyStep): unknown[] | null {
   return rest.length === 0 ? null : rest;
 }
 
-function mapped<T>(fields: Readonly<Record<string, T>>, write: (value: T) => string): Fields {
-  return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, write(value)]));
-}

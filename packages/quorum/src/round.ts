@@ -23,15 +23,7 @@ import type { Member, Uuid7, Verdict } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
 import { settle } from './settle.ts';
 import { decideRound, requiredOf } from './tally.ts';
-import type {
-  ClosedRound,
-  CountedVote,
-  EngineEvent,
-  MonitorState,
-  OpenRound,
-  Phase,
-  RefusalReason,
-} from './types.ts';
+import type { CountedVote, EngineEvent, MonitorState, OpenRound, Phase, RefusalReason } from './types.ts';
 
 type RoundDue = Extract<EngineEvent, { type: 'round.due' }>;
 
@@ -229,16 +221,7 @@ function hasSilent({ asked, votes }: OpenRound): boolean {
 function close(draft: Draft, round: OpenRound, verdict: Verdict): void {
   const { id, openedAt, required, members, votes, phase } = round;
   const closedAt = draft.state.clock;
-  const closed: ClosedRound = {
-    id,
-    openedAt,
-    closedAt,
-    verdict,
-    required,
-    members,
-    votes,
-    phase,
-  };
+  const closed = { id, openedAt, closedAt, verdict, required, members, votes, phase };
   change(draft, { round: null, pastRounds: withPastRound(draft.state, id) });
   emit(draft, { type: 'round.closed', round: closed });
   settle(draft, closed);

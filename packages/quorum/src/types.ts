@@ -142,17 +142,8 @@ export type EngineEvent =
       /** Regions that are drained: they stay members too, and are not asked whoever is left. */
       readonly drained?: readonly string[];
     }
-  | {
-      /** A region's final vote, verified. `region` comes from the key that signed. */
-      readonly type: 'vote';
-      readonly at: number;
-      readonly round: Uuid7;
-      readonly agent: string;
-      readonly region: string;
-      readonly vote: Vote;
-      readonly slow: boolean;
-      readonly partly?: boolean;
-    }
+  /** A region's final vote, verified. `region` comes from the signing key. */
+  | ({ readonly type: 'vote'; readonly at: number; readonly round: Uuid7 } & CountedVote)
   | {
       /** Votes of one round that arrive together: all are counted before any can decide. */
       readonly type: 'votes';
@@ -176,6 +167,11 @@ export type RefusalReason = 'late' | 'foreign' | 'duplicate' | 'not_a_member';
 
 export type IncidentStep = 'open' | 'update' | 'resolve';
 
+interface ReceivedVote extends Pick<CountedVote, 'agent' | 'region' | 'vote'> {
+readonly round: Uuid7;
+readonly at: number;
+}
+
 export type Effect =
   | {
       /** Send one job to each of `regions`. */
@@ -186,23 +182,8 @@ export type Effect =
       readonly at: number;
       readonly expiresInMs: number;
     }
-  | {
-      readonly type: 'vote.counted';
-      readonly round: Uuid7;
-      readonly agent: string;
-      readonly region: string;
-      readonly vote: Vote;
-      readonly at: number;
-    }
-  | {
-      readonly type: 'vote.refused';
-      readonly round: Uuid7;
-      readonly agent: string;
-      readonly region: string;
-      readonly vote: Vote;
-      readonly at: number;
-      readonly reason: RefusalReason;
-    }
+  | ({ readonly type: 'vote.counted' } & ReceivedVote)
+  | ({ readonly type: 'vote.refused'; readonly reason: RefusalReason } & ReceivedVote)
   | {
       /** A round fell due while another was open. */
       readonly type: 'round.skipped';

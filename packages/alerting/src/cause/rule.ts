@@ -31,6 +31,9 @@ export function namedByRegions(says: Says, mayBeDeployed = false): Rule {
 /** A fact that the coordinator knows, which needs no region's support. */
 export const known = (text: string): Said => ({ key: text, text, regions: [], isAgreed: true });
 
+/** A finding that all of these regions support. */
+export const seenBy = (witnesses: readonly Witness[], text: string): Said => ({ ...known(text), regions: witnesses.map(({ region }) => region) });
+
 const CONNECT = ['connect_refused', 'connect_timeout', 'connect_unreachable', 'connect_reset'];
 
 /** No connection came about: nothing that the service says can be the reason. */

@@ -62,12 +62,8 @@ export function judgeMinute(
 ): JudgedMinute {
   const recent = recentMinutes(baseline, atMs);
   const everyNetwork = byNetwork(clients);
-  const growth =
-    everyNetwork.length /
-    Math.max(
-      1,
-      meanOf(recent, (one) => one.networks),
-    );
+  const usualNetworks = meanOf(recent, (one) => one.networks);
+  const growth = everyNetwork.length / Math.max(1, usualNetworks);
   const crowd = Math.min(MAX_CROWD, Math.max(1, growth));
   const ruleFor = (from: FloodSource): Rule =>
     ruleOf(from, recent, from === 'all' ? 1 : crowd, peakOfHour(baseline, from, atMs));

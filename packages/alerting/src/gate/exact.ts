@@ -25,7 +25,7 @@ export function fisherExact(own: Counted, others: Counted): number {
   const ratio = (k: number): number =>
     ((hits - k) * (own.all - k)) / ((k + 1) * (all - hits - own.all + k + 1));
   const last = Math.min(hits, own.all);
-  return tailOf(Math.exp(first - lnChoose(all, own.all)), ratio, { from: own.hits, last });
+  return tailOf(Math.exp(first - lnChoose(all, own.all)), ratio, own.hits, last);
 }
 
 /**
@@ -41,7 +41,7 @@ export function exceedance(
   if (above * m <= rank * n) return 1;
   const first = lnChoose(above + rank - 1, rank - 1) + lnChoose(n - above + m - rank, m - rank);
   const ratio = (j: number): number => ((j + rank) * (n - j)) / ((j + 1) * (n - j + m - rank));
-  return tailOf(Math.exp(first - lnChoose(n + m, n)), ratio, { from: above, last: n });
+  return tailOf(Math.exp(first - lnChoose(n + m, n)), ratio, above, n);
 }
 
 /** The binomial test: the probability of at least this many hits, given the chance per request. */
@@ -50,14 +50,14 @@ export function binomialTail({ hits, all }: Counted, chance: number): number {
   const first = lnChoose(all, hits) + hits * Math.log(chance) + (all - hits) * Math.log1p(-chance);
   const odds = chance / (1 - chance);
   const ratio = (k: number): number => ((all - k) / (k + 1)) * odds;
-  return tailOf(Math.exp(first), ratio, { from: hits, last: all });
+  return tailOf(Math.exp(first), ratio, hits, all);
 }
 
 /** Sum of a falling series: callers begin above its highest term. */
 function tailOf(
   first: number,
   ratio: (k: number) => number,
-  { from, last }: { readonly from: number; readonly last: number },
+  from: number, last: number,
 ): number {
   let term = first;
   let sum = first;

@@ -1,6 +1,5 @@
 /** A stage's own requests against all others of the service in the same time: the facts, and what they say. */
-import type { GateRequests, GateRuleResult, GateTraffic } from '@trustmonitor/protocol';
-import { formatDuration } from '@trustmonitor/protocol';
+import { formatDuration, PPM, type GateRequests, type GateRuleResult, type GateTraffic } from '@trustmonitor/protocol';
 import { boundsOf, countOf, type Histogram } from '../histogram.ts';
 import { binomialTail, exceedance, fisherExact } from './exact.ts';
 import { interpolatedQuantile } from './quantile.ts';
@@ -11,10 +10,9 @@ export interface SummedRequests extends Histogram {
   readonly errors: number;
 }
 
-type Judged = Pick<GateRuleResult, 'result' | 'detail'>;
+export type Judged = Pick<GateRuleResult, 'result' | 'detail'>;
 
 const QUANTILE = 0.99;
-const PPM = 1_000_000;
 
 /** The significance level: one in 200 comparisons of equal versions is refused. */
 const MAX_CHANCE_PPM = 5_000;
@@ -32,8 +30,9 @@ export function trafficFacts(
   const [ownCount, othersCount] = [countOf(own), countOf(others)];
   const at = Math.ceil(QUANTILE * othersCount);
   const rank = othersCount - at + 1;
+const percentile = bucketAt(others, at);
   // Requests within the percentile's own bucket cannot be ranked.
-  const slow = above(own, bucketAt(others, at));
+  const slow = countWhere(own, (bucket) => bucket > percentile);
   const errors = fisherExact(
     { hits: own.errors, all: own.requests },
     { hits: others.errors, all: others.requests },
@@ -73,10 +72,8 @@ function bucketAt({ buckets, counts }: Histogram, rank: number): number {
   return buckets.find((_, index) => (seen += counts[index] ?? 0) >= rank) ?? 0;
 }
 
-const above = (histogram: Histogram, limit: number): number =>
-  countWhere(histogram, (bucket) => bucket > limit);
 
-const slowerThan = (histogram: Histogram, limitUs: number): number =>
+export const slowerThan = (histogram: Histogram, limitUs: number): number =>
   countWhere(histogram, (bucket) => boundsOf(bucket).lower >= limitUs);
 
 function countWhere({ buckets, counts }: Histogram, isMeant: (bucket: number) => boolean): number {
@@ -114,9 +111,8 @@ export function hasFastRequests(traffic: GateTraffic, maxP99Us: number | null): 
 /** Null where there are enough requests of both to say that nothing is wrong. */
 function enough({ own, others, windowMs }: GateTraffic): Judged | null {
   const whose = own.requests < ENOUGH_REQUESTS ? 'this stage' : 'the others';
-  const requests = Math.min(own.requests, others.requests);
-  if (requests >= ENOUGH_REQUESTS) return null;
   const count = own.requests < ENOUGH_REQUESTS ? own.requests : others.requests;
+  if (count >= ENOUGH_REQUESTS) return null;
   return {
     result: 'unknown',
     detail: `not enough data: ${count} requests of ${whose} in ${formatDuration(windowMs)}, ${ENOUGH_REQUESTS} needed`,
@@ -126,5 +122,5 @@ function enough({ own, others, windowMs }: GateTraffic): Judged | null {
 const shareOf = (part: number, all: number): string =>
   all === 0 ? 'none' : `${part} of ${all} (${Number(((100 * part) / all).toPrecision(2))} %)`;
 
-const milliseconds = (us: number | null): string =>
+export const milliseconds = (us: number | null): string =>
   us === null ? 'unknown' : `${Math.round(us / 1_000)} ms`;

@@ -20,9 +20,8 @@ import {
   type GateThresholds,
 } from '@trustmonitor/protocol';
 
-import { hasFastRequests, hasFewErrors } from './requests.ts';
+import { hasFastRequests, hasFewErrors, milliseconds, type Judged } from './requests.ts';
 
-type Judged = Pick<GateRuleResult, 'result' | 'detail'>;
 type Rule = (facts: GateFacts, thresholds: GateThresholds) => Judged;
 
 /** How many names a sentence lists; the rest are counted. */
@@ -109,11 +108,11 @@ function hasFewIncidents({ incidents }: GateFacts, { maxOpenIncidents }: GateThr
 }
 
 function hasBudget(
-  { objectives, pausedObjectives = [] }: GateFacts,
+  facts: GateFacts,
   { minBudgetLeftPpm }: GateThresholds,
 ): Judged {
   const asked = `at least ${percent(minBudgetLeftPpm)} asked`;
-  return worst({ objectives, pausedObjectives }, ({ budgetLeftPpm }) => budgetLeftPpm, {
+  return worst(facts, ({ budgetLeftPpm }) => budgetLeftPpm, {
     isBad: (left) => left < minBudgetLeftPpm,
     isWorse: (one, other) => one < other,
     say: (left, name) => `${percent(left)} of the budget of ${name} left, ${asked}`,
@@ -121,11 +120,11 @@ function hasBudget(
 }
 
 function burnsSlowly(
-  { objectives, pausedObjectives = [] }: GateFacts,
+  facts: GateFacts,
   { maxBurnRateMilli }: GateThresholds,
 ): Judged {
   const asked = `at most ${maxBurnRateMilli / MILLI} allowed`;
-  return worst({ objectives, pausedObjectives }, ({ burnRateMilli }) => burnRateMilli, {
+  return worst(facts, ({ burnRateMilli }) => burnRateMilli, {
     isBad: (rate) => rate > maxBurnRateMilli,
     isWorse: (one, other) => one > other,
     say: (rate, name) => `${name} burns at ${rate / MILLI}, ${asked}`,
@@ -140,7 +139,7 @@ interface Comparison {
 
 /** The worst objective decides; one that nothing is known of leaves it open, unless another is bad. */
 function worst(
-  { objectives, pausedObjectives }: Required<Pick<GateFacts, 'objectives' | 'pausedObjectives'>>,
+  { objectives, pausedObjectives = [] }: GateFacts,
   valueOf: (objective: GateObjective) => number | null,
   { isBad, isWorse, say }: Comparison,
 ): Judged {
@@ -179,7 +178,6 @@ const skipped = (detail: string): Judged => ({ result: 'skipped', detail });
 
 const counted = (count: number, one: string): string => `${count} ${one}${count === 1 ? '' : 's'}`;
 const percent = (ppm: number): string => `${ppm / PPM_PER_PERCENT} %`;
-const milliseconds = (us: number): string => `${Math.round(us / MILLI)} ms`;
 
 function names(all: readonly string[]): string {
   const summary = all.slice(0, MAX_NAMES_LISTED).join(', ');

@@ -4,17 +4,6 @@
  */
 import { LIVES, type Closing, type Life, type Meaning, type Notifications } from './life.ts';
 
-export type ChangeName =
-  | 'pause'
-  | 'resume'
-  | 'edit-target'
-  | 'edit-alerts'
-  | 'edit-quorum'
-  | 'delete'
-  | 'rename-channel'
-  | 'silence'
-  | 'maintenance'
-  | 'drain-region';
 
 interface Change {
   readonly from: Life;
@@ -25,7 +14,7 @@ interface Change {
   readonly time?: Meaning['time'];
 }
 
-const CHANGES: Readonly<Record<ChangeName, Change>> = {
+const CHANGES = {
   pause: { from: 'watched', to: 'paused', edits: null },
   resume: { from: 'paused', to: 'watched', edits: null },
   'edit-target': { from: 'watched', to: 'watched', edits: 'checks' },
@@ -37,7 +26,9 @@ const CHANGES: Readonly<Record<ChangeName, Change>> = {
   // Only notice that was given before the first failing round excuses an outage.
   maintenance: { from: 'watched', to: 'maintained', edits: null, time: 'measured' },
   'drain-region': { from: 'watched', to: 'drained', edits: 'checks' },
-};
+} satisfies Record<string, Change>;
+
+export type ChangeName = keyof typeof CHANGES;
 
 export const CHANGE_NAMES = Object.keys(CHANGES) as readonly ChangeName[];
 
@@ -53,7 +44,7 @@ export interface Effect {
 }
 
 export function effectOf(name: ChangeName): Effect {
-  const { from, to, edits, time = LIVES[to].time } = CHANGES[name];
+  const { from, to, edits, time = LIVES[to].time }: Change = CHANGES[name];
   const { incident, notifications, sloAlerts } = LIVES[to];
   const isClosed = LIVES[from].incident !== 'open';
   return { incident: isClosed ? 'none' : incident, notifications, sloAlerts, time, edits };

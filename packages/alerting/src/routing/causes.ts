@@ -13,10 +13,7 @@ export interface Dependent {
 
 export class Causes {
   readonly #down = new Map<string, Dependent>();
-  readonly #recoveredAtMs = new Map<
-    string,
-    { readonly monitor: Selectable; readonly ms: number }
-  >();
+  readonly #recoveredAtMs = new Map<string, { monitor: Selectable; ms: number }>();
   /** Selector matches, cached until a monitor goes down or recovers. */
   #found = new Map<string, string[]>();
 

@@ -66,9 +66,8 @@ function maintenance({ monitor }: Dependent, { config, atMs }: Surroundings): Ho
 
 function silence({ monitor }: Dependent, { config, atMs }: Surroundings): Hold | null {
   const [longest] = config.silences
-    .filter(({ fromMs, untilMs, match }) => {
-      return fromMs <= atMs && atMs < untilMs && isSelected(monitor, match);
-    })
+    .filter(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs)
+    .filter(({ match }) => isSelected(monitor, match))
     .toSorted((a, b) => b.untilMs - a.untilMs);
   if (longest === undefined) return null;
   const { id, reason, untilMs } = longest;

@@ -80,7 +80,7 @@ class Turn {
     this.#groups = new Map(state.groups);
     this.#monitors = new Map(state.monitors);
     this.#around = {
-      ...{ atMs, config, causes: this.#causes },
+      atMs, config, causes: this.#causes,
       memoryOf: (monitor) => this.#monitors.get(monitor),
     };
     for (const [key, alert] of this.#alerts) {
@@ -148,11 +148,7 @@ class Turn {
     const { atMs, config } = this.#around;
     if (step === 'acknowledged') return null;
     const tracks = tracksOf(facts, config);
-    const settings = settingsOf(facts, config);
-    const alert = {
-      ...{ facts, settings, tracks, newest: id },
-      ...{ openedAtMs: atMs, acknowledged: null, over: null },
-    };
+    const alert = this.#newAlert(facts, tracks, id);
     if (step !== 'resolved') return alert;
     // An earlier release notified its start without recording that.
     const heard = tracks.filter(({ afterMs }) => afterMs === 0);
@@ -163,16 +159,19 @@ class Turn {
     };
   }
 
+#newAlert(facts: AlertFacts, tracks: readonly Track[], newest: number): AlertState {
+const { atMs, config } = this.#around;
+const settings = settingsOf(facts, config);
+return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, over: null };
+}
+
   #continue(alert: AlertState, { id, step, facts }: News): AlertState | null {
     const { atMs, config } = this.#around;
     switch (step) {
       case 'opened':
       case 'updated':
         if (alert.over !== null && step === 'updated') return null;
-        return {
-          ...rerouted(alert, facts, config, atMs),
-          ...{ facts, newest: id, over: null },
-        };
+        return { ...rerouted(alert, facts, config, atMs), facts, newest: id, over: null };
       case 'acknowledged':
         if (alert.over !== null) return null;
         return { ...alert, acknowledged: alert.acknowledged ?? ackOf(alert, id, atMs) };
@@ -228,18 +227,14 @@ class Turn {
   }
 
   #beginFlapping(facts: AlertFacts, news: number): void {
-    const { atMs, config } = this.#around;
+    const { config } = this.#around;
     const known = this.#alerts.get(facts.key);
     // If its end was not notified yet, nothing changes for channels that know of the flapping.
     const tracks =
       known?.tracks.map((one) =>
         one.knows === 'open' ? { ...one, told: news } : resetTrack(one),
       ) ?? tracksOf(facts, config);
-    const settings = settingsOf(facts, config);
-    this.#put({
-      ...{ facts, settings, tracks, newest: news },
-      ...{ openedAtMs: atMs, acknowledged: null, over: null },
-    });
+    this.#put(this.#newAlert(facts, tracks, news));
     this.#say(facts.key);
   }
 

@@ -36,14 +36,9 @@ function speakFirst(
     holdOf(alert, track, hold, limit, around);
   if (held !== null) return silent(track, held);
   const { atMs } = around;
-  const notified = {
-    knows: 'open' as const,
-    told: alert.newest,
-    firstToldAtMs: atMs,
-    toldAtMs: atMs,
-  };
+  const notified = { told: alert.newest, firstToldAtMs: atMs, toldAtMs: atMs };
   return {
-    track: { ...track, ...notified, held: null },
+    track: { ...track, ...notified, knows: 'open', held: null },
     steps: [track.afterMs > 0 ? 'escalated' : 'opened'],
   };
 }

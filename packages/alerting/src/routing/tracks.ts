@@ -5,10 +5,6 @@ import type { AlertFacts, RoutingConfig, Track } from './types.ts';
 /** So that the first message leaves at once, and a burst is not a message for each monitor. */
 const DEFAULT_GROUP = { groupWaitMs: 0, groupIntervalMs: 10_000 };
 
-type Rules = Pick<
-  Track,
-  'group' | 'remindEveryMs' | 'quietHours' | 'groupWaitMs' | 'groupIntervalMs'
->;
 
 /** A channel that has heard nothing. */
 export const NOT_NOTIFIED = {
@@ -34,7 +30,7 @@ function noticeTracks(tracks: readonly Track[]): Track[] {
   const first = tracks.filter(({ afterMs }) => afterMs === 0);
   return (first.length > 0 ? first : tracks).map((track) => ({
     ...track,
-    ...{ afterMs: 0, remindEveryMs: null, onResolve: true },
+    afterMs: 0, remindEveryMs: null, onResolve: true,
   }));
 }
 
@@ -68,8 +64,12 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
     const values = (route.groupBy ?? []).map((field) => fieldOf(facts, field));
     const trackTo = (channel: string, afterMs: number): Track => ({
       ...NOT_NOTIFIED,
-      ...rulesOf(route, groupKey(path, values, channel)),
-      ...{ channel, afterMs, onResolve: true },
+      group: groupKey(path, values, channel),
+      remindEveryMs: route.remindEveryMs ?? null,
+      quietHours: route.quietHours ?? null,
+      groupWaitMs: route.groupWaitMs ?? DEFAULT_GROUP.groupWaitMs,
+      groupIntervalMs: route.groupIntervalMs ?? DEFAULT_GROUP.groupIntervalMs,
+      channel, afterMs, onResolve: true,
     });
     return [
       ...notify.map((channel) => trackTo(channel, 0)),
@@ -80,15 +80,6 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
   });
 }
 
-function rulesOf(route: Routing, group: string): Rules {
-  return {
-    group,
-    remindEveryMs: route.remindEveryMs ?? null,
-    quietHours: route.quietHours ?? null,
-    groupWaitMs: route.groupWaitMs ?? DEFAULT_GROUP.groupWaitMs,
-    groupIntervalMs: route.groupIntervalMs ?? DEFAULT_GROUP.groupIntervalMs,
-  };
-}
 
 interface Found {
   readonly route: Routing;

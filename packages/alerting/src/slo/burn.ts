@@ -7,7 +7,7 @@
  * matters, the short one that it still goes on.
  */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
-import { badShareOf, type Measured } from './measured.ts';
+import type { Measured } from './measured.ts';
 
 export type BurnPairName = '14.4x' | '6x' | '3x' | '1x';
 
@@ -22,10 +22,10 @@ export interface BurnPair {
 
 /** The most severe first. */
 export const BURN_PAIRS: readonly BurnPair[] = [
-  pair('14.4x', 14.4, HOUR_MS, 5 * MINUTE_MS, 'critical'),
-  pair('6x', 6, 6 * HOUR_MS, 30 * MINUTE_MS, 'critical'),
-  pair('3x', 3, DAY_MS, 2 * HOUR_MS, 'warning'),
-  pair('1x', 1, 3 * DAY_MS, 6 * HOUR_MS, 'warning'),
+  { name: '14.4x', factor: 14.4, longMs: HOUR_MS, shortMs: 5 * MINUTE_MS, severity: 'critical' },
+  { name: '6x', factor: 6, longMs: 6 * HOUR_MS, shortMs: 30 * MINUTE_MS, severity: 'critical' },
+  { name: '3x', factor: 3, longMs: DAY_MS, shortMs: 2 * HOUR_MS, severity: 'warning' },
+  { name: '1x', factor: 1, longMs: 3 * DAY_MS, shortMs: 6 * HOUR_MS, severity: 'warning' },
 ];
 
 /** Every window that a pair looks at, in milliseconds. */
@@ -33,15 +33,6 @@ export const BURN_WINDOWS_MS: readonly number[] = [
   ...new Set(BURN_PAIRS.flatMap(({ longMs, shortMs }) => [longMs, shortMs])),
 ].toSorted((a, b) => a - b);
 
-function pair(
-  name: BurnPairName,
-  factor: number,
-  longMs: number,
-  shortMs: number,
-  severity: BurnPair['severity'],
-): BurnPair {
-  return { name, factor, longMs, shortMs, severity };
-}
 
 /** The share of time that may be bad: 0.001 for a target of 99.9 %. */
 export function allowedShareOf(targetPercent: number): number {
@@ -50,7 +41,6 @@ export function allowedShareOf(targetPercent: number): number {
 }
 
 /** Null where nothing was measured. `targetPercent` is above 0 and below 100. */
-export function burnRateOf(measured: Measured, targetPercent: number): number | null {
-  const share = badShareOf(measured);
-  return share === null ? null : share / allowedShareOf(targetPercent);
+export function burnRateOf({ good, bad }: Measured, targetPercent: number): number | null {
+return good + bad === 0 ? null : bad / (good + bad) / allowedShareOf(targetPercent);
 }

@@ -23,7 +23,3 @@ export function indicatorOf({ good, bad }: Measured): number | null {
   return good + bad === 0 ? null : good / (good + bad);
 }
 
-/** Bad by valid, from 0 to 1; null where nothing was measured. */
-export function badShareOf({ good, bad }: Measured): number | null {
-  return good + bad === 0 ? null : bad / (good + bad);
-}

@@ -1,8 +1,8 @@
 /** Whether users' requests are as a monitor asks for; few requests say little, and are judged as that. */
-import { MINUTE_MS, formatTrafficAssertion, type TrafficAssertion } from '@trustmonitor/protocol';
-import { boundsOf, countOf, quantile } from '../histogram.ts';
+import { MINUTE_MS, formatTrafficAssertion, PPM, type TrafficAssertion } from '@trustmonitor/protocol';
+import { countOf, quantile } from '../histogram.ts';
 import { binomialTail } from '../gate/exact.ts';
-import type { SummedRequests } from '../gate/requests.ts';
+import { slowerThan, type SummedRequests } from '../gate/requests.ts';
 
 export interface Observed extends SummedRequests {
   readonly saturationPpm: number | null;
@@ -12,7 +12,6 @@ export interface Observed extends SummedRequests {
 
 /** They are asked every ten seconds: a limit that holds is broken by chance once in many days. */
 const MAX_CHANCE = 1e-4;
-const PPM = 1_000_000;
 const QUANTILES = { p50: 0.5, p95: 0.95, p99: 0.99 } as const;
 
 /** Null while it holds, or nothing is known; else what was seen: `traffic.errorRate < 1%, but it is 4.2%`. */
@@ -35,10 +34,7 @@ export function brokenWords(assertion: TrafficAssertion, observed: Observed): st
     const isBroken = isMore({ hits: errors, all: requests }, value / PPM);
     return isBroken ? say(`${percent(errors / requests)} of ${requests} requests`) : null;
   }
-  const slow = observed.buckets.reduce(
-    (sum, bucket, i) => (boundsOf(bucket).lower >= value ? sum + (observed.counts[i] ?? 0) : sum),
-    0,
-  );
+  const slow = slowerThan(observed, value);
   const q = QUANTILES[subject];
   if (!isMore({ hits: slow, all: countOf(observed) }, 1 - q)) return null;
   return say(`${Math.round((quantile(observed, q) ?? 0) / 1_000)} ms over ${requests} requests`);

@@ -82,9 +82,7 @@ export function holdingOf(checks: readonly CheckResult[]): string {
 }
 
 export function checksOf({ report: { checks, passed }, codes }: Verified): Node {
-  const made = checks.map(({ code, ok, detail }) =>
-    checkItem(code, markFor({ code, ok, detail }), detail),
-  );
+  const made = checks.map((check) => checkItem(check.code, markFor(check), check.detail));
   const done = new Set(checks.map(({ code }) => code));
   // A passed bundle may need fewer checks: a network without a log has none of its checks.
   const skipped = passed ? [] : codes.filter((code) => !done.has(code));

@@ -17,6 +17,7 @@ import {
 } from '@trustmonitor/evidence';
 import {
   formatDuration,
+UPTIME_PREDICATE_TYPE,
   type IncidentStatement,
   type RootFile,
   type UptimeStatement,
@@ -40,25 +41,19 @@ const codesOf = (always: object, { checks }: Verified['report']): CheckCode[] =>
 const UNPROVEN = ['What this does not prove', NOT_PROVEN] as const;
 
 export function verifyFile(bytes: Uint8Array, root: RootFile, authorities?: Authorities): Verified {
-  return isReportFile(bytes)
-    ? verifyUptime(bytes, root, authorities)
-    : verifyIncident(bytes, root, authorities);
-}
+  const isReport = isReportFile(bytes);
+  const report = (isReport ? verifyReport : verifyBundle)(bytes, root, { verifier: nobleVerifier, authorities });
+  const { statement } = report;
+  return {
+  report,
+  codes: codesOf(isReport ? REPORT_CHECKS : CHECKS, report),
+  facts: statement === null ? [] : [...factsOf(statement), ...asOfFacts(report)],
+  openEnds: isReport ? [['What this takes on trust', TAKEN_ON_TRUST], UNPROVEN] : [UNPROVEN],
+  };
+  }
 
-function verifyIncident(bytes: Uint8Array, root: RootFile, authorities?: Authorities): Verified {
-  const report = verifyBundle(bytes, root, { verifier: nobleVerifier, authorities });
-  const facts =
-    report.statement === null ? [] : [...incidentFacts(report.statement), ...asOfFacts(report)];
-  return { report, codes: codesOf(CHECKS, report), facts, openEnds: [UNPROVEN] };
-}
-
-function verifyUptime(bytes: Uint8Array, root: RootFile, authorities?: Authorities): Verified {
-  const report = verifyReport(bytes, root, { verifier: nobleVerifier, authorities });
-  const facts =
-    report.statement === null ? [] : [...uptimeFacts(report.statement), ...asOfFacts(report)];
-  const openEnds = [['What this takes on trust', TAKEN_ON_TRUST] as const, UNPROVEN];
-  return { report, codes: codesOf(REPORT_CHECKS, report), facts, openEnds };
-}
+  const factsOf = (statement: IncidentStatement | UptimeStatement): Facts =>
+  statement.predicateType === UPTIME_PREDICATE_TYPE ? uptimeFacts(statement) : incidentFacts(statement);
 
 const asOfFacts = ({ asOf }: Verified['report']): Facts =>
   asOf === null ? [] : [['As of', `${asOf.at} (${sourceOfAsOf(asOf)})`]];

@@ -1,27 +1,13 @@
 /** Puts together the one file that an outsider gets. */
-import {
-  Batch,
-  PAYLOAD_TYPES,
-  TrustMonitorError,
-  parserOf,
-  type Bundle,
-  type BundledVote,
-  type CheckDefinition,
-  type Envelope,
-  type IncidentEvidence,
-  type IncidentStatement,
-  type LoggedEnvelope,
-  type LogPlace,
-  type LogTimestamp,
-} from '@trustmonitor/protocol';
+import { Batch, PAYLOAD_TYPES, TrustMonitorError, parserOf, BUNDLE_MEDIA_TYPES, type Bundle, type BundledVote, type CheckDefinition, type Envelope, type IncidentEvidence, type IncidentStatement, type LoggedEnvelope, type LogPlace, type LogTimestamp } from '@trustmonitor/protocol';
 import { canonicalBytes } from '../canonical.ts';
 import { checkDigest, digestOf } from '../digest.ts';
 import { payloadOf } from '../dsse.ts';
 import { concat } from '../encoding/bytes.ts';
 import { decodeUtf8, encodeUtf8 } from '../encoding/text.ts';
-import { parseStatement } from '../record/parse.ts';
-import { BUNDLE_MEDIA_TYPES, mediaTypeFor } from './media-type.ts';
+import { mediaTypeFor } from './media-type.ts';
 import { voteName, votesInOrder } from './order.ts';
+import { parseStatement } from '../record/statement.ts';
 
 const batchParser = parserOf(Batch, 'message.malformed');
 
@@ -92,14 +78,10 @@ export function incidentEvidence(parts: EvidenceParts): IncidentEvidence {
 function definitionsOf({ records, definitions }: EvidenceParts): CheckDefinition[] {
   const byDigest = new Map(definitions.map((each) => [checkDigest(each), each]));
   const named = statementsOf(records).map(({ subject }) => subject[0]?.digest.sha256 ?? '-');
-  return [...new Set(named)].map((digest) => {
-    const definition = byDigest.get(digest);
-    if (definition !== undefined) return definition;
-    throw new TrustMonitorError('internal', `check definition ${digest} is missing`);
-  });
+  return [...new Set(named)].map((digest) => byDigest.get(digest) ?? throwMissing(`check definition ${digest}`));
 }
 
-const statementsOf = (records: readonly Envelope[]): IncidentStatement[] =>
+export const statementsOf = (records: readonly Envelope[]): IncidentStatement[] =>
   records.map((envelope) => parseStatement(payloadOf(envelope, PAYLOAD_TYPES.record)));
 
 /**
@@ -115,26 +97,19 @@ export function inOrderOfRecords(
     const batch = digestOf(payloadOf(vote.batch, PAYLOAD_TYPES.batch));
     byName.set(voteName({ batch, index: vote.index }), vote);
   }
-  return votesInOrder(statementsOf(records)).map((recorded) => {
-    const vote = byName.get(voteName(recorded));
-    if (vote !== undefined) return vote;
-    throw new TrustMonitorError(
-      'internal',
-      `the proof of result ${recorded.index} of batch ${recorded.batch} is missing`,
-    );
-  });
+  return votesInOrder(statementsOf(records)).map((recorded) => byName.get(voteName(recorded)) ?? throwMissing(`the proof of result ${recorded.index} of batch ${recorded.batch}`));
 }
 
 /** Each note that a vote names, once, as the votes first name them. */
 function seenNotesOf(votes: readonly BundledVote[], notes: readonly string[]): string[] {
   const byDigest = new Map(notes.map((note) => [digestOf(encodeUtf8(note)), note]));
   const named = new Set(votes.flatMap(({ batch }) => seenBy(batch) ?? []));
-  return [...named].map((digest) => {
-    const note = byDigest.get(digest);
-    if (note !== undefined) return note;
-    throw new TrustMonitorError('internal', `the checkpoint ${digest} that a vote saw is missing`);
-  });
-}
+  return [...named].map((digest) => byDigest.get(digest) ?? throwMissing(`the checkpoint ${digest} that a vote saw`));
+  }
+
+  function throwMissing(what: string): never {
+  throw new TrustMonitorError('internal', `${what} is missing`);
+  }
 
 function seenBy(batch: Envelope): string | undefined {
   const payload = payloadOf(batch, PAYLOAD_TYPES.batch);

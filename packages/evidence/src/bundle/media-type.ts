@@ -1,35 +1,9 @@
 /** Which format a file is of: the oldest that has a place for what is in it. */
-import {
-  BUNDLE_MEDIA_TYPE,
-  BUNDLE_MEDIA_TYPE_V2,
-  BUNDLE_MEDIA_TYPE_V3,
-  BUNDLE_MEDIA_TYPE_V4,
-  LATER_CHECK_TYPES,
-  REPORT_MEDIA_TYPE,
-  REPORT_MEDIA_TYPE_V2,
-  REPORT_MEDIA_TYPE_V3,
-  REPORT_MEDIA_TYPE_V4,
-  type ReportFile,
-  type IncidentEvidence,
-  type UptimePredicate,
-} from '@trustmonitor/protocol';
+import { LATER_CHECK_TYPES, type ReportFile, type IncidentEvidence, type UptimePredicate } from '@trustmonitor/protocol';
 import { payloadOf } from '../dsse.ts';
 import { decodeUtf8 } from '../encoding/text.ts';
 import { parseUptimeStatement } from '../uptime/statement.ts';
 
-/** From format 1 on. */
-export const BUNDLE_MEDIA_TYPES = [
-  BUNDLE_MEDIA_TYPE,
-  BUNDLE_MEDIA_TYPE_V2,
-  BUNDLE_MEDIA_TYPE_V3,
-  BUNDLE_MEDIA_TYPE_V4,
-] as const;
-export const REPORT_MEDIA_TYPES = [
-  REPORT_MEDIA_TYPE,
-  REPORT_MEDIA_TYPE_V2,
-  REPORT_MEDIA_TYPE_V3,
-  REPORT_MEDIA_TYPE_V4,
-] as const;
 
 /** One of these lists, at the place of the format that `incidents` and their key rings need. */
 export function mediaTypeFor<T>(

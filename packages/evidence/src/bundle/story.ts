@@ -1,14 +1,6 @@
 /** What a verified bundle says, in the order in which people ask: what happened, when, and who saw it. Pure. */
-import {
-  formatSpan,
-  PAYLOAD_TYPES,
-  type Bundle,
-  type IncidentPredicate,
-  type Result,
-  type Vote,
-} from '@trustmonitor/protocol';
-import { payloadOf } from '../dsse.ts';
-import { parseStatement } from '../record/parse.ts';
+import { formatSpan, isPush, type Bundle, type IncidentPredicate, type Result, type Vote } from '@trustmonitor/protocol';
+import { statementsOf } from './build.ts';
 
 export interface Story {
   /** `https://shop.example was down for 2 min 30 s on 18 December 2026, confirmed from 3 regions`. */
@@ -37,13 +29,9 @@ export interface Step {
   readonly words: string;
 }
 
-/** Signed by the coordinator for jobs that report in: no region looked at anything. */
-const HEARTBEAT_REGION = 'push';
 
 export function storyOf(bundle: Bundle): Story {
-  const records = [...bundle.chain, bundle.incident].map((envelope) =>
-    parseStatement(payloadOf(envelope, PAYLOAD_TYPES.record)),
-  );
+  const records = statementsOf([...bundle.chain, bundle.incident]);
   const steps = records.map(({ predicate }) => predicate);
   const [first, last] = [steps[0], steps.at(-1)];
   if (first === undefined || last === undefined) throw new Error('a bundle has a record');
@@ -80,7 +68,7 @@ function lasted(openedAt: string, resolvedAt: string): number {
 }
 
 function confirmationOf(first: IncidentPredicate): string {
-  if (first.members.every(({ region }) => region === HEARTBEAT_REGION)) {
+  if (first.members.every(isPush)) {
     return 'as the coordinator says to whom its job reports';
   }
   const { down, members } = countOf(first);

@@ -26,18 +26,11 @@ export function isUsableKey(publicKey: Uint8Array): boolean {
   const remembered = known.get(name);
   if (remembered !== undefined) return remembered;
   const usable = isPrimeOrderPoint(publicKey);
-  if (known.size >= MAX_KNOWN) forgetOldest(known);
+  if (known.size >= MAX_KNOWN) known.delete(known.keys().next().value ?? '');
   known.set(name, usable);
   return usable;
 }
 
-/** A Map keeps the order of insertion. */
-function forgetOldest(cache: Map<string, unknown>): void {
-  for (const name of cache.keys()) {
-    cache.delete(name);
-    return;
-  }
-}
 
 /** Canonical (RFC 8032 section 5.1.3), not the identity, and free of any torsion component. */
 export function isPrimeOrderPoint(encoded: Uint8Array): boolean {

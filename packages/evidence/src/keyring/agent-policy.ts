@@ -1,16 +1,15 @@
 /** The witness policy that follows from the agents of a ring. */
 import { witnessName, type KeyRing } from '@trustmonitor/protocol';
 import { keyIdOf, publicKeyOf } from '../ed25519/public-key.ts';
-import { parsePolicy } from '../log/policy.ts';
-import type { NoteKey } from '../log/vkey.ts';
-import { noteKeyOf } from '../log/vkey.ts';
-import { majorityPolicy, type NamedWitness, type StatedPolicy } from '../log/witness-policy.ts';
+import { parsePolicy, type PolicyWitness } from '../log/policy.ts';
+import { noteKeyOf, type NoteKey } from '../log/vkey.ts';
+import { majorityPolicy, type StatedPolicy } from '../log/witness-policy.ts';
 
 /** A majority of the agents' standing witness keys, in the ring's order, must cosign the log. */
 export function agentPolicyOf(
   { network, keys }: Pick<KeyRing, 'network' | 'keys'>,
   logKey: NoteKey,
-  others: readonly NamedWitness[] = [],
+  others: readonly PolicyWitness[] = [],
 ): StatedPolicy {
   const witnesses = keys.flatMap((entry) => {
     const { role, agent, revokedAtLogSize } = entry;
@@ -25,7 +24,7 @@ export function agentPolicyOf(
 export function otherWitnessesOf({
   policy,
   keys,
-}: Pick<KeyRing, 'policy' | 'keys'>): NamedWitness[] {
+}: Pick<KeyRing, 'policy' | 'keys'>): PolicyWitness[] {
   if (policy.witness === null) return [];
   const own = new Set(keys.map(({ kid }) => kid));
   return parsePolicy(policy.witness).witnesses.filter(

@@ -7,8 +7,7 @@ import {
   type RootKey,
 } from '@trustmonitor/protocol';
 import { invalidKeyRing } from '../errors.ts';
-import { parsePolicy } from '../log/policy.ts';
-import type { NamedWitness } from '../log/witness-policy.ts';
+import { parsePolicy, type PolicyWitness } from '../log/policy.ts';
 import { agentPolicyOf, isMajorityPolicy, otherWitnessesOf } from './agent-policy.ts';
 import { enrolledFrom, policyAfter } from './delegation.ts';
 import type { TrustedKeyRing } from './ring.ts';
@@ -60,7 +59,7 @@ export interface Witnesses {
   /** The ring whose policy goes on; needed where `ring` has dropped keys that it names. */
   readonly before?: KeyRing;
   /** Witnesses that are no agents of the network; as in `before`, if not given. */
-  readonly others?: readonly NamedWitness[];
+  readonly others?: readonly PolicyWitness[];
 }
 
 /**

@@ -26,23 +26,17 @@ export function requireDelegatedChange(before: KeyRing, after: KeyRing): void {
   if (!(parseTimestamp(after.issuedAt) < parseTimestamp(delegation.expires))) {
     throw refused(`sign: its time ended at ${delegation.expires}`);
   }
-  requireSame(before, after, ['network', 'expires', 'root', 'delegation', 'succession']);
+  for (const field of ['network', 'expires', 'root', 'delegation', 'succession'] as const) {
+  if (!isSame(before[field], after[field])) throw refused(`change "${field}"`);
+  }
   requireKeysKept(before, after, delegation);
   requireSetAside(before, after, delegation);
-  for (const key of newKeys(before, after)) requireEnrollable(key, after, delegation);
+  for (const key of after.keys.slice(before.keys.length)) requireEnrollable(key, after, delegation);
   requireRoom(after, delegation);
   requireFollowingPolicy(before, after);
 }
 
-function refused(what: string): ReturnType<typeof invalidKeyRing> {
-  return invalidKeyRing(`the enrolment key may not ${what}`);
-}
-
-function requireSame(before: KeyRing, after: KeyRing, fields: readonly (keyof KeyRing)[]): void {
-  for (const field of fields) {
-    if (!isSame(before[field], after[field])) throw refused(`change "${field}"`);
-  }
-}
+const refused = (what: string) => invalidKeyRing(`the enrolment key may not ${what}`);
 
 /** Each key stays, in its place; an agent's may become revoked, once, until the root vouches. */
 function requireKeysKept(before: KeyRing, after: KeyRing, delegation: Delegation): void {
@@ -70,9 +64,6 @@ function requireSetAside(before: KeyRing, after: KeyRing, delegation: Delegation
   }
 }
 
-function newKeys(before: KeyRing, after: KeyRing): RingKey[] {
-  return after.keys.slice(before.keys.length);
-}
 
 function requireEnrollable(key: RingKey, { issuedAt }: KeyRing, delegation: Delegation): void {
   if (!isAgentOf(key, delegation)) {

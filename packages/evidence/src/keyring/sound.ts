@@ -12,8 +12,9 @@ export function requireSoundRing(ring: KeyRing): void {
   for (const key of ring.keys) requireSoundKey(key);
   // Checkpoints are verified with the policy's copy of a log key, so no later check reads this one.
   for (const key of ring.keys) if (key.role === 'log') publicKeyOf(key);
-  requireOnePlacePerAgent(ring.keys);
-  requireOneGroupPerRegion([...ring.keys, ...(ring.delegation?.regions ?? [])]);
+  requireOneParent(ring.keys, 'agent', 'region');
+  // A region in two voting groups would have two votes.
+  requireOneParent([...ring.keys, ...(ring.delegation?.regions ?? [])], 'region', 'group');
   requireDelegation(ring);
   requirePolicy(ring);
   requireWitnesses(ring);
@@ -71,29 +72,17 @@ function requireSoundKey({ kid, role, agent, region, group }: RingKey): void {
   }
 }
 
-function requireOnePlacePerAgent(keys: readonly RingKey[]): void {
-  const regions = new Map<string, string | null>();
-  for (const { agent, region } of keys) {
-    if (agent === null) continue;
-    const known = regions.get(agent);
-    if (known !== undefined && known !== region) {
-      throw invalidKeyRing(`agent ${agent} is in region ${known ?? '-'} and ${region ?? '-'}`);
-    }
-    regions.set(agent, region);
-  }
+function requireOneParent<K extends string>(entries: readonly Record<NoInfer<K>, string | null>[], child: K, parent: K): void {
+const parents = new Map<string, string | null>();
+for (const entry of entries) {
+const name: string | null = entry[child];
+if (name === null) continue;
+const known = parents.get(name);
+if (known !== undefined && known !== entry[parent]) {
+throw invalidKeyRing(`${child} ${name} is in ${parent} ${known ?? '-'} and ${entry[parent] ?? '-'}`);
 }
-
-/** A region in two voting groups would have two votes. */
-function requireOneGroupPerRegion(keys: readonly Pick<RingKey, 'region' | 'group'>[]): void {
-  const groups = new Map<string, string | null>();
-  for (const { region, group } of keys) {
-    if (region === null) continue;
-    const known = groups.get(region);
-    if (known !== undefined && known !== group) {
-      throw invalidKeyRing(`region ${region} is in group ${known ?? '-'} and ${group ?? '-'}`);
-    }
-    groups.set(region, group);
-  }
+parents.set(name, entry[parent]);
+}
 }
 
 function requireDelegation({ delegation }: KeyRing): void {

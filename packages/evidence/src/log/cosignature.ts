@@ -8,7 +8,7 @@ import { encodeUtf8 } from '../encoding/text.ts';
 import { SIGNATURE_BYTES } from '../ed25519/noble.ts';
 import { invalidSignature } from '../errors.ts';
 import { parseCheckpoint, signaturesBy } from './checkpoint.ts';
-import { ML_DSA_SIGNATURE_BYTES, subtreeMessage, verifyMlDsa, type MlDsaSigner } from './ml-dsa.ts';
+import { ML_DSA_SIGNATURE_BYTES, subtreeMessage, verifyMlDsa, uint64, type MlDsaSigner } from './ml-dsa.ts';
 import { formatNote, formatSignatureLine, parseNote, type SignedNote } from './note.ts';
 import type { WitnessPolicy } from './policy.ts';
 import { noteKeyOf, type NoteKey } from './vkey.ts';
@@ -90,9 +90,7 @@ const cosignedMessage = (text: string, timeS: number): Uint8Array =>
 
 function encodeTime(timeS: number): Uint8Array {
   if (!Number.isSafeInteger(timeS) || timeS <= 0) throw new RangeError('not a time in seconds');
-  const bytes = new Uint8Array(TIME_BYTES);
-  new DataView(bytes.buffer).setBigUint64(0, BigInt(timeS));
-  return bytes;
+  return uint64(timeS);
 }
 
 /** Null for what is not a whole cosignature or has no time within limits. */

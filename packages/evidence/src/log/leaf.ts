@@ -8,22 +8,10 @@ import { sha256, type Sha256 } from '../digest.ts';
 import { decodeBase64, encodeBase64 } from '../encoding/base64.ts';
 import { concat } from '../encoding/bytes.ts';
 import { malformed } from '../errors.ts';
+import { decodeHex } from '../encoding/hex.ts';
 
 /** RFC 8410: the fixed head of an Ed25519 SubjectPublicKeyInfo, before the raw key. */
-const SPKI_HEAD = Uint8Array.of(
-  0x30,
-  0x2a,
-  0x30,
-  0x05,
-  0x06,
-  0x03,
-  0x2b,
-  0x65,
-  0x70,
-  0x03,
-  0x21,
-  0x00,
-);
+const SPKI_HEAD = decodeHex('302a300506032b6570032100');
 
 /** DER SubjectPublicKeyInfo of a raw Ed25519 key (RFC 8410). */
 export const spkiOf = (publicKey: Uint8Array): Uint8Array => concat(SPKI_HEAD, publicKey);

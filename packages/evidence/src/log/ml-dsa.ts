@@ -57,7 +57,7 @@ export function subtreeMessage(
 
 const withLength = (bytes: Uint8Array): Uint8Array => concat(Uint8Array.of(bytes.length), bytes);
 
-function uint64(value: number): Uint8Array {
+export function uint64(value: number): Uint8Array {
   const bytes = new Uint8Array(8);
   new DataView(bytes.buffer).setBigUint64(0, BigInt(value));
   return bytes;

@@ -1,24 +1,16 @@
 /** A record as a Sigstore bundle (v0.3, key mode), for those who have Sigstore's tools. */
 import type { Envelope } from '@trustmonitor/protocol';
-import { digestOf, sha256 } from '../digest.ts';
-import { decodeHex } from '../encoding/hex.ts';
+import { sha256 } from '../digest.ts';
 import { encodeBase64 } from '../encoding/base64.ts';
-import { concat } from '../encoding/bytes.ts';
-import { encodeUtf8 } from '../encoding/text.ts';
 import { keyIdOf } from '../ed25519/public-key.ts';
 import { parseCheckpoint } from './checkpoint.ts';
 import { logLeafOf } from './leaf.ts';
 import { parseNote } from './note.ts';
 import { parseTlogProof } from './proof.ts';
-import { NOTE_TYPES, type NoteKey } from './vkey.ts';
+import { sigstoreLogId, type NoteKey } from './vkey.ts';
 
 export const SIGSTORE_MEDIA_TYPE = 'application/vnd.dev.sigstore.bundle.v0.3+json';
 
-/** The id that Sigstore knows a log by: the whole hash that the note's key id is cut from. */
-export function sigstoreLogId({ name, type, publicKey }: NoteKey): Uint8Array {
-  const material = concat(encodeUtf8(`${name}\n`), Uint8Array.of(NOTE_TYPES[type]), publicKey);
-  return decodeHex(digestOf(material));
-}
 
 /**
  * The Sigstore bundle of a signed record and its log proof; its `hint` is the signing key's kid.

@@ -25,9 +25,13 @@ const NAME = /^[^\s+]+$/;
 /** A key under a name. Throws `message.malformed` for a name that a note cannot hold. */
 export function noteKeyOf(name: string, type: NoteType, publicKey: Uint8Array): NoteKey {
   if (!NAME.test(name)) throw malformed(`"${name}" cannot name a key: no spaces, no plus`);
-  const material = concat(encodeUtf8(`${name}\n`), Uint8Array.of(NOTE_TYPES[type]), publicKey);
-  return { name, type, keyId: encodeHex(sha256(material).subarray(0, 4)), publicKey };
-}
+  const keyId = encodeHex(sigstoreLogId({ name, type, publicKey }).subarray(0, 4));
+  return { name, type, keyId, publicKey };
+  }
+
+  /** The full hash behind a key id, which Sigstore uses as the log's id. */
+  export const sigstoreLogId = ({ name, type, publicKey }: Omit<NoteKey, 'keyId'>): Uint8Array =>
+  sha256(concat(encodeUtf8(`${name}\n`), Uint8Array.of(NOTE_TYPES[type]), publicKey));
 
 /** `name+keyid+base64(type || key)` */
 export function formatVkey({ name, type, keyId, publicKey }: NoteKey): string {
@@ -41,7 +45,7 @@ export function parseVkey(text: string): NoteKey {
     throw malformed(`"${text}" is not a verifier key`);
   }
   const material = decodeBase64(encoded, `verifier key ${name}`);
-  const type = typeOf(material[0]);
+  const type = (Object.keys(NOTE_TYPES) as NoteType[]).find((one) => NOTE_TYPES[one] === material[0]);
   const publicKey = material.subarray(1);
   const isMlDsa = type === 'ml-dsa-44';
   if (type === undefined || publicKey.length !== (isMlDsa ? ML_DSA_KEY_BYTES : PUBLIC_KEY_BYTES)) {
@@ -53,9 +57,3 @@ export function parseVkey(text: string): NoteKey {
   return key;
 }
 
-function typeOf(byte: number | undefined): NoteType | undefined {
-  if (byte === NOTE_TYPES.ed25519) return 'ed25519';
-  if (byte === NOTE_TYPES.cosignature) return 'cosignature';
-  if (byte === NOTE_TYPES['ml-dsa-44']) return 'ml-dsa-44';
-  return undefined;
-}

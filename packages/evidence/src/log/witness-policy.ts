@@ -1,12 +1,7 @@
 /** The policy of a network whose agents are its witnesses, as a key ring states it. */
 import { formatVkey, type NoteKey } from './vkey.ts';
+import type { PolicyWitness } from './policy.ts';
 
-export interface NamedWitness {
-  readonly name: string;
-  readonly key: NoteKey;
-  /** Where it answers, for one that is no agent of the network. */
-  readonly url?: string;
-}
 
 export interface StatedPolicy {
   /** C2SP tlog-policy text. */
@@ -22,14 +17,14 @@ export interface StatedPolicy {
  */
 export function majorityPolicy(
   log: NoteKey,
-  witnesses: readonly NamedWitness[],
-  others: readonly NamedWitness[] = [],
+  witnesses: readonly PolicyWitness[],
+  others: readonly PolicyWitness[] = [],
 ): StatedPolicy {
   const logLine = `log ${formatVkey(log)}`;
   // A network before its first agent: there is nobody to ask.
   if (witnesses.length === 0) return { witness: `${logLine}\nquorum none\n`, f: 0 };
   const threshold = Math.floor(witnesses.length / 2) + 1;
-  const namesOf = (all: readonly NamedWitness[]): string => all.map(({ name }) => name).join(' ');
+  const namesOf = (all: readonly PolicyWitness[]): string => all.map(({ name }) => name).join(' ');
   const quorum =
     others.length === 0
       ? ['quorum agents']

@@ -1,48 +1,24 @@
 /** The signed announcement of maintenance: written by the coordinator, read by anyone who verifies. */
-import {
-  MAINTENANCE_PREDICATE_TYPE,
-  MaintenanceStatement,
-  PAYLOAD_TYPES,
-  STATEMENT_TYPE,
-  parserOf,
-  type Envelope,
-  type MaintenancePredicate,
-} from '@trustmonitor/protocol';
-import { canonicalBytes, parseCanonical } from '../canonical.ts';
+import { MAINTENANCE_PREDICATE_TYPE, MaintenanceStatement, STATEMENT_TYPE, type MaintenancePredicate } from '@trustmonitor/protocol';
 import { digestOf, sha256, type Sha256 } from '../digest.ts';
-import { signEnvelope } from '../dsse.ts';
 import type { Signer } from '../ed25519/types.ts';
 import { encodeUtf8 } from '../encoding/text.ts';
-import { MAX_DEPTH, MAX_RECORD_BYTES } from '../limits.ts';
+import { statementParser, signStatement, type Signed } from '../record/statement.ts';
 
-const parser = parserOf(MaintenanceStatement, 'message.malformed');
-const limits = { maxBytes: MAX_RECORD_BYTES, maxDepth: MAX_DEPTH };
-
-/** From its signed payload. Throws `message.malformed`, for another kind of statement too. */
-export function parseMaintenance(payload: Uint8Array): MaintenanceStatement {
-  return parser.parse(parseCanonical(payload, limits, 'the announcement'), 'the announcement');
-}
-
-export interface SignedMaintenance {
-  readonly envelope: Envelope;
-  /** SHA-256 of the signed payload. */
-  readonly digest: string;
-}
+export const parseMaintenance = statementParser(MaintenanceStatement, 'the announcement');
 
 export function signMaintenance(
   predicate: MaintenancePredicate,
   signer: Signer,
   hash: Sha256 = sha256,
-): SignedMaintenance {
+): Signed {
   const statement: MaintenanceStatement = {
     _type: STATEMENT_TYPE,
     subject: [{ name: predicate.window, digest: { sha256: occurrenceDigest(predicate, hash) } }],
     predicateType: MAINTENANCE_PREDICATE_TYPE,
     predicate,
   };
-  const payload = canonicalBytes(statement);
-  const envelope = signEnvelope(PAYLOAD_TYPES.record, payload, signer);
-  return { envelope, digest: digestOf(payload, hash) };
+  return signStatement(statement, signer, hash);
 }
 
 /** The subject: the same in the plan of an occurrence and in its end. */

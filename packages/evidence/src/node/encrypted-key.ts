@@ -6,8 +6,10 @@
  * more; hence the forty lines of DER.
  */
 import { createCipheriv, pbkdf2Sync, randomBytes, type KeyObject } from 'node:crypto';
+import { numberToVarBytesBE } from '@noble/curves/utils.js';
+import { writeDer, TAG } from '../x509/der.ts';
 
-/** OWASP Password Storage Cheat Sheet, for PBKDF2 with HMAC-SHA-256. */
+/** OWASP's figure for PBKDF2 with HMAC-SHA-256. Its top bit is clear, as a positive DER integer requires. */
 const ROUNDS = 600_000;
 const SALT_BYTES = 16;
 const IV_BYTES = 16;
@@ -20,7 +22,6 @@ const OID = {
   aes256Cbc: [0x60, 0x86, 0x48, 0x01, 0x65, 0x03, 0x04, 0x01, 0x2a],
 } as const;
 
-const TAG = { integer: 0x02, octets: 0x04, nothing: 0x05, oid: 0x06, sequence: 0x30 } as const;
 
 /** PEM text: `-----BEGIN ENCRYPTED PRIVATE KEY-----`. */
 export function encryptPrivateKey(key: KeyObject, passphrase: string): string {
@@ -30,8 +31,8 @@ export function encryptPrivateKey(key: KeyObject, passphrase: string): string {
   const cipher = createCipheriv('aes-256-cbc', derived, iv);
   const plain = key.export({ type: 'pkcs8', format: 'der' });
   const sealed = Buffer.concat([cipher.update(plain), cipher.final()]);
-  const prf = sequence(oid('hmacWithSha256'), der(TAG.nothing, Buffer.alloc(0)));
-  const derivation = sequence(octets(salt), integer(ROUNDS), prf);
+  const prf = sequence(oid('hmacWithSha256'), writeDer(TAG.null));
+  const derivation = sequence(octets(salt), writeDer(TAG.integer, numberToVarBytesBE(ROUNDS)), prf);
   const scheme = sequence(
     sequence(oid('pbkdf2'), derivation),
     sequence(oid('aes256Cbc'), octets(iv)),
@@ -39,31 +40,12 @@ export function encryptPrivateKey(key: KeyObject, passphrase: string): string {
   return pem(sequence(sequence(oid('pbes2'), scheme), octets(sealed)));
 }
 
-function der(tag: number, content: Buffer): Buffer {
-  return Buffer.concat([Buffer.from([tag, ...lengthOf(content.length)]), content]);
-}
+const sequence = (...parts: readonly Uint8Array[]) => writeDer(TAG.sequence, ...parts);
+const octets = (bytes: Uint8Array) => writeDer(TAG.octets, bytes);
+const oid = (name: keyof typeof OID) => writeDer(TAG.oid, Uint8Array.from(OID[name]));
 
-/** Definite form; nothing here is longer than 65,535 bytes. */
-function lengthOf(length: number): number[] {
-  if (length < 0x80) return [length];
-  return length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
-}
-
-const sequence = (...parts: readonly Buffer[]): Buffer => der(TAG.sequence, Buffer.concat(parts));
-const octets = (bytes: Buffer): Buffer => der(TAG.octets, bytes);
-const oid = (name: keyof typeof OID): Buffer => der(TAG.oid, Buffer.from(OID[name]));
-
-/** Positive, and below 2^31: the first byte's top bit stays clear. */
-function integer(value: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32BE(value);
-  const first = bytes.findIndex((byte, i) => byte !== 0 || i === 3);
-  const isNegative = ((bytes[first] ?? 0) & 0x80) !== 0;
-  return der(TAG.integer, isNegative ? bytes.subarray(first - 1) : bytes.subarray(first));
-}
-
-function pem(content: Buffer): string {
-  const lines = content.toString('base64').match(/.{1,64}/g) ?? [];
+function pem(content: Uint8Array): string {
+const lines = Buffer.from(content).toString('base64').match(/.{1,64}/g) ?? [];
   const label = 'ENCRYPTED PRIVATE KEY';
   return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
 }

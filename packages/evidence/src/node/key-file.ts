@@ -10,7 +10,7 @@ import {
   renameSync,
   rmSync,
   statSync,
-  writeSync,
+  writeFileSync,
   type Stats,
 } from 'node:fs';
 import { dirname } from 'node:path';
@@ -88,7 +88,7 @@ function writeThenPlace(file: string, pem: string, place: Place): void {
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     try {
-      writeDurably(temporary, pem);
+      writeFileSync(temporary, pem, { flag: 'wx', mode: OWNER_ONLY, flush: true });
       place(temporary, file);
     } finally {
       rmSync(temporary, { force: true });
@@ -116,15 +116,6 @@ function placeUnlessThere(from: string, to: string): void {
   }
 }
 
-function writeDurably(file: string, text: string): void {
-  const descriptor = openSync(file, 'wx', OWNER_ONLY);
-  try {
-    writeSync(descriptor, text);
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-}
 
 /** Makes the file's name durable too. Windows has no such call on folders. */
 function syncFolder(folder: string): void {

@@ -33,17 +33,10 @@ function keyObjectOf(publicKey: Uint8Array): KeyObject {
   const name = Buffer.from(publicKey).toString('latin1');
   const cached = keyObjects.get(name);
   if (cached !== undefined) return cached;
-  const key = importKey(publicKey);
-  if (keyObjects.size >= MAX_CACHED_KEYS) {
-    const oldest = keyObjects.keys().next();
-    if (oldest.done !== true) keyObjects.delete(oldest.value);
-  }
+  const x = Buffer.from(publicKey).toString('base64url');
+  const key = createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' });
+  if (keyObjects.size >= MAX_CACHED_KEYS) keyObjects.delete(keyObjects.keys().next().value ?? '');
   keyObjects.set(name, key);
   return key;
 }
 
-/** Imports a raw key. */
-function importKey(publicKey: Uint8Array): KeyObject {
-  const x = Buffer.from(publicKey).toString('base64url');
-  return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' });
-}

@@ -1,6 +1,6 @@
 /** Puts together an uptime report as an outsider gets it. */
-import type { ReportFile } from '@trustmonitor/protocol';
-import { mediaTypeFor, REPORT_MEDIA_TYPES } from '../bundle/media-type.ts';
+import { REPORT_MEDIA_TYPES, type ReportFile } from '@trustmonitor/protocol';
+import { mediaTypeFor } from '../bundle/media-type.ts';
 import { canonicalBytes } from '../canonical.ts';
 import { concat } from '../encoding/bytes.ts';
 import { encodeUtf8 } from '../encoding/text.ts';

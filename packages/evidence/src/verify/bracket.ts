@@ -1,7 +1,6 @@
 /** Time without a time-stamping authority: what the witnesses' clocks say about all others. */
-import { parseTimestamp, type IncidentEvidence } from '@trustmonitor/protocol';
+import { parseTimestamp } from '@trustmonitor/protocol';
 import { digestOf } from '../digest.ts';
-import type { SignatureVerifier } from '../ed25519/types.ts';
 import { encodeHex } from '../encoding/hex.ts';
 import { encodeUtf8 } from '../encoding/text.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
@@ -9,20 +8,15 @@ import { meetsQuorum, type WitnessPolicy } from '../log/policy.ts';
 import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
 import { readCheckpoint, requireSignedByLog, type NotedCheckpoint } from './log.ts';
 import { CheckFailed, checked, nothingChecked, type Checked } from './report.ts';
-import { countOf, type VerifiedRecords } from './records.ts';
+import { countOf } from './records.ts';
 import type { ProvenVote } from './votes.ts';
-import { ascending, cosignedBy, requireQuorum, type Witnessed } from './witnesses.ts';
+import { ascending, cosignedBy, requireQuorum, type Witnessed, type WitnessedUnder } from './witnesses.ts';
+import type { Proven } from './proven.ts';
 
-export interface BracketInput {
-  readonly bundle: IncidentEvidence;
-  readonly records: VerifiedRecords;
-  readonly votes: readonly ProvenVote[];
-  readonly policy: WitnessPolicy;
-  readonly newest: TrustedKeyRing;
+interface BracketInput extends Proven, WitnessedUnder {
   readonly witnessed: Witnessed;
   /** How many witnesses may lie. */
   readonly f: number;
-  readonly verifier: SignatureVerifier;
 }
 
 /**

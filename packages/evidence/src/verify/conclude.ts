@@ -9,7 +9,7 @@ import {
   type VerifyOptions,
 } from './report.ts';
 
-export interface Conclusion<S> {
+interface Conclusion<S> {
   readonly statement: S;
   readonly asOf: AsOf;
 }

@@ -1,18 +1,6 @@
 /** Reads the file: bounded, UTF-8, canonical, of the schema. */
-import {
-  Bundle,
-  ReportFile,
-  isTrustMonitorError,
-  parserOf,
-  type IncidentEvidence,
-  type KeyRingEvidence,
-} from '@trustmonitor/protocol';
-import {
-  BUNDLE_MEDIA_TYPES,
-  mediaTypeFor,
-  REPORT_MEDIA_TYPES,
-  statedIn,
-} from '../bundle/media-type.ts';
+import { Bundle, ReportFile, isTrustMonitorError, parserOf, BUNDLE_MEDIA_TYPES, REPORT_MEDIA_TYPES, type IncidentEvidence, type KeyRingEvidence } from '@trustmonitor/protocol';
+import { mediaTypeFor, statedIn } from '../bundle/media-type.ts';
 import { parseCanonicalText, parseJson } from '../canonical.ts';
 import { decodeUtf8 } from '../encoding/text.ts';
 import { MAX_BUNDLE_BYTES, MAX_DEPTH } from '../limits.ts';

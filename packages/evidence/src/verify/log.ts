@@ -1,7 +1,6 @@
 /** The log: the record is a leaf of a tree whose head the log signed. */
 import type { Envelope } from '@trustmonitor/protocol';
 import type { SignatureVerifier } from '../ed25519/types.ts';
-import { equalBytes } from '../encoding/bytes.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { parseCheckpoint, requireLogSignature, type Checkpoint } from '../log/checkpoint.ts';
 import { logLeafOf } from '../log/leaf.ts';
@@ -10,9 +9,10 @@ import type { TrustedKey } from '../keyring/types.ts';
 import type { WitnessPolicy } from '../log/policy.ts';
 import { parseTlogProof } from '../log/proof.ts';
 import { leafHash } from '../merkle/hash.ts';
-import { headFromInclusion } from '../merkle/verify.ts';
+import { verifyInclusion } from '../merkle/verify.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
-import type { ProvenVote } from './votes.ts';
+import { decodeHex } from '../encoding/hex.ts';
+import type { Sha256 } from '../digest.ts';
 
 /** A checkpoint with the note that carries it. */
 export interface NotedCheckpoint extends Checkpoint {
@@ -40,15 +40,26 @@ export function checkLogInclusion(
   }
   const proof = parseTlogProof(tlogProof);
   const checkpoint = readCheckpoint(proof.checkpoint);
-  const leaf = leafHash(logLeafOf(record.envelope, [record.key.publicKey]), sha256);
-  const head = headFromInclusion(leaf, proof.index, checkpoint.size, proof.path, sha256);
-  if (head === null || !equalBytes(head, checkpoint.root)) {
+  if (!isIncluded(record.envelope, [record.key.publicKey], proof, checkpoint, sha256)) {
     throw new CheckFailed(`the record is not leaf ${proof.index} of the log`);
   }
   return checked(
     { index: proof.index, checkpoint },
     `leaf ${proof.index} of ${checkpoint.size} in ${checkpoint.origin}`,
   );
+}
+
+/** Whether the envelope's leaf is at `index` in the checkpoint's tree. Hashes of `path` are bytes or hex. */
+export function isIncluded(
+envelope: Envelope,
+publicKeys: readonly Uint8Array[],
+{ index, path }: { readonly index: number; readonly path: readonly (Uint8Array | string)[] },
+{ size, root }: Checkpoint,
+sha256?: Sha256,
+): boolean {
+const leaf = leafHash(logLeafOf(envelope, publicKeys), sha256);
+const hashes = path.map((hash) => (typeof hash === 'string' ? decodeHex(hash) : hash));
+return verifyInclusion(leaf, index, size, hashes, root, sha256);
 }
 
 export function readCheckpoint(text: string): NotedCheckpoint {
@@ -93,19 +104,13 @@ function requireNoStrangers({ signatures }: SignedNote, policy: WitnessPolicy): 
 
 /** Revocation is by place in the log: what was logged before stands. */
 export function checkRevocation(
-  records: readonly Pick<SignedStatement, 'key'>[],
-  votes: readonly ProvenVote[],
+  { kid }: TrustedKey,
   newest: TrustedKeyRing,
   { index }: LoggedRecord,
 ): Checked<null> {
-  const kids = [...records.map(({ key }) => key.kid), ...votes.map(({ batch }) => batch.key.kid)];
-  for (const kid of new Set(kids)) {
-    const revokedAt = newest.find(kid)?.revokedAtLogSize ?? null;
-    if (revokedAt !== null && index >= revokedAt) {
-      throw new CheckFailed(
-        `key ${kid} was revoked at log size ${revokedAt}, before leaf ${index}`,
-      );
-    }
+  const revokedAt = newest.find(kid)?.revokedAtLogSize ?? null;
+  if (revokedAt !== null && index >= revokedAt) {
+  throw new CheckFailed(`key ${kid} was revoked at log size ${revokedAt}, before leaf ${index}`);
   }
   return checked(null, `no key was revoked up to leaf ${index}`);
 }

@@ -33,7 +33,7 @@ export function openLogged<
   }
   const logged = checkLogInclusion({ tlogProof }, { envelope, key }, verifier).value;
   checkLogSignature(logged, policy, verifier);
-  checkRevocation([{ key }], [], newest, logged);
+  checkRevocation(key, newest, logged);
   if (insecureIgnoreWitnesses === true) return { statement, digest, existedByMs: null };
   const sinceS = succession.seenS(ring.version);
   const witnessed = checkWitnessPolicy(logged, { policy, newest, verifier }, sinceS).value;

@@ -35,21 +35,18 @@ export function checkOpened(
     throw new CheckFailed('the place of the first record is not proven by itself');
   }
   const at = (record: VerifiedRecord, tlogProof: string | null): number =>
-    requireSeenSoon({ record, tlogProof, index: places.get(record.digest) }, newest, context);
+  requireSeenSoon(record, tlogProof, places.get(record.digest), newest, context);
   const seenS = at(first, bundle.openProof ?? bundle.tlogProof);
   const last = later.at(-1);
   if (last !== undefined) at(last, bundle.tlogProof);
   return checked(null, `witnesses saw it open at ${new Date(seenS * 1_000).toISOString()}`);
 }
 
-interface Dated {
-  readonly record: VerifiedRecord;
-  readonly tlogProof: string | null;
-  readonly index: number | undefined;
-}
 
 function requireSeenSoon(
-  { record, tlogProof, index }: Dated,
+  record: VerifiedRecord,
+  tlogProof: string | null,
+  index: number | undefined,
   newest: Proven['newest'],
   { verifier, succession }: VerifyContext,
 ): number {

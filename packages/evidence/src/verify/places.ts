@@ -1,36 +1,23 @@
 /** The documents behind the newest record, each at its place in the same log. */
-import type { IncidentEvidence, LogPlace } from '@trustmonitor/protocol';
 import { placesNeeded, type Placed } from '../bundle/places.ts';
 import type { SignatureVerifier } from '../ed25519/types.ts';
-import { equalBytes } from '../encoding/bytes.ts';
-import { decodeHex } from '../encoding/hex.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
-import { logLeafOf } from '../log/leaf.ts';
-import { leafHash } from '../merkle/hash.ts';
-import { headFromInclusion } from '../merkle/verify.ts';
-import type { LoggedRecord } from './log.ts';
+import { isIncluded, type LoggedRecord } from './log.ts';
 import { countOf, type VerifiedRecords } from './records.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
-import type { ProvenVote } from './votes.ts';
+import type { Proven } from './proven.ts';
 
 /** Places by payload digest. */
 export type Places = ReadonlyMap<string, number>;
 
-/** What has been proved of the file when its places are looked at. */
-export interface PlacedEvidence {
-  readonly records: VerifiedRecords;
-  readonly votes: readonly ProvenVote[];
-  /** The newest key ring in the file: it knows of the latest revocations. */
-  readonly newest: TrustedKeyRing;
-}
 
 /** Exactly one place for each document that needs one. */
 export function checkPlaces(
-  { places }: Pick<IncidentEvidence, 'places'>,
-  evidence: PlacedEvidence,
+  evidence: Proven,
   { index, checkpoint }: LoggedRecord,
   { sha256 }: SignatureVerifier,
 ): Checked<Places> {
+  const { places } = evidence.bundle;
   const needed = neededBy(evidence);
   if (needed.length !== places.length) {
     throw new CheckFailed(
@@ -41,14 +28,7 @@ export function checkPlaces(
   const found = new Map([[newest.digest, index]]);
   for (const [at, { digest, envelope, publicKey }] of needed.entries()) {
     const place = places[at];
-    const leaf = leafHash(logLeafOf(envelope, [publicKey]), sha256);
-    const head = place && headOf(place, leaf, checkpoint.size, sha256);
-    if (
-      place === undefined ||
-      head === null ||
-      head === undefined ||
-      !equalBytes(head, checkpoint.root)
-    ) {
+    if (place === undefined || !isIncluded(envelope, [publicKey], place, checkpoint, sha256)) {
       throw new CheckFailed(`${digest} is not leaf ${place?.index ?? '-'} of the log`);
     }
     found.set(digest, place.index);
@@ -64,17 +44,8 @@ function saidOf(records: VerifiedRecords, places: Places): string {
   return `${countOf(records.length, 'record')} at leaf ${indexes.join(', ')}${batches}`;
 }
 
-function headOf(
-  { index, path }: LogPlace,
-  leaf: Uint8Array,
-  size: number,
-  sha256: SignatureVerifier['sha256'],
-): Uint8Array | null {
-  const hashes = path.map((hash) => decodeHex(hash));
-  return headFromInclusion(leaf, index, size, hashes, sha256);
-}
 
-function neededBy({ records, votes, newest }: PlacedEvidence): Placed[] {
+function neededBy({ records, votes, newest }: Proven): Placed[] {
   const earlier = records.slice(0, -1).map(({ digest, envelope, key }) => ({
     digest,
     envelope,
@@ -103,7 +74,7 @@ function revocationOf(newest: TrustedKeyRing, kid: string): number | null {
 
 /** Revocation is by place in the log: what was logged before stands. */
 export function checkPlacedRevocation(
-  { records, votes, newest }: PlacedEvidence,
+  { records, votes, newest }: Proven,
   places: Places,
 ): Checked<null> {
   const signed = [

@@ -13,8 +13,8 @@ import { requireRole } from '../keyring/role.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { wasValid } from '../keyring/validity.ts';
 import type { TrustedKey } from '../keyring/types.ts';
-import { parseStatement } from '../record/parse.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
+import { parseStatement } from '../record/statement.ts';
 
 export interface VerifiedRecord {
   readonly statement: IncidentStatement;
@@ -54,10 +54,7 @@ function verifyRecord(
 }
 
 /** What every statement of the coordinator says about itself. */
-interface Recorded {
-  readonly recordedAt: string;
-  readonly keyring: { readonly version: number; readonly digest: string };
-}
+type Recorded = Pick<IncidentPredicate, 'recordedAt' | 'keyring'>;
 
 /** Signed by a key for reports of the ring that the statement names, good at the time it names. */
 export function verifyStatement<S extends { readonly predicate: Recorded }>(

@@ -170,10 +170,11 @@ export class Stopped extends Error {}
 
 /** Runs checks and writes down each finding. */
 export class Checklist {
-  readonly #results: CheckResult[] = [];
+  readonly results: CheckResult[] = [];
 
-  get results(): readonly CheckResult[] {
-    return this.#results;
+  /** Records checks that do not apply. */
+  skip(why: string, ...codes: readonly CheckCode[]): void {
+  for (const code of codes) this.run(code, () => checked(null, nothingChecked(why)));
   }
 
   /** Runs one check and returns what it found out. Throws `Stopped` when it does not hold. */
@@ -182,10 +183,10 @@ export class Checklist {
     try {
       found = check();
     } catch (cause) {
-      this.#results.push({ code, ok: false, detail: printable(detailOf(cause)) });
+      this.results.push({ code, ok: false, detail: printable(detailOf(cause)) });
       throw new Stopped(code, { cause });
     }
-    this.#results.push({ code, ok: true, detail: printable(found.detail) });
+    this.results.push({ code, ok: true, detail: printable(found.detail) });
     return found.value;
   }
 }

@@ -4,27 +4,27 @@
  * the witnesses that were there before had seen it in the log.
  */
 import type { Envelope, KeyRing, KeyRingEvidence, RootFile } from '@trustmonitor/protocol';
-import { equalBytes } from '../encoding/bytes.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { ringSignersOf } from '../keyring/signers.ts';
-import { logLeafOf } from '../log/leaf.ts';
 import { parseTlogProof } from '../log/proof.ts';
-import { leafHash } from '../merkle/hash.ts';
-import { headFromInclusion } from '../merkle/verify.ts';
 import { existedBySeconds } from './bracket.ts';
-import { checkLogSignature, readCheckpoint } from './log.ts';
+import { checkLogSignature, readCheckpoint, isIncluded } from './log.ts';
 import { countOf } from './records.ts';
-import {
-  CheckFailed,
-  checked,
-  nothingChecked,
-  type Checked,
-  type Succession,
-  type VerifyOptions,
-} from './report.ts';
+import { CheckFailed, checked, nothingChecked, type Checked, type Succession, type VerifyOptions, type Checklist } from './report.ts';
 import { ascending, cosignedBy, requireQuorum } from './witnesses.ts';
+import { verifyKeyRings } from '../keyring/verify.ts';
 
-export function checkSuccession(
+/** Runs the key ring checks, which bundles and reports share. */
+export function runKeyRingChecks(list: Checklist, file: KeyRingEvidence, root: RootFile, options: VerifyOptions) {
+const newest = list.run('keyring.chain', () => {
+const ring = verifyKeyRings(file.keyrings, root, options.verifier);
+return checked(ring, `${ring.network}: version ${ring.version} from the pinned root`);
+});
+const succession = list.run('keyring.witnessed', () => checkSuccession(file, newest, root, options));
+return { newest, context: { ...options, succession } };
+}
+
+function checkSuccession(
   { keyrings, keyringProofs }: KeyRingEvidence,
   newest: TrustedKeyRing,
   root: RootFile,
@@ -46,7 +46,7 @@ export function checkSuccession(
       seen.set(ring.version, before);
       continue;
     }
-    const seenS = verifyWitnessed({ envelope, ring, proof: proof ?? '' }, newest, options);
+    const seenS = verifyWitnessed(envelope, ring, proof ?? '', newest, options);
     seen.set(ring.version, Math.max(before, seenS));
     proven += 1;
   }
@@ -80,15 +80,12 @@ function isCalledFor(
   );
 }
 
-interface Claimed {
-  readonly envelope: Envelope;
-  readonly ring: TrustedKeyRing;
-  readonly proof: string;
-}
 
 /** When the witnesses of the version before had seen this one, in seconds since the epoch. */
 function verifyWitnessed(
-  { envelope, ring, proof }: Claimed,
+  envelope: Envelope,
+  ring: TrustedKeyRing,
+  proof: string,
   newest: TrustedKeyRing,
   { verifier, insecureIgnoreWitnesses = false }: VerifyOptions,
 ): number {
@@ -99,9 +96,8 @@ function verifyWitnessed(
   }
   const { index, path, checkpoint: note } = parseTlogProof(proof);
   const checkpoint = readCheckpoint(note);
-  const leaf = leafHash(logLeafOf(envelope, ringSignersOf(envelope, ring)), verifier.sha256);
-  const head = headFromInclusion(leaf, index, checkpoint.size, path, verifier.sha256);
-  if (head === null || !equalBytes(head, checkpoint.root)) {
+  const signers = ringSignersOf(envelope, ring);
+  if (!isIncluded(envelope, signers, { index, path }, checkpoint, verifier.sha256)) {
     throw new CheckFailed(`key ring version ${version} is not leaf ${index} of the log`);
   }
   checkLogSignature({ index, checkpoint }, policy, verifier);

@@ -1,15 +1,10 @@
 /** A clock outside of the network: RFC 3161 time-stamps by authorities that the reader has pinned. */
 import { formatDuration, parseTimestamp, type LogTimestamp } from '@trustmonitor/protocol';
 import { decodeBase64 } from '../encoding/base64.ts';
-import { equalBytes } from '../encoding/bytes.ts';
-import { decodeHex } from '../encoding/hex.ts';
 import { encodeUtf8 } from '../encoding/text.ts';
 import { parseCheckpoint } from '../log/checkpoint.ts';
-import { logLeafOf } from '../log/leaf.ts';
-import { leafHash } from '../merkle/hash.ts';
-import { headFromInclusion } from '../merkle/verify.ts';
 import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
-import type { SignedStatement } from './log.ts';
+import { isIncluded, type SignedStatement } from './log.ts';
 import {
   CheckFailed,
   checked,
@@ -63,15 +58,8 @@ function requireCovered(
 ): void {
   const signed = documents.find(({ digest }) => digest === document);
   if (signed === undefined) throw new CheckFailed(`nothing calls for a time-stamp of ${document}`);
-  const { size, root } = parseCheckpoint(checkpoint);
-  const leaf = leafHash(logLeafOf(signed.envelope, [signed.key.publicKey]));
-  const head = headFromInclusion(
-    leaf,
-    index,
-    size,
-    path.map((hash) => decodeHex(hash)),
-  );
-  if (head === null || !equalBytes(head, root)) {
+  const { envelope, key } = signed;
+  if (!isIncluded(envelope, [key.publicKey], { index, path }, parseCheckpoint(checkpoint))) {
     throw new CheckFailed(`${document} is not leaf ${index} of the time-stamped checkpoint`);
   }
 }

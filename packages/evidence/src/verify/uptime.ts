@@ -2,14 +2,13 @@
  * Verifies an uptime report: the statement like a record, each incident in it like a bundle, and
  * then the figure, computed again from those incidents and the maintenance that was announced.
  */
-import type { ReportFile, RootFile, UptimeStatement } from '@trustmonitor/protocol';
+import type { ReportFile, RootFile } from '@trustmonitor/protocol';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
-import { verifyKeyRings } from '../keyring/verify.ts';
 import type { IncidentSteps } from '../uptime/standing.ts';
 import { parseUptimeStatement } from '../uptime/statement.ts';
 import { checkExistedBy } from './bracket.ts';
 import { asOfFile } from './as-of.ts';
-import { conclude, type Conclusion } from './conclude.ts';
+import { conclude } from './conclude.ts';
 import { checkFigure } from './figure.ts';
 import { checkReportFormat } from './format.ts';
 import { verifyIncident } from './incident.ts';
@@ -27,7 +26,7 @@ import {
   type VerifyContext,
   type VerifyOptions,
 } from './report.ts';
-import { checkSuccession } from './succession.ts';
+import { runKeyRingChecks } from './succession.ts';
 import { checkTimestamps } from './timestamps.ts';
 import { checkWitnessPolicy } from './witnesses.ts';
 
@@ -41,27 +40,11 @@ export function verifyReport(
   root: RootFile,
   options: VerifyOptions,
 ): UptimeVerification {
-  return conclude(bytes, options, (list) => verifyAll(bytes, root, options, list));
-}
-
-function verifyAll(
-  bytes: Uint8Array,
-  root: RootFile,
-  options: VerifyOptions,
-  list: Checklist,
-): Conclusion<UptimeStatement> {
-  const { verifier } = options;
+  return conclude(bytes, options, (list) => {
   const file = list.run('report.format', () => checkReportFormat(bytes));
-  const newest = list.run('keyring.chain', () => {
-    const ring = verifyKeyRings(file.keyrings, root, verifier);
-    return checked(ring, `${ring.network}: version ${ring.version} from the pinned root`);
-  });
-  const succession = list.run('keyring.witnessed', () =>
-    checkSuccession(file, newest, root, options),
-  );
-  const context = { ...options, succession };
+  const { newest, context } = runKeyRingChecks(list, file, root, options);
   const report = list.run('report.signature', () => checkSignature(file, newest, options));
-  const ring = list.run('keyring.expiry', () => checkRingExpiry([report], newest));
+  list.run('keyring.expiry', () => checkRingExpiry([report], newest));
   const incidents = list.run('report.incidents', () =>
     checkIncidents(file, report, newest, context),
   );
@@ -69,11 +52,12 @@ function verifyAll(
     checkMaintenance(file, report.predicate, incidents, newest, context),
   );
   list.run('report.figure', () => checkFigure(report.predicate, incidents, excluded));
-  runLogChecks(list, { file, report, ring, newest }, context);
+  runLogChecks(list, file, report, newest, context);
   if (file.timestamps !== undefined || options.authorities !== undefined) {
     list.run('time.authority', () => checkTimestamps(file.timestamps ?? [], [report], options));
   }
   return { statement: report.statement, asOf: asOfFile(file, report.predicate, newest, options) };
+});
 }
 
 type VerifiedReport = ReturnType<typeof checkSignature>['value'];
@@ -147,31 +131,25 @@ function verifiedRecords(
   }
 }
 
-interface ToFind {
-  readonly file: ReportFile;
-  readonly report: VerifiedReport;
-  /** The key ring that the report names: its policy is in force. */
-  readonly ring: TrustedKeyRing;
-  readonly newest: TrustedKeyRing;
-}
 
 function runLogChecks(
   list: Checklist,
-  { file, report, ring, newest }: ToFind,
+  file: ReportFile,
+  report: VerifiedReport,
+  newest: TrustedKeyRing,
   { verifier, insecureIgnoreWitnesses = false, succession }: VerifyContext,
 ): void {
+  const { ring } = report;
   const { policy } = ring;
   if (policy === null) {
-    runWithoutLog(list, file, report, ring);
+    runWithoutLog(list, file, report);
     return;
   }
   const logged = list.run('log.inclusion', () => checkLogInclusion(file, report, verifier));
   list.run('log.signature', () => checkLogSignature(logged, policy, verifier));
-  list.run('keyring.revocation', () => checkRevocation([report], [], newest, logged));
+  list.run('keyring.revocation', () => checkRevocation(report.key, newest, logged));
   if (insecureIgnoreWitnesses) {
-    const nothing = nothingChecked('witnesses are ignored, as was asked for');
-    list.run('witness.policy', () => checked(null, nothing));
-    list.run('time.bracket', () => checked(null, nothing));
+    list.skip('witnesses are ignored, as was asked for', 'witness.policy', 'time.bracket');
     return;
   }
   const witnessed = list.run('witness.policy', () =>
@@ -186,19 +164,17 @@ function runLogChecks(
 function runWithoutLog(
   list: Checklist,
   { tlogProof }: ReportFile,
-  { key }: VerifiedReport,
-  ring: TrustedKeyRing,
+  { key, ring }: VerifiedReport,
 ): void {
-  const nothing = nothingChecked(`key ring version ${ring.version} of this network names no log`);
+  const why = `key ring version ${ring.version} of this network names no log`;
   list.run('log.inclusion', () => {
-    if (tlogProof === null) return checked(null, nothing);
+    if (tlogProof === null) return checked(null, nothingChecked(why));
     throw new CheckFailed('the file has a log proof, and its key ring names no log to check it');
   });
-  list.run('log.signature', () => checked(null, nothing));
+  list.skip(why, 'log.signature');
   list.run('keyring.revocation', () => {
     if (key.revokedAtLogSize === null) return checked(null, 'the key is not marked as revoked');
     throw new CheckFailed(`key ${key.kid} is revoked`);
   });
-  list.run('witness.policy', () => checked(null, nothing));
-  list.run('time.bracket', () => checked(null, nothing));
+  list.skip(why, 'witness.policy', 'time.bracket');
 }

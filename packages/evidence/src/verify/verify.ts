@@ -5,15 +5,14 @@
  * check is a separate function, takes only what the checks before it proved, and stops
  * everything when it does not hold.
  */
-import type { Bundle, IncidentStatement, RootFile } from '@trustmonitor/protocol';
-import { verifyKeyRings } from '../keyring/verify.ts';
+import type { RootFile } from '@trustmonitor/protocol';
 import { findingsIn, type ReportedFinding } from './findings.ts';
 import { checkFormat } from './format.ts';
 import { verifyIncident } from './incident.ts';
 import { asOfFile } from './as-of.ts';
-import { conclude, type Conclusion } from './conclude.ts';
-import { checkSuccession } from './succession.ts';
-import { checked, type Checklist, type VerificationReport, type VerifyOptions } from './report.ts';
+import { conclude } from './conclude.ts';
+import { runKeyRingChecks } from './succession.ts';
+import type { VerificationReport, VerifyOptions } from './report.ts';
 
 /**
  * Verifies a bundle against the root file that the caller pinned. Offline; never throws,
@@ -26,28 +25,14 @@ export function verifyBundle(
 ): VerificationReport {
   let findings: readonly ReportedFinding[] = [];
   const report = conclude(bytes, options, (list) => {
-    const { bundle, ...found } = verifyAll(bytes, root, options, list);
+    const bundle = list.run('bundle.format', () => checkFormat(bytes));
+    const { newest, context } = runKeyRingChecks(list, bundle, root, options);
+    const records = verifyIncident(list, bundle, newest, context);
+    const { statement, predicate } = records.at(-1) ?? records[0];
+    const asOf = asOfFile(bundle, predicate, newest, options);
     findings = findingsIn(bundle);
-    return found;
+    return { statement, asOf };
   });
   return { ...report, findings };
 }
 
-function verifyAll(
-  bytes: Uint8Array,
-  root: RootFile,
-  options: VerifyOptions,
-  list: Checklist,
-): Conclusion<IncidentStatement> & { readonly bundle: Bundle } {
-  const bundle = list.run('bundle.format', () => checkFormat(bytes));
-  const newest = list.run('keyring.chain', () => {
-    const ring = verifyKeyRings(bundle.keyrings, root, options.verifier);
-    return checked(ring, `${ring.network}: version ${ring.version} from the pinned root`);
-  });
-  const succession = list.run('keyring.witnessed', () =>
-    checkSuccession(bundle, newest, root, options),
-  );
-  const records = verifyIncident(list, bundle, newest, { ...options, succession });
-  const { statement, predicate } = records.at(-1) ?? records[0];
-  return { bundle, statement, asOf: asOfFile(bundle, predicate, newest, options) };
-}

@@ -58,23 +58,15 @@ export function checkVotesComplete(
     bundledOf.set(voteName(recorded), bundled);
   }
   const claimed = records.flatMap((record) =>
-    record.predicate.votes.map((recorded) => ({
-      record,
-      recorded,
-      bundled: requireBundled(bundledOf, recorded),
-    })),
+    record.predicate.votes.map((recorded) => {
+    const bundled = bundledOf.get(voteName(recorded));
+    if (bundled !== undefined) return { record, recorded, bundled };
+    throw new CheckFailed(`the file has no proof of the vote of ${recorded.agent}`);
+    }),
   );
   return checked(claimed, `${countOf(votes.length, 'vote')}, each with its proof`);
 }
 
-function requireBundled(
-  bundledOf: ReadonlyMap<string, BundledVote>,
-  recorded: RecordedVote,
-): BundledVote {
-  const bundled = bundledOf.get(voteName(recorded));
-  if (bundled !== undefined) return bundled;
-  throw new CheckFailed(`the file has no proof of the vote of ${recorded.agent}`);
-}
 
 export function checkVoteSignatures(
   claimed: readonly ClaimedVote[],

@@ -25,17 +25,14 @@ export function runWithLog(
   options: VerifyContext,
 ): void {
   const { verifier, insecureIgnoreWitnesses = false, succession } = options;
-  const { bundle, records, votes, ring, newest } = proven;
+  const { bundle, records, ring, newest } = proven;
   const record = records.at(-1) ?? records[0];
   const logged = list.run('log.inclusion', () => checkLogInclusion(bundle, record, verifier));
-  const places = list.run('log.places', () => checkPlaces(bundle, proven, logged, verifier));
+  const places = list.run('log.places', () => checkPlaces(proven, logged, verifier));
   list.run('log.signature', () => checkLogSignature(logged, policy, verifier));
   list.run('keyring.revocation', () => checkPlacedRevocation(proven, places));
   if (insecureIgnoreWitnesses) {
-    const nothing = nothingChecked('witnesses are ignored, as was asked for');
-    list.run('witness.policy', () => checked(null, nothing));
-    list.run('time.bracket', () => checked(null, nothing));
-    list.run('time.opened', () => checked(null, nothing));
+    list.skip('witnesses are ignored, as was asked for', 'witness.policy', 'time.bracket', 'time.opened');
     return;
   }
   const witnessed = list.run('witness.policy', () =>
@@ -43,24 +40,21 @@ export function runWithLog(
   );
   const { f } = ring.ring.policy;
   list.run('time.bracket', () =>
-    checkTimeBracket({ bundle, records, votes, policy, newest, witnessed, f, verifier }),
+    checkTimeBracket({ ...proven, policy, witnessed, f, verifier }),
   );
   list.run('time.opened', () => checkOpened(proven, places, options));
 }
 
 /** A network whose key ring names no log: nothing to check, and the report says so. */
 export function runWithoutLog(list: Checklist, { bundle, records, votes, ring }: Proven): void {
-  const nothing = nothingChecked(`key ring version ${ring.version} of this network names no log`);
+  const why = `key ring version ${ring.version} of this network names no log`;
   list.run('log.inclusion', () => {
     requireNoLogMaterial(bundle, votes);
-    return checked(null, nothing);
+    return checked(null, nothingChecked(why));
   });
-  list.run('log.places', () => checked(null, nothing));
-  list.run('log.signature', () => checked(null, nothing));
+  list.skip(why, 'log.places', 'log.signature');
   list.run('keyring.revocation', () => checkNoneRevoked(records, votes));
-  list.run('witness.policy', () => checked(null, nothing));
-  list.run('time.bracket', () => checked(null, nothing));
-  list.run('time.opened', () => checked(null, nothing));
+  list.skip(why, 'witness.policy', 'time.bracket', 'time.opened');
 }
 
 /** What nobody can check has no place in a file whose every byte is checked. */

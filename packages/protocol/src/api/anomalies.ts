@@ -25,7 +25,7 @@ const RegionBaseline = Strict({
   /** Null while too few answers are known to judge by. */
   usual: Nullable(
     Strict({
-      ...{ medianUs: Count, deviationUs: Count, meanUs: Count, samples: Count },
+      medianUs: Count, deviationUs: Count, meanUs: Count, samples: Count,
       /** What is usual at this hour of the day; null before seven days are known. */
       hourly: Nullable(HourlyBaseline),
     }),

@@ -5,59 +5,16 @@ import { MonitorInput } from '../monitor-input.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Verdict, Vote } from '../verdict.ts';
 
-const {
-  url,
-  host,
-  port,
-  http,
-  tcp,
-  tls,
-  dns,
-  icmp,
-  grpc,
-  websocket,
-  smtp,
-  steps,
-  plugin,
-  arguments: given,
-  expected_status,
-  timeout,
-  retries,
-  degradedAfter,
-  assertions,
-  regions,
-  quorum,
-} = MonitorInput.properties;
+const CHECK_FIELDS = ['url', 'host', 'port', 'http', 'tcp', 'tls', 'dns', 'icmp', 'grpc', 'websocket', 'smtp', 'steps', 'plugin', 'arguments', 'expected_status', 'timeout', 'retries', 'degradedAfter', 'assertions', 'regions', 'quorum'] as const;
 
 /** A one-off check: a monitor without its scheduling fields. */
 export const CheckInput = Strict({
   type: Type.Optional(
     Type.Enum([
-      ...(['http', 'tcp', 'tls', 'dns', 'icmp', 'grpc', 'websocket', 'smtp'] as const),
-      ...(['plugin', 'journey'] as const),
+      'http', 'tcp', 'tls', 'dns', 'icmp', 'grpc', 'websocket', 'smtp', 'plugin', 'journey',
     ]),
   ),
-  url,
-  host,
-  port,
-  http,
-  tcp,
-  tls,
-  dns,
-  icmp,
-  grpc,
-  websocket,
-  smtp,
-  steps,
-  plugin,
-  arguments: given,
-  expected_status,
-  timeout,
-  retries,
-  degradedAfter,
-  assertions,
-  regions,
-  quorum,
+  ...(Object.fromEntries(CHECK_FIELDS.map((name) => [name, MonitorInput.properties[name]])) as Pick<typeof MonitorInput.properties, (typeof CHECK_FIELDS)[number]>),
   secretsOf: Type.Optional(
     Type.String({
       ...Slug,

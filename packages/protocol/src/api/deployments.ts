@@ -17,11 +17,7 @@ export const DeploymentInput = Strict({
     Instant('When the change was committed: the oldest commit of the deployment, say.'),
   ),
   deployedAt: Type.Optional(Instant('When it was in service; now, if not given.')),
-  outcome: Type.Optional(
-    Type.Enum(['succeeded', 'failed', 'rolled_back'], {
-      description: '`succeeded`, if not given.',
-    }),
-  ),
+  outcome: Type.Optional(Type.Enum(DeploymentOutcome.enum, { description: 'Default: `succeeded`.' })),
 });
 export type DeploymentInput = Static<typeof DeploymentInput>;
 

@@ -47,19 +47,14 @@ export const PlanInput = Strict({
 });
 export type PlanInput = Static<typeof PlanInput>;
 
-export const MonitorChange = Strict({
-  id: Slug,
-  action: Type.Enum(['create', 'update', 'unchanged', 'delete']),
-  /** The monitor's previous owner, or null. */
-  previousOwner: Nullable(OwnerName),
-});
-export type MonitorChange = Static<typeof MonitorChange>;
-
 export const SloChange = Strict({
-  id: Slug,
-  action: Type.Enum(['create', 'update', 'unchanged', 'delete']),
+id: Slug,
+action: Type.Enum(['create', 'update', 'unchanged', 'delete']),
 });
 export type SloChange = Static<typeof SloChange>;
+
+export const MonitorChange = Strict({ ...SloChange.properties, previousOwner: Nullable(OwnerName) });
+export type MonitorChange = Static<typeof MonitorChange>;
 
 /** In the order of the file; what is deleted comes last, by id. */
 export const PlanResult = Strict({

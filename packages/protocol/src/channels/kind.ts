@@ -11,6 +11,7 @@ import Type, {
 } from 'typebox';
 import { SecretRef } from '../checks/common.ts';
 import { Slug, Strict } from '../schema.ts';
+import { mapValues } from '../objects.ts';
 
 /** A secret as it is written, and what is shown in its place. */
 interface SecretField {
@@ -84,15 +85,13 @@ export function channelKind<const T extends string, F extends TProperties, S ext
   { label, fields, secrets, check }: Description<F, S>,
 ): ChannelKind<T, F, S> {
   const common: Common<T, F> = { id: Slug, type: Type.Literal(type), ...fields };
-  const names = Object.keys(secrets);
-  const inForm = (form: keyof SecretField) =>
-    Object.fromEntries(names.map((name) => [name, secrets[name]?.[form]]));
+  const inForm = (form: keyof SecretField) => mapValues(secrets, (field) => field[form]);
   return {
     type,
     label,
     input: Strict({ ...common, ...(inForm('written') as Written<S>) }),
     shown: Strict({ ...common, ...(inForm('shown') as Shown<S>) }),
-    secrets: names,
+    secrets: Object.keys(secrets),
     check: check ?? (() => undefined),
   };
 }

@@ -6,12 +6,13 @@ import { isTrustMonitorError } from '../errors.ts';
 import { slugOf } from '../slug.ts';
 import type { CheckCommon, IpFamily } from './common.ts';
 import { completeHttp, type EvidenceInput } from './http.ts';
-import { durationAt, misfit, missing, type SecretCollector, type TargetInput } from './input.ts';
+import { durationAt, misfit, missing, refuseFields, type SecretCollector, type TargetInput } from './input.ts';
 import type { JourneyCheck, JourneyStep, StepInput } from './journey.ts';
 import { contentOf } from './step-content.ts';
 import { requireSaved } from './step-references.ts';
 import { putAside } from './step-secrets.ts';
 import { parseSaved, type SavedValue } from './saved-values.ts';
+import { mapValues } from '../objects.ts';
 
 export interface JourneyInput extends TargetInput {
   readonly steps?: readonly StepInput[] | undefined;
@@ -25,10 +26,7 @@ interface Shared {
 }
 
 export function completeJourney(input: JourneyInput, shared: Shared): JourneyCheck {
-  for (const key of ['url', 'host', 'port'] as const) {
-    if (input[key] === undefined) continue;
-    throw misfit(`/${key}`, 'is not used by journey: write `url` in the request of each step');
-  }
+  refuseFields(input, ['url', 'host', 'port'], 'is not used by journey: write `url` in the request of each step');
   const { steps } = input;
   if (steps === undefined) throw missing('/steps', 'is required by journey');
   requireOwnNames(steps);
@@ -152,12 +150,7 @@ function assertionsOf({ assertions = [] }: StepInput, at: string): Assertion[] {
 }
 
 function savedBy({ save = {} }: StepInput, at: string): Record<string, SavedValue> {
-  return Object.fromEntries(
-    Object.entries(save).map(([name, value]) => [
-      name,
-      typeof value === 'string' ? parseSaved(value, `${at}/save/${name}`) : value,
-    ]),
-  );
+  return mapValues(save, (value, name) => typeof value === 'string' ? parseSaved(value, `${at}/save/${name}`) : value);
 }
 
 /** Maps a `pointer` within a step's definition to its position in the input. */

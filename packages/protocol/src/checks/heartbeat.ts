@@ -1,20 +1,11 @@
 import Type, { type Static } from 'typebox';
 import { Millis, Strict } from '../schema.ts';
 import { CheckCommon } from './common.ts';
-import { DurationInput, misfit, missing, durationAt, type TargetInput } from './input.ts';
+import { DurationInput, misfit, missing, durationAt, refuseFields, type TargetInput } from './input.ts';
+import { CronOf, Timezone } from '../time.ts';
 
-const Cron = Type.String({
-  minLength: 9,
-  maxLength: 100,
-  description: 'Five fields: minute, hour, day of the month, month, day of the week.',
-  examples: ['*/15 9-17 * * 1-5'],
-});
-const Timezone = Type.String({
-  minLength: 1,
-  maxLength: 64,
-  description: 'An IANA name; its changes of the clock are followed.',
-  examples: ['Europe/Berlin'],
-});
+
+const Cron = CronOf('*/15 9-17 * * 1-5');
 
 const Limits = {
   /** How much later than it is due a report may still come. */
@@ -54,9 +45,7 @@ export function completeHeartbeat(
   input: HeartbeatInput | undefined,
   common: CheckCommon,
 ): HeartbeatCheck {
-  for (const key of ['url', 'host', 'port'] as const) {
-    if (target[key] !== undefined) throw misfit(`/${key}`, 'is not used by heartbeat');
-  }
+  refuseFields(target, ['url', 'host', 'port'], 'is not used by heartbeat');
   if (input === undefined) throw missing('/heartbeat', 'is required: say its `period` or `cron`');
   return { type: 'heartbeat', ...common, heartbeat: completeExpected(input) };
 }

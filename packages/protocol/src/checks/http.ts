@@ -1,21 +1,11 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
 import { CheckCommon, IpFamily, SecretRef, SentHeaders, SentText, TlsSettings } from './common.ts';
-import {
-  completeHeaders,
-  completeTls,
-  HeadersInput,
-  IpFamilyInput,
-  misfit,
-  missing,
-  type SecretCollector,
-  type TargetInput,
-  TextInput,
-  TlsInput,
-} from './input.ts';
+import { completeHeaders, completeTls, HeadersInput, IpFamilyInput, misfit, missing, TextInput, TlsInput, refuseFields, type SecretCollector, type TargetInput } from './input.ts';
 import { completeProxy, HttpProxy, HttpProxyInput } from './proxy.ts';
 import { SecretQuery, SecretQueryInput, concealQuery } from './query.ts';
 import { splitCredentials } from './url-credentials.ts';
+import { HTTP_URL } from '../channels/common.ts';
 
 const Method = Type.Enum(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']);
 /** `auto` offers both and takes what the server prefers; over plain HTTP it is 1.1. */
@@ -63,11 +53,7 @@ export const HttpSettings = Strict({
 /** HTTP or HTTPS request; `url` says which. */
 export const HttpCheck = Strict({
   type: Type.Literal('http'),
-  url: Type.String({
-    pattern: '^https?://',
-    patternErrorMessage: 'must start with http:// or https://',
-    maxLength: 2_048,
-  }),
+  url: Type.String(HTTP_URL),
   ...CheckCommon,
   http: HttpSettings,
 });
@@ -143,8 +129,7 @@ export function completeHttp(
 }
 
 function httpUrlOf(target: TargetInput): string {
-  if (target.host !== undefined) throw misfit('/host', 'is not used by http: give `url`');
-  if (target.port !== undefined) throw misfit('/port', 'is not used by http: give `url`');
+  refuseFields(target, ['host', 'port'], 'is not used by http: give `url`');
   if (target.url === undefined) throw missing('/url', 'is required by http');
   if (!/^https?:\/\/[^/?#\s]+/i.test(target.url)) {
     throw misfit('/url', `"${target.url}" is not an http or https URL`);

@@ -208,6 +208,12 @@ export function missing(pointer: string, detail: string): TrustMonitorError {
   return misfit(pointer, detail, 'missing');
 }
 
+/** Throws for the first of these top-level fields that is set. */
+export function refuseFields<T>(input: T, names: readonly (keyof T & string)[], detail: string): void {
+const name = names.find((one) => input[one] !== undefined);
+if (name !== undefined) throw misfit(`/${name}`, detail);
+}
+
 /** Refuses one of two fields without the other. */
 export function requirePair<K extends string>(
   input: { readonly [Name in K]?: unknown },

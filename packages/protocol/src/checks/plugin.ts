@@ -2,7 +2,8 @@ import Type, { type Static } from 'typebox';
 import { escapePointer } from '../pointer.ts';
 import { Slug, Strict } from '../schema.ts';
 import { CheckCommon, SecretRef } from './common.ts';
-import { misfit, missing, type SecretCollector, type TargetInput } from './input.ts';
+import { misfit, missing, refuseFields, type SecretCollector, type TargetInput } from './input.ts';
+import { mapValues } from '../objects.ts';
 
 const MAX_ARGUMENTS = 32;
 const NAME = '^[a-z][A-Za-z0-9_-]{0,62}$';
@@ -66,10 +67,7 @@ export function completePlugin(
   common: CheckCommon,
   secrets: SecretCollector,
 ): PluginCheck {
-  for (const key of ['url', 'host', 'port'] as const) {
-    if (input[key] === undefined) continue;
-    throw misfit(`/${key}`, 'is not used by plugin: write it under `arguments`');
-  }
+  refuseFields(input, ['url', 'host', 'port'], 'is not used by plugin: write it under `arguments`');
   const { plugin: name, arguments: given = {} } = input;
   if (name === undefined) throw missing('/plugin', 'is required: the name of a plugin');
   const entries = Object.entries(given).map(([key, value]) => {
@@ -89,9 +87,7 @@ export function completePlugin(
 
 /** As it is written: `port: 5432`, and not a text of digits. */
 export function writtenArguments(check: PluginCheck): ArgumentsInput {
-  return Object.fromEntries(
-    Object.entries(check.plugin.arguments).map(([name, text]) => [name, written(text)]),
-  );
+  return mapValues(check.plugin.arguments, written);
 }
 
 function written(text: string | SecretRef): string | number | boolean | SecretRef {

@@ -20,12 +20,12 @@ export const ExpectInput = Type.Optional(
 
 /** The fields of a monitor's input that this file reads. */
 interface Written {
-  readonly type?: CheckType | undefined;
-  readonly ipFamily?: IpFamily | undefined;
-  readonly addresses?: 'any' | 'all' | undefined;
-  readonly expect?: 'up' | 'down' | undefined;
-  readonly assertions?: readonly unknown[] | undefined;
-  readonly tcp?: { readonly script?: readonly unknown[] | undefined } | undefined;
+readonly type?: CheckType | undefined;
+readonly ipFamily?: IpFamily | undefined;
+readonly addresses?: 'any' | 'all' | undefined;
+readonly expect?: 'up' | 'down' | undefined;
+readonly assertions?: readonly unknown[] | undefined;
+readonly tcp?: { readonly script?: readonly unknown[] | undefined } | undefined;
 }
 
 /** A family that is written for the monitor, or for all, is that of its block, which wins. */
@@ -43,7 +43,7 @@ export function withFamily<
 
 /** Kinds whose addresses are not theirs to choose: their steps, arguments or questions say it. */
 const WITHOUT_ADDRESSES: ReadonlySet<CheckType> = new Set([
-  ...(['heartbeat', 'dns', 'journey', 'plugin'] as const),
+  'heartbeat', 'dns', 'journey', 'plugin',
 ]);
 
 /** Only what is not as usual, so that older definitions keep their digests. */

@@ -5,6 +5,7 @@ import type { StepContent } from './journey.ts';
 import { isCredential } from './query.ts';
 import { referencesTo } from './saved-values.ts';
 import type { SecretRef } from './common.ts';
+import { mapValues } from '../objects.ts';
 
 interface Written {
   readonly json: unknown;
@@ -38,15 +39,10 @@ const isPlainSecret = (name: string, value: unknown): value is string =>
   referencesTo(value).length === 0;
 
 function fieldsOf(form: Readonly<Record<string, TextInput>>, secrets: SecretCollector) {
-  return Object.fromEntries(
-    Object.entries(form).map(([name, value]) => {
-      const place = `form.${partOf(name)}`;
-      return [
-        name,
-        isPlainSecret(name, value) ? secrets.conceal(value, place) : secrets.publish(value, place),
-      ];
-    }),
-  );
+  return mapValues(form, (value, name) => {
+  const place = `form.${partOf(name)}`;
+  return isPlainSecret(name, value) ? secrets.conceal(value, place) : secrets.publish(value, place);
+  });
 }
 
 interface Place {

@@ -46,13 +46,9 @@ function faultsOfUse(steps: readonly StepInput[], i: number): FieldError[] {
   );
 }
 
-interface Placed {
-  readonly text: string;
-  readonly pointer: string;
-}
 
 /** Secrets are no texts to fill in. */
-function textsIn(value: unknown, pointer: string): Placed[] {
+function textsIn(value: unknown, pointer: string): { text: string; pointer: string }[] {
   if (typeof value === 'string') return [{ text: value, pointer }];
   if (typeof value !== 'object' || value === null) return [];
   const members = Object.entries(value);

@@ -7,6 +7,7 @@ import type { HttpCheck, HttpInput } from './http.ts';
 import { CREDENTIAL_HEADERS, misfit, type TextInput } from './input.ts';
 import { isCredential } from './query.ts';
 import { holdsNoSecret, referencesTo } from './saved-values.ts';
+import { pickBy } from '../objects.ts';
 
 type Request = HttpInput & { readonly url: string };
 type Completed = Pick<HttpCheck, 'url' | 'http'>;
@@ -25,8 +26,8 @@ export function putAside({ url: written, ...http }: Request, at: string): Aside 
   const { url: whole, start } = hostOf(written, `${at}/url`);
   const { url, parameters } = withoutParameters(whole, http.query ?? {}, at);
   const headers = savedHeaders(http, at);
-  const query = without(http.query ?? {}, (value) => !isReferring(value));
-  const others = without(http.headers ?? {}, (_value, name) => !headers.has(name.toLowerCase()));
+  const query = pickBy(http.query ?? {}, (value) => !isReferring(value));
+  const others = pickBy(http.headers ?? {}, (_value, name) => !headers.has(name.toLowerCase()));
   const { auth, ...rest } = http;
   const isAuthSaved = auth !== undefined && 'bearer' in auth && isReferring(auth.bearer);
   return {
@@ -134,9 +135,3 @@ function withParameters(url: string, parameters: readonly string[]): string {
   return [before, before.includes('?') ? '&' : '?', parameters.join('&'), ...fragment].join('');
 }
 
-function without<T>(
-  fields: Readonly<Record<string, T>>,
-  isKept: (value: T, name: string) => boolean,
-): Record<string, T> {
-  return Object.fromEntries(Object.entries(fields).filter(([name, value]) => isKept(value, name)));
-}

@@ -1,15 +1,11 @@
 /** `https://user:password@host/`: a definition is published, so its URLs lose both. */
 import { misfit } from './input.ts';
 
-export interface UrlCredentials {
-  readonly username: string;
-  readonly password: string;
-}
 
 export function splitCredentials(
   url: string,
   pointer: string,
-): { url: string; credentials: UrlCredentials | undefined } {
+): { url: string; credentials: { username: string; password: string } | undefined } {
   const match = /^(https?:\/\/)([^/?#]*)@(.*)$/is.exec(url);
   if (match === null) return { url, credentials: undefined };
   const [, scheme = '', userinfo = '', rest = ''] = match;

@@ -1,18 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
 import { CheckCommon, IpFamily, SentHeaders, SentText, TlsSettings } from './common.ts';
-import {
-  completeHeaders,
-  completeTls,
-  HeadersInput,
-  IpFamilyInput,
-  misfit,
-  missing,
-  type SecretCollector,
-  type TargetInput,
-  TextInput,
-  TlsInput,
-} from './input.ts';
+import { completeHeaders, completeTls, HeadersInput, IpFamilyInput, misfit, missing, TextInput, TlsInput, refuseFields, type SecretCollector, type TargetInput } from './input.ts';
 import { credentialIn } from './query.ts';
 
 const Subprotocols = Type.Array(
@@ -73,8 +62,7 @@ export function completeWebsocket(
 }
 
 function websocketUrlOf(target: TargetInput): string {
-  if (target.host !== undefined) throw misfit('/host', 'is not used by websocket: give `url`');
-  if (target.port !== undefined) throw misfit('/port', 'is not used by websocket: give `url`');
+  refuseFields(target, ['host', 'port'], 'is not used by websocket: give `url`');
   if (target.url === undefined) throw missing('/url', 'is required by websocket');
   if (!/^wss?:\/\/[^/?#\s]+/i.test(target.url)) {
     throw misfit('/url', `"${target.url}" is not a ws or wss URL`);

@@ -13,6 +13,9 @@ export const BUNDLE_MEDIA_TYPE_V3 = 'application/vnd.trustmonitor.evidence.v3+js
 /** With logged rules or time-stamps. */
 export const BUNDLE_MEDIA_TYPE_V4 = 'application/vnd.trustmonitor.evidence.v4+json';
 
+/** Indexed by format, from 1. */
+export const BUNDLE_MEDIA_TYPES = [BUNDLE_MEDIA_TYPE, BUNDLE_MEDIA_TYPE_V2, BUNDLE_MEDIA_TYPE_V3, BUNDLE_MEDIA_TYPE_V4] as const;
+
 /** A vote's result with its proof of membership in the batch that an agent signed. */
 export const BundledVote = Strict({
   batch: Envelope,
@@ -107,12 +110,7 @@ export type KeyRingEvidence = Static<typeof KeyRingEvidence>;
 
 /** The one file an outsider gets. Trust starts from the root file that the outsider pinned. */
 export const Bundle = Strict({
-  mediaType: Type.Enum([
-    BUNDLE_MEDIA_TYPE,
-    BUNDLE_MEDIA_TYPE_V2,
-    BUNDLE_MEDIA_TYPE_V3,
-    BUNDLE_MEDIA_TYPE_V4,
-  ]),
+  mediaType: Type.Enum(BUNDLE_MEDIA_TYPES),
   ...IncidentEvidence.properties,
   ...KeyRingEvidence.properties,
 });

@@ -3,10 +3,10 @@
  * decision. Numbers are integers, as in everything that is signed.
  */
 import Type, { type Static } from 'typebox';
-import { Count, Millis, Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { ServiceName } from '../service.ts';
 import { Verdict } from '../verdict.ts';
-import { STATEMENT_TYPE } from './record.ts';
+import { StatementOf, KeyRingRef } from './statement.ts';
 
 export const GATE_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/gate/v1';
 
@@ -184,10 +184,7 @@ export const GatePredicate = Strict({
   network: Slug,
   decision: Uuid7,
   recordedAt: Timestamp,
-  keyring: Strict({
-    version: Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }),
-    digest: Sha256Hex,
-  }),
+  keyring: KeyRingRef,
   facts: GateFacts,
   thresholds: GateThresholds,
   policy: GatePolicy,
@@ -200,13 +197,5 @@ export const GatePredicate = Strict({
 export type GatePredicate = Static<typeof GatePredicate>;
 
 /** in-toto Statement v1 about one decision. The subject is the service by the digest of the facts. */
-export const GateStatement = Strict({
-  _type: Type.Literal(STATEMENT_TYPE),
-  subject: Type.Array(Strict({ name: ServiceName, digest: Strict({ sha256: Sha256Hex }) }), {
-    minItems: 1,
-    maxItems: 1,
-  }),
-  predicateType: Type.Literal(GATE_PREDICATE_TYPE),
-  predicate: GatePredicate,
-});
+export const GateStatement = StatementOf(GATE_PREDICATE_TYPE, GatePredicate, ServiceName);
 export type GateStatement = Static<typeof GateStatement>;

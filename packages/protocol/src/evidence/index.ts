@@ -8,5 +8,6 @@ export * from './keyring.ts';
 export * from './maintenance.ts';
 export * from './record.ts';
 export * from './report-file.ts';
+export { STATEMENT_TYPE } from './statement.ts';
 export * from './rule.ts';
 export * from './uptime.ts';

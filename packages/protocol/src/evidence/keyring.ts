@@ -1,5 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Sha256Hex, Slug, Strict, Timestamp } from '../schema.ts';
+import { KeyRingRef } from './statement.ts';
 
 export const KeyRole = Type.Enum([
   'root',
@@ -93,14 +94,8 @@ export type KeyRing = Static<typeof KeyRing>;
 export const RootFile = Strict({
   _type: Type.Literal('https://trustmonitor.dev/root/v1'),
   network: Slug,
-  threshold: Type.Integer({ minimum: 1, maximum: 16 }),
-  keys: Type.Array(RootKey, { minItems: 1, maxItems: 16 }),
+  ...KeyRing.properties.root.properties,
   /** A version that is pinned too: it and those before it need no witness. */
-  keyring: Type.Optional(
-    Strict({
-      version: Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }),
-      digest: Sha256Hex,
-    }),
-  ),
+  keyring: Type.Optional(KeyRingRef),
 });
 export type RootFile = Static<typeof RootFile>;

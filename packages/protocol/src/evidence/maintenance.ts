@@ -2,7 +2,7 @@ import Type, { type Static } from 'typebox';
 import { MaintenanceEffect } from '../maintenance.ts';
 import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Selector } from '../selector.ts';
-import { STATEMENT_TYPE } from './record.ts';
+import { StatementOf, KeyRingRef } from './statement.ts';
 
 export const MAINTENANCE_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/maintenance/v1';
 
@@ -28,21 +28,10 @@ export const MaintenancePredicate = Strict({
   reason: Type.String({ minLength: 1, maxLength: 500 }),
   uptime: MaintenanceEffect,
   recordedAt: Timestamp,
-  keyring: Strict({
-    version: Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }),
-    digest: Sha256Hex,
-  }),
+  keyring: KeyRingRef,
 });
 export type MaintenancePredicate = Static<typeof MaintenancePredicate>;
 
 /** in-toto Statement v1. The subject is the occurrence: SHA-256 of its id as text. */
-export const MaintenanceStatement = Strict({
-  _type: Type.Literal(STATEMENT_TYPE),
-  subject: Type.Array(Strict({ name: Slug, digest: Strict({ sha256: Sha256Hex }) }), {
-    minItems: 1,
-    maxItems: 1,
-  }),
-  predicateType: Type.Literal(MAINTENANCE_PREDICATE_TYPE),
-  predicate: MaintenancePredicate,
-});
+export const MaintenanceStatement = StatementOf(MAINTENANCE_PREDICATE_TYPE, MaintenancePredicate, Slug);
 export type MaintenanceStatement = Static<typeof MaintenanceStatement>;

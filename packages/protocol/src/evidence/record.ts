@@ -2,8 +2,8 @@ import Type, { type Static } from 'typebox';
 import { QUORUM_PATTERN } from '../quorum-rule.ts';
 import { Millis, Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Verdict, Vote } from '../verdict.ts';
+import { StatementOf, KeyRingRef, TargetName } from './statement.ts';
 
-export const STATEMENT_TYPE = 'https://in-toto.io/Statement/v1';
 export const INCIDENT_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/incident/v1';
 
 /** The decision policy as it was applied: with the votes, enough to decide again. */
@@ -68,10 +68,7 @@ export const IncidentPredicate = Strict({
   policy: DecisionPolicy,
   /** Fixed when the round opened: those who did not answer are members too. */
   members: Type.Array(Member, { minItems: 1, maxItems: 64 }),
-  keyring: Strict({
-    version: Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }),
-    digest: Sha256Hex,
-  }),
+  keyring: KeyRingRef,
   votes: Type.Array(RecordedVote, { maxItems: 1_024 }),
   /** What a person says by hand; in an `amend`, and in nothing else. */
   amendment: Type.Optional(Strict({ reason: AmendmentReason })),
@@ -79,13 +76,5 @@ export const IncidentPredicate = Strict({
 export type IncidentPredicate = Static<typeof IncidentPredicate>;
 
 /** in-toto Statement v1 about one incident step. The subject is the target by its check digest. */
-export const IncidentStatement = Strict({
-  _type: Type.Literal(STATEMENT_TYPE),
-  subject: Type.Array(
-    Strict({ name: Type.String({ maxLength: 2_048 }), digest: Strict({ sha256: Sha256Hex }) }),
-    { minItems: 1, maxItems: 1 },
-  ),
-  predicateType: Type.Literal(INCIDENT_PREDICATE_TYPE),
-  predicate: IncidentPredicate,
-});
+export const IncidentStatement = StatementOf(INCIDENT_PREDICATE_TYPE, IncidentPredicate, TargetName);
 export type IncidentStatement = Static<typeof IncidentStatement>;

@@ -20,6 +20,9 @@ export const REPORT_MEDIA_TYPE_V3 = 'application/vnd.trustmonitor.report.v3+json
 /** With logged rules, time-stamps or an SLA credit. */
 export const REPORT_MEDIA_TYPE_V4 = 'application/vnd.trustmonitor.report.v4+json';
 
+/** Indexed by format, from 1. */
+export const REPORT_MEDIA_TYPES = [REPORT_MEDIA_TYPE, REPORT_MEDIA_TYPE_V2, REPORT_MEDIA_TYPE_V3, REPORT_MEDIA_TYPE_V4] as const;
+
 /** What proves one occurrence of maintenance: its plan and, where it was ended early, its end. */
 export const MaintenanceEvidence = Strict({
   plan: LoggedEnvelope,
@@ -29,12 +32,7 @@ export type MaintenanceEvidence = Static<typeof MaintenanceEvidence>;
 
 /** An uptime report as an outsider gets it: the signed statement, and what it rests on. */
 export const ReportFile = Strict({
-  mediaType: Type.Enum([
-    REPORT_MEDIA_TYPE,
-    REPORT_MEDIA_TYPE_V2,
-    REPORT_MEDIA_TYPE_V3,
-    REPORT_MEDIA_TYPE_V4,
-  ]),
+  mediaType: Type.Enum(REPORT_MEDIA_TYPES),
   /** The statement: see `UptimeStatement`. */
   report: Envelope,
   /** Evidence of each incident that the statement names, in its order. */

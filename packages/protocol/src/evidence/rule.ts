@@ -1,6 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Millis, Sha256Hex, Strict } from '../schema.ts';
-import { IncidentPredicate, IncidentStatement } from './record.ts';
+import { IncidentPredicate } from './record.ts';
+import { StatementOf, TargetName } from './statement.ts';
 
 export const RULE_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/rule/v1';
 
@@ -27,9 +28,5 @@ export const RulePredicate = Strict({
 export type RulePredicate = Static<typeof RulePredicate>;
 
 /** The subject is that of the revision's incident records. */
-export const RuleStatement = Strict({
-  ...IncidentStatement.properties,
-  predicateType: Type.Literal(RULE_PREDICATE_TYPE),
-  predicate: RulePredicate,
-});
+export const RuleStatement = StatementOf(RULE_PREDICATE_TYPE, RulePredicate, TargetName);
 export type RuleStatement = Static<typeof RuleStatement>;

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { MaintenanceEffect } from '../maintenance.ts';
 import { Count, Millis, Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
-import { STATEMENT_TYPE } from './record.ts';
+import { StatementOf, KeyRingRef, TargetName } from './statement.ts';
 
 export const UPTIME_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/uptime/v1';
 
@@ -122,10 +122,7 @@ export const UptimePredicate = Strict({
   from: Timestamp,
   to: Timestamp,
   recordedAt: Timestamp,
-  keyring: Strict({
-    version: Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }),
-    digest: Sha256Hex,
-  }),
+  keyring: KeyRingRef,
   policy: UptimePolicy,
   /** Rounds that the time outside of incidents comes from. */
   rounds: Count,
@@ -141,13 +138,5 @@ export const UptimePredicate = Strict({
 export type UptimePredicate = Static<typeof UptimePredicate>;
 
 /** in-toto Statement v1 about uptime. The subjects are the checks that were run in the period. */
-export const UptimeStatement = Strict({
-  _type: Type.Literal(STATEMENT_TYPE),
-  subject: Type.Array(
-    Strict({ name: Type.String({ maxLength: 2_048 }), digest: Strict({ sha256: Sha256Hex }) }),
-    { minItems: 1, maxItems: 256 },
-  ),
-  predicateType: Type.Literal(UPTIME_PREDICATE_TYPE),
-  predicate: UptimePredicate,
-});
+export const UptimeStatement = StatementOf(UPTIME_PREDICATE_TYPE, UptimePredicate, TargetName, 256);
 export type UptimeStatement = Static<typeof UptimeStatement>;

@@ -9,8 +9,7 @@ export const blameBehindGateway = namedByRegions((_scene, { response, reason }) 
   const status = response?.status ?? 0;
   if (!BEHIND.has(status)) return null;
   const server = /^[a-z][a-z-]*/i.exec(response?.headers['server'] ?? '')?.[0];
-  const front = server === undefined ? 'the gateway' : server;
-  return { key: `a server behind ${front}`, text: reason ?? `HTTP ${status}` };
+  return { key: `a server behind ${server ?? 'the gateway'}`, text: reason ?? `HTTP ${status}` };
 }, true);
 
 /** The failure is known already; only a text adds information. */

@@ -1,7 +1,7 @@
 /** What the resolvers of regions and the zone's own name servers say of the name. */
 import type { Observation } from '@trustmonitor/protocol';
 import { saidBy } from '../agreement.ts';
-import { isUnconnected, upOf, type Rule, type Says } from '../rule.ts';
+import { isUnconnected, upOf, seenBy, type Rule, type Says } from '../rule.ts';
 import { findingOf, type Scene, type Witness } from '../scene.ts';
 
 /** How `names` findings spell results other than addresses. */
@@ -80,13 +80,7 @@ export const blameNewAddress: Rule = (scene: Scene) => {
   const was = namedOnce(asked.map(({ before }) => before));
   if (is === null || was === null) return null;
   if (is.split(', ').some((address) => was.split(', ').includes(address))) return null;
-  const regions = asked.map(({ region }) => region);
-  const said = {
-    key: is,
-    text: `the name leads to ${is}, and led to ${was},`,
-    regions,
-    isAgreed: true,
-  };
+  const said = seenBy(asked, `the name leads to ${is}, and led to ${was},`);
   return { subject: 'the new address', said };
 };
 

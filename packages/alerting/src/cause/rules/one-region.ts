@@ -1,14 +1,6 @@
 /** Fewer regions fail than reach it: what is wrong lies between those and the target. */
 import { listed } from '../agreement.ts';
-import {
-  downOf,
-  isAtWorkingAddress,
-  isUnconnected,
-  isUnreached,
-  upOf,
-  type Blamed,
-  type Rule,
-} from '../rule.ts';
+import { downOf, isAtWorkingAddress, isUnconnected, isUnreached, upOf, seenBy, type Blamed, type Rule } from '../rule.ts';
 import { findingOf, type Scene, type Witness } from '../scene.ts';
 
 /** RFC 9110 section 15.5.4, RFC 7725. */
@@ -51,7 +43,6 @@ function blameOwnAddress(scene: Scene, { response, reason }: Witness): Blamed | 
 }
 
 function blamed(scene: Scene, subject: string, reason: string | null): Blamed {
-  const regions = downOf(scene).map(({ region }) => region);
   const text = `${reason ?? 'it fails'}, and the other regions reach it; seen`;
-  return { subject, said: { key: subject, text, regions, isAgreed: true } };
+  return { subject, said: seenBy(downOf(scene), text) };
 }

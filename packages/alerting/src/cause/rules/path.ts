@@ -1,6 +1,6 @@
 /** Where packets to the target end, from regions that do not reach it. */
 import { listed, saidBy } from '../agreement.ts';
-import { downOf, isAtWorkingAddress, isUnreached, upOf, type Rule } from '../rule.ts';
+import { downOf, isAtWorkingAddress, isUnreached, upOf, seenBy, type Rule } from '../rule.ts';
 import { findingOf, type Scene, type Witness } from '../scene.ts';
 
 /** The last hop that answered; null where the path leads to the target, undefined where it is not known. */
@@ -25,13 +25,8 @@ export const blameRoute: Rule = (scene) => {
   );
   if (passes) return null;
   const others = listed(up.map(({ region }) => region));
-  const regions = down.map(({ region }) => region);
-  const said = {
-    key: end,
-    text: `paths end there, and not those from ${others}; seen`,
-    regions,
-  };
-  return { subject: `the route after ${end}`, said: { ...said, isAgreed: true } };
+  const said = seenBy(down, `paths end there, and not those from ${others}; seen`);
+  return { subject: `the route after ${end}`, said };
 };
 
 /** No region reaches it, and all paths end before the same last stretch. */

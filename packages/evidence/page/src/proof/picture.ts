@@ -25,14 +25,8 @@ export function lanesOf({ regions, openedAtMs, resolvedAtMs, recordedAtMs }: Sto
   const lanes = regions.flatMap(({ region, votes }, i) => {
     const y = i * ROW + ROW / 2;
     return [
-      drawn('text', { x: '0', y: String(y + 4) }, region),
-      drawn('line', {
-        x1: String(LABELS),
-        x2: String(WIDTH),
-        y1: String(y),
-        y2: String(y),
-        class: 'lane',
-      }),
+      drawn('text', { x: 0, y: y + 4 }, region),
+      drawn('line', { x1: LABELS, x2: WIDTH, y1: y, y2: y, class: 'lane' }),
       ...votes.map(({ atMs, vote }) => voteAt(x(atMs), y, vote)),
     ];
   });
@@ -41,10 +35,10 @@ export function lanesOf({ regions, openedAtMs, resolvedAtMs, recordedAtMs }: Sto
     'svg',
     { viewBox: `0 0 ${WIDTH} ${height + AXIS}`, class: 'lanes', role: 'img', 'aria-label': label },
     drawn('rect', {
-      x: String(x(openedAtMs)),
-      y: '0',
-      width: String(Math.max(2, x(endMs) - x(openedAtMs))),
-      height: String(height),
+      x: x(openedAtMs),
+      y: 0,
+      width: Math.max(2, x(endMs) - x(openedAtMs)),
+      height,
       class: 'outage',
     }),
     ...lanes,
@@ -62,7 +56,7 @@ function axis(
   const at = (x: number, atMs: number, anchor: string): Node =>
     drawn(
       'text',
-      { x: String(x), y: String(y), 'text-anchor': anchor, class: 'time' },
+      { x, y, 'text-anchor': anchor, class: 'time' },
       timeOf(atMs),
     );
   const isNarrow = end - start < 130;
@@ -71,21 +65,9 @@ function axis(
 
 /** Shapes that differ without their colours. */
 function voteAt(x: number, y: number, vote: Vote): Node {
-  if (vote === 'down') {
-    return drawn('rect', {
-      x: String(x - 5),
-      y: String(y - 5),
-      width: '10',
-      height: '10',
-      class: vote,
-    });
-  }
-  return drawn('circle', {
-    cx: String(x),
-    cy: String(y),
-    r: vote === 'up' ? '5' : '4',
-    class: vote,
-  });
+  return vote === 'down'
+  ? drawn('rect', { x: x - 5, y: y - 5, width: 10, height: 10, class: vote })
+  : drawn('circle', { cx: x, cy: y, r: vote === 'up' ? 5 : 4, class: vote });
 }
 
 /** In degrees, by region: what the server says, and nobody has signed. */
