@@ -1,8 +1,6 @@
 /**
- * Cron expressions, read by the clock on the wall of their time zone.
- *
- * Where that clock is put forward, a run in the hour that is not there comes when the hour is over;
- * where it is put back, a fixed time that comes twice is one run, at its first.
+ * Cron expressions in local time. When clocks go forward, a run in the skipped hour happens after it. When they go
+ * back, a repeated time runs once, at its first occurrence.
  */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Cron } from 'croner';
@@ -35,7 +33,7 @@ export function requireRuns(
     const runs = cronOf(schedule).nextRuns(count, new Date(nowMs));
     if (runs.length > 0) return runs.map((run) => run.getTime());
   } catch (cause) {
-    throw refused(`${pointer}/cron`, `"${cron}" is no cron expression`, CRON_HINT, cause);
+    throw refused(`${pointer}/cron`, `"${cron}" is not a cron expression`, CRON_HINT, cause);
   }
   throw refused(`${pointer}/cron`, `"${cron}" never comes`, CRON_HINT);
 }

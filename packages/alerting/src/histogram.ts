@@ -21,23 +21,23 @@ export interface Histogram {
 
 export const EMPTY_HISTOGRAM: Histogram = { buckets: [], counts: [] };
 
-/** The bucket of a latency in whole microseconds; what is below 1 us counts as 1 us. */
+/** The bucket of a latency in whole microseconds; anything below 1 us counts as 1 us. */
 export function bucketOf(latencyUs: number): number {
   return Math.min(Math.ceil(Math.log(Math.max(latencyUs, 1)) / LOG_GAMMA), LAST_BUCKET);
 }
 
-/** What a bucket holds, in microseconds: above `lower`, and at most `upper`. */
+/** A bucket's range in microseconds: (`lower`, `upper`]. */
 export function boundsOf(bucket: number): { readonly lower: number; readonly upper: number } {
   return { lower: bucket === 0 ? 0 : GAMMA ** (bucket - 1), upper: GAMMA ** bucket };
 }
 
 export function histogramOf(latenciesUs: readonly number[]): Histogram {
   const byBucket = new Map<number, number>();
-  for (const bucket of latenciesUs.map(bucketOf)) byBucket.set(bucket, (byBucket.get(bucket) ?? 0) + 1);
+  for (const bucket of latenciesUs.map(bucketOf))
+    byBucket.set(bucket, (byBucket.get(bucket) ?? 0) + 1);
   return histogramFrom(byBucket);
 }
 
-/** What `histogramOf` makes of all their latencies together. */
 export function mergeHistograms(histograms: readonly Histogram[]): Histogram {
   // Tens of thousands of buckets for one view of 90 days: an array by bucket needs no hashing or sorting.
   let [first, last] = [LAST_BUCKET, 0];
@@ -63,8 +63,6 @@ export function mergeHistograms(histograms: readonly Histogram[]): Histogram {
   return merged;
 }
 
-
-/** Builds a histogram from counts per bucket. */
 export function histogramFrom(byBucket: ReadonlyMap<number, number>): Histogram {
   const sorted = [...byBucket].toSorted(([a], [b]) => a - b);
   return { buckets: sorted.map(([bucket]) => bucket), counts: sorted.map(([, count]) => count) };

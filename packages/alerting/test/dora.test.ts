@@ -1,4 +1,4 @@
-/** The DORA metrics, on small histories that can be counted by hand, and on any. */
+/** DORA metrics: worked examples and properties. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { doraOf, type Deployed, type DoraInput, type Outage } from '../src/index.ts';
@@ -28,7 +28,7 @@ describe('the metrics', () => {
         deployed('a', 2 * DAY, { version, committedAtMs: 2 * DAY - HOUR }),
         deployed('b', 3 * DAY, { version, outcome }),
         deployed('c', 4 * DAY, { version, outcome }),
-        // It is tried again, and stays.
+        // The version is deployed again, successfully.
         deployed('d', 5 * DAY, { version }),
         // Its deployment was never reported, so only this is known.
         deployed('e', 6 * DAY, { version: 'v3', outcome }),
@@ -53,7 +53,7 @@ describe('the metrics', () => {
       deployments: [
         deployed('before', -30 * MINUTE),
         deployed('a', 1 * DAY, { committedAtMs: 1 * DAY - 2 * HOUR }),
-        // Replaced after ten minutes: what opens then is the next one's.
+        // Replaced after ten minutes, so later incidents belong to the next deployment.
         deployed('b', 2 * DAY, { committedAtMs: 2 * DAY - 4 * HOUR }),
         deployed('c', 2 * DAY + 10 * MINUTE),
         deployed('d', 3 * DAY, { outcome: 'failed', committedAtMs: 0 }),
@@ -86,7 +86,7 @@ describe('the metrics', () => {
     expect(found.timeToRestore).toEqual({ value: 20 * MINUTE, n: 4, reason: null });
   });
 
-  test('say what is missing where there is too little', () => {
+  test('give a reason when data is missing', () => {
     const { failures, ...none } = dora({});
     expect(failures).toEqual([]);
     expect(Object.values(none).map(({ reason }) => reason)).toEqual([
@@ -113,7 +113,7 @@ describe('the metrics', () => {
     const incidents = [outage('at once', 2 * DAY + 1, null)];
     expect(at(2 * DAY + 2, { incidents })).toMatchObject({ value: 0.5, n: 2 });
     expect(at(DAY + 1, { deployments: [deployed('only', DAY)] })).toMatchObject({
-      ...{ value: null, reason: expect.stringContaining('too young') },
+      ...{ value: null, reason: expect.stringContaining('too recent') },
     });
   });
 

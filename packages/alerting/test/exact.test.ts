@@ -1,4 +1,4 @@
-/** The gate's tests for small numbers, against all ways that the numbers can fall. */
+/** Compares the gate's exact tests with exhaustive enumeration. */
 import { expect, test } from 'vitest';
 import { binomialTail, exceedance, fisherExact } from '../src/gate/exact.ts';
 import { histogramOf, trafficFacts } from '../src/index.ts';

@@ -1,4 +1,4 @@
-/** The gate's rules on facts, and the percentile that one of them asks about. */
+/** The gate's rules and its quantile. */
 import type { GateFacts, GateRule, GateThresholds } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -36,9 +36,9 @@ const INCIDENT: GateFacts['incidents'][number] = {
   openedAt: '2026-01-31T11:00:00.000Z',
 };
 
-const NOBODY: Partial<GateFacts> = { monitors: [], latency: null, objectives: [] };
+const NO_MONITORS: Partial<GateFacts> = { monitors: [], latency: null, objectives: [] };
 
-/** Changes to facts or thresholds that leave a single rule with something to say. */
+/** Each case triggers exactly one rule. */
 const CASES: readonly [
   what: string,
   rule: GateRule,
@@ -47,13 +47,13 @@ const CASES: readonly [
   facts: Partial<GateFacts>,
   thresholds?: Partial<GateThresholds>,
 ][] = [
-  ['no monitor', 'service.monitored', 'failed', 'label "service: checkout"', NOBODY],
+  ['no monitor', 'service.monitored', 'failed', 'label "service: checkout"', NO_MONITORS],
   [
     'only disabled ones',
     'service.monitored',
     'failed',
     'is disabled (1 monitor)',
-    { ...NOBODY, disabledMonitors: ['a'] },
+    { ...NO_MONITORS, disabledMonitors: ['a'] },
   ],
   [
     'no round yet',
@@ -167,7 +167,7 @@ describe('the rules', () => {
     expect(reasons).toEqual(outcome === 'allowed' ? [] : [`${rule}: ${found!.detail}`]);
   });
 
-  test('the worst objective decides, whatever is unknown of another', () => {
+  test('the worst SLO decides, even if another is unmeasured', () => {
     const blind = { ...OBJECTIVE!, objective: 'blind', budgetLeftPpm: null, burnRateMilli: null };
     const bad = { ...OBJECTIVE!, objective: 'bad', burnRateMilli: 20_000 };
     const results = judge({ ...GOOD, objectives: [blind, OBJECTIVE!, bad] }, PRODUCTION);
@@ -178,7 +178,7 @@ describe('the rules', () => {
     expect(conclude(results)).toMatchObject({ outcome: 'refused', reasons: { length: 2 } });
   });
 
-  test('a canary is asked for more than production, at each of them', () => {
+  test('canary thresholds are stricter than those of production', () => {
     expect(conclude(judge(GOOD, CANARY)).outcome).toBe('allowed');
     expect(CANARY.maxOpenIncidents).toBeLessThanOrEqual(PRODUCTION.maxOpenIncidents);
     expect(CANARY.minBudgetLeftPpm).toBeGreaterThan(PRODUCTION.minBudgetLeftPpm);

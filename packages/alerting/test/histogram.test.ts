@@ -14,7 +14,7 @@ const latencies = fc.array(
   { maxLength: 200 },
 );
 
-test('merged histograms are that of all their latencies together', () => {
+test('merging histograms equals the histogram of all their latencies', () => {
   fc.assert(
     fc.property(fc.array(latencies, { maxLength: 5 }), (parts) => {
       const whole = histogramOf(parts.flat());
@@ -37,6 +37,6 @@ test('a quantile is within the error of the latency at its rank', () => {
   );
 });
 
-test('nothing has no quantile', () => {
+test('an empty histogram has no quantile', () => {
   expect(quantile(EMPTY_HISTOGRAM, 0.5)).toBeNull();
 });

@@ -1,4 +1,3 @@
-/** SHA-256, and the digests that name things. */
 import { sha256 as nobleSha256 } from '@noble/hashes/sha2.js';
 import type { CheckDefinition } from '@trustmonitor/protocol';
 import { canonicalBytes } from './canonical.ts';
@@ -9,10 +8,10 @@ export type Sha256 = (bytes: Uint8Array) => Uint8Array;
 /** The portable SHA-256. Services pass the one of their back end instead, four times as fast. */
 export const sha256: Sha256 = (bytes) => nobleSha256(bytes);
 
-/** SHA-256 in hex: the name of a payload, a note or a document. */
+/** SHA-256 in hex. */
 export const digestOf = (bytes: Uint8Array, hash: Sha256 = sha256): string =>
   encodeHex(hash(bytes));
 
-/** `sha256(JCS(definition))`: what jobs, results and records call a check by. */
+/** `sha256(JCS(definition))`: identifies a check in jobs, results and records. */
 export const checkDigest = (definition: CheckDefinition): string =>
   digestOf(canonicalBytes(definition));

@@ -1,4 +1,4 @@
-/** DSSE 1.0.2 envelopes (https://github.com/secure-systems-lab/dsse): what is signed, by whom. */
+/** DSSE 1.0.2 envelopes (https://github.com/secure-systems-lab/dsse). */
 import type { Envelope } from '@trustmonitor/protocol';
 import { digestOf } from './digest.ts';
 import type { SignatureVerifier, Signer } from './ed25519/types.ts';
@@ -7,14 +7,14 @@ import { concat } from './encoding/bytes.ts';
 import { encodeUtf8 } from './encoding/text.ts';
 import { invalidSignature, malformed, unknownKey } from './errors.ts';
 
-/** Finds the key with this `kid`, or nothing; `publicKey` is raw and already found usable. */
+/** `publicKey` is raw and already validated. */
 export type KeyLookup<K extends { readonly publicKey: Uint8Array }> = (
   kid: string,
 ) => K | undefined;
 
 export interface OpenedEnvelope<K> {
   readonly payload: Uint8Array;
-  /** SHA-256 of the payload, in hex: what other documents name it by. */
+  /** SHA-256 of the payload, in hex. */
   readonly digest: string;
   /** One key per signature, in order, all distinct. */
   readonly keys: readonly K[];
@@ -27,7 +27,6 @@ export function preAuthEncoding(payloadType: string, payload: Uint8Array): Uint8
   return concat(head, payload);
 }
 
-/** Signs `payload` with each signer. */
 export function signEnvelope(
   payloadType: string,
   payload: Uint8Array,
@@ -45,11 +44,10 @@ export function signEnvelope(
 }
 
 /**
- * Verifies every signature of an envelope and hands out its payload.
+ * Verifies every signature of an envelope and returns its payload.
  *
- * Stricter than DSSE: a signature by an unknown key, a second one by the same key, or one that
- * does not verify is refused rather than skipped, so that no byte of an envelope is free.
- * Throws `message.malformed`, `key.unknown` or `signature.invalid`.
+ * Stricter than DSSE: unknown, duplicate and invalid signatures are rejected, not skipped, so no byte of an envelope
+ * is malleable. Throws `message.malformed`, `key.unknown` or `signature.invalid`.
  */
 export function verifyEnvelope<K extends { readonly publicKey: Uint8Array }>(
   envelope: Envelope,
@@ -81,7 +79,7 @@ export function verifySoleSignature<K extends { readonly publicKey: Uint8Array }
   verifier: SignatureVerifier,
 ): { readonly payload: Uint8Array; readonly digest: string; readonly key: K } {
   if (envelope.signatures.length !== 1) {
-    throw malformed(`one signature is called for, not ${envelope.signatures.length}`);
+    throw malformed(`one signature is required, not ${envelope.signatures.length}`);
   }
   const { payload, digest, keys } = verifyEnvelope(envelope, payloadType, lookup, verifier);
   const [key] = keys;
@@ -89,7 +87,7 @@ export function verifySoleSignature<K extends { readonly publicKey: Uint8Array }
   return { payload, digest, key };
 }
 
-/** The payload of an envelope whose signatures nobody has checked yet. */
+/** Decodes the payload without checking signatures. */
 export function payloadOf(envelope: Envelope, payloadType: string): Uint8Array {
   if (envelope.payloadType !== payloadType) {
     throw malformed(`the payload type is ${envelope.payloadType}, not ${payloadType}`);

@@ -53,7 +53,15 @@ export type { KeySource, TrustedKey } from './keyring/types.ts';
 
 export { openTraffic, sealTraffic, type OpenedTraffic } from './traffic/report.ts';
 
-export { parseStatement, predicateTypeOf, signRecord, type Signed as SignedGate, type Signed as SignedMaintenance, type Signed as SignedUptime, type SignedRecord } from './record/statement.ts';
+export {
+  parseStatement,
+  predicateTypeOf,
+  signRecord,
+  type Signed as SignedGate,
+  type Signed as SignedMaintenance,
+  type Signed as SignedUptime,
+  type SignedRecord,
+} from './record/statement.ts';
 export { isSlow } from './record/slow.ts';
 export { isCutShort, isCutShortInV1 } from './record/whole-time.ts';
 export { MAX_CLOCK_SKEW_MS, isFresh } from './record/fresh.ts';
@@ -93,11 +101,7 @@ export {
   type IncidentSteps,
 } from './uptime/standing.ts';
 export { parseUptimeStatement, signUptime } from './uptime/statement.ts';
-export {
-  heldSpan,
-  parseMaintenance,
-  signMaintenance,
-} from './maintenance/statement.ts';
+export { heldSpan, parseMaintenance, signMaintenance } from './maintenance/statement.ts';
 export { creditOf } from './uptime/credit.ts';
 export { creditInWords, uptimeInWords } from './uptime/words.ts';
 export { parseRule, signRule, termsOf } from './rule/statement.ts';
@@ -136,7 +140,14 @@ export {
   type NoteSignature,
   type SignedNote,
 } from './log/note.ts';
-export { formatVkey, noteKeyOf, parseVkey, sigstoreLogId, type NoteKey, type NoteType } from './log/vkey.ts';
+export {
+  formatVkey,
+  noteKeyOf,
+  parseVkey,
+  sigstoreLogId,
+  type NoteKey,
+  type NoteType,
+} from './log/vkey.ts';
 export {
   checkpointText,
   parseCheckpoint,
@@ -159,7 +170,7 @@ export {
   meetsQuorum,
   parsePolicy,
   type PolicyWitness,
-type PolicyWitness as NamedWitness,
+  type PolicyWitness as NamedWitness,
   type QuorumNode,
   type WitnessPolicy,
 } from './log/policy.ts';

@@ -1,4 +1,4 @@
-/** Bounds on everything that is read; nothing is parsed before it is measured. */
+/** Size limits, checked before parsing. */
 
 /** One result's canonical bytes. */
 export const MAX_LEAF_BYTES = 65_536;

@@ -17,7 +17,7 @@ const { net, steps } = incidentFixture();
 const failed = (file: Uint8Array, root = net.root) => failedCheck(file, root);
 
 /** Records signed by the true report key, but false: what a dishonest coordinator could write. */
-describe('a coordinator that signs what the votes do not say', () => {
+describe('a signed record that contradicts its votes', () => {
   const [open, resolve] = steps as [FixtureStep, FixtureStep];
   const lie = (at: 0 | 1, change: (p: IncidentPredicate) => Partial<IncidentPredicate>) => {
     const step = [open, resolve][at]!;
@@ -197,8 +197,8 @@ describe('a coordinator that signs what the votes do not say', () => {
   });
 });
 
-/** Records by hand: the only ones that rest on no votes. */
-describe('an incident that is resolved by hand', () => {
+/** Manual records, the only ones without votes. */
+describe('a manually resolved incident', () => {
   const [open] = steps as [FixtureStep];
   const amended = (change: Partial<IncidentPredicate> = {}): FixtureStep => ({
     predicate: {
@@ -214,7 +214,7 @@ describe('an incident that is resolved by hand', () => {
     proofs: [],
   });
 
-  it('verifies, with what the votes said left as it was', () => {
+  it('verifies, with its verdict unchanged', () => {
     expect(failed(bundleOf(net, [open, amended()]))).toBeNull();
     const note = { resolvedAt: null, amendment: { reason: 'the cause is known' } };
     expect(failed(bundleOf(net, [open, amended(note)]))).toBeNull();

@@ -165,7 +165,7 @@ describe('a bundle of a network with a log', () => {
     expect(failure(facts)).toBe(code);
   });
 
-  it('believes one lying witness out of three, but not two', () => {
+  it('tolerates one lying witness out of three, but not two', () => {
     expect(failure({ times: [S0 - 900, S0 + 72, S0 + 73] })).toBeNull();
     expect(failure({ seenTimes: [S0 + 900, S0, S0] })).toBeNull();
     expect(failure({ times: [S0 - 900, S0 - 900, S0 + 73] })).toBe('time.bracket');
@@ -175,7 +175,7 @@ describe('a bundle of a network with a log', () => {
     expect(failure({ ring: { policy: { witness: POLICY_TEXT, f: 3 } } })).toBe('time.bracket');
   });
 
-  it('revokes by place in the log', () => {
+  it('applies revocation by log index', () => {
     const ring = loggedNetwork().ring.ring;
     const revoked = (kid: string, size: number): Partial<KeyRing> => ({
       keys: ring.keys.map((key) => (key.kid === kid ? { ...key, revokedAtLogSize: size } : key)),
@@ -185,7 +185,7 @@ describe('a bundle of a network with a log', () => {
     expect(failure({ ring: revoked(report!.kid, 5) })).toBe('keyring.revocation');
     // The record before is leaf 4.
     expect(failure({ ring: revoked(report!.kid, 4) })).toBe('keyring.revocation');
-    // Two witnesses revoked leave one, where two are called for.
+    // Two witnesses revoked leave one, where two are required.
     const two = {
       keys: ring.keys.map((key) =>
         key.role === 'agent-witness' && key.region !== 'us-east'
@@ -202,7 +202,7 @@ describe('a bundle of a network with a log', () => {
     const revoked = (size: number): Partial<KeyRing> => ({
       keys: ring.keys.map((key) => (key === vote ? { ...key, revokedAtLogSize: size } : key)),
     });
-    // Its batches are right before leaf 5, at which the newest record stands.
+    // Its batches come right before the newest record, which is leaf 5.
     const good = verify({ ring: revoked(5) });
     expect(good.checks.filter(({ ok }) => !ok)).toEqual([]);
     expect(detailOf(good.checks, 'log.places')).toMatch(/batches of revoked keys: [1-4]$/);

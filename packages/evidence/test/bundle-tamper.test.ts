@@ -102,7 +102,7 @@ describe('the file itself', () => {
   });
 });
 
-describe('what belongs to the bundle', () => {
+describe('the parts of a bundle', () => {
   it.each<[string, CheckCode, (value: Bundle) => Bundle]>([
     ['a vote removed', 'votes.complete', (b) => ({ ...b, votes: b.votes.slice(1) })],
     ['a vote doubled', 'votes.complete', (b) => ({ ...b, votes: [...b.votes, b.votes[0]!] })],
@@ -150,8 +150,8 @@ describe('what belongs to the bundle', () => {
       'record.subject',
       (b) => ({ ...b, definitions: [{ ...b.definitions[0]!, timeoutMs: 5_001 }] }),
     ],
-    ['a log proof that nobody can check', 'log.inclusion', (b) => ({ ...b, tlogProof: 'x' })],
-    ['a note that nobody can check', 'log.inclusion', (b) => ({ ...b, seenNotes: ['x'] })],
+    ['an unverifiable log proof', 'log.inclusion', (b) => ({ ...b, tlogProof: 'x' })],
+    ['an unverifiable note', 'log.inclusion', (b) => ({ ...b, seenNotes: ['x'] })],
   ])('%s: %s fails', (_, code, change) => {
     expect(failed(written(change(bundle())))).toBe(code);
   });

@@ -16,17 +16,17 @@ import {
 
 /** As an agent signs it for a coordinator that reads format 2. */
 const inFormat2 =
-  (said: (outcome: Vote) => Partial<ResultV2> & Record<string, unknown> = () => ({})) =>
+  (fields: (outcome: Vote) => Partial<ResultV2> & Record<string, unknown> = () => ({})) =>
   (...[agent, changes]: Parameters<typeof resultOf>): Result => ({
     ...resultOf(agent, changes),
     v: 2,
     warnings: [{ code: 'address_failed', detail: '192.0.2.9 refused' }],
     timeoutMs: DEFINITION.timeoutMs,
-    ...said(changes?.outcome ?? 'up'),
+    ...fields(changes?.outcome ?? 'up'),
   });
 
-const failureOf = (said: Parameters<typeof inFormat2>[0]) => {
-  const { net, bytes } = incidentFixture(network(), inFormat2(said));
+const failureOf = (fields: Parameters<typeof inFormat2>[0]) => {
+  const { net, bytes } = incidentFixture(network(), inFormat2(fields));
   return verifyBundle(bytes, net.root, { verifier: nodeVerifier }).checks.find(({ ok }) => !ok);
 };
 
@@ -40,7 +40,7 @@ describe('results of format 2', () => {
         }
       : {};
 
-  it('verify, whatever class of failure and parts they name', () => {
+  it('verify with any failure class and steps', () => {
     expect(failureOf(undefined)).toBeUndefined();
     const failure = { class: 'eaten_by_a_dog', attribution: 'target', detail: 'woof' } as const;
     const step = {
@@ -51,17 +51,17 @@ describe('results of format 2', () => {
       status: 502,
       failure,
     } as const;
-    const said = {
+    const fields = {
       steps: [step],
       findings: [{ code: 'path', detail: 'ends at 192.0.2.1', values: { hops: ['192.0.2.1'] } }],
       measurements: [{ name: 'load1', value: '-0.25', unit: '' }],
     };
     expect(
-      failureOf((outcome) => (outcome === 'down' ? { failure, ...said } : {})),
+      failureOf((outcome) => (outcome === 'down' ? { failure, ...fields } : {})),
     ).toBeUndefined();
   });
 
-  it('say down by a timeout only after the whole timeout of the check', () => {
+  it('vote down on a timeout only after the full timeout of the check', () => {
     const wholeMs = DEFINITION.timeoutMs;
     expect(failureOf(timedOut({}, wholeMs * 1_000))).toBeUndefined();
     const shorter = { timeoutMs: wholeMs - 1 };
@@ -69,7 +69,7 @@ describe('results of format 2', () => {
       code: 'votes.binding',
       detail: expect.stringContaining('less time than') as string,
     });
-    // Its phases contradict what it says that it gave.
+    // Its phases contradict its reported timeout.
     expect(failureOf(timedOut({}, 1_000))).toMatchObject({ code: 'votes.binding' });
     const refused = { class: 'connect_refused', attribution: 'target', detail: '' } as const;
     expect(failureOf(timedOut({ ...shorter, failure: refused }, 900))).toBeUndefined();
@@ -88,7 +88,7 @@ describe('results of format 2', () => {
       malformed: false,
       checks: [{ detail: 'this file is of format 5, this verifier reads up to 4: update it' }],
     });
-    // Of the first format that has its kinds of checks, and of no other.
+    // A file must declare the oldest format that has its check types.
     const third = Buffer.from(bytes).toString().replace('evidence.v1+json', 'evidence.v3+json');
     expect(
       verifyBundle(Buffer.from(third), net.root, { verifier: nodeVerifier }).checks[0],
@@ -104,7 +104,7 @@ describe('verifyBundle', () => {
   it.each([
     ['noble', nobleVerifier],
     ['node', nodeVerifier],
-  ])('passes a sound bundle, every check named, with %s', (_, verifier) => {
+  ])('passes every check of a valid bundle with %s', (_, verifier) => {
     const report = verifyBundle(bytes, net.root, { verifier });
     expect(report.checks.filter(({ ok }) => !ok)).toEqual([]);
     expect(report.checks.map(({ code }) => code)).toEqual(Object.keys(CHECKS));
@@ -115,7 +115,7 @@ describe('verifyBundle', () => {
   it.each([
     ['before its report key was rotated', 3_600_000, null],
     ['after it, by the key of before', 60_000, 'record.signature'],
-  ])('says of an incident that was signed %s what is so', (_, endsAfterMs, failure) => {
+  ])('judges an incident that was signed %s', (_, endsAfterMs, failure) => {
     const old = ringKey(REPORT, 'coordinator-report');
     const rotated = network({
       keys: [

@@ -57,7 +57,7 @@ const verifyNext = (ring: KeyRing, signer = ENROLMENT) =>
   verifyNextKeyRing(signKeyRing(ring, [signer]), root, trusted, nodeVerifier);
 
 describe('the enrolment key', () => {
-  it('enrols an agent in a region that it was given; group and operator are the root’s word', () => {
+  it('enrols an agent in a delegated region, with the group and operator set by the root', () => {
     const ring = verifyNext(next);
     expect(ring.version).toBe(2);
     expect(ring.hasAgent('sa-east-1')).toBe(true);
@@ -90,20 +90,20 @@ describe('the enrolment key', () => {
     expect(parsePolicy(ring.ring.policy.witness ?? '').witnesses).toHaveLength(2);
   });
 
-  it('lets an agent vote with a clock that is behind, and counts its time from its key ring on', () => {
+  it('allows for a slow agent clock, and dates the agent from its key ring', () => {
     const voters = verifyNext(next).voters();
     expect(voters.find(({ agent }) => agent === 'sa-east-1')?.sinceMs).toBe(
       Date.parse(next.issuedAt),
     );
   });
 
-  it('puts a machine that was set up again in the place of the old one', () => {
+  it('replaces the keys of a reinstalled agent', () => {
     const ring = verifyNext(enrolAgent(trusted, newcomer('eu-central-1', 'eu-central'), now));
     const votes = ring.keysOf('agent-vote').filter(({ agent }) => agent === 'eu-central-1');
     expect(votes.map(({ revokedAtLogSize }) => revokedAtLogSize)).toEqual([77, null]);
   });
 
-  it('goes on where it left off, and the root may change anything after it', () => {
+  it('signs consecutive versions, after which the root may change anything', () => {
     const second = signKeyRing(next, [ENROLMENT]);
     const two = verifyNextKeyRing(second, root, trusted, nodeVerifier);
     const third = revokeAgent(two, 'sa-east-1', { logSize: 90, nowMs: T0 + 1_000 });
@@ -201,7 +201,7 @@ describe('the enrolment key may not', () => {
     expect(() => verifyNext(ring)).toThrow(why);
   });
 
-  it('sign together with a root, so that nobody mistakes by whose right a version stands', () => {
+  it('sign a version together with a root', () => {
     const both = cosignKeyRing(signKeyRing(next, [ENROLMENT]), ROOT);
     expect(() => verifyNextKeyRing(both, root, trusted, nodeVerifier)).toThrow(/one of them must/);
     expect(() => cosignKeyRing(both, ROOT)).toThrow(/has signed this version already/);

@@ -1,7 +1,4 @@
-/**
- * Holds docs/evidence.md against the code. `TM_UPDATE_DOCS=1` writes what the code says into the
- * page; the change is then for a reviewer to see.
- */
+/** Keeps docs/evidence.md in sync with the code. `TM_UPDATE_DOCS=1` updates the page. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import {
@@ -39,7 +36,7 @@ const RESULT_FIELDS = rowsOf(ResultV2).map(([path, value]) => {
 const tableOf = (rows: readonly (readonly string[])[]) =>
   rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 
-/** The formatter pads the cells of tables; that is its business. */
+/** Ignores the formatter's padding of table cells. */
 const squeezed = (page: string) => page.replaceAll(/ {2,}/g, ' ').replaceAll(/-{3,}/g, '---');
 
 /** The page with everything that comes from the code put in. */
@@ -70,7 +67,7 @@ function written(page: string): string {
 }
 
 describe('docs/evidence.md', () => {
-  it('has the checks, the limits and the example as the code has them', () => {
+  it('matches the checks, the limits and the example of the code', () => {
     const page = readFileSync(PAGE, 'utf8');
     const expected = written(page);
     if (process.env['TM_UPDATE_DOCS'] === '1') writeFileSync(PAGE, expected);
@@ -94,7 +91,7 @@ describe('docs/evidence.md', () => {
 
   it('describes every check', () => {
     const page = readFileSync(PAGE, 'utf8');
-    const section = page.slice(page.indexOf('What each of them takes in'));
+    const section = page.slice(page.indexOf('The checks in detail'));
     for (const code of Object.keys({ ...CHECKS, ...FURTHER_CHECKS }))
       expect(section).toContain(`\`${code}\``);
   });

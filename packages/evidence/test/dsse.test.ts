@@ -74,7 +74,7 @@ describe('DSSE', () => {
     );
   });
 
-  it('holds to one signature where one is called for', () => {
+  it('enforces a single signature where required', () => {
     const both = signEnvelope(TYPE, payload, a, b);
     expect(() => verifySoleSignature(both, TYPE, lookup, nobleVerifier)).toThrow(/one signature/);
     expect(verifySoleSignature(sealed, TYPE, lookup, nobleVerifier).key).toBe(a);

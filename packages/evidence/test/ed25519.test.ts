@@ -18,7 +18,7 @@ import { generateSigner, nodeVerifier } from '@trustmonitor/evidence/node';
 
 const BACK_ENDS = [nobleVerifier, nodeVerifier];
 
-/** What both back ends say; fails when they differ. */
+/** The result of both back ends; fails if they differ. */
 function verdict(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   const [noble, node] = BACK_ENDS.map((each) => each.verify(publicKey, message, signature));
   expect(noble).toBe(node);
@@ -85,7 +85,7 @@ describe('Ed25519 (RFC 8032)', () => {
     }
   });
 
-  it('refuses what has the wrong length, without throwing', () => {
+  it('rejects wrong lengths without throwing', () => {
     const signer = signerFromSeed(new Uint8Array(32));
     const { publicKey } = signer;
     const message = encodeUtf8('m');

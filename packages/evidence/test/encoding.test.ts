@@ -38,7 +38,7 @@ describe('base64', () => {
     );
   });
 
-  it('reads nothing but what it writes', () => {
+  it('accepts only canonical encodings', () => {
     const alphabet = fc.constantFrom(
       'A',
       'B',

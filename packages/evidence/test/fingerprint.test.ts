@@ -6,7 +6,7 @@ import { incidentFixture } from './fixture/incident.ts';
 const { root } = incidentFixture().net;
 const fingerprint = rootFingerprint(root);
 
-test('a fingerprint is the same however it is written, and another for any other root', () => {
+test('a fingerprint ignores formatting, and differs between roots', () => {
   expect(fingerprint).toMatch(/^(?:[0-9A-HJKMNP-TV-Z]{4}-){7}[0-9A-HJKMNP-TV-Z]{4}$/);
   const spoken = fingerprint.toLowerCase().replaceAll('0', 'o').replaceAll('1', 'l');
   expect(isFingerprintOf(` ${spoken.replaceAll('-', ' ')} `, root)).toBe(true);

@@ -10,7 +10,7 @@ const { net, bytes } = incidentFixture();
 const bundle: unknown = JSON.parse(decodeUtf8(bytes));
 const paths = pathsOf(bundle);
 
-/** Neither throws nor meets an error that a check did not foresee. */
+/** Verification must neither throw nor hit an unexpected exception in a check. */
 function refuses(file: Uint8Array): void {
   const report = verifyBundle(file, net.root, { verifier: nodeVerifier });
   expect(report.passed).toBe(false);

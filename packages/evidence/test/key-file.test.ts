@@ -44,7 +44,7 @@ describe('key files', () => {
     expect(nobleVerifier.verify(signer.publicKey, message, loaded.sign(message))).toBe(true);
   });
 
-  it('may be locked with a passphrase, in a form that others read', () => {
+  it('can be encrypted in a standard format', () => {
     const signer = generateSigner();
     saveSigner(file, signer, 'correct horse');
     expect(readFileSync(file, 'utf8')).toMatch(/^-----BEGIN ENCRYPTED PRIVATE KEY-----\n/);
@@ -54,7 +54,7 @@ describe('key files', () => {
     expect(() => loadSigner(file, 'wrong')).toThrow(invalid);
     expect(() => loadSigner(file)).toThrow(invalid);
     expect(() => loadOrCreateSigner(file)).toThrow(invalid);
-    // What OpenSSL makes of it, where it is installed.
+    // Cross-check with OpenSSL, if it is installed.
     const { status, stdout, error } = spawnSync('openssl', [
       'pkey',
       '-in',
@@ -70,19 +70,19 @@ describe('key files', () => {
     expect(stdout.subarray(-32)).toEqual(Buffer.from(signer.publicKey));
   });
 
-  it('are made once and loaded ever after', () => {
+  it('are created once and then reused', () => {
     const { kid } = loadOrCreateSigner(file);
     expect(loadOrCreateSigner(file).kid).toBe(kid);
     expect(loadSigner(file).kid).toBe(kid);
   });
 
-  it('that are missing are an error of their own', () => {
+  it('that are missing have a distinct error code', () => {
     expect(() => loadSigner(file)).toThrow(
       expect.objectContaining({ code: 'key.missing', where: file, hint: expect.any(String) }),
     );
   });
 
-  it('that cannot be written are an error of their own', () => {
+  it('that cannot be written have a distinct error code', () => {
     const below = join(folder, 'file', 'vote.pem');
     writeFileSync(join(folder, 'file'), '');
     expect(() => saveSigner(below, generateSigner())).toThrow(
@@ -105,7 +105,7 @@ describe('key files', () => {
     }
   });
 
-  it('that a group may read are taken when they are given by root, and only then', () => {
+  it('may be group-readable only if root owns them', () => {
     saveSigner(file, generateSigner());
     chmodSync(file, 0o640);
     if (process.getuid?.() === 0) {

@@ -106,7 +106,7 @@ describe('verifyKeyRings', () => {
     expect(() => verify([good], weak)).toThrow(expect.objectContaining({ code: 'key.invalid' }));
   });
 
-  it('gives out no key that is unusable', () => {
+  it('never returns an unusable key', () => {
     const weak = { ...ringKey(stranger, 'agent-vote', AGENTS[0]), ...jwkOf(Point.ZERO.toBytes()) };
     const ring = verify([signKeyRing(keyRing({ keys: [weak] }), [ROOT])]);
     expect(() => ring.key(weak.kid)).toThrow(expect.objectContaining({ code: 'key.invalid' }));
@@ -135,7 +135,7 @@ describe('a root-signed key ring with a log', () => {
   });
 });
 
-describe('a key ring that contradicts itself is neither signed nor believed', () => {
+describe('an inconsistent key ring is rejected', () => {
   const [agent] = AGENTS;
   const vote = ringKey(agent!.signer, 'agent-vote', agent);
   const withKeys = (...keys: RingKey[]) => keyRing({ keys });
@@ -154,7 +154,7 @@ describe('a key ring that contradicts itself is neither signed nor believed', ()
     ],
     ['an agent in two regions', withKeys(vote, away)],
     ['a region in two groups', withKeys(vote, regrouped)],
-    ['more signatures called for than keys', keyRing({ root: rootsOf(2, ROOT) })],
+    ['more signatures required than keys', keyRing({ root: rootsOf(2, ROOT) })],
     ['an end before its beginning', keyRing({ expires: at(T0 - 99 * 86_400_000) })],
     ['an impossible date', keyRing({ expires: '2026-02-31T99:00:00.000Z' })],
   ])('%s', (_, ring) => {

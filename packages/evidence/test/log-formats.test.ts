@@ -116,7 +116,7 @@ describe('checkpoints and cosignatures', () => {
     expect(cosignatureTime(parseNote(twice), witnessKey, nodeVerifier)).toBe(T - 5);
   });
 
-  it('fail when the text, the time or the key is another', () => {
+  it('fail with a different text, time or key', () => {
     const moved = parseNote(cosigned.replace('20852163', '20852164'));
     expect(() => requireLogSignature(moved, logKey, nodeVerifier)).toThrow(forged);
     expect(() => cosignatureTime(moved, witnessKey, nodeVerifier)).toThrow(forged);
@@ -223,13 +223,13 @@ describe('witness policies (C2SP tlog-policy)', () => {
   it.each([
     ['no quorum', [w1]],
     ['two quorums', [w1, 'quorum X1', 'quorum X1']],
-    ['a quorum of nobody known', ['quorum X1']],
+    ['an undefined quorum', ['quorum X1']],
     ['a quorum named before its witness', ['quorum X1', w1]],
-    ['a group of nobody', ['group g all', 'quorum g']],
+    ['an empty group', ['group g all', 'quorum g']],
     ['a group of a stranger', ['group g all X1', 'quorum g']],
     ['a threshold of zero', [w1, 'group g 0 X1', 'quorum g']],
     ['a threshold above its members', [w1, 'group g 2 X1', 'quorum g']],
-    ['a threshold that is no number', [w1, 'group g some X1', 'quorum g']],
+    ['a threshold that is not a number', [w1, 'group g some X1', 'quorum g']],
     ['a witness in two groups', [w1, 'group a all X1', 'group b all X1', 'quorum a']],
     ['a witness twice in a group', [w1, 'group g 2 X1 X1', 'quorum g']],
     ['one key under two names', [w1, w1!.replace('X1', 'Z'), 'quorum X1']],
@@ -284,7 +284,7 @@ describe('log leaves and tiles', () => {
     expect(parseTilePath(path)).toEqual(tile);
   });
 
-  it('entries stand beside the tiles', () => {
+  it('entry bundles have paths next to the tiles', () => {
     expect(entriesPath(1234067)).toBe('tile/entries/x001/x234/067');
     expect(parseTilePath(entriesPath(3, 7))).toEqual({ level: 'entries', index: 3, width: 7 });
   });
@@ -301,7 +301,7 @@ describe('log leaves and tiles', () => {
     'checkpoint',
     'tile/x/000',
     'tile/0/000.p/01',
-  ])('%s is no tile', (path) => {
+  ])('%s is not a tile path', (path) => {
     expect(() => parseTilePath(path)).toThrow(malformed);
   });
 

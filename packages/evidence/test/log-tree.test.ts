@@ -83,7 +83,7 @@ describe('a growing log', () => {
     expect(parts.tiles.levels).toEqual(once.tiles.levels);
   });
 
-  it('proves from its tiles what the whole tree proves', () => {
+  it('gives the same proofs from tiles as from the whole tree', () => {
     const { tree, tiles, leaves } = grow([700]);
     for (let size = 1; size <= tree.size; size += 23) {
       const whole = new MerkleTree(leaves.slice(0, size), sha256);

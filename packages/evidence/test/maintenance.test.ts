@@ -1,4 +1,4 @@
-/** Maintenance in an uptime report: what it takes out, and what a verifier makes of lies about it. */
+/** Maintenance in uptime reports: excluded time, and false claims about it. */
 import { describe, expect, it } from 'vitest';
 import type {
   Bundle,
@@ -27,7 +27,7 @@ interface Story {
   readonly predicate?: (p: UptimePredicate) => UptimePredicate;
   readonly proofs?: (proofs: MaintenanceEvidence[]) => MaintenanceEvidence[];
   readonly signer?: typeof REPORT;
-  /** What the report takes out, in place of what it should. */
+  /** Overrides the spans that the report excludes. */
   readonly excluded?: readonly Span[];
   readonly minNoticeMs?: number;
 }
@@ -85,7 +85,7 @@ function loggedBundle(network: typeof net): Uint8Array {
 }
 
 describe('maintenance that was announced', () => {
-  it('is taken out of the figure, incident and all', () => {
+  it('is excluded from the figure, even during an incident', () => {
     const report = reported();
     expect(faultOf(report)).toEqual([null, '']);
     const { time, figure } = report.statement!.predicate;
@@ -99,7 +99,7 @@ describe('maintenance that was announced', () => {
     expect(report.statement!.predicate.time).toMatchObject({ maintenanceMs: 0, downMs: 50_000 });
   });
 
-  it('takes out less where it was ended early, or announced late', () => {
+  it('excludes less if it ended early or was announced late', () => {
     const ended = reported({ end: { endsAt: at(T0 + 20_400), recordedAt: at(T0 + 20_400) } });
     expect(faultOf(ended)).toEqual([null, '']);
     expect(ended.statement!.predicate.time).toMatchObject({
@@ -119,7 +119,7 @@ describe('maintenance that was announced', () => {
   });
 });
 
-describe('a report that takes out what it may not', () => {
+describe('a report with an invalid exclusion', () => {
   const early = { excludedFrom: at(T0 - 100_000) };
   it.each<[string, Story, string, string]>([
     ['before it began', { claim: early }, 'report.maintenance', 'before it began'],
@@ -221,7 +221,7 @@ describe('a report that takes out what it may not', () => {
       'policy',
     ],
     [
-      'a log proof that nobody can check',
+      'an unverifiable log proof',
       { proofs: ([one]) => [{ ...one!, plan: { ...one!.plan, tlogProof: 'x' } }] },
       'report.maintenance',
       'log proof',
@@ -247,23 +247,23 @@ describe('maintenance in the log', () => {
       ).proof;
     };
 
-  it('is proven to have been there before it began', () => {
+  it('is proven to have been logged before it began', () => {
     const result = reported({ predicate: (p) => withBundle(p) }, logged, proofs(-3_590));
     expect(faultOf(result)).toEqual([null, '']);
     expect(result.checks.find(({ code }) => code === 'report.maintenance')?.detail).toMatch(
       /^1 window announced, 1 of them taken out, with 58m\S* notice$/,
     );
-    // It is witnesses who say since when it was known.
+    // The witnesses' clocks determine the notice period.
     const asked = (minNoticeMs: number) =>
       faultOf(reported({ predicate: (p) => withBundle(p), minNoticeMs }, logged, proofs(-3_590)));
     expect(asked(3_500_000)).toEqual([null, '']);
     expect(asked(3_600_000)).toEqual([
       'report.maintenance',
-      expect.stringMatching(/was announced 58m\S* before it began; 1h are called for/),
+      expect.stringMatching(/was announced 58m\S* before it began; 1h are required/),
     ]);
   });
 
-  it('is refused where witnesses saw it only afterwards, whatever it says of itself', () => {
+  it('is rejected if witnesses saw it too late, regardless of its own timestamp', () => {
     const result = reported({ predicate: (p) => withBundle(p) }, logged, proofs(200));
     expect(faultOf(result)).toEqual([
       'report.maintenance',

@@ -138,7 +138,7 @@ describe('proofs', () => {
     }
   });
 
-  it('refuse sizes that are none, without throwing', () => {
+  it('reject invalid sizes without throwing', () => {
     const [leaf] = leaves as [Uint8Array];
     for (const size of [-1, 0, 0.5, Number.NaN, Number.POSITIVE_INFINITY]) {
       expect(verifyInclusion(leaf, 0, size, [], leaf)).toBe(false);

@@ -143,7 +143,7 @@ describe('an honest network whose root vouches for its agents', () => {
     expect(world.ring.ring.policy).toEqual(ring.ring.policy);
   });
 
-  it('has the root revoke what was set aside, from where it was, and take in the new witness', () => {
+  it('lets the root revoke set-aside keys at their log size and add the new witness', () => {
     const world = new World();
     const index = world.leaves.length;
     world.publish(replace(world), ENROLMENT, when);
@@ -156,7 +156,7 @@ describe('an honest network whose root vouches for its agents', () => {
     expect(kids).not.toContainEqual(witnessOf(AGENTS[1]!).publicKey);
   });
 
-  it('goes over from a ring of the released version, whose files still verify', () => {
+  it('upgrades from a ring of the first release, whose files still verify', () => {
     const world = new World(firstRing());
     const before = verify(world, world.incident(AGENTS, OPENED, RESOLVED));
     expect(before.failed).toBeUndefined();

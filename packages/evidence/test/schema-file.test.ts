@@ -1,4 +1,4 @@
-/** Holds docs/evidence.schema.json against the code. `TM_UPDATE_DOCS=1` writes it. */
+/** Keeps docs/evidence.schema.json in sync with the code. `TM_UPDATE_DOCS=1` writes it. */
 import {
   Batch,
   Bundle,
@@ -38,7 +38,7 @@ const places = new Map(
 );
 /** Shorter ones are easier to read in place. */
 const REFERENCED_FROM_CHARS = 250;
-/** Words for people, which decide nothing. */
+/** Annotations, which do not affect validation. */
 const ANNOTATION = /^(description|title|default|examples|.*[eE]rrorMessage)$/;
 
 /** Without annotations, and with references in place of repetitions. */

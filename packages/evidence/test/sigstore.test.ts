@@ -1,4 +1,4 @@
-/** Stock Sigstore code checks our records: its verifier takes the bundle, and no changed one. */
+/** Sigstore's own verifier accepts our bundles, and rejects altered ones. */
 import { bundleFromJSON } from '@sigstore/bundle';
 import { crypto } from '@sigstore/core';
 import { TrustedRoot } from '@sigstore/protobuf-specs';

@@ -1,4 +1,4 @@
-/** Time-stamps by `openssl ts`: what counts, and what an operator cannot pass off as one. */
+/** Time-stamps by `openssl ts`: valid ones and forgeries. */
 import {
   canonicalBytes,
   decodeUtf8,
@@ -50,7 +50,7 @@ describe.skipIf(!hasOpenssl).each(BACK_ENDS)(TITLE, (end) => {
     );
   }
 
-  it('is asked for as OpenSSL asks', () => {
+  it('is requested exactly as OpenSSL requests it', () => {
     const theirs = authority.openssl('ts -query -data input -sha256 -cert -no_nonce', DATA);
     expect(Buffer.from(timestampRequest(DATA))).toEqual(theirs);
   });
@@ -73,7 +73,7 @@ describe.skipIf(!hasOpenssl).each(BACK_ENDS)(TITLE, (end) => {
     expect(() => openTimestamp(token.with(-1, token.at(-1)! ^ 1), DATA)).toThrow('does not verify');
   });
 
-  it('does not count from another CA, a certificate that is no CA, or outside its validity', () => {
+  it('does not count from another CA, a certificate that is not a CA, or outside its validity', () => {
     expect(pin(authority)(stamp(impostor), DATA)).toBeNull();
     authority.issue('shop', 'server', 'root');
     authority.issue('own', 'stamping', 'shop');
@@ -102,7 +102,7 @@ describe.skipIf(!hasOpenssl).each(BACK_ENDS)(TITLE, (end) => {
     expect(() => readCertificates(DATA, 'tsa.pem')).toThrow('tsa.pem holds no certificate');
   });
 
-  it('gives away an incident that is made up today, even with all keys', () => {
+  it('exposes a backdated incident, even if the forger has all keys', () => {
     const world = new World();
     world.authorities = [impostor, authority].map((by) => (data) => stamp(by, data));
     const bundle = JSON.parse(
@@ -122,7 +122,7 @@ describe.skipIf(!hasOpenssl).each(BACK_ENDS)(TITLE, (end) => {
 
     const lenient = { authorities, maxStampDelayMs: Date.now() - T0 };
     expect(last(lenient)).toMatch(/^time.authority ok time-stamped at \S+ by tsa$/);
-    // Without that of the first record, which says when it began.
+    // Without the first record's time-stamp, which dates the start.
     expect(last(lenient, bundle.timestamps.toSpliced(2, 1))).toMatch(/FAIL no pinned authority/);
     const moved = bundle.timestamps.map((one) => ({ ...one, index: 0 }));
     expect(last(lenient, moved)).toMatch(/FAIL \S+ is not leaf 0/);

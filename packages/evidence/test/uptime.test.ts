@@ -29,8 +29,8 @@ const parsed = () => JSON.parse(decodeUtf8(file)) as ReportFile;
 const restated = (change: (predicate: UptimePredicate) => UptimePredicate) =>
   reportFile(net, [bundle], change);
 
-describe('where the time went', () => {
-  it('is accounted for once, by what rounds said', () => {
+describe('time accounting', () => {
+  it('counts each millisecond once, by the verdicts of rounds', () => {
     const { statement } = verify(file);
     expect(statement?.predicate.time).toEqual({
       upMs: 300_400 + 139_600,
@@ -95,7 +95,7 @@ describe('where the time went', () => {
   });
 });
 
-describe('a sound report', () => {
+describe('a valid report', () => {
   it('passes every check, without a log and with one', () => {
     expect(failed(file)).toBeNull();
     const logged = loggedNetwork();
@@ -117,7 +117,7 @@ describe('a sound report', () => {
     expect(lie.checks.find(({ ok }) => !ok)?.code).toBe('time.bracket');
   });
 
-  it('of before there was maintenance still passes', () => {
+  it('that predates maintenance still passes', () => {
     const old = restated((p) => {
       const { maintenanceMs, ...time } = p.time;
       expect(maintenanceMs).toBe(0);
@@ -126,7 +126,7 @@ describe('a sound report', () => {
     expect(failed(old)).toBeNull();
   });
 
-  it('that goes by incidents still passes, and has to name all of their time', () => {
+  it('with incident-down still passes, and must count all incident time', () => {
     const older = (downMs: number) =>
       restated((p) => {
         const time = { ...p.time, downMs, unconfirmedDownMs: 10_000, upMs: 490_000 - downMs };
@@ -149,7 +149,7 @@ describe('a sound report', () => {
   });
 });
 
-describe('a report that the coordinator signed, and that is not so', () => {
+describe('a signed but false report', () => {
   const longer = (time: Partial<UptimePredicate['time']>) => (p: UptimePredicate) => ({
     ...p,
     time: { ...p.time, ...time },
@@ -210,7 +210,7 @@ describe('a report that the coordinator signed, and that is not so', () => {
   it('leaves an incident out: the file cannot tell, and only the log can', () => {
     const without = reportFile(net, []);
     expect(failed(without)).toBeNull();
-    // What rounds said stays, so the figure is no better for it.
+    // The rounds' down time remains, so the figure does not improve.
     expect(verify(without).statement?.predicate.figure.availabilityPpm).toBe(886_792);
   });
 });
@@ -233,7 +233,7 @@ function withRecords(p: UptimePredicate, records: string[]): UptimePredicate {
   return { ...p, incidents: p.incidents.map((each) => ({ ...each, records })) };
 }
 
-describe('a report that somebody changed', () => {
+describe('a report that was changed', () => {
   it.each<[string, CheckCode, (value: ReportFile) => ReportFile]>([
     ['an incident removed', 'report.incidents', (f) => ({ ...f, incidents: [] })],
     [
@@ -264,7 +264,7 @@ describe('a report that somebody changed', () => {
       'report.signature',
       (f) => ({ ...f, report: signSteps(steps)[0]! }),
     ],
-    ['a log proof that nobody can check', 'log.inclusion', (f) => ({ ...f, tlogProof: 'x' })],
+    ['an unverifiable log proof', 'log.inclusion', (f) => ({ ...f, tlogProof: 'x' })],
     ['no key ring', 'report.format', (f) => ({ ...f, keyrings: [] })],
     ['an unknown field', 'report.format', (f) => ({ ...f, extra: 1 })],
   ])('%s: %s', (_, code, change) => {
@@ -287,7 +287,7 @@ const uptimeOf = ({ report }: ReportFile): UptimePredicate =>
   (JSON.parse(atob(report.payload)) as { predicate: UptimePredicate }).predicate;
 
 describe('an open incident', () => {
-  it('is down only for as long as rounds say so', () => {
+  it('is down only while its rounds are', () => {
     const period = { fromMs: 0, toMs: 100 };
     const spans = [
       { verdict: 'down', fromMs: 0, toMs: 30 },

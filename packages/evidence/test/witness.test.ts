@@ -78,12 +78,12 @@ describe('a witness', () => {
       known(5),
       404,
     ],
-    ['what is no checkpoint', { ...request(5, 9), note: 'hello\n' }, known(5), 400],
+    ['a note that is not a checkpoint', { ...request(5, 9), note: 'hello\n' }, known(5), 400],
   ])('refuses %s', (_, what, last, status) => {
     expect(judge(what, last).status).toBe(status);
   });
 
-  it('says how far it is when asked from elsewhere', () => {
+  it('returns its tree size if the old size is wrong', () => {
     expect(judge(request(0, 9), known(7))).toEqual({ status: 409, size: 7 });
   });
 
@@ -123,7 +123,7 @@ describe('two checkpoints of one log', () => {
     expect(compare(noteOf(5), noteOf(9))).toBe('unproven');
   });
 
-  it('say nothing unless the log signed both', () => {
+  it('are rejected unless the log signed both', () => {
     expect(() => compare(noteOf(9), noteOf(9, another, signerOf('x')))).toThrow(
       expect.objectContaining({ code: 'signature.invalid' }),
     );

@@ -1,10 +1,10 @@
 /** A monitor's anomaly settings, for responses that are successful but unusual. */
 import Type, { type Static } from 'typebox';
 import type { AnomalyKind } from './api/anomalies.ts';
-import { misfit } from './checks/input.ts';
+import { badField } from './checks/input.ts';
 import { Strict } from './schema.ts';
 
-/** `off`: nothing is learnt. `show`: seen in the API and in metrics. `alert`: also notifies. */
+/** `off`: no baseline. `show`: visible in the API and metrics. `alert`: also notifies. */
 const AnomalyMode = Type.Enum(['off', 'show', 'alert']);
 const Z = Type.Number({ minimum: 1, maximum: 100 });
 const Times = Type.Number({ minimum: 1.1, maximum: 1_000 });
@@ -12,13 +12,13 @@ const Rounds = Type.Integer({ minimum: 1, maximum: 100 });
 
 export const AnomalyPolicy = Strict({
   mode: AnomalyMode,
-  /** Standard deviations above what is usual. */
+  /** Standard deviations above the baseline. */
   z: Z,
-  /** Times the mean. */
+  /** A multiple of the mean. */
   times: Times,
   /** Rounds that must show it. */
   rounds: Rounds,
-  /** The same for the form of answers; absent: as `mode` says. */
+  /** The mode for response shapes. Default: `mode`. */
   shape: Type.Optional(AnomalyMode),
 });
 export type AnomalyPolicy = Static<typeof AnomalyPolicy>;
@@ -34,13 +34,12 @@ export const AnomaliesInput = Type.Union(
       shape: Type.Optional(AnomalyMode),
     }),
   ],
-  { description: 'What to do with answers that are not as usual; see docs/anomalies.md.' },
+  { description: 'How to handle anomalous responses; see docs/anomalies.md.' },
 );
 export type AnomaliesInput = Static<typeof AnomaliesInput>;
 
 const DEFAULTS: AnomalyPolicy = { mode: 'show', z: 3, times: 5, rounds: 3 };
 
-/** The policy of a monitor; one that says nothing has the defaults, as those written before it. */
 export function anomalyPolicyOf(monitor: {
   readonly anomalies?: AnomalyPolicy | undefined;
 }): AnomalyPolicy {
@@ -55,7 +54,7 @@ export function anomalyModeOf(
   return kind === 'shape' ? (shape ?? mode) : mode;
 }
 
-/** Absent where it is the default, so that a monitor is what it was before there was such a field. */
+/** Omits a default policy, so that older monitors stay unchanged. */
 export function completeAnomalies(input: AnomaliesInput | undefined): {
   anomalies?: AnomalyPolicy;
 } {
@@ -72,9 +71,9 @@ export function completeAnomalies(input: AnomaliesInput | undefined): {
   return isDefault ? {} : { anomalies: complete };
 }
 
-/** Nothing of a job that reports in is measured. */
+/** A heartbeat monitor has no responses to measure. */
 export function refuseAnomalies(type: string | undefined, given: unknown): void {
   if (type === 'heartbeat' && given !== undefined) {
-    throw misfit('/anomalies', 'is not used by heartbeat');
+    throw badField('/anomalies', 'is not used by heartbeat');
   }
 }

@@ -1,9 +1,9 @@
-/** A position in an assertion's text, and the small steps the grammar is made of. */
+/** A position in an assertion's text, with the parsing primitives. */
 import { TrustMonitorError, type ErrorCode } from './errors.ts';
 
 const MAX_EXCERPT = 24;
 
-/** What is read, for its errors. */
+/** The code and hint of parse errors. */
 interface Reading {
   readonly code: ErrorCode;
   readonly hint: string;
@@ -28,7 +28,7 @@ export class Cursor {
     this.reading = reading;
   }
 
-  /** What `pattern` (sticky) matches after white space, without taking it. */
+  /** Matches a sticky `pattern` after white space, without consuming it. */
   peekMatch(pattern: RegExp): string | null {
     this.skipSpace();
     pattern.lastIndex = this.position;
@@ -41,7 +41,7 @@ export class Cursor {
     this.position += token.length;
   }
 
-  /** Takes what `pattern` (sticky) matches; with `quotable`, also between quotes. */
+  /** Consumes a match of the sticky `pattern`; with `quotable`, also a quoted one. */
   take(pattern: RegExp, expected: string, options: { quotable?: boolean } = {}): string {
     if (options.quotable === true && this.peekMatch(/["']/y) !== null) {
       const text = this.string();
@@ -88,7 +88,7 @@ export class Cursor {
     }
   }
 
-  /** The text between `(` and its `)`; parentheses inside it are balanced, save in quotes. */
+  /** The text between `(` and its `)`; parentheses inside it are balanced, except in quotes. */
   argument(what: string): string {
     if (!this.trySymbol('(')) throw this.expected(`"(" and ${what}`);
     const start = this.position;
@@ -109,7 +109,7 @@ export class Cursor {
     if (this.position < this.text.length) throw this.expected('the end');
   }
 
-  /** The error that says what was expected here, or in place of the `found` token just taken. */
+  /** A parse error at the current position, or at the `found` token just consumed. */
   expected(what: string, found?: string): TrustMonitorError {
     this.skipSpace();
     const at = found === undefined ? this.position : this.tokenStart;

@@ -35,7 +35,7 @@ import {
   LATENCY_PHASES,
   type LatencyPhase,
   type StatusRange,
-type TextOperator,
+  type TextOperator,
   TLS_VERSIONS,
 } from './assertion.ts';
 import { Cursor } from './assertion-cursor.ts';

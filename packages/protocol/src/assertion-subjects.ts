@@ -1,4 +1,4 @@
-/** Which assertions each check kind can be asked. */
+/** The assertion subjects that each check type supports. */
 import type { Assertion } from './assertion.ts';
 import type { CheckType } from './check.ts';
 
@@ -11,7 +11,7 @@ const CONTENT: readonly Subject[] = ['body', 'json', 'jsonSchema', 'size', 'sha2
 
 const SUBJECTS: Readonly<Record<CheckType, ReadonlySet<Subject>>> = {
   http: new Set(['status', ...ANY, 'header', ...CONTENT, ...CERTIFICATE]),
-  /** The content of a conversation is all that was received. */
+  /** The content is everything received. */
   tcp: new Set([...ANY, ...CONTENT, ...CERTIFICATE]),
   tls: new Set([...ANY, ...CERTIFICATE]),
   dns: new Set([...ANY, 'dns.answers', 'dns.count', 'dns.rcode']),
@@ -20,14 +20,13 @@ const SUBJECTS: Readonly<Record<CheckType, ReadonlySet<Subject>>> = {
   /** The content is the message that was expected, or the first one received. */
   websocket: new Set(['status', ...ANY, 'header', ...CONTENT, ...CERTIFICATE]),
   smtp: new Set([...ANY, ...CONTENT, ...CERTIFICATE]),
-  /** The content is what the program printed; JSON paths look at its performance data. */
+  /** The content is the program's output; JSON paths apply to its performance data. */
   plugin: new Set([...ANY, 'body', 'json']),
   heartbeat: new Set(),
   /** For the whole journey; steps have separate assertions. */
   journey: new Set(ANY),
 };
 
-/** The subjects that a check of this type has something to say about. */
 export function subjectsOf(type: CheckType): ReadonlySet<Subject> {
   return SUBJECTS[type];
 }

@@ -10,7 +10,14 @@ export const Comparison = Type.Enum([...COMPARISONS]);
 export type Comparison = Static<typeof Comparison>;
 
 /** `matches` takes an RE2 regular expression that may match anywhere in the text. */
-export const TextOperator = Type.Enum(['==', '!=', 'contains', 'not contains', 'matches', 'not matches']);
+export const TextOperator = Type.Enum([
+  '==',
+  '!=',
+  'contains',
+  'not contains',
+  'matches',
+  'not matches',
+]);
 export type TextOperator = Static<typeof TextOperator>;
 
 const Presence = Type.Enum(['exists', 'not exists']);

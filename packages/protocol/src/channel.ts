@@ -7,7 +7,7 @@
 import Type, { type Static, type TSchema } from 'typebox';
 import { CHANNEL_KINDS } from './channels/index.ts';
 import type { SecretRef, Secrets } from './checks/common.ts';
-import { misfit } from './checks/input.ts';
+import { badField } from './checks/input.ts';
 import { parserOf, type Parser } from './parse.ts';
 
 /** Node and browsers have it; this package is compiled without the types of either. */
@@ -31,7 +31,7 @@ const shown: unknown = CHANNEL_KINDS.map((kind) => kind.shown);
 export const Channel = Type.Union(shown as SchemasOf<Kinds, 'shown'>);
 export type Channel = Static<typeof Channel>;
 
-/** A channel's definition with the values of its secrets, as it is delivered to. Never shown. */
+/** Replaces secret references with their values, for delivery. Never displayed. */
 type Opened<T> = T extends SecretRef
   ? string
   : T extends readonly (infer Item)[]
@@ -67,7 +67,7 @@ function requireAddresses(input: Readonly<Record<string, unknown>>): void {
   for (const field of ['url', 'apiUrl']) {
     const value = input[field];
     if (typeof value !== 'string' || URL.canParse(value)) continue;
-    throw misfit(`/${field}`, 'is no address: its host or its port cannot be read');
+    throw badField(`/${field}`, 'is no address: its host or its port cannot be read');
   }
 }
 
@@ -111,7 +111,7 @@ function kindOf(type: ChannelType): Kinds[number] {
   return kind;
 }
 
-/** The channel with the values of its secrets in their places; `read` gives each by its name. */
+/** Resolves the channel's secret references with `read`. */
 export function openChannel(channel: Channel, read: (name: string) => string): OpenedChannel {
   const open = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(open);

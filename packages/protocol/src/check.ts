@@ -1,4 +1,4 @@
-/** The check definition: everything an agent needs to know to probe, and what is signed about. */
+/** The check definition: everything an agent needs to probe, and the subject of signed records. */
 import Type, { type Static } from 'typebox';
 import { DnsCheck } from './checks/dns.ts';
 import { GrpcCheck } from './checks/grpc.ts';
@@ -29,10 +29,7 @@ export const CheckDefinition = Type.Union([
 export type CheckDefinition = Static<typeof CheckDefinition>;
 export type CheckType = CheckDefinition['type'];
 
-/**
- * Kinds that agents of the first release do not know: an agent says in its beats which of them it can run,
- * and is not asked for others.
- */
+/** Types added after the first release. Agents get them only if their keepalives announce support. */
 export const LATER_CHECK_TYPES: readonly CheckType[] = ['journey', 'plugin'];
 
 /** The check's target, for display and for the record's subject. */

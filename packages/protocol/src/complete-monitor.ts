@@ -12,7 +12,7 @@ import { completeHeartbeat } from './checks/heartbeat.ts';
 import { completeHttp } from './checks/http.ts';
 import { completeIcmp } from './checks/icmp.ts';
 import { completeJourney } from './checks/complete-journey.ts';
-import { durationAt, misfit, SecretCollector, refuseFields } from './checks/input.ts';
+import { durationAt, badField, SecretCollector, refuseFields } from './checks/input.ts';
 import { completePlugin } from './checks/plugin.ts';
 import { completeReach, withFamily } from './checks/reach.ts';
 import { completeSmtp } from './checks/smtp.ts';
@@ -70,8 +70,8 @@ export function completeMonitorWithSecrets(
   const secrets = new SecretCollector();
   const settings = { ...defaults, ...input };
   const intervalMs = durationAt(settings.interval, DEFAULTS.intervalMs, '/interval');
-  if (intervalMs < 1_000) throw misfit('/interval', 'must be at least 1s');
-  if (intervalMs > DAY_MS) throw misfit('/interval', 'must be at most 1d');
+  if (intervalMs < 1_000) throw badField('/interval', 'must be at least 1s');
+  if (intervalMs > DAY_MS) throw badField('/interval', 'must be at most 1d');
   refuseAnomalies(input.type, input.anomalies);
   const monitor: Monitor = {
     id: input.id ?? slugOf(input.name),
@@ -90,19 +90,19 @@ export function completeMonitorWithSecrets(
     ...(input.type === 'heartbeat' ? {} : completeAnomalies(settings.anomalies)),
     ...completeTraffic(settings.assertions, input),
   };
-return { monitor, secrets: secrets.values };
+  return { monitor, secrets: secrets.values };
 }
 
 function completeLevel(input: MonitorInput, { slo }: MonitorDefaults): Pick<Monitor, 'slo'> {
   if (slo === undefined || slo === null) return {};
   const level = completeMonitorLevel(slo, input);
   if (input.type !== 'heartbeat' || level.latency === null) return { slo: level };
-  // A job that reports in is waited for, not asked: there is no answer to be slow.
-  if (input.slo?.latency !== undefined) throw misfit('/slo/latency', 'is not used by heartbeat');
+  // A heartbeat monitor has no latency.
+  if (input.slo?.latency !== undefined) throw badField('/slo/latency', 'is not used by heartbeat');
   return { slo: { ...level, latency: null } };
 }
 
-/** What is as usual is left out: so monitors are what they were before there was more to say. */
+/** Omits defaults, so that older monitors stay unchanged. */
 function completeAlert(
   { notify, after, remindEvery, onResolve }: NonNullable<MonitorDefaults['alerts']>[number],
   i: number,
@@ -121,7 +121,7 @@ function completeAlert(
 function completeDependencies({ dependsOn = [] }: MonitorInput): Pick<Monitor, 'dependsOn'> {
   const empty = dependsOn.findIndex((one) => typeof one !== 'string' && isEverything(one));
   if (empty >= 0) {
-    throw misfit(
+    throw badField(
       `/dependsOn/${empty}`,
       'selects every monitor: write an id, or {labels: {host: web-1}}',
     );
@@ -129,7 +129,7 @@ function completeDependencies({ dependsOn = [] }: MonitorInput): Pick<Monitor, '
   return dependsOn.length === 0 ? {} : { dependsOn };
 }
 
-/** A heartbeat has one voter, the coordinator: defaults for the other kinds say nothing about it. */
+/** A heartbeat's only voter is the coordinator, so default regions and quorums do not apply. */
 function completeVoters(
   input: MonitorInput,
   settings: MonitorDefaults,
@@ -143,7 +143,7 @@ function completeVoters(
 
 function completePolicy(settings: MonitorDefaults): Monitor['policy'] {
   const quorum = String(settings.quorum ?? 'majority');
-  // Refuses what is not a rule at all; whether it can be reached depends on the regions.
+  // Checks only the syntax; reachability depends on the regions.
   requiredVotes(quorum, Number.MAX_SAFE_INTEGER);
   return {
     quorum,
@@ -164,7 +164,7 @@ function completeCheck(
   refuseForeignBlocks(written, type);
   const input = withFamily(written, type, ipFamily);
   if (type !== 'http' && type !== 'journey' && written.evidence !== undefined) {
-    throw misfit('/evidence', `is not used by a monitor of type ${type}`);
+    throw badField('/evidence', `is not used by a monitor of type ${type}`);
   }
   switch (type) {
     case 'http':
@@ -197,15 +197,15 @@ function completeCheck(
   }
 }
 
-/** A block of another kind would be ignored without a word. */
+/** A block of another type would be silently ignored. */
 function refuseForeignBlocks(input: MonitorInput, type: CheckDefinition['type']): void {
   const foreign = BLOCK_TYPES.filter((kind) => kind !== type);
   refuseFields(input, foreign, `is not used by a monitor of type ${type}`);
   if (type !== 'journey' && input.steps !== undefined) {
-    throw misfit('/steps', `is not used by a monitor of type ${type}: write type: journey`);
+    throw badField('/steps', `is not used by a monitor of type ${type}: write type: journey`);
   }
   if (type !== 'plugin' && input.arguments !== undefined) {
-    throw misfit('/arguments', 'belongs to a monitor of type plugin');
+    throw badField('/arguments', 'belongs to a monitor of type plugin');
   }
 }
 
@@ -214,15 +214,15 @@ function completeCommon(
   settings: MonitorDefaults,
   intervalMs: number,
 ): CheckCommon {
-  // A probe that outlives its interval would never be steady: a short interval shortens it.
+  // A probe must not outlast its interval, so a short interval lowers the default.
   const timeoutMs = durationAt(
     settings.timeout,
     Math.min(DEFAULTS.timeoutMs, intervalMs),
     '/timeout',
   );
-  if (timeoutMs < 50) throw misfit('/timeout', 'must be at least 50ms');
+  if (timeoutMs < 50) throw badField('/timeout', 'must be at least 50ms');
   if (timeoutMs > intervalMs) {
-    throw misfit('/timeout', 'must not be longer than the interval');
+    throw badField('/timeout', 'must not be longer than the interval');
   }
   const reach = completeReach(input, settings);
   return {
@@ -232,7 +232,7 @@ function completeCommon(
         ? []
         : placeAssertions(input, settings).map(({ assertion }) => assertion),
     degradedAfterMs:
-      // Where nothing may answer, silence to the end is as good as it gets.
+      // With `expect: down`, waiting out the timeout is healthy.
       settings.degradedAfter === undefined || reach.expect === 'down'
         ? null
         : durationAt(settings.degradedAfter, 0, '/degradedAfter'),
@@ -265,19 +265,19 @@ function placeAssertions(input: MonitorInput, settings: MonitorDefaults): Placed
   const isAsked = ({ assertion }: PlacedAssertion) => subjectsOf(type).has(assertion.subject);
   const assertions = written.filter(isAsked);
   const foreign = written.find((placed) => !isAsked(placed));
-  // Defaults are for monitors of every type: what does not fit one of them is left out.
+  // Inherited assertions that do not apply to this type are dropped.
   if (foreign !== undefined && input.assertions !== undefined) {
-    throw misfit(foreign.pointer, `cannot be asked of a monitor of type ${type}`);
+    throw badField(foreign.pointer, `cannot be asked of a monitor of type ${type}`);
   }
   if (input.expected_status !== undefined) {
-    if (type !== 'http') throw misfit('/expected_status', `is not used by ${type}`);
+    if (type !== 'http') throw badField('/expected_status', `is not used by ${type}`);
     assertions.unshift({
       assertion: { subject: 'status', op: '==', value: input.expected_status },
       pointer: '/expected_status',
     });
   }
   const asksForStatus = assertions.some(({ assertion }) => assertion.subject === 'status');
-  // Without a word about the status, any answer below 400 is a good one.
+  // Without a status assertion, any status below 400 passes.
   return asksForStatus || type !== 'http'
     ? assertions
     : [

@@ -1,4 +1,4 @@
-/** Why a TLS connection was refused, in words: Node's codes of errors (`tls`, OpenSSL) -> a sentence. */
+/** Explains Node's TLS error codes. */
 
 const UNTRUSTED =
   'its certificate is from an authority that this machine does not trust ' +
@@ -8,7 +8,7 @@ const REASONS: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: 'its certificate has expired: renew it',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet: check the clocks of both machines',
   CERT_REVOKED: 'its certificate is revoked',
-  // Another authority of the same name, as after a server was installed again.
+  // A different CA with the same name, as after a server reinstall.
   CERT_SIGNATURE_FAILURE: UNTRUSTED,
   DEPTH_ZERO_SELF_SIGNED_CERT: UNTRUSTED,
   SELF_SIGNED_CERT_IN_CHAIN: UNTRUSTED,
@@ -17,10 +17,10 @@ const REASONS: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNTRUSTED,
 };
 
-/** Errors wrap each other; a circle among them ends here. */
+/** Guards against cycles of `cause`. */
 const DEEPEST = 8;
 
-/** Null where the error, and those that caused it, are about something else than a certificate. */
+/** Null unless the error or one of its causes concerns a certificate. */
 export function certificateProblem(error: unknown): string | null {
   let cause = error;
   for (let depth = 0; depth < DEEPEST && cause instanceof Error; depth++) {

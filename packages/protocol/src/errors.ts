@@ -1,10 +1,6 @@
 /**
- * Every error a user or a caller can meet, by its stable code.
- *
- * Callers match `code`, never the message. `title` is what happened in general; the error's
- * own message says it for the case at hand, `where` says the place (a file with line and
- * column, a field's JSON pointer, a subject), `hint` says what to do. `docs/errors.md` lists
- * the same codes, and a test keeps the two equal.
+ * Every error by its stable code. Callers match `code`, never the message. `title` is generic; an error's message,
+ * `where` and `hint` describe the specific case. A test keeps `docs/errors.md` in sync.
  */
 export const ERROR_CATALOGUE = {
   // User input
@@ -84,7 +80,7 @@ export const ERROR_CATALOGUE = {
 export type ErrorCode = keyof typeof ERROR_CATALOGUE;
 
 export interface ErrorDetails {
-  /** The place: `monitors.yaml:4:7`, `/monitors/0/quorum`, a subject, a path. */
+  /** The location: `monitors.yaml:4:7`, `/monitors/0/quorum`, a subject, a path. */
   readonly where?: string | undefined;
   /** What the reader can do about it. */
   readonly hint?: string | undefined;
@@ -97,7 +93,7 @@ export interface FieldError {
   /** RFC 6901 JSON pointer into the input. */
   readonly pointer: string;
   readonly detail: string;
-  /** What a schema found wrong, for programs; absent for what no schema can see. */
+  /** The category of a validation error, for programs. */
   readonly kind?: FieldFault;
 }
 

@@ -1,4 +1,4 @@
-/** What can go wrong in a probe, by class, and whose fault each failure was. */
+/** Probe failure classes and their attribution. */
 import Type, { type Static } from 'typebox';
 import { Code, Strict } from './schema.ts';
 
@@ -10,15 +10,17 @@ export type FailureKind = 'transport' | 'application' | 'own' | 'policy';
 
 interface ClassFacts {
   readonly kind: FailureKind;
-  /** Whose fault it is taken to be, unless the probe knows better. */
+  /** The default, which a probe may override. */
   readonly attribution: 'target' | 'resolver' | 'network' | 'self';
   /** Retried by default: a transport failure that may be temporary. */
   readonly transient: boolean;
-  /** The class in words, as a message to a person says it. */
+  /** The description shown to users. */
   readonly words: string;
 }
 
-const factsOf = (kind: FailureKind, attribution: Attribution) => (words: string, transient = false): ClassFacts => ({ kind, attribution, transient, words });
+const factsOf =
+  (kind: FailureKind, attribution: Attribution) =>
+  (words: string, transient = false): ClassFacts => ({ kind, attribution, transient, words });
 
 const resolver = factsOf('transport', 'resolver');
 const transport = factsOf('transport', 'target');
@@ -77,11 +79,11 @@ const FORMAT_1 = {
   blocked_target: policy('the target is at an address that agents may not probe'),
 } as const satisfies Record<string, ClassFacts>;
 
-/** The closed list; a retry policy names these, and covers what counts as one of them. */
+/** Retry policies use these classes; newer ones map to them through `countsAs`. */
 export const FailureClassV1 = Type.Enum(Object.keys(FORMAT_1) as (keyof typeof FORMAT_1)[]);
 export type FailureClassV1 = Static<typeof FailureClassV1>;
 
-/** Classes since format 2, each with the class that it `countsAs` where only those of 1 are known. */
+/** Classes added in format 2. `countsAs` is the format 1 fallback. */
 const SINCE_FORMAT_2 = {
   job_late: {
     ...own('the job came too late to give the target its whole timeout'),
@@ -94,7 +96,7 @@ const SINCE_FORMAT_2 = {
   },
   /** Exit status 2 of a plugin. */
   plugin_critical: { ...application('the plugin reports CRITICAL'), countsAs: 'assertion_failed' },
-  /** It says so, or did not get to say anything: no word about the target. */
+  /** The plugin reported UNKNOWN or gave no result, which says nothing about the target. */
   plugin_unknown: { ...own('the plugin could not tell'), countsAs: 'unsupported' },
   /** Browsers that fetch or cache it still open the site; other clients fail. */
   tls_missing_intermediate: {
@@ -103,11 +105,11 @@ const SINCE_FORMAT_2 = {
   },
 } as const satisfies Record<string, ClassFacts & { readonly countsAs: FailureClassV1 }>;
 
-/** Every class that this release makes. Readers meet others: agents may be newer. */
+/** Every class that this release produces. Newer agents may send others. */
 export const FAILURE_CLASSES = { ...FORMAT_1, ...SINCE_FORMAT_2 };
 export type FailureClass = keyof typeof FAILURE_CLASSES;
 
-/** A class as format 1 and retry policies know it. */
+/** Maps a class to its format 1 equivalent. */
 export function failureClassV1(name: string): FailureClassV1 {
   if (Object.hasOwn(FORMAT_1, name)) return name as FailureClassV1;
   if (Object.hasOwn(SINCE_FORMAT_2, name)) {
@@ -116,7 +118,7 @@ export function failureClassV1(name: string): FailureClassV1 {
   return 'internal_error';
 }
 
-/** A class in words; one that only newer releases know is its name. */
+/** Describes a class; an unknown one falls back to its name. */
 export function failureWords(name: string): string {
   return Object.hasOwn(FAILURE_CLASSES, name)
     ? FAILURE_CLASSES[name as FailureClass].words
@@ -138,7 +140,7 @@ export const FailureV1 = Strict({
 });
 export type FailureV1 = Static<typeof FailureV1>;
 
-/** From format 2 on: a class that the reader does not know breaks nothing. */
+/** From format 2 on, readers accept unknown classes. */
 export const Failure = Strict({ class: Code, attribution: Attribution, detail: Detail });
 export type Failure = Static<typeof Failure>;
 

@@ -1,8 +1,6 @@
 /**
- * What a schema refuses, in words: what is expected there, with an example and never a pattern.
- *
- * A schema says it itself where its structure is not enough: `patternErrorMessage` beside a pattern
- * (editors show it too), `examples`, or the `description` of a union.
+ * Turns schema errors into messages that state the expected value, and never show a pattern. Schemas can supply the
+ * text through `patternErrorMessage` (which editors show too), `examples`, or a union's `description`.
  */
 import type { FieldError } from './errors.ts';
 import type { RawError } from './meant-branch.ts';
@@ -104,9 +102,7 @@ function formOf({ patternErrorMessage, examples, description }: RawSchema): stri
   if (patternErrorMessage !== undefined) return patternErrorMessage;
   const [example] = examples ?? [];
   if (example !== undefined) return `must be written like ${JSON.stringify(example)}`;
-  return description === undefined
-    ? 'has a form that is not taken'
-    : `must be ${asClause(description)}`;
+  return description === undefined ? 'has an invalid format' : `must be ${asClause(description)}`;
 }
 
 function asClause(sentence: string): string {

@@ -3,7 +3,7 @@ import { MonitorMaintenanceInput } from './maintenance.ts';
 import { MonitorInput } from './monitor-input.ts';
 import { Strict } from './schema.ts';
 
-/** A monitor as a monitors file has it: with the maintenance that is about it alone. */
+/** A monitor in a monitors file, with its inline maintenance windows. */
 export const FiledMonitor = Strict({
   ...MonitorInput.properties,
   maintenance: Type.Optional(Type.Array(MonitorMaintenanceInput, { maxItems: 16 })),

@@ -1,4 +1,3 @@
-/** All that other packages see of this one. */
 export * from './api/index.ts';
 export * from './evidence/index.ts';
 export * from './messages/index.ts';
@@ -126,5 +125,5 @@ export { certificateProblem } from './connection-problem.ts';
 export { ServiceLevel } from './service-level.ts';
 export { writtenSlo } from './written-slo.ts';
 
-// Parts that several inputs share: the API's document names them.
+// Shared input schemas, which the OpenAPI document names.
 export { DurationInput, HeadersInput, TextInput, TlsInput } from './checks/input.ts';

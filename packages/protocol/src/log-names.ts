@@ -1,4 +1,4 @@
-/** What the log and its witnesses are called in signed notes: names without schema, as C2SP asks. */
+/** Names in signed notes: URLs without a scheme, as C2SP recommends. */
 
 /** Origin of the network's log. */
 export const logOrigin = (network: string): string => `trustmonitor/${network}/log`;

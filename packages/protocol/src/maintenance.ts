@@ -1,6 +1,6 @@
 /** Maintenance windows: their input form in YAML and the API, and their stored form. */
 import Type, { type Static } from 'typebox';
-import { DurationInput, misfit, missing, refuseFields } from './checks/input.ts';
+import { DurationInput, badField, missing, refuseFields } from './checks/input.ts';
 import { MINUTE_MS, formatDuration, parseDuration } from './duration.ts';
 import { Millis, Slug, Strict, Timestamp } from './schema.ts';
 import { Selector } from './selector.ts';
@@ -15,7 +15,6 @@ const Reason = Type.String({
   patternErrorMessage: 'must not be blank',
 });
 
-/** What a window does to the figure of an uptime report. */
 export const MaintenanceEffect = Type.Enum(['excluded', 'counted'], {
   description:
     'Whether its time is left out of the uptime figure; notifications are held either way.',
@@ -50,7 +49,7 @@ export const MaintenanceSchedule = Type.Union([
 ]);
 export type MaintenanceSchedule = Static<typeof MaintenanceSchedule>;
 
-/** A window as it is kept. */
+/** The stored form. */
 export const MaintenanceWindow = Strict({
   id: Slug,
   selector: Selector,
@@ -89,10 +88,10 @@ function scheduleOf(input: MaintenanceInput): MaintenanceSchedule {
   if (cron === undefined) {
     if (from === undefined) throw missing('/from', 'or cron is required');
     if (until === undefined) throw missing('/until', 'is required');
-    refuseFields(input, ['duration', 'timezone'], 'goes with cron only');
+    refuseFields(input, ['duration', 'timezone'], 'requires cron');
     return once(instantAt(from, '/from'), instantAt(until, '/until'));
   }
-  refuseFields(input, ['from', 'until'], 'does not go with cron');
+  refuseFields(input, ['from', 'until'], 'cannot be combined with cron');
   if (duration === undefined) throw missing('/duration', 'is required');
   if (timezone === undefined) throw missing('/timezone', 'is required');
   const durationMs = parseDuration(duration, '/duration');
@@ -101,19 +100,19 @@ function scheduleOf(input: MaintenanceInput): MaintenanceSchedule {
 }
 
 function once(fromMs: number, untilMs: number): MaintenanceSchedule {
-  if (untilMs <= fromMs) throw misfit('/until', 'is not after from');
+  if (untilMs <= fromMs) throw badField('/until', 'is not after from');
   requireLength(untilMs - fromMs, '/until');
   return { type: 'once', from: formatTimestamp(fromMs), until: formatTimestamp(untilMs) };
 }
 
 function requireLength(ms: number, pointer: string): void {
-  if (ms < MINUTE_MS) throw misfit(pointer, 'makes the window shorter than a minute');
-  if (ms > LONGEST_MS) throw misfit(pointer, 'makes the window longer than 30 days');
+  if (ms < MINUTE_MS) throw badField(pointer, 'makes the window shorter than a minute');
+  if (ms > LONGEST_MS) throw badField(pointer, 'makes the window longer than 30 days');
 }
 
-/** The pattern lets through days that no month has. */
+/** The pattern accepts impossible dates. */
 function instantAt(text: string, pointer: string): number {
   const ms = parseInstant(text);
-  if (ms === null) throw misfit(pointer, `${text} is no day of any month, or no time of a day`);
+  if (ms === null) throw badField(pointer, `${text} is not a valid date or time`);
   return ms;
 }

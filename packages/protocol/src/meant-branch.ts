@@ -15,7 +15,7 @@ export interface RawError extends Omit<ValidatorError, 'schemaPath'> {
   readonly schema?: Node | undefined;
 }
 
-/** The part of JSON Schema that is looked at. */
+/** The subset of JSON Schema used here. */
 interface Node {
   readonly anyOf?: readonly Node[];
   readonly const?: unknown;
@@ -24,14 +24,14 @@ interface Node {
   readonly properties?: Readonly<Record<string, Node>>;
   readonly description?: string;
   readonly examples?: readonly unknown[];
-  /** What a value must be, where `pattern` alone would say it. */
+  /** Describes `pattern` to users. */
   readonly patternErrorMessage?: string;
 }
 
 /** The validator stops at 8 by default, which eight unknown fields use up before one is named. */
 Settings.Set({ maxErrors: 10_000 });
 
-/** Fits everything. */
+/** Accepts any value. */
 const ANY: Node = {};
 
 export function errorsOf(schema: Node, value: unknown, pointer = ''): RawError[] {
@@ -66,7 +66,7 @@ function errorsOfUnion(
   return [{ keyword: 'enum', instancePath: `${pointer}/type`, params, message: '' }];
 }
 
-/** The branches of a union by their types; null for what is no such union. */
+/** A discriminated union's branches by `type`; null for other schemas. */
 function typesOf({ anyOf }: Node): Map<unknown, Node> | null {
   if (anyOf === undefined) return null;
   const types = new Map(anyOf.map((branch) => [branch.properties?.['type']?.const, branch]));

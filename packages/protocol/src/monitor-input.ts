@@ -37,7 +37,7 @@ export const BLOCK_TYPES = [
 
 const OptionalRounds = Type.Optional(Type.Integer({ minimum: 1, maximum: 20 }));
 
-/** What `defaults:` may set, and every monitor too. */
+/** Fields allowed both in `defaults:` and on a monitor. */
 const Settings = {
   interval: Type.Optional(DurationInput),
   timeout: Type.Optional(DurationInput),
@@ -77,7 +77,7 @@ const Settings = {
 export const MonitorDefaults = Strict(Settings);
 export type MonitorDefaults = Static<typeof MonitorDefaults>;
 
-/** Two keys are a valid monitor: `name` and `url`. A nested block holds what one kind adds. */
+/** `name` and `url` are enough. Type-specific settings go in a nested block. */
 export const MonitorInput = Strict({
   id: Type.Optional(Slug),
   name: writtenText(Type.String({ minLength: 1, maxLength: 200 })),
@@ -106,10 +106,7 @@ export const MonitorInput = Strict({
   steps: Type.Optional(StepsInput),
   expect: ExpectInput,
   expected_status: Type.Optional(Type.Integer({ minimum: 100, maximum: 599 })),
-  /**
-   * Monitors by id, or by group and labels: while one of them is down, there are no notifications
-   * that this one is.
-   */
+  /** Monitor ids or selectors. While one of them is down, this monitor's notifications are held. */
   dependsOn: Type.Optional(Type.Array(Dependency, { maxItems: 32, uniqueItems: true })),
   runbook: Type.Optional(writtenText(Type.String({ maxLength: 2_048 }), 'lines')),
   ...Settings,

@@ -9,7 +9,7 @@ import { Dependency } from './selector.ts';
 import { ServiceLevel } from './service-level.ts';
 import { TrafficAssertion } from './traffic-assertion.ts';
 
-/** One revision of a monitor, complete: no default is left open. */
+/** One revision of a monitor, with all defaults filled in. */
 export const Monitor = Strict({
   id: Slug,
   name: Type.String({ minLength: 1, maxLength: 200 }),
@@ -51,9 +51,9 @@ export const Monitor = Strict({
   runbook: Nullable(Type.String({ maxLength: 2_048 })),
   /** Absent if the monitor has no SLO. */
   slo: Type.Optional(ServiceLevel),
-  /** Absent for the defaults: `anomalyPolicyOf` knows them. */
+  /** Absent for the defaults; see `anomalyPolicyOf`. */
   anomalies: Type.Optional(AnomalyPolicy),
-  /** What users' own requests must be like; absent: nothing is asked of them. */
+  /** Assertions on user traffic. */
   traffic: Type.Optional(Type.Array(TrafficAssertion, { minItems: 1, maxItems: 16 })),
 });
 export type Monitor = Static<typeof Monitor>;

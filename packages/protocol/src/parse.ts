@@ -1,4 +1,4 @@
-/** The border: untyped input in, typed value or an error that names every bad field out. */
+/** Parses untyped input into typed values, or throws an error that lists every invalid field. */
 import { type Static, type TObject, type TProperties, type TSchema } from 'typebox';
 import { Build, Check, type EvaluateResult } from 'typebox/schema';
 import { TrustMonitorError, type ErrorCode } from './errors.ts';
@@ -15,13 +15,12 @@ export interface Parser<T> {
 }
 
 /**
- * Checks that a schema is interpreted for, before it is compiled. Compiling one takes 5 to 20 ms
- * in a fresh process and an interpreted check 10 to 100 us, so a short command never compiles,
- * and a service soon does.
+ * A schema is interpreted this many times before it is compiled. Compiling takes 5 to 20 ms in a fresh process and an
+ * interpreted check 10 to 100 us, so only long-running processes compile.
  */
 const INTERPRETED_CHECKS = 64;
 
-/** A parser for `schema`; `code` is what a misfit is reported as. */
+/** Invalid input throws an error with `code`. */
 export function parserOf<S extends TSchema>(
   schema: S,
   code: ErrorCode = 'input.invalid',
@@ -40,17 +39,16 @@ export function parserOf<S extends TSchema>(
   }
 
   return parserFrom(parse, fits);
-  }
+}
 
-  /** Completes a parser with `parseJson`. */
-  export function parserFrom<T>(parse: Parser<T>['parse'], check: Parser<T>['check']): Parser<T> {
+/** Completes a parser with `parseJson`. */
+export function parserFrom<T>(parse: Parser<T>['parse'], check: Parser<T>['check']): Parser<T> {
   return { parse, check, parseJson: (text, what) => parse(parseJsonText(text, what), what) };
-  }
+}
 
 /**
- * A parser for a message between the parts of a network, which may be of different releases while
- * they are upgraded. A newer part may add fields: those that this one does not know are left out.
- * What cannot be understood without them has a higher `v`, and is refused with `message.version`.
+ * A parser for messages between processes, which may run different releases during an upgrade. Unknown fields are
+ * dropped. Incompatible changes raise `v`, and are rejected with `message.version`.
  */
 export function messageParserOf<P extends TProperties>(
   schema: TObject<P>,
@@ -90,12 +88,11 @@ export function signedMessageParserOf<S extends TSchema>(
   return parserFrom(parse, (value): value is Static<S> => parserFor(value)?.check(value) ?? false);
 }
 
-/** What its `v` says; 1 where it says nothing that can be a version. */
+/** Falls back to 1 for a missing or invalid `v`. */
 function versionOf(value: unknown): number {
   const version = isObject(value) ? value['v'] : undefined;
   return typeof version === 'number' && Number.isInteger(version) && version > 0 ? version : 1;
 }
-
 
 /** Throws `input.malformed`. */
 function parseJsonText(text: string, what = 'input'): unknown {

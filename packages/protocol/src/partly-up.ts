@@ -3,10 +3,7 @@ import type { CheckDefinition } from './check.ts';
 import type { Failure } from './failure.ts';
 import type { Result } from './messages/result.ts';
 
-/**
- * Whether an `up` holds for some of the addresses only. The coordinator counts votes by this, and
- * the verifier counts them again by this.
- */
+/** Whether an `up` applies to only some addresses. Shared by coordinator and verifier. */
 export function isPartlyUp(
   result: Result,
   { addresses }: Pick<CheckDefinition, 'addresses'>,

@@ -1,6 +1,4 @@
-/** Shares as per cent. */
-
-/** What binary fractions are off by: 0.29 of 100,000 is 28,999.999999999996. */
+/** Absorbs floating-point error: 0.29 of 100,000 is 28,999.999999999996. */
 const ROUNDING = 1e-6;
 
 /**
@@ -14,7 +12,7 @@ export function percentOf(share: number, digits: number): number {
   return (share < 1 ? Math.min(scaled, whole - 1) : scaled) / scale;
 }
 
-/** The share of a period that an uptime rests on: `93.4 %`. Rounded down. */
+/** The measured share of a period, rounded down: `93.4 %`. */
 export function formatCoverage(measuredMs: number, periodMs: number): string {
   const percent = percentOf(periodMs > 0 ? Math.min(1, measuredMs / periodMs) : 0, 1);
   return percent === 0 && measuredMs > 0 ? '<0.1 %' : `${percent} %`;

@@ -8,7 +8,7 @@ import type { RingKey } from './evidence/keyring.ts';
 /** The names that this key has in the key ring. No real agent, region or group may have them. */
 export const PUSH = { agent: 'push', region: 'push', group: 'push' } as const;
 
-/** Whether this region or key is the coordinator's own, which no other kind of monitor asks. */
+/** Whether this is the coordinator's own region or key, used only by heartbeat monitors. */
 export function isPush({ region }: Pick<Member | RingKey, 'region'>): boolean {
   return region === PUSH.region;
 }

@@ -13,7 +13,7 @@ export const QUORUM_PATTERN =
  * round, never those who happened to answer).
  *
  * `majority` is more than half; `60%` and `2/3` of another number of groups are rounded up; a
- * plain number is taken as it is. Throws `quorum.invalid` for what is not a rule and
+ * plain number is taken as it is. Throws `quorum.invalid` for an invalid rule and
  * `quorum.unreachable` when k would be larger than `groups`.
  */
 export function requiredVotes(rule: QuorumRule, groups: number): number {

@@ -3,7 +3,7 @@
  * parent. `RoutingInput` is the input form; `Routing` is complete.
  */
 import Type, { type Static } from 'typebox';
-import { durationAt, DurationInput, misfit, refuseFields } from './checks/input.ts';
+import { durationAt, DurationInput, badField, refuseFields } from './checks/input.ts';
 import { DAY_MS, formatDuration } from './duration.ts';
 import { Millis, Slug, Strict } from './schema.ts';
 import { Selector } from './selector.ts';
@@ -28,9 +28,9 @@ const GroupBy = Type.Array(
 /** Hours in which alerts below `minSeverity` are held. */
 export const QuietHours = Strict({
   from: TimeOfDay,
-  /** Before or at `from`: on the next day. */
+  /** A time at or before `from` is on the next day. */
   to: TimeOfDay,
-  /** Days that it begins on; none: every day. */
+  /** The days on which it starts. Default: every day. */
   days: Type.Optional(Type.Array(Weekday, { minItems: 1, maxItems: 7, uniqueItems: true })),
   timezone: Type.String({ minLength: 1, maxLength: 64, examples: ['Europe/Berlin'] }),
   minSeverity: Type.Optional(AlertSeverity),
@@ -76,7 +76,7 @@ const COMPLETE = {
   escalate: Type.Optional(Type.Array(Strict({ afterMs: Millis, notify: Channels }))),
 };
 
-// Four levels, spelt out: a schema that names itself is not understood by every reader of ours.
+// Four explicit levels, because some of our schema consumers cannot handle recursion.
 const below = <T extends Type.TSchema>(route: T) =>
   Type.Optional(Type.Array(route, { minItems: 1, maxItems: 64 }));
 const WrittenLeaf = Strict(WRITTEN);
@@ -92,10 +92,9 @@ const Branch = Strict({ ...COMPLETE, routes: below(Twig) });
 export const Routing = Strict({ ...COMPLETE, routes: below(Branch) });
 export type Routing = Static<typeof Routing>;
 
-/** The tree as the API shows it. */
 export const RoutingResource = Strict({
   ...Routing.properties,
-  /** As it would be written, for PUT. */
+  /** The input form, for PUT. */
   spec: RoutingInput,
 });
 export type RoutingResource = Static<typeof RoutingResource>;
@@ -107,7 +106,11 @@ const SHORTEST_REMINDER_MS = 60_000;
 
 /** Throws `input.invalid` with the pointer of the field. */
 export function completeRouting(input: RoutingInput): Routing {
-  refuseFields(input, ['match', 'severity', 'continue'], 'is not used here: the root fits all');
+  refuseFields(
+    input,
+    ['match', 'severity', 'continue'],
+    'is not used here: the root matches all alerts',
+  );
   return complete(input, '');
 }
 
@@ -117,13 +120,17 @@ function complete(input: RoutingInput, at: string): Routing {
   return {
     ...common,
     ...(groupWait !== undefined && { groupWaitMs: short(groupWait, `${at}/groupWait`) }),
-    ...(groupInterval !== undefined && { groupIntervalMs: short(groupInterval, `${at}/groupInterval`) }),
-    ...(remindEvery !== undefined && { remindEveryMs: reminderAt(remindEvery, `${at}/remindEvery`) }),
+    ...(groupInterval !== undefined && {
+      groupIntervalMs: short(groupInterval, `${at}/groupInterval`),
+    }),
+    ...(remindEvery !== undefined && {
+      remindEveryMs: reminderAt(remindEvery, `${at}/remindEvery`),
+    }),
     ...(escalate && {
-    escalate: escalate.map(({ after, notify }, i) => ({
-    afterMs: delayAt(after, `${at}/escalate/${i}/after`),
-    notify,
-    })),
+      escalate: escalate.map(({ after, notify }, i) => ({
+        afterMs: delayAt(after, `${at}/escalate/${i}/after`),
+        notify,
+      })),
     }),
     ...(routes && { routes: routes.map((route, i) => complete(route, `${at}/routes/${i}`)) }),
   };
@@ -131,21 +138,21 @@ function complete(input: RoutingInput, at: string): Routing {
 
 function short(value: string | number, pointer: string): number {
   const ms = durationAt(value, 0, pointer);
-  if (ms > LONGEST_GROUP_MS) throw misfit(pointer, 'must be at most 1h');
+  if (ms > LONGEST_GROUP_MS) throw badField(pointer, 'must be at most 1h');
   return ms;
 }
 
 /** Parses the delay from an alert's start to its notification. */
 export function delayAt(value: string | number, pointer: string): number {
   const ms = durationAt(value, 0, pointer);
-  if (ms > 7 * DAY_MS) throw misfit(pointer, 'must be at most 7d');
+  if (ms > 7 * DAY_MS) throw badField(pointer, 'must be at most 7d');
   return ms;
 }
 
 /** Parses a reminder interval. */
 export function reminderAt(value: string | number, pointer: string): number {
   const ms = delayAt(value, pointer);
-  if (ms < SHORTEST_REMINDER_MS) throw misfit(pointer, 'must be at least 1m');
+  if (ms < SHORTEST_REMINDER_MS) throw badField(pointer, 'must be at least 1m');
   return ms;
 }
 
@@ -154,18 +161,18 @@ function requireTimezone(quietHours: QuietHours | undefined, at: string): void {
   try {
     new Intl.DateTimeFormat('en', { timeZone: quietHours.timezone });
   } catch {
-    throw misfit(`${at}/quietHours/timezone`, 'is no IANA time zone, such as Europe/Berlin');
+    throw badField(`${at}/quietHours/timezone`, 'is not an IANA time zone, such as Europe/Berlin');
   }
 }
 
-/** What names channels, in both forms. */
+/** The fields that refer to channels, in both forms. */
 interface Naming {
   readonly notify?: readonly string[];
   readonly escalate?: readonly { readonly notify: readonly string[] }[];
   readonly routes?: readonly Naming[];
 }
 
-/** Channels that the tree names, each with the pointer of where. */
+/** The tree's channel references, with their JSON pointers. */
 export function channelsOf(
   { notify, escalate, routes }: Naming,
   at = '',
@@ -189,7 +196,9 @@ export function writtenRouting(routing: Routing): RoutingInput {
     ...written('groupWait', groupWaitMs),
     ...written('groupInterval', groupIntervalMs),
     ...written('remindEvery', remindEveryMs),
-    ...(escalate && { escalate: escalate.map(({ afterMs, notify }) => ({ after: formatDuration(afterMs), notify })) }),
+    ...(escalate && {
+      escalate: escalate.map(({ afterMs, notify }) => ({ after: formatDuration(afterMs), notify })),
+    }),
     ...(routes === undefined ? {} : { routes: routes.map(writtenRouting) }),
   };
 }

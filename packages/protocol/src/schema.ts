@@ -19,10 +19,10 @@ export const Slug = Type.String({
 export const UUID7_PATTERN =
   '^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$';
 
-/** UUID version 7 (RFC 9562), lower case: rounds and incidents; carries its time of birth. */
+/** UUID version 7 (RFC 9562), lower case: rounds and incidents; carries its creation time. */
 export const Uuid7 = Type.String({ pattern: UUID7_PATTERN });
 
-/** A name that programs match: `tls_handshake`. Open lists are made of these, so that they can grow. */
+/** A machine-readable name, such as `tls_handshake`. Used for lists that may grow. */
 export const Code = Type.String({ pattern: '^[a-z][a-z0-9_]{0,63}$' });
 
 /** SHA-256 as 64 lower-case hexadecimal digits. */
@@ -53,5 +53,5 @@ export type Uuid7 = Static<typeof Uuid7>;
 export type Sha256Hex = Static<typeof Sha256Hex>;
 export type Timestamp = Static<typeof Timestamp>;
 
-/** A process of the coordinator, by the id that it has for its life. */
+/** The id of one coordinator process. */
 export const CoordinatorId = Type.String({ pattern: '^[0-9a-f-]{36}$' });

@@ -1,7 +1,6 @@
-/** Which monitors a selector fits. Apart from its schema, so that a page can load this alone. */
+/** Selector matching. Separate from the schema, so that pages can load it alone. */
 import type { Selector } from './selector.ts';
 
-/** What a monitor is selected by. */
 export interface Selectable {
   readonly id: string;
   /** Absent from alerts that earlier releases have stored. */
@@ -10,7 +9,7 @@ export interface Selectable {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Whether it fits every monitor that there is or will be: it says nothing, or nothing but `*`. */
+/** Whether the selector matches every possible monitor: it is empty, or only `*`. */
 export function isEverything({ monitors, groups, labels = {} }: Selector): boolean {
   const isAll = (patterns: readonly string[] | undefined): boolean =>
     patterns === undefined || patterns.some((pattern) => /^\*+$/.test(pattern));

@@ -1,7 +1,4 @@
-/**
- * Which monitors something is about: a silence, a route, a maintenance window, a status page, an SLO,
- * a dependency. One form everywhere.
- */
+/** Selects monitors for silences, routes, maintenance, status pages, SLOs and dependencies. */
 import Type, { type Static } from 'typebox';
 import { Slug, Strict } from './schema.ts';
 import { writtenText } from './text.ts';
@@ -10,7 +7,7 @@ import { writtenText } from './text.ts';
 const Pattern = writtenText(Type.String({ minLength: 1, maxLength: 200 }));
 const Patterns = Type.Optional(Type.Array(Pattern, { minItems: 1, maxItems: 64 }));
 
-/** Every field that is there must fit; one pattern of a list is enough. An empty one fits all. */
+/** All given fields must match, each by any of its patterns. An empty selector matches everything. */
 export const Selector = Strict({
   /** By id or by name. */
   monitors: Patterns,

@@ -1,6 +1,6 @@
 /** Service level objectives: their input form and their stored form. */
 import Type, { type Static } from 'typebox';
-import { DurationInput, misfit } from './checks/input.ts';
+import { DurationInput, badField } from './checks/input.ts';
 import { DAY_MS, HOUR_MS, parseDuration } from './duration.ts';
 import { Nullable, Strict } from './schema.ts';
 import { requireService } from './traffic-assertion.ts';
@@ -41,11 +41,11 @@ export const DEFAULT_WINDOW_MS = 30 * DAY_MS;
 export const ServiceLevel = Strict({
   /** The percentage of measured time that must be good. */
   target: Percent,
-  /** The rolling time that it is about. */
+  /** The rolling window. */
   windowMs: Type.Integer({ minimum: DAY_MS, maximum: 90 * DAY_MS }),
   /** Counts users' requests to the monitors' services. Absent: checks. */
   source: Type.Optional(Type.Literal('traffic')),
-  /** What time with these verdicts counts as; `up` is good, `down` bad, `unknown` neither. */
+  /** How these verdicts count; `up` is good, `down` bad, `unknown` neither. */
   degraded: CountsAs,
   partial: CountsAs,
   /** The share of good responses that must meet the threshold; null without a latency target. */
@@ -60,7 +60,10 @@ export function completeServiceLevel(input: ServiceLevelInput, pointer: string):
   const { latency, source } = input;
   const verdict = (['degraded', 'partial'] as const).find((name) => input[name] === 'bad');
   if (source === 'traffic' && verdict !== undefined) {
-    throw misfit(`${pointer}/${verdict}`, 'applies to checks only; remove it, or source: traffic');
+    throw badField(
+      `${pointer}/${verdict}`,
+      'applies to checks only; remove it, or source: traffic',
+    );
   }
   return {
     target: percentAt(input.target, `${pointer}/target`),
@@ -90,19 +93,19 @@ export function completeMonitorLevel(
 function percentAt(input: string | number, pointer: string): number {
   const percent = typeof input === 'number' ? input : Number.parseFloat(input);
   if (percent >= LEAST_PERCENT && percent <= MOST_PERCENT) return percent;
-  throw misfit(pointer, `must be per cent, from ${LEAST_PERCENT} to ${MOST_PERCENT}`);
+  throw badField(pointer, `must be per cent, from ${LEAST_PERCENT} to ${MOST_PERCENT}`);
 }
 
 function windowAt(input: string | number | undefined, pointer: string): number {
   const windowMs = input === undefined ? DEFAULT_WINDOW_MS : parseDuration(input, pointer);
   if (windowMs < DAY_MS || windowMs > 90 * DAY_MS || windowMs % HOUR_MS !== 0) {
-    throw misfit(pointer, 'must be whole hours, from 1d to 90d');
+    throw badField(pointer, 'must be whole hours, from 1d to 90d');
   }
   return windowMs;
 }
 
 function thresholdAt(input: string | number, pointer: string): number {
   const thresholdMs = parseDuration(input, pointer);
-  if (thresholdMs < 1 || thresholdMs > 600_000) throw misfit(pointer, 'must be from 1ms to 10m');
+  if (thresholdMs < 1 || thresholdMs > 600_000) throw badField(pointer, 'must be from 1ms to 10m');
   return thresholdMs;
 }

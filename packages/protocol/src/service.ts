@@ -1,12 +1,9 @@
-/**
- * Services: what is deployed and asked about as one. A service is a name, and its monitors are those
- * that bear it as their label `service`; there is no list of services to keep in step with that.
- */
+/** A service is a unit of deployment, defined only by the `service` label of its monitors. */
 import Type, { type Static } from 'typebox';
 
 export const SERVICE_LABEL = 'service';
 
-/** As values of labels in Kubernetes: no pattern of a selector can be mistaken for one. */
+/** Kubernetes label syntax, so that no name looks like a selector pattern. */
 export const ServiceName = Type.String({
   pattern: '^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$',
   examples: ['checkout'],

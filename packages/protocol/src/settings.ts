@@ -4,7 +4,7 @@ import { TrustMonitorError, isTrustMonitorError } from './errors.ts';
 type Readers = Readonly<Record<string, () => unknown>>;
 type Read<R extends Readers> = { readonly [K in keyof R]: ReturnType<R[K]> };
 
-/** What each reader gives. Throws one `config.invalid` with the faults of all that throw one. */
+/** Runs all readers, and merges their `config.invalid` errors into one. */
 export function readAll<R extends Readers>(readers: R): Read<R> {
   const faults = new Map<string, TrustMonitorError>();
   const entries = Object.entries(readers).map(([key, read]) => {
@@ -12,7 +12,7 @@ export function readAll<R extends Readers>(readers: R): Read<R> {
       return [key, read()];
     } catch (error) {
       if (!isTrustMonitorError(error, 'config.invalid')) throw error;
-      // Two settings can rest on one variable.
+      // Two settings can read the same variable.
       if (!faults.has(error.message)) faults.set(error.message, error);
       return [key, undefined];
     }

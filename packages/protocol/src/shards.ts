@@ -4,16 +4,13 @@
  */
 import type { Monitor } from './monitor.ts';
 
-/** What a network starts with. These shards always exist. */
+/** The initial count. These shards always exist. */
 export const SHARD_COUNT = 16;
 
-/** What a network can be set to: at powers of two all shards have the same size. */
+/** Powers of two, so that all shards have the same size. */
 export const SHARD_CHOICES: readonly string[] = ['16', '32', '64', '128', '256'];
 
-/**
- * The owner of this shard also has the duties that exist once. The votes on heartbeat monitors
- * are one of them, so these monitors are all in it.
- */
+/** This shard's owner also runs singleton duties. Voting on heartbeats is one, so all heartbeat monitors are here. */
 export const DUTY_SHARD = 0;
 
 export function shardOfMonitor(

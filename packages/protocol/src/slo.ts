@@ -1,4 +1,4 @@
-/** Objectives about several monitors. */
+/** SLOs over several monitors. */
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict } from './schema.ts';
 import { Selector } from './selector.ts';

@@ -8,7 +8,7 @@
 const MAX_LENGTH = 63;
 const DIGEST_LENGTH = 10;
 
-/** Letters of other scripts, and flags: without them the name is another. */
+/** Non-Latin letters and flags, which distinguish names but are lost in a slug. */
 const LOST = /(?!\p{Script=Latin}|\p{Script=Common})\p{L}|\p{Regional_Indicator}/u;
 
 /** `Checkout API (EU)` becomes `checkout-api-eu`; `Магазин` becomes `id-` and ten characters. */
@@ -28,7 +28,7 @@ function digestOf(name: string): string {
   return hash.toString(32).padStart(13, '0').slice(-DIGEST_LENGTH);
 }
 
-/** The id that earlier releases made of a name, where it is another; null where it is not. */
+/** The id that earlier releases derived from the name; null if it is the same. */
 export function earlierSlugOf(name: string): string | null {
   const latin = latinOf(name, MAX_LENGTH);
   return latin === '' || latin === slugOf(name) ? null : latin;

@@ -24,11 +24,11 @@ export const StatusPage = Strict({
   id: Slug,
   title: Line,
   description: Type.Optional(writtenText(Type.String({ maxLength: 500 }))),
-  /** Where the title leads to. */
+  /** The title's link. */
   homepage: Type.Optional(Address),
   logo: Type.Optional(
     Type.String({
-      // 64 KiB in base64, and what is before it.
+      // 64 KiB in base64, plus the prefix.
       maxLength: 87_420,
       pattern:
         '^(?:https?://[^\\s"<>]{1,2040}|data:image/(?:png|webp|jpeg);base64,[A-Za-z0-9+/]+={0,2})$',
@@ -39,11 +39,11 @@ export const StatusPage = Strict({
   ),
   /** `#rrggbb`, of links and of the line above the page. */
   accent: Type.Optional(Colour),
-  /** In place of the usual ones, each pair with a contrast of at least 4.5 to 1. */
+  /** Overrides the theme. Each pair needs a contrast of at least 4.5 to 1. */
   colours: Type.Optional(Strict({ light: Type.Optional(Colours), dark: Type.Optional(Colours) })),
   /** In the order of the page. A monitor is shown in the first group that selects it. */
   groups: Type.Array(Strict({ name: Line, select: Selector }), { minItems: 1, maxItems: 50 }),
-  /** What the public reads instead of a monitor's name, by the monitor's id. */
+  /** Public display names, by monitor id. */
   names: Type.Optional(Type.Record(Slug, Line)),
   listed: Type.Optional(
     Type.Boolean({
@@ -102,7 +102,7 @@ export const StatusPage = Strict({
 });
 export type StatusPage = Static<typeof StatusPage>;
 
-/** The page as files, with their paths below the address that it is to be served at. */
+/** An exported page. Paths are relative to `base`. */
 export const StatusPageFiles = Strict({
   base: Type.String({
     maxLength: 2_048,

@@ -1,4 +1,4 @@
-/** Every NATS subject, built in this one file; nothing else spells one. */
+/** All NATS subjects are built here. */
 import { SHARD_COUNT } from './shards.ts';
 
 const ROOT = 'tm.v1';
@@ -17,23 +17,21 @@ export const resultSubject = (shard: number, agent: string): string =>
 /** All results of one shard, or of all shards. */
 export const resultsOfShard = (shard: number | '*'): string => `${ROOT}.result.${shard}.*`;
 
-/** What one agent may publish results to. */
+/** All result subjects of one agent. */
 export const resultsOfAgent = (agent: string): string => `${ROOT}.result.*.${agent}`;
 
 /**
- * Sums of users' requests, as a request that is answered when they are stored. An agent may publish here by
- * what it may publish results to, so brokers and credentials of earlier releases let it pass.
+ * Traffic reports, acknowledged once stored. The subject falls under the agent's result permission, so older brokers
+ * and credentials allow it.
  */
 export const trafficSubject = (agent: string): string => `${ROOT}.result.traffic.${agent}`;
 
-/** All sums of users' requests. */
 export const allTraffic = `${ROOT}.result.traffic.*`;
 
-/** Heartbeats: a request from the agent, answered with the coordinator's time. */
+/** Keepalives: a request from the agent, answered with the coordinator's time. */
 export const beatSubject = (region: string, agent: string): string =>
   `${ROOT}.beat.${region}.${agent}`;
 
-/** All heartbeats. */
 export const allBeats = `${ROOT}.beat.*.*`;
 
 /** Checkpoints for one agent to cosign, as a witness. */
@@ -42,7 +40,6 @@ export const witnessSubject = (agent: string): string => `${ROOT}.witness.${agen
 /** An agent's answers as a witness. */
 export const cosignSubject = (agent: string): string => `${ROOT}.cosign.${agent}`;
 
-/** All answers of witnesses. */
 export const allCosignatures = `${ROOT}.cosign.*`;
 
 /** Cosigned checkpoints, for all agents. */
@@ -57,13 +54,9 @@ export const inboxOf = (client: string): string => `${inboxPrefix(client)}.>`;
 /** Jobs for one agent, which no other can read. */
 export const directJobSubject = (agent: string): string => `${inboxPrefix(agent)}.job`;
 
-/** Where receipts for an agent's batches go. */
 export const receiptSubject = (agent: string): string => `${inboxPrefix(agent)}.receipt`;
 
-/**
- * What each kind of client may do on the broker: allow-lists only, handed to the broker with
- * the client's public key.
- */
+/** A client's allow-lists on the broker. */
 export interface Permissions {
   readonly publish: readonly string[];
   readonly subscribe: readonly string[];
@@ -77,12 +70,12 @@ export function agentPermissions(agent: string, region: string): Permissions {
 }
 
 /**
- * What a leaf server (deploy/nats/leaf.conf) may carry for the agents of its region that are named. Its
- * agents show their own credentials to it, too; this limits anyone who has the leaf's.
+ * The permissions of a leaf server (deploy/nats/leaf.conf) for these agents. Agents also authenticate to the leaf;
+ * this limits a stolen leaf credential.
  *
- * A server tells a leaf of an interest with wildcards only by the literal subjects that the leaf may
- * publish, so results are listed shard by shard. And nats-server 2.9 looks for a queue's subscription
- * under its subject and its queue as if they were one subject, of one token more.
+ * A server propagates wildcard interest to a leaf only through the literal subjects that it may publish, so results
+ * are listed per shard. nats-server 2.9 checks a queue subscription as if subject and queue were one subject with an
+ * extra token.
  */
 export function leafPermissions(
   region: string,

@@ -13,13 +13,13 @@ declare const TextDecoder: new (
 ) => { decode(bytes: Uint8Array): string };
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 
-/** Throws `input.malformed`, which names `what` and the first line that is no text. */
+/** Throws `input.malformed` with the first undecodable line. */
 export function decodeText(bytes: Uint8Array, what = 'the file'): string {
   const encoding = encodingOf(bytes);
   const decoder = new TextDecoder(encoding, { fatal: true });
   try {
     const text = decoder.decode(bytes);
-    // Lines of old Macs, which some spreadsheets still write.
+    // Classic Mac line endings, which some spreadsheets still write.
     return text.includes('\n') ? text : text.replaceAll('\r', '\n');
   } catch (cause) {
     const name = encoding === 'utf-8' ? 'UTF-8' : 'UTF-16';
@@ -31,10 +31,7 @@ export function decodeText(bytes: Uint8Array, what = 'the file'): string {
   }
 }
 
-/**
- * The same text as a program would have written it: UTF-8, no mark, lines that end with LF, no blanks at its
- * end. What is no text is left as it is.
- */
+/** Normalises to UTF-8 with LF line endings, without a BOM or trailing blanks. Binary data is returned unchanged. */
 export function asWritten(bytes: Uint8Array): Uint8Array {
   const last = bytes.at(bytes.at(-1) === LF ? -2 : -1) ?? Infinity;
   const isPlain = encodingOf(bytes) === 'utf-8' && bytes[0] !== 0xef && last > SPACE;

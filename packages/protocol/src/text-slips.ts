@@ -8,9 +8,9 @@ const MISTAKEN_SPACE = new RegExp(`^[ \\t]*(?:- *)*(?:[\\w.-]+:)?[${ODD_SPACES}]
 export const NO_BREAK_CAUSE =
   'a no-break space, probably copied from a web page or chat; replace it with a plain space';
 const TAB = 'not valid YAML: Tabs are not allowed as indentation';
-const FENCE = 'a code fence (```) is no part of the file; delete this line';
+const FENCE = 'a code fence (```) is not part of the file; delete this line';
 
-/** The cause of a fault that YAML finds in this line; null where it says it well itself. */
+/** The likely cause of a YAML error in this line; null if the parser's message is enough. */
 export function causeIn(line: string): string | null {
   if (/^\s*```/.test(line)) return FENCE;
   if (MISTAKEN_SPACE.test(line)) return NO_BREAK_CAUSE;

@@ -23,12 +23,12 @@ export function writtenText<S extends TSchema>(schema: S, kind: TextKind = 'line
 const ESCAPES =
   // eslint-disable-next-line no-control-regex -- They begin with one.
   /\u001B(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001B]*(?:\u0007|\u001B\\)?)/g;
-/** Embeddings, overrides and isolates turn what follows them; the others are no characters of a text. */
+/** Control characters, bidirectional controls and noncharacters. */
 const STEERING =
   /[^\P{Cc}\n\t]|[\u202A-\u202E\u2066-\u206F\uFEFF\uFFF9-\uFFFB]|\p{Noncharacter_Code_Point}/gu;
 const VISIBLE = /[^\s\p{Default_Ignorable_Code_Point}\u2800]/u;
 
-/** A text by the rule; empty where nothing of it can be seen. */
+/** Sanitises text; empty if nothing visible remains. */
 export function cleanText(text: string, kind: TextKind = 'line'): string {
   const broken = text.replace(ESCAPES, '').replace(/\r\n?|[\v\f\u0085\u2028\u2029]/g, '\n');
   const lines = kind === 'lines' ? broken : broken.replace(/[\n\t]+/g, ' ');
@@ -89,7 +89,10 @@ function cleanerOfFields({ properties = {} }: Node): Cleaner | null {
     }),
   );
   if (cleaners.size === 0) return null;
-  return (value) => isObject(value) ? mapValues(value, (member, name) => cleaners.get(name)?.(member) ?? member) : value;
+  return (value) =>
+    isObject(value)
+      ? mapValues(value, (member, name) => cleaners.get(name)?.(member) ?? member)
+      : value;
 }
 
 /** Its keys are user text too. */
@@ -104,4 +107,3 @@ function cleanerOfRecord({ patternProperties = {} }: Node): Cleaner | null {
         )
       : value;
 }
-

@@ -16,18 +16,19 @@ export const Instant = (description = 'RFC 3339, with Z or an offset.') =>
     examples: ['2026-12-01T01:00:00Z'],
   });
 
-export const CronOf = (example: string) => Type.String({
-minLength: 9,
-maxLength: 100,
-description: 'Five fields: minute, hour, day of the month, month, day of the week.',
-examples: [example],
-});
+export const CronOf = (example: string) =>
+  Type.String({
+    minLength: 9,
+    maxLength: 100,
+    description: 'Five fields: minute, hour, day of the month, month, day of the week.',
+    examples: [example],
+  });
 
 export const Timezone = Type.String({
-minLength: 1,
-maxLength: 64,
-description: 'An IANA time zone; daylight saving time is observed.',
-examples: ['Europe/Berlin'],
+  minLength: 1,
+  maxLength: 64,
+  description: 'An IANA time zone; daylight saving time is observed.',
+  examples: ['Europe/Berlin'],
 });
 
 /** Formats milliseconds since the epoch as RFC 3339 UTC with three decimals. */
@@ -42,7 +43,7 @@ export function parseTimestamp(text: Timestamp): number {
 
 const PARTS = /^(\d{4}-\d{2}-(\d{2}))[Tt ](\d{2}:\d{2})(:\d{2})?(?:[.,](\d+))? ?(.+)$/;
 
-/** The same for an `Instant`; null for a day that no month has, or a time that no day has. */
+/** Milliseconds since the epoch; null for an impossible date or time. */
 export function parseInstant(text: string): number | null {
   const match = PARTS.exec(text);
   if (match === null) return null;

@@ -7,7 +7,7 @@
  * Agents that probe know nothing of them: the coordinator evaluates them against traffic reports.
  */
 import Type, { type Static } from 'typebox';
-import { misfit } from './checks/input.ts';
+import { badField } from './checks/input.ts';
 import { formatDuration, parseDuration } from './duration.ts';
 import { TrustMonitorError } from './errors.ts';
 import { Count, Strict } from './schema.ts';
@@ -19,7 +19,7 @@ type Subject = (typeof SUBJECTS)[number];
 export const TrafficAssertion = Strict({
   subject: Type.Enum([...SUBJECTS]),
   op: Type.Enum(['<', '>']),
-  /** Millionths of all requests or of what is full, microseconds, or requests a minute. */
+  /** Millionths (error rate, saturation), microseconds, or requests per minute. */
   value: Count,
 });
 export type TrafficAssertion = Static<typeof TrafficAssertion>;
@@ -91,7 +91,7 @@ export function requireService(
   pointer: string,
 ): void {
   if (labels?.[SERVICE_LABEL] !== undefined) return;
-  throw misfit(pointer, 'needs the label `service`: it says whose requests are meant');
+  throw badField(pointer, 'needs the label `service` to select the requests');
 }
 
 /** The inverse of `parseTrafficAssertion`. */

@@ -3,7 +3,7 @@
  * meant only one.
  */
 
-/** One fault, as the validator reports it. */
+/** An error as the validator reports it. */
 export interface RawError {
   readonly keyword: string;
   readonly schemaPath: string;
@@ -41,7 +41,7 @@ function settle(errors: RawError[], union: RawError): RawError[] {
 
 function closest(branches: readonly RawError[][], union: RawError): RawError[] {
   const { instancePath } = union;
-  // Another type is further away than another set of keys, and that than a fault further inside.
+  // A wrong type weighs more than wrong keys, which weigh more than a nested error.
   const distance = ({ keyword, instancePath: at }: RawError): number => {
     if (at !== instancePath) return keyword === 'boolean' ? 1 : 0;
     return keyword === 'type' || keyword === 'types' ? 100 : 1;

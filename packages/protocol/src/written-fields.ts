@@ -17,8 +17,7 @@ export function difference(fields: Fields, usual: Fields): Fields {
   );
 }
 
-
-/** Text where that says the very same. */
+/** The text form, if it round-trips. */
 export function writtenAssertion(assertion: Assertion): string | Assertion {
   const text = formatAssertion(assertion);
   try {
@@ -29,7 +28,7 @@ export function writtenAssertion(assertion: Assertion): string | Assertion {
   }
 }
 
-/** One text for values that differ in the order of their keys only. */
+/** Serialises regardless of key order. */
 function sorted(value: unknown): string {
   return JSON.stringify(value, (_key, member: unknown) =>
     isObject(member)
@@ -40,13 +39,14 @@ function sorted(value: unknown): string {
 
 export const given = (fields: Fields): Fields => pickBy(fields, (value) => value !== null);
 
-/** The blocks of a definition say `null` where an input says nothing. */
+/** Definitions have `null` where inputs omit a field. */
 export function withoutNull(fields: Fields): Fields {
   return mapValues(given(fields), (value) => (isObject(value) ? withoutNull(value) : value));
 }
 
 /** Omits `captureBody`, which the input has under `evidence`. */
-export const writtenHttp = (http: HttpCheck['http']): Fields => withoutNull({ ...http, auth: writtenAuth(http.auth), captureBody: null });
+export const writtenHttp = (http: HttpCheck['http']): Fields =>
+  withoutNull({ ...http, auth: writtenAuth(http.auth), captureBody: null });
 
 function writtenAuth(auth: HttpAuth | null): Fields | null {
   if (auth === null) return null;

@@ -1,4 +1,4 @@
-/** A complete monitor -> the shortest input that completes to it: what a person would have written. */
+/** Converts a complete monitor to its shortest equivalent input. */
 import { completeMonitor } from './complete-monitor.ts';
 import { monitorInputParser, type MonitorInput } from './monitor-input.ts';
 import { anomalyPolicyOf } from './anomalies.ts';
@@ -7,7 +7,14 @@ import type { HeartbeatCheck } from './checks/heartbeat.ts';
 import { writtenArguments } from './checks/plugin.ts';
 import { formatDuration } from './duration.ts';
 import type { Monitor } from './monitor.ts';
-import { difference, given, withoutNull, writtenAssertion, writtenHttp, type Fields } from './written-fields.ts';
+import {
+  difference,
+  given,
+  withoutNull,
+  writtenAssertion,
+  writtenHttp,
+  type Fields,
+} from './written-fields.ts';
 import { writtenLevel } from './written-slo.ts';
 import { writtenSteps } from './written-steps.ts';
 import { formatTrafficAssertion } from './traffic-assertion.ts';
@@ -17,15 +24,15 @@ import { isObject, pickBy } from './objects.ts';
 const KEPT: readonly string[] = ['id', 'name'];
 
 /**
- * Secrets stay references (`{ secretRef: NAME }`): their values are no part of a monitor. What no
- * input can say, which is how long retries wait and what they retry, is as usual.
+ * Secrets stay references (`{ secretRef: NAME }`). Retry backoff and classes have no input form, and revert to their
+ * defaults.
  */
 export function writtenMonitor(monitor: Monitor): MonitorInput {
   const full = fullInput(monitor);
   const meaning = meaningOf(full);
   const isSame = (shorter: Fields): boolean => meaningOf(shorter) === meaning;
-  const guess = withoutUsual(full);
-  // Where it is right, only what it never left out is still tried.
+  const guess = withoutDefaults(full);
+  // If the guess is equivalent, only the fields that it always keeps are left to try.
   const shortest = isSame(guess)
     ? shortened(guess, isSame, [...TARGET, String(full['type'])])
     : shortened(full, isSame);
@@ -35,15 +42,15 @@ export function writtenMonitor(monitor: Monitor): MonitorInput {
 const TARGET: readonly string[] = ['type', 'port', 'interval'];
 
 /**
- * Leaves out at once what a monitor of this kind has by default: trying field by field takes thirty times
- * as long. Where defaults depend on each other it can be wrong, and is not used.
+ * Drops all of the type's defaults at once, which is 30 times faster than field by field. The result can be wrong if
+ * defaults depend on each other, so the caller checks it.
  */
-function withoutUsual(full: Fields): Fields {
+function withoutDefaults(full: Fields): Fields {
   const { id, name, type, url, host, port, interval } = full;
   const block = blockName(String(type));
   const target = { id, name, type, url, host, interval };
   const bare = [target, { ...target, port }, { ...target, port, [block]: full[block] }];
-  const usual = bare.map(usualOf).find((found) => found !== null);
+  const usual = bare.map(defaultsOf).find((found) => found !== null);
   if (!usual) return full;
   const rest = difference(full, usual);
   const present = pickBy(target, (value) => value !== undefined);
@@ -51,7 +58,7 @@ function withoutUsual(full: Fields): Fields {
 }
 
 /** Null if the fields are not enough for a monitor. */
-function usualOf(bare: Fields): Fields | null {
+function defaultsOf(bare: Fields): Fields | null {
   try {
     return fullInput(completeMonitor(bare as MonitorInput));
   } catch {
@@ -68,7 +75,7 @@ function meaningOf(input: Fields): string | null {
   }
 }
 
-/** Leaves out every field, at any depth, that is not missed. */
+/** Drops every redundant field, at any depth. */
 function shortened(
   input: Fields,
   isSame: (shorter: Fields) => boolean,
@@ -88,7 +95,6 @@ function shortened(
   }
   return shortest;
 }
-
 
 function fullInput({ check, policy, ...monitor }: Monitor): Fields {
   const isVoted = check.type !== 'heartbeat';
@@ -139,7 +145,6 @@ function writtenAlert({
     notify,
     after: afterMs === undefined ? null : formatDuration(afterMs),
     remindEvery: remindEveryMs === undefined ? null : formatDuration(remindEveryMs),
-    // Written where it is not as usual.
     onResolve: onResolve ? null : false,
   });
 }
@@ -153,7 +158,7 @@ function writtenEvidence(check: CheckDefinition): Fields | null {
   return settings === undefined ? null : { captureBody: settings.captureBody ?? 'hash' };
 }
 
-/** What a kind adds, as its block is written. */
+/** The input form of the type-specific block. */
 function blockOf(check: CheckDefinition): Fields | Fields[] | string {
   switch (check.type) {
     case 'http':
@@ -193,4 +198,3 @@ function writtenHeartbeat(heartbeat: HeartbeatCheck['heartbeat']): Fields {
     ...(maxRunMs === undefined ? {} : { maxRuntime: formatDuration(maxRunMs) }),
   };
 }
-

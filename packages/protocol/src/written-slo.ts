@@ -1,15 +1,17 @@
-/** An objective as a person would have written it. */
+/** Converts an SLO to its shortest equivalent input. */
 import { formatDuration } from './duration.ts';
 import { DEFAULT_WINDOW_MS, type ServiceLevel, type ServiceLevelInput } from './service-level.ts';
 import type { Slo, SloInput } from './slo.ts';
 
-/** The shortest input that completes to the same. */
 export function writtenSlo({ id, name, selector, level, alerts }: Slo): SloInput {
   const writtenAlerts = alerts?.map(({ notify, onResolve }) =>
     onResolve ? { notify } : { notify, onResolve },
   );
   return {
-    id, name, selector, ...writtenLevel(level),
+    id,
+    name,
+    selector,
+    ...writtenLevel(level),
     ...(writtenAlerts === undefined ? {} : { alerts: writtenAlerts }),
   };
 }
@@ -22,6 +24,8 @@ export function writtenLevel(level: ServiceLevel): ServiceLevelInput {
     ...(source === undefined ? {} : { source }),
     ...(degraded === 'bad' ? { degraded } : {}),
     ...(partial === 'bad' ? { partial } : {}),
-    ...(latency && { latency: { threshold: formatDuration(latency.thresholdMs), target: latency.target } }),
+    ...(latency && {
+      latency: { threshold: formatDuration(latency.thresholdMs), target: latency.target },
+    }),
   };
 }

@@ -1,6 +1,6 @@
-/** The steps of a journey, each as short as a person would have written it. */
+/** Converts a journey's steps to their shortest equivalent input. */
 import { completeHttp } from './checks/http.ts';
-import { usualAlwaysMs } from './checks/complete-journey.ts';
+import { defaultAlwaysMs } from './checks/complete-journey.ts';
 import { SecretCollector } from './checks/input.ts';
 import type { JourneyCheck, JourneyStep } from './checks/journey.ts';
 import { formatSaved } from './checks/saved-values.ts';
@@ -16,18 +16,17 @@ export function writtenSteps(check: JourneyCheck): Fields[] {
     completeHttp({ url: 'http://usual.invalid/' }, {}, check, new SecretCollector()).http,
   );
   return steps.map((step) => {
-    const usualMs = step.always === true ? usualAlwaysMs(check.timeoutMs, always) : budgetMs;
+    const defaultMs = step.always === true ? defaultAlwaysMs(check.timeoutMs, always) : budgetMs;
     return given({
       name: step.name,
       always: step.always ?? null,
-      timeout: step.timeoutMs === usualMs ? null : formatDuration(step.timeoutMs),
+      timeout: step.timeoutMs === defaultMs ? null : formatDuration(step.timeoutMs),
       request: requestOf(step, usual),
       assertions: writtenAssertions(step),
       save: step.save === undefined ? null : mapValues(step.save, formatSaved),
     });
   });
 }
-
 
 function requestOf({ url, http, content }: JourneyStep, usual: Fields): Fields {
   const method = content === undefined ? 'GET' : 'POST';
@@ -42,4 +41,3 @@ function writtenAssertions({ assertions }: JourneyStep): unknown[] | null {
   const rest = asked === 1 && written[0] === 'status < 400' ? written.slice(1) : written;
   return rest.length === 0 ? null : rest;
 }
-

@@ -6,7 +6,7 @@ import {
   COMPARISONS,
   JsonLiteral,
   LATENCY_PHASES,
-  TEXT_OPERATORS,
+  TextOperator,
 } from '../src/assertion.ts';
 import { formatAssertion, parseAssertion, schemaFileOf } from '../src/assertion-grammar.ts';
 import { isTrustMonitorError } from '../src/errors.ts';
@@ -19,7 +19,7 @@ const number = (subject: string, value: fc.Arbitrary<number>) =>
 const text = (subject: string) =>
   fc.record({
     subject: fc.constant(subject),
-    op: fc.constantFrom(...TEXT_OPERATORS),
+    op: fc.constantFrom(...TextOperator.enum),
     value: fc.string(),
   });
 const header = fc.stringMatching(/^[a-z0-9-]{1,20}$/);
@@ -61,7 +61,7 @@ const anyAssertion = fc.oneof(
   fc.record({
     subject: fc.constant('header'),
     name: header,
-    op: fc.constantFrom(...TEXT_OPERATORS),
+    op: fc.constantFrom(...TextOperator.enum),
     value: fc.string(),
   }),
   fc.record({ subject: fc.constant('header'), name: header, op: presence }),
@@ -114,7 +114,7 @@ describe('the grammar', () => {
     );
   });
 
-  it('answers any text with an assertion or with its own error', () => {
+  it('parses any text or throws its own error', () => {
     const word = fc.constantFrom(
       'status',
       'latency',
@@ -194,7 +194,7 @@ describe('the grammar', () => {
     }
   });
 
-  it('knows a schema that is in a file', () => {
+  it('recognises a schema file reference', () => {
     expect(schemaFileOf('jsonSchema(schemas/pay.json)')).toBe('schemas/pay.json');
     expect(schemaFileOf('jsonSchema({"a":1})')).toBeNull();
     expect(schemaFileOf('body contains "jsonSchema(x)"')).toBeNull();

@@ -18,7 +18,7 @@ test.each([
 test.each([
   [1, 3, 100],
   [0, 3, 0],
-  // What binary fractions are off by is no failure; what was missed by a little is one.
+  // Floating-point error is not a miss, but a near miss is.
   [0.29, 3, 29],
   [0.99999999, 3, 99.999],
   [1 - 1e-12, 2, 99.99],

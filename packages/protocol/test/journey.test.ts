@@ -38,7 +38,7 @@ describe('steps', () => {
     ['a URL of the monitor', [first], { url: URL }, '/url', 'is not used by journey'],
     ['a name twice', [first, { ...first, name: 'Sign-in' }], {}, '/steps/1/name', 'step 1'],
     ['an unknown value', then({ url: `${URL}\${tokn}` }), {}, '/steps/1/request/url', '${token}?'],
-    ['a value of nobody', then({ body: '${id}' }), {}, '/steps/1/request/body', 'add save: { id'],
+    ['an unsaved value', then({ body: '${id}' }), {}, '/steps/1/request/body', 'add save: { id'],
     [
       'a value that is saved later',
       [{ name: 'early', request: { url: URL, json: { a: ['${token}'] } } }, first],
@@ -78,7 +78,7 @@ describe('steps', () => {
       '/steps/1/request/headers/cookie',
       'such as Bearer ${token}',
     ],
-    ['two bodies', then({ json: {}, body: 'x' }), {}, '/steps/1/request/body', 'beside json'],
+    ['two bodies', then({ json: {}, body: 'x' }), {}, '/steps/1/request/body', 'combined with json'],
     [
       'a bad header',
       then({ headers: { 'a b': 'c' } }),
@@ -114,7 +114,7 @@ describe('steps', () => {
     });
   });
 
-  test('say everything that is wrong with their values at once', () => {
+  test('report all errors in their values at once', () => {
     const steps = [first, { name: 'b', request: { url: `${URL}\${a}`, body: '${b}' } }];
     expect(() => complete(steps)).toThrow(
       expect.objectContaining({ fields: [expect.anything(), expect.anything()] }) as Error,
@@ -144,7 +144,7 @@ describe('steps', () => {
     });
   });
 
-  test('share the time of the monitor, of which some is kept to clean up', () => {
+  test('share the timeout, with some reserved for cleanup', () => {
     const last = { name: 'out', always: true, request: { url: URL } };
     expect(stepsOf([first, last])).toMatchObject({
       budgetMs: 8_000,

@@ -49,7 +49,7 @@ test('a share in place of a percentage, and the latency of a job, are refused', 
   expect(() => completeMonitor(job)).toThrow('/slo/latency is not used by heartbeat');
 });
 
-test('what is written back completes to the same, and says no default', () => {
+test('the input form round-trips and omits defaults', () => {
   const input = { name: 'The shop', selector: { groups: ['shop*'] }, target: 99.95 };
   expect(writtenSlo(completeSlo(input))).toEqual({ id: 'the-shop', ...input });
   const whole: SloInput = {

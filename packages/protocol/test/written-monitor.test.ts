@@ -1,4 +1,4 @@
-/** What a person would have written for a complete monitor. */
+/** The shortest input form of complete monitors. */
 import { expect, it } from 'vitest';
 import { completeMonitor } from '../src/complete-monitor.ts';
 import type { MonitorInput } from '../src/monitor-input.ts';

@@ -1,10 +1,10 @@
-/** A step in the making. It is born and dies inside `step`; the states it holds never change. */
+/** The working state of one `step` call. The states in it are never mutated. */
 import type { Effect, MonitorState } from './types.ts';
 
 export interface Draft {
   state: MonitorState;
   readonly effects: Effect[];
-  /** Since when no incident opens without one more round; null while they open as ever. */
+  /** While set, an incident needs one extra round, opened after this time. */
   readonly heldSince: number | null;
 }
 

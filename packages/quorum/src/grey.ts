@@ -1,17 +1,15 @@
 /**
- * Grey failure: requests fail here and there, now and then, and never for long enough to be
- * confirmed as `down` or in one place for long enough to be `partial`.
+ * Grey failure: intermittent failures that never last long enough to be confirmed as `down`, or stay
+ * in one place long enough to be `partial`.
  *
- * A score counts failures that passed. A round with a counted `down` that was not confirmed,
- * or one that was slow for most, adds 10; a clean round takes off 1 for each `up` vote. At 35
- * the monitor is `degraded`, and it stays so until the score is back at nothing (hysteresis).
- * A confirmed `down` or `partial` explains its failures and clears the score. The score never
- * leaves 0..35: four failures in short order fill it, and 35 `up` votes without one empty it.
+ * A score counts transient failures. A round with an unconfirmed `down` vote, or a degraded round,
+ * adds 10; a clean round subtracts 1 for each `up` vote. At 35 the monitor is `degraded` until the
+ * score is back at 0 (hysteresis). A confirmed `down` or `partial` clears the score. It stays within
+ * 0..35: four failures in quick succession fill it, and 35 `up` votes in a row empty it.
  *
- * Any score above nothing also makes the engine careful: every region is asked, and each
- * recent failure that passed asks for one more agreeing round, within the same time, before a
- * new one is believed. Else chance would confirm what is only grey: with 3 of 10 requests
- * failing, one of 3 groups fails in two rounds in a row every few rounds.
+ * Any score above 0 also makes the engine cautious: every region is asked, and each recent transient
+ * failure requires one more agreeing round, within the same time. Otherwise chance would confirm grey
+ * failures: with 30 % of requests failing, one of 3 groups fails twice in a row every few rounds.
  *
  * The weights are those of a sequential test of 30 % against 1 %: a failure is worth
  * ln(0.30 / 0.01) = 3.40, a success ln(0.70 / 0.99) = -0.35, one to ten. At failure rate p the
@@ -38,20 +36,20 @@ const THRESHOLD = 35;
 
 export const NO_GREY: Grey = { score: 0, on: false };
 
-/** What a partial that no group upholds turns out to have been. */
+/** Replaces a `partial` in which no group fails persistently. */
 export const FULL_GREY: Grey = { score: THRESHOLD, on: true };
 
-/** Each recent failure that passed asks for one more round before a new one is believed. */
+/** Each recent transient failure requires one more confirming round. */
 export function extraRounds({ score }: Grey): number {
   return Math.ceil(score / PASSED_FAILURE);
 }
 
-/** Weighs rounds whose failures passed. */
+/** Adds rounds whose failures were transient. */
 export function addPassed(grey: Grey, rounds: number): Grey {
   return weigh(grey, rounds * PASSED_FAILURE);
 }
 
-/** Weighs a round that said `up` or `degraded` while that stands. */
+/** Adds an `up` or `degraded` round while the standing is `up`. */
 export function addHealthy(grey: Grey, round: ClosedRound): Grey {
   if (round.verdict === 'degraded') return addPassed(grey, 1);
   return weigh(grey, -round.votes.filter(({ vote }) => vote === 'up').length);

@@ -1,10 +1,9 @@
 /**
- * The same engine over a record's rounds: does the claimed step follow from them?
+ * Replays a record's rounds through the engine, to check that the claimed step follows.
  *
- * A record states when its rounds opened and closed, and no times of single votes. So each
- * round is given exactly the time that the record states, and its votes arrive together at its
- * close: a round that closed early does so again, whatever the order in which its votes are
- * listed, and one that ran out of time does that.
+ * A record has the opening and closing times of rounds, but no times of votes. So each round gets exactly its
+ * recorded duration, and its votes arrive together at its close. Early closes and timeouts are then reproduced, in
+ * any order of votes.
  */
 import { initialState, step } from './step.ts';
 import type {
@@ -72,7 +71,7 @@ function replayRound(
   return { state, effects };
 }
 
-/** Rounds of one monitor follow each other: they neither overlap nor come twice. */
+/** A monitor's rounds must not overlap or repeat. */
 function disorder(rounds: readonly ReplayRound[]): string[] {
   const seen = new Set<string>();
   let before = 0;

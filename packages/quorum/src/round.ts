@@ -4,26 +4,31 @@
  *     none     -- due, all is plainly up, mode rotate --> primary   ask one region
  *     none     -- due, otherwise ----------------------> verify    ask every region
  *     primary  -- a plain up --------------------------> closed    `up`
- *     primary  -- what was cast decides ---------------> closed    the rotating region is all there is
+ *     primary  -- the votes so far decide -------------> closed    there is no other region
  *     primary  -- the first of them abstains ----------> primary   ask the next one in turn
  *     primary  -- any other vote, or the deadline -----> verify    ask all others; votes stay
  *     verify   -- half time, some silent --------------> verify    ask those again
  *     verify   -- nothing outstanding can change it ---> closed    early, or after `lingerMs` if some are silent
  *     verify   -- the deadline ------------------------> closed    the silent abstain
  *
- * A region in quarantine, or drained, is a member that is never asked: it abstains, and nobody waits
- * for it.
+ * A quarantined or drained region is a member that is never asked or waited for: it abstains.
  *
- * A phase has `jobMs + settleMs`, from when it asks. A vote at the very deadline still counts.
- * A slow `up`, or one of some addresses only, is not a plain one: others are to say it too. One that
- * abstains says nothing of the target: agents that have no time for their jobs would otherwise have
- * all the more of them.
+ * A phase lasts `jobMs + settleMs`. A vote exactly at the deadline still counts. An `up` that is slow,
+ * or for only some addresses, is not plain and needs verification. An abstention is passed on to one
+ * region, not to all, so that overloaded agents do not get even more jobs.
  */
 import type { Member, Uuid7, Verdict } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
 import { settle } from './settle.ts';
 import { decideRound, requiredOf } from './tally.ts';
-import type { CountedVote, EngineEvent, MonitorState, OpenRound, Phase, RefusalReason } from './types.ts';
+import type {
+  CountedVote,
+  EngineEvent,
+  MonitorState,
+  OpenRound,
+  Phase,
+  RefusalReason,
+} from './types.ts';
 
 type RoundDue = Extract<EngineEvent, { type: 'round.due' }>;
 
@@ -65,21 +70,21 @@ export function openRound(draft: Draft, due: RoundDue): void {
   ask(draft, round, 'primary', [primary.region]);
 }
 
-/** Counts each vote, or refuses it and leaves everything as it is; then decides, if it can. */
+/** Counts or refuses each vote, then decides the round if possible. */
 export function castVotes(draft: Draft, round: Uuid7, votes: readonly CountedVote[]): void {
   const counted = votes.filter((vote) => countVote(draft, round, vote));
   const { round: open } = draft.state;
   if (open === null || counted.length === 0) return;
   if (open.phase === 'primary' && counted.some(isPlainUp)) close(draft, open, 'up');
-  else if (!closeIfDecided(draft, open) && open.phase === 'primary') askOn(draft, open);
+  else if (!closeIfDecided(draft, open) && open.phase === 'primary') askMore(draft, open);
 }
 
-/** Whom to ask when the primary region's word is not enough. */
-function askOn(draft: Draft, round: OpenRound): void {
+/** Asks more regions when the primary's vote is not enough. */
+function askMore(draft: Draft, round: OpenRound): void {
   const { members, unasked, asked, votes } = round;
   const next = nextPrimary(members, [...unasked, ...asked], draft.state.rotation);
-  const saysNothing = asked.length === 1 && votes.every(({ vote }) => vote === 'abstain');
-  if (saysNothing && next !== undefined) ask(draft, round, 'primary', [next.region]);
+  const hasAbstained = asked.length === 1 && votes.every(({ vote }) => vote === 'abstain');
+  if (hasAbstained && next !== undefined) ask(draft, round, 'primary', [next.region]);
   else ask(draft, round, 'verify');
 }
 
@@ -109,17 +114,14 @@ export function withPastRound(state: MonitorState, id: string): readonly string[
   return [id, ...state.pastRounds].slice(0, PAST_ROUNDS);
 }
 
-/** By region, and each region once: listed under two groups, it would vote for both. */
+/** Sorts and deduplicates by region: one listed under two groups would vote twice. */
 function inOrder(members: readonly Member[]): Member[] {
   return members
     .filter(({ region }, i) => members.findIndex((other) => other.region === region) === i)
     .toSorted((a, b) => (a.region < b.region ? -1 : 1));
 }
 
-/**
- * Those that are drained, as somebody has said so; and those in quarantine, unless the rest would be
- * fewer than k: better to hear them than nobody.
- */
+/** Drained regions, plus quarantined ones unless that would leave fewer than k groups. */
 function unaskedOf(
   members: readonly Member[],
   { quarantined = [], drained = [] }: RoundDue,
@@ -143,7 +145,7 @@ function nextPrimary(
   return inTurn.find(({ region }) => !unasked.includes(region));
 }
 
-/** Only where nothing at all is wrong is one region's word enough. */
+/** One region's vote is enough only while the monitor is fully healthy. */
 function rotates({ config, verdict, streak, unknown, grey }: MonitorState): boolean {
   const steady = verdict === 'up' && streak === null && unknown === null && grey.score === 0;
   return config.mode === 'rotate' && steady;
@@ -206,8 +208,8 @@ function closeIfDecided(draft: Draft, round: OpenRound, { final } = { final: fal
 }
 
 /**
- * The verdict stands, but votes are still in progress. They cannot change it; they can say who
- * dissents, and a record that left out whoever is a little slower would look unanimous.
+ * The verdict is certain, but waits briefly for outstanding votes: a record without slower dissenters would look
+ * unanimous.
  */
 function linger(draft: Draft, round: OpenRound, lingerMs: number): void {
   const deadlineAt = Math.min(round.deadlineAt, draft.state.clock + lingerMs);

@@ -1,20 +1,20 @@
 /**
- * From closed rounds to what stands, what is seen, and the incident.
+ * Derives the standing (the last confirmed state), the visible verdict and the incident from rounds.
  *
  *     standing   null -- one up --------------------------------> up
  *                up, null -- confirmed partial -----------------> partial  incident if partialOpens
  *                up, partial, null -- confirmed down -----------> down     incident opens, or updates
  *                down -- recovered as far as partial -----------> partial  incident updates
  *                down, partial -- recovered --------------------> up       incident resolves
- *                partial, no incident -- no group upholds it ---> up       seen as degraded
+ *                partial, no incident -- no group upholds it ---> up       shown as degraded
  *
- *     seen       unknown    once two rounds in a row could not be decided, until a round agrees
- *                           with what stands or another standing is confirmed
- *                degraded   while up stands and failures come and go (`grey.ts`)
- *                else       what stands
+ *     visible    unknown    after two undecided rounds in a row, until a round agrees with the
+ *                           standing or another standing is confirmed
+ *                degraded   while the standing is up and failures are intermittent (`grey.ts`)
+ *                otherwise  the standing
  *
- * An incident is open exactly while `down` stands, or a `partial` that opened one or that one
- * came down to. Rounds that decide nothing move neither; they only start the unknown episode.
+ * An incident is open exactly while the standing is `down`, or a `partial` that opened one or followed
+ * a `down`. Undecided rounds change neither; they only start an unknown episode.
  */
 import type { Verdict } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
@@ -44,12 +44,12 @@ export function settle(draft: Draft, round: ClosedRound): void {
   }
   noteDecided(draft, round);
   const level = levelOf(round.verdict);
-  if (level === stands(draft.state)) agree(draft, round, level);
+  if (level === standingOf(draft.state)) agree(draft, round, level);
   else differ(draft, round);
 }
 
-/** Before anything was settled, trouble is confirmed and health believed, as if `up` stood. */
-function stands({ standing }: MonitorState): Standing {
+/** A new monitor is treated as `up`: failures need confirmation, and health does not. */
+function standingOf({ standing }: MonitorState): Standing {
   return standing ?? 'up';
 }
 
@@ -74,7 +74,7 @@ function noteDecided(draft: Draft, round: ClosedRound): void {
   change(draft, { unknown: null });
 }
 
-/** The round says what stands: whatever was pending has passed. */
+/** The round agrees with the standing, so any pending streak was transient. */
 function agree(draft: Draft, round: ClosedRound, level: Standing): void {
   const { streak, grey, upheldBy, incident } = draft.state;
   change(draft, { standing: level, streak: null });
@@ -92,21 +92,21 @@ function agree(draft: Draft, round: ClosedRound, level: Standing): void {
   show(draft, visible(draft.state), round);
 }
 
-/** The round says something else: confirm it, or ask for the next round in good time. */
+/** The round differs from the standing: confirm the change, or schedule the next round. */
 function differ(draft: Draft, round: ClosedRound): void {
   const { state } = draft;
-  const from = stands(state);
+  const from = standingOf(state);
   const { streak, passed } = extendStreak(state.streak, round, from);
   change(draft, { streak, grey: from === 'up' ? addPassed(state.grey, passed) : state.grey });
 
   const { policy } = state.config;
   const policyRounds = roundsFor(policy, from, streak.towards);
-  // The score is nothing unless `up` stands, so recovery takes no more than its policy says.
+  // The score is 0 unless the standing is `up`, so it never delays a recovery.
   const isHeld = draft.heldSince !== null && wouldOpen(draft.state);
   const needed = policyRounds + extraRounds(state.grey) + (isHeld ? 1 : 0);
   const agreeing = agreeingRounds(streak, from);
-  const isAfresh = !isHeld || round.openedAt > draft.heldSince;
-  if (isAfresh && isConfirmed(agreeing, needed, policy.confirmAfterMs)) {
+  const isFresh = !isHeld || round.openedAt > draft.heldSince;
+  if (isFresh && isConfirmed(agreeing, needed, policy.confirmAfterMs)) {
     confirm(draft, streak.towards, agreeing, policyRounds);
   } else {
     // A score that just reached the threshold shows at once.
@@ -115,15 +115,15 @@ function differ(draft: Draft, round: ClosedRound): void {
   }
 }
 
-/** Whether what the streak points to, once it is confirmed, opens an incident. */
+/** Whether confirming the streak would open an incident. */
 export function wouldOpen({ streak, incident, config }: MonitorState): boolean {
   if (streak === null || incident !== null) return false;
   return streak.towards === 'down' || (streak.towards === 'partial' && config.policy.partialOpens);
 }
 
 /**
- * Spaces the missing rounds evenly, so that the last opens when `confirmAfterMs` is over. While
- * grey, partial waits for the schedule: failures that move about would ask without end.
+ * Spaces the missing rounds evenly, so that the last opens after `confirmAfterMs`. While grey, `partial` waits for
+ * the schedule, because moving failures would trigger rounds endlessly.
  */
 function nextRoundAt(state: MonitorState, streak: Streak, missing: number): number | null {
   if (state.grey.on && streak.towards === 'partial') return null;

@@ -3,7 +3,7 @@
  * effects. It has no clock, no randomness and no I/O; time is an event. The coordinator runs
  * it live, and the offline verifier runs the same code over recorded rounds (`replay.ts`).
  *
- * Read on by subject: `round.ts` (who is asked, when a round closes), `tally.ts` (what its
+ * See `round.ts` (who is asked, when a round closes), `tally.ts` (what its
  * votes decide), `streak.ts` (when rounds agree), `settle.ts` (verdict and incident),
  * `grey.ts` (failures that come and go).
  */
@@ -12,7 +12,6 @@ import { NO_GREY } from './grey.ts';
 import { castVotes, endOverduePhase, openRound, resendWhenDue, withPastRound } from './round.ts';
 import type { CountedVote, EngineConfig, EngineEvent, MonitorState, Stepped } from './types.ts';
 
-/** A monitor that nothing is known of. */
 export function initialState(revision: number, config: EngineConfig): MonitorState {
   return {
     revision,
@@ -33,12 +32,11 @@ export function initialState(revision: number, config: EngineConfig): MonitorSta
 }
 
 /**
- * Applies one event. Neither argument is changed. An event from before the latest one is taken
- * to happen at the latest: clocks that jump back delay decisions and do nothing worse.
+ * Applies one event without mutating its arguments. An out-of-order event is treated as happening at the latest time
+ * seen, so a clock that jumps back only delays decisions.
  *
- * While `heldSince` (milliseconds) is not null, an incident opens only after one agreeing round
- * more than else, and the last of them must have opened after that time. A record lists no more
- * than the rounds that the policy asks for, so a verifier need not know of it.
+ * While `heldSince` (milliseconds) is set, an incident needs one extra agreeing round, and the last must have opened
+ * after that time. Records list only the rounds that the policy requires, so verifiers are unaffected.
  */
 export function step(
   state: MonitorState,
@@ -80,8 +78,8 @@ export function nextWake({ round }: MonitorState): number | null {
 }
 
 /**
- * The state as a coordinator takes it up after a restart. The open round is dropped, because
- * its votes may have gone elsewhere, and wanted again at once; everything else stays.
+ * The state to resume from after a restart. The open round is dropped, because its votes may have gone elsewhere, and
+ * a new one is requested at once.
  */
 export function suspend(state: MonitorState): MonitorState {
   const { round } = state;
@@ -90,15 +88,12 @@ export function suspend(state: MonitorState): MonitorState {
   return { ...state, round: null, pastRounds, wantsRoundAt: round.openedAt };
 }
 
-/** Only what a vote consists of: the state holds nothing that the contract does not name. */
+/** Copies only the vote's own fields, to keep others out of the stored state. */
 function castOf({ agent, region, vote, slow, partly }: CountedVote): CountedVote {
   return { agent, region, vote, slow, ...(partly === true && { partly }) };
 }
 
-/**
- * Another definition: what the old one's rounds said is no evidence about it. An open incident
- * is about the same monitor and stays, and with it what stood when it was last moved.
- */
+/** Discards the old revision's rounds, which say nothing about the new one. An open incident and its standing stay. */
 function revise(draft: Draft, revision: number, config: EngineConfig): void {
   const { incident, unknown, clock } = draft.state;
   const standing = incident?.kind ?? null;

@@ -1,25 +1,23 @@
 /**
- * Streaks: how many rounds in a row agree that what stands is no longer so.
+ * Streaks: consecutive rounds that disagree with the standing.
  *
- * Verdicts have an order, `up` < `partial` < `down` (`degraded` is an `up`), and a round that
- * differs from what stands points to one side of it. A streak is a run of consecutive decided
- * rounds that point to the same side; a round at what stands, or on the other side, ends it.
- * `unknown` rounds are passed over. Membership is the same in all rounds of a streak: with
- * another one the count starts again, so that one record can state one membership.
+ * Verdicts are ordered `up` < `partial` < `down` (`degraded` is an `up`). A streak is a run of decided
+ * rounds on the same side of the standing; a round at the standing or on its other side ends it.
+ * `unknown` rounds are skipped. A change of membership restarts the count, so that a record has a
+ * single membership.
  *
- * The latest round says what the streak is towards, and the rounds that agree are those, back
- * from it, that are *at least as far* from what stands:
+ * The latest round sets the streak's direction. Counting back from it, rounds agree while they are
+ * *at least as far* from the standing:
  *
- *     up stands     down, partial             two agree on partial: down is partial and more
- *                   partial, down             one agrees on down: one more will tell
- *                   partial, down, down       two agree on down
- *     down stands   up, partial               two agree that it is no longer down, but partial
- *                   partial, up               one agrees on up
+ *     from up     down, partial          two agree on partial, which down implies
+ *                 partial, down          one agrees on down
+ *                 partial, down, down    two agree on down
+ *     from down   up, partial            two agree on partial
+ *                 partial, up            one agrees on up
  *
- * So trouble of changing severity is never taken for health, and is called no worse than all
- * agreeing rounds bear out. Towards `partial` the rounds must also share a group that fails in
- * each of them: a minority of failures is partial only if it persists somewhere. Failures that
- * move about are not; `grey.ts` accounts for those.
+ * So an outage of varying severity is never mistaken for health, nor rated worse than all agreeing
+ * rounds support. Towards `partial`, one group must also fail in every round. Failures that move
+ * between groups are handled by `grey.ts`.
  */
 import type { DecisionPolicy, Verdict } from '@trustmonitor/protocol';
 import { failingGroups } from './tally.ts';
@@ -33,16 +31,11 @@ const SEVERITY = { up: 0, partial: 1, down: 2 } as const satisfies Record<Standi
  */
 const MAX_ROUNDS = 64;
 
-/** What a decided verdict says about the standing. */
 export function levelOf(verdict: Exclude<Verdict, 'unknown'>): Standing {
   return verdict === 'degraded' ? 'up' : verdict;
 }
 
-/**
- * The streak with one more round, which differs from what stands (`from`).
- *
- * `passed` counts rounds whose failures did not persist and agree with nothing any more.
- */
+/** Appends a round that differs from the standing `from`. `passed` counts the rounds dropped as transient. */
 export function extendStreak(
   streak: Streak | null,
   round: ClosedRound,
@@ -83,10 +76,7 @@ export function isConfirmed(
   return agreeing.length >= needed && last.closedAt - first.closedAt >= afterMs;
 }
 
-/**
- * The fewest of the agreeing rounds that bear out the policy: the first, for the span, and the
- * latest, for the number. Taking any one away leaves too few.
- */
+/** The minimal rounds that satisfy the policy: the first for the span, and the latest for the count. */
 export function decidingRounds(
   agreeing: readonly ClosedRound[],
   policyRounds: number,

@@ -1,9 +1,8 @@
 /**
- * A round's votes, counted by voting group.
+ * Counts a round's votes by voting group.
  *
- * One group has one vote, however many regions it has: `up` or `down` when its regions that
- * cast a vote are of one mind, otherwise `mixed`, which counts for neither side. Regions that
- * abstain or say nothing cast no vote.
+ * A group has one vote, however many regions it has: `up` or `down` if its voting regions agree, otherwise `mixed`,
+ * which counts for neither side. Abstaining and silent regions cast no vote.
  */
 import {
   isTrustMonitorError,
@@ -25,13 +24,11 @@ interface GroupTally {
 }
 
 /**
- * What the votes, at most one per region, decide; or `pending` while an outstanding vote could still change it. `final`
- * says that nobody may vote any more: those who have not are taken to abstain. So are regions that
- * are `unasked`, from the beginning.
+ * The verdict from at most one vote per region, or `pending` while an outstanding vote could change it. With `final`,
+ * missing votes are abstentions; `unasked` regions always are.
  *
- * The rows, in order: k groups say down; fewer than k groups cast a vote; any vote says down, or
- * up at some addresses only; else all who voted say up, and they are at least k. Each row is decided early when all
- * completions of the outstanding votes fall on the same side of it.
+ * The rules, in order: k groups are down; fewer than k groups voted; any vote is down or only partly up; otherwise at
+ * least k groups are up. A rule decides early if no outstanding vote can affect it.
  */
 export function decideRound(
   members: readonly Member[],
@@ -76,8 +73,8 @@ export function silentGroups(members: readonly Member[], votes: readonly Counted
 }
 
 /**
- * k of the full membership, at least one. A quorum that the groups cannot reach, or that is
- * none, gives more than there are groups, so that such a round can only be `unknown`.
+ * k for the full membership, at least 1. An unreachable or invalid quorum yields more than the number of groups, so
+ * the round can only be `unknown`.
  */
 export function requiredOf(rule: QuorumRule, members: readonly Member[]): number {
   const groups = new Set(members.map(({ group }) => group)).size;

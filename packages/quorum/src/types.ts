@@ -1,12 +1,12 @@
 /**
- * The engine's contract: what goes in (events), what is kept (state), what comes out (effects).
+ * The engine's contract: events, state and effects.
  *
  * Everything here is plain data that survives `JSON.parse(JSON.stringify(x))` unchanged. All
  * times are milliseconds since the epoch by the coordinator's clock.
  */
 import type { DecisionPolicy, Member, Uuid7, Verdict, Vote } from '@trustmonitor/protocol';
 
-/** What the engine needs to know of a monitor's revision. */
+/** The settings of a monitor revision that the engine uses. */
 export interface EngineConfig {
   readonly policy: DecisionPolicy;
   /** `rotate`: steady `up` asks one region per round. `all`: every round asks every region. */
@@ -15,7 +15,7 @@ export interface EngineConfig {
   readonly jobMs: number;
   /** Allowance for transport, after `jobMs`. */
   readonly settleMs: number;
-  /** How long a round whose verdict stands still takes the votes that are in progress. */
+  /** How long a decided round waits for outstanding votes. */
   readonly lingerMs: number;
 }
 
@@ -24,9 +24,9 @@ export interface CountedVote {
   readonly agent: string;
   readonly region: string;
   readonly vote: Vote;
-  /** `up`, but slower than the monitor calls healthy. */
+  /** `up`, but above the monitor's latency limit. */
   readonly slow: boolean;
-  /** `up`, but not at every address that was asked; absent where it is. */
+  /** `up` at only some addresses. */
   readonly partly?: boolean;
 }
 
@@ -37,24 +37,24 @@ export type Phase = 'primary' | 'verify';
 export interface OpenRound {
   readonly id: Uuid7;
   readonly openedAt: number;
-  /** Fixed when the round opens, in order of region; those who stay silent are members too. */
+  /** Fixed when the round opens, and sorted by region. Includes silent regions. */
   readonly members: readonly Member[];
   /** k; larger than the number of groups when the quorum cannot be reached. */
   readonly required: number;
   readonly phase: Phase;
-  /** Regions that are in quarantine or drained: members that nobody asks, so that they abstain. */
+  /** Quarantined or drained members, which abstain. */
   readonly unasked: readonly string[];
   /** Regions that were sent a job. */
   readonly asked: readonly string[];
   /** In the order in which they were counted. */
   readonly votes: readonly CountedVote[];
-  /** When the silent regions are sent their job again; null when done or not to be done. */
+  /** When jobs are resent to silent regions; null if no resend is pending. */
   readonly resendAt: number | null;
   /** The last instant at which a vote of this phase counts. */
   readonly deadlineAt: number;
 }
 
-/** A round that was decided, complete enough to be decided again. */
+/** A decided round, with enough data to replay it. */
 export interface ClosedRound {
   readonly id: Uuid7;
   readonly openedAt: number;
@@ -67,12 +67,12 @@ export interface ClosedRound {
   readonly phase: Phase;
 }
 
-/** What a monitor can be settled at; `degraded` and `unknown` are seen on top of it. */
+/** A confirmed state. `degraded` and `unknown` are displayed on top of it. */
 export type Standing = 'up' | 'partial' | 'down';
 
-/** Consecutive decided rounds that all point the same way, away from what stands. */
+/** Consecutive decided rounds on the same side of the standing. */
 export interface Streak {
-  /** The latest round's verdict: what would be settled next. */
+  /** The latest round's verdict: the candidate for the next standing. */
   readonly towards: Standing;
   /** Oldest first. Bounded: see `streak.ts`. */
   readonly rounds: readonly ClosedRound[];
@@ -83,7 +83,7 @@ export interface Streak {
 export interface OpenIncident {
   /** The id of the round that confirmed it. */
   readonly id: Uuid7;
-  /** What it is now; an `update` changes it. */
+  /** An `update` changes it. */
   readonly kind: 'down' | 'partial';
   readonly openedAt: number;
 }
@@ -103,15 +103,15 @@ export interface UnknownEpisode {
   readonly alerted: boolean;
 }
 
-/** All that is known of one monitor: persisted as JSON after each step and loaded again. */
+/** One monitor's state, persisted as JSON after each step. */
 export interface MonitorState {
   readonly revision: number;
   readonly config: EngineConfig;
-  /** The latest time seen: an event from before it is taken to happen at it. */
+  /** The latest time seen. Earlier events are treated as happening at this time. */
   readonly clock: number;
-  /** What people see; null before anything was settled. */
+  /** The visible verdict; null before the first. */
   readonly verdict: Verdict | null;
-  /** What was confirmed last, whatever is seen on top of it; null before the first time. */
+  /** The last confirmed state; null before the first. */
   readonly standing: Standing | null;
   readonly round: OpenRound | null;
   readonly streak: Streak | null;
@@ -124,7 +124,7 @@ export interface MonitorState {
   readonly rotation: number;
   /** Asks for a round sooner than the schedule; null when the schedule will do. */
   readonly wantsRoundAt: number | null;
-  /** The latest rounds that are over, newest first: tells a late vote from a foreign one. */
+  /** Recent finished rounds, newest first, to distinguish late votes from foreign ones. */
   readonly pastRounds: readonly Uuid7[];
 }
 
@@ -134,12 +134,9 @@ export type EngineEvent =
       readonly at: number;
       readonly round: Uuid7;
       readonly members: readonly Member[];
-      /**
-       * Regions that are not to be asked: they stay members, so that k stays. Where the others
-       * would be too few for k they are asked all the same.
-       */
+      /** Not asked unless needed to reach k. They remain members, so k is unchanged. */
       readonly quarantined?: readonly string[];
-      /** Regions that are drained: they stay members too, and are not asked whoever is left. */
+      /** Never asked, but they remain members too. */
       readonly drained?: readonly string[];
     }
   /** A region's final vote, verified. `region` comes from the signing key. */
@@ -168,8 +165,8 @@ export type RefusalReason = 'late' | 'foreign' | 'duplicate' | 'not_a_member';
 export type IncidentStep = 'open' | 'update' | 'resolve';
 
 interface ReceivedVote extends Pick<CountedVote, 'agent' | 'region' | 'vote'> {
-readonly round: Uuid7;
-readonly at: number;
+  readonly round: Uuid7;
+  readonly at: number;
 }
 
 export type Effect =
@@ -215,11 +212,11 @@ export type Effect =
 
 export interface Stepped {
   readonly state: MonitorState;
-  /** In the order in which they came about. */
+  /** In order of occurrence. */
   readonly effects: readonly Effect[];
 }
 
-/** A recorded round, as the verifier has it from signed votes and the record. */
+/** A round rebuilt from a record and its signed votes. */
 export interface ReplayRound {
   readonly round: Uuid7;
   readonly openedAt: number;
@@ -236,7 +233,7 @@ export interface ReplayClaim {
   readonly step: IncidentStep;
   /** The verdict the step led to: `up` for `resolve`. */
   readonly verdict: Verdict;
-  /** What stood before the step: the incident's kind, or null for `open`. */
+  /** The standing before the step: the incident's kind, or null for `open`. */
   readonly standing: 'down' | 'partial' | null;
 }
 
@@ -245,6 +242,6 @@ export interface Replayed {
   readonly follows: boolean;
   /** Why not, in a sentence; null when it follows. */
   readonly reason: string | null;
-  /** What each round decides by itself, in the order given. */
+  /** Each round's own verdict, in input order. */
   readonly rounds: readonly { readonly round: Uuid7; readonly verdict: Verdict }[];
 }

@@ -1,4 +1,4 @@
-/** What holds in every run, whatever the world does. */
+/** Invariants of the engine over generated runs. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Effect, MonitorState } from '../src/index.ts';
@@ -43,7 +43,7 @@ describe('in every run', () => {
     }, 50);
   });
 
-  it('the state survives JSON, and the engine goes on from it as if nothing had happened', () => {
+  it('the state survives a JSON round trip, and the engine continues unchanged', () => {
     inEveryRun((trace) => {
       for (const { before, event, after, effects } of trace) {
         const loaded = JSON.parse(JSON.stringify(before)) as MonitorState;
@@ -65,7 +65,7 @@ describe('in every run', () => {
     });
   });
 
-  it('an incident is open exactly while trouble stands that opened one', () => {
+  it('an incident is open exactly while the standing that opened it lasts', () => {
     inEveryRun((trace, { config }) => {
       for (const { after } of trace) {
         if (after.incident !== null) expect(after.standing).toBe(after.incident.kind);
@@ -91,8 +91,8 @@ describe('in every run', () => {
 
   it('the monitoring is called unknown and restored in turn, once per episode', () => {
     inEveryRun((trace) => {
-      const told = only(effectsOf(trace), 'monitoring.unknown', 'monitoring.restored');
-      told.forEach(({ type }, i) => {
+      const emitted = only(effectsOf(trace), 'monitoring.unknown', 'monitoring.restored');
+      emitted.forEach(({ type }, i) => {
         expect(type).toBe(i % 2 === 0 ? 'monitoring.unknown' : 'monitoring.restored');
       });
     });
@@ -155,7 +155,7 @@ describe('in every run', () => {
     });
   });
 
-  it('every visible change is told, and told once', () => {
+  it('every visible change is emitted exactly once', () => {
     inEveryRun((trace) => {
       for (const { before, event, after, effects } of trace) {
         if (event?.type === 'revised') continue;

@@ -1,4 +1,4 @@
-/** RELIABILITY 26, as odds: the engine in a made-up world with a seeded failure rate. */
+/** Detection rates of grey failure, simulated with a seeded failure rate. */
 import { describe, expect, it } from 'vitest';
 import type { Effect, EngineConfig, MonitorState } from '../src/index.ts';
 import { initialState, step } from '../src/index.ts';
@@ -35,7 +35,7 @@ function chance(seed: number): () => number {
 /** Runs a monitor that was up for that many intervals; each vote fails independently. */
 function weather(failureRate: number, intervals: number, seed: number): Effect[] {
   const random = chance(seed);
-  const told: Effect[] = [];
+  const emitted: Effect[] = [];
   let state: MonitorState = initialState(1, CONFIG);
   let at = 0;
   let rounds = 0;
@@ -45,7 +45,7 @@ function weather(failureRate: number, intervals: number, seed: number): Effect[]
     const feed = (event: Parameters<typeof step>[1]): void => {
       const { state: next, effects } = step(state, event);
       state = next;
-      told.push(...effects);
+      emitted.push(...effects);
     };
     feed({ type: 'round.due', at, round: id, members: MEMBERS });
     for (const { region } of MEMBERS) {
@@ -62,7 +62,7 @@ function weather(failureRate: number, intervals: number, seed: number): Effect[]
     at = next;
     round(failureRate);
   }
-  return told;
+  return emitted;
 }
 
 const timesDegraded = (effects: readonly Effect[]): number =>
@@ -75,7 +75,7 @@ describe('grey failure', () => {
     expect(shown / runs.length).toBeGreaterThan(0.9);
   });
 
-  it('at 1 %, a week of it, is next to never degraded and opens nothing', () => {
+  it('at 1 % for a week is almost never degraded and opens no incident', () => {
     const effects = weather(0.01, 20_160, 7);
     expect(timesDegraded(effects)).toBeLessThanOrEqual(3);
     expect(effects.filter(({ type }) => type === 'incident')).toEqual([]);

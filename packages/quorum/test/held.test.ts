@@ -14,7 +14,7 @@ interface Run {
   readonly heldSince: number | null;
 }
 
-/** A round each second, in which all say the same, until an incident opens. */
+/** Runs one unanimous round per second until an incident opens. */
 function run({ rounds, afterMs, votes, heldSince }: Run): { opening: Opening; nth: number } | null {
   const policy = {
     quorum: 'majority',
@@ -28,7 +28,7 @@ function run({ rounds, afterMs, votes, heldSince }: Run): { opening: Opening; nt
   for (const [nth, vote] of votes.entries()) {
     const at = 1_000 * (nth + 1);
     const round = `00000000-0000-7000-8000-${String(nth).padStart(12, '0')}`;
-    // The hold begins between two rounds: those before it never connected it.
+    // The hold begins between two rounds, so earlier rounds are unaffected.
     const held = heldSince !== null && at > heldSince ? heldSince : null;
     state = step(state, { type: 'round.due', at, round, members: MEMBERS }, held).state;
     const cast = MEMBERS.map(({ region }) => ({ region, agent: region, vote, slow: false }));
@@ -47,7 +47,7 @@ function run({ rounds, afterMs, votes, heldSince }: Run): { opening: Opening; nt
   return null;
 }
 
-test('whatever is voted, a hold only delays, the last round is afresh, and the record follows', () => {
+test('a hold only delays an incident, requires a fresh last round, and yields a valid record', () => {
   const vote = fc.constantFrom<Vote>('down', 'down', 'down', 'up', 'abstain');
   const worlds = fc.record({
     rounds: fc.integer({ min: 1, max: 4 }),
@@ -70,7 +70,7 @@ test('whatever is voted, a hold only delays, the last round is afresh, and the r
   );
 });
 
-test('what is truly down opens one round later', () => {
+test('a real outage opens one round later', () => {
   const votes = Array.from({ length: 12 }, (): Vote => 'down');
   for (const rounds of [1, 2, 3]) {
     const world = { rounds, afterMs: 0, votes };

@@ -1,10 +1,10 @@
-/** A made-up world around the engine: schedules, delivers, duplicates, restarts, revises. */
+/** A simulation around the engine: schedules, delivers, duplicates, restarts, revises. */
 import type { Member, Vote } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { initialState, nextWake, step, suspend } from '../src/index.ts';
 import type { Effect, EngineConfig, EngineEvent, MonitorState } from '../src/index.ts';
 
-/** What each region does in one round; `null` says nothing. */
+/** What each region does in one round; `null` is no response. */
 interface Answer {
   readonly vote: Vote | null;
   readonly delayMs: number;
@@ -15,7 +15,7 @@ export interface Occasion {
   readonly answers: readonly Answer[];
   /** What else happens in the round. */
   readonly mishap: 'none' | 'twice' | 'foreign' | 'late' | 'restart' | 'revise' | 'due' | 'clock';
-  /** Places of the regions that are in quarantine. */
+  /** Indexes of the regions that are in quarantine. */
   readonly quarantined: readonly number[];
   readonly drained: readonly number[];
 }
@@ -66,7 +66,7 @@ const mishap = fc.oneof(
   },
 );
 
-/** Regions tend to be of one mind, or nothing would ever be confirmed. */
+/** Regions mostly agree, or nothing would ever be confirmed. */
 const occasion = (regions: number): fc.Arbitrary<Occasion> => {
   const answers = fc.oneof(
     fc.array(answer, { minLength: regions, maxLength: regions }),
@@ -82,7 +82,7 @@ const occasion = (regions: number): fc.Arbitrary<Occasion> => {
   return fc.record({ answers, mishap, quarantined: out, drained: out });
 };
 
-/** What the world is like stays so for a while. */
+/** Conditions persist for several rounds. */
 function lasting({ mishap: first, ...rest }: Occasion, rounds: number): Occasion[] {
   return Array.from({ length: rounds }, (_, i) => ({ ...rest, mishap: i === 0 ? first : 'none' }));
 }
@@ -161,7 +161,7 @@ class Run {
     return round;
   }
 
-  /** Delivers the answers of those who were asked, in the order of their delays. */
+  /** Delivers the responses in order of their delays. */
   #deliver(answers: readonly Answer[], mishap: Occasion['mishap']): void {
     for (;;) {
       const { round } = this.#state;

@@ -1,4 +1,4 @@
-/** Live and replay agree: what the engine recorded follows, and nothing less does. */
+/** Replay accepts exactly the steps that the live engine recorded. */
 import { requiredVotes } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -47,7 +47,7 @@ function everyClaim(check: (claim: ReplayClaim) => void, numRuns = 150): void {
 const follows = (claim: ReplayClaim): boolean => replay(claim).follows;
 
 describe('replay', () => {
-  it('bears out every incident step of a live run, with its rounds', () => {
+  it('confirms every incident step of a live run from its rounds', () => {
     fc.assert(
       fc.property(world, (one) => {
         const verdicts = new Map<string, string>();
@@ -70,7 +70,7 @@ describe('replay', () => {
     );
   });
 
-  it('does so in whatever order the votes are listed', () => {
+  it('does not depend on the order of votes', () => {
     everyClaim((claim) => {
       const rounds = claim.rounds.map((one) => ({ ...one, votes: one.votes.toReversed() }));
       expect(follows({ ...claim, rounds })).toBe(true);
@@ -164,7 +164,7 @@ describe('a forged record', () => {
   const reasonOf = (forgery: Partial<ReplayClaim>): string | null =>
     replay({ ...HONEST, ...forgery }).reason;
 
-  it('is told from an honest one', () => {
+  it('is distinguished from an honest one', () => {
     expect(reasonOf({})).toBeNull();
   });
 
@@ -198,7 +198,7 @@ describe('a forged record', () => {
     expect(reasonOf({ rounds: stranger })).toBe('the vote of mars in round r1 is not_a_member');
   });
 
-  it('cannot put two regions of one group forward as two groups', () => {
+  it('cannot count two regions of one group as two groups', () => {
     const oneGroup = MEMBERS.map(({ region }) => ({
       region,
       group: region === 'ap' ? 'ap' : 'atlantic',

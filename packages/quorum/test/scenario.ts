@@ -5,7 +5,7 @@
  *     monitor quorum=majority confirm=2/5s recover=2 mode=rotate job=2s settle=500ms partial=show
  *     members eu:a us:b ap:c          region:group, for the rounds that follow
  *     at 0s due                       a round falls due; rounds are called r1, r2, ...
- *     quarantine eu                   regions that later rounds do not ask; none: nobody
+ *     quarantine eu                   regions that later rounds do not ask; may be empty
  *     at 100ms vote eu down           `slow`, `by=AGENT` and `round=rN` may follow
  *     at 5s time                      nothing but time
  *     at 6s revise quorum=all         a new revision with these settings changed

@@ -6,7 +6,7 @@ const FOLDER = new URL('./scenarios/', import.meta.url);
 const FILES = readdirSync(FOLDER).filter((name) => name.endsWith('.txt'));
 
 describe('scenarios', () => {
-  it('are all there', () => {
+  it('are all found', () => {
     expect(FILES.length).toBeGreaterThanOrEqual(60);
   });
 

@@ -54,7 +54,7 @@ function cast(region: string, vote: Vote, slow: boolean): CountedVote {
   return { agent: `agent-${region}`, region, vote, slow };
 }
 
-/** The rule book, written down a second time and only for rounds that are over. */
+/** An independent implementation of the rules, for finished rounds. */
 function closedForm(all: readonly Member[], votes: readonly CountedVote[], k: number): Verdict {
   const groups = [...new Set(all.map(({ group }) => group))].map((group) => {
     const regions = all.filter((member) => member.group === group).map(({ region }) => region);
@@ -74,7 +74,7 @@ function closedForm(all: readonly Member[], votes: readonly CountedVote[], k: nu
   return ups + downs + mixed < k ? 'unknown' : 'partial';
 }
 
-/** All ways in which those who have not voted may still do so, or stay silent. */
+/** All completions of the outstanding votes, including silence. */
 function* completions(all: readonly Member[], votes: CountedVote[]): Generator<CountedVote[]> {
   const open = all.find(({ region }) => votes.every((vote) => vote.region !== region));
   if (open === undefined) {
@@ -127,7 +127,7 @@ describe('a round', () => {
     );
   });
 
-  it('takes silence for an abstention, and neither ever for a failure', () => {
+  it('treats silence as an abstention, and neither as a failure', () => {
     fc.assert(
       fc.property(round, ({ members: all, votes, rule }) => {
         const k = requiredOf(rule, all);
@@ -175,7 +175,7 @@ describe('k', () => {
     );
   });
 
-  it('is out of reach, not lowered, when there are too few groups or the rule is none', () => {
+  it('is unreachable, not lowered, with too few groups or an invalid rule', () => {
     const one = [{ region: 'eu', group: 'a' }];
     expect(requiredOf('3', one)).toBe(2);
     expect(requiredOf('0%', one)).toBe(2);

@@ -1,11 +1,11 @@
-/** Why it is likely down, in one sentence with its reasons. */
-import { whereWords } from './agreement.ts';
+/** Describes an outage's likely cause in one sentence. */
+import { describeRegions } from './agreement.ts';
 import type { Blamed, Rule } from './rule.ts';
-import { blameEndedCertificate, blameNewCertificate } from './rules/certificate.ts';
+import { blameExpiredCertificate, blameNewCertificate } from './rules/certificate.ts';
 import { blameBehindGateway, quoteAnswer } from './rules/gateway.ts';
 import { blameNamedPart } from './rules/named-part.ts';
 import { blameNames, blameNewAddress } from './rules/names.ts';
-import { blamePartOfWorld } from './rules/one-region.ts';
+import { blameRegionalFault } from './rules/one-region.ts';
 import { blameDependency, blameNetwork, blameServer } from './rules/others.ts';
 import { blamePathEnd, blameRoute } from './rules/path.ts';
 import { blameDeployment, blameMaintenance, newestDeployment } from './rules/planned.ts';
@@ -14,7 +14,7 @@ import { clockOf, type Scene } from './scene.ts';
 
 /** The first match wins, so more specific rules come first. */
 const RULES: readonly Rule[] = [
-  blameEndedCertificate,
+  blameExpiredCertificate,
   blameNames,
   blameNewAddress,
   blameNewCertificate,
@@ -22,7 +22,7 @@ const RULES: readonly Rule[] = [
   blameErrorText,
   blameRateLimit,
   blameRoute,
-  blamePartOfWorld,
+  blameRegionalFault,
   blameDependency,
   blameMaintenance,
   blameServer,
@@ -45,12 +45,12 @@ export function causeOf(scene: Scene): string | null {
   return null;
 }
 
-function sentenceOf(scene: Scene, { subject, said, mayBeDeployed = false }: Blamed): string {
-  const { text, regions, isAgreed } = said;
+function sentenceOf(scene: Scene, { subject, consensus, mayBeDeployed = false }: Blamed): string {
+  const { text, regions, isAgreed } = consensus;
   const deployment = mayBeDeployed ? newestDeployment(scene) : null;
   const since =
     deployment === null ? '' : ` since the deployment of ${clockOf(deployment.deployedAtMs)}`;
-  const where = regions.length === 0 ? '' : ` ${whereWords(scene, regions)}`;
+  const where = regions.length === 0 ? '' : ` ${describeRegions(scene, regions)}`;
   const reasons = `${text}${where}${since}`;
   return subject === null ? reasons : `${isAgreed ? 'Likely' : 'Possibly'} ${subject}: ${reasons}`;
 }

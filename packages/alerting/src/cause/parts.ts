@@ -12,7 +12,7 @@ const PARTS: readonly (readonly [part: string, names: RegExp])[] = [
   ['the mail server', /^(?:mail|smtp|email)$/],
 ];
 
-/** Fields that hold a text, and name nothing. */
+/** Generic field names that identify no component. */
 const NAMELESS =
   /^(?:error|errors|message|msg|detail|reason|description|output|title|exception|cause|status|state|health|ok|up|healthy|success|ready|alive|available|code|type)$/i;
 

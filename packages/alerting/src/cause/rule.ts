@@ -1,42 +1,50 @@
-import { saidBy, type Said, type Saying } from './agreement.ts';
+import { consensusOf, type Consensus, type Claim } from './agreement.ts';
 import type { Scene, Witness } from './scene.ts';
 
-/** What a rule makes of a scene. */
+/** A rule's result. */
 export interface Blamed {
   /** Follows "Likely", as in `the database`. Null if only the reason is known. */
   readonly subject: string | null;
-  /** Why, and where it is seen. */
-  readonly said: Said;
-  /** Whether a new version may have brought it about, so that one from just before is named. */
+  /** The reason, and the regions that support it. */
+  readonly consensus: Consensus;
+  /** Whether to mention a recent deployment as a possible trigger. */
   readonly mayBeDeployed?: boolean;
 }
 
-/** Null where nothing was found that says so. */
+/** Null if the rule does not match. */
 export type Rule = (scene: Scene) => Blamed | null;
 
-/** Null for a region that saw something else, undefined for one that cannot know. */
-export type Says = (scene: Scene, witness: Witness) => Saying | null | undefined;
+/** Null for a region that saw something else, undefined for one without relevant data. */
+export type ClaimOf = (scene: Scene, witness: Witness) => Claim | null | undefined;
 
-/** A rule that blames what most regions name. One that is up saw something else. */
-export function namedByRegions(says: Says, mayBeDeployed = false): Rule {
+/** A rule that follows the majority of regions. A region that is up counts as disagreeing. */
+export function majorityRule(claimOf: ClaimOf, mayBeDeployed = false): Rule {
   return (scene) => {
-    const said = saidBy(scene, (witness) => {
+    const consensus = consensusOf(scene, (witness) => {
       if (witness.vote === 'abstain') return undefined;
-      return witness.vote === 'up' ? null : says(scene, witness);
+      return witness.vote === 'up' ? null : claimOf(scene, witness);
     });
-    return said === null ? null : { subject: said.key, said, mayBeDeployed };
+    return consensus === null ? null : { subject: consensus.key, consensus, mayBeDeployed };
   };
 }
 
 /** A fact that the coordinator knows, which needs no region's support. */
-export const known = (text: string): Said => ({ key: text, text, regions: [], isAgreed: true });
+export const known = (text: string): Consensus => ({
+  key: text,
+  text,
+  regions: [],
+  isAgreed: true,
+});
 
 /** A finding that all of these regions support. */
-export const seenBy = (witnesses: readonly Witness[], text: string): Said => ({ ...known(text), regions: witnesses.map(({ region }) => region) });
+export const seenBy = (witnesses: readonly Witness[], text: string): Consensus => ({
+  ...known(text),
+  regions: witnesses.map(({ region }) => region),
+});
 
 const CONNECT = ['connect_refused', 'connect_timeout', 'connect_unreachable', 'connect_reset'];
 
-/** No connection came about: nothing that the service says can be the reason. */
+/** No connection was established, so there is no response to blame. */
 export const isUnconnected = ({ failureClass }: Witness): boolean =>
   failureClass !== null && CONNECT.includes(failureClass);
 

@@ -1,4 +1,4 @@
-/** All that is known when a monitor has failed: what regions saw and found, and what else happened. */
+/** The input of cause analysis: the regions' results and findings, and related events. */
 import type { Finding, Observation } from '@trustmonitor/protocol';
 
 /** A region in a round that failed. */
@@ -10,7 +10,7 @@ export interface Witness {
   /** The failure in words: `HTTP 503 Service Unavailable`. */
   readonly reason: string | null;
   readonly response: Observation | null;
-  /** What it saw when the monitor was last up; of another region where it saw nothing itself. */
+  /** Its last response while the monitor was up, or else another region's. */
   readonly before: Observation | null;
 }
 
@@ -21,7 +21,7 @@ export interface RegionFinding extends Finding {
 /** Another monitor with an incident. */
 export interface Neighbour {
   readonly name: string;
-  /** What they share: this monitor depends on it, or both are at one address or in one network. */
+  /** A dependency of this monitor, or at the same address or network. */
   readonly shares: 'dependency' | 'address' | 'network';
   /** The shared address or network; null for a dependency. */
   readonly place: string | null;
@@ -52,7 +52,6 @@ export interface Scene {
   readonly maintenance: readonly PlannedWork[];
 }
 
-/** What one region found under this code; null where it found nothing. */
 export function findingOf(
   { findings }: Scene,
   { region }: Pick<Witness, 'region'>,

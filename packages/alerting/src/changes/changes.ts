@@ -7,7 +7,6 @@ export type Seen = Pick<Result, 'region' | 'response' | 'phases'>;
 /** A phase is reported if it takes three times as long and a tenth of a second more. */
 const SLOWER_TIMES = 3;
 const SLOWER_BY_US = 100_000;
-/** As many as a person reads. */
 const MAX_LISTED = 8;
 
 const PHASES = {
@@ -70,14 +69,14 @@ function certificateChange({ certificates: was }: Observed, { certificates: is }
   ];
 }
 
-/** By its hash; by its size where no hash is kept. */
+/** Compares hashes, or sizes if a hash is missing. */
 function bodyChange(was: Observed, is: Observed): string[] {
   if (was.bodyBytes === null || is.bodyBytes === null) return [];
   const isSame =
     was.bodySha256 === null || is.bodySha256 === null
       ? was.bodyBytes === is.bodyBytes
       : was.bodySha256 === is.bodySha256;
-  return isSame ? [] : [`the body is another one: ${is.bodyBytes} bytes, was ${was.bodyBytes}`];
+  return isSame ? [] : [`the body changed: ${is.bodyBytes} bytes, was ${was.bodyBytes}`];
 }
 
 function slowerPhases({ phases: was }: Seen, { phases: is }: Seen): string[] {

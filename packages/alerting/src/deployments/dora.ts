@@ -2,10 +2,9 @@
  * The DORA metrics (https://dora.dev/guides/dora-metrics-four-keys/) of one service over a period,
  * from its deployments and from the incidents of its monitors.
  *
- * An incident belongs to the newest deployment at or before its opening, if that is not longer ago
- * than the window; so to none after the next deployment, and to one at most. A deployment failed if
- * its outcome says so or if an incident belongs to it. One that has not failed, whose window is not
- * over and that nothing has replaced is not decided yet, and is left out of the rate.
+ * An incident is attributed to the latest deployment within the window before it. A deployment failed if
+ * its outcome says so or if it has an incident. The newest deployment is left out of the failure rate
+ * until it fails or its window ends.
  *
  * A deployment and later reports of its rollback count as one deployment: the first, with the outcome
  * of the last.
@@ -43,7 +42,7 @@ export interface DoraInput {
 }
 
 export interface Figure {
-  /** Null where there is too little; `reason` says what is missing. */
+  /** Null without enough data; see `reason`. */
   readonly value: number | null;
   readonly n: number;
   readonly reason: string | null;
@@ -51,12 +50,12 @@ export interface Figure {
 
 export interface Failure {
   readonly deployment: Deployed;
-  /** The first incident that belongs to it; null where its outcome alone says that it failed. */
+  /** The first attributed incident; null if only the outcome marks it as failed. */
   readonly incident: Outage | null;
 }
 
 export interface Dora {
-  /** Deployments a day that came into service. */
+  /** Deployments per day that went live. */
   readonly deploymentFrequency: Figure;
   /** Median milliseconds from commit to service. */
   readonly leadTime: Figure;
@@ -97,7 +96,7 @@ export function doraOf(reported: DoraInput): Dora {
   };
 }
 
-/** Each deployment once: a version that is rolled back is the one that came into service last. */
+/** Merges each rollback into the last live deployment of its version. */
 function withoutRollbacks(reported: readonly Deployed[]): Deployed[] {
   const newest = new Map<string, number>();
   const all: Deployed[] = [];
@@ -115,7 +114,7 @@ function withoutRollbacks(reported: readonly Deployed[]): Deployed[] {
   return all;
 }
 
-/** Incidents in order of their opening, by the deployment that they belong to. */
+/** Incidents by deployment, oldest first. */
 function belongingTo({ deployments, incidents, windowMs }: DoraInput): Map<string, Outage[]> {
   const belonging = new Map<string, Outage[]>();
   for (const incident of incidents.toSorted((a, b) => a.openedAtMs - b.openedAtMs)) {
@@ -164,7 +163,7 @@ function failureRateOf(
     0,
     inPeriod.length === 0
       ? 'no deployment of the period is known'
-      : 'the only deployment is too young to be judged',
+      : 'the only deployment is too recent to judge',
   );
 }
 
@@ -176,7 +175,6 @@ function restoreOf(incidents: readonly Outage[], none: string): Figure {
   return medianOf(durationsMs, incidents.length === 0 ? none : 'every such incident is still open');
 }
 
-/** The middle one; of an even number the mean of the two in the middle. */
 function medianOf(values: readonly number[], none: string): Figure {
   const n = values.length;
   const sorted = values.toSorted((a, b) => a - b);

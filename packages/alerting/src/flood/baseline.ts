@@ -1,4 +1,4 @@
-/** What is usual for a service: its last half hour, and the peaks of each hour of the last week. */
+/** A service's traffic baseline: its last half hour, and the hourly peaks of the last week. */
 import { HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 
 export type FloodSource = 'address' | 'network' | 'all';
@@ -9,7 +9,7 @@ export type Rates = Readonly<Record<FloodSource, number>>;
 export interface Minute extends Rates {
   /** Requests answered with 4xx. */
   readonly errors: number;
-  /** How many were seen. */
+  /** Distinct counts. */
   readonly addresses: number;
   readonly networks: number;
 }
@@ -19,7 +19,7 @@ export interface FloodBaseline {
   readonly atMs: number;
   /** Without the requests of floods; oldest first. */
   readonly recent: readonly Minute[];
-  /** With them, so that a nightly job becomes usual. `hour` counts from the epoch; oldest first. */
+  /** Includes floods, so that a nightly job is learnt. `hour` counts from the epoch; oldest first. */
   readonly peaks: readonly (Rates & { readonly hour: number })[];
   /** Consecutive minutes of a distributed flood. */
   readonly floodedMinutes: number;
@@ -61,7 +61,7 @@ export function learnMinute(baseline: FloodBaseline, lesson: Lesson, atMs: numbe
   };
 }
 
-/** None after a long pause: the night says nothing about noon. */
+/** Empty after a long pause, when the baseline is stale. */
 export function recentMinutes(baseline: FloodBaseline, atMs: number): readonly Minute[] {
   return atMs - baseline.atMs > KEPT_MINUTES * MINUTE_MS ? [] : baseline.recent;
 }

@@ -1,4 +1,4 @@
-/** What counts as one client, and as one network. */
+/** Groups IP addresses into clients and networks. */
 
 /**
  * The client that a valid IP address belongs to. For IPv6 it is the /64, since a client has all of it

@@ -2,7 +2,7 @@
  * Whether a service gets far more requests than usual, from addresses, from networks or from everywhere.
  *
  * The narrowest source is blamed: a network is judged without its flooding addresses, and the total without
- * flooding networks. A busy day is no flood, so the total is one only if each address asks for far more than
+ * flooding networks. A busy day is not a flood, so the total is one only if each address asks for far more than
  * usual, or far more requests are rejected.
  */
 import {
@@ -39,7 +39,7 @@ export interface JudgedMinute extends Lesson {
   readonly floods: readonly Flood[];
 }
 
-/** Nothing is judged on less. */
+/** The shortest usable baseline. */
 const MIN_MINUTES = 10;
 const DEVIATIONS = 3;
 const TIMES = 5;
@@ -50,7 +50,7 @@ const MIN_ERROR_SHARE = 0.1;
 const PEAK_TIMES = 1.5;
 /** Offices and mobile carriers share addresses, which get busier with the crowd: up to this factor. */
 const MAX_CROWD = 4;
-/** Fewer in a minute are a person with many tabs, or a polite crawler. */
+/** Lower rates per minute can come from a person with many tabs, or a polite crawler. */
 const MIN_REQUESTS = { address: 120, network: 300, all: 600 } as const;
 
 /** `all` also has the requests whose client is unknown. */

@@ -20,14 +20,13 @@ export interface CallerState {
   readonly bannedUntil: number;
 }
 
-/** What counts against a caller. */
 export type CallerFault = 'refusal' | 'guess';
 
 export function newCaller(at: number): CallerState {
   return { windowStart: at, refusals: 0, guesses: 0, offence: 0, bannedUntil: 0 };
 }
 
-/** One more fault; the ban is set once, by the fault that made the offence. */
+/** Counts a fault. Only the fault that reaches the limit returns a ban. */
 export function blame(
   before: CallerState,
   at: number,
@@ -59,7 +58,7 @@ export function banned(state: CallerState, { offence, until }: Ban): CallerState
   return { ...state, offence, bannedUntil: until, refusals: 0, guesses: 0 };
 }
 
-/** Their ban was lifted: the next is a first one, and can begin at once. */
+/** Resets the offence count after a ban is lifted. */
 export function forgiven(state: CallerState): CallerState {
   return { ...state, offence: 0, bannedUntil: 0 };
 }

@@ -1,6 +1,6 @@
 /**
- * Exact tests for small numbers: how likely is what was seen, if two groups of requests are alike? Both are
- * one-sided, hold for any distribution, and need no approximation that fails with a handful of requests.
+ * Exact one-sided tests of whether two groups of requests differ. They are distribution-free, and valid for small
+ * samples.
  */
 
 /** `hits` out of `all` requests match. */
@@ -21,7 +21,7 @@ export function fisherExact(own: Counted, others: Counted): number {
   const hits = own.hits + others.hits;
   const all = own.all + others.all;
   const first = lnChoose(hits, own.hits) + lnChoose(all - hits, own.all - own.hits);
-  // Each term by the one before it.
+  // The ratio of consecutive terms.
   const ratio = (k: number): number =>
     ((hits - k) * (own.all - k)) / ((k + 1) * (all - hits - own.all + k + 1));
   const last = Math.min(hits, own.all);
@@ -54,11 +54,7 @@ export function binomialTail({ hits, all }: Counted, chance: number): number {
 }
 
 /** Sum of a falling series: callers begin above its highest term. */
-function tailOf(
-  first: number,
-  ratio: (k: number) => number,
-  from: number, last: number,
-): number {
+function tailOf(first: number, ratio: (k: number) => number, from: number, last: number): number {
   let term = first;
   let sum = first;
   for (let k = from; k < last && term > sum * NEGLIGIBLE; k += 1) {

@@ -3,7 +3,7 @@
  * Prometheus's `histogram_quantile` does: samples are taken to lie evenly in their bucket.
  */
 export interface Bucket {
-  /** It holds what is above `lower` and at most `upper`. */
+  /** The range is (`lower`, `upper`]. */
   readonly lower: number;
   readonly upper: number;
   readonly count: number;

@@ -1,10 +1,15 @@
-/** A stage's own requests against all others of the service in the same time: the facts, and what they say. */
-import { formatDuration, PPM, type GateRequests, type GateRuleResult, type GateTraffic } from '@trustmonitor/protocol';
+/** Compares a stage's requests with the service's other stages in the same window. */
+import {
+  formatDuration,
+  PPM,
+  type GateRequests,
+  type GateRuleResult,
+  type GateTraffic,
+} from '@trustmonitor/protocol';
 import { boundsOf, countOf, type Histogram } from '../histogram.ts';
 import { binomialTail, exceedance, fisherExact } from './exact.ts';
 import { interpolatedQuantile } from './quantile.ts';
 
-/** Requests as they were summed up. */
 export interface SummedRequests extends Histogram {
   readonly requests: number;
   readonly errors: number;
@@ -21,7 +26,7 @@ const LEAST_TIMES = 1.5;
 /** With fewer, a version that fails one request in ten would usually pass. */
 const ENOUGH_REQUESTS = 30;
 
-/** `maxP99Us`: what the stage allows; null where it does not ask. */
+/** `maxP99Us` is the stage's limit, or null for none. */
 export function trafficFacts(
   own: SummedRequests,
   others: SummedRequests,
@@ -30,7 +35,7 @@ export function trafficFacts(
   const [ownCount, othersCount] = [countOf(own), countOf(others)];
   const at = Math.ceil(QUANTILE * othersCount);
   const rank = othersCount - at + 1;
-const percentile = bucketAt(others, at);
+  const percentile = bucketAt(others, at);
   // Requests within the percentile's own bucket cannot be ranked.
   const slow = countWhere(own, (bucket) => bucket > percentile);
   const errors = fisherExact(
@@ -72,15 +77,14 @@ function bucketAt({ buckets, counts }: Histogram, rank: number): number {
   return buckets.find((_, index) => (seen += counts[index] ?? 0) >= rank) ?? 0;
 }
 
-
 export const slowerThan = (histogram: Histogram, limitUs: number): number =>
   countWhere(histogram, (bucket) => boundsOf(bucket).lower >= limitUs);
 
-function countWhere({ buckets, counts }: Histogram, isMeant: (bucket: number) => boolean): number {
-  return buckets.reduce((sum, bucket, i) => (isMeant(bucket) ? sum + (counts[i] ?? 0) : sum), 0);
+function countWhere({ buckets, counts }: Histogram, matches: (bucket: number) => boolean): number {
+  return buckets.reduce((sum, bucket, i) => (matches(bucket) ? sum + (counts[i] ?? 0) : sum), 0);
 }
 
-/** More of the stage's requests fail than of the others. */
+/** Fails if the stage's error rate is significantly above the others'. */
 export function hasFewErrors(traffic: GateTraffic): Judged {
   const { own, others, errorsByChancePpm } = traffic;
   const summary = `${shareOf(own.errors, own.requests)} failed, of the others ${shareOf(others.errors, others.requests)}`;
@@ -89,7 +93,7 @@ export function hasFewErrors(traffic: GateTraffic): Judged {
   return enough(traffic) ?? { result: 'passed', detail: summary };
 }
 
-/** They are slower than the others, or than the stage allows. */
+/** Fails if the stage is significantly slower than the others or than its limit. */
 export function hasFastRequests(traffic: GateTraffic, maxP99Us: number | null): Judged {
   const { own, others, slow, slowByChancePpm, overLimitByChancePpm } = traffic;
   const limit = maxP99Us === null ? '' : `, at most ${milliseconds(maxP99Us)} allowed`;
@@ -108,7 +112,7 @@ export function hasFastRequests(traffic: GateTraffic, maxP99Us: number | null): 
     : { result: 'passed', detail: summary };
 }
 
-/** Null where there are enough requests of both to say that nothing is wrong. */
+/** An `unknown` result if either group has too few requests; otherwise null. */
 function enough({ own, others, windowMs }: GateTraffic): Judged | null {
   const whose = own.requests < ENOUGH_REQUESTS ? 'this stage' : 'the others';
   const count = own.requests < ENOUGH_REQUESTS ? own.requests : others.requests;

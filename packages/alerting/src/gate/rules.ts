@@ -1,8 +1,8 @@
 /**
  * The built-in rules of the gate: facts and thresholds in, a result for each rule out.
  *
- *     passed    the fact is there and within its threshold
- *     failed    the fact is there and beyond it
+ *     passed    the fact is known and within its threshold
+ *     failed    the fact is known and beyond it
  *     unknown   the fact is missing, which blocks the deployment
  *     skipped   the rule does not apply: no objective, no latency, no monitor to ask about
  *
@@ -107,41 +107,35 @@ function hasFewIncidents({ incidents }: GateFacts, { maxOpenIncidents }: GateThr
   return incidents.length > maxOpenIncidents ? failed(summary) : passed(summary);
 }
 
-function hasBudget(
-  facts: GateFacts,
-  { minBudgetLeftPpm }: GateThresholds,
-): Judged {
+function hasBudget(facts: GateFacts, { minBudgetLeftPpm }: GateThresholds): Judged {
   const asked = `at least ${percent(minBudgetLeftPpm)} asked`;
   return worst(facts, ({ budgetLeftPpm }) => budgetLeftPpm, {
     isBad: (left) => left < minBudgetLeftPpm,
     isWorse: (one, other) => one < other,
-    say: (left, name) => `${percent(left)} of the budget of ${name} left, ${asked}`,
+    describe: (left, name) => `${percent(left)} of the budget of ${name} left, ${asked}`,
   });
 }
 
-function burnsSlowly(
-  facts: GateFacts,
-  { maxBurnRateMilli }: GateThresholds,
-): Judged {
+function burnsSlowly(facts: GateFacts, { maxBurnRateMilli }: GateThresholds): Judged {
   const asked = `at most ${maxBurnRateMilli / MILLI} allowed`;
   return worst(facts, ({ burnRateMilli }) => burnRateMilli, {
     isBad: (rate) => rate > maxBurnRateMilli,
     isWorse: (one, other) => one > other,
-    say: (rate, name) => `${name} burns at ${rate / MILLI}, ${asked}`,
+    describe: (rate, name) => `${name} burns at ${rate / MILLI}, ${asked}`,
   });
 }
 
 interface Comparison {
   readonly isBad: (value: number) => boolean;
   readonly isWorse: (one: number, other: number) => boolean;
-  readonly say: (value: number, objective: string) => string;
+  readonly describe: (value: number, objective: string) => string;
 }
 
-/** The worst objective decides; one that nothing is known of leaves it open, unless another is bad. */
+/** The worst SLO decides. An unmeasured one makes the result unknown, unless another fails. */
 function worst(
   { objectives, pausedObjectives = [] }: GateFacts,
   valueOf: (objective: GateObjective) => number | null,
-  { isBad, isWorse, say }: Comparison,
+  { isBad, isWorse, describe }: Comparison,
 ): Judged {
   if (objectives.length === 0 && pausedObjectives.length > 0) {
     return skipped(`only disabled monitors have objectives: ${names(pausedObjectives)}`);
@@ -156,9 +150,9 @@ function worst(
       found = { value, name: objective.objective };
     }
   }
-  if (found !== null && isBad(found.value)) return failed(say(found.value, found.name));
+  if (found !== null && isBad(found.value)) return failed(describe(found.value, found.name));
   if (blind.length > 0) return unknown(`nothing is measured yet for ${names(blind)}`);
-  return found === null ? skipped('no objective') : passed(say(found.value, found.name));
+  return found === null ? skipped('no objective') : passed(describe(found.value, found.name));
 }
 
 function isFast({ latency }: GateFacts, { maxP99Us }: GateThresholds): Judged {

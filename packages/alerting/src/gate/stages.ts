@@ -4,9 +4,9 @@ import type { GateThresholds } from '@trustmonitor/protocol';
 export const DEFAULT_STAGE = 'production';
 
 /**
- * A canary meets few users, so it sees little: the same fault shows smaller there, and less may
- * pass. The burn rates are those of the SRE workbook (chapter 5): at 6 the budget of 30 days is
- * spent in five, which pages; at 1 it lasts exactly, and a canary may take twice that.
+ * A canary serves few users, so a fault looks smaller there and its limits are stricter. Burn rates follow the SRE
+ * workbook (chapter 5): 6 spends a 30-day budget in five days and pages, and a canary may burn at twice the
+ * sustainable rate.
  */
 export const DEFAULT_STAGES: Readonly<Record<string, GateThresholds>> = {
   canary: {

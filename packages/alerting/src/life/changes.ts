@@ -4,13 +4,12 @@
  */
 import { LIVES, type Closing, type Life, type Meaning, type Notifications } from './life.ts';
 
-
 interface Change {
   readonly from: Life;
   readonly to: Life;
   /** Which settings the change affects. */
   readonly edits: 'checks' | 'notifications' | null;
-  /** Where the outage's time counts otherwise than the new state says. */
+  /** Overrides how the new state counts the outage's time. */
   readonly time?: Meaning['time'];
 }
 
@@ -32,11 +31,10 @@ export type ChangeName = keyof typeof CHANGES;
 
 export const CHANGE_NAMES = Object.keys(CHANGES) as readonly ChangeName[];
 
-/** The effect of a change. */
 export interface Effect {
   /** `none`: the previous state has closed it already. */
   readonly incident: 'open' | 'none' | Closing;
-  /** Reminders, escalations and news of it. */
+  /** Reminders, escalations and updates. */
   readonly notifications: Notifications;
   readonly sloAlerts: Notifications;
   readonly time: Meaning['time'];

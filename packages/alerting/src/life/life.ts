@@ -19,7 +19,7 @@ export type Life = 'watched' | 'silenced' | 'maintained' | 'drained' | 'paused' 
 
 export type Notifications = 'sent' | 'held' | 'ended';
 
-/** What a state means for everything that is sent or computed of the monitor. */
+/** A state's effect on incidents, notifications and uptime. */
 export interface Meaning {
   /** An open incident stays open, or is closed by a signed step that gives this reason. */
   readonly incident: 'open' | Closing;

@@ -16,7 +16,7 @@ export interface InMaintenance {
   readonly reason: string;
 }
 
-/** The window that a monitor is in now: of several the one that ends last. Null for none. */
+/** The monitor's active window that ends last, or null. */
 export function maintenanceOf(
   windows: readonly PlannedWindow[],
   monitor: Selectable,

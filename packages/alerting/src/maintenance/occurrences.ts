@@ -1,7 +1,4 @@
-/**
- * When a window is: the occurrences of its schedule. Each lasts as long as the window says, by no wall's
- * clock.
- */
+/** The occurrences of a maintenance schedule. Durations are elapsed time, unaffected by clock changes. */
 import { parseTimestamp, type MaintenanceSchedule } from '@trustmonitor/protocol';
 import { CRON_HINT, nextRun, refused, requireRuns } from '../cron.ts';
 
@@ -13,7 +10,7 @@ export interface Occurrence {
 
 /** Each occurrence is a leaf of the log; a month of the most frequent fits into one report. */
 const LEAST_GAP_MS = 3_600_000;
-/** As many of the next gaps are looked at: more than a day of a window by the hour. */
+/** Covers more than a day of an hourly schedule. */
 const GAPS_LOOKED_AT = 48;
 
 /** Occurrences that begin at `fromMs` or later and before `toMs`, in order. */
@@ -27,7 +24,7 @@ export function occurrencesFrom(
     return only.fromMs >= fromMs && only.fromMs < toMs ? [only] : [];
   }
   const found: Occurrence[] = [];
-  // The next run is later than what it is asked for, by a second at least.
+  // `nextRun` returns a time at least a second after its argument.
   let next = nextRun(schedule, fromMs - 1_000);
   while (next !== null && next < toMs) {
     if (next >= fromMs) found.push({ fromMs: next, untilMs: next + schedule.durationMs });
@@ -44,12 +41,12 @@ export function nextOccurrence(
   return nextRun(schedule, nowMs);
 }
 
-/** Throws `input.invalid` for a schedule that cannot be read, never comes, or comes too often. */
+/** Throws `input.invalid` for a schedule that is malformed, never fires, or fires too often. */
 export function requireSchedule(schedule: MaintenanceSchedule, nowMs: number): void {
   if (schedule.type === 'once') return;
   const runs = requireRuns(schedule, nowMs, { count: GAPS_LOOKED_AT });
   for (const [i, run] of runs.slice(1).entries()) {
     if (run - (runs[i] ?? run) >= LEAST_GAP_MS) continue;
-    throw refused('/cron', `"${schedule.cron}" comes more often than every hour`, CRON_HINT);
+    throw refused('/cron', `"${schedule.cron}" fires more than once an hour`, CRON_HINT);
   }
 }

@@ -1,11 +1,9 @@
 /**
- * Monitors that are down, for the alerts of those that cannot work without them. A dependency is a
- * monitor by its id, or whatever a selector fits; so two may come to depend on each other, and then
- * neither holds back the other.
+ * Tracks monitors that are down, to inhibit their dependents' alerts. Selectors can create dependency cycles;
+ * monitors in a cycle do not inhibit each other.
  */
 import { isSelected, type Dependency, type Selectable } from '@trustmonitor/protocol';
 
-/** A monitor and what it cannot work without. */
 export interface Dependent {
   readonly monitor: Selectable;
   readonly dependsOn: readonly Dependency[];
@@ -37,7 +35,7 @@ export class Causes {
     return this.#firstOf(dependsOn, 'down', isCause);
   }
 
-  /** The first that has been up again since `sinceMs` or later, and when that was. */
+  /** The first dependency that recovered after `sinceMs`. */
   recoveredOf(
     { monitor, dependsOn }: Dependent,
     sinceMs: number,
@@ -73,7 +71,7 @@ export class Causes {
     return found;
   }
 
-  /** Whether one that is down depends on the other, over however many that are down. */
+  /** Whether `from` depends on `to`, transitively through monitors that are down. */
   #reaches(from: string, to: string): boolean {
     const seen = new Set([from]);
     for (const id of seen) {

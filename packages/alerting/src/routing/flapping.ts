@@ -21,10 +21,10 @@ import type { AlertFacts, Hold, MonitorMemory } from './types.ts';
 
 const TURNS = 3;
 const CHANGES = 5;
-/** No more than two turns an hour are not flapping: neither is what takes longer than that. */
+/** Slower changes make at most two turns an hour, which is not flapping. */
 const CALM_AFTER_MS = 1_800_000;
 const LASTS_AFTER_MS = 600_000;
-/** Longer than anything waits for a recovery to be seen. */
+/** Longer than any dependent needs to recover. */
 const RECOVERED_FOR_MS = 24 * HOUR_MS;
 
 /** How often per hour a channel is notified of a flapping monitor. */
@@ -45,7 +45,7 @@ export function flappingFacts(incident: AlertFacts, monitor: string): AlertFacts
   return { ...incident, key: flappingKey(monitor), kind: 'flapping' };
 }
 
-/** An incident began or ended, or its verdict changed, by this news. */
+/** Records that an incident opened, resolved or changed its verdict. */
 export function noteChange(
   memory: MonitorMemory,
   { news, isTurn }: { readonly news: number; readonly isTurn: boolean },
@@ -59,7 +59,7 @@ export function noteChange(
   return { ...memory, changes, flappingSinceMs, lastTurn: news };
 }
 
-/** Time has passed. Null when nothing is left to be remembered. */
+/** Applies elapsed time. Null once the memory can be dropped. */
 export function calmDown(memory: MonitorMemory, atMs: number): MonitorMemory | null {
   const { changes, flappingSinceMs, recoveredAtMs } = memory;
   if (flappingSinceMs !== null) {
@@ -73,7 +73,7 @@ export function calmDown(memory: MonitorMemory, atMs: number): MonitorMemory | n
   return isForgotten ? null : memory;
 }
 
-/** When it has been calm for long enough; null while it does not flap. */
+/** When flapping ends; null if the monitor is not flapping. */
 export function calmAt(memory: MonitorMemory): number | null {
   const changedAtMs = lastChangeAt(memory);
   return changedAtMs === null ? null : changedAtMs + CALM_AFTER_MS;
@@ -85,7 +85,7 @@ export function lastsAt(memory: MonitorMemory): number | null {
   return changedAtMs === null ? null : changedAtMs + LASTS_AFTER_MS;
 }
 
-/** A channel is notified of a monitor's incident, or that it flaps or does not any more. */
+/** Counts a notification towards the channel's hourly limit. */
 export function noteNotice(
   memory: MonitorMemory,
   channel: string,

@@ -1,9 +1,9 @@
 /**
  * Groups notifications about several alerts into one message per channel.
  *
- *     quiet   -- something to say ----------------> waiting   for `groupWait`, or not at all
- *     waiting -- its time has come ---------------> sent      all that waits, in one message
- *     sent    -- something to say, too soon ------> waiting   until `groupInterval` after that
+ *     quiet   -- a notification ------------------> waiting   for `groupWait`, if set
+ *     waiting -- the wait ends -------------------> sent      all pending items, in one message
+ *     sent    -- a notification, too soon --------> waiting   until `groupInterval` after the last
  *     sent    -- `groupInterval` has passed ------> quiet
  */
 import type { GroupState, Item, RoutingConfig, Send, Track } from './types.ts';
@@ -21,7 +21,7 @@ export function withItem(
   return { ...before, waitMs, intervalMs, readyAtMs, pending: [...before.pending, item] };
 }
 
-/** As many messages as it takes; one for each item where nothing is to be put together. */
+/** Splits the pending items into messages; one per item if grouping is off. */
 export function messagesOf(group: GroupState, maxItems: number): Send[] {
   const { channel, pending, waitMs, intervalMs } = group;
   const size = waitMs + intervalMs === 0 ? 1 : Math.max(1, maxItems);
@@ -31,7 +31,7 @@ export function messagesOf(group: GroupState, maxItems: number): Send[] {
   });
 }
 
-/** Where messages to a channel go: under another name, where it was renamed; null where it is gone. */
+/** The channel's current name, following renames; null if it was deleted. */
 export function channelNow(
   { channel, receiver }: Pick<GroupState, 'channel' | 'receiver'>,
   { channels }: RoutingConfig,

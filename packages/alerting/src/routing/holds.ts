@@ -11,7 +11,7 @@ import type { AlertFacts, AlertState, Hold, MonitorMemory, RoutingConfig, Track 
 const DEPENDENCY_WAIT_MS = 10_000;
 
 /** The state that holds are evaluated against. */
-export interface Surroundings {
+export interface HoldContext {
   readonly atMs: number;
   readonly config: RoutingConfig;
   readonly causes: Causes;
@@ -19,7 +19,7 @@ export interface Surroundings {
 }
 
 /** A hold that applies to all channels. */
-export function holdOfAlert(alert: AlertState, around: Surroundings): Hold | null {
+export function holdOfAlert(alert: AlertState, around: HoldContext): Hold | null {
   const holds = dependentsOf(alert.facts, around.config).map((one) => holdOf(one, alert, around));
   const held = holds.filter((hold) => hold !== null);
   // An alert about several monitors is held only if all of them are.
@@ -33,7 +33,7 @@ function heldIn(life: Life, { facts }: AlertState, hold: Hold | null): Hold | nu
   return (facts.kind === 'slo' ? sloAlerts : notifications) === 'held' ? hold : null;
 }
 
-/** The monitors that an alert is about; of an SLO those that spend its budget. */
+/** The alert's monitor; for an SLO, the monitors that spend its budget. */
 function dependentsOf(
   { monitor, dependsOn, about = [] }: AlertFacts,
   { subjects }: RoutingConfig,
@@ -51,7 +51,7 @@ function dependentsOf(
 const soonest = (holds: readonly Hold[]): Hold | null =>
   holds.toSorted((a, b) => (a.untilMs ?? Infinity) - (b.untilMs ?? Infinity))[0] ?? null;
 
-function holdOf(one: Dependent, alert: AlertState, around: Surroundings): Hold | null {
+function holdOf(one: Dependent, alert: AlertState, around: HoldContext): Hold | null {
   return (
     heldIn('maintained', alert, maintenance(one, around)) ??
     heldIn('silenced', alert, silence(one, around)) ??
@@ -59,12 +59,12 @@ function holdOf(one: Dependent, alert: AlertState, around: Surroundings): Hold |
   );
 }
 
-function maintenance({ monitor }: Dependent, { config, atMs }: Surroundings): Hold | null {
+function maintenance({ monitor }: Dependent, { config, atMs }: HoldContext): Hold | null {
   const [longest] = config.mutesOf(monitor, atMs).toSorted((a, b) => b.untilMs - a.untilMs);
   return longest ?? null;
 }
 
-function silence({ monitor }: Dependent, { config, atMs }: Surroundings): Hold | null {
+function silence({ monitor }: Dependent, { config, atMs }: HoldContext): Hold | null {
   const [longest] = config.silences
     .filter(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs)
     .filter(({ match }) => isSelected(monitor, match))
@@ -75,13 +75,13 @@ function silence({ monitor }: Dependent, { config, atMs }: Surroundings): Hold |
 }
 
 /**
- * By a dependency that is down; by one that was, for as long as this alert's own recovery takes to
- * be seen; and at first, because a dependency that fails at the same moment may be confirmed later.
+ * Holds an alert while a dependency is down, for `settleMs` after it recovers, and briefly at the start, because a
+ * dependency that failed at the same time may be confirmed later.
  */
 function inhibition(
   one: Dependent,
   { facts: { settleMs }, openedAtMs }: AlertState,
-  { atMs, causes }: Surroundings,
+  { atMs, causes }: HoldContext,
 ): Hold | null {
   if (one.dependsOn.length === 0) return null;
   const kind = 'inhibition' as const;
@@ -96,10 +96,10 @@ function inhibition(
   }
   const untilMs = openedAtMs + DEPENDENCY_WAIT_MS;
   if (atMs >= untilMs) return null;
-  return { kind, why: 'what it depends on may be down too', by: null, untilMs };
+  return { kind, why: 'a dependency may be down too', by: null, untilMs };
 }
 
-function regionOut({ verdict, regionsDown }: AlertFacts, { config }: Surroundings): Hold | null {
+function regionOut({ verdict, regionsDown }: AlertFacts, { config }: HoldContext): Hold | null {
   if (verdict !== 'partial' || regionsDown.length === 0) return null;
   if (!regionsDown.every((region) => config.regionsOut.has(region))) return null;
   const by = regionsDown.join(', ');
@@ -115,13 +115,13 @@ export function flappingHold(
   { kind, monitor }: AlertFacts,
   channel: string,
   limit: number | null,
-  around: Surroundings,
+  around: HoldContext,
 ): Hold | null {
   const memory = monitor === null ? undefined : around.memoryOf(monitor.id);
   if (memory === undefined || (kind !== 'incident' && kind !== 'flapping')) return null;
   const untilMs = kind === 'incident' ? lastsAt(memory) : null;
   if (untilMs !== null && around.atMs < untilMs) {
-    return { kind: 'flapping', why: 'it goes down and up again', by: null, untilMs };
+    return { kind: 'flapping', why: 'it is flapping', by: null, untilMs };
   }
   return limit === null ? null : tooManyNotices(memory, channel, limit, around.atMs);
 }

@@ -1,12 +1,12 @@
 /**
- * The channels of an alert that is open, after its settings or its severity have changed:
+ * Updates an open alert's channels after its settings or severity change:
  *
- *     named now, and not before --------- notified of how it is, as if the alert had just begun
- *     named before, and still ----------- goes on
- *     under another name ---------------- goes on under that name
- *     named for another severity only --- goes on, if it was notified
- *     not named any more ---------------- notified of the end only, if it was notified
- *     deleted --------------------------- forgotten
+ *     newly routed ----------------------- notified as if the alert had just opened
+ *     still routed ----------------------- continues
+ *     renamed ---------------------------- continues under the new name
+ *     routed for another severity only --- continues, if it was notified
+ *     no longer routed ------------------- notified of the end only, if it was notified
+ *     deleted ---------------------------- dropped
  */
 import { SEVERITIES } from '../severity.ts';
 import { channelNow } from './groups.ts';
@@ -35,8 +35,8 @@ export function tracksNow(
   });
   const others = before.flatMap((track) => {
     const channel = channelNow(track, config);
-    const isToHear = track.knows === 'open' && !isNamed(track) && !renamed.has(track);
-    return isToHear && channel !== null ? [{ ...track, channel }] : [];
+    const isPending = track.knows === 'open' && !isNamed(track) && !renamed.has(track);
+    return isPending && channel !== null ? [{ ...track, channel }] : [];
   });
   return [...merged, ...others.map((track) => withoutSettings(track, facts, config))];
 }

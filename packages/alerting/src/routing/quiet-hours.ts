@@ -4,11 +4,11 @@ import { MINUTE_MS, type QuietHours } from '@trustmonitor/protocol';
 /** Zones change their offset at full quarters of an hour. */
 const QUARTER_MS = 15 * MINUTE_MS;
 const DAY_MINUTES = 1_440;
-/** Longer than any quiet time: seven whole days on end have no end. */
+/** Bounds the search: quiet hours that cover the whole week never end. */
 const LONGEST_MS = 8 * 86_400_000;
 const DAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const;
 
-/** When the quiet time that `atMs` is in ends, to the minute; null when it is in none. */
+/** When the current quiet period ends, to the minute; null outside quiet hours. */
 export function quietUntil(quiet: QuietHours, atMs: number): number | null {
   if (!isQuiet(quiet, wallTimeOf(atMs, quiet.timezone))) return null;
   const end = atMs + LONGEST_MS;
@@ -35,7 +35,7 @@ function wallTimeOf(atMs: number, timeZone: string): number {
 const ORDER = ['year', 'month', 'day', 'hour', 'minute'] as const;
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-/** Making one takes longer than anything else here. */
+/** Cached, because creating a formatter is slow. */
 function formatOf(timeZone: string): Intl.DateTimeFormat {
   const known = formats.get(timeZone);
   if (known !== undefined) return known;

@@ -5,12 +5,12 @@
  *
  *     open -- it is over ----------------------> over
  *     over -- all its channels are notified ---> ended    (forgotten)
- *     open -- somebody acknowledges it --------> open     no reminders, no escalation
+ *     open -- it is acknowledged --------------> open     no reminders, no escalation
  *     open -- it is worse than acknowledged ---> open     no longer acknowledged
  *
  * Each channel that the tree (or the monitor) names for it has a separate track:
  *
- *     knows nothing -- its time has come, and nothing holds it --> knows it is open
+ *     knows nothing -- it is due, and not held ------------------> knows it is open
  *     knows nothing -- the alert is over ------------------------> (never notified)
  *     knows open    -- news, or time for a reminder, not held ---> knows open
  *     knows open    -- the alert is over, not held --------------> knows it is over
@@ -24,7 +24,7 @@
  * last.
  */
 import { LIVES } from '../life/life.ts';
-import { ackOf, resetTrack, rerouted } from './again.ts';
+import { ackOf, resetTrack, rerouted } from './reroute.ts';
 import {
   CALM,
   calmAt,
@@ -36,9 +36,9 @@ import {
 } from './flapping.ts';
 import { Causes } from './causes.ts';
 import { channelNow, messagesOf, withItem } from './groups.ts';
-import { holdOfAlert, type Surroundings } from './holds.ts';
+import { holdOfAlert, type HoldContext } from './holds.ts';
 import { factsNow, settingsOf, upToDate } from './settings.ts';
-import { reminderAt, speak } from './speak.ts';
+import { reminderAt, decide } from './decide.ts';
 import { tracksOf } from './tracks.ts';
 import type {
   AlertFacts,
@@ -58,12 +58,12 @@ const DEFAULT_MAX_ITEMS = 100;
 
 export function route(state: RoutingState, moment: Moment, config: RoutingConfig): Routed {
   const turn = new Turn(state, moment.atMs, config);
-  for (const news of moment.news) turn.hear(news);
+  for (const news of moment.news) turn.apply(news);
   turn.passTime();
   return turn.result();
 }
 
-/** A step in the making. The states that it holds never change. */
+/** One routing step in progress. It never mutates the input state. */
 class Turn {
   readonly #alerts: Map<string, AlertState>;
   readonly #groups: Map<string, GroupState>;
@@ -71,7 +71,7 @@ class Turn {
   /** Each monitor's `down` incident. An older one may have ended without being notified yet. */
   readonly #down = new Map<string, string>();
   readonly #causes = new Causes();
-  readonly #around: Surroundings;
+  readonly #around: HoldContext;
   readonly #sends: Send[] = [];
   readonly #ended: AlertState[] = [];
 
@@ -80,7 +80,9 @@ class Turn {
     this.#groups = new Map(state.groups);
     this.#monitors = new Map(state.monitors);
     this.#around = {
-      atMs, config, causes: this.#causes,
+      atMs,
+      config,
+      causes: this.#causes,
       memoryOf: (monitor) => this.#monitors.get(monitor),
     };
     for (const [key, alert] of this.#alerts) {
@@ -103,7 +105,7 @@ class Turn {
     }
   }
 
-  hear({ facts, ...happened }: News): void {
+  apply({ facts, ...happened }: News): void {
     const news = { ...happened, facts: factsNow(facts, this.#around.config) };
     const known = this.#alerts.get(news.facts.key);
     const alert = known === undefined ? this.#begin(news) : this.#continue(known, news);
@@ -111,7 +113,7 @@ class Turn {
     this.#put(alert);
     if (known !== undefined) this.#noteRecovery(known, alert);
     if (isChange(news, known)) this.#noteChange(alert, news, known);
-    this.#say(alert.facts.key);
+    this.#notify(alert.facts.key);
   }
 
   /** Applies the effects of elapsed time and external changes. */
@@ -127,8 +129,8 @@ class Turn {
     // Flapping alerts go first: other holds depend on them.
     const keys = [...this.#alerts.keys()];
     const isNotice = (key: string): boolean => this.#alerts.get(key)?.facts.kind === 'flapping';
-    for (const key of keys.filter(isNotice)) this.#say(key);
-    for (const key of keys.filter((one) => !isNotice(one))) this.#say(key);
+    for (const key of keys.filter(isNotice)) this.#notify(key);
+    for (const key of keys.filter((one) => !isNotice(one))) this.#notify(key);
     for (const alert of this.#alerts.values()) {
       if (alert.over === null || alert.tracks.some(({ knows }) => knows === 'open')) continue;
       this.#alerts.delete(alert.facts.key);
@@ -143,7 +145,7 @@ class Turn {
     return { state, sends: this.#sends, ended: this.#ended, nextAtMs: this.#nextAtMs() };
   }
 
-  /** Null where there is nothing to say. */
+  /** Null if the event opens no alert. */
   #begin({ id, step, facts }: News): AlertState | null {
     const { atMs, config } = this.#around;
     if (step === 'acknowledged') return null;
@@ -151,19 +153,19 @@ class Turn {
     const alert = this.#newAlert(facts, tracks, id);
     if (step !== 'resolved') return alert;
     // An earlier release notified its start without recording that.
-    const heard = tracks.filter(({ afterMs }) => afterMs === 0);
+    const notified = tracks.filter(({ afterMs }) => afterMs === 0);
     return {
       ...alert,
       over: { id, atMs },
-      tracks: heard.map((track) => ({ ...track, knows: 'open', told: id })),
+      tracks: notified.map((track) => ({ ...track, knows: 'open', told: id })),
     };
   }
 
-#newAlert(facts: AlertFacts, tracks: readonly Track[], newest: number): AlertState {
-const { atMs, config } = this.#around;
-const settings = settingsOf(facts, config);
-return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, over: null };
-}
+  #newAlert(facts: AlertFacts, tracks: readonly Track[], newest: number): AlertState {
+    const { atMs, config } = this.#around;
+    const settings = settingsOf(facts, config);
+    return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, over: null };
+  }
 
   #continue(alert: AlertState, { id, step, facts }: News): AlertState | null {
     const { atMs, config } = this.#around;
@@ -188,7 +190,7 @@ return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, 
   #noteDown(alert: AlertState): void {
     const { key, kind, monitor, dependsOn } = alert.facts;
     if (kind !== 'incident' || monitor === null) return;
-    if (saysDown(alert) && this.#isWatched(monitor.id)) {
+    if (isDown(alert) && this.#isWatched(monitor.id)) {
       this.#down.set(monitor.id, key);
       this.#causes.down({ monitor, dependsOn });
     } else if (this.#down.get(monitor.id) === key) {
@@ -206,7 +208,7 @@ return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, 
   #noteRecovery(before: AlertState, after: AlertState): void {
     const { kind, monitor } = after.facts;
     if (kind !== 'incident' || monitor === null) return;
-    if (!saysDown(before) || saysDown(after) || !this.#isWatched(monitor.id)) return;
+    if (!isDown(before) || isDown(after) || !this.#isWatched(monitor.id)) return;
     const memory = this.#monitors.get(monitor.id) ?? CALM;
     this.#monitors.set(monitor.id, { ...memory, recoveredAtMs: this.#around.atMs });
     this.#causes.recovered(monitor, this.#around.atMs);
@@ -235,7 +237,7 @@ return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, 
         one.knows === 'open' ? { ...one, told: news } : resetTrack(one),
       ) ?? tracksOf(facts, config);
     this.#put(this.#newAlert(facts, tracks, news));
-    this.#say(facts.key);
+    this.#notify(facts.key);
   }
 
   /** Uses the message of the last incident: that of the first may have been pruned. */
@@ -245,14 +247,14 @@ return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, 
     this.#put({ ...alert, over: { id: lastTurn ?? alert.newest, atMs: this.#around.atMs } });
   }
 
-  #say(key: string): void {
+  #notify(key: string): void {
     const alert = this.#alerts.get(key);
     if (alert === undefined) return;
     const hold = alert.over === null ? holdOfAlert(alert, this.#around) : null;
     const tracks = alert.tracks.map((track) => {
-      const spoken = speak(alert, track, hold, this.#around);
-      for (const step of spoken.steps) this.#queue(alert, spoken.track, step);
-      return spoken.track;
+      const decision = decide(alert, track, hold, this.#around);
+      for (const step of decision.steps) this.#queue(alert, decision.track, step);
+      return decision.track;
     });
     const isSame = tracks.every((track, i) => track === alert.tracks[i]);
     if (!isSame) this.#alerts.set(key, { ...alert, tracks });
@@ -294,7 +296,7 @@ return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, 
       ...[...this.#monitors.values()].map(calmAt),
       ...[...this.#alerts.values()].flatMap((alert) =>
         alert.tracks
-          .filter((track) => isToHear(alert, track))
+          .filter((track) => isPending(alert, track))
           .flatMap((track) => [track.held?.untilMs ?? null, nextReminder(alert, track)]),
       ),
     ];
@@ -303,23 +305,23 @@ return { facts, settings, tracks, newest, openedAtMs: atMs, acknowledged: null, 
   }
 }
 
-/** Whether an incident begins or ends by this. */
+/** Whether the event opens or resolves an incident. */
 function isTurn({ step }: News, known: AlertState | undefined): boolean {
   if (step === 'resolved') return known?.over === null;
   return step !== 'acknowledged' && (known === undefined || known.over !== null);
 }
 
-/** A turn, or another verdict. */
+/** A turn, or a change of verdict. */
 function isChange(news: News, known: AlertState | undefined): boolean {
   return isTurn(news, known) || news.step === 'updated';
 }
 
-function saysDown({ facts: { verdict }, over }: AlertState): boolean {
+function isDown({ facts: { verdict }, over }: AlertState): boolean {
   return over === null && verdict === 'down';
 }
 
 /** Holds on channels that will never be notified must not schedule a wake-up. */
-function isToHear({ over }: AlertState, { knows }: Track): boolean {
+function isPending({ over }: AlertState, { knows }: Track): boolean {
   return over === null || knows === 'open';
 }
 

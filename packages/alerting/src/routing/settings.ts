@@ -1,4 +1,4 @@
-/** An open alert goes by the settings in force now, not by those of when it began. */
+/** Open alerts follow the current settings, not those at their start. */
 import { tracksNow } from './merge.ts';
 import type { AlertFacts, AlertState, RoutingConfig, Subject } from './types.ts';
 
@@ -10,7 +10,7 @@ function subjectOf(
   return key === undefined ? undefined : subjects.get(key);
 }
 
-/** What happened, with the settings in force now. */
+/** Applies the current settings to the facts. */
 export function factsNow(facts: AlertFacts, config: RoutingConfig): AlertFacts {
   const subject = subjectOf(facts, config);
   if (subject === undefined) return facts;
@@ -20,12 +20,12 @@ export function factsNow(facts: AlertFacts, config: RoutingConfig): AlertFacts {
   return { ...facts, monitor, dependsOn, settleMs, alerts };
 }
 
-/** Another one whenever the tracks of the alert are to be made again. */
+/** A version that changes whenever the alert's tracks must be rebuilt. */
 export function settingsOf(facts: AlertFacts, config: RoutingConfig): string {
   return `${config.version} ${subjectOf(facts, config)?.revision ?? ''}`;
 }
 
-/** The same object where nothing has changed. */
+/** Returns the same object if nothing changed. */
 export function upToDate(alert: AlertState, config: RoutingConfig, atMs: number): AlertState {
   const settings = settingsOf(alert.facts, config);
   if (alert.settings === settings) return alert;

@@ -2,11 +2,9 @@
 import { isSelected, type Routing } from '@trustmonitor/protocol';
 import type { AlertFacts, RoutingConfig, Track } from './types.ts';
 
-/** So that the first message leaves at once, and a burst is not a message for each monitor. */
+/** Sends the first message at once, and groups the rest of a burst. */
 const DEFAULT_GROUP = { groupWaitMs: 0, groupIntervalMs: 10_000 };
 
-
-/** A channel that has heard nothing. */
 export const NOT_NOTIFIED = {
   knows: 'nothing',
   told: null,
@@ -16,7 +14,7 @@ export const NOT_NOTIFIED = {
   held: null,
 } as const;
 
-/** The channels that the settings in force name for an alert. */
+/** The alert's channels under the current settings. */
 export function tracksOf(facts: AlertFacts, config: RoutingConfig): Track[] {
   const tracks = namedTracks(facts, config).map((track): Track => {
     const receiver = config.channels.get(track.channel)?.receiver ?? null;
@@ -30,21 +28,23 @@ function noticeTracks(tracks: readonly Track[]): Track[] {
   const first = tracks.filter(({ afterMs }) => afterMs === 0);
   return (first.length > 0 ? first : tracks).map((track) => ({
     ...track,
-    afterMs: 0, remindEveryMs: null, onResolve: true,
+    afterMs: 0,
+    remindEveryMs: null,
+    onResolve: true,
   }));
 }
 
-/** One for each channel that there is: the earliest, where it is named more than once. */
+/** One track per existing channel; the earliest wins if it is routed more than once. */
 function namedTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
   const all = facts.alerts === null ? treeTracks(facts, config) : ownTracks(facts, config);
-  const there = all.filter(({ channel }) => config.channels.has(channel));
-  const earliest = there.toSorted((a, b) => a.afterMs - b.afterMs);
+  const existing = all.filter(({ channel }) => config.channels.has(channel));
+  const earliest = existing.toSorted((a, b) => a.afterMs - b.afterMs);
   return earliest.filter(
     ({ channel }, i) => earliest.findIndex((other) => other.channel === channel) === i,
   );
 }
 
-/** A monitor's own alerts are put together with those of others that go to the same channel. */
+/** Monitors' own routes share one group per channel. */
 function ownTracks({ alerts }: AlertFacts, { tree }: RoutingConfig): Track[] {
   const { groupWaitMs, groupIntervalMs } = { ...DEFAULT_GROUP, ...tree };
   const rules = { quietHours: null, groupWaitMs, groupIntervalMs };
@@ -58,9 +58,9 @@ function ownTracks({ alerts }: AlertFacts, { tree }: RoutingConfig): Track[] {
 }
 
 function treeTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
-  const everyone = [...config.channels.keys()];
+  const allChannels = [...config.channels.keys()];
   return leavesFor(facts, config.tree, '').flatMap(({ route, path }) => {
-    const notify = route.notify ?? everyone;
+    const notify = route.notify ?? allChannels;
     const values = (route.groupBy ?? []).map((field) => fieldOf(facts, field));
     const trackTo = (channel: string, afterMs: number): Track => ({
       ...NOT_NOTIFIED,
@@ -69,7 +69,9 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
       quietHours: route.quietHours ?? null,
       groupWaitMs: route.groupWaitMs ?? DEFAULT_GROUP.groupWaitMs,
       groupIntervalMs: route.groupIntervalMs ?? DEFAULT_GROUP.groupIntervalMs,
-      channel, afterMs, onResolve: true,
+      channel,
+      afterMs,
+      onResolve: true,
     });
     return [
       ...notify.map((channel) => trackTo(channel, 0)),
@@ -80,13 +82,12 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
   });
 }
 
-
 interface Found {
   readonly route: Routing;
   readonly path: string;
 }
 
-/** The deepest nodes that fit, each with what it has from those above. */
+/** The deepest matching nodes, with inherited fields. */
 function leavesFor(facts: AlertFacts, route: Routing, path: string): Found[] {
   const found: Found[] = [];
   for (const [i, child] of (route.routes ?? []).entries()) {

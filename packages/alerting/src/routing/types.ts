@@ -19,18 +19,17 @@ export interface OwnRoute {
   readonly onResolve: boolean;
 }
 
-/** The settings that alerts of one monitor, or of one SLO, go by. */
+/** The alert settings of one monitor or SLO. */
 export interface Subject {
-  /** Another one whenever anything here has changed. */
+  /** Changes whenever any other field does. */
   readonly revision: string;
   readonly life: Life;
-  /** Null of an SLO: its monitors are in the facts. */
+  /** Null for an SLO, whose monitors are in the facts. */
   readonly monitor: Selectable | null;
-  /** What it cannot work without. */
   readonly dependsOn: readonly Dependency[];
-  /** How long its recovery takes to be seen, once what it depends on is up again; null of an SLO. */
+  /** The time it needs to recover after its dependencies do; null for an SLO. */
   readonly settleMs: number | null;
-  /** Null: the tree says who is notified. */
+  /** Null: use the routing tree. */
   readonly alerts: readonly OwnRoute[] | null;
 }
 
@@ -39,7 +38,7 @@ export interface Subject {
  * `RoutingConfig.subjects`.
  */
 export interface AlertFacts {
-  /** The same from its beginning to its end: the id of an incident, `flapping/MONITOR`, ... */
+  /** Stable for the alert's lifetime: an incident id, `flapping/MONITOR`, ... */
   readonly key: string;
   /** `incident`: opened and resolved by decisions. Only these depend on others, and flap. */
   readonly kind: string;
@@ -65,7 +64,7 @@ export interface News {
   readonly facts: AlertFacts;
 }
 
-/** A moment: the time that it is, and what was heard since the last one, in order. */
+/** The current time, and the events since the last step, in order. */
 export interface Moment {
   readonly atMs: number;
   readonly news: readonly News[];
@@ -74,9 +73,8 @@ export interface Moment {
 /** Why a notification is held back. */
 export interface Hold {
   readonly kind: (typeof HOLD_KINDS)[number];
-  /** In words. */
   readonly why: string;
-  /** What holds it: a silence's id, a monitor, a region. */
+  /** The source of the hold: a silence id, a monitor or a region. */
   readonly by: string | null;
   /** When it expires; null if only an event ends it. */
   readonly untilMs: number | null;
@@ -85,7 +83,7 @@ export interface Hold {
 /** The notification state of one channel for one alert: see `route.ts`. */
 export interface Track {
   readonly channel: string;
-  /** Messages of one group are put together. */
+  /** Notifications with the same group are sent together. */
   readonly group: string;
   /** The escalation delay. Unless 0, the channel is notified only while the alert is unacknowledged. */
   readonly afterMs: number;
@@ -105,9 +103,9 @@ export interface Track {
   /** Whether it was notified of the acknowledgement. */
   readonly knowsAck: boolean;
   readonly held: Hold | null;
-  /** Where its messages go: a channel with another name and the same receiver takes its place. */
+  /** The destination, which identifies the channel across renames. */
   readonly receiver?: string | undefined;
-  /** No settings name it for this alert now: it is notified of the end, and of nothing else. */
+  /** No longer routed: notified only of the alert's end. */
   readonly isLeft?: boolean;
   /**
    * Where its delay starts, if later than the alert: when it was added, when earlier channels were
@@ -119,34 +117,34 @@ export interface Track {
 export interface Acknowledged {
   readonly id: number;
   readonly atMs: number;
-  /** How bad it was then; earlier releases did not note it. */
+  /** The severity at that time. Earlier releases did not store it. */
   readonly severity?: Severity;
 }
 
 export interface AlertState {
   readonly facts: AlertFacts;
-  /** The settings that its tracks were made by; absent from what earlier releases have stored. */
+  /** The settings version of its tracks. Earlier releases did not store it. */
   readonly settings?: string;
   readonly openedAtMs: number;
-  /** The newest news that says how it is. */
+  /** The id of the latest `opened` or `updated` event. */
   readonly newest: number;
-  /** Null as well when it has become worse than `severity` since. */
+  /** Reset to null if the severity rises. */
   readonly acknowledged: Acknowledged | null;
   /** Null while it is open. */
   readonly over: { readonly id: number; readonly atMs: number } | null;
   readonly tracks: readonly Track[];
 }
 
-/** What is remembered of a monitor beyond its incidents: see `flapping.ts`. */
+/** Per-monitor state that outlives incidents: see `flapping.ts`. */
 export interface MonitorMemory {
   /** Changes of its incidents within the last hour, oldest first; `isTurn`: one began or ended. */
   readonly changes: readonly { readonly atMs: number; readonly isTurn: boolean }[];
   readonly flappingSinceMs: number | null;
-  /** The news by which an incident changed last; null where none is known. */
+  /** The id of the last event that changed an incident, if known. */
   readonly lastTurn: number | null;
   /** Notifications of the last hour since it began to flap. */
   readonly notices: readonly { readonly channel: string; readonly atMs: number }[];
-  /** When it ceased to be down; null: not for long. */
+  /** When it last recovered; null if not recently. */
   readonly recoveredAtMs: number | null;
 }
 
@@ -173,7 +171,7 @@ export interface GroupState {
   readonly waitMs: number;
   readonly intervalMs: number;
   readonly sentAtMs: number | null;
-  /** When what is pending may be sent; null while nothing is. */
+  /** When the pending items are due; null if there are none. */
   readonly readyAtMs: number | null;
   readonly pending: readonly Item[];
 }
@@ -202,7 +200,7 @@ export interface Routed {
   readonly sends: readonly Send[];
   /** The final state of alerts that need no more notifications. */
   readonly ended: readonly AlertState[];
-  /** When time alone changes something; null: never. */
+  /** The next timer, if any. */
   readonly nextAtMs: number | null;
 }
 
@@ -214,7 +212,7 @@ export interface Silence {
   readonly reason: string;
 }
 
-/** Something planned that keeps a monitor quiet. */
+/** Planned suppression of a monitor's notifications. */
 export interface Mute {
   readonly kind: 'maintenance';
   /** The window. */
@@ -224,20 +222,19 @@ export interface Mute {
 }
 
 export interface ChannelFacts {
-  /** How many alerts one message may be about. */
+  /** The limit on alerts per message. */
   readonly maxItems: number;
-  /** The same for two channels that reach the same people in the same way; absent or null: not known. */
+  /** Equal for channels with the same destination; absent or null if unknown. */
   readonly receiver?: string | null;
 }
 
 /** The router's configuration at one moment. */
 export interface RoutingConfig {
-  /** Another one whenever `tree` or `channels` have changed. */
+  /** Changes whenever `tree` or `channels` do. */
   readonly version: string;
   readonly tree: Routing;
-  /** All channels. */
   readonly channels: ReadonlyMap<string, ChannelFacts>;
-  /** By monitor, and by SLO: of all that alerts are open of. */
+  /** The settings of every monitor and SLO with an open alert. */
   readonly subjects: ReadonlyMap<string, Subject>;
   readonly silences: readonly Silence[];
   /** Regions that cannot judge now, and why. */

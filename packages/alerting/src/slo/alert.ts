@@ -4,7 +4,7 @@
  * Each pair of windows is evaluated separately:
  *
  *     quiet  -- the long window has spent the pair's share of the whole budget, the short one
- *               burns above the factor, and it is no single round --------------> firing
+ *               burns above the factor, in more than one round -----------------> firing
  *     firing -- the short window was measured, and burns below the factor ------> quiet
  *
  * A window without data neither starts nor ends an alert.
@@ -32,8 +32,8 @@ export interface BurnAlertState {
 export const NOT_BURNING: BurnAlertState = { firing: [], told: null, known: null };
 
 /**
- * The windows of one pair; `null` rates: nothing was measured. The long one is by all of its time, and so
- * says what part of the budget it has spent.
+ * The rates of one window pair; null without data. The long rate is scaled by coverage, so it reflects the share of
+ * budget spent.
  */
 export interface BurnRates {
   readonly pair: BurnPair;
@@ -49,11 +49,11 @@ export interface BurnInput {
   readonly slowestIntervalMs: number;
   /** Pairs that look back further than the objective itself are left out. */
   readonly windowMs: number;
-  /** What was measured in the window of this many milliseconds that ends now. */
+  /** Measurements of the last `spanMs`. */
   readonly measured: (spanMs: number) => Measured;
   /**
-   * How much of that window was measured, from 0 to 1. A monitor that is a minute old can have failed
-   * for a good part of its life, and have spent next to nothing of its budget. Absent: all of it.
+   * The window's coverage, from 0 to 1 (default 1). A new monitor can fail for most of its life and still spend
+   * almost no budget.
    */
   readonly covered?: (spanMs: number) => number;
 }
@@ -107,10 +107,10 @@ export function stepBurnAlert(before: BurnAlertState, rates: readonly BurnRates[
   if (before.told === null) return whileSilent(before, firing, highest);
   if (highest !== null && isAbove(highest, before.told)) return startAlert(firing, highest);
   const notified = before.told;
-  const goesOn = firing.some(
+  const continues = firing.some(
     (name) => isAbove(name, notified) || severityOf(name) === severityOf(notified),
   );
-  if (goesOn) return { state: { firing, told: notified, known: null }, news: null };
+  if (continues) return { state: { firing, told: notified, known: null }, news: null };
   return {
     state: { firing, told: null, known: highest },
     news: { type: 'recovered', pair: notified },

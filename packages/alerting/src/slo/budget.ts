@@ -1,4 +1,4 @@
-/** The time that an objective allows to be bad, and what is left of it. */
+/** Error budgets. */
 import { allowedShareOf } from './burn.ts';
 
 export interface Objective {
@@ -9,7 +9,7 @@ export interface Objective {
   readonly monitors: number;
 }
 
-/** Milliseconds. What is left is negative if more was spent than there was. */
+/** `leftMs` is negative if the budget is overspent. */
 export interface Budget {
   readonly totalMs: number;
   readonly spentMs: number;

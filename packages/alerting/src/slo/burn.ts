@@ -4,7 +4,7 @@
  * A burn rate of 1 spends the whole budget in exactly the window of the objective, one of 14.4 in a
  * 14.4th of it. The pairs are those of the Google SRE Workbook, chapter 5, "Alerting on SLOs", table
  * 5-8, with the ticket at 3x on a day that is in common use beside them. The long window says that it
- * matters, the short one that it still goes on.
+ * matters, the short one that it is ongoing.
  */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import type { Measured } from './measured.ts';
@@ -33,7 +33,6 @@ export const BURN_WINDOWS_MS: readonly number[] = [
   ...new Set(BURN_PAIRS.flatMap(({ longMs, shortMs }) => [longMs, shortMs])),
 ].toSorted((a, b) => a - b);
 
-
 /** The share of time that may be bad: 0.001 for a target of 99.9 %. */
 export function allowedShareOf(targetPercent: number): number {
   // Rounded, because 100 - 99.9 is off by 1e-14, which would show in notifications.
@@ -42,5 +41,5 @@ export function allowedShareOf(targetPercent: number): number {
 
 /** Null where nothing was measured. `targetPercent` is above 0 and below 100. */
 export function burnRateOf({ good, bad }: Measured, targetPercent: number): number | null {
-return good + bad === 0 ? null : bad / (good + bad) / allowedShareOf(targetPercent);
+  return good + bad === 0 ? null : bad / (good + bad) / allowedShareOf(targetPercent);
 }

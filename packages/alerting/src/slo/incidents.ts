@@ -1,16 +1,16 @@
-/** What each incident has spent of a budget. */
+/** Attributes spent error budget to incidents. */
 
-/** Bad time of one monitor in one row of the past, which may be a minute, an hour or a day long. */
+/** One monitor's bad time in one rollup: a minute, an hour or a day. */
 export interface BadSlice {
   readonly monitor: string;
   readonly fromMs: number;
   readonly toMs: number;
   readonly badMs: number;
-  /** What a millisecond of it weighs, where busy times count more; absent: 1. */
+  /** Weights busy periods more heavily. Default: 1. */
   readonly weight?: number;
 }
 
-/** From the first bad round of it to the end; `toMs` infinite while it is open. */
+/** From the first bad round to the end; `toMs` is infinite while the incident is open. */
 export interface IncidentSpan {
   readonly id: string;
   readonly monitor: string;
@@ -21,14 +21,13 @@ export interface IncidentSpan {
 export interface IncidentSpending {
   /** By incident, in milliseconds; every incident is in it. */
   readonly byIncident: ReadonlyMap<string, number>;
-  /** In no incident: rounds that were bad and not confirmed. */
+  /** Unconfirmed bad time, outside any incident. */
   readonly besideMs: number;
 }
 
 /**
- * Each slice goes to the incidents that it overlaps, the earliest first, and to none of them more
- * than it overlaps: exact where slices are minutes, and for hours and days where an incident is
- * alone in them. All of it together is all that was spent.
+ * Assigns each slice to the incidents that it overlaps, earliest first, up to the overlap. Exact for minutes, and for
+ * hours and days with a single incident. The parts always add up to the total.
  */
 export function spendingOf(
   slices: readonly BadSlice[],

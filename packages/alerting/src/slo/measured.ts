@@ -18,8 +18,7 @@ export function addMeasured(parts: Iterable<Measured>): Measured {
   return sum;
 }
 
-/** Good by valid, from 0 to 1; null where nothing was measured. */
+/** good / valid, from 0 to 1; null if nothing was measured. */
 export function indicatorOf({ good, bad }: Measured): number | null {
   return good + bad === 0 ? null : good / (good + bad);
 }
-

@@ -1,12 +1,12 @@
 /**
- * Windows over a past that is kept in minutes, hours and days. All of them end at one minute, so
- * each is the one before and some more; the rows between two beginnings are added up once.
+ * Windows over minute, hour and day rollups. All end at the same minute, so they nest, and the rows
+ * between two starts are summed only once.
  *
  *     |-- days --|---- hours ----|-- minutes --|
  *     window     hoursFrom       minutesFrom   to
  *
- * A window begins at a whole minute where minutes are read, at a whole hour where hours are, and
- * at a whole day of UTC where days are: it is less than an hour, or a day, longer than its name.
+ * A window's start is aligned to its oldest rollup (in UTC), so it can be up to an hour or a day
+ * longer than its nominal length.
  */
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { addMeasured, type Measured } from './measured.ts';
@@ -45,10 +45,9 @@ export function startOf(grid: Omit<Grid, 'startsMs'>, spanMs: number): number {
   return floorTo(start, start >= grid.hoursFromMs ? HOUR_MS : DAY_MS);
 }
 
-/** What was measured from `startsMs[i]` to the next beginning; of the last one, to the end. */
+/** Measurements from `startsMs[i]` to the next start, or to the end. */
 export type Segments = ReadonlyMap<number, Measured>;
 
-/** What was measured in the window of this length. */
 export function measuredIn(segments: Segments, grid: Grid, spanMs: number): Measured {
   const first = grid.startsMs.indexOf(startOf(grid, spanMs));
   if (first < 0) throw new RangeError(`no window of ${spanMs} ms was asked for`);

@@ -1,4 +1,4 @@
-/** An error budget that burns, in a sentence with the arithmetic in it. */
+/** Describes an error budget and its burn rate. */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { lastsMs, type Budget } from './budget.ts';
 
@@ -40,7 +40,7 @@ function minutesWords(ms: number): string {
   return `${text} ${text === '1' ? 'minute' : 'minutes'}`;
 }
 
-/** Whose budget it is: `this month's`, `this week's`, `these 14 days'`. */
+/** The possessive form: `this month's`, `this week's`, `these 14 days'`. */
 function windowWords(windowMs: number): string {
   const days = windowMs / DAY_MS;
   if (days >= 28 && days <= 31) return "this month's";
@@ -61,7 +61,7 @@ function durationWords(ms: number): string {
   return `${text} ${unit}${text === '1' ? '' : 's'}`;
 }
 
-/** Whole from a hundred on, else with one decimal that is not 0; small ones with two digits. */
+/** No decimals from 100, at most one below that, and two significant digits below 0.1. */
 function shortNumber(value: number): string {
   if (value >= 100) return value.toFixed(0);
   if (value > 0 && value < 0.1) return String(Number(value.toPrecision(2)));

@@ -1,43 +1,51 @@
-/** Whether users' requests are as a monitor asks for; few requests say little, and are judged as that. */
-import { MINUTE_MS, formatTrafficAssertion, PPM, type TrafficAssertion } from '@trustmonitor/protocol';
+/** Evaluates traffic assertions, allowing for small samples. */
+import {
+  MINUTE_MS,
+  formatTrafficAssertion,
+  PPM,
+  type TrafficAssertion,
+} from '@trustmonitor/protocol';
 import { countOf, quantile } from '../histogram.ts';
 import { binomialTail } from '../gate/exact.ts';
 import { slowerThan, type SummedRequests } from '../gate/requests.ts';
 
 export interface Observed extends SummedRequests {
   readonly saturationPpm: number | null;
-  /** Time that was read; 0 where nothing was. */
+  /** The observed time; 0 without data. */
   readonly spanMs: number;
 }
 
-/** They are asked every ten seconds: a limit that holds is broken by chance once in many days. */
+/** With an evaluation every ten seconds, this makes a false alarm once in many days. */
 const MAX_CHANCE = 1e-4;
 const QUANTILES = { p50: 0.5, p95: 0.95, p99: 0.99 } as const;
 
-/** Null while it holds, or nothing is known; else what was seen: `traffic.errorRate < 1%, but it is 4.2%`. */
+/** Describes a violation: `traffic.errorRate < 1%, but it is 4.2%`. Null if it passes or has no data. */
 export function brokenWords(assertion: TrafficAssertion, observed: Observed): string | null {
   const { subject, value } = assertion;
   const { requests, errors, saturationPpm, spanMs } = observed;
   if (spanMs === 0) return null;
-  const say = (was: string): string => `${formatTrafficAssertion(assertion)}, but it is ${was}`;
+  const describe = (was: string): string =>
+    `${formatTrafficAssertion(assertion)}, but it is ${was}`;
   if (subject === 'requests') {
     const perMinute = Math.round((requests / spanMs) * MINUTE_MS);
     const holds = assertion.op === '>' ? perMinute > value : perMinute < value;
-    return holds ? null : say(`${perMinute} a minute`);
+    return holds ? null : describe(`${perMinute} a minute`);
   }
   if (subject === 'saturation') {
     return saturationPpm === null || saturationPpm < value
       ? null
-      : say(percent(saturationPpm / PPM));
+      : describe(percent(saturationPpm / PPM));
   }
   if (subject === 'errorRate') {
     const isBroken = isMore({ hits: errors, all: requests }, value / PPM);
-    return isBroken ? say(`${percent(errors / requests)} of ${requests} requests`) : null;
+    return isBroken ? describe(`${percent(errors / requests)} of ${requests} requests`) : null;
   }
   const slow = slowerThan(observed, value);
   const q = QUANTILES[subject];
   if (!isMore({ hits: slow, all: countOf(observed) }, 1 - q)) return null;
-  return say(`${Math.round((quantile(observed, q) ?? 0) / 1_000)} ms over ${requests} requests`);
+  return describe(
+    `${Math.round((quantile(observed, q) ?? 0) / 1_000)} ms over ${requests} requests`,
+  );
 }
 
 function isMore(seen: { readonly hits: number; readonly all: number }, allowed: number): boolean {

@@ -1,4 +1,4 @@
-/** Whether users feel what probes see: their requests since a failure began, against those before. */
+/** Whether users are affected: compares their requests during a failure with those before it. */
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import { fisherExact } from '../gate/exact.ts';
 
@@ -18,10 +18,10 @@ export interface UsersFound {
 const ENOUGH_REQUESTS = 20;
 const MAX_CHANCE = 0.005;
 const LEAST_TIMES = 1.5;
-/** Fewer than this part of the usual requests arrive at all. */
+/** Users are affected if less than this share of the usual requests arrives. */
 const SILENCE = 0.1;
 
-/** Null where too few requests are usual, or nothing is known of them. */
+/** Null without enough data. */
 export function usersFound(during: UsersRequests, before: UsersRequests): UsersFound | null {
   if (during.spanMs === 0 || before.spanMs === 0) return null;
   const expected = (before.requests / before.spanMs) * during.spanMs;

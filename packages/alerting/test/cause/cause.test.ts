@@ -1,7 +1,4 @@
-/**
- * Staged outages, each with what was really broken. The sentence names that, or there is none. An outage that
- * was explained wrongly becomes a case here.
- */
+/** Staged outages with known causes. The result names the true cause or none. Add a case for every misdiagnosis. */
 import { causeOf } from '@trustmonitor/alerting';
 import { expect, test } from 'vitest';
 import { DNS } from './dns-cases.ts';
@@ -262,7 +259,7 @@ const OVERLOAD: readonly Case[] = [
     '/health says `error: pool exhausted` in all regions',
   ],
   [
-    'maintenance page that nobody planned',
+    'unplanned maintenance page',
     { all: e503, found: page('Site maintenance') },
     'Likely maintenance: the answer says "Site maintenance" in all regions',
   ],

@@ -1,4 +1,4 @@
-/** Staged outages, written short: three regions that fail alike, and what each case has otherwise. */
+/** Builds staged outages: three regions that fail alike, with overrides per case. */
 import type { Neighbour, RegionFinding, Scene, Witness } from '@trustmonitor/alerting';
 import type { Observation } from '@trustmonitor/protocol';
 
@@ -65,7 +65,7 @@ export const path = (last: string, reached = 'no', hops: readonly string[] = [])
 ];
 
 export interface Staged extends Partial<Record<Region, Fails>> {
-  /** How each region fails that is not named. */
+  /** The default failure of a region. */
   readonly all?: Fails;
   /** Found by every region that is down, or by those that are named. */
   readonly found?: Found | Partial<Record<Region, Found>>;

@@ -22,7 +22,7 @@ const seen = (
   phases: { ...PHASES, ...phases },
 });
 
-test('what is as it was is no change', () => {
+test('identical results show no change', () => {
   expect(changesSince([seen('eu')], [seen('eu')])).toEqual([]);
   // Another of the addresses that the name had; and no answer at all.
   expect(changesSince([seen('eu')], [seen('eu', { address: '192.0.2.11' })])).toEqual([]);
@@ -43,19 +43,19 @@ test.each<[string, Seen, string]>([
   [
     'body',
     seen('eu', { bodySha256: 'ee'.repeat(32), bodyBytes: 9 }),
-    'the body is another one: 9 bytes, was 512',
+    'the body changed: 9 bytes, was 512',
   ],
   [
     'size of a body without a hash',
     seen('eu', { bodySha256: null, bodyBytes: 513 }),
-    'the body is another one: 513 bytes, was 512',
+    'the body changed: 513 bytes, was 512',
   ],
   ['phase', seen('eu', {}, { tlsUs: 150_000 }), 'the TLS handshake took 150 ms, was 50 ms'],
-])('another %s is one', (_, now, words) => {
+])('a different %s is a change', (_, now, words) => {
   expect(changesSince([seen('eu')], [now])).toEqual([`${words} (eu)`]);
 });
 
-test('a phase is slower from three times and a tenth of a second on', () => {
+test('a phase is slower if it takes three times as long and 100 ms more', () => {
   const slower = (tlsUs: number, connectUs: number) =>
     changesSince([seen('eu')], [seen('eu', {}, { tlsUs, connectUs })]).length;
   // 149 ms is not three times 50; 30 ms is three times 10, and only 20 ms more.

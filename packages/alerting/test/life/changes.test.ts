@@ -44,7 +44,7 @@ function rowOf(name: ChangeName): string[] {
   return [CHANGES[name], incidentWords(effect), reminderWords(effect), uptime, slo];
 }
 
-test('the documented table is that of the state machine', async () => {
+test('the documented table matches the state machine', async () => {
   const docs = await readFile(new URL('../../../../docs/alerts.md', import.meta.url), 'utf8');
   const [, section = ''] = docs.split('## Changes while an incident is open\n');
   const rows = section

@@ -15,7 +15,7 @@ const starts = (schedule: MaintenanceSchedule, from: string, to: string) =>
   ]);
 
 describe('occurrences', () => {
-  test('follow the clock on the wall through both changes', () => {
+  test('follow local time across both daylight saving changes', () => {
     const nights = cron('30 1 * * *');
     // 01:30 is UTC+1 before, UTC+2 after; each lasts an hour of real time across the change.
     expect(starts(nights, '2026-03-28T00:00:00Z', '2026-03-31T00:00:00Z')).toEqual([
@@ -30,7 +30,7 @@ describe('occurrences', () => {
     ]);
   });
 
-  test('in the hour that is skipped begin when it is over, and in the one that is twice once', () => {
+  test('start after a skipped hour, and only once in a repeated hour', () => {
     const nights = cron('30 2 * * *');
     expect(starts(nights, '2026-03-28T12:00:00Z', '2026-03-30T12:00:00Z')).toEqual([
       ['2026-03-29T01:00', 60],
@@ -52,7 +52,7 @@ describe('occurrences', () => {
     ]);
   });
 
-  test('begin from the first moment on, and before the last', () => {
+  test('include the start of the range and exclude its end', () => {
     const hours = cron('0 * * * *', 'UTC');
     expect(starts(hours, '2026-01-01T00:00:00Z', '2026-01-01T02:00:00Z')).toHaveLength(2);
     expect(starts(hours, '2026-01-01T00:00:01Z', '2026-01-01T02:00:01Z')).toHaveLength(2);
@@ -80,7 +80,7 @@ test.each([
   );
 });
 
-test('a monitor is in the window that ends last of those that are about it now', () => {
+test('a monitor is in the active matching window that ends last', () => {
   const shop = { id: 'shop', group: 'web', labels: {} };
   const window = (id: string, fromMs: number, untilMs: number, monitors = ['*']) => ({
     ...{ id, fromMs, untilMs, reason: `because of ${id}`, selector: { monitors } },

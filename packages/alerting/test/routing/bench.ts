@@ -39,7 +39,7 @@ export class Bench {
   #news = 0;
   #messages = 0;
 
-  /** With channels `ops` and `team`, and nothing put together unless the test says so. */
+  /** Defaults: channels `ops` and `team`, without grouping. */
   constructor(config: Partial<RoutingConfig> = {}) {
     this.config = {
       version: '1',
@@ -57,7 +57,7 @@ export class Bench {
     this.config = { ...this.config, ...config };
   }
 
-  /** Something happens to alerts, now. */
+  /** Delivers alert events at the current time. */
   emit(...some: readonly (readonly [News['step'], string, Facts?])[]): void {
     this.#turn(
       some.map(([step, key, facts = {}]) => {
@@ -75,7 +75,7 @@ export class Bench {
     this.emit(['resolved', key, { verdict: 'up', ...facts }]);
   }
 
-  /** Time passes, as the router asks to be called. */
+  /** Advances time, firing the router's timers. */
   wait(ms: number): void {
     const until = this.atMs + ms;
     let due = this.nextAtMs ?? Infinity;
@@ -89,8 +89,8 @@ export class Bench {
     this.#turn([]);
   }
 
-  /** `ops opened a`, ... since the last time it was asked. */
-  said(): string[] {
+  /** The notifications since the last call, such as `ops opened a`. */
+  takeSent(): string[] {
     const words = this.heard.map(({ channel, step, alert }) => `${channel} ${step} ${alert}`);
     this.heard.length = 0;
     return words;
@@ -105,7 +105,7 @@ export class Bench {
     return alert?.tracks.find((track) => track.channel === channel)?.held ?? null;
   }
 
-  /** When it is to be called again. */
+  /** Returns the time of the next timer. */
   #turn(news: readonly News[]): number {
     // Stored and read again, as it is between two turns.
     const { atMs } = this;

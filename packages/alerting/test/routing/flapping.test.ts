@@ -23,21 +23,21 @@ describe('a monitor that flaps', () => {
       ],
       [1.5, 'opened flapping/m'],
     ]);
-    bench.said();
+    bench.takeSent();
     bench.open('m#40');
     expect(bench.holdOf('m#40')).toMatchObject({ kind: 'flapping', untilMs: T0 + 70 * MINUTE });
     bench.wait(10 * MINUTE);
-    // It stays down. That it does not flap any more can wait, but for the hour's second message.
-    expect(bench.said()).toEqual(['ops opened m#40']);
+    // It stays down. The end of flapping waits, because the hour's second slot is for bad news.
+    expect(bench.takeSent()).toEqual(['ops opened m#40']);
     bench.wait(60 * MINUTE);
-    // In the words of what happened last, not of when it began to flap.
+    // Uses the message of the latest event, not the first.
     expect(bench.heard).toMatchObject([
       { alert: 'flapping/m', step: 'resolved', news: 81, atMs: T0 + 130 * MINUTE },
     ]);
-    bench.said();
+    bench.takeSent();
     bench.resolve('m#40');
     bench.wait(48 * HOUR);
-    expect(bench.said()).toEqual(['ops resolved m#40']);
+    expect(bench.takeSent()).toEqual(['ops resolved m#40']);
     expect(bench.state.monitors.size).toBe(0);
   });
 
@@ -48,7 +48,7 @@ describe('a monitor that flaps', () => {
     bench.open('tail', partial);
     for (const facts of turns.slice(0, 2)) bench.emit(['updated', 'tail', facts]);
     bench.resolve('tail');
-    expect(bench.said()).toEqual([
+    expect(bench.takeSent()).toEqual([
       ...['ops opened tail', 'ops updated tail', 'ops updated tail', 'ops resolved tail'],
     ]);
     bench.open('m', partial);

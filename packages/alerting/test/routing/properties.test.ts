@@ -1,4 +1,4 @@
-/** What holds of every sequence of incidents, silences, acknowledgements and waiting. */
+/** Invariants over all sequences of incidents, silences, acknowledgements and delays. */
 import { completeRouting } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -7,13 +7,13 @@ import { Bench, HOUR, MINUTE, SECOND, T0, type Heard } from './bench.ts';
 
 const MONITORS = ['db', 'api', 'web'] as const;
 
-type Deed =
+type Action =
   | { readonly do: 'wait'; readonly ms: number }
   | { readonly do: 'turn' | 'update' | 'ack'; readonly monitor: (typeof MONITORS)[number] }
   | { readonly do: 'silence' | 'out'; readonly monitor: (typeof MONITORS)[number] };
 
 const monitor = fc.constantFrom(...MONITORS);
-const deed: fc.Arbitrary<Deed> = fc.oneof(
+const action: fc.Arbitrary<Action> = fc.oneof(
   { weight: 4, arbitrary: fc.record({ do: fc.constant('turn' as const), monitor }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constantFrom('update', 'ack'), monitor }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constantFrom('silence', 'out'), monitor }) },
@@ -48,7 +48,7 @@ const trees = fc.constantFrom(
   }),
 );
 
-/** Carries out the deeds; incidents of a monitor follow each other, as the database sees to. */
+/** Runs the actions. As in the database, a monitor has one incident at a time. */
 class Story {
   readonly bench: Bench;
   readonly opened: string[] = [];
@@ -59,18 +59,18 @@ class Story {
     this.bench = new Bench({ tree });
   }
 
-  live(deeds: readonly Deed[]): void {
-    for (const one of deeds) this.#do(one);
+  live(actions: readonly Action[]): void {
+    for (const one of actions) this.#do(one);
   }
 
-  /** Everything that holds anything back is over, and so is every incident. */
+  /** Ends all holds and all incidents. */
   end(): void {
     this.#free();
     for (const name of MONITORS) if (this.#open.has(name)) this.#do({ do: 'turn', monitor: name });
     this.bench.wait(30 * HOUR);
   }
 
-  /** The same, with every incident left as it is. */
+  /** Ends all holds, and leaves incidents open. */
   calm(): void {
     this.#free();
     this.bench.wait(30 * HOUR);
@@ -86,7 +86,7 @@ class Story {
     return [...this.#open.values()];
   }
 
-  #do(one: Deed): void {
+  #do(one: Action): void {
     const { bench } = this;
     if (one.do === 'wait') {
       bench.wait(one.ms);
@@ -123,11 +123,11 @@ class Story {
 }
 
 const runs = { numRuns: 300 };
-const stories = [trees, fc.array(deed, { maxLength: 40 })] as const;
+const stories = [trees, fc.array(action, { maxLength: 40 })] as const;
 
-function simulate(tree: ReturnType<typeof completeRouting>, deeds: readonly Deed[]): Story {
+function simulate(tree: ReturnType<typeof completeRouting>, actions: readonly Action[]): Story {
   const story = new Story(tree);
-  story.live(deeds);
+  story.live(actions);
   return story;
 }
 
@@ -142,11 +142,11 @@ function byTrack(heard: readonly Heard[]): Heard[][] {
 
 const isFirst = ({ step }: Heard): boolean => step === 'opened' || step === 'escalated';
 
-describe('whatever happens,', () => {
+describe('in every sequence,', () => {
   test('a channel gets the alert first and the recovery last, each once', () => {
     fc.assert(
-      fc.property(...stories, (tree, deeds) => {
-        const story = simulate(tree, deeds);
+      fc.property(...stories, (tree, actions) => {
+        const story = simulate(tree, actions);
         story.end();
         for (const track of byTrack(story.bench.heard)) {
           const isIncident = !track[0]!.alert.startsWith('flapping/');
@@ -165,8 +165,8 @@ describe('whatever happens,', () => {
 
   test('an open incident is notified, or held with a visible reason', () => {
     fc.assert(
-      fc.property(...stories, (tree, deeds) => {
-        const { bench, open } = simulate(tree, deeds);
+      fc.property(...stories, (tree, actions) => {
+        const { bench, open } = simulate(tree, actions);
         const pending = [...bench.state.groups.values()].flatMap((group) => group.pending);
         for (const key of open) {
           const tracks = bench.state.alerts.get(key)!.tracks;
@@ -187,8 +187,8 @@ describe('whatever happens,', () => {
 
   test('an incident that stays open is notified once nothing holds it, unless it is acknowledged', () => {
     fc.assert(
-      fc.property(...stories, (tree, deeds) => {
-        const story = simulate(tree, deeds);
+      fc.property(...stories, (tree, actions) => {
+        const story = simulate(tree, actions);
         story.calm();
         for (const key of story.open) {
           const alert = story.bench.state.alerts.get(key)!;
@@ -300,12 +300,12 @@ describe('whatever happens,', () => {
         bench.wait(2 * HOUR);
         if (isDown) bench.resolve(`m#${(some.length - 1) / 2}`);
         bench.wait(2 * HOUR + calm);
-        bench.said();
+        bench.takeSent();
         bench.open('m#first');
-        expect(bench.said()).toEqual(['ops opened m#first']);
+        expect(bench.takeSent()).toEqual(['ops opened m#first']);
         bench.wait(SECOND);
         bench.resolve('m#first');
-        expect(bench.said()).toEqual(['ops resolved m#first']);
+        expect(bench.takeSent()).toEqual(['ops resolved m#first']);
       }),
       { numRuns: 150 },
     );

@@ -1,4 +1,4 @@
-/** Quiet hours where clocks are turned, and over midnight. */
+/** Quiet hours across clock changes and midnight. */
 import { expect, test } from 'vitest';
 import { quietUntil } from '../../src/routing/quiet-hours.ts';
 
@@ -29,7 +29,7 @@ test.each([
   expect(quietUntil(quiet, Date.parse(at))).toBe(end === null ? null : Date.parse(end));
 });
 
-test('the whole day, every day, has no end that is near', () => {
+test('all-day quiet hours on every day do not end soon', () => {
   const always = { from: '00:00', to: '00:00', timezone: 'UTC' };
   const at = Date.parse('2026-01-07T12:00:00Z');
   expect(quietUntil(always, at)).toBeGreaterThan(at + 7 * 86_400_000);

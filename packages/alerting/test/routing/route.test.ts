@@ -19,7 +19,7 @@ describe('without a tree', () => {
     bench.emit(['updated', 'a', { verdict: 'partial', severity: 'error' }]);
     bench.resolve('a');
     bench.wait(HOUR);
-    expect(bench.said()).toEqual([
+    expect(bench.takeSent()).toEqual([
       ...['ops opened a', 'team opened a'],
       ...['ops updated a', 'team updated a'],
       ...['ops resolved a', 'team resolved a'],
@@ -31,7 +31,7 @@ describe('without a tree', () => {
   test('a step is notified even if the next is already known', () => {
     const bench = new Bench();
     bench.emit(['opened', 'a'], ['resolved', 'a'], ['opened', 'b']);
-    expect(bench.said().filter((words) => words.startsWith('ops'))).toEqual([
+    expect(bench.takeSent().filter((words) => words.startsWith('ops'))).toEqual([
       ...['ops opened a', 'ops resolved a', 'ops opened b'],
     ]);
   });
@@ -39,7 +39,7 @@ describe('without a tree', () => {
   test('sends the recovery of an alert that an earlier release notified', () => {
     const bench = new Bench();
     bench.resolve('old');
-    expect(bench.said()).toEqual(['ops resolved old', 'team resolved old']);
+    expect(bench.takeSent()).toEqual(['ops resolved old', 'team resolved old']);
   });
 });
 
@@ -57,9 +57,9 @@ describe("a monitor's own alerts", () => {
     const named = [...alerts, own({ notify: 'ops' }), own({ notify: 'gone' })];
     bench.open('a', { alerts: named as never });
     bench.resolve('a');
-    expect(bench.said()).toEqual(['ops opened a', 'team opened a', 'team resolved a']);
+    expect(bench.takeSent()).toEqual(['ops opened a', 'team opened a', 'team resolved a']);
     bench.open('b', { alerts: [] });
-    expect(bench.said()).toEqual([]);
+    expect(bench.takeSent()).toEqual([]);
   });
 
   test('escalate and remind until acknowledged', () => {
@@ -81,18 +81,18 @@ describe("a monitor's own alerts", () => {
       [15, 'team', 'escalated'],
       [20, 'ops', 'reminder'],
     ]);
-    bench.said();
+    bench.takeSent();
     bench.emit(['acknowledged', 'a']);
     bench.emit(['acknowledged', 'a']);
     bench.wait(HOUR);
-    expect(bench.said()).toEqual(['ops acknowledged a', 'team acknowledged a']);
+    expect(bench.takeSent()).toEqual(['ops acknowledged a', 'team acknowledged a']);
     bench.resolve('a');
-    expect(bench.said()).toEqual(['ops resolved a', 'team resolved a']);
+    expect(bench.takeSent()).toEqual(['ops resolved a', 'team resolved a']);
 
     bench.open('b', { alerts });
     bench.emit(['acknowledged', 'b']);
     bench.wait(HOUR);
-    expect(bench.said()).toEqual(['ops opened b', 'ops acknowledged b']);
+    expect(bench.takeSent()).toEqual(['ops opened b', 'ops acknowledged b']);
     expect(bench.holdOf('b', 'team')?.kind).toBe('acknowledged');
   });
 });
@@ -123,7 +123,7 @@ describe('the tree', () => {
   const whoHears = (key: string, facts: Parameters<Bench['open']>[1]) => {
     bench.open(key, facts);
     return bench
-      .said()
+      .takeSent()
       .map((words) => words.split(' ')[0])
       .toSorted();
   };
@@ -132,7 +132,7 @@ describe('the tree', () => {
     ['what fits nothing', {}, ['ops']],
     ['a node', { monitor: { labels: { team: 'shop' } }, severity: 'error' }, ['team']],
     ['the deepest node', { monitor: { labels: { team: 'shop' } } }, ['pager']],
-    ['and goes on', { monitor: { labels: { audit: '1', team: 'shop' } } }, ['boss', 'pager']],
+    ['with continue', { monitor: { labels: { audit: '1', team: 'shop' } } }, ['boss', 'pager']],
     ['or alone', { monitor: { labels: { audit: '1' } } }, ['boss']],
     ['what it does not say it has from above', { monitor: { group: 'eu west' } }, ['ops']],
   ] as const)('%s', (name, facts, channels) => {
@@ -144,15 +144,15 @@ describe('the tree', () => {
     bench.open('worse', { ...labels, verdict: 'partial', severity: 'error' });
     bench.emit(['updated', 'worse', labels]);
     bench.resolve('worse', labels);
-    expect(bench.said()).toEqual([
+    expect(bench.takeSent()).toEqual([
       ...['team opened worse', 'team updated worse', 'pager opened worse'],
       ...['team resolved worse', 'pager resolved worse'],
     ]);
   });
 });
 
-describe('together', () => {
-  test('the first leaves at once, and what follows within the interval is one message', () => {
+describe('grouping', () => {
+  test('sends the first alert at once, and the rest of the interval in one message', () => {
     const bench = new Bench({ tree: {}, channels: new Map([['ops', { maxItems: 100 }]]) });
     bench.open('a');
     bench.wait(SECOND);
@@ -162,7 +162,7 @@ describe('together', () => {
     expect(bench.messages).toBe(1);
     bench.wait(9 * SECOND);
     expect(bench.messages).toBe(2);
-    expect(bench.said()).toEqual([
+    expect(bench.takeSent()).toEqual([
       'ops opened a',
       'ops opened b',
       'ops opened c',
@@ -173,7 +173,7 @@ describe('together', () => {
     expect(bench.messages).toBe(3);
   });
 
-  test('thirty incidents of one second are six messages of five at most, and one', () => {
+  test('splits a burst of thirty incidents into one message and six of at most five', () => {
     const bench = new Bench({ tree: {}, channels: new Map([['ops', { maxItems: 5 }]]) });
     for (let i = 0; i < 30; i++) {
       bench.wait(33);
@@ -185,7 +185,7 @@ describe('together', () => {
     expect(bench.heard.at(-1)!.atMs - T0).toBeLessThanOrEqual(10 * SECOND + 33);
   });
 
-  test('is what has the same values, for each channel', () => {
+  test('is by equal values, per channel', () => {
     const tree = completeRouting({ groupBy: ['labels.team', 'severity'], groupWait: '5s' });
     const bench = new Bench({ tree });
     const of = (team: string) => ({ monitor: { labels: { team } } });
@@ -197,15 +197,15 @@ describe('together', () => {
 });
 
 describe('is held, and notified when the reason ends:', () => {
-  test('by a silence, which says so', () => {
+  test('by a silence, with its reason', () => {
     const bench = new Bench({ silences: [silence({ match: { monitors: ['a*'] } })] });
     bench.emit(['opened', 'a1'], ['opened', 'b']);
-    expect(bench.said()).toEqual(['ops opened b', 'team opened b']);
+    expect(bench.takeSent()).toEqual(['ops opened b', 'team opened b']);
     expect(bench.holdOf('a1')).toEqual({
       ...{ kind: 'silence', by: 's1', why: 'we know', untilMs: T0 + 10 * MINUTE },
     });
     bench.wait(11 * MINUTE);
-    expect(bench.said()).toEqual(['ops opened a1', 'team opened a1']);
+    expect(bench.takeSent()).toEqual(['ops opened a1', 'team opened a1']);
     expect(bench.holdOf('a1')).toBeNull();
   });
 
@@ -214,7 +214,7 @@ describe('is held, and notified when the reason ends:', () => {
     bench.open('a');
     bench.resolve('a');
     bench.wait(HOUR);
-    expect(bench.said()).toEqual([]);
+    expect(bench.takeSent()).toEqual([]);
     expect(bench.ended[0]?.tracks[0]?.held?.kind).toBe('silence');
   });
 
@@ -224,7 +224,7 @@ describe('is held, and notified when the reason ends:', () => {
     bench.set({ silences: [silence()] });
     bench.emit(['updated', 'a', { severity: 'error' }]);
     bench.resolve('a');
-    expect(bench.said()).toEqual([
+    expect(bench.takeSent()).toEqual([
       ...['ops opened a', 'team opened a', 'ops resolved a', 'team resolved a'],
     ]);
   });
@@ -236,7 +236,7 @@ describe('is held, and notified when the reason ends:', () => {
     bench.open('a');
     expect(bench.holdOf('a')).toEqual(mute);
     bench.wait(HOUR);
-    expect(bench.said()).toEqual(['ops opened a', 'team opened a']);
+    expect(bench.takeSent()).toEqual(['ops opened a', 'team opened a']);
   });
 
   test('by a dependency that is down, until it has had time to recover', () => {
@@ -246,14 +246,14 @@ describe('is held, and notified when the reason ends:', () => {
     expect(bench.holdOf('api')).toMatchObject({ kind: 'inhibition', untilMs: T0 + 10 * SECOND });
     bench.wait(3 * SECOND);
     bench.open('db');
-    expect(bench.said()).toEqual(['ops opened db']);
+    expect(bench.takeSent()).toEqual(['ops opened db']);
     bench.wait(HOUR);
     expect(bench.holdOf('api')).toMatchObject({ kind: 'inhibition', by: 'db', untilMs: null });
     bench.resolve('db');
     bench.wait(59 * SECOND);
-    expect(bench.said()).toEqual(['ops resolved db']);
+    expect(bench.takeSent()).toEqual(['ops resolved db']);
     bench.wait(SECOND);
-    expect(bench.said()).toEqual(['ops opened api']);
+    expect(bench.takeSent()).toEqual(['ops opened api']);
   });
 
   test('by a dependency that is partly up again, and by one whose last incident is not notified yet', () => {
@@ -270,7 +270,7 @@ describe('is held, and notified when the reason ends:', () => {
     bench.wait(30 * SECOND);
     expect(bench.holdOf('api#1')).toMatchObject({ kind: 'inhibition', by: 'db' });
     bench.wait(30 * SECOND);
-    expect(bench.said()).toEqual(['ops opened db#1', 'ops opened api#1']);
+    expect(bench.takeSent()).toEqual(['ops opened db#1', 'ops opened api#1']);
     bench.resolve('db#1');
     expect(bench.holdOf('db#1')).toMatchObject({ kind: 'quiet_hours' });
     bench.open('db#2');
@@ -281,11 +281,11 @@ describe('is held, and notified when the reason ends:', () => {
     expect(bench.holdOf('api#2')).toMatchObject({ kind: 'inhibition', by: 'db', untilMs: null });
   });
 
-  test('by nothing but a little patience where the dependency is up', () => {
+  test('only briefly if the dependency is up', () => {
     const bench = new Bench({ channels: new Map([['ops', { maxItems: 9 }]]) });
     bench.open('api', { dependsOn: ['db'] });
     bench.wait(10 * SECOND);
-    expect(bench.said()).toEqual(['ops opened api']);
+    expect(bench.takeSent()).toEqual(['ops opened api']);
   });
 
   test('by a region that cannot judge, where it alone dissents', () => {
@@ -294,29 +294,29 @@ describe('is held, and notified when the reason ends:', () => {
     bench.open('a', { ...partial, regionsDown: ['eu'] });
     bench.open('b', { ...partial, regionsDown: ['eu', 'us'] });
     bench.open('c', { regionsDown: ['eu'] });
-    expect(bench.said().filter((words) => words.startsWith('ops'))).toEqual([
+    expect(bench.takeSent().filter((words) => words.startsWith('ops'))).toEqual([
       ...['ops opened b', 'ops opened c'],
     ]);
     expect(bench.holdOf('a')).toMatchObject({ kind: 'region', by: 'eu' });
     bench.set({ regionsOut: new Map() });
     bench.wait(0);
-    expect(bench.said()).toEqual(['ops opened a', 'team opened a']);
+    expect(bench.takeSent()).toEqual(['ops opened a', 'team opened a']);
   });
 
-  test('by quiet hours, but for what is severe enough', () => {
+  test('by quiet hours, unless it is severe enough', () => {
     const quietHours = { from: '13:30', to: '14:00', timezone: 'Europe/Berlin' };
     const bench = new Bench({
       channels: new Map([['ops', { maxItems: 9 }]]),
       tree: treeOf({ quietHours: { ...quietHours, minSeverity: 'critical' } }),
     });
-    bench.open('told', { severity: 'error' });
+    bench.open('early', { severity: 'error' });
     bench.wait(40 * MINUTE);
     bench.open('small', { severity: 'error' });
     bench.open('great');
-    bench.resolve('told');
-    expect(bench.said()).toEqual(['ops opened told', 'ops opened great']);
+    bench.resolve('early');
+    expect(bench.takeSent()).toEqual(['ops opened early', 'ops opened great']);
     expect(bench.holdOf('small')).toMatchObject({ kind: 'quiet_hours', untilMs: T0 + HOUR });
     bench.wait(20 * MINUTE);
-    expect(bench.said()).toEqual(['ops resolved told', 'ops opened small']);
+    expect(bench.takeSent()).toEqual(['ops resolved early', 'ops opened small']);
   });
 });

@@ -1,4 +1,4 @@
-/** Open alerts after their settings have changed: what is in force now counts. */
+/** Open alerts follow changes of their settings. */
 import { completeRouting, type RoutingInput } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import type { OwnRoute, Subject } from '../../src/index.ts';
@@ -32,13 +32,13 @@ describe('a channel', () => {
     const bench = new Bench(subjects(subject('a', { alerts })));
     bench.open('a');
     bench.wait(MINUTE);
-    expect(bench.said()).toEqual(['ops opened a', 'ops reminder a']);
+    expect(bench.takeSent()).toEqual(['ops opened a', 'ops reminder a']);
     bench.set(subjects(subject('a', { alerts: [] })));
     bench.wait(HOUR);
     bench.emit(['updated', 'a', { verdict: 'partial', severity: 'error' }], ['acknowledged', 'a']);
-    expect(bench.said()).toEqual([]);
+    expect(bench.takeSent()).toEqual([]);
     bench.resolve('a');
-    expect(bench.said()).toEqual(['ops resolved a']);
+    expect(bench.takeSent()).toEqual(['ops resolved a']);
   });
 
   test('that is added to the route is notified at once, then reminded', () => {
@@ -48,7 +48,7 @@ describe('a channel', () => {
     bench.set(subjects(subject('a', { alerts: [to('ops'), to('team', { remindEveryMs: HOUR })] })));
     bench.wait(0);
     bench.wait(HOUR);
-    expect(bench.said()).toEqual(['ops opened a', 'team opened a', 'team reminder a']);
+    expect(bench.takeSent()).toEqual(['ops opened a', 'team opened a', 'team reminder a']);
   });
 
   test('is taken from the current routing tree', () => {
@@ -57,7 +57,7 @@ describe('a channel', () => {
     bench.set(tree({ notify: ['team'] }));
     bench.wait(HOUR);
     bench.resolve('a');
-    expect(bench.said()).toEqual([
+    expect(bench.takeSent()).toEqual([
       ...['ops opened a', 'team opened a', 'team resolved a', 'ops resolved a'],
     ]);
   });
@@ -76,7 +76,7 @@ describe('a channel', () => {
     });
     bench.wait(MINUTE);
     bench.resolve('a');
-    expect(bench.said()).toEqual(['ops opened a', 'hook reminder a', 'hook resolved a']);
+    expect(bench.takeSent()).toEqual(['ops opened a', 'hook reminder a', 'hook resolved a']);
   });
 
   test('that is renamed still gets its pending message', () => {
@@ -86,10 +86,10 @@ describe('a channel', () => {
     });
     bench.open('a');
     bench.open('b');
-    expect(bench.said()).toEqual(['ops opened a']);
+    expect(bench.takeSent()).toEqual(['ops opened a']);
     bench.set({ ...channels(['hook', 'https://hook']), version: '2' });
     bench.wait(MINUTE);
-    expect(bench.said()).toEqual(['hook opened b']);
+    expect(bench.takeSent()).toEqual(['hook opened b']);
   });
 
   test('that is deleted is forgotten', () => {
@@ -97,7 +97,7 @@ describe('a channel', () => {
     bench.open('a');
     bench.set({ ...channels(['team', null]), version: '2' });
     bench.resolve('a');
-    expect(bench.said()).toEqual(['ops opened a', 'team opened a', 'team resolved a']);
+    expect(bench.takeSent()).toEqual(['ops opened a', 'team opened a', 'team resolved a']);
     expect(bench.state.alerts.size).toBe(0);
   });
 });
@@ -110,10 +110,10 @@ describe('a monitor that is paused', () => {
     bench.open('db');
     bench.open('shop');
     bench.wait(HOUR);
-    expect(bench.said()).toEqual(['ops opened db']);
+    expect(bench.takeSent()).toEqual(['ops opened db']);
     bench.set(subjects(subject('db', { life: 'paused' }), shop));
     bench.resolve('db');
-    expect(bench.said()).toEqual(['ops resolved db', 'ops opened shop']);
+    expect(bench.takeSent()).toEqual(['ops resolved db', 'ops opened shop']);
   });
 
   test('stops flapping, which is notified at once', () => {
@@ -125,12 +125,12 @@ describe('a monitor that is paused', () => {
       bench.wait(SECOND);
     }
     bench.open('a#3');
-    expect(bench.said()).toContain('ops opened flapping/a');
+    expect(bench.takeSent()).toContain('ops opened flapping/a');
     bench.set(subjects(subject('a', { life: 'paused' })));
     bench.resolve('a#3');
-    expect(bench.said()).toEqual(['ops resolved flapping/a']);
+    expect(bench.takeSent()).toEqual(['ops resolved flapping/a']);
     bench.wait(2 * HOUR);
-    expect(bench.said()).toEqual([]);
+    expect(bench.takeSent()).toEqual([]);
     expect(bench.state.monitors.size + bench.state.alerts.size).toBe(0);
   });
 });
@@ -140,7 +140,7 @@ describe('a dependency by labels', () => {
     subject(id, { monitor: { id, group: null, labels }, ...changes });
   const needs = (labels: Record<string, string>) => ({ dependsOn: [{ labels }] });
 
-  test('covers what runs on a host, and not the host itself', () => {
+  test('covers the monitors on a host, but not the host itself', () => {
     const on = { host: 'web-1' };
     const bench = new Bench({
       ...channels(['ops', null]),
@@ -153,15 +153,15 @@ describe('a dependency by labels', () => {
     bench.open('host');
     for (const id of ['site', 'other']) bench.open(id);
     bench.wait(MINUTE);
-    expect(bench.said()).toEqual(['ops opened host', 'ops opened other']);
+    expect(bench.takeSent()).toEqual(['ops opened host', 'ops opened other']);
     expect(bench.holdOf('site')).toMatchObject({ kind: 'inhibition', by: 'host' });
     bench.resolve('host');
     expect(bench.holdOf('site')).toMatchObject({ untilMs: T0 + MINUTE + 65 * SECOND });
     bench.wait(65 * SECOND);
-    expect(bench.said()).toEqual(['ops resolved host', 'ops opened site']);
+    expect(bench.takeSent()).toEqual(['ops resolved host', 'ops opened site']);
   });
 
-  test('of two on each other holds back neither', () => {
+  test('holds back neither of two mutual dependents', () => {
     const bench = new Bench({
       ...channels(['ops', null]),
       ...subjects(
@@ -171,7 +171,7 @@ describe('a dependency by labels', () => {
     });
     bench.emit(['opened', 'a'], ['opened', 'b']);
     bench.wait(MINUTE);
-    expect(bench.said()).toEqual(['ops opened a', 'ops opened b']);
+    expect(bench.takeSent()).toEqual(['ops opened a', 'ops opened b']);
   });
 });
 
@@ -186,23 +186,23 @@ describe('an SLO of several monitors', () => {
     ...{ fromMs: T0, untilMs: T0 + HOUR },
   });
 
-  test('is held by what holds each monitor that spends its budget', () => {
+  test('is held if every monitor that spends its budget is held', () => {
     const bench = new Bench({ ...channels(['ops', null]), ...subjects(...members) });
     bench.open('db');
     bench.set({ silences: [silence('web')] });
     bench.open('slo', burning);
-    expect(bench.said()).toEqual(['ops opened db']);
+    expect(bench.takeSent()).toEqual(['ops opened db']);
     bench.wait(MINUTE);
     expect(bench.holdOf('slo')).toMatchObject({ kind: 'silence', by: 'web' });
     bench.set({ silences: [] });
     bench.wait(SECOND);
-    expect(bench.said()).toEqual(['ops opened slo']);
+    expect(bench.takeSent()).toEqual(['ops opened slo']);
   });
 
-  test('goes by its own settings', () => {
+  test('uses its own settings', () => {
     const own = subject('all', { monitor: null, alerts: [to('team')] });
     const bench = new Bench({ subjects: new Map([['slo/all', own]]) });
     bench.open('slo', burning);
-    expect(bench.said()).toEqual(['team opened slo']);
+    expect(bench.takeSent()).toEqual(['team opened slo']);
   });
 });

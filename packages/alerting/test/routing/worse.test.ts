@@ -5,7 +5,7 @@ import { Bench, HOUR, MINUTE, T0 } from './bench.ts';
 
 const treeOf = (input: RoutingInput) => completeRouting({ groupInterval: 0, ...input });
 
-describe('what is acknowledged and becomes worse', () => {
+describe('an acknowledged alert that gets worse', () => {
   const own = { afterMs: 0, remindEveryMs: null, onResolve: true };
   const less = { verdict: 'partial', severity: 'error' } as const;
   const channels = new Map(['chat', 'pager', 'boss'].map((id) => [id, { maxItems: 9 }]));
@@ -26,37 +26,37 @@ describe('what is acknowledged and becomes worse', () => {
     bench.open('a', less);
     bench.emit(['acknowledged', 'a', less]);
     bench.wait(HOUR);
-    expect(bench.said()).toEqual(['chat opened a', 'chat acknowledged a']);
+    expect(bench.takeSent()).toEqual(['chat opened a', 'chat acknowledged a']);
     bench.emit(['updated', 'a']);
     bench.wait(25 * MINUTE);
-    expect(bench.said()).toEqual([
+    expect(bench.takeSent()).toEqual([
       ...['pager opened a', 'chat updated a', 'boss escalated a', 'pager reminder a'],
     ]);
     expect(bench.heard).toEqual([]);
     bench.emit(['acknowledged', 'a']);
     bench.wait(2 * HOUR);
-    expect(bench.said().toSorted()).toEqual([
+    expect(bench.takeSent().toSorted()).toEqual([
       ...['boss acknowledged a', 'chat acknowledged a', 'pager acknowledged a'],
     ]);
     // Better, then as bad as when acknowledged: no notification.
     bench.emit(['updated', 'a', less]);
     bench.emit(['updated', 'a']);
     bench.wait(2 * HOUR);
-    expect(bench.said().filter((words) => !words.includes('updated'))).toEqual([]);
+    expect(bench.takeSent().filter((words) => !words.includes('updated'))).toEqual([]);
     bench.resolve('a');
-    expect(bench.said().toSorted()).toEqual([
+    expect(bench.takeSent().toSorted()).toEqual([
       'boss resolved a',
       'chat resolved a',
       'pager resolved a',
     ]);
   });
 
-  test('does not escalate before those had time who are notified at once, however long it is open', () => {
+  test('gives immediate channels the full delay before escalating, regardless of its age', () => {
     const bench = new Bench({ tree, channels });
     bench.open('a', less);
     bench.wait(HOUR);
     bench.emit(['updated', 'a']);
-    expect(bench.said()).toEqual(['chat opened a', 'pager opened a', 'chat updated a']);
+    expect(bench.takeSent()).toEqual(['chat opened a', 'pager opened a', 'chat updated a']);
     expect(bench.holdOf('a', 'boss')).toMatchObject({
       ...{ kind: 'escalation', untilMs: T0 + 75 * MINUTE },
     });
@@ -65,14 +65,14 @@ describe('what is acknowledged and becomes worse', () => {
     })) as never;
     bench.open('b', { ...less, alerts: mine });
     bench.wait(14 * MINUTE);
-    // One that was named all along is not put off.
+    // A channel that was routed from the start is not delayed.
     bench.emit(['updated', 'b', { alerts: mine }]);
-    bench.said();
+    bench.takeSent();
     bench.wait(MINUTE);
-    expect(bench.said()).toContain('boss escalated b');
+    expect(bench.takeSent()).toContain('boss escalated b');
   });
 
-  test('escalates though it goes back and forth, once those had time who are notified at once', () => {
+  test('escalates after the delay even if its severity fluctuates', () => {
     const bench = new Bench({
       channels,
       tree: treeOf({
@@ -93,20 +93,20 @@ describe('what is acknowledged and becomes worse', () => {
     bench.emit(['updated', 'a']);
     expect(bench.holdOf('a', 'boss')).toMatchObject({ untilMs: T0 + 30 * MINUTE });
     bench.wait(4 * MINUTE);
-    expect(bench.said()).not.toContain('boss escalated a');
+    expect(bench.takeSent()).not.toContain('boss escalated a');
     bench.wait(MINUTE);
-    expect(bench.said()).toEqual(['boss escalated a']);
-    // As long as it took, and not so bad just then: at once when it is that bad again.
+    expect(bench.takeSent()).toEqual(['boss escalated a']);
+    // The delay ends while it is less severe, so it escalates as soon as it worsens again.
     bench.open('b');
     bench.wait(20 * MINUTE);
     bench.emit(['updated', 'b', less]);
     bench.wait(20 * MINUTE);
-    expect(bench.said()).not.toContain('boss escalated b');
+    expect(bench.takeSent()).not.toContain('boss escalated b');
     bench.emit(['updated', 'b']);
-    expect(bench.said()).toContain('boss escalated b');
+    expect(bench.takeSent()).toContain('boss escalated b');
   });
 
-  test('as noted by an earlier release, which did not say how bad it was, it is worse too', () => {
+  test('is detected even if an earlier release stored no severity', () => {
     const bench = new Bench({ tree, channels });
     bench.open('a', less);
     bench.emit(['acknowledged', 'a', less]);
@@ -115,6 +115,6 @@ describe('what is acknowledged and becomes worse', () => {
     const alerts = new Map([['a', { ...alert, acknowledged: { id, atMs } }]]);
     bench.state = { ...bench.state, alerts };
     bench.emit(['updated', 'a']);
-    expect(bench.said()).toContain('pager opened a');
+    expect(bench.takeSent()).toContain('pager opened a');
   });
 });

@@ -1,4 +1,4 @@
-/** Burn alerts over rounds as they come, minute by minute, against a reading of every round. */
+/** Burn alerts, minute by minute, against a reference that sums single rounds. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
@@ -29,9 +29,9 @@ function bruteForce(rounds: readonly Round[], intervalMs: number, fromMs: number
   let [good, bad, badRounds] = [0, 0, 0];
   for (const [i, { atMs, kind }] of rounds.entries()) {
     const ends = Math.min(rounds[i + 1]?.atMs ?? atMs, atMs + 2 * intervalMs);
-    const stood = Math.max(0, Math.min(ends, toMs) - Math.max(atMs, fromMs));
-    if (kind === 'good') good += stood;
-    if (kind === 'bad') bad += stood;
+    const lastedMs = Math.max(0, Math.min(ends, toMs) - Math.max(atMs, fromMs));
+    if (kind === 'good') good += lastedMs;
+    if (kind === 'bad') bad += lastedMs;
     if (kind === 'bad' && atMs >= fromMs && atMs < toMs) badRounds += 1;
   }
   return { good, bad, badRounds };
@@ -80,8 +80,8 @@ function watch(
 const regular = (count: number, intervalMs: number, kindOf: (i: number) => Kind): Round[] =>
   Array.from({ length: count }, (_, i) => ({ atMs: i * intervalMs, kind: kindOf(i) }));
 
-describe('never by a single bad round', () => {
-  test('whatever the interval, the target and the window', () => {
+describe('a single bad round', () => {
+  test('never alerts, for any interval, target and window', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1_000, max: DAY }),
@@ -101,7 +101,7 @@ describe('never by a single bad round', () => {
     );
   });
 
-  test('nor is a page that has ended begun again by one more, while it is in the long window', () => {
+  test('does not restart an ended page that is still in the long window', () => {
     const bad = (i: number) => (i >= 10 && i < 30) || i === 60;
     const rounds = regular(140, 30_000, (i) => (bad(i) ? 'bad' : 'good'));
     const { notified } = watch(rounds, { intervalMs: 30_000, targetPercent: 99.9 });
@@ -126,7 +126,7 @@ test('notifies of the start, of each worsening, and of one recovery', () => {
       let open: BurnPairName | null = null;
       for (const look of all) {
         const rates = look.map((rate, i): BurnRates => ({ ...rate, pair: BURN_PAIRS[i]! }));
-        // What is stored is all there is: a restart changes nothing.
+        // The stored state is complete, so a restart changes nothing.
         const before = JSON.parse(JSON.stringify(state)) as BurnAlertState;
         const { state: after, news } = stepBurnAlert(before, rates);
         if (news?.type === 'burning') {
@@ -157,7 +157,7 @@ describe('an outage', () => {
   const outage = (count: number, from: number, to: number, intervalMs = 30_000) =>
     regular(count, intervalMs, (i) => (i >= from && i < to ? 'bad' : 'good'));
 
-  test('is a page that ends soon after it, and no ticket is made of the rest', () => {
+  test('pages until soon after it ends, without a follow-up warning', () => {
     const { notified, states } = watch(outage(1_100, 120, 160), {
       ...{ intervalMs: 30_000, targetPercent: 99.9 },
     });
@@ -167,7 +167,7 @@ describe('an outage', () => {
     ]);
     // 52 s of an hour are 14.4 times what 99.9 % allows.
     expect(notified[0]!.atMs).toBe(61 * MINUTE);
-    // Twenty minutes of bad: the half hour that the second pair looks at is clear when they are out.
+    // The second pair clears once the twenty bad minutes have left its half-hour window.
     expect(notified[1]!.atMs).toBe(110 * MINUTE);
     expect(states[110]!.known).toBe('3x');
     expect(states[400]!.known).toBe('1x');

@@ -1,4 +1,4 @@
-/** Budgets, windows and incidents in figures, against naive readings. */
+/** Budgets, windows and incident spending, against naive reference implementations. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { lastsMs } from '../../src/slo/budget.ts';
@@ -54,7 +54,7 @@ describe('a budget', () => {
     );
   });
 
-  test('lasts the window at a rate of 1, and what is left as long as it burns at the rate', () => {
+  test('lasts the window at a rate of 1, and its remainder scales with the rate', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 90 }),
@@ -74,12 +74,12 @@ describe('a budget', () => {
   });
 });
 
-test('nothing measured is no figure, and time that is unknown moves none', () => {
+test('there is no figure without data, and unknown time changes none', () => {
   expect(indicatorOf({ good: 0, bad: 0, badRounds: 0 })).toBeNull();
   expect(indicatorOf(addMeasured([{ good: 3, bad: 1, badRounds: 1 }]))).toBe(0.75);
 });
 
-test('windows of rows in three widths are what every single minute adds up to', () => {
+test('windows over minute, hour and day rollups equal the sum of their minutes', () => {
   const minute = fc.record({ good: fc.nat(60_000), bad: fc.nat(60_000), badRounds: fc.nat(9) });
   fc.assert(
     fc.property(
@@ -118,7 +118,7 @@ test('windows of rows in three widths are what every single minute adds up to', 
 const ZERO: Measured = { good: 0, bad: 0, badRounds: 0 };
 const floor = (at: number, width: number) => Math.floor(at / width) * width;
 
-test('what incidents spent, and what none of them did, is all that was spent', () => {
+test('spending inside and outside of incidents adds up to the total', () => {
   const slice = fc.record({
     monitor: fc.constantFrom('a', 'b'),
     fromMs: fc.nat(200).map((n) => n * MINUTE),

@@ -5,7 +5,7 @@ import { element } from './dom.ts';
 
 const MAX_BYTES = 1024 * 1024;
 
-/** Calls `take` for each choice; with nothing when no authority is pinned any more. */
+/** Calls `take` on each choice; without an argument if the file is not a certificate. */
 export function authorityInput(take: (authorities?: Authorities) => void): Node {
   const input = element('input', { id: 'authority-file', type: 'file', class: 'quiet' });
   const state = element('p', { id: 'authority-state', class: 'state', role: 'status' });

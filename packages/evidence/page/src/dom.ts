@@ -1,4 +1,4 @@
-/** Builds elements. Text only ever becomes text: what is shown here may be hostile. */
+/** Builds elements. Text is never parsed as HTML, because it may be hostile. */
 
 type Attributes = Readonly<Record<string, string | number>>;
 
@@ -13,7 +13,6 @@ export function element<K extends keyof HTMLElementTagNameMap>(
   return made;
 }
 
-/** The element of this id, which the page has. */
 export function find<T extends HTMLElement>(id: string, kind: new () => T): T {
   const found = document.getElementById(id);
   if (found instanceof kind) return found;

@@ -14,7 +14,7 @@ const rootParser = parserOf(RootFile, 'input.malformed');
 
 export interface PinnedRoot {
   readonly root: RootFile;
-  /** The reader brought none, and took that of the server: it vouches for itself. */
+  /** The root came from the server itself, not from the reader. */
   readonly isServers: boolean;
 }
 
@@ -23,17 +23,18 @@ export interface GivenBundle {
   readonly bytes: Uint8Array;
 }
 
-/** Calls `take` with every root file that is one, and with null when there is none any more. */
+/** Calls `take` with each valid root file, and with null for an invalid one. */
 export function takeRoot(take: (pinned: PinnedRoot | null) => void): void {
   const use = (text: string, from: string, isServers: boolean): void => {
     try {
       const root = rootParser.parseJson(text, 'the root file');
       const count = `${root.threshold} of ${root.keys.length} root keys`;
-      if (isServers) say('root-state', 'warn', `Unverified: ${root.network}, as ${from} says`);
-      else say('root-state', 'pass', `Network ${root.network}, ${count}, from ${from}`);
+      if (isServers)
+        showState('root-state', 'warn', `Unverified: ${root.network}, as ${from} says`);
+      else showState('root-state', 'pass', `Network ${root.network}, ${count}, from ${from}`);
       take({ root, isServers });
     } catch (error) {
-      say('root-state', 'fail', `Not a root file: ${reasonOf(error)}`);
+      showState('root-state', 'fail', `Not a root file: ${reasonOf(error)}`);
       take(null);
     }
   };
@@ -46,21 +47,20 @@ export function takeRoot(take: (pinned: PinnedRoot | null) => void): void {
   offerServers((text) => use(text, 'this server', true));
 }
 
-/** Only a page that came from a server has one to ask. */
+/** A page opened from disk has no server to ask. */
 function offerServers(use: (text: string) => void): void {
   if (!location.protocol.startsWith('http')) return;
   find('server-root', HTMLDetailsElement).hidden = false;
   find('root-server', HTMLButtonElement).addEventListener('click', () => {
     fetch('/v1/keys/root')
       .then(async (answer) => use(await answer.text()))
-      .catch(() => say('root-state', 'fail', 'The server does not answer'));
+      .catch(() => showState('root-state', 'fail', 'Cannot reach the server'));
   });
 }
 
-/** What the file means is for the verifier to say. */
 export function takeBundle(take: (bundle: GivenBundle) => void): void {
   onFile('bundle-panel', 'bundle-file', MAX_BUNDLE_BYTES, 'bundle-state', (name, bytes) => {
-    say('bundle-state', 'pass', `${name}, ${bytes.length.toLocaleString('en')} bytes`);
+    showState('bundle-state', 'pass', `${name}, ${bytes.length.toLocaleString('en')} bytes`);
     take({ name, bytes: asWritten(bytes) });
   });
 }
@@ -75,18 +75,22 @@ function onFile(
   const read = async (file: File | undefined): Promise<void> => {
     if (file === undefined) return;
     if (file.size > maxBytes) {
-      say(stateId, 'fail', `${file.name} is larger than ${maxBytes.toLocaleString('en')} bytes`);
+      showState(
+        stateId,
+        'fail',
+        `${file.name} is larger than ${maxBytes.toLocaleString('en')} bytes`,
+      );
       return;
     }
     take(file.name, new Uint8Array(await file.arrayBuffer()));
   };
   const start = (file: File | undefined): void => {
-    read(file).catch(() => say(stateId, 'fail', 'The file cannot be read'));
+    read(file).catch(() => showState(stateId, 'fail', 'The file cannot be read'));
   };
   const input = find(inputId, HTMLInputElement);
   input.addEventListener('change', () => {
     start(input.files?.[0]);
-    // The same file again, perhaps changed meanwhile, is a choice too.
+    // Lets the reader choose the same file again.
     input.value = '';
   });
   const panel = find(panelId, HTMLElement);
@@ -104,7 +108,7 @@ function onFile(
   });
 }
 
-function say(id: string, mark: Mark, text: string): void {
+function showState(id: string, mark: Mark, text: string): void {
   const state = find(id, HTMLElement);
   state.className = `state ${mark}`;
   state.textContent = text;

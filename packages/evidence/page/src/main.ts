@@ -36,7 +36,7 @@ find('authority', HTMLElement).append(
   }),
 );
 
-// A file that misses its place must not replace the page.
+// A file dropped outside the panels must not replace the page.
 for (const type of ['dragover', 'drop'] as const) {
   window.addEventListener(type, (event) => event.preventDefault());
 }

@@ -1,4 +1,4 @@
-/** A verification as a reader sees it: how it ended, what was checked, what is left open. */
+/** Renders a verification: its outcome, its checks and its limits. */
 import {
   CHECKS,
   FURTHER_CHECKS,
@@ -36,7 +36,7 @@ export function renderResult({ verified, file, isServersRoot }: Outcome): Node[]
 
 function bannerOf(report: VerificationReport<object>, file: string, isServersRoot: boolean): Node {
   const { mark, title, text } = endingOf(report, file, isServersRoot);
-  // Focused when it appears, so that a keyboard or a screen reader is where the answer is.
+  // Takes the focus, so that keyboards and screen readers land on the result.
   const words = element('h2', { tabindex: '-1', id: 'verdict' }, title);
   return element('div', { class: `banner ${mark}` }, markOf(mark), words, element('p', {}, text));
 }
@@ -92,7 +92,7 @@ export function checksOf({ report: { checks, passed }, codes }: Verified): Node 
   return element('ol', { class: 'checks' }, ...made, ...rest);
 }
 
-/** A tick is for what was looked at. */
+/** A vacuous check gets no tick. */
 function markFor(check: CheckResult): Mark {
   if (!check.ok) return 'fail';
   return wasVacuous(check) ? 'skip' : 'pass';

@@ -1,4 +1,4 @@
-/** What was given, verified as what it is: the evidence of an incident, or an uptime report. */
+/** Verifies a file as an incident bundle or an uptime report, by its media type. */
 import {
   CHECKS,
   NOT_PROVEN,
@@ -17,7 +17,7 @@ import {
 } from '@trustmonitor/evidence';
 import {
   formatDuration,
-UPTIME_PREDICATE_TYPE,
+  UPTIME_PREDICATE_TYPE,
   type IncidentStatement,
   type RootFile,
   type UptimeStatement,
@@ -27,11 +27,11 @@ type Facts = readonly (readonly [name: string, text: string])[];
 
 export interface Verified {
   readonly report: VerificationReport<object>;
-  /** All checks that there are for such a file, in order. */
+  /** All checks for this type of file, in order. */
   readonly codes: readonly CheckCode[];
   /** Verified data only; empty when a check failed. */
   readonly facts: Facts;
-  /** What a pass leaves open, by title. */
+  /** The limits of the proof, by title. */
   readonly openEnds: readonly (readonly [title: string, ends: readonly string[]])[];
 }
 
@@ -42,18 +42,23 @@ const UNPROVEN = ['What this does not prove', NOT_PROVEN] as const;
 
 export function verifyFile(bytes: Uint8Array, root: RootFile, authorities?: Authorities): Verified {
   const isReport = isReportFile(bytes);
-  const report = (isReport ? verifyReport : verifyBundle)(bytes, root, { verifier: nobleVerifier, authorities });
+  const report = (isReport ? verifyReport : verifyBundle)(bytes, root, {
+    verifier: nobleVerifier,
+    authorities,
+  });
   const { statement } = report;
   return {
-  report,
-  codes: codesOf(isReport ? REPORT_CHECKS : CHECKS, report),
-  facts: statement === null ? [] : [...factsOf(statement), ...asOfFacts(report)],
-  openEnds: isReport ? [['What this takes on trust', TAKEN_ON_TRUST], UNPROVEN] : [UNPROVEN],
+    report,
+    codes: codesOf(isReport ? REPORT_CHECKS : CHECKS, report),
+    facts: statement === null ? [] : [...factsOf(statement), ...asOfFacts(report)],
+    openEnds: isReport ? [['What this takes on trust', TAKEN_ON_TRUST], UNPROVEN] : [UNPROVEN],
   };
-  }
+}
 
-  const factsOf = (statement: IncidentStatement | UptimeStatement): Facts =>
-  statement.predicateType === UPTIME_PREDICATE_TYPE ? uptimeFacts(statement) : incidentFacts(statement);
+const factsOf = (statement: IncidentStatement | UptimeStatement): Facts =>
+  statement.predicateType === UPTIME_PREDICATE_TYPE
+    ? uptimeFacts(statement)
+    : incidentFacts(statement);
 
 const asOfFacts = ({ asOf }: Verified['report']): Facts =>
   asOf === null ? [] : [['As of', `${asOf.at} (${sourceOfAsOf(asOf)})`]];
@@ -61,14 +66,17 @@ const asOfFacts = ({ asOf }: Verified['report']): Facts =>
 function incidentFacts({ subject, predicate }: IncidentStatement): Facts {
   const last = predicate.rounds.at(-1)?.round;
   const votes = predicate.votes.filter(({ round }) => round === last);
-  const said = votes.map(({ region, vote }) => `${region}: ${vote}`).join(', ');
+  const summary = votes.map(({ region, vote }) => `${region}: ${vote}`).join(', ');
   const { amendment } = predicate;
   return [
     ['Monitor', predicate.monitor],
     ['Target', subject.map(({ name }) => name).join(', ')],
     ['Verdict', `${predicate.verdict} (${predicate.step})`],
     amendment === undefined
-      ? ['Votes', `${said}; of ${predicate.members.length} regions, by ${predicate.policy.quorum}`]
+      ? [
+          'Votes',
+          `${summary}; of ${predicate.members.length} regions, by ${predicate.policy.quorum}`,
+        ]
       : ['By hand', amendment.reason],
     ['Opened', predicate.openedAt],
     ['Resolved', predicate.resolvedAt ?? 'not in this file'],

@@ -1,5 +1,20 @@
-/** Puts together the one file that an outsider gets. */
-import { Batch, PAYLOAD_TYPES, TrustMonitorError, parserOf, BUNDLE_MEDIA_TYPES, type Bundle, type BundledVote, type CheckDefinition, type Envelope, type IncidentEvidence, type IncidentStatement, type LoggedEnvelope, type LogPlace, type LogTimestamp } from '@trustmonitor/protocol';
+/** Builds evidence bundles. */
+import {
+  Batch,
+  PAYLOAD_TYPES,
+  TrustMonitorError,
+  parserOf,
+  BUNDLE_MEDIA_TYPES,
+  type Bundle,
+  type BundledVote,
+  type CheckDefinition,
+  type Envelope,
+  type IncidentEvidence,
+  type IncidentStatement,
+  type LoggedEnvelope,
+  type LogPlace,
+  type LogTimestamp,
+} from '@trustmonitor/protocol';
 import { canonicalBytes } from '../canonical.ts';
 import { checkDigest, digestOf } from '../digest.ts';
 import { payloadOf } from '../dsse.ts';
@@ -11,7 +26,6 @@ import { parseStatement } from '../record/statement.ts';
 
 const batchParser = parserOf(Batch, 'message.malformed');
 
-/** What the evidence of one incident is made of. */
 export interface EvidenceParts {
   /** All records of the incident, oldest first. */
   readonly records: readonly [Envelope, ...Envelope[]];
@@ -35,7 +49,7 @@ export interface EvidenceParts {
 export interface BundleParts extends EvidenceParts {
   /** Key ring versions from 1 to the newest needed. */
   readonly keyrings: readonly Envelope[];
-  /** Of networks whose key rings are witnessed: what proves each; see `KeyRingEvidence`. */
+  /** Only for networks with witnessed key rings; see `KeyRingEvidence`. */
   readonly keyringProofs?: readonly (string | null)[] | undefined;
 }
 
@@ -56,7 +70,7 @@ export function buildBundle(parts: BundleParts): Uint8Array {
   return concat(canonicalBytes(bundle), encodeUtf8('\n'));
 }
 
-/** The same without key rings, for files that hold several incidents. */
+/** A bundle's fields without the key rings, for files with several incidents. */
 export function incidentEvidence(parts: EvidenceParts): IncidentEvidence {
   const { rules = [], timestamps = [] } = parts;
   const votes = inOrderOfRecords(parts.records, parts.votes);
@@ -74,19 +88,21 @@ export function incidentEvidence(parts: EvidenceParts): IncidentEvidence {
   };
 }
 
-/** Each definition that a record names, once, as the records first name them. */
+/** The definitions that the records refer to, in order of first reference. */
 function definitionsOf({ records, definitions }: EvidenceParts): CheckDefinition[] {
   const byDigest = new Map(definitions.map((each) => [checkDigest(each), each]));
   const named = statementsOf(records).map(({ subject }) => subject[0]?.digest.sha256 ?? '-');
-  return [...new Set(named)].map((digest) => byDigest.get(digest) ?? throwMissing(`check definition ${digest}`));
+  return [...new Set(named)].map(
+    (digest) => byDigest.get(digest) ?? throwMissing(`check definition ${digest}`),
+  );
 }
 
 export const statementsOf = (records: readonly Envelope[]): IncidentStatement[] =>
   records.map((envelope) => parseStatement(payloadOf(envelope, PAYLOAD_TYPES.record)));
 
 /**
- * The votes that the records name, once each, as they first name them: the order of a file's votes and
- * of the places that follow from them. Throws `internal` when one is missing.
+ * The records' votes in order of first reference, which is their order in a file. Throws `internal` if one is
+ * missing.
  */
 export function inOrderOfRecords(
   records: readonly Envelope[],
@@ -97,19 +113,25 @@ export function inOrderOfRecords(
     const batch = digestOf(payloadOf(vote.batch, PAYLOAD_TYPES.batch));
     byName.set(voteName({ batch, index: vote.index }), vote);
   }
-  return votesInOrder(statementsOf(records)).map((recorded) => byName.get(voteName(recorded)) ?? throwMissing(`the proof of result ${recorded.index} of batch ${recorded.batch}`));
+  return votesInOrder(statementsOf(records)).map(
+    (recorded) =>
+      byName.get(voteName(recorded)) ??
+      throwMissing(`the proof of result ${recorded.index} of batch ${recorded.batch}`),
+  );
 }
 
-/** Each note that a vote names, once, as the votes first name them. */
+/** The notes that the votes refer to, in order of first reference. */
 function seenNotesOf(votes: readonly BundledVote[], notes: readonly string[]): string[] {
   const byDigest = new Map(notes.map((note) => [digestOf(encodeUtf8(note)), note]));
   const named = new Set(votes.flatMap(({ batch }) => seenBy(batch) ?? []));
-  return [...named].map((digest) => byDigest.get(digest) ?? throwMissing(`the checkpoint ${digest} that a vote saw`));
-  }
+  return [...named].map(
+    (digest) => byDigest.get(digest) ?? throwMissing(`the checkpoint ${digest} that a vote saw`),
+  );
+}
 
-  function throwMissing(what: string): never {
+function throwMissing(what: string): never {
   throw new TrustMonitorError('internal', `${what} is missing`);
-  }
+}
 
 function seenBy(batch: Envelope): string | undefined {
   const payload = payloadOf(batch, PAYLOAD_TYPES.batch);

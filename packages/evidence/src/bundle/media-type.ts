@@ -1,11 +1,15 @@
-/** Which format a file is of: the oldest that has a place for what is in it. */
-import { LATER_CHECK_TYPES, type ReportFile, type IncidentEvidence, type UptimePredicate } from '@trustmonitor/protocol';
+/** A file has the oldest format that can hold its content. */
+import {
+  LATER_CHECK_TYPES,
+  type ReportFile,
+  type IncidentEvidence,
+  type UptimePredicate,
+} from '@trustmonitor/protocol';
 import { payloadOf } from '../dsse.ts';
 import { decodeUtf8 } from '../encoding/text.ts';
 import { parseUptimeStatement } from '../uptime/statement.ts';
 
-
-/** One of these lists, at the place of the format that `incidents` and their key rings need. */
+/** Picks the media type of the format that the content needs. */
 export function mediaTypeFor<T>(
   [first, second, third, fourth]: readonly [T, T, T, T],
   {
@@ -22,12 +26,12 @@ export function mediaTypeFor<T>(
     definitions.some(({ type }) => LATER_CHECK_TYPES.includes(type)),
   );
   if (isLater) return third;
-  // A verifier of format 1 would call such a report false, instead of not knowing its format.
+  // A format 1 verifier would reject such a report as false, not as too new.
   const isMeasured = stated?.policy.downtime === 'measured-down';
   return keyringProofs !== undefined || isMeasured ? second : first;
 }
 
-/** Read before its signature is checked; what is wrong with a report is for that check to say. */
+/** The unverified predicate. Parse errors are left to the signature check. */
 export function statedIn(report: ReportFile['report'] | undefined): UptimePredicate | null {
   if (report === undefined) return null;
   try {
@@ -37,8 +41,8 @@ export function statedIn(report: ReportFile['report'] | undefined): UptimePredic
   }
 }
 
-/** What a file says that it is, for the Content-Type header. */
+/** The file's declared media type, for the Content-Type header. */
 export function mediaTypeIn(file: Uint8Array): string {
-  // Quotes inside of its texts are escaped.
+  // Cannot match inside a string, where quotes are escaped.
   return /"mediaType":"([^"]+)"/.exec(decodeUtf8(file))?.[1] ?? 'application/json';
 }

@@ -1,7 +1,7 @@
-/** The one order of a bundle's votes: as the records first name them, oldest record first. */
+/** The canonical order of a bundle's votes: by first reference, oldest record first. */
 import type { IncidentStatement, RecordedVote } from '@trustmonitor/protocol';
 
-/** What tells one result from all others. */
+/** Identifies a result. */
 export const voteName = ({ batch, index }: Pick<RecordedVote, 'batch' | 'index'>): string =>
   `${batch}/${index}`;
 

@@ -1,7 +1,6 @@
 /**
- * The places in the log that evidence must show, beside that of its newest record: those of the
- * records before it, and those of batches by keys that were revoked later. A key is revoked from a
- * place on, so what it signed stands if it is proven to be before that.
+ * The log positions that evidence must prove besides the newest record's: earlier records, and batches signed by keys
+ * that were revoked later. Revocation starts at a log index, so earlier signatures remain valid.
  */
 import type { Envelope } from '@trustmonitor/protocol';
 
@@ -17,10 +16,7 @@ export interface PlacedBatch extends Placed {
   readonly isRevoked: boolean;
 }
 
-/**
- * In the order in which a file lists them: the records, oldest first and without the newest, then
- * each such batch once, as the votes first name them.
- */
+/** In file order: earlier records, oldest first, then batches by first reference. */
 export function placesNeeded(
   earlierRecords: readonly Placed[],
   batches: readonly PlacedBatch[],

@@ -1,4 +1,4 @@
-/** Makes one vote provable by itself: its result, its batch, and the path between the two. */
+/** Builds a vote's proof: its result, its batch, and the audit path between them. */
 import type { BundledVote, Envelope } from '@trustmonitor/protocol';
 import { encodeHex } from '../encoding/hex.ts';
 import { decodeUtf8 } from '../encoding/text.ts';
@@ -20,7 +20,6 @@ export interface LeafToProve {
   readonly leaf: Uint8Array;
 }
 
-/** The vote as a bundle holds it. */
 export const proveVote = (batch: ProvableBatch, leaf: LeafToProve): BundledVote =>
   bundledVote(batch.envelope, new MerkleTree(batch.leafHashes), leaf);
 

@@ -1,5 +1,12 @@
-/** What a verified bundle says, in the order in which people ask: what happened, when, and who saw it. Pure. */
-import { formatSpan, isPush, type Bundle, type IncidentPredicate, type Result, type Vote } from '@trustmonitor/protocol';
+/** Summarises a verified bundle for readers: what happened, when, and which regions saw it. */
+import {
+  formatSpan,
+  isPush,
+  type Bundle,
+  type IncidentPredicate,
+  type Result,
+  type Vote,
+} from '@trustmonitor/protocol';
 import { statementsOf } from './build.ts';
 
 export interface Story {
@@ -11,7 +18,7 @@ export interface Story {
   readonly resolvedAtMs: number | null;
   /** When the newest record was made. */
   readonly recordedAtMs: number;
-  /** By region, in the order of their names. */
+  /** Sorted by name. */
   readonly regions: readonly Witnessing[];
   readonly steps: readonly Step[];
 }
@@ -20,7 +27,7 @@ export interface Witnessing {
   readonly region: string;
   readonly group: string;
   readonly votes: readonly { readonly atMs: number; readonly vote: Vote }[];
-  /** What it saw when the incident was confirmed; null for one that did not answer then. */
+  /** Its result in the confirming round; null if it did not respond. */
   readonly seen: string | null;
 }
 
@@ -28,7 +35,6 @@ export interface Step {
   readonly atMs: number;
   readonly words: string;
 }
-
 
 export function storyOf(bundle: Bundle): Story {
   const records = statementsOf([...bundle.chain, bundle.incident]);
@@ -62,14 +68,14 @@ function headlineOf(
   return `${target} ${time}, ${confirmationOf(first)}`;
 }
 
-/** None lasted no time at all. */
+/** At least a second, so that no outage reads as `0 s`. */
 function lasted(openedAt: string, resolvedAt: string): number {
   return Math.max(1_000, Date.parse(resolvedAt) - Date.parse(openedAt));
 }
 
 function confirmationOf(first: IncidentPredicate): string {
   if (first.members.every(isPush)) {
-    return 'as the coordinator says to whom its job reports';
+    return 'according to the coordinator that receives its heartbeats';
   }
   const { down, members } = countOf(first);
   return `confirmed from ${down === members ? regions(down) : `${down} of ${regions(members)}`}`;
@@ -77,7 +83,7 @@ function confirmationOf(first: IncidentPredicate): string {
 
 const regions = (count: number): string => `${count} ${count === 1 ? 'region' : 'regions'}`;
 
-/** Of the round that decided. */
+/** Counts the deciding round. */
 function countOf({ rounds, votes, members }: IncidentPredicate): { down: number; members: number } {
   const last = rounds.at(-1)?.round;
   const down = votes.filter(({ round, vote }) => round === last && vote === 'down');
@@ -127,7 +133,7 @@ function regionsOf(
     }));
 }
 
-/** By region. The leaves are what agents signed, and the verifier has read each of them. */
+/** By region. The verifier has already validated the leaves. */
 function seenIn(round: string, { votes }: Bundle): Map<string, string> {
   const results = votes.map(({ leaf }) => JSON.parse(leaf) as Result);
   return new Map(

@@ -1,4 +1,4 @@
-/** The portable back end: pure JavaScript, for browsers and for a verifier on its own. */
+/** The portable back end: pure JavaScript, for browsers and the standalone verifier. */
 import { getPublicKey, hashes, sign, verify } from '@noble/ed25519';
 import { sha512 } from '@noble/hashes/sha2.js';
 import { sha256 } from '../digest.ts';

@@ -1,5 +1,5 @@
 /**
- * Which public keys may be used at all, and how a key is named.
+ * Public key validation and key ids.
  *
  * Ed25519 libraries differ on keys of small or mixed order and on second encodings of a point
  * (of CCTV's 914 vectors OpenSSL and noble's default disagree on 740). For keys that pass
@@ -15,7 +15,7 @@ import { sha256 } from '../digest.ts';
 
 export const PUBLIC_KEY_BYTES = 32;
 
-/** Answers of `isUsableKey`, which takes 2 ms; the oldest go when there are too many. */
+/** Caches `isUsableKey`, which takes 2 ms. The oldest entry is evicted first. */
 const known = new Map<string, boolean>();
 const MAX_KNOWN = 16_384;
 
@@ -30,7 +30,6 @@ export function isUsableKey(publicKey: Uint8Array): boolean {
   known.set(name, usable);
   return usable;
 }
-
 
 /** Canonical (RFC 8032 section 5.1.3), not the identity, and free of any torsion component. */
 export function isPrimeOrderPoint(encoded: Uint8Array): boolean {
@@ -59,7 +58,7 @@ export function jwkOf(publicKey: Uint8Array): RootKey {
   };
 }
 
-/** The raw key of a JWK that is usable and bears its own thumbprint. Throws `key.invalid`. */
+/** The raw key of a JWK. Throws `key.invalid` if it is unusable or does not match its `kid`. */
 export function publicKeyOf(jwk: Pick<RootKey, 'x' | 'kid'>): Uint8Array {
   const publicKey = decodeBase64Url(jwk.x, `key ${jwk.kid}`);
   if (!isUsableKey(publicKey)) {

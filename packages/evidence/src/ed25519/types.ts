@@ -1,4 +1,4 @@
-/** What signs and what verifies; two back ends stand behind each, and agree on every input. */
+/** Each interface has two back ends, which agree on every input. */
 import type { Sha256 } from '../digest.ts';
 
 export interface Signer {
@@ -16,6 +16,5 @@ export interface SignatureVerifier {
    * is of prime order. Never throws, whatever the lengths.
    */
   verify(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean;
-  /** The back end's SHA-256. */
   readonly sha256: Sha256;
 }

@@ -1,5 +1,11 @@
-/** The signed statement of a decision of the gate: written by the coordinator, read by auditors. */
-import { GATE_PREDICATE_TYPE, GateStatement, STATEMENT_TYPE, type GateFacts, type GatePredicate } from '@trustmonitor/protocol';
+/** Signs and parses gate decisions. */
+import {
+  GATE_PREDICATE_TYPE,
+  GateStatement,
+  STATEMENT_TYPE,
+  type GateFacts,
+  type GatePredicate,
+} from '@trustmonitor/protocol';
 import { canonicalBytes } from '../canonical.ts';
 import { digestOf, sha256, type Sha256 } from '../digest.ts';
 import type { Signer } from '../ed25519/types.ts';
@@ -8,10 +14,7 @@ import { statementParser, signStatement, type Signed } from '../record/statement
 
 const parse = statementParser(GateStatement, 'the decision');
 
-/**
- * From its signed payload. Throws `message.malformed`, also for a statement whose subject is not
- * its facts, and for one that gives reasons and allows, or refuses without any.
- */
+/** Throws `message.malformed`, also if the subject does not match the facts, or the reasons contradict the outcome. */
 export function parseGateStatement(payload: Uint8Array, hash: Sha256 = sha256): GateStatement {
   const statement = parse(payload);
   const { subject, predicate } = statement;
@@ -25,12 +28,7 @@ export function parseGateStatement(payload: Uint8Array, hash: Sha256 = sha256): 
   return statement;
 }
 
-
-export function signGate(
-  predicate: GatePredicate,
-  signer: Signer,
-  hash: Sha256 = sha256,
-): Signed {
+export function signGate(predicate: GatePredicate, signer: Signer, hash: Sha256 = sha256): Signed {
   const { facts } = predicate;
   const statement: GateStatement = {
     _type: STATEMENT_TYPE,

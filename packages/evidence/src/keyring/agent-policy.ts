@@ -5,7 +5,7 @@ import { parsePolicy, type PolicyWitness } from '../log/policy.ts';
 import { noteKeyOf, type NoteKey } from '../log/vkey.ts';
 import { majorityPolicy, type StatedPolicy } from '../log/witness-policy.ts';
 
-/** A majority of the agents' standing witness keys, in the ring's order, must cosign the log. */
+/** A majority of the agents' unrevoked witness keys, in ring order, must cosign the log. */
 export function agentPolicyOf(
   { network, keys }: Pick<KeyRing, 'network' | 'keys'>,
   logKey: NoteKey,
@@ -20,7 +20,7 @@ export function agentPolicyOf(
   return majorityPolicy(logKey, witnesses, others);
 }
 
-/** Witnesses of the policy that are no agents of this network. */
+/** The policy's external witnesses. */
 export function otherWitnessesOf({
   policy,
   keys,
@@ -32,7 +32,7 @@ export function otherWitnessesOf({
   );
 }
 
-/** Whether the policy is one that `majorityPolicy` makes, and not one that somebody wrote. */
+/** Whether `majorityPolicy` generated the policy; false for a custom one. */
 export function isMajorityPolicy(ring: Pick<KeyRing, 'policy' | 'keys'>): boolean {
   if (ring.policy.witness === null) return false;
   const { logs, witnesses } = parsePolicy(ring.policy.witness);

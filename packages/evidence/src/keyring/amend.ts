@@ -1,4 +1,4 @@
-/** The next version of a key ring: for the changes that the enrolment key may sign, and to vouch for them. */
+/** Builds the next key ring version: enrolment, revocation, and the root's vouching. */
 import {
   formatTimestamp,
   parseTimestamp,
@@ -20,11 +20,10 @@ export interface NewAgent {
 }
 
 /**
- * The version in which an agent is enrolled. Group and operator are those of the region. Keys
- * that an agent of this name had before count no more from `logSize` on: a machine that was set up
- * again takes the place of the old one.
+ * The version that enrols an agent, with its region's group and operator. Earlier keys under this name stop counting
+ * at `logSize`, so a reinstalled machine replaces the old one.
  *
- * Throws `keyring.invalid` when the enrolment key was not given the region.
+ * Throws `keyring.invalid` if the region is not delegated to the enrolment key.
  */
 export function enrolAgent(
   previous: TrustedKeyRing,
@@ -37,7 +36,7 @@ export function enrolAgent(
   }
   const issuedAt = issueTime(previous, nowMs);
   const common = { agent, ...place, validFor: { start: enrolledFrom(issuedAt), end: null } };
-  const before = dismissed(previous, agent, logSize);
+  const before = withoutAgent(previous, agent, logSize);
   const keys: RingKey[] = [
     ...before.keys,
     { ...voteKey, ...common, role: 'agent-vote', revokedAtLogSize: null },
@@ -46,28 +45,27 @@ export function enrolAgent(
   return nextVersion(previous, { ...before, keys }, issuedAt);
 }
 
-/** The version in which nothing that an agent signs from log index `logSize` on counts. */
+/** The version in which an agent's signatures stop counting at log index `logSize`. */
 export function revokeAgent(
   previous: TrustedKeyRing,
   agent: string,
   { logSize, nowMs }: Moment,
 ): KeyRing {
-  return nextVersion(previous, dismissed(previous, agent, logSize), issueTime(previous, nowMs));
+  return nextVersion(previous, withoutAgent(previous, agent, logSize), issueTime(previous, nowMs));
 }
 
 export interface Witnesses {
-  /** The ring whose policy goes on; needed where `ring` has dropped keys that it names. */
+  /** The ring to inherit the policy from; needed if `ring` has dropped keys that the policy names. */
   readonly before?: KeyRing;
-  /** Witnesses that are no agents of the network; as in `before`, if not given. */
+  /** External witnesses. Default: those of `before`. */
   readonly others?: readonly PolicyWitness[];
 }
 
 /**
- * What the root signs to vouch for the agents that are there: keys that were set aside are revoked from
- * where they were, the witnesses are the agents that stand beside `others`, and the next version needs
- * them. A policy that somebody wrote by hand stays.
+ * The ring with which the root vouches for the current agents. Set-aside keys are revoked at their log size. Active
+ * agents and `others` become the witnesses, and must cosign the next version. A custom policy is kept.
  *
- * Throws `keyring.invalid` where the ring names no log or no agent.
+ * Throws `keyring.invalid` if the ring has no log or no agent.
  */
 export function vouchedRing(
   ring: KeyRing,
@@ -99,7 +97,7 @@ export interface Moment {
 type Agents = Pick<KeyRing, 'keys' | 'setAside'>;
 
 /** The ring without an agent: revoked, or set aside where only the root revokes. */
-function dismissed(previous: TrustedKeyRing, agent: string, logSize: number): Agents {
+function withoutAgent(previous: TrustedKeyRing, agent: string, logSize: number): Agents {
   const { keys, setAside = [] } = previous.ring;
   const isGone = (key: RingKey): boolean => key.agent === agent && previous.isStanding(key);
   if (previous.isWitnessed) {

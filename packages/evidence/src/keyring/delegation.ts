@@ -1,10 +1,9 @@
 /**
- * What a version may change that the enrolment key signed instead of the root. Everything else is
- * as it was: a thief of that key can add agents to the regions that it was given, up to the number
- * allowed, and can do nothing to roots, to the coordinator's keys or to other regions.
+ * Limits the changes that the enrolment key may sign. A stolen key can add agents to delegated regions, up to the
+ * limit, but cannot touch roots, the coordinator's keys or other regions.
  *
- * Until the root vouches for the agents, the key revokes them too, and the witness policy follows them.
- * From then on (`succession: witnessed`) it adds, and sets aside; the rest is for the root.
+ * Until the root vouches for the agents, the key can also revoke them, and the witness policy follows them.
+ * Afterwards (`succession: witnessed`) it can only add keys and set them aside.
  */
 import {
   formatTimestamp,
@@ -19,7 +18,7 @@ import { parsePolicy } from '../log/policy.ts';
 import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
 import { agentPolicyOf } from './agent-policy.ts';
 
-/** Throws `keyring.invalid` saying what the enrolment key may not do. */
+/** Throws `keyring.invalid` with the forbidden change. */
 export function requireDelegatedChange(before: KeyRing, after: KeyRing): void {
   const { delegation } = before;
   if (delegation === undefined) throw refused('sign: the version before names none');
@@ -27,7 +26,7 @@ export function requireDelegatedChange(before: KeyRing, after: KeyRing): void {
     throw refused(`sign: its time ended at ${delegation.expires}`);
   }
   for (const field of ['network', 'expires', 'root', 'delegation', 'succession'] as const) {
-  if (!isSame(before[field], after[field])) throw refused(`change "${field}"`);
+    if (!isSame(before[field], after[field])) throw refused(`change "${field}"`);
   }
   requireKeysKept(before, after, delegation);
   requireSetAside(before, after, delegation);
@@ -38,7 +37,7 @@ export function requireDelegatedChange(before: KeyRing, after: KeyRing): void {
 
 const refused = (what: string) => invalidKeyRing(`the enrolment key may not ${what}`);
 
-/** Each key stays, in its place; an agent's may become revoked, once, until the root vouches. */
+/** Keys keep their position. Until the root vouches, an agent's key may be revoked once. */
 function requireKeysKept(before: KeyRing, after: KeyRing, delegation: Delegation): void {
   for (const [at, known] of before.keys.entries()) {
     const now = after.keys[at];
@@ -54,7 +53,7 @@ function requireKeysKept(before: KeyRing, after: KeyRing, delegation: Delegation
   }
 }
 
-/** What was set aside stays so; only agents' keys join it. */
+/** `setAside` is append-only, and takes only agents' keys. */
 function requireSetAside(before: KeyRing, after: KeyRing, delegation: Delegation): void {
   const [known, now] = [before.setAside ?? [], after.setAside ?? []];
   if (!isSame(known, now.slice(0, known.length))) throw refused('count again what was set aside');
@@ -63,7 +62,6 @@ function requireSetAside(before: KeyRing, after: KeyRing, delegation: Delegation
     if (key === undefined || !isAgentOf(key, delegation)) throw refused(`set key ${kid} aside`);
   }
 }
-
 
 function requireEnrollable(key: RingKey, { issuedAt }: KeyRing, delegation: Delegation): void {
   if (!isAgentOf(key, delegation)) {
@@ -79,12 +77,12 @@ function requireEnrollable(key: RingKey, { issuedAt }: KeyRing, delegation: Dele
   }
 }
 
-/** Its clock may be behind, as far as its votes are counted at all. */
+/** Backdated by the clock skew that votes are allowed. */
 export function enrolledFrom(issuedAt: string): string {
   return formatTimestamp(parseTimestamp(issuedAt) - MAX_CLOCK_SKEW_MS);
 }
 
-/** An agent's key, in a region that is given to the enrolment key, with that region's group. */
+/** Whether it is an agent's key in a delegated region, with that region's group and operator. */
 function isAgentOf(key: RingKey, { regions }: Delegation): boolean {
   const isAgents = key.role === 'agent-vote' || key.role === 'agent-witness';
   return (
@@ -118,13 +116,13 @@ function standing({ keys, setAside = [] }: KeyRing, role: RingKey['role']): Ring
   );
 }
 
-/** A policy that follows the agents goes on to follow them; any other is for the root to change. */
+/** A generated policy keeps following the agents; only the root can change a custom one. */
 function requireFollowingPolicy(before: KeyRing, after: KeyRing): void {
   const wanted = policyAfter(before, after.keys);
   if (!isSame(wanted, after.policy)) throw refused('change the witness policy as it did');
 }
 
-/** The policy of a ring in which the agents become `keys`; once the root vouches, it alone changes it. */
+/** The policy after the agents change to `keys`. Once the root vouches, only the root changes it. */
 export function policyAfter(before: KeyRing, keys: readonly RingKey[]): KeyRing['policy'] {
   if (before.succession === 'witnessed') return before.policy;
   const { witness } = before.policy;

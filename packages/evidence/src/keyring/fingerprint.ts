@@ -26,12 +26,11 @@ function bitsAt(bytes: Uint8Array, from: number): number {
   return (two >> (16 - BITS - (from & 7))) & (2 ** BITS - 1);
 }
 
-/** Whether both are one fingerprint, however somebody wrote them down. */
+/** Ignores case, separators and look-alike characters. */
 export function isFingerprintOf(written: string, root: RootFile): boolean {
   return plain(written) === plain(rootFingerprint(root));
 }
 
-/** Whether this has the form of a fingerprint. */
 export const isFingerprint = (written: string): boolean => plain(written).length === LETTERS;
 
 function plain(written: string): string {

@@ -35,7 +35,7 @@ export function signJoin(
   return signEnvelope(PAYLOAD_TYPES.join, canonicalBytes(statement), vote, witness);
 }
 
-/** What the NKey signs of it, too. Throws `message.malformed`. */
+/** The bytes that the NKey signs too. Throws `message.malformed`. */
 export function joinMessage(envelope: Envelope): Uint8Array {
   return preAuthEncoding(PAYLOAD_TYPES.join, payloadOf(envelope, PAYLOAD_TYPES.join));
 }

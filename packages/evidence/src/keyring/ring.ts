@@ -27,10 +27,9 @@ export class TrustedKeyRing implements KeySource {
   /** SHA-256 of the signed payload. */
   readonly digest: string;
   readonly previous: TrustedKeyRing | null;
-  /** By whose right it stands. */
   readonly signedBy: RingSigner;
   readonly #entries: ReadonlyMap<string, RingKey>;
-  /** Keys given out so far. Each is checked when first asked for: a ring may have 10,000. */
+  /** Keys are validated on first use, because a ring may have 10,000. */
   readonly #usable = new Map<string, TrustedKey>();
 
   #policy: WitnessPolicy | null | undefined;
@@ -70,14 +69,14 @@ export class TrustedKeyRing implements KeySource {
     return this.previous?.vouchesFor(kid) ?? false;
   }
 
-  /** Which checkpoints to believe; null while the network has no log. */
+  /** Null while the network has no log. */
   get policy(): WitnessPolicy | null {
     const { witness } = this.ring.policy;
     this.#policy ??= witness === null ? null : parsePolicy(witness);
     return this.#policy;
   }
 
-  /** The key of this id. Throws `key.invalid` for one that no verifier should use. */
+  /** Throws `key.invalid` for an unusable key. */
   key(kid: string): TrustedKey | undefined {
     const known = this.#usable.get(kid);
     if (known !== undefined) return known;
@@ -98,12 +97,12 @@ export class TrustedKeyRing implements KeySource {
     return this.ring.keys.filter((key) => key.role === role);
   }
 
-  /** The same, without those that were revoked or set aside. */
+  /** Excludes keys that are revoked or set aside. */
   standingKeysOf(role: KeyRole): KeyRing['keys'] {
     return this.keysOf(role).filter((key) => this.isStanding(key));
   }
 
-  /** Whether what the key signs from now on may count. */
+  /** Whether the key is neither revoked nor set aside. */
   isStanding({ kid, revokedAtLogSize }: Pick<RingKey, 'kid' | 'revokedAtLogSize'>): boolean {
     this.#setAside ??= new Set((this.ring.setAside ?? []).map((entry) => entry.kid));
     return revokedAtLogSize === null && !this.#setAside.has(kid);
@@ -114,13 +113,13 @@ export class TrustedKeyRing implements KeySource {
     return this.regionOf(name) !== null;
   }
 
-  /** The region that such an agent is in; null when there is none. */
+  /** The region of an active agent, or null. */
   regionOf(name: string): string | null {
     this.#regions ??= new Map(this.voters().map(({ agent, region }) => [agent, region]));
     return this.#regions.get(name) ?? null;
   }
 
-  /** Agents that may vote, each with its region and when that began. */
+  /** Agents that may vote. */
   voters(): readonly Voter[] {
     this.#voters ??= this.standingKeysOf('agent-vote').flatMap(({ agent, region, validFor }) =>
       agent === null || region === null
@@ -130,7 +129,7 @@ export class TrustedKeyRing implements KeySource {
     return this.#voters;
   }
 
-  /** An agent that joins may vote from before its key ring on: its clock may be behind. */
+  /** Undoes the backdating of a joined agent's key. */
   #votingSince(startMs: number): number {
     const issuedMs = parseTimestamp(this.ring.issuedAt);
     return Math.min(startMs + MAX_CLOCK_SKEW_MS, Math.max(startMs, issuedMs));

@@ -1,4 +1,4 @@
-/** The owner's side: root keys sign each version of the key ring, or the enrolment key for them. */
+/** Signs key ring versions, with root keys or the enrolment key. */
 import { PAYLOAD_TYPES, type Envelope, type KeyRing, type RootFile } from '@trustmonitor/protocol';
 import { canonicalBytes } from '../canonical.ts';
 import { payloadOf, signEnvelope } from '../dsse.ts';
@@ -11,7 +11,7 @@ export const ROOT_FILE_TYPE = 'https://trustmonitor.dev/root/v1';
 /**
  * Signs one version of the key ring. Version N+1 is signed by a threshold of version N's roots
  * and of its own; version 1 by its own. Throws `keyring.invalid` for a ring that contradicts
- * itself; whether the signers suffice is for `verifyKeyRings` to say.
+ * itself; thresholds are checked by `verifyKeyRings`.
  */
 export function signKeyRing(ring: KeyRing, rootSigners: readonly [Signer, ...Signer[]]): Envelope {
   requireSoundRing(ring);
@@ -32,8 +32,8 @@ export function cosignKeyRing(envelope: Envelope, rootSigner: Signer): Envelope 
 }
 
 /**
- * The file that an outsider pins: the roots of version 1. It stays good through every rotation,
- * since each version is signed by the roots of the one before.
+ * The file that verifiers pin: the roots of version 1. It survives root rotation, because each version is signed by
+ * the previous one's roots.
  */
 export function rootFileOf(first: Pick<KeyRing, 'network' | 'root'>): RootFile {
   return { _type: ROOT_FILE_TYPE, network: first.network, ...first.root };

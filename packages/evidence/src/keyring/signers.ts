@@ -1,4 +1,4 @@
-/** Who signed a version of the key ring, as its leaf in the log has them. */
+/** The signers of a key ring version, for its log leaf. */
 import type { Envelope } from '@trustmonitor/protocol';
 import { publicKeyOf } from '../ed25519/public-key.ts';
 import { unknownKey } from '../errors.ts';

@@ -1,4 +1,4 @@
-/** What a key ring must be beside fitting its schema. */
+/** Consistency rules for key rings, beyond the schema. */
 import { PUSH, parseTimestamp, type KeyRing, type RingKey } from '@trustmonitor/protocol';
 import { keyIdOf, publicKeyOf } from '../ed25519/public-key.ts';
 import { invalidKeyRing } from '../errors.ts';
@@ -20,7 +20,7 @@ export function requireSoundRing(ring: KeyRing): void {
   requireWitnesses(ring);
 }
 
-/** Who must cosign the next version, and what that lets the enrolment key do. */
+/** `setAside` and `voters` need witnessed succession, which needs a witness quorum. */
 function requireWitnesses({ succession, setAside = [], delegation, policy, keys }: KeyRing): void {
   if (succession === undefined) {
     if (setAside.length === 0 && delegation?.voters === undefined) return;
@@ -33,7 +33,7 @@ function requireWitnesses({ succession, setAside = [], delegation, policy, keys 
   const kids = new Set(setAside.map(({ kid }) => kid));
   if (kids.size < setAside.length) throw invalidKeyRing('a key is set aside twice');
   for (const kid of kids) {
-    if (!agents.has(kid)) throw invalidKeyRing(`key ${kid} is set aside and is no agent's`);
+    if (!agents.has(kid)) throw invalidKeyRing(`key ${kid} is set aside but belongs to no agent`);
   }
 }
 
@@ -45,7 +45,7 @@ function requireTimes({ issuedAt, expires }: KeyRing): void {
 
 export function requireRoots({ threshold, keys }: KeyRing['root']): void {
   if (threshold > keys.length) {
-    throw invalidKeyRing(`${threshold} root signatures are called for, of ${keys.length} keys`);
+    throw invalidKeyRing(`${threshold} root signatures are required, of ${keys.length} keys`);
   }
   for (const key of keys) publicKeyOf(key);
 }
@@ -62,7 +62,7 @@ function requireDistinctKeys({ root, keys, delegation }: KeyRing): void {
 
 function requireSoundKey({ kid, role, agent, region, group }: RingKey): void {
   const ofAgent = role === 'agent-vote' || role === 'agent-witness';
-  if (role === 'root') throw invalidKeyRing(`root key ${kid} stands among the other keys`);
+  if (role === 'root') throw invalidKeyRing(`root key ${kid} is listed among the other keys`);
   const place = [agent, region, group];
   if (ofAgent && place.includes(null)) {
     throw invalidKeyRing(`key ${kid} is an agent's and lacks an agent, region or group`);
@@ -72,17 +72,23 @@ function requireSoundKey({ kid, role, agent, region, group }: RingKey): void {
   }
 }
 
-function requireOneParent<K extends string>(entries: readonly Record<NoInfer<K>, string | null>[], child: K, parent: K): void {
-const parents = new Map<string, string | null>();
-for (const entry of entries) {
-const name: string | null = entry[child];
-if (name === null) continue;
-const known = parents.get(name);
-if (known !== undefined && known !== entry[parent]) {
-throw invalidKeyRing(`${child} ${name} is in ${parent} ${known ?? '-'} and ${entry[parent] ?? '-'}`);
-}
-parents.set(name, entry[parent]);
-}
+function requireOneParent<K extends string>(
+  entries: readonly Record<NoInfer<K>, string | null>[],
+  child: K,
+  parent: K,
+): void {
+  const parents = new Map<string, string | null>();
+  for (const entry of entries) {
+    const name: string | null = entry[child];
+    if (name === null) continue;
+    const known = parents.get(name);
+    if (known !== undefined && known !== entry[parent]) {
+      throw invalidKeyRing(
+        `${child} ${name} is in ${parent} ${known ?? '-'} and ${entry[parent] ?? '-'}`,
+      );
+    }
+    parents.set(name, entry[parent]);
+  }
 }
 
 function requireDelegation({ delegation }: KeyRing): void {
@@ -99,7 +105,7 @@ function requireDelegation({ delegation }: KeyRing): void {
   }
 }
 
-/** The policy's keys are the ring's: a log key has that role, a witness's no other than its own. */
+/** The policy's log and witness keys must have those roles in the ring. */
 function requirePolicy({ policy, keys }: KeyRing): void {
   if (policy.witness === null) {
     if (policy.f !== 0) throw invalidKeyRing('without a log there are no witnesses that may lie');

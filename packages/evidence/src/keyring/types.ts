@@ -1,6 +1,6 @@
 import type { RingKey } from '@trustmonitor/protocol';
 
-/** A ring's key that was found usable, with its raw bytes at hand. */
+/** A validated key with its raw bytes. */
 export type TrustedKey = RingKey & { readonly publicKey: Uint8Array };
 
 /** Where the keys of a network are looked up; a `TrustedKeyRing` is one. */

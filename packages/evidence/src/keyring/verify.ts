@@ -3,7 +3,7 @@
  * pinned roots, each later version by a threshold of the version before and of its own, and each
  * names the digest of the one before. A version that only enrols or revokes agents may instead be
  * signed by the enrolment key that the version before names (delegation.ts). There is no other way
- * for a key to be trusted. Whether the witnesses of the version before saw it is for succession.ts.
+ * for a key to be trusted. Cosignatures are checked in succession.ts.
  */
 import {
   KeyRing,
@@ -30,11 +30,9 @@ const parser = parserOf(KeyRing, 'message.malformed');
 const limits = { maxBytes: MAX_KEYRING_BYTES, maxDepth: MAX_DEPTH };
 
 /**
- * Verifies the versions of a key ring, from 1 without gaps, and returns the newest.
+ * Verifies all key ring versions, from 1 without gaps, and returns the newest. Callers check expiry with `inForceAt`.
  *
- * Throws `keyring.invalid`, `key.invalid`, `key.unknown`, `signature.invalid` or
- * `message.malformed`. It has no clock: whether the ring has expired is for the caller to ask of
- * `inForceAt`.
+ * Throws `keyring.invalid`, `key.invalid`, `key.unknown`, `signature.invalid` or `message.malformed`.
  */
 export function verifyKeyRings(
   envelopes: readonly Envelope[],
@@ -57,17 +55,16 @@ export function verifyNextKeyRing(
   previous: TrustedKeyRing | null,
   verifier: SignatureVerifier,
 ): TrustedKeyRing {
-  // The ring names its own roots, so it is read before they can sign for it; nothing of it is
-  // believed until both thresholds are met.
+  // The ring lists its own roots, so it is parsed first, but not trusted until both thresholds are met.
   const claimed = readRing(payloadOf(envelope, PAYLOAD_TYPES.keyring));
   requireSoundRing(claimed);
-  const elders: RootSet = previous === null ? root : previous.ring.root;
+  const previousRoots: RootSet = previous === null ? root : previous.ring.root;
   const delegate = previous?.ring.delegation?.key;
   const signed = verifyEnvelope(
     envelope,
     PAYLOAD_TYPES.keyring,
     rootLookup([
-      ...elders.keys,
+      ...previousRoots.keys,
       ...claimed.root.keys,
       ...(delegate === undefined ? [] : [delegate]),
     ]),
@@ -79,7 +76,11 @@ export function verifyNextKeyRing(
     requireOnlySigner(signers);
     requireDelegatedChange(previous.ring, claimed);
   } else {
-    requireThreshold(signers, elders, previous === null ? 'the pinned file' : 'the version before');
+    requireThreshold(
+      signers,
+      previousRoots,
+      previous === null ? 'the pinned file' : 'the version before',
+    );
     requireThreshold(signers, claimed.root, 'its own version');
   }
   requireSuccession(claimed, root.network, previous);
@@ -88,14 +89,14 @@ export function verifyNextKeyRing(
   return new TrustedKeyRing(claimed, signed.digest, { previous, signedBy });
 }
 
-/** A version has one kind of signer, so that nobody can mistake by whose right it stands. */
+/** Mixed signers would make a version's authority ambiguous. */
 function requireOnlySigner(signers: ReadonlySet<string>): void {
   if (signers.size > 1) {
     throw invalidKeyRing('the enrolment key and a root signed the same version; one of them must');
   }
 }
 
-/** A root file may pin a version as well: no other of that number is its network's. */
+/** A root file may also pin one version by its digest. */
 function requirePinned({ version }: KeyRing, digest: string, { keyring }: RootFile): void {
   if (keyring?.version !== version || keyring.digest === digest) return;
   throw invalidKeyRing(`key ring version ${version} is not the one that the root file pins`);
@@ -113,7 +114,7 @@ function rootLookup(keys: readonly RootKey[]) {
 }
 
 function requireThreshold(signers: ReadonlySet<string>, roots: RootSet, whose: string): void {
-  // A root file lists its keys by hand: count distinct ones.
+  // A hand-edited root file may list a key twice.
   const count = new Set(roots.keys.map(({ kid }) => kid).filter((kid) => signers.has(kid))).size;
   if (count < roots.threshold) {
     throw invalidKeyRing(
@@ -137,6 +138,6 @@ function requireSuccession(ring: KeyRing, network: string, previous: TrustedKeyR
     throw invalidKeyRing(`key ring version ${version} is older than the one before`);
   }
   if (previous?.isWitnessed === true && ring.succession !== 'witnessed') {
-    throw invalidKeyRing(`key ring version ${version} would do without the witnesses again`);
+    throw invalidKeyRing(`key ring version ${version} drops witnessed succession`);
   }
 }

@@ -19,7 +19,7 @@ export interface Checkpoint {
 export const checkpointText = ({ origin, size, root }: Checkpoint): string =>
   `${origin}\n${size}\n${encodeBase64(root)}\n`;
 
-/** Throws `message.malformed`. Extension lines are refused: nobody here could audit them. */
+/** Throws `message.malformed`. Extension lines are rejected, because they cannot be audited. */
 export function parseCheckpoint(text: string): Checkpoint {
   const [, origin, decimal, encoded] = /^([^\n]+)\n(0|[1-9]\d*)\n([^\n]+)\n$/.exec(text) ?? [];
   if (origin === undefined || decimal === undefined || encoded === undefined) {

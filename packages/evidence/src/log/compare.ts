@@ -1,4 +1,4 @@
-/** Two checkpoints side by side: when they conflict, they are proof that the log lied. */
+/** Compares two checkpoints. A conflict proves that the log forked. */
 import type { SignatureVerifier } from '../ed25519/types.ts';
 import { equalBytes } from '../encoding/bytes.ts';
 import { verifyConsistency } from '../merkle/verify.ts';
@@ -7,16 +7,15 @@ import { parseNote } from './note.ts';
 import type { NoteKey } from './vkey.ts';
 
 /**
- * `same`: one tree. `consistent`: the smaller is the beginning of the larger. `conflict`: one
- * log signed two trees of one size, or the larger one begins with another tree than the smaller.
- * `unproven`: the sizes differ, and no proof connects them; whether the log lied is for it to answer.
+ * `consistent`: the smaller tree is a prefix of the larger. `conflict`: the log signed two trees of one size, or the
+ * larger has a different prefix. `unproven`: the sizes differ, and no proof connects them.
  */
 export type Comparison = 'same' | 'consistent' | 'conflict' | 'unproven';
 
-/** Of the larger tree: its consistency proof, and its head over as many leaves as the smaller has. */
+/** The larger tree's consistency proof, and its head at the smaller tree's size. */
 export interface Beginning {
   readonly proof: readonly Uint8Array[];
-  /** Null where only the proof is known: then it can show agreement, and no fork. */
+  /** If null, the proof can show consistency but not a fork. */
   readonly head: Uint8Array | null;
 }
 
@@ -39,7 +38,7 @@ export function compareCheckpoints(
   const beginsWith = (root: Uint8Array): boolean =>
     verifyConsistency(older.size, newer.size, root, newer.root, path, verifier.sha256);
   if (beginsWith(older.root)) return 'consistent';
-  // The newer head binds the hashes below it: no other beginning than this can be made for it.
+  // The newer head commits to its prefix, so a different valid prefix proves a fork.
   return older.size > 0 && head !== null && beginsWith(head) ? 'conflict' : 'unproven';
 }
 

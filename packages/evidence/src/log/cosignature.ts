@@ -8,7 +8,13 @@ import { encodeUtf8 } from '../encoding/text.ts';
 import { SIGNATURE_BYTES } from '../ed25519/noble.ts';
 import { invalidSignature } from '../errors.ts';
 import { parseCheckpoint, signaturesBy } from './checkpoint.ts';
-import { ML_DSA_SIGNATURE_BYTES, subtreeMessage, verifyMlDsa, uint64, type MlDsaSigner } from './ml-dsa.ts';
+import {
+  ML_DSA_SIGNATURE_BYTES,
+  subtreeMessage,
+  verifyMlDsa,
+  uint64,
+  type MlDsaSigner,
+} from './ml-dsa.ts';
 import { formatNote, formatSignatureLine, parseNote, type SignedNote } from './note.ts';
 import type { WitnessPolicy } from './policy.ts';
 import { noteKeyOf, type NoteKey } from './vkey.ts';
@@ -32,10 +38,10 @@ export function cosign(note: string, name: string, signer: Cosigner, timeS: numb
   return formatSignatureLine({ name, keyId, body });
 }
 
-/** The note with more signature lines; a line that is there already is not added again. */
+/** Appends signature lines, skipping duplicates. */
 export function addSignatureLines(note: string, lines: readonly string[]): string {
-  const there = new Set(note.split('\n'));
-  return note + [...new Set(lines)].map((line) => (there.has(line) ? '' : `${line}\n`)).join('');
+  const present = new Set(note.split('\n'));
+  return note + [...new Set(lines)].map((line) => (present.has(line) ? '' : `${line}\n`)).join('');
 }
 
 /**
@@ -64,7 +70,7 @@ export function cosignatureTime(
   return earliest;
 }
 
-/** The note with those lines only that the policy's keys can have signed, as files hold it. */
+/** Drops signature lines by keys outside the policy, as evidence files require. */
 export function signedUnder(note: string, { logs, witnesses }: WitnessPolicy): string {
   const keys = [...logs, ...witnesses.map(({ key }) => key)];
   const known = new Set(keys.map(({ name, keyId }) => `${name} ${keyId}`));
@@ -75,7 +81,7 @@ export function signedUnder(note: string, { logs, witnesses }: WitnessPolicy): s
   });
 }
 
-/** Who says to have cosigned, and when; by the form of the lines alone, no signature is checked. */
+/** The claimed cosigners and times. No signature is checked. */
 export function statedCosignatures({
   signatures,
 }: SignedNote): { readonly witness: string; readonly timeS: number }[] {
@@ -93,7 +99,7 @@ function encodeTime(timeS: number): Uint8Array {
   return uint64(timeS);
 }
 
-/** Null for what is not a whole cosignature or has no time within limits. */
+/** Null for a wrong length or an out-of-range time. */
 function decodeTime(body: Uint8Array): number | null {
   if (![SIGNATURE_BYTES, ML_DSA_SIGNATURE_BYTES].includes(body.length - TIME_BYTES)) return null;
   const timeS = Number(new DataView(body.buffer, body.byteOffset).getBigUint64(0));

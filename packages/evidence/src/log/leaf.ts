@@ -18,7 +18,7 @@ export const spkiOf = (publicKey: Uint8Array): Uint8Array => concat(SPKI_HEAD, p
 
 /**
  * The leaf's data for an envelope; `publicKeys` are those of its signatures, in the same order.
- * Throws `message.malformed` when they are not as many.
+ * Throws `message.malformed` if the counts differ.
  */
 export function logLeafOf(
   envelope: Envelope,

@@ -12,12 +12,12 @@ export interface NoteSignature {
   readonly name: string;
   /** Four bytes in hex. */
   readonly keyId: string;
-  /** What the key's type makes of it: a signature, or a time and a signature. */
+  /** A signature, or a time and a signature, depending on the key type. */
   readonly body: Uint8Array;
 }
 
 export interface SignedNote {
-  /** What is signed, with its last line break. */
+  /** The signed text, including its last line feed. */
   readonly text: string;
   readonly signatures: readonly NoteSignature[];
 }

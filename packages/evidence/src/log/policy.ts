@@ -1,5 +1,5 @@
 /**
- * Which checkpoints to believe (https://c2sp.org/tlog-policy): the logs, the witnesses, and how
+ * Witness policies (https://c2sp.org/tlog-policy): the logs, the witnesses, and how
  * many of which witnesses must have cosigned.
  */
 import { encodeHex } from '../encoding/hex.ts';
@@ -20,7 +20,7 @@ export type QuorumNode =
 export interface PolicyWitness {
   readonly name: string;
   readonly key: NoteKey;
-  /** Where it answers, if the policy says so. */
+  /** The endpoint of an external witness. */
   readonly url?: string;
 }
 

@@ -1,4 +1,4 @@
-/** Proofs of inclusion that need nothing else (https://c2sp.org/tlog-proof). */
+/** Self-contained inclusion proofs (https://c2sp.org/tlog-proof). */
 import { decodeBase64, encodeBase64 } from '../encoding/base64.ts';
 import { malformed } from '../errors.ts';
 import { HASH_BYTES } from '../merkle/hash.ts';
@@ -14,7 +14,7 @@ export interface TlogProof {
 
 const MAGIC = 'c2sp.org/tlog-proof@v1';
 
-/** As many as a tree of 2^53 leaves can need. */
+/** Enough for a tree of 2^53 leaves. */
 const MAX_PATH = 53;
 
 export function formatTlogProof({ index, path, checkpoint }: TlogProof): string {

@@ -1,4 +1,4 @@
-/** A record as a Sigstore bundle (v0.3, key mode), for those who have Sigstore's tools. */
+/** Exports a record as a Sigstore bundle (v0.3, key mode). */
 import type { Envelope } from '@trustmonitor/protocol';
 import { sha256 } from '../digest.ts';
 import { encodeBase64 } from '../encoding/base64.ts';
@@ -10,7 +10,6 @@ import { parseTlogProof } from './proof.ts';
 import { sigstoreLogId, type NoteKey } from './vkey.ts';
 
 export const SIGSTORE_MEDIA_TYPE = 'application/vnd.dev.sigstore.bundle.v0.3+json';
-
 
 /**
  * The Sigstore bundle of a signed record and its log proof; its `hint` is the signing key's kid.

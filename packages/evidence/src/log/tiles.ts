@@ -37,7 +37,7 @@ function indexPath(index: number): string {
     .join('/');
 }
 
-/** What a request path asks for; `level` is `entries` for the leaves' data. */
+/** `level` is `entries` for leaf data. */
 export interface TileRequest {
   readonly level: number | 'entries';
   readonly index: number;
@@ -109,7 +109,6 @@ export class Tile {
     this.#hash = hash;
   }
 
-  /** How many hashes there are. */
   get width(): number {
     return Math.floor(this.#bytes.length / HASH_BYTES);
   }
@@ -122,7 +121,7 @@ export class Tile {
   #node(node: number): Uint8Array {
     if (node >= TILE_WIDTH) {
       const start = (node - TILE_WIDTH) * HASH_BYTES;
-      // Plain bytes, whatever kind of array it was.
+      // Copies, because the source may be a Buffer.
       return new Uint8Array(this.#bytes.subarray(start, start + HASH_BYTES));
     }
     this.#heads ??= Array.from({ length: TILE_WIDTH });

@@ -18,10 +18,10 @@ export interface LogTree {
 
 export const EMPTY_TREE: LogTree = { size: 0, frontier: [] };
 
-/** New hashes of one tile level, to be written one after another from place `start` on. */
+/** Consecutive new hashes of one tile level. */
 export interface TileRow {
   readonly level: number;
-  /** Place in the level; the tile is `start / 256`, rounded down. */
+  /** Position in the level; the tile is `start / 256`, rounded down. */
   readonly start: number;
   readonly hashes: readonly Uint8Array[];
 }
@@ -78,7 +78,7 @@ export function headOf({ frontier }: LogTree, hash: Sha256 = sha256): Uint8Array
   return frontier.reduceRight((right, left) => nodeHash(left, right, hash));
 }
 
-/** A proof still without its hashes: which tiles to load, and how to make it of them. */
+/** The tiles to load for a proof, and how to build it from them. */
 export interface ProofPlan {
   readonly tiles: readonly TileId[];
   build(tileAt: (id: TileId) => Tile): Uint8Array[];
@@ -92,7 +92,7 @@ export const planInclusion = (index: number, size: number, hash: Sha256 = sha256
 export const planConsistency = (oldSize: number, size: number, hash: Sha256 = sha256): ProofPlan =>
   planOf(consistencyRanges(oldSize, size), size, hash);
 
-/** The one hash that the tree of `size` leaves has over its first `oldSize`, which are not none. */
+/** The head over the first `oldSize` leaves, which must be at least one. */
 export const planHead = (oldSize: number, size: number, hash: Sha256 = sha256): ProofPlan =>
   planOf([{ begin: 0, end: oldSize }], size, hash);
 

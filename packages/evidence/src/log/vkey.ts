@@ -14,7 +14,7 @@ export type NoteType = keyof typeof NOTE_TYPES;
 export interface NoteKey {
   readonly name: string;
   readonly type: NoteType;
-  /** Four bytes in hex: with the name, what a signature line names its key by. */
+  /** Four bytes in hex. With the name, it identifies the key in signature lines. */
   readonly keyId: string;
   readonly publicKey: Uint8Array;
 }
@@ -27,10 +27,10 @@ export function noteKeyOf(name: string, type: NoteType, publicKey: Uint8Array): 
   if (!NAME.test(name)) throw malformed(`"${name}" cannot name a key: no spaces, no plus`);
   const keyId = encodeHex(sigstoreLogId({ name, type, publicKey }).subarray(0, 4));
   return { name, type, keyId, publicKey };
-  }
+}
 
-  /** The full hash behind a key id, which Sigstore uses as the log's id. */
-  export const sigstoreLogId = ({ name, type, publicKey }: Omit<NoteKey, 'keyId'>): Uint8Array =>
+/** The full hash behind a key id, which Sigstore uses as the log's id. */
+export const sigstoreLogId = ({ name, type, publicKey }: Omit<NoteKey, 'keyId'>): Uint8Array =>
   sha256(concat(encodeUtf8(`${name}\n`), Uint8Array.of(NOTE_TYPES[type]), publicKey));
 
 /** `name+keyid+base64(type || key)` */
@@ -45,15 +45,16 @@ export function parseVkey(text: string): NoteKey {
     throw malformed(`"${text}" is not a verifier key`);
   }
   const material = decodeBase64(encoded, `verifier key ${name}`);
-  const type = (Object.keys(NOTE_TYPES) as NoteType[]).find((one) => NOTE_TYPES[one] === material[0]);
+  const type = (Object.keys(NOTE_TYPES) as NoteType[]).find(
+    (one) => NOTE_TYPES[one] === material[0],
+  );
   const publicKey = material.subarray(1);
   const isMlDsa = type === 'ml-dsa-44';
   if (type === undefined || publicKey.length !== (isMlDsa ? ML_DSA_KEY_BYTES : PUBLIC_KEY_BYTES)) {
-    throw malformed(`verifier key ${name} is of a kind that is not known here`);
+    throw malformed(`verifier key ${name} has an unsupported type`);
   }
   if (!isMlDsa && !isUsableKey(publicKey)) throw invalidKey(`verifier key ${name} is not usable`);
   const key = noteKeyOf(name, type, publicKey);
   if (key.keyId !== keyId) throw malformed(`verifier key ${name} has a key id of another key`);
   return key;
 }
-

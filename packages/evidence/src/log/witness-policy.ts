@@ -2,7 +2,6 @@
 import { formatVkey, type NoteKey } from './vkey.ts';
 import type { PolicyWitness } from './policy.ts';
 
-
 export interface StatedPolicy {
   /** C2SP tlog-policy text. */
   readonly witness: string;
@@ -11,9 +10,9 @@ export interface StatedPolicy {
 }
 
 /**
- * A strict majority of the witnesses must cosign: two histories of the log would need a witness
- * that cosigns both. One less than that majority may lie about the time. Where others watch too, one
- * of them must cosign as well: then the operator of all agents cannot do it alone.
+ * A strict majority of the witnesses must cosign, so a fork needs a witness that cosigns both sides. One less than
+ * that majority may lie about the time. One external witness, if there are any, must cosign too, so that the agents'
+ * operator cannot fork alone.
  */
 export function majorityPolicy(
   log: NoteKey,
@@ -21,7 +20,7 @@ export function majorityPolicy(
   others: readonly PolicyWitness[] = [],
 ): StatedPolicy {
   const logLine = `log ${formatVkey(log)}`;
-  // A network before its first agent: there is nobody to ask.
+  // No agent has joined yet.
   if (witnesses.length === 0) return { witness: `${logLine}\nquorum none\n`, f: 0 };
   const threshold = Math.floor(witnesses.length / 2) + 1;
   const namesOf = (all: readonly PolicyWitness[]): string => all.map(({ name }) => name).join(' ');

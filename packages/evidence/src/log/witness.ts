@@ -2,7 +2,7 @@
  * A witness's judgement (https://c2sp.org/tlog-witness, `add-checkpoint`), without its storage.
  *
  * A witness remembers the newest tree it cosigned for a log. It cosigns a checkpoint only when
- * the log signed it and a proof shows that the remembered tree is its beginning. The caller keeps
+ * the log signed it and a proof shows that the remembered tree is a prefix of it. The caller keeps
  * `next` durably, in one step with the comparison to `last`, before the cosignature leaves: a
  * witness that forgets would cosign two histories.
  */
@@ -23,7 +23,7 @@ import { parseNote } from './note.ts';
 import type { NoteKey } from './vkey.ts';
 
 export interface AddCheckpoint {
-  /** Size of the tree that the witness is thought to know. */
+  /** The last tree size that the witness is assumed to have cosigned. */
   readonly oldSize: number;
   /** Consistency proof from there to the checkpoint. */
   readonly proof: readonly Uint8Array[];

@@ -1,5 +1,10 @@
-/** The signed announcement of maintenance: written by the coordinator, read by anyone who verifies. */
-import { MAINTENANCE_PREDICATE_TYPE, MaintenanceStatement, STATEMENT_TYPE, type MaintenancePredicate } from '@trustmonitor/protocol';
+/** Signs and parses maintenance announcements. */
+import {
+  MAINTENANCE_PREDICATE_TYPE,
+  MaintenanceStatement,
+  STATEMENT_TYPE,
+  type MaintenancePredicate,
+} from '@trustmonitor/protocol';
 import { digestOf, sha256, type Sha256 } from '../digest.ts';
 import type { Signer } from '../ed25519/types.ts';
 import { encodeUtf8 } from '../encoding/text.ts';
@@ -29,10 +34,7 @@ export function occurrenceDigest(
   return digestOf(encodeUtf8(occurrence), hash);
 }
 
-/**
- * When the occurrence is, by what was announced of it. Throws nothing: null for an end that does
- * not follow from the plan, or that would make it longer.
- */
+/** The effective span of an occurrence; null if the end does not belong to the plan or does not shorten it. */
 export function heldSpan(
   plan: MaintenanceStatement,
   end: MaintenanceStatement | null,
@@ -42,7 +44,7 @@ export function heldSpan(
   if (step !== 'plan' || previous !== null || !(endsAt > startsAt)) return null;
   if (end === null) return { startsAt, endsAt };
   const after = end.predicate;
-  const isOfIt =
+  const matchesPlan =
     after.step === 'end' &&
     after.previous === planDigest &&
     after.occurrence === plan.predicate.occurrence &&
@@ -51,5 +53,5 @@ export function heldSpan(
     after.startsAt === startsAt &&
     after.endsAt >= startsAt &&
     after.endsAt < endsAt;
-  return isOfIt ? { startsAt, endsAt: after.endsAt } : null;
+  return matchesPlan ? { startsAt, endsAt: after.endsAt } : null;
 }

@@ -1,9 +1,8 @@
 /**
- * Which parts of a tree a proof is made of (RFC 9162 sections 2.1.3.1 and 2.1.4.1).
+ * The leaf ranges of a proof (RFC 9162 sections 2.1.3.1 and 2.1.4.1).
  *
- * A proof is a list of hashes, each over a range of leaves. The ranges depend on sizes only, so
- * they are computed first; where the hashes come from (memory, tiles, a database) is somebody
- * else's business, who can fetch all it needs in one go.
+ * Ranges depend only on sizes, so callers can compute them first and fetch all hashes at once, from memory, tiles or
+ * a database.
  */
 import { nodeHash } from './hash.ts';
 import { sha256, type Sha256 } from '../digest.ts';

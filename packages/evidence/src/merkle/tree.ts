@@ -55,7 +55,7 @@ export const treeHead = (leafHashes: readonly Uint8Array[], hash: Sha256 = sha25
 export const inclusionProof = (leafHashes: readonly Uint8Array[], index: number): Uint8Array[] =>
   new MerkleTree(leafHashes).inclusionProof(index);
 
-/** Proof that the first `oldSize` leaves are what the tree held then. */
+/** Proof that the first `oldSize` leaves are a prefix of the tree. */
 export const consistencyProof = (
   leafHashes: readonly Uint8Array[],
   oldSize: number,

@@ -1,12 +1,12 @@
 /**
- * Verifies Merkle proofs as RFC 9162 sections 2.1.3.2 and 2.1.4.2 say, sharing no code with what
- * makes them. Each returns whether the proof holds and never throws: a proof is hostile input.
+ * Verifies Merkle proofs (RFC 9162 sections 2.1.3.2 and 2.1.4.2), sharing no code with the prover. Nothing here
+ * throws, because proofs are untrusted input.
  */
 import { sha256, type Sha256 } from '../digest.ts';
 import { equalBytes } from '../encoding/bytes.ts';
 import { HASH_BYTES, emptyHead, nodeHash } from './hash.ts';
 
-/** What the leaf, its place and the audit path make the head; null for a path that cannot fit. */
+/** The tree head implied by an audit path; null if the path cannot fit. */
 export function headFromInclusion(
   leaf: Uint8Array,
   index: number,
@@ -37,7 +37,7 @@ export function headFromInclusion(
   return sn === 0 ? head : null;
 }
 
-/** Whether the leaf stands at `index` in the tree of `size` leaves with this head. */
+/** Whether the leaf is at `index` in the tree of `size` leaves with this head. */
 export function verifyInclusion(
   leaf: Uint8Array,
   index: number,

@@ -1,3 +1,3 @@
-/** A Buffer's bytes as a plain array: a Buffer's own `slice` is a view where the type says copy. */
+/** Converts to a plain array, because `Buffer.slice` returns a view instead of a copy. */
 export const plainBytes = (buffer: Buffer): Uint8Array =>
   new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length);

@@ -2,8 +2,7 @@
  * Private keys under a passphrase: PKCS#8 EncryptedPrivateKeyInfo (RFC 5958) with PBES2 (RFC 8018):
  * PBKDF2 with HMAC-SHA-256, AES-256-CBC. `openssl pkey` and node:crypto read it.
  *
- * node:crypto writes this form too, but derives the key in 2,048 rounds and lets nobody ask for
- * more; hence the forty lines of DER.
+ * node:crypto writes this format too, but with a fixed 2,048 rounds.
  */
 import { createCipheriv, pbkdf2Sync, randomBytes, type KeyObject } from 'node:crypto';
 import { numberToVarBytesBE } from '@noble/curves/utils.js';
@@ -21,7 +20,6 @@ const OID = {
   hmacWithSha256: [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x02, 0x09],
   aes256Cbc: [0x60, 0x86, 0x48, 0x01, 0x65, 0x03, 0x04, 0x01, 0x2a],
 } as const;
-
 
 /** PEM text: `-----BEGIN ENCRYPTED PRIVATE KEY-----`. */
 export function encryptPrivateKey(key: KeyObject, passphrase: string): string {
@@ -45,7 +43,10 @@ const octets = (bytes: Uint8Array) => writeDer(TAG.octets, bytes);
 const oid = (name: keyof typeof OID) => writeDer(TAG.oid, Uint8Array.from(OID[name]));
 
 function pem(content: Uint8Array): string {
-const lines = Buffer.from(content).toString('base64').match(/.{1,64}/g) ?? [];
+  const lines =
+    Buffer.from(content)
+      .toString('base64')
+      .match(/.{1,64}/g) ?? [];
   const label = 'ENCRYPTED PRIVATE KEY';
   return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
 }

@@ -20,7 +20,7 @@ import { generateSigner, signerOf, type NodeSigner } from './signer.ts';
 
 const OWNER_ONLY = 0o600;
 const GROUP_OR_WORLD = 0o077;
-/** All but reading by the group. */
+/** All group and world bits except group read. */
 const BEYOND_GROUP_READ = 0o037;
 
 /** Whether a key file needs a passphrase. Throws as `loadSigner` does. */
@@ -51,10 +51,7 @@ export function loadSigner(file: string, passphrase?: string): NodeSigner {
   throw notAKey(file);
 }
 
-/**
- * Writes a signer's key in one step: readers see the old file or the whole new one. With a
- * passphrase it is locked with that.
- */
+/** Writes a key atomically, encrypted if a passphrase is given. */
 export function saveSigner(file: string, signer: NodeSigner, passphrase?: string): void {
   writeThenPlace(file, pemOf(signer, passphrase), renameSync);
 }
@@ -77,7 +74,7 @@ export function ensureKeyFile(file: string, newPem = () => pemOf(generateSigner(
     requirePrivate(file);
   } catch (error) {
     if (!(error instanceof TrustMonitorError) || error.code !== 'key.missing') throw error;
-    writeThenPlace(file, newPem(), placeUnlessThere);
+    writeThenPlace(file, newPem(), placeIfAbsent);
   }
 }
 
@@ -104,10 +101,10 @@ function writeThenPlace(file: string, pem: string, place: Place): void {
 }
 
 /**
- * Of two processes that start at once, one makes the key and both use it: a link fails where a
- * file is already. File systems without links get a rename.
+ * Linking fails if the file exists, so concurrent processes end up with the same key. File systems without links fall
+ * back to a rename.
  */
-function placeUnlessThere(from: string, to: string): void {
+function placeIfAbsent(from: string, to: string): void {
   try {
     linkSync(from, to);
   } catch (error) {
@@ -115,7 +112,6 @@ function placeUnlessThere(from: string, to: string): void {
     renameSync(from, to);
   }
 }
-
 
 /** Makes the file's name durable too. Windows has no such call on folders. */
 function syncFolder(folder: string): void {
@@ -129,9 +125,8 @@ function syncFolder(folder: string): void {
 }
 
 /**
- * PostgreSQL's rule for its own key (runtime-config-connection, `ssl_key_file`): readable by its
- * owner only, or root's and readable by a group. The second is how systemd's credentials and
- * Kubernetes' secrets come to a process that is not root: it could not change them itself.
+ * PostgreSQL's rule for `ssl_key_file`: readable only by its owner, or owned by root and readable by a group. systemd
+ * credentials and Kubernetes secrets use the second form, which the process cannot change.
  */
 function isPrivate({ mode, uid }: Stats): boolean {
   return (mode & GROUP_OR_WORLD) === 0 || (uid === 0 && (mode & BEYOND_GROUP_READ) === 0);

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
-/** Checks a file that its reader brings. Throws `not_found` in a checkout that was compiled without it. */
+/** The page that verifies a reader's file. Throws `not_found` if it has not been built. */
 export const readVerifyPage = (): Promise<Uint8Array> => readPage('verify');
 
 /** Fetches the proof of one incident and checks that. Throws like `readVerifyPage`. */

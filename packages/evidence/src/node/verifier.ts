@@ -5,19 +5,18 @@ import type { SignatureVerifier } from '../ed25519/types.ts';
 import { isUsableKey } from '../ed25519/public-key.ts';
 import { SIGNATURE_BYTES } from '../ed25519/noble.ts';
 
-/** A network has a few hundred keys; beyond the bound the oldest entry goes. */
+/** A network has a few hundred keys. The oldest entry is evicted first. */
 const MAX_CACHED_KEYS = 4_096;
 
 /** Encoding of the identity as R (RFC 8032 section 5.1.2): y = 1. */
 const IDENTITY = Buffer.alloc(32);
 IDENTITY[0] = 1;
 
-/** Key objects by raw key: importing one takes longer than to verify with it. */
+/** Cached, because importing a key takes longer than verifying with it. */
 const keyObjects = new Map<string, KeyObject>();
 
 export const nodeVerifier: SignatureVerifier = {
-  // Out of a string into Buffer's pool: 1.2 us for a tree node, where a separate buffer, which
-  // is also one more for the collector to find, takes 3.1 us.
+  // Going through a string uses Buffer's pool: 1.2 us per tree node, against 3.1 us for a separate buffer.
   sha256: (bytes) => plainBytes(Buffer.from(hash('sha256', bytes, 'binary'), 'binary')),
   verify(publicKey, message, signature) {
     if (signature.length !== SIGNATURE_BYTES) return false;
@@ -39,4 +38,3 @@ function keyObjectOf(publicKey: Uint8Array): KeyObject {
   keyObjects.set(name, key);
   return key;
 }
-

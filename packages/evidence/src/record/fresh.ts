@@ -2,9 +2,8 @@
 export const MAX_CLOCK_SKEW_MS = 120_000;
 
 /**
- * Whether a time by an agent's clock lies in a round, give or take the skew. The coordinator asks
- * this of `startedAt` and `sealedAt` before it counts a vote (with `closedAt` now), and the
- * verifier asks it again: a coordinator that backdates a round is contradicted by every agent.
+ * Whether an agent's timestamp lies within a round, allowing for skew. The coordinator and the verifier both check
+ * `startedAt` and `sealedAt`, so every agent contradicts a backdated round.
  */
 export function isFresh(agentMs: number, openedAtMs: number, closedAtMs: number): boolean {
   return agentMs >= openedAtMs - MAX_CLOCK_SKEW_MS && agentMs <= closedAtMs + MAX_CLOCK_SKEW_MS;

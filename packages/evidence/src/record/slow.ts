@@ -1,9 +1,6 @@
 import { warningsOf, type CheckDefinition, type Result } from '@trustmonitor/protocol';
 
-/**
- * Whether an `up` is not as healthy as the check asks: slower than that, or a plugin says WARNING. The
- * coordinator counts votes by this, and the verifier counts them again by this.
- */
+/** Whether an `up` exceeds the latency limit or has a plugin WARNING. Shared by coordinator and verifier. */
 export function isSlow(
   result: Result,
   { type, degradedAfterMs }: Pick<CheckDefinition, 'type' | 'degradedAfterMs'>,

@@ -26,7 +26,11 @@ const signPayload = (payload: Uint8Array, signer: Signer, hash?: Sha256): Signed
 export const signStatement = (statement: object, signer: Signer, hash?: Sha256): Signed =>
   signPayload(canonicalBytes(statement), signer, hash);
 
-export function signRecord(statement: IncidentStatement, signer: Signer, hash?: Sha256): SignedRecord {
+export function signRecord(
+  statement: IncidentStatement,
+  signer: Signer,
+  hash?: Sha256,
+): SignedRecord {
   const payload = canonicalBytes(statement);
   return { ...signPayload(payload, signer, hash), payload };
 }

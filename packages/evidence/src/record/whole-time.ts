@@ -1,6 +1,5 @@
 import type { CheckDefinition, JourneyCheck, Result, ResultV2 } from '@trustmonitor/protocol';
 
-/** Failure classes that say no more than that no answer came. */
 const TIMEOUTS: ReadonlySet<string> = new Set(['dns_timeout', 'connect_timeout', 'read_timeout']);
 /** Timers and phases are read at slightly different moments. */
 const SLACK_MS = 100;
@@ -8,12 +7,11 @@ const SLACK_MS = 100;
 const SLACK_V1_MS = 500;
 
 /**
- * Whether a result calls a target down by a timeout that was shorter than the check allows. The agent's
- * lateness is no fault of the target: agents abstain instead, the coordinator counts no such vote, and a
- * verifier refuses it.
+ * Whether a `down` rests on a shorter timeout than the check allows. A late agent is not the target's fault: agents
+ * abstain, the coordinator ignores such votes, and verifiers reject them.
  *
- * Both what the agent says that it gave and what its phases add up to must be the whole timeout. `ping`
- * may give up earlier by itself. Format 1 does not say what time there was.
+ * Both the reported timeout and the measured time must be the full timeout, though `ping` may give up earlier. Format
+ * 1 reports no timeout.
  */
 export function isCutShort(
   result: Result,
@@ -28,7 +26,7 @@ export function isCutShort(
   return isTimeout && type !== 'icmp' && spentMs < timeoutMs - SLACK_MS;
 }
 
-/** The step that failed had its own whole timeout, or the steps together all of their budget. */
+/** False if the failed step used its full timeout, or the journey its full budget. */
 function isStepCutShort(
   { phases, steps = [] }: ResultV2,
   { budgetMs, steps: defined }: JourneyCheck['journey'],
@@ -42,8 +40,8 @@ function isStepCutShort(
 }
 
 /**
- * The same for format 1, by its phases alone. A coordinator counts no such vote of an older agent. Older
- * coordinators did, so verifiers take it. Look-ups are given up early there, for all names alike.
+ * `isCutShort` for format 1, judged by phases alone. Older coordinators counted such votes, so verifiers accept them.
+ * DNS timeouts are exempt, because those agents always end look-ups early.
  */
 export function isCutShortInV1(
   result: Result,

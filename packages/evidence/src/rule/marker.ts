@@ -1,6 +1,6 @@
 /**
- * Markers count a monitor's records and reports in the log. A leaf shows only a digest, so nobody learns
- * whose marker it is. With the salt one can compute the digest of each, and see that there is no further one.
+ * Markers count a monitor's records and reports in the log. Leaves show only digests, which hide the monitor. With
+ * the salt, an auditor can compute each digest and confirm that none is missing.
  */
 import { canonicalBytes } from '../canonical.ts';
 import { digestOf } from '../digest.ts';

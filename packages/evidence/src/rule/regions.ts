@@ -1,4 +1,4 @@
-/** A record's members against the regions of its rule. */
+/** Compares a record's members with the regions of its rule. */
 import {
   isPush,
   matchRegions,

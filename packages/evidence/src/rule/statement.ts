@@ -1,5 +1,13 @@
-/** The signed rule of a monitor's revision: written by the coordinator, read by verifiers. */
-import { RULE_PREDICATE_TYPE, RuleStatement, STATEMENT_TYPE, targetOf, type CheckDefinition, type IncidentStatement, type RulePredicate } from '@trustmonitor/protocol';
+/** Signs and parses the rule of a monitor revision. */
+import {
+  RULE_PREDICATE_TYPE,
+  RuleStatement,
+  STATEMENT_TYPE,
+  targetOf,
+  type CheckDefinition,
+  type IncidentStatement,
+  type RulePredicate,
+} from '@trustmonitor/protocol';
 import { canonicalText } from '../canonical.ts';
 import { checkDigest } from '../digest.ts';
 import type { Signer } from '../ed25519/types.ts';
@@ -7,12 +15,8 @@ import { statementParser, signStatement, type Signed } from '../record/statement
 
 export const parseRule = statementParser(RuleStatement, 'the rule');
 
-export function signRule(
-  predicate: RulePredicate,
-  check: CheckDefinition,
-  signer: Signer,
-): Signed {
-const statement: RuleStatement = {
+export function signRule(predicate: RulePredicate, check: CheckDefinition, signer: Signer): Signed {
+  const statement: RuleStatement = {
     _type: STATEMENT_TYPE,
     subject: [{ name: targetOf(check), digest: { sha256: checkDigest(check) } }],
     predicateType: RULE_PREDICATE_TYPE,

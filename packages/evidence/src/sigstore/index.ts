@@ -24,7 +24,7 @@ export class SigstoreInstance {
   readonly #identity: string;
   /** Verifiers want a host name, and never connect to it. */
   readonly #host: string;
-  /** What verifiers pin: always the same for one log key. */
+  /** Pinned by verifiers; deterministic for a log key. */
   readonly trustedRoot: object;
 
   constructor(network: string, logKey: Signer) {
@@ -74,7 +74,7 @@ export class SigstoreInstance {
   #proveLast(leaves: readonly Uint8Array[]): object {
     const { tlog } = this.#keys;
     const [tree, size] = [new MerkleTree(leaves), leaves.length];
-    // Verifiers know Rekor v1 by the number of the tree after its name.
+    // Verifiers recognise Rekor v1 by the tree number after its name.
     const text = checkpointText({ origin: `${this.#host} - 1`, size, root: tree.head() });
     const signature = {
       name: this.#host,

@@ -9,14 +9,14 @@ import { openToken } from './token.ts';
 
 const PEM = /-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g;
 
-/** The same rules over either reader of certificates. */
+/** Binds the time-stamp rules to a certificate parser. */
 export const timestampsWith = (read: CertificateReader) => ({
   openTimestamp: (token: Uint8Array, data: Uint8Array) => openToken(token, data, read),
   readCertificates: (file: Uint8Array, where: string) => certificatesIn(file, where, read),
   pinnedAuthorities: (pinned: readonly Certificate[]) => authoritiesOf(pinned, read),
 });
 
-/** Those of a PEM file, or the one of a DER file. Throws `input.malformed`. */
+/** Reads a PEM or DER file. Throws `input.malformed`. */
 function certificatesIn(file: Uint8Array, where: string, read: CertificateReader): Certificate[] {
   try {
     const blocks = [...decodeUtf8(file.filter((byte) => byte < 0x80)).matchAll(PEM)];

@@ -1,4 +1,4 @@
-/** RFC 3161: asks for a time-stamp, and checks the signature of one. Whom to trust is in `authorities.ts`. */
+/** RFC 3161 requests and token signatures. Trust is decided in `authorities.ts`. */
 import { sha1 } from '@noble/hashes/legacy.js';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { concat, equalBytes } from '../encoding/bytes.ts';
@@ -33,7 +33,7 @@ const MAX_CERTIFICATES = 8;
 export interface OpenedTimestamp {
   readonly timeMs: number;
   readonly signer: Certificate;
-  /** All that came with it; nobody vouches for them yet. */
+  /** Embedded in the token, and not yet trusted. */
   readonly certificates: readonly Certificate[];
 }
 

@@ -1,4 +1,4 @@
-/** A report of users' requests, signed by the agent that read them: sealed there, opened here. */
+/** Signs and verifies agents' traffic reports. */
 import {
   Envelope,
   PAYLOAD_TYPES,
@@ -23,7 +23,6 @@ export interface OpenedTraffic {
   readonly key: TrustedKey;
 }
 
-/** What is sent, and kept until its receipt has come. */
 export function sealTraffic(report: TrafficReport, signer: Signer): Uint8Array {
   const envelope = signEnvelope(PAYLOAD_TYPES.traffic, canonicalBytes(report), signer);
   return encodeUtf8(canonicalText(envelope));
@@ -31,7 +30,7 @@ export function sealTraffic(report: TrafficReport, signer: Signer): Uint8Array {
 
 /**
  * Throws `input.too_large`, `message.malformed`, `message.version`, `key.unknown` (no such key, or not an
- * agent's vote key) or `signature.invalid`. Whether the key still counts is the caller's to ask.
+ * agent's vote key) or `signature.invalid`. Callers check revocation.
  */
 export function openTraffic(
   message: Uint8Array,

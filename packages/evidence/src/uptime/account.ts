@@ -1,7 +1,6 @@
 /**
- * Where the time of a period went, and the figure that comes of it. The coordinator states what
- * this says, and the verifier computes again what it can: the figure, and that no incident was down for
- * longer than it lasted.
+ * Time accounting and the uptime figure. The coordinator signs the result; the verifier recomputes the figure and
+ * checks that no incident was down for longer than it lasted.
  */
 import {
   PPM,
@@ -25,7 +24,7 @@ export interface Span {
   readonly toMs: number;
 }
 
-/** How long what a round said stood. */
+/** The span that a round's verdict covers. */
 export interface VerdictSpan extends Span {
   readonly verdict: Verdict;
 }
@@ -35,7 +34,7 @@ export interface IncidentTime {
   readonly partialMs: number;
 }
 
-/** How long an incident stood at each by its records, within the period and outside of `excluded`. */
+/** An incident's down and partial time by its records, within the period and outside `excluded`. */
 export function incidentTime(
   standings: readonly Standing[],
   period: Span,
@@ -51,7 +50,7 @@ export function incidentTime(
   return { downMs: sum('down'), partialMs: sum('partial') };
 }
 
-/** How long rounds said `down` and `partial` in an incident, within the period and outside of `excluded`. */
+/** An incident's down and partial time by its rounds, within the period and outside `excluded`. */
 export function measuredIncident(
   standings: readonly Standing[],
   period: Span,
@@ -65,9 +64,8 @@ export function measuredIncident(
 }
 
 /**
- * Accounts for every millisecond of the period once, by what rounds said. Maintenance that does not
- * count, `excluded`, goes before everything: it may overlap itself, and reach out of the period. `spans`
- * do not overlap each other, nor do incidents.
+ * Assigns each millisecond of the period to one category. `excluded` maintenance takes precedence, and may overlap
+ * itself or exceed the period. Neither `spans` nor incidents may overlap.
  */
 export function accountTime(
   period: Span,
@@ -92,16 +90,15 @@ export function accountTime(
 }
 
 function timeAt(verdict: Verdict, spans: readonly VerdictSpan[], parts: readonly Span[]): number {
-  const said = spans.filter((span) => span.verdict === verdict);
-  return total(said.flatMap((span) => parts.map((part) => overlap(span, part))));
+  const matching = spans.filter((span) => span.verdict === verdict);
+  return total(matching.flatMap((span) => parts.map((part) => overlap(span, part))));
 }
 
-/** How much of the period is excluded. */
 export function excludedMs(period: Span, excluded: readonly Span[]): number {
   return lengthOf(period) - total(outsideOf(period, excluded).map(lengthOf));
 }
 
-/** What is left of the period without these, in order. */
+/** The period minus the excluded spans, in order. */
 function outsideOf(period: Span, excluded: readonly Span[]): Span[] {
   const left: Span[] = [];
   let { fromMs } = period;
@@ -114,7 +111,7 @@ function outsideOf(period: Span, excluded: readonly Span[]): Span[] {
   return left.filter((span) => lengthOf(span) > 0);
 }
 
-/** How long each verdict stood; `unknown` is none. */
+/** Milliseconds per verdict. */
 export type MeasuredTime = Readonly<Record<Exclude<Verdict, 'unknown'>, number>>;
 
 export interface Measured {
@@ -123,8 +120,8 @@ export interface Measured {
 }
 
 /**
- * What uptime is, for the API, the console, status pages, SLOs and reports: the share of the measured time
- * that was not bad. An SLO may call more than `down` bad.
+ * Defines uptime for the API, console, status pages, SLOs and reports: the share of measured time that was not bad.
+ * An SLO may count more verdicts than `down` as bad.
  */
 export function measuredOf(
   time: MeasuredTime,

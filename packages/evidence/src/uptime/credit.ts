@@ -1,7 +1,7 @@
 /** The service credit that an SLA's table gives for an uptime. */
 import type { UptimeFigure, UptimeSla } from '@trustmonitor/protocol';
 
-/** Null without a figure: where nothing was measured, nothing says that the SLA was met. */
+/** Null if nothing was measured, which does not show that the SLA was met. */
 export function creditOf(
   credits: UptimeSla['credits'],
   { availabilityPpm }: Pick<UptimeFigure, 'availabilityPpm'>,

@@ -1,4 +1,4 @@
-/** Puts together an uptime report as an outsider gets it. */
+/** Builds uptime report files. */
 import { REPORT_MEDIA_TYPES, type ReportFile } from '@trustmonitor/protocol';
 import { mediaTypeFor } from '../bundle/media-type.ts';
 import { canonicalBytes } from '../canonical.ts';

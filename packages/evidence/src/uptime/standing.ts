@@ -1,4 +1,4 @@
-/** How long an incident stood at what: read from its records, from which it follows alone. */
+/** Derives an incident's down and partial spans from its records. */
 import { parseTimestamp, type IncidentPredicate } from '@trustmonitor/protocol';
 import { MAX_CLOCK_SKEW_MS } from '../record/fresh.ts';
 
@@ -38,9 +38,8 @@ export function endOfOutageAt(
 }
 
 /**
- * An incident stands at what its opening record says from `openedAt` on, changes with the round
- * that decided each update, and ends with `resolvedAt`. The stretches follow each other without
- * a gap, whatever the records say.
+ * The opening verdict applies from `openedAt`, changes with each update's deciding round, and ends at `resolvedAt`.
+ * The spans are always contiguous.
  */
 export function standingsOf(steps: IncidentSteps): Standing[] {
   const endMs = resolvedMs(steps);
@@ -53,7 +52,7 @@ export function standingsOf(steps: IncidentSteps): Standing[] {
   };
   for (const { step, rounds, verdict: next } of steps) {
     const last = rounds.at(-1);
-    // What an amendment says of the verdict is what stood already.
+    // An amendment never changes the verdict.
     if (step !== 'update' || last === undefined) continue;
     until(Math.min(Math.max(parseTimestamp(last.closedAt), fromMs), endMs));
     verdict = next;

@@ -1,4 +1,4 @@
-/** The signed statement of uptime: written by the coordinator, read by anyone who verifies it. */
+/** Signs and parses uptime statements. */
 import { UptimeStatement } from '@trustmonitor/protocol';
 import type { Sha256 } from '../digest.ts';
 import type { Signer } from '../ed25519/types.ts';
@@ -6,4 +6,5 @@ import { statementParser, signStatement, type Signed } from '../record/statement
 
 export const parseUptimeStatement = statementParser(UptimeStatement, 'the report');
 
-export const signUptime: (statement: UptimeStatement, signer: Signer, hash?: Sha256) => Signed = signStatement;
+export const signUptime: (statement: UptimeStatement, signer: Signer, hash?: Sha256) => Signed =
+  signStatement;

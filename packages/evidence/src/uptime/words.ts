@@ -1,4 +1,4 @@
-/** A report's figures in words, the same on a terminal, in a document and in an email. */
+/** Formats a report's figures for terminals, documents and email. */
 import {
   formatPercent,
   parseTimestamp,
@@ -7,7 +7,7 @@ import {
   type UptimeSla,
 } from '@trustmonitor/protocol';
 
-/** An uptime never stands without the share of the period that it covers. */
+/** Uptime is always shown with its coverage. */
 export function uptimeInWords({ from, to, figure }: UptimePredicate): string {
   if (figure.availabilityPpm === null) return formatPercent(null);
   const periodMs = parseTimestamp(to) - parseTimestamp(from);

@@ -1,4 +1,4 @@
-/** Up to where a file knows the log. */
+/** The time up to which a file reflects the log. */
 import { formatTimestamp, parseTimestamp, type IncidentPredicate } from '@trustmonitor/protocol';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { parseTlogProof } from '../log/proof.ts';
@@ -28,6 +28,6 @@ export function asOfFile(
   return { at: formatTimestamp(Math.max(seenMs, signedMs)), checkpoint: readCheckpoint(note).size };
 }
 
-/** What the time is that of: `checkpoint 649`. */
+/** For example `checkpoint 649`. */
 export const sourceOfAsOf = ({ checkpoint }: AsOf): string =>
   checkpoint === null ? 'when it was signed' : `checkpoint ${checkpoint}`;

@@ -1,4 +1,4 @@
-/** Time without a time-stamping authority: what the witnesses' clocks say about all others. */
+/** Bounds claimed times by the witnesses' clocks, without a time-stamping authority. */
 import { parseTimestamp } from '@trustmonitor/protocol';
 import { digestOf } from '../digest.ts';
 import { encodeHex } from '../encoding/hex.ts';
@@ -10,7 +10,13 @@ import { readCheckpoint, requireSignedByLog, type NotedCheckpoint } from './log.
 import { CheckFailed, checked, nothingChecked, type Checked } from './report.ts';
 import { countOf } from './records.ts';
 import type { ProvenVote } from './votes.ts';
-import { ascending, cosignedBy, requireQuorum, type Witnessed, type WitnessedUnder } from './witnesses.ts';
+import {
+  ascending,
+  cosignedBy,
+  requireQuorum,
+  type Witnessed,
+  type WitnessedUnder,
+} from './witnesses.ts';
 import type { Proven } from './proven.ts';
 
 interface BracketInput extends Proven, WitnessedUnder {
@@ -50,12 +56,12 @@ export function checkTimeBracket(input: BracketInput): Checked<null> {
   );
 }
 
-/** The time by which something existed, in seconds since the epoch; null where no witness says. */
+/** The upper time bound, in seconds since the epoch; null without cosignatures. */
 export function existedBySeconds({ times }: Witnessed, f: number): number | null {
   return times.length === 0 ? null : nth(times, f);
 }
 
-/** For what names no checkpoint itself: it existed by then, and says no later time. */
+/** Checks only the upper bound, for statements that refer to no checkpoint. */
 export function checkExistedBy(
   claimed: string,
   what: string,
@@ -72,8 +78,8 @@ export function checkExistedBy(
 function requireAllSeen({ bundle, votes, verifier }: BracketInput): void {
   const named = votes.flatMap(({ batch }) => batch.batch.seen?.note ?? []);
   const expected = [...new Set(named)];
-  const there = bundle.seenNotes.map((note) => digestOf(encodeUtf8(note), verifier.sha256));
-  if (there.length !== expected.length || there.some((digest, at) => digest !== expected[at])) {
+  const present = bundle.seenNotes.map((note) => digestOf(encodeUtf8(note), verifier.sha256));
+  if (present.length !== expected.length || present.some((digest, at) => digest !== expected[at])) {
     throw new CheckFailed('the checkpoints in the file are not those that the votes had seen');
   }
 }
@@ -94,8 +100,8 @@ function readSeenNotes(input: BracketInput): Map<string, number> {
 }
 
 /**
- * Who cosigned it: by the record's policy, or by that of another key ring in the file, since an agent may
- * have seen it before the witnesses changed.
+ * Tries the record's policy, then the other key rings': the agent may have seen the checkpoint before the witnesses
+ * changed.
  */
 function cosignedThen(
   checkpoint: NotedCheckpoint,

@@ -1,11 +1,10 @@
-/** The incident as a chain: every step there, in order, about the same thing. */
+/** Checks that the records form one complete, ordered chain. */
 import type { IncidentPredicate } from '@trustmonitor/protocol';
 import { CheckFailed, checked, type Checked } from './report.ts';
 import { countOf, type VerifiedRecord, type VerifiedRecords } from './records.ts';
 
 type Step = IncidentPredicate['step'];
 
-/** Which step may follow which; null stands for the beginning. */
 const NEXT_STEPS: Readonly<Record<Step | 'start', readonly Step[]>> = {
   start: ['open'],
   open: ['update', 'resolve', 'amend'],
@@ -57,7 +56,7 @@ function requireRevision(predicate: IncidentPredicate, previous: IncidentPredica
   }
 }
 
-/** What is done by hand says why, and what is decided by votes says nothing else. */
+/** Exactly the `amend` records have a reason. */
 function requireReason({ step, amendment }: IncidentPredicate): void {
   if ((step === 'amend') !== (amendment !== undefined)) {
     throw new CheckFailed(
@@ -66,10 +65,7 @@ function requireReason({ step, amendment }: IncidentPredicate): void {
   }
 }
 
-/**
- * Steps in order. The incident is resolved from `resolve` on, or from the `amend` that closed it
- * by hand: at the time of that record, and at no other.
- */
+/** Checks the order of steps. An incident ends with `resolve`, or with an `amend` at its own `recordedAt`. */
 function requireResolution(
   { step, resolvedAt, recordedAt }: IncidentPredicate,
   previous: IncidentPredicate | null,
@@ -79,9 +75,9 @@ function requireResolution(
   if (!NEXT_STEPS[before].includes(step)) {
     throw new CheckFailed(`a record of step ${step} cannot come after ${before}`);
   }
-  const isClosedByHand = step === 'amend' && resolvedAt === recordedAt;
+  const isClosedManually = step === 'amend' && resolvedAt === recordedAt;
   const isResolved = step === 'resolve' || wasResolved;
-  if ((resolvedAt !== null) !== isResolved && !isClosedByHand) {
+  if ((resolvedAt !== null) !== isResolved && !isClosedManually) {
     throw new CheckFailed(`the ${step} record has resolvedAt ${resolvedAt ?? 'null'}`);
   }
   if (wasResolved && resolvedAt !== previous.resolvedAt) {

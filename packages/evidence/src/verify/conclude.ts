@@ -1,4 +1,4 @@
-/** Runs a list of checks to its end, or to the first that does not hold. */
+/** Runs checks until the first failure, and builds the report. */
 import { digestOf } from '../digest.ts';
 import { NotABundle } from './format.ts';
 import {

@@ -1,4 +1,4 @@
-/** The figure of an uptime report, computed again from the incidents that the file proves. */
+/** Recomputes a report's uptime figure from its proven incidents. */
 import {
   parseTimestamp,
   type UptimeIncident,
@@ -18,10 +18,7 @@ import { creditOf } from '../uptime/credit.ts';
 import { openedMs, resolvedMs, standingsOf, type IncidentSteps } from '../uptime/standing.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
 
-/**
- * `incidents` are proven, and those that the report names, in its order; `excluded` is maintenance
- * that was announced.
- */
+/** `incidents` are verified and in the report's order; `excluded` is announced maintenance. */
 export function checkFigure(
   predicate: UptimePredicate,
   incidents: readonly IncidentSteps[],
@@ -40,7 +37,7 @@ export function checkFigure(
   requireTime(predicate.time, found, period);
   requireFigure(predicate);
   requireCredit(predicate);
-  return checked(null, inWords(predicate));
+  return checked(null, describe(predicate));
 }
 
 function periodOf({ from, to, recordedAt }: UptimePredicate): Span {
@@ -53,7 +50,7 @@ function periodOf({ from, to, recordedAt }: UptimePredicate): Span {
   return period;
 }
 
-/** A monitor has one incident at a time; each has to do with the period. */
+/** Incidents must overlap the period, and not each other. */
 function requireInOrder(incidents: readonly IncidentSteps[], { fromMs, toMs }: Span): void {
   let lastEndMs = Number.NEGATIVE_INFINITY;
   for (const steps of incidents) {
@@ -82,7 +79,7 @@ function requireTimes(claim: UptimeIncident, steps: IncidentSteps): void {
   }
 }
 
-/** The time that counts as down and partial in it. `lasted` is by its records alone. */
+/** Checks the claimed down and partial time against `lasted`, which comes from the records. */
 function requireIncident(
   { incident, downMs, partialMs }: UptimeIncident,
   lasted: IncidentTime,
@@ -97,7 +94,7 @@ function requireIncident(
   );
 }
 
-/** Reports of before there was maintenance say nothing of it, and take nothing out. */
+/** Reports that predate maintenance have no `maintenanceMs`. */
 function requireMaintenance({ time, policy }: UptimePredicate, computedMs: number): void {
   const { maintenanceMs = 0 } = time;
   if (maintenanceMs !== computedMs) {
@@ -148,7 +145,7 @@ function requireCredit({ sla, figure }: UptimePredicate): void {
   );
 }
 
-function inWords({ figure: { countedMs, downMs, availabilityPpm } }: UptimePredicate): string {
+function describe({ figure: { countedMs, downMs, availabilityPpm } }: UptimePredicate): string {
   return availabilityPpm === null
     ? 'no time counts, so there is no figure'
     : `${availabilityPpm} ppm: ${downMs} ms down of ${countedMs} ms that count`;

@@ -1,4 +1,4 @@
-/** What agents found beside their votes: it may explain the outage, and nothing rests on it. */
+/** Agents' diagnostic findings. They may explain an outage, but never affect a verdict. */
 import type { Bundle, Finding } from '@trustmonitor/protocol';
 import { parseResult } from '../batch/result.ts';
 
@@ -6,7 +6,7 @@ export interface ReportedFinding extends Finding {
   readonly region: string;
 }
 
-/** Of a bundle whose votes hold, each once a region. */
+/** The findings of a verified bundle, deduplicated per region. */
 export function findingsIn({ votes }: Pick<Bundle, 'votes'>): readonly ReportedFinding[] {
   const found = new Map<string, ReportedFinding>();
   for (const { leaf } of votes) {

@@ -1,5 +1,14 @@
-/** Reads the file: bounded, UTF-8, canonical, of the schema. */
-import { Bundle, ReportFile, isTrustMonitorError, parserOf, BUNDLE_MEDIA_TYPES, REPORT_MEDIA_TYPES, type IncidentEvidence, type KeyRingEvidence } from '@trustmonitor/protocol';
+/** Parses the file, checking size, UTF-8, canonical form and schema. */
+import {
+  Bundle,
+  ReportFile,
+  isTrustMonitorError,
+  parserOf,
+  BUNDLE_MEDIA_TYPES,
+  REPORT_MEDIA_TYPES,
+  type IncidentEvidence,
+  type KeyRingEvidence,
+} from '@trustmonitor/protocol';
 import { mediaTypeFor, statedIn } from '../bundle/media-type.ts';
 import { parseCanonicalText, parseJson } from '../canonical.ts';
 import { decodeUtf8 } from '../encoding/text.ts';
@@ -9,10 +18,10 @@ import { CheckFailed, checked, type Checked } from './report.ts';
 const bundleParser = parserOf(Bundle, 'message.malformed');
 const reportParser = parserOf(ReportFile, 'message.malformed');
 
-/** Thrown for a file that is no bundle: not text, not JSON, or of another media type. */
+/** Thrown for a file that is not a bundle: not text, not JSON, or of another media type. */
 export class NotABundle extends CheckFailed {}
 
-/** For a file that is sound, as far as this release can tell. */
+/** For a file that may be valid, but is too new for this release. */
 export const newerFormat = (format: number, known: number): CheckFailed =>
   new CheckFailed(
     `this file is of format ${format}, this verifier reads up to ${known}: update it`,
@@ -25,7 +34,6 @@ export function checkFormat(bytes: Uint8Array): Checked<Bundle> {
   return checked(bundle, sizeOf(bytes));
 }
 
-/** The same for an uptime report. */
 export function checkReportFormat(bytes: Uint8Array): Checked<ReportFile> {
   const value = readCanonical(bytes, REPORT_MEDIA_TYPES, 'the report');
   const report = reportParser.parse(value, 'the report');
@@ -34,7 +42,7 @@ export function checkReportFormat(bytes: Uint8Array): Checked<ReportFile> {
   return checked(report, sizeOf(bytes));
 }
 
-/** A file is of the first format that has all its fields and kinds of checks. */
+/** A file must declare the oldest format that has all its fields and check types. */
 function requireFormat(
   file: KeyRingEvidence & { readonly mediaType: string },
   mediaTypes: readonly [string, string, string, string],
@@ -49,7 +57,7 @@ function requireFormat(
   }
 }
 
-/** Whether the file says of itself that it is an uptime report; nothing of it is verified. */
+/** Goes by the declared media type; nothing is verified. */
 export function isReportFile(bytes: Uint8Array): boolean {
   try {
     return /^application\/vnd\.trustmonitor\.report\.v/.test(String(mediaTypeOf(readText(bytes))));
@@ -61,14 +69,14 @@ export function isReportFile(bytes: Uint8Array): boolean {
 
 const sizeOf = (bytes: Uint8Array): string => `${bytes.length} bytes of canonical JSON`;
 
-/** `mediaTypes` are those of the formats from 1 on. */
+/** `mediaTypes` is indexed by format, from 1. */
 function readCanonical(
   bytes: Uint8Array,
   mediaTypes: readonly [string, ...string[]],
   what: string,
 ): unknown {
   const text = readText(bytes);
-  // Tells "this is something else" from "this is such a file, with a fault".
+  // Distinguishes an unrelated file from an invalid one.
   const found = mediaTypeOf(text);
   if (!mediaTypes.includes(String(found))) {
     const [first] = mediaTypes;

@@ -1,4 +1,4 @@
-/** Agents' own clocks against the record's: claims, but claims that agents signed. */
+/** Checks agents' signed timestamps against the recorded rounds. */
 import { parseTimestamp } from '@trustmonitor/protocol';
 import { MAX_CLOCK_SKEW_MS, isFresh } from '../record/fresh.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';

@@ -15,8 +15,8 @@ export interface VerifiedDecision {
 }
 
 /**
- * Signed by a key for reports that was good then, of the network and the ring that it names, and not
- * after the key was revoked as far as the decision itself tells; its place in the log tells for sure.
+ * Checks that a valid report key of the named network and ring signed the decision. Revocation is judged by the
+ * decision's own `logSize`; only its log position is conclusive.
  *
  * Throws `message.malformed`, `key.unknown` or `signature.invalid`.
  */

@@ -1,7 +1,4 @@
-/**
- * One incident against key rings that are verified already: the checks between `keyring.chain`
- * and the end, for a bundle and for each incident of a report alike.
- */
+/** Verifies one incident, of a bundle or a report, against verified key rings. */
 import type { IncidentEvidence } from '@trustmonitor/protocol';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { checkChain } from './chain.ts';
@@ -22,7 +19,7 @@ import {
 import { checkVouched } from './vouched.ts';
 import { runWithLog, runWithoutLog } from './with-log.ts';
 
-/** The incident's records, oldest first. Throws `Stopped` at the first check that does not hold. */
+/** The incident's records, oldest first. Throws `Stopped` at the first check that fails. */
 export function verifyIncident(
   list: Checklist,
   evidence: IncidentEvidence,

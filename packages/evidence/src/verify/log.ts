@@ -14,7 +14,6 @@ import { CheckFailed, checked, type Checked } from './report.ts';
 import { decodeHex } from '../encoding/hex.ts';
 import type { Sha256 } from '../digest.ts';
 
-/** A checkpoint with the note that carries it. */
 export interface NotedCheckpoint extends Checkpoint {
   readonly note: SignedNote;
 }
@@ -24,7 +23,6 @@ export interface LoggedRecord {
   readonly checkpoint: NotedCheckpoint;
 }
 
-/** A statement and the key that signed it. */
 export interface SignedStatement {
   readonly envelope: Envelope;
   readonly key: TrustedKey;
@@ -51,15 +49,15 @@ export function checkLogInclusion(
 
 /** Whether the envelope's leaf is at `index` in the checkpoint's tree. Hashes of `path` are bytes or hex. */
 export function isIncluded(
-envelope: Envelope,
-publicKeys: readonly Uint8Array[],
-{ index, path }: { readonly index: number; readonly path: readonly (Uint8Array | string)[] },
-{ size, root }: Checkpoint,
-sha256?: Sha256,
+  envelope: Envelope,
+  publicKeys: readonly Uint8Array[],
+  { index, path }: { readonly index: number; readonly path: readonly (Uint8Array | string)[] },
+  { size, root }: Checkpoint,
+  sha256?: Sha256,
 ): boolean {
-const leaf = leafHash(logLeafOf(envelope, publicKeys), sha256);
-const hashes = path.map((hash) => (typeof hash === 'string' ? decodeHex(hash) : hash));
-return verifyInclusion(leaf, index, size, hashes, root, sha256);
+  const leaf = leafHash(logLeafOf(envelope, publicKeys), sha256);
+  const hashes = path.map((hash) => (typeof hash === 'string' ? decodeHex(hash) : hash));
+  return verifyInclusion(leaf, index, size, hashes, root, sha256);
 }
 
 export function readCheckpoint(text: string): NotedCheckpoint {
@@ -73,7 +71,7 @@ export function checkLogSignature(
   verifier: SignatureVerifier,
 ): Checked<null> {
   requireSignedByLog(checkpoint, policy, verifier);
-  requireNoStrangers(checkpoint.note, policy);
+  requireKnownSigners(checkpoint.note, policy);
   return checked(null, `signed by ${checkpoint.origin}`);
 }
 
@@ -87,8 +85,8 @@ export function requireSignedByLog(
   requireLogSignature(note, log, verifier);
 }
 
-/** A line that nobody checks could be changed unnoticed, so none is let in. */
-function requireNoStrangers({ signatures }: SignedNote, policy: WitnessPolicy): void {
+/** Unknown and duplicate lines are rejected, because they could be altered unnoticed. */
+function requireKnownSigners({ signatures }: SignedNote, policy: WitnessPolicy): void {
   const keys = [...policy.logs, ...policy.witnesses.map(({ key }) => key)];
   const known = new Set(keys.map(({ name, keyId }) => `${name} ${keyId}`));
   const seen = new Set<string>();
@@ -102,7 +100,7 @@ function requireNoStrangers({ signatures }: SignedNote, policy: WitnessPolicy): 
   }
 }
 
-/** Revocation is by place in the log: what was logged before stands. */
+/** Revocation starts at a log index; earlier entries remain valid. */
 export function checkRevocation(
   { kid }: TrustedKey,
   newest: TrustedKeyRing,
@@ -110,7 +108,7 @@ export function checkRevocation(
 ): Checked<null> {
   const revokedAt = newest.find(kid)?.revokedAtLogSize ?? null;
   if (revokedAt !== null && index >= revokedAt) {
-  throw new CheckFailed(`key ${kid} was revoked at log size ${revokedAt}, before leaf ${index}`);
+    throw new CheckFailed(`key ${kid} was revoked at log size ${revokedAt}, before leaf ${index}`);
   }
   return checked(null, `no key was revoked up to leaf ${index}`);
 }

@@ -1,4 +1,4 @@
-/** A statement that a file brings beside its records: signed, in the log, and dated by witnesses. */
+/** Verifies that a rule or maintenance statement is signed, logged and witnessed. */
 import type { IncidentPredicate, LoggedEnvelope } from '@trustmonitor/protocol';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { checkExistedBy, existedBySeconds } from './bracket.ts';
@@ -10,7 +10,7 @@ import { checkWitnessPolicy } from './witnesses.ts';
 export interface Logged<S> {
   readonly statement: S;
   readonly digest: string;
-  /** By when witnesses had seen it in the log; null where none says so. */
+  /** When witnesses had seen it in the log; null without cosignatures. */
   readonly existedByMs: number | null;
 }
 

@@ -1,4 +1,4 @@
-/** The maintenance that an uptime report names: announced, and in the log before it took effect. */
+/** Checks that a report's maintenance was logged before it took effect. */
 import {
   formatDuration,
   parseTimestamp,
@@ -28,7 +28,7 @@ import {
 } from './report.ts';
 import { ascending, cosignedBy } from './witnesses.ts';
 
-/** What is taken out of the period, in the report's order. */
+/** Returns the excluded spans, in the report's order. */
 export function checkMaintenance(
   { maintenance: proofs = [] }: Pick<ReportFile, 'maintenance'>,
   predicate: UptimePredicate,
@@ -43,7 +43,7 @@ export function checkMaintenance(
     );
   }
   requireOrder(named, predicate);
-  // The first release took out maintenance whenever it was announced, and its reports still verify.
+  // The first release excluded maintenance announced during an outage, and its reports must still verify.
   const isLenient =
     predicate.policy.downtime === 'incident-down' &&
     newest.at(predicate.keyring.version)?.isWitnessed !== true;
@@ -61,12 +61,12 @@ export function checkMaintenance(
     if (announced.existedByMs === null) undated += 1;
     return [{ fromMs: parseTimestamp(claim.excludedFrom), toMs: parseTimestamp(claim.endsAt) }];
   });
-  return checked(excluded, inWords(named.length, excluded.length, undated, shortestMs));
+  return checked(excluded, describe(named.length, excluded.length, undated, shortestMs));
 }
 
-function inWords(named: number, excluded: number, undated: number, noticeMs: number): string {
+function describe(named: number, excluded: number, undated: number, noticeMs: number): string {
   if (named === 0) return nothingChecked('the report names no maintenance');
-  const notice = excluded === 0 ? '' : `, with ${noticeInWords(noticeMs)} notice`;
+  const notice = excluded === 0 ? '' : `, with ${formatNotice(noticeMs)} notice`;
   const words = `${countOf(named, 'window')} announced, ${excluded} of them taken out${notice}`;
   return undated === 0 ? words : `${words}; no witness dates ${undated} of these`;
 }
@@ -88,11 +88,11 @@ function requireOrder(named: readonly UptimeMaintenance[], { from, to }: UptimeP
 
 interface Announcement {
   readonly plan: MaintenanceStatement;
-  /** By when witnesses had seen the plan in the log; null where none says so. */
+  /** When witnesses had seen the plan in the log; null without cosignatures. */
   readonly existedByMs: number | null;
 }
 
-/** The statements that the report names, signed and logged, and what they come to. */
+/** Verifies the plan and its end, and compares them with the report's claim. */
 function openAnnouncement(
   { plan, end }: MaintenanceEvidence,
   claim: UptimeMaintenance,
@@ -107,7 +107,9 @@ function openAnnouncement(
   }
   const span = heldSpan(first.statement, second?.statement ?? null, first.digest);
   if (span?.startsAt !== claim.startsAt || span.endsAt !== claim.endsAt) {
-    throw new CheckFailed(`${claim.window} is not when the report says, by its statements`);
+    throw new CheckFailed(
+      `${claim.window} is not when the report says: its statements have other times`,
+    );
   }
   if (second !== null && second.statement.predicate.uptime !== first.statement.predicate.uptime) {
     throw new CheckFailed(`the end of ${claim.window} contradicts its plan's effect on uptime`);
@@ -142,7 +144,7 @@ function requireBeforeOutage(
   throw new CheckFailed(`${window} was announced during an outage, and takes out some of it`);
 }
 
-/** Bound to this monitor when it was announced, and with the effect that was stated then. */
+/** The plan must name this monitor and the claimed effect. */
 function requireAbout(
   plan: MaintenancePredicate,
   claim: UptimeMaintenance,
@@ -163,21 +165,21 @@ function requireAbout(
   }
 }
 
-/** How long before its start it was known, by witnesses where there are any. Throws for too short a time. */
+/** The notice period, by the witnesses' clocks if available. Throws if it is too short. */
 function requireNotice({ plan, existedByMs }: Announcement, minNoticeMs: number): number {
   const { window, startsAt, recordedAt } = plan.predicate;
   const knownMs = Math.max(parseTimestamp(recordedAt), existedByMs ?? 0);
   const noticeMs = Math.max(0, parseTimestamp(startsAt) - knownMs);
   if (noticeMs >= minNoticeMs) return noticeMs;
   throw new CheckFailed(
-    `${window} was announced ${noticeInWords(noticeMs)} before it began; ` +
-      `${noticeInWords(minNoticeMs)} are called for`,
+    `${window} was announced ${formatNotice(noticeMs)} before it began; ` +
+      `${formatNotice(minNoticeMs)} are required`,
   );
 }
 
-const noticeInWords = (ms: number): string => (ms === 0 ? 'no' : formatDuration(ms));
+const formatNotice = (ms: number): string => (ms === 0 ? 'no' : formatDuration(ms));
 
-/** Nothing is taken out before it was announced: by the coordinator's word and by witnesses'. */
+/** No time is excluded before the announcement, by either the coordinator's or the witnesses' clocks. */
 function requireAnnounced({ plan, existedByMs }: Announcement, excludedFrom: string): void {
   const { window, startsAt, recordedAt } = plan.predicate;
   if (excludedFrom < startsAt || excludedFrom < recordedAt) {
@@ -193,10 +195,7 @@ function requireAnnounced({ plan, existedByMs }: Announcement, excludedFrom: str
   }
 }
 
-/**
- * By when witnesses had seen everything under a cosigned checkpoint, in milliseconds since the
- * epoch: what a report may rest on. Null without a log, or without witnesses.
- */
+/** When witnesses had seen a checkpoint, in milliseconds since the epoch. Null without a log or witnesses. */
 export function witnessedByMs(
   note: string,
   ring: TrustedKeyRing,

@@ -1,7 +1,6 @@
 /**
- * An incident cannot be made up afterwards: witnesses saw its first record, and its newest one, soon after
- * the time that each says. Of networks whose key rings are witnessed, since elsewhere the coordinator can
- * name its own witnesses.
+ * Prevents backdated incidents: witnesses must have seen the first and the newest record soon after their claimed
+ * times. Applies only to witnessed key rings; otherwise the coordinator picks its own witnesses.
  */
 import { parseTimestamp } from '@trustmonitor/protocol';
 import { existedBySeconds } from './bracket.ts';
@@ -18,7 +17,7 @@ import {
 } from './report.ts';
 import { checkWitnessPolicy } from './witnesses.ts';
 
-/** Witnesses may be out of reach for a while; nobody dates an incident by itself for longer. */
+/** The longest tolerated witness outage. */
 const MAX_UNSEEN_MS = 72 * 3_600_000;
 
 export function checkOpened(
@@ -28,20 +27,20 @@ export function checkOpened(
 ): Checked<null> {
   const [first, ...later] = records;
   if (!first.ring.isWitnessed) {
-    if (bundle.openProof !== undefined) throw new CheckFailed('nothing calls for an openProof');
+    if (bundle.openProof !== undefined)
+      throw new CheckFailed('the file has an unexpected openProof');
     return checked(null, nothingChecked('the coordinator names its own witnesses'));
   }
   if ((bundle.openProof === undefined) !== (later.length === 0)) {
-    throw new CheckFailed('the place of the first record is not proven by itself');
+    throw new CheckFailed('the first record needs an openProof exactly if later records follow');
   }
   const at = (record: VerifiedRecord, tlogProof: string | null): number =>
-  requireSeenSoon(record, tlogProof, places.get(record.digest), newest, context);
+    requireSeenSoon(record, tlogProof, places.get(record.digest), newest, context);
   const seenS = at(first, bundle.openProof ?? bundle.tlogProof);
   const last = later.at(-1);
   if (last !== undefined) at(last, bundle.tlogProof);
   return checked(null, `witnesses saw it open at ${new Date(seenS * 1_000).toISOString()}`);
 }
-
 
 function requireSeenSoon(
   record: VerifiedRecord,
@@ -53,7 +52,7 @@ function requireSeenSoon(
   const { ring, predicate } = record;
   if (ring.policy === null) throw new CheckFailed(`key ring ${ring.version} names no log`);
   const logged = checkLogInclusion({ tlogProof }, record, verifier).value;
-  if (logged.index !== index) throw new CheckFailed(`the ${predicate.step} record stands twice`);
+  if (logged.index !== index) throw new CheckFailed(`the ${predicate.step} record is logged twice`);
   checkLogSignature(logged, ring.policy, verifier);
   const under = { policy: ring.policy, newest, verifier };
   const witnessed = checkWitnessPolicy(logged, under, succession.seenS(ring.version)).value;

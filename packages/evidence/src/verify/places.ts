@@ -1,4 +1,4 @@
-/** The documents behind the newest record, each at its place in the same log. */
+/** Checks the log positions of earlier records, and of batches by revoked keys. */
 import { placesNeeded, type Placed } from '../bundle/places.ts';
 import type { SignatureVerifier } from '../ed25519/types.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
@@ -7,9 +7,8 @@ import { countOf, type VerifiedRecords } from './records.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
 import type { Proven } from './proven.ts';
 
-/** Places by payload digest. */
+/** Log indexes by payload digest. */
 export type Places = ReadonlyMap<string, number>;
-
 
 /** Exactly one place for each document that needs one. */
 export function checkPlaces(
@@ -20,9 +19,7 @@ export function checkPlaces(
   const { places } = evidence.bundle;
   const needed = neededBy(evidence);
   if (needed.length !== places.length) {
-    throw new CheckFailed(
-      `${needed.length} places in the log are called for, not ${places.length}`,
-    );
+    throw new CheckFailed(`${needed.length} log positions are required, not ${places.length}`);
   }
   const newest = evidence.records.at(-1) ?? evidence.records[0];
   const found = new Map([[newest.digest, index]]);
@@ -34,16 +31,15 @@ export function checkPlaces(
     found.set(digest, place.index);
   }
   requireOrder(evidence.records, found);
-  return checked(found, saidOf(evidence.records, found));
+  return checked(found, describePlaces(evidence.records, found));
 }
 
-function saidOf(records: VerifiedRecords, places: Places): string {
+function describePlaces(records: VerifiedRecords, places: Places): string {
   const indexes = records.map(({ digest }) => places.get(digest) ?? '-');
   const rest = places.size - records.length;
   const batches = rest === 0 ? '' : `; batches of revoked keys: ${rest}`;
   return `${countOf(records.length, 'record')} at leaf ${indexes.join(', ')}${batches}`;
 }
-
 
 function neededBy({ records, votes, newest }: Proven): Placed[] {
   const earlier = records.slice(0, -1).map(({ digest, envelope, key }) => ({
@@ -72,7 +68,7 @@ function revocationOf(newest: TrustedKeyRing, kid: string): number | null {
   return newest.find(kid)?.revokedAtLogSize ?? null;
 }
 
-/** Revocation is by place in the log: what was logged before stands. */
+/** Revocation starts at a log index; earlier entries remain valid. */
 export function checkPlacedRevocation(
   { records, votes, newest }: Proven,
   places: Places,
@@ -91,9 +87,9 @@ export function checkPlacedRevocation(
       throw new CheckFailed(`key ${kid} was revoked at log size ${from}, before leaf ${index}`);
     }
   }
-  const said =
+  const detail =
     revoked.size === 0
-      ? 'no key of it is revoked'
+      ? 'no signing key is revoked'
       : `what ${[...revoked].join(', ')} signed was logged before it was revoked`;
-  return checked(null, said);
+  return checked(null, detail);
 }

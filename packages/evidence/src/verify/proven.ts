@@ -3,13 +3,13 @@ import type { TrustedKeyRing } from '../keyring/ring.ts';
 import type { VerifiedRecords } from './records.ts';
 import type { ProvenVote } from './votes.ts';
 
-/** What the checks before the log's have proved. */
+/** The verified input of the log checks. */
 export interface Proven {
   readonly bundle: IncidentEvidence;
   readonly records: VerifiedRecords;
   readonly votes: readonly ProvenVote[];
   /** The key ring that the newest record names: its policy is in force. */
   readonly ring: TrustedKeyRing;
-  /** The newest key ring in the file: it knows of the latest revocations. */
+  /** The newest key ring in the file, which has the latest revocations. */
   readonly newest: TrustedKeyRing;
 }

@@ -53,10 +53,9 @@ function verifyRecord(
   return { statement, predicate: statement.predicate, envelope, ...signed };
 }
 
-/** What every statement of the coordinator says about itself. */
 type Recorded = Pick<IncidentPredicate, 'recordedAt' | 'keyring'>;
 
-/** Signed by a key for reports of the ring that the statement names, good at the time it names. */
+/** Requires a report key of the statement's key ring that was valid at `recordedAt`. */
 export function verifyStatement<S extends { readonly predicate: Recorded }>(
   envelope: Envelope,
   parse: (payload: Uint8Array) => S,
@@ -114,7 +113,7 @@ export function checkRingExpiry(
   return checked(ring, `version ${ring.version} expires at ${ring.ring.expires}`);
 }
 
-/** A record may not go back to an older ring, to which a key or the log may still be unknown. */
+/** Prevents rollback to an older ring, which may lack a key or the log. */
 function requireNotSuperseded(ring: TrustedKeyRing, newest: TrustedKeyRing, at: number): void {
   const next = newest.at(ring.version + 1);
   if (next !== undefined && parseTimestamp(next.ring.issuedAt) + RING_GRACE_MS < at) {

@@ -1,4 +1,4 @@
-/** What a verification says: its checks in order, and the statement only when all hold. */
+/** The list of checks, and the types of a verification's options and result. */
 import {
   TrustMonitorError,
   type IncidentStatement,
@@ -54,7 +54,7 @@ export const REPORT_CHECKS = {
   'time.bracket': CHECKS['time.bracket'],
 } as const;
 
-/** Made last, where the file has something for them or the reader asks for them. */
+/** Run last, if the file has data for them or the reader requires them. */
 export const FURTHER_CHECKS = {
   'record.rule': 'The rule that was applied had been logged beforehand',
   'time.authority': 'A pinned authority time-stamped it soon after it was recorded',
@@ -72,7 +72,7 @@ export interface CheckResult {
   readonly detail: string;
 }
 
-/** A file knows nothing of what came after this. */
+/** The file says nothing about later events. */
 export interface AsOf {
   readonly at: string;
   /** Size of the checkpoint that witnesses saw then; null where `at` is the statement's own time. */
@@ -81,17 +81,17 @@ export interface AsOf {
 
 export interface VerificationReport<S = IncidentStatement> {
   readonly passed: boolean;
-  /** The input is not such a file at all, so there was nothing to verify. */
+  /** The input is not a bundle or report at all. */
   readonly malformed: boolean;
-  /** The checks that were made. After the first that fails none is: each builds on the last. */
+  /** The checks that ran, up to the first failure. */
   readonly checks: readonly CheckResult[];
-  /** The newest record's statement, or the report's; null unless everything holds. */
+  /** The newest record's statement, or the report's; null unless all checks pass. */
   readonly statement: S | null;
-  /** Null unless everything holds. */
+  /** Null unless all checks pass. */
   readonly asOf: AsOf | null;
   /** SHA-256 of the whole file. */
   readonly bundleDigest: string;
-  /** Of an incident: what may explain it. It decided nothing. */
+  /** Diagnostics that may explain the incident. They never affect the verdict. */
   readonly findings?: readonly ReportedFinding[];
 }
 
@@ -99,15 +99,15 @@ export type UptimeVerification = VerificationReport<UptimeStatement>;
 
 export interface VerifyOptions {
   readonly verifier: SignatureVerifier;
-  /** Take the log's word alone where witnesses are called for. Only when asked for by name. */
+  /** Trusts the log's signature without the required cosignatures. */
   readonly insecureIgnoreWitnesses?: boolean;
-  /** How long before its start maintenance must have been announced to be taken out; 0 if not given. */
+  /** The notice that excluded maintenance needs. Default: 0. */
   readonly minNoticeMs?: number;
   /** Refuse an incident whose rule is not shown to have been logged beforehand. */
   readonly requireRule?: boolean;
-  /** Where these are given, evidence needs a time-stamp by one of them. */
+  /** If set, evidence needs a time-stamp by one of them. */
   readonly authorities?: Authorities | undefined;
-  /** How long after a record its time-stamp may be; two hours if not given. */
+  /** The longest delay between a record and its time-stamp. Default: two hours. */
   readonly maxStampDelayMs?: number | undefined;
 }
 
@@ -117,18 +117,17 @@ export type Authorities = (
   data: Uint8Array,
 ) => { readonly timeMs: number; readonly authority: string } | null;
 
-/** When the witnesses before a key ring had seen it: nothing under it is proven to be older. */
+/** When the previous witnesses saw each key ring. Nothing under it can be dated earlier. */
 export interface Succession {
-  /** Seconds since the epoch; 0 where nobody had to see it. */
+  /** Seconds since the epoch; 0 if no witness was required. */
   readonly seenS: (version: number) => number;
 }
 
-/** What the checks after the key rings' know beside the file. */
 export interface VerifyContext extends VerifyOptions {
   readonly succession: Succession;
 }
 
-/** What a verified bundle leaves open, for every place that shows a result. */
+/** The limits of a verified bundle, shown with every result. */
 export const NOT_PROVEN: readonly string[] = [
   'that the agents told the truth about what they saw',
   'that the operators of different regions or voting groups are different people',
@@ -136,7 +135,7 @@ export const NOT_PROVEN: readonly string[] = [
   'that the key rings in the file are the newest: a later one may have revoked a key',
 ];
 
-/** What a verified uptime report takes on trust, beside what its incidents leave open. */
+/** The additional limits of a verified uptime report. */
 export const TAKEN_ON_TRUST: readonly string[] = [
   'how the time is divided into up, degraded, partial, down, unknown and unmeasured, but for the limit ' +
     "that incidents set: that is the coordinator's word (the results behind it are logged in batches)",
@@ -145,16 +144,16 @@ export const TAKEN_ON_TRUST: readonly string[] = [
   'that a window of maintenance was not ended earlier than the file says: the same audit looks for that',
 ];
 
-/** How the detail begins of a check that had nothing to look at. */
+/** Prefixes the detail of a vacuous check. */
 const NOTHING = 'nothing was checked: ';
 
 export const nothingChecked = (why: string): string => `${NOTHING}${why}`;
 
-/** Whether a check holds only because there was nothing to check: no proof of anything. */
+/** Whether a check passed only because there was nothing to check. */
 export const wasVacuous = ({ ok, detail }: CheckResult): boolean =>
   ok && detail.startsWith(NOTHING);
 
-/** A step's finding, and what it hands to the next. */
+/** A passed check's detail, and its value for later checks. */
 export interface Checked<T> {
   readonly value: T;
   readonly detail: string;
@@ -162,22 +161,22 @@ export interface Checked<T> {
 
 export const checked = <T>(value: T, detail: string): Checked<T> => ({ value, detail });
 
-/** Thrown by a check that does not hold; the message is the report's detail. */
+/** Thrown by a check that fails; the message is the report's detail. */
 export class CheckFailed extends Error {}
 
-/** Thrown after a failed check was written down: nothing after it may run. */
+/** Aborts the verification after a failure has been recorded. */
 export class Stopped extends Error {}
 
-/** Runs checks and writes down each finding. */
+/** Runs checks and records their results. */
 export class Checklist {
   readonly results: CheckResult[] = [];
 
   /** Records checks that do not apply. */
   skip(why: string, ...codes: readonly CheckCode[]): void {
-  for (const code of codes) this.run(code, () => checked(null, nothingChecked(why)));
+    for (const code of codes) this.run(code, () => checked(null, nothingChecked(why)));
   }
 
-  /** Runs one check and returns what it found out. Throws `Stopped` when it does not hold. */
+  /** Returns the check's value. Throws `Stopped` if it fails. */
   run<T>(code: CheckCode, check: () => Checked<T>): T {
     let found: Checked<T>;
     try {
@@ -192,10 +191,10 @@ export class Checklist {
 }
 
 const MAX_DETAIL = 400;
-/** Control characters, and those that turn the direction of text. */
+/** Control characters and bidirectional overrides. */
 const UNPRINTABLE = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
 
-/** Details quote input that nobody vouches for, and are shown on terminals and pages. */
+/** Details quote untrusted input, and are shown on terminals and pages. */
 const printable = (detail: string): string =>
   detail.replace(UNPRINTABLE, '\ufffd').slice(0, MAX_DETAIL);
 

@@ -1,4 +1,4 @@
-/** The rule by which an incident was decided stood in the log before anybody knew the votes. */
+/** Checks that an incident's rule was logged before its votes were known. */
 import { parseTimestamp, type LoggedEnvelope, type RuleStatement } from '@trustmonitor/protocol';
 import type { SignatureVerifier } from '../ed25519/types.ts';
 import { invalidSignature } from '../errors.ts';
@@ -28,7 +28,7 @@ export function checkRules(
     const { revision } = rule.statement.predicate;
     const under = decided.filter(({ predicate }) => predicate.revision === revision);
     if (under.length === 0 || revision <= Math.max(...rules.keys())) {
-      throw new CheckFailed(`nothing calls for the rule of revision ${revision} at its place`);
+      throw new CheckFailed(`the rule of revision ${revision} is unexpected or out of order`);
     }
     if (under.some(({ statement }) => termsOf(statement) !== termsOf(rule.statement))) {
       throw new CheckFailed(`revision ${revision} was logged with another rule than was applied`);
@@ -44,7 +44,7 @@ export function checkRules(
   const [why] = decided.flatMap(
     (record) => doubtOf(rules.get(record.predicate.revision), record) ?? [],
   );
-  if (why === undefined) return checked(null, [...rules.values()].map(inWords).join('; '));
+  if (why === undefined) return checked(null, [...rules.values()].map(describe).join('; '));
   if (context.requireRule === true) throw new CheckFailed(why);
   return checked(null, nothingChecked(why));
 }
@@ -78,7 +78,7 @@ function isAhead(rule: Logged<RuleStatement>, { predicate }: VerifiedRecord): bo
   return (rule.existedByMs ?? Infinity) <= beganMs + MAX_CLOCK_SKEW_MS;
 }
 
-function inWords({ statement, existedByMs }: Logged<RuleStatement>): string {
+function describe({ statement, existedByMs }: Logged<RuleStatement>): string {
   const { revision, policy, regions } = statement.predicate;
   const at = new Date(existedByMs ?? 0).toISOString();
   return `revision ${revision} (quorum ${policy.quorum}, regions ${regions.join(' ')}) was logged by ${at}`;

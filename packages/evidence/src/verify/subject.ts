@@ -1,4 +1,4 @@
-/** What the records are about: the check definitions in the file, by their digests. */
+/** Matches the records' subjects to the check definitions in the file. */
 import { targetOf, type CheckDefinition } from '@trustmonitor/protocol';
 import { checkDigest } from '../digest.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
@@ -6,7 +6,7 @@ import { countOf, type VerifiedRecord, type VerifiedRecords } from './records.ts
 
 /** The check that a record is about. */
 export interface Subject {
-  /** What every vote of the record must name. */
+  /** Every vote of the record must have this check digest. */
   readonly digest: string;
   readonly definition: CheckDefinition;
 }
@@ -27,8 +27,8 @@ export function checkSubject(
   );
   const subjects = new Map(records.map((record) => [record, subjectOf(record, known)]));
   const named = [...new Set([...subjects.values()].map(({ digest }) => digest))];
-  const there = definitions.map((definition) => checkDigest(definition));
-  if (there.length !== named.length || there.some((digest, at) => digest !== named[at])) {
+  const present = definitions.map((definition) => checkDigest(definition));
+  if (present.length !== named.length || present.some((digest, at) => digest !== named[at])) {
     throw new CheckFailed('the definitions in the file are not those that the records name');
   }
   const [first] = subjects.values();
@@ -56,7 +56,6 @@ function subjectOf({ statement }: VerifiedRecord, known: ReadonlyMap<string, Sub
   return subject;
 }
 
-/** Every record has been given its subject before anything asks for it. */
 export function requireSubject(subjects: Subjects, record: VerifiedRecord): Subject {
   const subject = subjects.get(record);
   if (subject === undefined) throw new CheckFailed('a record has no subject');

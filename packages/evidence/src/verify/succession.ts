@@ -1,7 +1,6 @@
 /**
- * Each key ring against the witnesses of the one before. Someone with the keys of a coordinator, or even
- * the root's, can sign a version that names invented agents and witnesses; but it counts only from when
- * the witnesses that were there before had seen it in the log.
+ * Checks each key ring against the previous one's witnesses. A coordinator's or even the root's key can sign a
+ * version with invented agents and witnesses, but it counts only once the previous witnesses have seen it in the log.
  */
 import type { Envelope, KeyRing, KeyRingEvidence, RootFile } from '@trustmonitor/protocol';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
@@ -10,18 +9,33 @@ import { parseTlogProof } from '../log/proof.ts';
 import { existedBySeconds } from './bracket.ts';
 import { checkLogSignature, readCheckpoint, isIncluded } from './log.ts';
 import { countOf } from './records.ts';
-import { CheckFailed, checked, nothingChecked, type Checked, type Succession, type VerifyOptions, type Checklist } from './report.ts';
+import {
+  CheckFailed,
+  checked,
+  nothingChecked,
+  type Checked,
+  type Succession,
+  type VerifyOptions,
+  type Checklist,
+} from './report.ts';
 import { ascending, cosignedBy, requireQuorum } from './witnesses.ts';
 import { verifyKeyRings } from '../keyring/verify.ts';
 
 /** Runs the key ring checks, which bundles and reports share. */
-export function runKeyRingChecks(list: Checklist, file: KeyRingEvidence, root: RootFile, options: VerifyOptions) {
-const newest = list.run('keyring.chain', () => {
-const ring = verifyKeyRings(file.keyrings, root, options.verifier);
-return checked(ring, `${ring.network}: version ${ring.version} from the pinned root`);
-});
-const succession = list.run('keyring.witnessed', () => checkSuccession(file, newest, root, options));
-return { newest, context: { ...options, succession } };
+export function runKeyRingChecks(
+  list: Checklist,
+  file: KeyRingEvidence,
+  root: RootFile,
+  options: VerifyOptions,
+) {
+  const newest = list.run('keyring.chain', () => {
+    const ring = verifyKeyRings(file.keyrings, root, options.verifier);
+    return checked(ring, `${ring.network}: version ${ring.version} from the pinned root`);
+  });
+  const succession = list.run('keyring.witnessed', () =>
+    checkSuccession(file, newest, root, options),
+  );
+  return { newest, context: { ...options, succession } };
 }
 
 function checkSuccession(
@@ -42,7 +56,7 @@ function checkSuccession(
     if (ring === undefined) throw new CheckFailed(`key ring version ${at + 1} is missing`);
     const proof = keyringProofs?.[at] ?? null;
     const before = seen.get(at) ?? 0;
-    if (!isCalledFor(ring, proof, root)) {
+    if (!hasProofToCheck(ring, proof, root)) {
       seen.set(ring.version, before);
       continue;
     }
@@ -50,12 +64,12 @@ function checkSuccession(
     seen.set(ring.version, Math.max(before, seenS));
     proven += 1;
   }
-  return checked({ seenS: (version) => seen.get(version) ?? 0 }, inWords(newest, proven, options));
+  return checked({ seenS: (version) => seen.get(version) ?? 0 }, describe(newest, proven, options));
 }
 
-function inWords(newest: TrustedKeyRing, proven: number, options: VerifyOptions): string {
+function describe(newest: TrustedKeyRing, proven: number, options: VerifyOptions): string {
   if (options.insecureIgnoreWitnesses === true) {
-    return nothingChecked('witnesses are ignored, as was asked for');
+    return nothingChecked('witnesses are ignored, as requested');
   }
   if (proven > 0) return `${countOf(proven, 'version')} cosigned by the witnesses before them`;
   return newest.isWitnessed
@@ -63,15 +77,15 @@ function inWords(newest: TrustedKeyRing, proven: number, options: VerifyOptions)
     : nothingChecked("the coordinator vouches for the network's agents and witnesses");
 }
 
-/** Whether there is a proof to look at. Throws for one that is missing, or that nothing calls for. */
-function isCalledFor(
+/** Whether there is a proof to verify. Throws if one is missing or unexpected. */
+function hasProofToCheck(
   { version, previous }: TrustedKeyRing,
   proof: string | null,
   { keyring }: RootFile,
 ): boolean {
   const isWitnessed = previous?.isWitnessed ?? false;
   if (proof !== null && !isWitnessed) {
-    throw new CheckFailed(`nothing calls for a proof of key ring version ${version}`);
+    throw new CheckFailed(`unexpected proof of key ring version ${version}`);
   }
   if (proof !== null) return true;
   if (!isWitnessed || version <= (keyring?.version ?? 0)) return false;
@@ -79,7 +93,6 @@ function isCalledFor(
     `the witnesses of key ring version ${version - 1} have not cosigned version ${version}`,
   );
 }
-
 
 /** When the witnesses of the version before had seen this one, in seconds since the epoch. */
 function verifyWitnessed(
@@ -113,7 +126,7 @@ function verifyWitnessed(
   return existedBySeconds({ times: ascending(cosigned.values()) }, previous.ring.policy.f) ?? 0;
 }
 
-/** From its own place on: nobody sets a key aside for what it signed before. */
+/** A key is set aside from the ring's own log index, never retroactively. */
 function requireSetAsideThere(ring: KeyRing, before: KeyRing, index: number): void {
   for (const { kid, logSize } of (ring.setAside ?? []).slice(before.setAside?.length ?? 0)) {
     if (logSize === index) continue;

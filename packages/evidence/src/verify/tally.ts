@@ -1,4 +1,4 @@
-/** Who voted, for which group, and what that decides. */
+/** Checks voters and voting groups, and replays the verdicts. */
 import {
   PUSH,
   isPartlyUp,
@@ -55,7 +55,7 @@ export function checkMembers(
   for (const record of records) {
     // It decides nothing, and repeats members under a key ring that may have moved them.
     if (record.predicate.step === 'amend') continue;
-    // Of revoked keys too: that they no longer count is for a separate check.
+    // Includes revoked keys, which a separate check handles.
     const groupOf = new Map(
       record.ring.keysOf('agent-vote').map(({ region, group }) => [region, group]),
     );
@@ -74,7 +74,7 @@ export function checkMembers(
     requireVotersAreMembers(votesOf(record, votes), regions);
     const { definition } = requireSubject(subjects, record);
     if (regions.has(PUSH.region) && definition.type !== 'heartbeat') {
-      throw new CheckFailed('the coordinator itself votes, and the check is no heartbeat');
+      throw new CheckFailed('the coordinator itself votes, and the check is not a heartbeat');
     }
   }
   return checked(null, `voting groups ${[...groups].toSorted().join(', ')}`);
@@ -113,7 +113,7 @@ export function checkVerdicts(
   return checked(null, found.join('; '));
 }
 
-/** An amendment is a note by hand: it holds no votes and changes no verdict. */
+/** An amendment is a manual note, with no votes and no change of verdict. */
 function requireNoDecision(
   { rounds, votes, verdict }: IncidentPredicate,
   standing: ReplayClaim['standing'],
@@ -123,7 +123,7 @@ function requireNoDecision(
   }
 }
 
-/** What is written by hand repeats the rule and those who were asked: neither is chosen afterwards. */
+/** An amendment must not change the policy or the members. */
 function requireSameRule(amended: IncidentPredicate, previous: IncidentPredicate): void {
   for (const field of ['policy', 'members'] as const) {
     if (canonicalText(amended[field]) === canonicalText(previous[field])) continue;
@@ -170,7 +170,7 @@ function requireDecision(
 
 const SEVERITY = { up: 0, degraded: 0, partial: 1, down: 2, unknown: Number.NaN };
 
-/** The engine passes over other rounds. A record lists none: its first round says when an outage began. */
+/** The engine skips rounds that disagree, but a record must list none: its first round dates the outage. */
 function requireOneWay(
   { rounds, verdict }: IncidentPredicate,
   standing: ReplayClaim['standing'],

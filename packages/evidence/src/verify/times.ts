@@ -1,4 +1,4 @@
-/** Whether the times in the records make sense beside each other and beside the votes. */
+/** Checks that the records' timestamps are consistent. */
 import { parseTimestamp, uuid7Time } from '@trustmonitor/protocol';
 import { CheckFailed, checked, type Checked } from './report.ts';
 import type { VerifiedRecord, VerifiedRecords } from './records.ts';
@@ -44,7 +44,7 @@ function requireRecord({ predicate }: VerifiedRecord, earlier: number): void {
   }
 }
 
-/** An incident begins and ends with the round that decided so, not when anybody likes. */
+/** An incident opens and resolves exactly when the deciding round closes. */
 function requireDecidedTimes({ predicate }: VerifiedRecord): void {
   const { step, rounds, openedAt, resolvedAt } = predicate;
   const decidedAt = rounds.at(-1)?.closedAt;
@@ -59,6 +59,6 @@ function requireDecidedTimes({ predicate }: VerifiedRecord): void {
 }
 
 /** Written so that an impossible date (NaN) fails. */
-function requireOrder(earlier: number, later: number, complaint: string): void {
-  if (!(earlier <= later)) throw new CheckFailed(complaint);
+function requireOrder(earlier: number, later: number, message: string): void {
+  if (!(earlier <= later)) throw new CheckFailed(message);
 }

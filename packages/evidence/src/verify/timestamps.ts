@@ -57,7 +57,7 @@ function requireCovered(
   documents: readonly Dated[],
 ): void {
   const signed = documents.find(({ digest }) => digest === document);
-  if (signed === undefined) throw new CheckFailed(`nothing calls for a time-stamp of ${document}`);
+  if (signed === undefined) throw new CheckFailed(`unexpected time-stamp of ${document}`);
   const { envelope, key } = signed;
   if (!isIncluded(envelope, [key.publicKey], { index, path }, parseCheckpoint(checkpoint))) {
     throw new CheckFailed(`${document} is not leaf ${index} of the time-stamped checkpoint`);

@@ -31,9 +31,8 @@ import { checkTimestamps } from './timestamps.ts';
 import { checkWitnessPolicy } from './witnesses.ts';
 
 /**
- * Verifies a report against the root file that the caller pinned. Offline; never throws, whatever
- * the bytes. `statement` is there only when every check holds; `TAKEN_ON_TRUST` says what that
- * leaves open.
+ * Verifies a report offline against a pinned root file. Never throws. `statement` is set only if all checks pass;
+ * `TAKEN_ON_TRUST` lists the limits.
  */
 export function verifyReport(
   bytes: Uint8Array,
@@ -41,23 +40,23 @@ export function verifyReport(
   options: VerifyOptions,
 ): UptimeVerification {
   return conclude(bytes, options, (list) => {
-  const file = list.run('report.format', () => checkReportFormat(bytes));
-  const { newest, context } = runKeyRingChecks(list, file, root, options);
-  const report = list.run('report.signature', () => checkSignature(file, newest, options));
-  list.run('keyring.expiry', () => checkRingExpiry([report], newest));
-  const incidents = list.run('report.incidents', () =>
-    checkIncidents(file, report, newest, context),
-  );
-  const excluded = list.run('report.maintenance', () =>
-    checkMaintenance(file, report.predicate, incidents, newest, context),
-  );
-  list.run('report.figure', () => checkFigure(report.predicate, incidents, excluded));
-  runLogChecks(list, file, report, newest, context);
-  if (file.timestamps !== undefined || options.authorities !== undefined) {
-    list.run('time.authority', () => checkTimestamps(file.timestamps ?? [], [report], options));
-  }
-  return { statement: report.statement, asOf: asOfFile(file, report.predicate, newest, options) };
-});
+    const file = list.run('report.format', () => checkReportFormat(bytes));
+    const { newest, context } = runKeyRingChecks(list, file, root, options);
+    const report = list.run('report.signature', () => checkSignature(file, newest, options));
+    list.run('keyring.expiry', () => checkRingExpiry([report], newest));
+    const incidents = list.run('report.incidents', () =>
+      checkIncidents(file, report, newest, context),
+    );
+    const excluded = list.run('report.maintenance', () =>
+      checkMaintenance(file, report.predicate, incidents, newest, context),
+    );
+    list.run('report.figure', () => checkFigure(report.predicate, incidents, excluded));
+    runLogChecks(list, file, report, newest, context);
+    if (file.timestamps !== undefined || options.authorities !== undefined) {
+      list.run('time.authority', () => checkTimestamps(file.timestamps ?? [], [report], options));
+    }
+    return { statement: report.statement, asOf: asOfFile(file, report.predicate, newest, options) };
+  });
 }
 
 type VerifiedReport = ReturnType<typeof checkSignature>['value'];
@@ -114,7 +113,7 @@ function checkIncidents(
   );
 }
 
-/** All checks of a bundle; the first that does not hold fails the one check of the report. */
+/** Runs a bundle's checks, and reports the first failure as that of `report.incidents`. */
 function verifiedRecords(
   verify: (list: Checklist) => VerifiedRecords,
   incident: string,
@@ -130,7 +129,6 @@ function verifiedRecords(
     });
   }
 }
-
 
 function runLogChecks(
   list: Checklist,
@@ -149,7 +147,7 @@ function runLogChecks(
   list.run('log.signature', () => checkLogSignature(logged, policy, verifier));
   list.run('keyring.revocation', () => checkRevocation(report.key, newest, logged));
   if (insecureIgnoreWitnesses) {
-    list.skip('witnesses are ignored, as was asked for', 'witness.policy', 'time.bracket');
+    list.skip('witnesses are ignored, as requested', 'witness.policy', 'time.bracket');
     return;
   }
   const witnessed = list.run('witness.policy', () =>
@@ -160,7 +158,7 @@ function runLogChecks(
   );
 }
 
-/** A network whose key ring names no log: nothing to check, and the report says so. */
+/** Without a log, these checks are reported as vacuous. */
 function runWithoutLog(
   list: Checklist,
   { tlogProof }: ReportFile,

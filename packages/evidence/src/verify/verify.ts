@@ -1,9 +1,8 @@
 /**
  * The offline verifier: one file and one pinned root in, a list of named checks out.
  *
- * `verifyAll`, and `verifyIncident` behind it, are the order of verification, line by line. Each
- * check is a separate function, takes only what the checks before it proved, and stops
- * everything when it does not hold.
+ * `verifyBundle` and `verifyIncident` list the checks in order. Each takes only data that earlier checks have
+ * verified, and the first failure stops the run.
  */
 import type { RootFile } from '@trustmonitor/protocol';
 import { findingsIn, type ReportedFinding } from './findings.ts';
@@ -14,10 +13,7 @@ import { conclude } from './conclude.ts';
 import { runKeyRingChecks } from './succession.ts';
 import type { VerificationReport, VerifyOptions } from './report.ts';
 
-/**
- * Verifies a bundle against the root file that the caller pinned. Offline; never throws,
- * whatever the bytes. `statement` is there only when every check holds.
- */
+/** Never throws, whatever the input. `statement` is set only if all checks pass. */
 export function verifyBundle(
   bytes: Uint8Array,
   root: RootFile,
@@ -35,4 +31,3 @@ export function verifyBundle(
   });
   return { ...report, findings };
 }
-

@@ -1,4 +1,4 @@
-/** From the votes that the records name to the signed results behind them. */
+/** Verifies recorded votes against the agents' signed results. */
 import {
   RESULT_FORMAT,
   isTrustMonitorError,
@@ -23,7 +23,7 @@ import { requireSubject, type Subjects } from './subject.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
 import { countOf, type VerifiedRecord, type VerifiedRecords } from './records.ts';
 
-/** A vote as one record names it, beside its proof. */
+/** A recorded vote with its unverified proof. */
 export interface ClaimedVote {
   readonly record: VerifiedRecord;
   readonly recorded: RecordedVote;
@@ -35,7 +35,6 @@ export interface SignedVote extends ClaimedVote {
 }
 
 export interface ProvenVote extends SignedVote {
-  /** What the agent saw, as it signed it. */
   readonly result: Result;
 }
 
@@ -59,14 +58,13 @@ export function checkVotesComplete(
   }
   const claimed = records.flatMap((record) =>
     record.predicate.votes.map((recorded) => {
-    const bundled = bundledOf.get(voteName(recorded));
-    if (bundled !== undefined) return { record, recorded, bundled };
-    throw new CheckFailed(`the file has no proof of the vote of ${recorded.agent}`);
+      const bundled = bundledOf.get(voteName(recorded));
+      if (bundled !== undefined) return { record, recorded, bundled };
+      throw new CheckFailed(`the file has no proof of the vote of ${recorded.agent}`);
     }),
   );
   return checked(claimed, `${countOf(votes.length, 'vote')}, each with its proof`);
 }
-
 
 export function checkVoteSignatures(
   claimed: readonly ClaimedVote[],

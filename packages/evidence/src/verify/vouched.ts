@@ -1,6 +1,6 @@
 /**
- * Who says that the voters are real. The enrolment key lives on coordinators, and can enrol agents that
- * its holder invented; so agents for which no root has signed may not decide anything by themselves.
+ * The enrolment key lives on coordinators and could enrol invented agents. So agents that no root has vouched for
+ * cannot decide a verdict alone.
  */
 import { isPush, type Verdict } from '@trustmonitor/protocol';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
@@ -22,10 +22,10 @@ export function checkVouched(
       }
     }
   }
-  return checked(null, inWords(byAgents, newest));
+  return checked(null, describe(byAgents, newest));
 }
 
-/** Of the voting groups that are of the verdict's opinion, at least as many must be the root's word. */
+/** The root must vouch for at least half of the voting groups that support the verdict. */
 function requireMinority(
   votes: readonly ProvenVote[],
   verdict: Verdict,
@@ -47,7 +47,7 @@ function requireMinority(
   );
 }
 
-function inWords(votes: readonly ProvenVote[], newest: TrustedKeyRing): string {
+function describe(votes: readonly ProvenVote[], newest: TrustedKeyRing): string {
   if (votes.length === 0) return 'the coordinator itself votes on heartbeats';
   const others = agentsOf(votes.filter(({ batch }) => !newest.vouchesFor(batch.key.kid)));
   if (others.length === 0) {

@@ -1,4 +1,4 @@
-/** The last checks: against the log and its witnesses, or plainly against none. */
+/** The log and witness checks of an incident. */
 import type { IncidentEvidence } from '@trustmonitor/protocol';
 import type { WitnessPolicy } from '../log/policy.ts';
 import { checkTimeBracket } from './bracket.ts';
@@ -32,20 +32,23 @@ export function runWithLog(
   list.run('log.signature', () => checkLogSignature(logged, policy, verifier));
   list.run('keyring.revocation', () => checkPlacedRevocation(proven, places));
   if (insecureIgnoreWitnesses) {
-    list.skip('witnesses are ignored, as was asked for', 'witness.policy', 'time.bracket', 'time.opened');
+    list.skip(
+      'witnesses are ignored, as requested',
+      'witness.policy',
+      'time.bracket',
+      'time.opened',
+    );
     return;
   }
   const witnessed = list.run('witness.policy', () =>
     checkWitnessPolicy(logged, { policy, newest, verifier }, succession.seenS(ring.version)),
   );
   const { f } = ring.ring.policy;
-  list.run('time.bracket', () =>
-    checkTimeBracket({ ...proven, policy, witnessed, f, verifier }),
-  );
+  list.run('time.bracket', () => checkTimeBracket({ ...proven, policy, witnessed, f, verifier }));
   list.run('time.opened', () => checkOpened(proven, places, options));
 }
 
-/** A network whose key ring names no log: nothing to check, and the report says so. */
+/** Without a log, these checks are reported as vacuous. */
 export function runWithoutLog(list: Checklist, { bundle, records, votes, ring }: Proven): void {
   const why = `key ring version ${ring.version} of this network names no log`;
   list.run('log.inclusion', () => {
@@ -57,7 +60,7 @@ export function runWithoutLog(list: Checklist, { bundle, records, votes, ring }:
   list.skip(why, 'witness.policy', 'time.bracket', 'time.opened');
 }
 
-/** What nobody can check has no place in a file whose every byte is checked. */
+/** Unverifiable data is rejected, so that every byte of a file is checked. */
 function requireNoLogMaterial(
   { tlogProof, places, seenNotes }: IncidentEvidence,
   votes: readonly ProvenVote[],
@@ -68,7 +71,7 @@ function requireNoLogMaterial(
   }
 }
 
-/** Without a log there is no index to revoke from: a key that a ring marks is not used under it. */
+/** Without a log there is no revocation index, so a revoked key is invalid under its ring. */
 function checkNoneRevoked(records: VerifiedRecords, votes: readonly ProvenVote[]): Checked<null> {
   const keys = [...records.map(({ key }) => key), ...votes.map(({ batch }) => batch.key)];
   const revoked = keys.find(({ revokedAtLogSize }) => revokedAtLogSize !== null);

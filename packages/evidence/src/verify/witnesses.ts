@@ -1,4 +1,4 @@
-/** The witnesses: others watched the tree grow, and enough of them say so. */
+/** Checks cosignatures against the witness policy. */
 import type { SignatureVerifier } from '../ed25519/types.ts';
 import { keyIdOf } from '../ed25519/public-key.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
@@ -8,7 +8,6 @@ import type { LoggedRecord, NotedCheckpoint } from './log.ts';
 import { CheckFailed, checked, type Checked } from './report.ts';
 import { countOf } from './records.ts';
 
-/** Witnesses of a checkpoint: who cosigned, and when. */
 export interface Witnessed {
   /** Seconds since the epoch, in ascending order. */
   readonly times: readonly number[];
@@ -16,12 +15,12 @@ export interface Witnessed {
 
 export interface WitnessedUnder {
   readonly policy: WitnessPolicy;
-  /** The newest key ring in the file: it knows of the latest revocations. */
+  /** The newest key ring in the file, which has the latest revocations. */
   readonly newest: TrustedKeyRing;
   readonly verifier: SignatureVerifier;
 }
 
-/** A policy dates nothing to before `sinceS`, when it was itself first seen. */
+/** Times are raised to at least `sinceS`, when the policy itself was first witnessed. */
 export function checkWitnessPolicy(
   { checkpoint }: Pick<LoggedRecord, 'checkpoint'>,
   { policy, newest, verifier }: WitnessedUnder,

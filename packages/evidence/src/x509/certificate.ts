@@ -1,4 +1,4 @@
-/** What time-stamps need of a certificate. Node reads it with OpenSSL, browsers with `portable.ts`. */
+/** The certificate fields that time-stamps need. Node parses with OpenSSL, browsers with `portable.ts`. */
 import { sha256, sha384, sha512 } from '@noble/hashes/sha2.js';
 
 export const HASHES = {
@@ -22,5 +22,5 @@ export interface Certificate {
   wasIssuedBy(issuer: Certificate): boolean;
 }
 
-/** Throws for what is not a certificate. */
+/** Throws for an invalid certificate. */
 export type CertificateReader = (der: Uint8Array) => Certificate;

@@ -30,7 +30,7 @@ export interface Der {
 const LONG_FORM = 0x80;
 const MAX_LENGTH_BYTES = 3;
 
-/** The one value that `bytes` are. Throws `message.malformed`, as all here do. */
+/** Parses exactly one value. Like all readers here, it throws `message.malformed`. */
 export function readDer(bytes: Uint8Array): Der {
   const value = readFirst(bytes);
   if (value.whole.length < bytes.length) throw notDer();

@@ -8,11 +8,10 @@ export type AnomalyKind = Static<typeof AnomalyKind>;
 export const AnomalyResource = Strict({
   kind: AnomalyKind,
   since: Timestamp,
-  /** What is seen, where, and what is usual. */
+  /** The observation, its regions and the baseline. */
   summary: Type.String(),
-  /** Standard deviations above what is usual, in the middle one of the regions; null for `shape`. */
+  /** The median of the regions' z-scores; null for `shape`. */
   z: Nullable(Type.Number()),
-  /** Where it is seen. */
   regions: Type.Array(Slug),
 });
 export type AnomalyResource = Static<typeof AnomalyResource>;
@@ -22,41 +21,44 @@ const HourlyBaseline = Strict({ medianUs: Count, deviationUs: Count });
 
 const RegionBaseline = Strict({
   region: Slug,
-  /** Null while too few answers are known to judge by. */
+  /** Null until there are enough samples. */
   usual: Nullable(
     Strict({
-      medianUs: Count, deviationUs: Count, meanUs: Count, samples: Count,
-      /** What is usual at this hour of the day; null before seven days are known. */
+      medianUs: Count,
+      deviationUs: Count,
+      meanUs: Count,
+      samples: Count,
+      /** The baseline for this hour of the day; null for the first seven days. */
       hourly: Nullable(HourlyBaseline),
     }),
   ),
-  /** When the oldest of these answers came. */
+  /** The time of the oldest sample. */
   since: Nullable(Timestamp),
   /** The z-score of the latest response. */
   z: Nullable(Type.Number()),
 });
 
-/** A part of an answer's form, such as its content type. */
+/** One aspect of a response's shape, such as its content type. */
 const FacetBaseline = Strict({
   facet: Type.Enum(['status', 'redirect', 'type', 'json', 'size', 'headers', 'body']),
-  /** Whether another value would be odd; otherwise it is still learnt what is usual. */
+  /** Whether a new value would be an anomaly; false while still learning. */
   steady: Type.Boolean(),
   /**
    * The usual values, newest last: approximate bytes for `size`, and a digest for `json`, `headers`
    * and `body`. An empty string means absent.
    */
   values: Type.Array(Type.String()),
-  /** When one of these was learnt last. */
+  /** When the latest value was learnt. */
   since: Timestamp,
 });
 
-/** What is usual for a monitor: how long answers take in each region, and what form they have. */
+/** A monitor's baselines: latency per region, and response shape. */
 export const BaselineResource = Strict({
   monitor: Slug,
   at: Timestamp,
   anomalies: Type.Array(AnomalyResource),
   regions: Type.Array(RegionBaseline),
-  /** In all regions together: those may see different ones, and all of them are usual. */
+  /** Shared by all regions, which may each see different values. */
   form: Type.Array(FacetBaseline),
 });
 export type BaselineResource = Static<typeof BaselineResource>;

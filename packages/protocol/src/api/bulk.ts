@@ -1,14 +1,14 @@
-/** One change of many monitors at once. */
+/** Bulk changes to monitors. */
 import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Selector } from '../selector.ts';
 import { writtenText } from '../text.ts';
 
 export const BulkInput = Strict({
-  /** The monitors that it is about; all of them by `{ "monitors": ["*"] }`. */
+  /** `{ "monitors": ["*"] }` selects all monitors. */
   match: Selector,
   action: Type.Enum(['pause', 'resume', 'label', 'silence', 'delete']),
-  /** For `label`: null removes one, those that are not named stay. */
+  /** For `label`: null removes a label, and omitted labels are kept. */
   labels: Type.Optional(
     Type.Record(
       Type.String({ maxLength: 63 }),
@@ -19,7 +19,7 @@ export const BulkInput = Strict({
   until: Type.Optional(Timestamp),
   reason: Type.Optional(writtenText(Type.String({ minLength: 1, maxLength: 1_000 }))),
   dryRun: Type.Optional(
-    Type.Boolean({ description: 'Only say what would be changed; nothing is written.' }),
+    Type.Boolean({ description: 'Preview the changes without applying them.' }),
   ),
 });
 export type BulkInput = Static<typeof BulkInput>;
@@ -28,11 +28,11 @@ export const BulkResult = Strict({
   dryRun: Type.Boolean(),
   matched: Count,
   changed: Count,
-  /** By id. */
+  /** Sorted by id. */
   monitors: Type.Array(
     Strict({ id: Slug, change: Type.Enum(['update', 'unchanged', 'silence', 'delete']) }),
   ),
-  /** The silence that was made. */
+  /** The created silence. */
   silence: Nullable(Uuid7),
 });
 export type BulkResult = Static<typeof BulkResult>;

@@ -3,7 +3,7 @@ import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 
 export const DeliveryState = Type.Enum(['pending', 'delivered', 'given_up']);
 
-/** One message to one channel, and how far it came. */
+/** The delivery of one message to one channel. */
 export const DeliveryResource = Strict({
   /** The receiver's idempotency key. */
   id: Type.String({ format: 'uuid' }),
@@ -17,7 +17,7 @@ export const DeliveryResource = Strict({
   lastError: Nullable(Type.String()),
   /** When it was delivered or given up. */
   endedAt: Nullable(Timestamp),
-  /** Null when it is not tried again. */
+  /** Null if there is no retry. */
   nextAttemptAt: Nullable(Timestamp),
 });
 export type DeliveryResource = Static<typeof DeliveryResource>;

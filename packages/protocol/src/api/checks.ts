@@ -5,27 +5,61 @@ import { MonitorInput } from '../monitor-input.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Verdict, Vote } from '../verdict.ts';
 
-const CHECK_FIELDS = ['url', 'host', 'port', 'http', 'tcp', 'tls', 'dns', 'icmp', 'grpc', 'websocket', 'smtp', 'steps', 'plugin', 'arguments', 'expected_status', 'timeout', 'retries', 'degradedAfter', 'assertions', 'regions', 'quorum'] as const;
+const CHECK_FIELDS = [
+  'url',
+  'host',
+  'port',
+  'http',
+  'tcp',
+  'tls',
+  'dns',
+  'icmp',
+  'grpc',
+  'websocket',
+  'smtp',
+  'steps',
+  'plugin',
+  'arguments',
+  'expected_status',
+  'timeout',
+  'retries',
+  'degradedAfter',
+  'assertions',
+  'regions',
+  'quorum',
+] as const;
 
 /** A one-off check: a monitor without its scheduling fields. */
 export const CheckInput = Strict({
   type: Type.Optional(
     Type.Enum([
-      'http', 'tcp', 'tls', 'dns', 'icmp', 'grpc', 'websocket', 'smtp', 'plugin', 'journey',
+      'http',
+      'tcp',
+      'tls',
+      'dns',
+      'icmp',
+      'grpc',
+      'websocket',
+      'smtp',
+      'plugin',
+      'journey',
     ]),
   ),
-  ...(Object.fromEntries(CHECK_FIELDS.map((name) => [name, MonitorInput.properties[name]])) as Pick<typeof MonitorInput.properties, (typeof CHECK_FIELDS)[number]>),
+  ...(Object.fromEntries(CHECK_FIELDS.map((name) => [name, MonitorInput.properties[name]])) as Pick<
+    typeof MonitorInput.properties,
+    (typeof CHECK_FIELDS)[number]
+  >),
   secretsOf: Type.Optional(
     Type.String({
       ...Slug,
       description:
-        'A monitor whose stored secrets the check refers to. ' + 'Asks for `monitors:write` too.',
+        'A monitor whose stored secrets the check refers to. Also requires `monitors:write`.',
     }),
   ),
 });
 export type CheckInput = Static<typeof CheckInput>;
 
-/** What is streamed of a one-off check: started, a result for each attempt, the verdict. */
+/** The event stream of a one-off check: its start, each attempt's result, and the verdict. */
 export const CheckEvent = Type.Union([
   Strict({
     type: Type.Literal('check.started'),
@@ -42,7 +76,7 @@ export const CheckEvent = Type.Union([
     id: Uuid7,
     region: Slug,
     agent: Slug,
-    /** Null for an attempt that is tried again. */
+    /** Null for an attempt that is retried. */
     vote: Nullable(Vote),
     result: Result,
   }),

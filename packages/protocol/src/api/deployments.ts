@@ -1,4 +1,4 @@
-/** Deployments, and the DORA metrics made of them. */
+/** Deployments and DORA metrics. */
 import Type, { type Static } from 'typebox';
 import { DeployedVersion } from '../evidence/gate.ts';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
@@ -6,7 +6,7 @@ import { ServiceName } from '../service.ts';
 import { writtenText } from '../text.ts';
 import { Instant } from '../time.ts';
 
-/** `failed`: it never came into service. `rolled_back`: it did, and was taken back. */
+/** `failed`: never went live. `rolled_back`: went live and was reverted. */
 export const DeploymentOutcome = Type.Enum(['succeeded', 'failed', 'rolled_back']);
 export type DeploymentOutcome = Static<typeof DeploymentOutcome>;
 
@@ -14,10 +14,12 @@ export const DeploymentInput = Strict({
   service: ServiceName,
   version: writtenText(DeployedVersion),
   committedAt: Type.Optional(
-    Instant('When the change was committed: the oldest commit of the deployment, say.'),
+    Instant('When the change was committed, such as the oldest deployed commit.'),
   ),
-  deployedAt: Type.Optional(Instant('When it was in service; now, if not given.')),
-  outcome: Type.Optional(Type.Enum(DeploymentOutcome.enum, { description: 'Default: `succeeded`.' })),
+  deployedAt: Type.Optional(Instant('When it went live. Default: now.')),
+  outcome: Type.Optional(
+    Type.Enum(DeploymentOutcome.enum, { description: 'Default: `succeeded`.' }),
+  ),
 });
 export type DeploymentInput = Static<typeof DeploymentInput>;
 
@@ -33,13 +35,13 @@ export const DeploymentResource = Strict({
 });
 export type DeploymentResource = Static<typeof DeploymentResource>;
 
-/** A figure with what it means and how much it rests on. */
+/** A metric with its definition and sample size. */
 const Measure = <U extends string>(unit: U) =>
   Strict({
-    /** Null where there is too little to say anything; `reason` says what is missing. */
+    /** Null without enough data; see `reason`. */
     value: Nullable(Type.Number()),
     unit: Type.Literal(unit),
-    /** How many deployments or incidents it is made of. */
+    /** The number of deployments or incidents. */
     n: Count,
     reason: Nullable(Type.String()),
     definition: Type.String(),
@@ -49,7 +51,7 @@ export const DoraMetrics = Strict({
   service: ServiceName,
   from: Timestamp,
   to: Timestamp,
-  /** An incident that opens within it after a deployment counts as that deployment's. */
+  /** An incident that opens this soon after a deployment is attributed to it. */
   windowMs: Millis,
   monitors: Type.Array(Slug),
   deploymentFrequency: Measure('per_day'),
@@ -66,7 +68,7 @@ export const DoraMetrics = Strict({
       version: DeployedVersion,
       deployedAt: Timestamp,
       outcome: DeploymentOutcome,
-      /** The first incident that followed it; null where its outcome alone says that it failed. */
+      /** The first attributed incident; null if only the outcome marks it as failed. */
       incident: Nullable(Uuid7),
     }),
   ),

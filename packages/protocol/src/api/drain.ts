@@ -10,7 +10,7 @@ export const DrainInput = Strict({
   reason: Type.Optional(writtenText(Reason)),
   /** Drain even if the rest cannot reach a quorum; affected monitors become `unknown`. */
   force: Type.Optional(Type.Boolean()),
-  /** As it was read; they stay what they are. */
+  /** Read-only fields, accepted and ignored. */
   since: Type.Optional(Timestamp),
   by: Type.Optional(Type.String()),
   confirmed: Type.Optional(Type.Boolean()),

@@ -22,7 +22,7 @@ export const MAX_JOIN_TOKEN_SECONDS = 3_600;
 
 export const JoinTokenInput = Strict({
   region: Slug,
-  /** The only name that may join with it, in place of an agent of that name if there is one. */
+  /** Restricts the token to this name, and replaces an existing agent that has it. */
   agent: Type.Optional(Slug),
   ttlSeconds: Type.Optional(Type.Integer({ minimum: 60, maximum: MAX_JOIN_TOKEN_SECONDS })),
 });
@@ -50,15 +50,14 @@ export const JoinRequest = Strict({
 });
 export type JoinRequest = Static<typeof JoinRequest>;
 
-/** All that an agent has to know of its network. */
+/** An agent's network configuration. */
 export const JoinedResource = Strict({
   network: Slug,
   agent: Slug,
   region: Slug,
   group: Slug,
-  /** Where the broker is. */
   natsUrl: Type.String({ maxLength: 1_024 }),
-  /** Where this coordinator is, to renew a credential that has expired. */
+  /** Used to renew an expired credential. */
   apiUrl: Type.String({ maxLength: 1_024 }),
   /** Verifier key of the log that the agent witnesses; null where there is none. */
   logVkey: Nullable(Type.String({ maxLength: 1_024 })),
@@ -79,7 +78,7 @@ export type CredentialRequest = Static<typeof CredentialRequest>;
 export const CredentialResource = Strict({ credential: Type.String({ maxLength: 8_192 }) });
 export type CredentialResource = Static<typeof CredentialResource>;
 
-/** What an agent signs to have its expired credential renewed. */
+/** The text that an agent signs to renew an expired credential. */
 export function credentialRequestText(network: string, agent: string, at: string): string {
   return `trustmonitor credential\n${network}\n${agent}\n${at}\n`;
 }

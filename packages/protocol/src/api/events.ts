@@ -46,7 +46,7 @@ export const LiveEvent = Type.Union([
     type: Type.Enum(['agent.flagged', 'agent.cleared']),
     at: Timestamp,
     agent: Slug,
-    /** Where its votes are against the quorum's; none once it is cleared. */
+    /** Monitors on which it disagrees with the quorum; empty once cleared. */
     monitors: Type.Array(Slug),
   }),
   Strict({

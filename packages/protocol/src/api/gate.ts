@@ -1,4 +1,4 @@
-/** The gate: whether a deployment may go on. */
+/** The gate decides whether a deployment may proceed. */
 import Type, { type Static } from 'typebox';
 import { Envelope } from '../evidence/envelope.ts';
 import {
@@ -16,15 +16,14 @@ import { writtenText } from '../text.ts';
 
 export const GateInput = Strict({
   service: ServiceName,
-  /** `production`, if not given. */
+  /** Default: `production`. */
   stage: Type.Optional(GateStage),
   version: Type.Optional(writtenText(DeployedVersion)),
-  /** How far back the stage's own requests are looked at; 30 seconds, if not given. */
+  /** The window for the stage's own requests. Default: 30 seconds. */
   windowMs: Type.Optional(Type.Integer({ minimum: 10_000, maximum: 3_600_000 })),
 });
 export type GateInput = Static<typeof GateInput>;
 
-/** A decision in a list. */
 export const GateDecision = Strict({
   id: Uuid7,
   service: ServiceName,
@@ -38,7 +37,7 @@ export const GateDecision = Strict({
   rules: Type.Array(GateRuleResult),
   /** SHA-256 of the signed payload: its name in the log. */
   digest: Sha256Hex,
-  /** The signed statement that all of this is read from. */
+  /** The signed statement behind the other fields. */
   envelope: Envelope,
 });
 export type GateDecision = Static<typeof GateDecision>;

@@ -25,12 +25,12 @@ export const RegionHistory = Strict({
   slow: Count,
   /** By failure class. */
   failures: Type.Record(Code, Count),
-  /** Up, of those that are up or down; null when none is. */
+  /** up / (up + down); null without such votes. */
   uptime: Nullable(Share),
-  /** Abstentions among all. */
+  /** The share of abstentions. */
   unknownShare: Share,
   latency: Nullable(LatencySummary),
-  /** What a plugin measured, by name: in seconds, bytes, percent, or plain numbers. */
+  /** Plugin measurements by name: in seconds, bytes, percent, or plain numbers. */
   measurements: Type.Optional(
     Type.Record(
       Type.String(),
@@ -50,7 +50,7 @@ export const QuorumHistory = Strict({
   timeMs: byVerdict(Count),
   /** Time with a verdict other than `unknown`. */
   measuredMs: Count,
-  /** Share of all the time without one: unknown, or not looked at. Never part of the uptime. */
+  /** The share of time that is unknown or unmeasured. It never affects uptime. */
   unknownShare: Share,
   /** Share of the measured time in which it was not down; null when nothing was measured. */
   uptime: Nullable(Share),
@@ -66,10 +66,10 @@ export const History = Strict({
   step: Type.Enum([...STEPS]),
   /** Aligned to the step, in UTC. */
   from: Timestamp,
-  /** The end of what is known, when that is before the end that was asked for. */
+  /** The requested end, or the end of the data if that is earlier. */
   to: Timestamp,
   regions: Type.Array(Slug),
-  /** Every bucket from `from` to `to`. Null: nothing is known of it. */
+  /** Every bucket from `from` to `to`. Null means no data. */
   buckets: Type.Array(
     Strict({
       at: Timestamp,
@@ -91,7 +91,7 @@ export type HistoryQuery = Static<typeof HistoryQuery>;
 export const UptimeWindow = Type.Enum(['1h', '24h', '7d', '30d', '90d']);
 export type UptimeWindow = Static<typeof UptimeWindow>;
 
-/** Over a window that ends with what is known: `measuredMs` says what the figure is based on. */
+/** The window ends with the latest data; `measuredMs` gives the coverage. */
 export const Uptime = Strict({
   monitor: Slug,
   window: UptimeWindow,
@@ -102,16 +102,16 @@ export const Uptime = Strict({
 });
 export type Uptime = Static<typeof Uptime>;
 
-/** Whether a monitor is asked as often as it should be, and when. */
+/** Whether a monitor is checked on schedule. */
 export const MonitorSchedule = Strict({
   monitor: Slug,
   intervalMs: Count,
   lastRoundAt: Nullable(Timestamp),
-  /** The next tick; null for a monitor that is paused. One that is not well may be asked before. */
+  /** Null while paused. A failing monitor may be checked earlier. */
   nextTickAt: Nullable(Timestamp),
   /** More than two intervals and 30 seconds without a round, as in the notice `rounds.overdue`. */
   overdue: Type.Boolean(),
-  /** Since when the following is counted: an hour ago, or when this revision was written. */
+  /** The start of the counts below: an hour ago, or when this revision was created. */
   since: Timestamp,
   rounds: Count,
   /** Ticks without a round. */

@@ -15,33 +15,31 @@ export const IncidentResource = Strict({
   target: Type.String(),
   state: Type.Enum(['open', 'resolved']),
   verdict: Verdict,
-  /** Most severe verdict of its life. */
+  /** Its most severe verdict. */
   kind: Type.Enum(['down', 'partial']),
   openedAt: Timestamp,
   resolvedAt: Nullable(Timestamp),
   /** Regions that saw it down, and all members, in the round that opened it. */
   regionsDown: Type.Array(Slug),
   regions: Type.Array(Slug),
-  /** Failure class in the words of a person, from the opening round. */
+  /** A description of the failure in the opening round. */
   reason: Type.String(),
-  /** Why it is likely down, in one sentence with its reasons; null where nothing that was found says so. */
+  /** The likely cause in one sentence; null if no finding suggests one. */
   cause: Type.Optional(Nullable(Type.String())),
-  /** The acknowledgement, if any. */
   acknowledged: Nullable(
     Strict({ by: Type.String(), at: Timestamp, note: Nullable(Type.String()) }),
   ),
 });
 export type IncidentResource = Static<typeof IncidentResource>;
 
-/** What may explain an incident. It was found beside the votes and decided nothing. */
+/** A diagnostic that may explain an incident. It never affects the verdict. */
 export const IncidentFinding = Strict({
-  /** Null for what the coordinator knows: deployments, maintenance, other incidents. */
+  /** Null for the coordinator's findings: deployments, maintenance, other incidents. */
   region: Nullable(Slug),
   ...Finding.properties,
 });
 export type IncidentFinding = Static<typeof IncidentFinding>;
 
-/** One thing that happened to an incident; unions of `type`, in order of time. */
 export const TimelineEntry = Type.Union([
   Strict({
     at: Timestamp,
@@ -72,7 +70,7 @@ export type TimelineEntry = Static<typeof TimelineEntry>;
 /** A channel that an incident is routed to: when it was notified, or what holds that back. */
 export const IncidentAlert = Strict({
   channel: Slug,
-  /** First and last time that a message was written for it; the timeline says how it arrived. */
+  /** When the first and last notification were queued. The timeline shows their delivery. */
   firstToldAt: Nullable(Timestamp),
   lastToldAt: Nullable(Timestamp),
   /** Why the notification is held, or was never sent. */
@@ -82,7 +80,7 @@ export const IncidentAlert = Strict({
       why: Type.String(),
       /** A silence, a monitor, regions. */
       by: Nullable(Type.String()),
-      /** Null: until something happens. */
+      /** Null if only an event ends the hold. */
       until: Nullable(Timestamp),
     }),
   ),
@@ -94,7 +92,7 @@ const RecordLog = Strict({
   index: Type.Integer({ minimum: 0 }),
   /** Leaves under that head. */
   size: Type.Integer({ minimum: 1 }),
-  /** When as many witnesses as the policy asks for had cosigned it. */
+  /** When the witness quorum was reached. */
   cosignedAt: Timestamp,
   witnesses: Type.Array(Type.String({ examples: ['example/eu-west-1'] })),
 });
@@ -122,10 +120,10 @@ export const IncidentDetail = Strict({
   ),
   timeline: Type.Array(TimelineEntry),
   alerts: Type.Array(IncidentAlert),
-  /** What users' own requests say of it by now; null where too few are read. */
+  /** The impact on user traffic so far; null with too few requests. */
   users: Type.Optional(Nullable(Type.String())),
   findings: Type.Optional(Type.Array(IncidentFinding)),
-  /** What was odd in the checks that its records rest on, each once a region. */
+  /** Warnings from the recorded checks, deduplicated per region. */
   warnings: Type.Optional(Type.Array(Strict({ region: Slug, ...Warning.properties }))),
   /** Null where its proof is not shared. */
   proofLink: Type.Optional(Nullable(ProofLinkResource)),

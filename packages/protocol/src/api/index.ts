@@ -1,4 +1,4 @@
-/** What the HTTP API takes and answers: a file a resource. */
+/** The HTTP API's schemas, one file per resource. */
 export * from './anomalies.ts';
 export * from './audit.ts';
 export * from './bans.ts';

@@ -7,13 +7,13 @@ export const CheckpointResource = Strict({
   size: Type.Integer({ minimum: 0 }),
   /** When the log signed it. */
   signedAt: Timestamp,
-  /** When as many witnesses as the policy asks for had answered. */
+  /** When the witness quorum was reached. */
   cosignedAt: Timestamp,
   /** The witnesses and times, to the second, from the note's cosignatures. */
   cosignatures: Type.Array(
     Strict({ witness: Type.String({ examples: ['example/eu-west-1'] }), at: Timestamp }),
   ),
-  /** As it was published: a signed note. */
+  /** The published signed note. */
   note: Type.String({
     examples: ['trustmonitor/example/log\n18\nAAAA...=\n\n— trustmonitor/example/log BBBB...=\n'],
   }),

@@ -9,7 +9,6 @@ const OccurrenceResource = Strict({
   startsAt: Timestamp,
   /** The same as `startsAt` for one that was cancelled. */
   endsAt: Timestamp,
-  /** When it was announced. */
   announcedAt: Timestamp,
   /** How many monitors the announcement binds. */
   monitors: Type.Integer({ minimum: 0 }),
@@ -17,17 +16,16 @@ const OccurrenceResource = Strict({
   statements: Type.Array(Sha256Hex, { minItems: 1, maxItems: 2 }),
 });
 
-/** A window of maintenance as the API shows it. */
 export const MaintenanceResource = Strict({
   ...MaintenanceWindow.properties,
   owner: Nullable(OwnerName),
   state: Type.Enum(['planned', 'running', 'over']),
-  /** The newest that were announced, in order of time. */
+  /** The latest announced occurrences, oldest first. */
   occurrences: Type.Array(OccurrenceResource),
-  /** When it begins next; null while nothing is to come. */
+  /** The next start, if any. */
   nextAt: Nullable(Timestamp),
   createdAt: Timestamp,
-  /** As it would be written, for PUT. */
+  /** The input form, for PUT. */
   spec: MaintenanceInput,
 });
 export type MaintenanceResource = Static<typeof MaintenanceResource>;

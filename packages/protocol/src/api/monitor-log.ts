@@ -3,7 +3,7 @@ import { LoggedEnvelope } from '../evidence/bundle.ts';
 import { Envelope } from '../evidence/envelope.ts';
 import { Count, Nullable, Strict } from '../schema.ts';
 
-/** What the log holds about one monitor, with the means to check that nothing is left out. */
+/** A monitor's logged documents, with the data to check that they are complete. */
 export const MonitorLogResource = Strict({
   salt: Type.String({ maxLength: 64, description: "Finds the monitor's markers in the log." }),
   rule: LoggedEnvelope,

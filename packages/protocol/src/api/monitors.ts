@@ -8,18 +8,18 @@ import { InMaintenanceResource } from './maintenance.ts';
 import { PatchOf } from './patch.ts';
 import { OwnerName } from './plan.ts';
 
-/** A monitor as the API shows it: its newest revision and what is known of it. */
+/** A monitor's newest revision and current state. */
 export const MonitorResource = Strict({
   ...Monitor.properties,
-  /** The same as a person would have written it: what PUT takes and PATCH changes. */
+  /** The input form, for PUT and PATCH. */
   spec: MonitorInput,
   revision: Type.Integer({ minimum: 1 }),
   checkDigest: Sha256Hex,
   /** Null before the first round has closed. */
   verdict: Nullable(Verdict),
   /**
-   * What to show: the verdict, or `degraded` while that is `up` and answers are not as usual. Only a
-   * verdict is signed, opens incidents and counts in reports.
+   * The displayed state: the verdict, or `degraded` for an `up` with an anomaly. Only the verdict is signed, opens
+   * incidents and counts in reports.
    */
   shown: Strict({ state: Nullable(Verdict), reason: Type.Enum(['verdict', 'anomaly']) }),
   openAnomalies: Type.Array(AnomalyResource),
@@ -28,14 +28,14 @@ export const MonitorResource = Strict({
   /** Why no region can run its check; absent where one can. */
   unable: Type.Optional(Type.String()),
   /**
-   * Where the job of a heartbeat monitor reports in. Anyone who knows it can speak for the job, so it
-   * is null for a token that may not write, as it is for the other kinds.
+   * A heartbeat monitor's ping URL. It acts as a credential, so it is null for read-only tokens, as it is for other
+   * check types.
    */
   pingUrl: Nullable(Type.String()),
   openIncident: Nullable(Uuid7),
   /** Set while the monitor is flapping and its incidents are not notified individually. */
   flapping: Nullable(Strict({ since: Timestamp })),
-  /** The window that it is in now: of several the one that ends last. */
+  /** The active window that ends last. */
   inMaintenance: Nullable(InMaintenanceResource),
   lastRoundAt: Nullable(Timestamp),
   createdAt: Timestamp,
@@ -45,16 +45,15 @@ export const MonitorResource = Strict({
 });
 export type MonitorResource = Static<typeof MonitorResource>;
 
-/** Any fields of `spec` (JSON Merge Patch, RFC 7396): null removes one, what is not named stays. */
+/** A JSON Merge Patch (RFC 7396) of `spec`. */
 export const MonitorPatch = PatchOf(MonitorInput);
 
-/** What a monitor was at one time. */
 export const MonitorRevisionResource = Strict({
   revision: Type.Integer({ minimum: 1 }),
   checkDigest: Sha256Hex,
   createdAt: Timestamp,
   definition: Monitor,
-  /** As it would be written: PUT brings it back. */
+  /** The input form; PUT restores this revision. */
   spec: MonitorInput,
 });
 export type MonitorRevisionResource = Static<typeof MonitorRevisionResource>;

@@ -2,14 +2,11 @@ import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { AgentDrainResource, DrainResource } from './drain.ts';
 
-/**
- * Why a region is not asked: its canaries fail, its agents are flagged as wrong at large, or no
- * agent of it is connected.
- */
+/** The region's canaries fail, its agents are flagged as unreliable, or none of them is connected. */
 export const QuarantineReason = Type.Enum(['canaries', 'flagged', 'lost']);
 export type QuarantineReason = Static<typeof QuarantineReason>;
 
-/** An agent of the key ring, and what its heartbeats say. */
+/** An enrolled agent, with the status from its keepalives. */
 export const AgentResource = Strict({
   agent: Slug,
   region: Slug,
@@ -20,23 +17,21 @@ export const AgentResource = Strict({
   /** Agent's clock minus coordinator's. */
   skewMs: Nullable(Type.Integer()),
   spooledBatches: Nullable(Type.Integer()),
-  /** Share of its recent votes that agreed with what the quorum decided; null before the first. */
+  /** The share of its recent votes that agreed with the quorum; null before the first. */
   agreement: Nullable(Type.Number({ minimum: 0, maximum: 1 })),
-  /** Share of its recent answers that were no vote; null before the first. */
+  /** The share of abstentions in its recent results; null before the first. */
   abstention: Nullable(Type.Number({ minimum: 0, maximum: 1 })),
-  /** Batches that were turned away permanently, among them forged ones, and votes sent again. */
+  /** Counts of permanently rejected batches, of forged ones among them, and of replayed votes. */
   refused: Type.Integer(),
   forged: Type.Integer(),
   replayed: Type.Integer(),
-  /** Since when its votes are in doubt, and on which monitors; null and none while they are not. */
+  /** When it was flagged as unreliable; null if it is not. */
   flaggedAt: Nullable(Timestamp),
   flagged: Type.Boolean(),
   doubtfulMonitors: Type.Array(Slug),
   /** Whether its region is in quarantine. */
   quarantined: Type.Boolean(),
-  /** While it is to take no jobs; null otherwise. */
   drain: Nullable(AgentDrainResource),
-  /** Whether its region is drained. */
   regionDrained: Type.Boolean(),
   /** Programs that checks of type `plugin` can run there. */
   plugins: Type.Optional(Type.Array(Slug)),
@@ -47,7 +42,7 @@ export type AgentResource = Static<typeof AgentResource>;
 export const RegionLocationInput = Strict({
   latitude: Type.Number({ minimum: -90, maximum: 90, examples: [53.3] }),
   longitude: Type.Number({ minimum: -180, maximum: 180, examples: [-6.3] }),
-  /** As it was read: `name` leaves the region where its name says. */
+  /** `name` keeps the location inferred from the region's name. */
   source: Type.Optional(Type.Enum(['set', 'name'])),
 });
 export type RegionLocationInput = Static<typeof RegionLocationInput>;
@@ -61,20 +56,18 @@ export const RegionResource = Strict({
   flagged: Type.Integer(),
   /** The mean over its agents; null before the first vote. */
   agreement: Nullable(Type.Number({ minimum: 0, maximum: 1 })),
-  /** While it is not asked in rounds; null otherwise. */
   quarantine: Nullable(
     Strict({
       reason: QuarantineReason,
       since: Timestamp,
-      /** Answers in probation that agreed, in a row, of how many, and for how long they must. */
+      /** Consecutive agreeing votes on probation. Release takes `needed` of them, over `probationMs`. */
       agreeing: Type.Integer(),
       needed: Type.Integer(),
       probationMs: Type.Integer(),
-      /** How often in a row it was quarantined. */
+      /** Counts consecutive quarantines. */
       offence: Type.Integer({ minimum: 1 }),
     }),
   ),
-  /** While an operator has taken it out of the rounds; null otherwise. */
   drain: Nullable(DrainResource),
   /** For maps: set by an operator or inferred from the name; null if unknown. */
   location: Nullable(

@@ -21,13 +21,12 @@ export const NOTICE_TOPICS = [
 export const NoticeTopic = Type.Enum(NOTICE_TOPICS);
 export type NoticeTopic = Static<typeof NoticeTopic>;
 
-/** A part of the monitoring that fails, or did. */
+/** A current or past failure of the monitoring itself. */
 export const NoticeResource = Strict({
   id: Uuid7,
   topic: NoticeTopic,
-  /** The region, channel or coordinator that it is about; null where there is one of it only. */
+  /** The affected region, channel or coordinator; null for a network-wide topic. */
   subject: Nullable(Type.String()),
-  /** One sentence: what fails. */
   detail: Type.String(),
   state: Type.Enum(['open', 'ended']),
   /** Whether it was notified; false if another notification covered it. */

@@ -1,12 +1,11 @@
 import Type, { type TSchema } from 'typebox';
 import { Count, Nullable, Strict } from '../schema.ts';
 
-/** A list: one page of it, and where the next begins. */
 export const PageOf = <T extends TSchema>(item: T) =>
   Strict({
     data: Type.Array(item),
     nextCursor: Nullable(Type.String()),
-    /** How many there are on all pages; where `total=true` asks for it. */
+    /** The count over all pages, if requested with `total=true`. */
     total: Type.Optional(Count),
   });
 

@@ -1,4 +1,4 @@
-/** What a job of a heartbeat monitor reported. */
+/** A ping of a heartbeat monitor. */
 import Type, { type Static } from 'typebox';
 import { Millis, Nullable, Strict, Timestamp } from '../schema.ts';
 
@@ -7,9 +7,9 @@ export const PingResource = Strict({
   kind: Type.Enum(['ok', 'fail', 'start']),
   /** Null where the job gave none. */
   exitCode: Nullable(Type.Integer({ minimum: 0, maximum: 255 })),
-  /** Since the start that the job reported; null where it reported none. */
+  /** The time since the job's start ping; null without one. */
   runMs: Nullable(Millis),
-  /** The last lines that it printed: any text, to be shown as text. */
+  /** The job's last lines of output. Untrusted: render as plain text. */
   output: Nullable(Type.String()),
 });
 export type PingResource = Static<typeof PingResource>;

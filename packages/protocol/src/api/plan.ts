@@ -1,4 +1,4 @@
-/** Monitors as code over the API: a whole file in, what it changes out. */
+/** Monitors as code: the input and result of plan and apply. */
 import Type, { type Static } from 'typebox';
 import { ChannelInput } from '../channel.ts';
 import { MaintenanceInput } from '../maintenance.ts';
@@ -35,12 +35,12 @@ export const PlanInput = Strict({
   routing: Type.Optional(RoutingInput),
   slos: Type.Optional(
     Type.Array(SloInput, {
-      description: 'Objectives about several monitors. Without it they are left as they are.',
+      description: 'SLOs over several monitors. Omit to leave them unchanged.',
     }),
   ),
   maintenance: Type.Optional(
     Type.Array(MaintenanceInput, {
-      description: 'Windows of maintenance. Without it they are left as they are.',
+      description: 'Maintenance windows. Omit to leave them unchanged.',
     }),
   ),
   monitors: Type.Array(MonitorInput),
@@ -48,19 +48,22 @@ export const PlanInput = Strict({
 export type PlanInput = Static<typeof PlanInput>;
 
 export const SloChange = Strict({
-id: Slug,
-action: Type.Enum(['create', 'update', 'unchanged', 'delete']),
+  id: Slug,
+  action: Type.Enum(['create', 'update', 'unchanged', 'delete']),
 });
 export type SloChange = Static<typeof SloChange>;
 
-export const MonitorChange = Strict({ ...SloChange.properties, previousOwner: Nullable(OwnerName) });
+export const MonitorChange = Strict({
+  ...SloChange.properties,
+  previousOwner: Nullable(OwnerName),
+});
 export type MonitorChange = Static<typeof MonitorChange>;
 
-/** In the order of the file; what is deleted comes last, by id. */
+/** Changes are in file order, followed by deletions by id. */
 export const PlanResult = Strict({
   owner: OwnerName,
   changes: Type.Array(MonitorChange),
-  /** Absent where the plan says nothing of objectives. */
+  /** Absent if the input has no `slos`. */
   slos: Type.Optional(Type.Array(SloChange)),
 });
 export type PlanResult = Static<typeof PlanResult>;

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { parserOf } from '../parse.ts';
 
-/** RFC 9457 problem details, as every error of the API is answered. */
+/** RFC 9457 problem details: the body of every API error. */
 export const Problem = Type.Object({
   /** Link to the documentation of the code. */
   type: Type.String(),

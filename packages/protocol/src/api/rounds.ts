@@ -9,7 +9,7 @@ export const RoundResource = Strict({
   id: Uuid7,
   monitor: Slug,
   revision: Type.Integer({ minimum: 1 }),
-  /** W3C trace id that its HTTP probes sent, and where to look at the trace if the operator says. */
+  /** The W3C trace id of its HTTP probes, and a link to the trace if one is configured. */
   traceId: Type.String({ pattern: '^[0-9a-f]{32}$' }),
   traceUrl: Nullable(Type.String()),
   openedAt: Timestamp,
@@ -25,14 +25,14 @@ export const RoundResource = Strict({
       agent: Slug,
       vote: Vote,
       slow: Type.Boolean(),
-      /** What was odd about the answer and decided nothing. Older servers do not say it. */
+      /** Warnings do not affect the vote. Older servers omit them. */
       warnings: Type.Optional(Type.Array(Warning)),
     }),
   ),
 });
 export type RoundResource = Static<typeof RoundResource>;
 
-/** A signed result as it is stored: also those that came late and were never counted. */
+/** A stored signed result, including late ones that were not counted. */
 export const RawVote = Strict({
   result: Result,
   counted: Type.Boolean(),

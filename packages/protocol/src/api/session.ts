@@ -3,7 +3,7 @@ import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
 const Secret = Type.String({ minLength: 1, maxLength: 200 });
 
-/** What a browser signs in with: a token, or the code of a link. */
+/** A browser signs in with a token, or with the code from a link. */
 export const SessionInput = Type.Union([Strict({ token: Secret }), Strict({ code: Secret })]);
 export type SessionInput = Static<typeof SessionInput>;
 
@@ -29,7 +29,7 @@ export const SignInWays = Strict({
     Strict({
       name: Type.String(),
       url: Type.String({
-        description: 'Where a browser goes; `?next=` is a path to come back to.',
+        description: 'The sign-in URL; `?next=` is the path to return to.',
       }),
       isReachable: Type.Boolean(),
     }),

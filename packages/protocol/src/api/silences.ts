@@ -4,7 +4,6 @@ import { Selector } from '../selector.ts';
 import { writtenText } from '../text.ts';
 
 export const SilenceInput = Strict({
-  /** The monitors that it is for. */
   match: Selector,
   all: Type.Optional(
     Type.Boolean({ description: 'Required with an empty `match`, which silences every monitor.' }),
@@ -15,7 +14,7 @@ export const SilenceInput = Strict({
 });
 export type SilenceInput = Static<typeof SilenceInput>;
 
-/** Alerts without notifications for a time. */
+/** A silence suppresses notifications temporarily. */
 export const SilenceResource = Strict({
   id: Uuid7,
   match: Selector,

@@ -1,4 +1,4 @@
-/** Service level objectives over HTTP: what was measured, and what is left of the budget. */
+/** SLO resources: measurements and remaining error budget. */
 import Type, { type Static } from 'typebox';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Selector } from '../selector.ts';
@@ -6,7 +6,7 @@ import { ServiceLevel } from '../service-level.ts';
 import { Slo, SloInput } from '../slo.ts';
 import { OwnerName } from './plan.ts';
 
-/** An objective's id; of a monitor's own, `monitor:` and the monitor's id. */
+/** An SLO's id; `monitor:ID` for one defined on a monitor. */
 export const SloId = Type.String({
   pattern: '^(?:monitor:)?[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$',
   examples: ['checkout'],
@@ -34,10 +34,10 @@ export const SliStatus = Strict({
   sli: Type.Enum(['availability', 'latency']),
   /** Per cent. */
   target: Type.Number(),
-  /** The window as it was read: it begins at a whole hour or day of UTC. */
+  /** The actual window, aligned to a UTC hour or day. */
   from: Timestamp,
   to: Timestamp,
-  /** Good by valid; null where nothing was measured. */
+  /** good / valid; null if nothing was measured. */
   ratio: Nullable(Ratio),
   /** Time with a verdict that counts. */
   measuredMs: Millis,
@@ -50,7 +50,7 @@ export const SliStatus = Strict({
   budget: Strict({
     totalMs: Millis,
     spentMs: Millis,
-    /** Negative if more was spent than there was. */
+    /** Negative if overspent. */
     leftMs: Type.Integer(),
     /** The share left: 1 is untouched, 0 spent, below 0 overspent. */
     leftRatio: Type.Number({ maximum: 1 }),
@@ -69,16 +69,16 @@ export type SliStatus = Static<typeof SliStatus>;
 export const SloResource = Strict({
   id: SloId,
   name: Type.String(),
-  /** The one monitor that it belongs to; null for one about several. */
+  /** The monitor that defines it; null for a standalone SLO. */
   monitor: Nullable(Slug),
   selector: Nullable(Selector),
   level: ServiceLevel,
   alerts: Slo.properties.alerts,
   owner: Nullable(OwnerName),
-  /** How many monitors it is about now. */
+  /** The number of monitors currently selected. */
   monitors: Count,
   indicators: Type.Array(SliStatus),
-  /** As it would be written, for PUT; null for one that is written with its monitor. */
+  /** The input form, for PUT; null for an SLO defined on a monitor. */
   spec: Nullable(SloInput),
 });
 export type SloResource = Static<typeof SloResource>;
@@ -87,7 +87,7 @@ export const SloIncident = Strict({
   incident: Uuid7,
   monitor: Slug,
   reason: Type.String(),
-  /** The first bad round of it. */
+  /** Its first bad round. */
   from: Timestamp,
   /** Null while it is open. */
   resolvedAt: Nullable(Timestamp),
@@ -97,13 +97,13 @@ export const SloIncident = Strict({
 });
 export type SloIncident = Static<typeof SloIncident>;
 
-/** One objective with what spent its budget of availability. */
+/** An SLO with the incidents that used its availability budget. */
 export const SloDetail = Strict({
   ...SloResource.properties,
   spending: Strict({
-    /** The newest first; at most 200, and those that spent nothing left out. */
+    /** Newest first, at most 200. Omits incidents that used no budget. */
     incidents: Type.Array(SloIncident),
-    /** In no incident: bad rounds that were not confirmed. */
+    /** Unconfirmed bad time, outside any incident. */
     besideMs: Millis,
   }),
 });

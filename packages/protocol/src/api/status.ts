@@ -2,7 +2,7 @@ import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { HealthResource } from './network.ts';
 
-/** The whole network in one answer, for consoles and commands. */
+/** A summary of the network, for the console and the CLI. */
 export const StatusResource = Strict({
   network: Slug,
   at: Timestamp,
@@ -12,7 +12,7 @@ export const StatusResource = Strict({
     paused: Count,
     /** Regardless of verdict. */
     inMaintenance: Count,
-    /** By verdict; `pending` have not been judged yet. Paused ones are not among them. */
+    /** By verdict, excluding paused monitors. `pending` ones have no verdict yet. */
     up: Count,
     degraded: Count,
     partial: Count,

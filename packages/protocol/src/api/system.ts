@@ -13,13 +13,13 @@ export const SystemResource = Strict({
     version: Type.String(),
     node: Type.String(),
     startedAt: Timestamp,
-    /** How long the round that is first due has been waited for. */
+    /** How overdue the earliest due round is. */
     lagMs: Count,
   }),
   health: HealthResource,
   broker: Strict({
     connected: Type.Boolean(),
-    /** There and back; null where it does not answer. */
+    /** Null if the broker does not respond. */
     rttMs: Nullable(Count),
   }),
   keyring: Strict({
@@ -28,23 +28,23 @@ export const SystemResource = Strict({
     root: Strict({ threshold: Count, keys: Count }),
     /** The expiry of the key that enrols agents for the root; null without a delegation. */
     delegationExpiresAt: Nullable(Timestamp),
-    /** Whether monitors' rules and markers are logged. Older coordinators do not say. */
+    /** Whether monitors' rules and markers are logged. Older coordinators omit it. */
     logsRules: Type.Optional(Type.Boolean()),
-    /** The key that this coordinator signs records with. Older coordinators do not say. */
+    /** The key that this coordinator signs records with. Older coordinators omit it. */
     reportKey: Type.Optional(
       Strict({
         /** Null while none of its keys is in force: nothing can be signed. */
         kid: Nullable(Type.String()),
-        /** When the key ring ends it; null where it names no end. */
+        /** Its expiry in the key ring, if any. */
         endsAt: Nullable(Timestamp),
         /** Report keys that are in force and that this coordinator does not have. */
         missing: Type.Array(Type.String()),
       }),
     ),
   }),
-  /** Certificates and keys that expire, the first one first. Older coordinators do not say. */
+  /** Expiring certificates and keys, soonest first. Older coordinators omit it. */
   endings: Type.Optional(Type.Array(Strict({ name: Type.String(), endsAt: Timestamp }))),
-  /** What is stored; null while the database does not answer. */
+  /** Null while the database is unreachable. */
   stored: Nullable(
     Strict({
       database: Strict({
@@ -55,7 +55,7 @@ export const SystemResource = Strict({
       }),
       /** Registered and recently seen. */
       coordinators: Count,
-      /** The same one by one. Older coordinators do not say. */
+      /** The same coordinators, listed. Older coordinators omit it. */
       replicas: Type.Optional(
         Type.Array(
           Strict({
@@ -63,7 +63,7 @@ export const SystemResource = Strict({
             name: Type.String(),
             /** Whether it reaches the broker. */
             connected: Type.Boolean(),
-            /** Shares of the monitors that it decides about. */
+            /** The number of shards that it owns. */
             shards: Count,
           }),
         ),
@@ -81,7 +81,7 @@ export const SystemResource = Strict({
           size: Count,
           /** Named in the policy. */
           witnesses: Count,
-          /** The newest head with a policy's worth of cosignatures; null before the first. */
+          /** The newest checkpoint with a witness quorum; null before the first. */
           checkpoint: Nullable(Strict({ size: Count, ageSeconds: Seconds, cosignatures: Count })),
         }),
       ),

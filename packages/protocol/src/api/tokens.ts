@@ -49,14 +49,14 @@ const MonitorScope = Type.Unsafe<MonitorScope>(
 export type Scope = (typeof SCOPES)[number] | MonitorScope;
 
 /** The sensitive scopes that `read` does not include. */
-const APART: readonly Scope[] = ['tokens:read', 'audit:read', 'bans:read'];
+const SENSITIVE: readonly Scope[] = ['tokens:read', 'audit:read', 'bans:read'];
 
-/** Whether a token with the scopes `held` may do what asks for `needed`. */
+/** Whether the scopes `held` include `needed`. */
 export function covers(held: readonly string[], needed: Scope): boolean {
   if (held.includes('admin') || held.includes(needed)) return true;
   if (!needed.endsWith(':read')) return false;
   if (held.includes(needed.replace(':read', ':write'))) return true;
-  return held.includes('read') && !APART.includes(needed);
+  return held.includes('read') && !SENSITIVE.includes(needed);
 }
 
 export const TokenInput = Strict({
@@ -89,6 +89,6 @@ export type TokenResource = Static<typeof TokenResource>;
 
 export const CreatedToken = Strict({
   ...TokenResource.properties,
-  token: Type.String({ description: 'The token itself. It is shown this once.' }),
+  token: Type.String({ description: 'The token. It is shown only once.' }),
 });
 export type CreatedToken = Static<typeof CreatedToken>;

@@ -1,4 +1,4 @@
-/** What the users' own requests say of a service. */
+/** Metrics of a service's user traffic. */
 import Type, { type Static } from 'typebox';
 import { GateStage } from '../evidence/gate.ts';
 import { TrafficBan } from '../messages/traffic.ts';
@@ -6,20 +6,20 @@ import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { ServiceName } from '../service.ts';
 import { LatencySummary } from './history.ts';
 
-/** The four golden signals of a stretch of time. */
+/** The four golden signals of a period. */
 export const TrafficFigures = Strict({
   requests: Count,
   /** Answered with 5xx. */
   errors: Count,
-  /** Answered with 4xx, or given up by the client. */
+  /** Answered with 4xx, or aborted by the client. */
   clientErrors: Count,
   /** Errors among all requests; null without any. */
   errorRate: Nullable(Type.Number({ minimum: 0, maximum: 1 })),
   /** Null where the log has no latencies. */
   latency: Nullable(LatencySummary),
-  /** How full the service was at most, 1 being full; null where no metric says so. */
+  /** Peak saturation, where 1 is full; null without such a metric. */
   saturation: Nullable(Type.Number({ minimum: 0 })),
-  /** Lines of the log that fit no known format. */
+  /** Log lines in no known format. */
   unread: Count,
 });
 export type TrafficFigures = Static<typeof TrafficFigures>;
@@ -33,9 +33,9 @@ export const Traffic = Strict({
   /** Aligned to the step, in UTC. */
   from: Timestamp,
   to: Timestamp,
-  /** Over all the time, by stage. Empty: no agent reads requests of this service. */
+  /** By stage. Empty if no agent reads this service's requests. */
   total: ByStage,
-  /** Every bucket from `from` to `to`. A stage that is not named was not read then. */
+  /** Every bucket from `from` to `to`. Stages without data are omitted. */
   buckets: Type.Array(Strict({ at: Timestamp, stages: ByStage })),
 });
 export type Traffic = Static<typeof Traffic>;

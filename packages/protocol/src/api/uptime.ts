@@ -19,11 +19,11 @@ export const MonitorUptime = Strict({
 export type MonitorUptime = Static<typeof MonitorUptime>;
 
 export const UptimeOverview = Strict({
-  /** Aligned to the minutes, hours or days that are kept of the period. */
+  /** Aligned to the period's rollups: minutes, hours or days. */
   from: Timestamp,
   to: Timestamp,
   total: Count,
-  /** By id. */
+  /** Sorted by id. */
   data: Type.Array(MonitorUptime),
 });
 export type UptimeOverview = Static<typeof UptimeOverview>;

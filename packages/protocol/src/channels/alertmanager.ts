@@ -1,6 +1,6 @@
-/** An Alertmanager of Prometheus, for those who route there already. */
+/** Prometheus Alertmanager. */
 import Type from 'typebox';
-import { misfit, requirePair } from '../checks/input.ts';
+import { badField, requirePair } from '../checks/input.ts';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret } from './kind.ts';
 
@@ -24,7 +24,7 @@ export const ALERTMANAGER = channelKind('alertmanager', {
   check(input) {
     requirePair(input, 'username', 'password');
     if (input.password !== undefined && input.token !== undefined) {
-      throw misfit('/token', 'is not used with a password: give one of them');
+      throw badField('/token', 'is not used with a password: give one of them');
     }
   },
 });

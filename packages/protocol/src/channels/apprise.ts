@@ -1,6 +1,6 @@
 /** An Apprise API server, for services without a built-in channel type. */
 import Type from 'typebox';
-import { misfit } from '../checks/input.ts';
+import { badField } from '../checks/input.ts';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, optionalSecret, optionalSecrets } from './kind.ts';
 
@@ -19,7 +19,7 @@ export const APPRISE = channelKind('apprise', {
   },
   check({ key, urls }) {
     if ((key === undefined) === (urls === undefined)) {
-      throw misfit('/key', 'or urls is required, and not both');
+      throw badField('/key', 'or urls is required, and not both');
     }
   },
 });

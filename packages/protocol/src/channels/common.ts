@@ -1,4 +1,4 @@
-/** Fields that kinds of channels share. */
+/** Fields shared by channel types. */
 import Type from 'typebox';
 
 export const HTTP_URL = {

@@ -1,7 +1,7 @@
 /** Email, handed to an SMTP server. */
 import Type from 'typebox';
 import { Host, Port } from '../checks/common.ts';
-import { misfit, requirePair } from '../checks/input.ts';
+import { badField, requirePair } from '../checks/input.ts';
 import { Line } from './common.ts';
 import { channelKind, optionalSecret } from './kind.ts';
 
@@ -19,7 +19,7 @@ export const EMAIL = channelKind('email', {
     port: Type.Optional(Port),
     /** `starttls` (default) and `tls` refuse to send anything over a connection that is not safe. */
     security: Type.Optional(Type.Enum(['starttls', 'tls', 'none'])),
-    /** Certificates, in PEM, that the server's is held against instead of the usual ones. */
+    /** PEM certificates to trust instead of the system roots. */
     ca: Type.Optional(Type.String({ pattern: '^\\s*-----BEGIN ', maxLength: 65_536 })),
     username: Type.Optional(Line(256)),
     from: MailAddress,
@@ -29,7 +29,7 @@ export const EMAIL = channelKind('email', {
   check(input) {
     requirePair(input, 'username', 'password');
     if (input.security === 'none' && input.password !== undefined) {
-      throw misfit('/password', 'would be sent in the clear: use starttls or tls');
+      throw badField('/password', 'would be sent in the clear: use starttls or tls');
     }
   },
 });

@@ -13,7 +13,7 @@ import { SecretRef } from '../checks/common.ts';
 import { Slug, Strict } from '../schema.ts';
 import { mapValues } from '../objects.ts';
 
-/** A secret as it is written, and what is shown in its place. */
+/** A secret's input schema and displayed schema. */
 interface SecretField {
   readonly written: TSchema;
   readonly shown: TSchema;
@@ -51,13 +51,13 @@ export const optionalSecrets = (
 });
 
 interface Description<F extends TProperties, S extends SecretFields> {
-  /** As the service writes its own name. */
+  /** The service's own spelling of its name. */
   readonly label: string;
   /** Visible with read access to channels, so they must not hold credentials. */
   readonly fields: F;
   /** Stored encrypted, and never shown. */
   readonly secrets: S;
-  /** Throws a `misfit` for what a schema cannot say: one field beside another. */
+  /** Validates combinations of fields, which a schema cannot. */
   readonly check?: (input: Static<TObject<F & Written<S>>>) => void;
 }
 

@@ -1,4 +1,4 @@
-/** A topic of ntfy. */
+/** An ntfy topic. */
 import Type from 'typebox';
 import { PublicUrl } from './common.ts';
 import { channelKind, optionalSecret, secret } from './kind.ts';

@@ -1,4 +1,4 @@
-/** An API integration of Opsgenie. */
+/** An Opsgenie API integration. */
 import Type from 'typebox';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, secret } from './kind.ts';

@@ -1,4 +1,4 @@
-/** A service of PagerDuty with an Events API v2 integration. */
+/** A PagerDuty service with an Events API v2 integration. */
 import Type from 'typebox';
 import { PublicUrl } from './common.ts';
 import { channelKind, secret } from './kind.ts';

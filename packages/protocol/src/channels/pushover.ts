@@ -1,4 +1,4 @@
-/** A user or group of Pushover. */
+/** A Pushover user or group. */
 import Type from 'typebox';
 import { Line, PublicUrl } from './common.ts';
 import { channelKind, secret } from './kind.ts';

@@ -1,4 +1,4 @@
-/** An incoming webhook of Slack, or of what takes the same (Mattermost, Rocket.Chat). */
+/** An incoming webhook of Slack or a compatible service (Mattermost, Rocket.Chat). */
 import { HTTP_URL } from './common.ts';
 import { channelKind, secret } from './kind.ts';
 

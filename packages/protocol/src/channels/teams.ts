@@ -1,4 +1,4 @@
-/** A workflow of Microsoft Teams that begins when a webhook request is received. */
+/** A Microsoft Teams workflow with a webhook trigger. */
 import { HTTP_URL } from './common.ts';
 import { channelKind, secret } from './kind.ts';
 

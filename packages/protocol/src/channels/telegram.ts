@@ -1,4 +1,4 @@
-/** A chat of Telegram, written to by a bot. */
+/** A Telegram chat, posted to by a bot. */
 import Type from 'typebox';
 import { PublicUrl } from './common.ts';
 import { channelKind, secret } from './kind.ts';

@@ -20,6 +20,6 @@ export const TEMPLATE = channelKind('template', {
       Type.Record(Type.String({ pattern: "^[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}$" }), Line(2_000)),
     ),
   },
-  /** `token` is what templates know as `token`: no other field may hold credentials. */
+  /** Templates can use `token`; no other field may hold credentials. */
   secrets: { url: secret(HTTP_URL), token: optionalSecret() },
 });

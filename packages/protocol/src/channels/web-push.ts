@@ -1,4 +1,4 @@
-/** A browser that has subscribed in the console: its notifications come by the push service of its maker. */
+/** A browser subscribed in the console, notified through its vendor's push service. */
 import Type from 'typebox';
 import { HTTP_URL, Line, PublicUrl } from './common.ts';
 import { channelKind, secret } from './kind.ts';
@@ -8,7 +8,7 @@ const BASE64URL = 'must be as `PushSubscription.toJSON()` gives it, in base64url
 export const WEB_PUSH = channelKind('webpush', {
   label: 'Browser (Web Push)',
   fields: {
-    /** Where the console was open; a push service can see it. */
+    /** The console's URL, visible to the push service. */
     site: PublicUrl,
     /** A label, such as `Chrome on Android`. */
     device: Type.Optional(Line(100)),

@@ -11,6 +11,6 @@ const SIGNING_SECRET = {
 export const WEBHOOK = channelKind('webhook', {
   label: 'Webhook',
   fields: { url: PublicUrl },
-  /** More than one only while a secret is replaced: each signs. */
+  /** Several only during rotation; each one signs. */
   secrets: { secrets: optionalSecrets(5, SIGNING_SECRET) },
 });

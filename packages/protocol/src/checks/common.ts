@@ -1,10 +1,10 @@
-/** What several check kinds share: policy fields, TLS settings, and text that may be secret. */
+/** Schemas shared by check types: policy fields, TLS settings, and secrets. */
 import Type, { type Static, type TObject } from 'typebox';
 import { Assertion } from '../assertion.ts';
 import { FailureClassV1 } from '../failure.ts';
 import { Millis, Nullable, Strict } from '../schema.ts';
 
-/** Which failures are tried again inside one job, and how. The job's deadline covers them all. */
+/** Which failures are retried inside one job, and how. The job's deadline covers them all. */
 export const RetryPolicy = Strict({
   /** Attempts after the first; 0 turns retrying off. */
   count: Type.Integer({ minimum: 0, maximum: 5 }),
@@ -22,15 +22,15 @@ export const CheckCommon = {
   /** An `up` slower than this counts as slow; enough slow votes make a round `degraded`. */
   degradedAfterMs: Nullable(Millis),
   retries: RetryPolicy,
-  /** Each address of the name is checked on its own; absent where one that answers is enough. */
+  /** Checks each address separately. Absent: one responding address is enough. */
   addresses: Type.Optional(Type.Literal('all')),
-  /** `down`: up while nothing answers there; absent where an answer is what is wanted. */
+  /** Inverts the check: up while the target does not respond. */
   expect: Type.Optional(Type.Literal('down')),
 };
 export type CheckCommon = Static<TObject<typeof CheckCommon>>;
 
 /**
- * The place of a secret. A definition is published in evidence bundles, so it holds names only;
+ * A reference to a secret. A definition is published in evidence bundles, so it holds names only;
  * the values travel beside it, in `Job.secrets`.
  */
 export const SecretRef = Strict({
@@ -65,7 +65,7 @@ const HeaderText = Type.String({
 export const SentHeaders = Type.Record(HeaderName, Type.Union([HeaderText, SecretRef]));
 export type SentHeaders = Static<typeof SentHeaders>;
 
-/** A host name or an IP address; brackets, ports and paths have no place here. */
+/** A host name or IP address, without brackets, port or path. */
 export const Host = Type.String({
   pattern: '^[^\\s/?#@\\[\\]\\\\]{1,253}$',
   patternErrorMessage: 'must be a host name or an IP address, such as db.example.com',
@@ -82,20 +82,19 @@ const Pem = Type.String({
   maxLength: 65_536,
 });
 
-/** Oldest first, so that they compare as texts. */
+/** These compare correctly as strings. */
 export const TlsVersion = Type.Enum(['1.0', '1.1', '1.2', '1.3']);
 export type TlsVersion = Static<typeof TlsVersion>;
 
-/** How a TLS connection is made and what it must prove. */
 export const TlsSettings = Strict({
-  /** False: any certificate will do. Every result of such a check says so. */
+  /** False accepts any certificate; results record that. */
   verify: Type.Boolean(),
   /** The name to send and to check, where it is not the host. */
   serverName: Nullable(Host),
   /** Certificates to trust instead of the public ones (PEM). */
   ca: Nullable(Pem),
   client: Nullable(Strict({ certificate: Pem, key: SecretRef })),
-  /** Absent for 1.2, as in browsers. What is absent here keeps the digests of older definitions. */
+  /** Absent for 1.2, the browsers' minimum, so that older definitions keep their digests. */
   minVersion: Type.Optional(TlsVersion),
   /** Absent for 1.3. */
   maxVersion: Type.Optional(TlsVersion),

@@ -6,7 +6,14 @@ import { isTrustMonitorError } from '../errors.ts';
 import { slugOf } from '../slug.ts';
 import type { CheckCommon, IpFamily } from './common.ts';
 import { completeHttp, type EvidenceInput } from './http.ts';
-import { durationAt, misfit, missing, refuseFields, type SecretCollector, type TargetInput } from './input.ts';
+import {
+  durationAt,
+  badField,
+  missing,
+  refuseFields,
+  type SecretCollector,
+  type TargetInput,
+} from './input.ts';
 import type { JourneyCheck, JourneyStep, StepInput } from './journey.ts';
 import { contentOf } from './step-content.ts';
 import { requireSaved } from './step-references.ts';
@@ -26,7 +33,11 @@ interface Shared {
 }
 
 export function completeJourney(input: JourneyInput, shared: Shared): JourneyCheck {
-  refuseFields(input, ['url', 'host', 'port'], 'is not used by journey: write `url` in the request of each step');
+  refuseFields(
+    input,
+    ['url', 'host', 'port'],
+    'is not used by journey: write `url` in the request of each step',
+  );
   const { steps } = input;
   if (steps === undefined) throw missing('/steps', 'is required by journey');
   requireOwnNames(steps);
@@ -42,14 +53,14 @@ export function completeJourney(input: JourneyInput, shared: Shared): JourneyChe
   };
 }
 
-/** Names that make the same id are the same: secrets are kept by it. */
+/** Compares slugs, because secrets are stored under them. */
 function requireOwnNames(steps: readonly StepInput[]): void {
   const seen = new Map<string, number>();
   for (const [i, { name }] of steps.entries()) {
     const id = slugOf(name);
     const other = seen.get(id);
     if (other !== undefined) {
-      throw misfit(`/steps/${i}/name`, `is that of step ${other + 1} too: give each its own`);
+      throw badField(`/steps/${i}/name`, `is also the name of step ${other + 1}: use unique names`);
     }
     seen.set(id, i);
   }
@@ -57,27 +68,27 @@ function requireOwnNames(steps: readonly StepInput[]): void {
 
 const ALWAYS_MS = 2_000;
 
-/** A quarter of the whole for all steps that always run, and two seconds at most for each. */
-export function usualAlwaysMs(wholeMs: number, steps: number): number {
+/** `always` steps share a quarter of the timeout, with at most two seconds each. */
+export function defaultAlwaysMs(wholeMs: number, steps: number): number {
   return Math.max(50, Math.min(ALWAYS_MS, Math.floor(wholeMs / 4 / Math.max(1, steps))));
 }
 
-/** Steps that always run have their time kept free: else one that hangs would leave them none. */
+/** Reserves time for `always` steps, which a hanging step would otherwise use up. */
 function timesOf(
   steps: readonly StepInput[],
   wholeMs: number,
 ): { timeouts: number[]; budgetMs: number } {
   const always = steps.filter((step) => step.always === true);
   if (always.length === steps.length) {
-    throw misfit('/steps', 'all have `always`, and so decide nothing: leave it out of one');
+    throw badField('/steps', 'all have `always`, and so decide nothing: leave it out of one');
   }
-  const usualMs = usualAlwaysMs(wholeMs, always.length);
+  const defaultMs = defaultAlwaysMs(wholeMs, always.length);
   const written = steps.map(({ timeout, always: isLast }, i) => {
     const at = `/steps/${i}/timeout`;
-    const ms = timeout === undefined && isLast !== true ? null : durationAt(timeout, usualMs, at);
-    if (ms !== null && ms < 50) throw misfit(at, 'must be at least 50ms');
+    const ms = timeout === undefined && isLast !== true ? null : durationAt(timeout, defaultMs, at);
+    if (ms !== null && ms < 50) throw badField(at, 'must be at least 50ms');
     if (ms !== null && ms > wholeMs) {
-      throw misfit(
+      throw badField(
         at,
         'must not be longer than the `timeout` of the monitor, which is for all steps',
       );
@@ -90,7 +101,7 @@ function timesOf(
   );
   const budgetMs = wholeMs - keptMs;
   if (budgetMs < 50) {
-    throw misfit(
+    throw badField(
       '/timeout',
       `leaves no time to the other steps: those with \`always\` have ${keptMs}ms`,
     );
@@ -126,14 +137,14 @@ function completeStep(
   };
 }
 
-/** Errors about a check of type http, as errors about the request of a step. */
+/** Rewrites the error pointers of an HTTP check to point into a step's request. */
 function placed<T>(at: string, complete: () => T): T {
   try {
     return complete();
   } catch (error) {
     const [field] = isTrustMonitorError(error) ? error.fields : [];
     if (field === undefined) throw error;
-    throw misfit(`${at}${field.pointer.replace(/^\/http(?=\/)/, '')}`, field.detail, field.kind);
+    throw badField(`${at}${field.pointer.replace(/^\/http(?=\/)/, '')}`, field.detail, field.kind);
   }
 }
 
@@ -142,15 +153,17 @@ function assertionsOf({ assertions = [] }: StepInput, at: string): Assertion[] {
     const pointer = `${at}/assertions/${i}`;
     const assertion = typeof text === 'string' ? parseAssertion(text, pointer) : text;
     if (subjectsOf('http').has(assertion.subject)) return assertion;
-    throw misfit(pointer, 'cannot be asked of an HTTP answer');
+    throw badField(pointer, 'does not apply to an HTTP response');
   });
   const asksForStatus = complete.some(({ subject }) => subject === 'status');
-  // As of a monitor of type http.
+  // The same default as for an HTTP monitor.
   return asksForStatus ? complete : [{ subject: 'status', op: '<', value: 400 }, ...complete];
 }
 
 function savedBy({ save = {} }: StepInput, at: string): Record<string, SavedValue> {
-  return mapValues(save, (value, name) => typeof value === 'string' ? parseSaved(value, `${at}/save/${name}`) : value);
+  return mapValues(save, (value, name) =>
+    typeof value === 'string' ? parseSaved(value, `${at}/save/${name}`) : value,
+  );
 }
 
 /** Maps a `pointer` within a step's definition to its position in the input. */

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
 import { CheckCommon, Host, IpFamily } from './common.ts';
-import { hostOf, IpFamilyInput, misfit, type TargetInput } from './input.ts';
+import { hostOf, IpFamilyInput, badField, type TargetInput } from './input.ts';
 
 const RecordType = Type.Enum(['A', 'AAAA', 'CNAME', 'MX', 'TXT', 'NS', 'SOA', 'SRV', 'CAA', 'PTR']);
 /** `auto` asks over UDP, and again over TCP when the answer was truncated (RFC 7766). */
@@ -12,7 +12,7 @@ const Server = Type.String({
   patternErrorMessage: 'must be a name server such as 9.9.9.9 or [2620:fe::9]:53',
 });
 
-/** One question. `host` is the name asked for; with PTR it may be an address (RFC 1035 3.5). */
+/** One query. For PTR, `host` may be an address (RFC 1035 3.5). */
 export const DnsCheck = Strict({
   type: Type.Literal('dns'),
   host: Host,
@@ -41,7 +41,7 @@ export function completeDns(
   input: DnsInput = {},
   common: CheckCommon,
 ): DnsCheck {
-  if (target.port !== undefined) throw misfit('/port', 'is not used by dns: see `dns.server`');
+  if (target.port !== undefined) throw badField('/port', 'is not used by dns: see `dns.server`');
   const host = hostOf(target, 'dns');
   const { server = null, transport = 'auto', ipFamily = 'any' } = input;
   const recordType = input.recordType ?? (isAddress(host) ? 'PTR' : 'A');

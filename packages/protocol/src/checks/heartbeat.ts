@@ -1,20 +1,26 @@
 import Type, { type Static } from 'typebox';
 import { Millis, Strict } from '../schema.ts';
 import { CheckCommon } from './common.ts';
-import { DurationInput, misfit, missing, durationAt, refuseFields, type TargetInput } from './input.ts';
+import {
+  DurationInput,
+  badField,
+  missing,
+  durationAt,
+  refuseFields,
+  type TargetInput,
+} from './input.ts';
 import { CronOf, Timezone } from '../time.ts';
-
 
 const Cron = CronOf('*/15 9-17 * * 1-5');
 
 const Limits = {
-  /** How much later than it is due a report may still come. */
+  /** How late a ping may be. */
   graceMs: Millis,
-  /** From a `/start`; absent: a run may take as long as it likes. */
+  /** Measured from `/start`. Absent: unlimited. */
   maxRunMs: Type.Optional(Type.Integer({ minimum: 1_000 })),
 };
 
-/** Nothing is probed: the job reports in, and it is the coordinator that sees it is late. */
+/** Nothing is probed: the job sends pings, and the coordinator detects late ones. */
 export const HeartbeatCheck = Strict({
   type: Type.Literal('heartbeat'),
   ...CheckCommon,
@@ -52,32 +58,32 @@ export function completeHeartbeat(
 
 function completeExpected(input: HeartbeatInput): HeartbeatCheck['heartbeat'] {
   const { period, cron, timezone, maxRuntime } = input;
-  const limits = (usualGraceMs: number) => ({
-    graceMs: atMost(durationAt(input.grace, usualGraceMs, '/heartbeat/grace'), 'grace'),
+  const limits = (defaultGraceMs: number) => ({
+    graceMs: atMost(durationAt(input.grace, defaultGraceMs, '/heartbeat/grace'), 'grace'),
     ...(maxRuntime === undefined ? {} : { maxRunMs: runtimeAt(maxRuntime) }),
   });
   if (cron !== undefined) {
-    if (period !== undefined) throw misfit('/heartbeat/period', 'does not go with cron');
+    if (period !== undefined) throw badField('/heartbeat/period', 'cannot be combined with cron');
     return { cron, timezone: timezone ?? 'UTC', ...limits(FIVE_MINUTES_MS) };
   }
   if (timezone !== undefined) throw missing('/heartbeat/cron', 'is required with timezone');
   if (period === undefined) throw missing('/heartbeat/period', 'or `cron` is required');
   const periodMs = durationAt(period, 0, '/heartbeat/period');
-  if (periodMs < 1_000) throw misfit('/heartbeat/period', 'must be at least 1s');
+  if (periodMs < 1_000) throw badField('/heartbeat/period', 'must be at least 1s');
   // A tenth of the period, at least a minute: cron jobs start and finish unevenly.
-  const usualMs = Math.max(60_000, Math.round(periodMs / 10));
-  return { periodMs: atMost(periodMs, 'period'), ...limits(usualMs) };
+  const defaultMs = Math.max(60_000, Math.round(periodMs / 10));
+  return { periodMs: atMost(periodMs, 'period'), ...limits(defaultMs) };
 }
 
 const FIVE_MINUTES_MS = 300_000;
 
 function runtimeAt(maxRuntime: string | number): number {
   const ms = atMost(durationAt(maxRuntime, 0, '/heartbeat/maxRuntime'), 'maxRuntime');
-  if (ms < 1_000) throw misfit('/heartbeat/maxRuntime', 'must be at least 1s');
+  if (ms < 1_000) throw badField('/heartbeat/maxRuntime', 'must be at least 1s');
   return ms;
 }
 
 function atMost(ms: number, field: string): number {
-  if (ms > MAX_MS) throw misfit(`/heartbeat/${field}`, 'must be at most 400d');
+  if (ms > MAX_MS) throw badField(`/heartbeat/${field}`, 'must be at most 400d');
   return ms;
 }

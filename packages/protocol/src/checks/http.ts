@@ -1,7 +1,19 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
 import { CheckCommon, IpFamily, SecretRef, SentHeaders, SentText, TlsSettings } from './common.ts';
-import { completeHeaders, completeTls, HeadersInput, IpFamilyInput, misfit, missing, TextInput, TlsInput, refuseFields, type SecretCollector, type TargetInput } from './input.ts';
+import {
+  completeHeaders,
+  completeTls,
+  HeadersInput,
+  IpFamilyInput,
+  badField,
+  missing,
+  TextInput,
+  TlsInput,
+  refuseFields,
+  type SecretCollector,
+  type TargetInput,
+} from './input.ts';
 import { completeProxy, HttpProxy, HttpProxyInput } from './proxy.ts';
 import { SecretQuery, SecretQueryInput, concealQuery } from './query.ts';
 import { splitCredentials } from './url-credentials.ts';
@@ -15,7 +27,7 @@ const MaxBodyBytes = Type.Integer({ minimum: 0, maximum: 16_777_216 });
 
 const Username = Type.String({
   pattern: '^[^:]*$',
-  patternErrorMessage: 'must have no colon: it ends the name of the user',
+  patternErrorMessage: 'must not contain a colon',
   maxLength: 1_024,
 });
 
@@ -27,7 +39,7 @@ export const HttpAuth = Type.Union([
 ]);
 export type HttpAuth = Static<typeof HttpAuth>;
 
-/** How one request is sent, and what of its answer is kept. */
+/** The settings of one request. */
 export const HttpSettings = Strict({
   method: Method,
   headers: SentHeaders,
@@ -42,7 +54,7 @@ export const HttpSettings = Strict({
   tls: TlsSettings,
   /** Send a W3C `traceparent`. */
   traceparent: Type.Boolean(),
-  /** What a result holds of the content; absent for its hash, so that digests stay. */
+  /** How much of the body a result keeps. Absent for `hash`, so that older digests are unchanged. */
   captureBody: Type.Optional(Type.Enum(['none', 'excerpt'])),
   /** Absent where there are none, so that older definitions keep their digests. */
   query: Type.Optional(SecretQuery),
@@ -59,12 +71,12 @@ export const HttpCheck = Strict({
 });
 export type HttpCheck = Static<typeof HttpCheck>;
 
-/** Top level, as a monitor's kind may change and what may be published does not. */
+/** A top-level field, because it must survive a change of the check type. */
 export const EvidenceInput = Strict({
   captureBody: Type.Optional(
     Type.Enum(['none', 'hash', 'excerpt'], {
       description:
-        'What signed results hold of the content: nothing, its SHA-256, or also how it begins ' +
+        'What signed results keep of the body: nothing, its SHA-256, or also an excerpt ' +
         'where the check failed.',
     }),
   ),
@@ -132,7 +144,7 @@ function httpUrlOf(target: TargetInput): string {
   refuseFields(target, ['host', 'port'], 'is not used by http: give `url`');
   if (target.url === undefined) throw missing('/url', 'is required by http');
   if (!/^https?:\/\/[^/?#\s]+/i.test(target.url)) {
-    throw misfit('/url', `"${target.url}" is not an http or https URL`);
+    throw badField('/url', `"${target.url}" is not an http or https URL`);
   }
   return target.url.replace(/^https?/i, (scheme) => scheme.toLowerCase());
 }

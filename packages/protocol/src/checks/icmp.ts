@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Strict } from '../schema.ts';
 import { CheckCommon, Host, IpFamily } from './common.ts';
-import { hostOf, IpFamilyInput, misfit, type TargetInput } from './input.ts';
+import { hostOf, IpFamilyInput, badField, type TargetInput } from './input.ts';
 
 const PacketCount = Type.Integer({ minimum: 1, maximum: 20 });
 
@@ -25,7 +25,7 @@ export function completeIcmp(
   input: IcmpInput = {},
   common: CheckCommon,
 ): IcmpCheck {
-  if (target.port !== undefined) throw misfit('/port', 'is not used by icmp');
+  if (target.port !== undefined) throw badField('/port', 'is not used by icmp');
   return {
     type: 'icmp',
     host: hostOf(target, 'icmp'),

@@ -51,7 +51,7 @@ export const TlsInput = Strict({
 });
 export type TlsInput = Static<typeof TlsInput>;
 
-/** Where to probe, as the monitor's own keys say it. */
+/** The monitor's top-level target fields. */
 export interface TargetInput {
   readonly url?: string | undefined;
   readonly host?: string | undefined;
@@ -73,7 +73,7 @@ export class SecretCollector {
     return new SecretCollector(this.values, this.prefix + prefix);
   }
 
-  /** Text in its published form: a secret is put aside under `name` and replaced. */
+  /** Stores a secret under `name` and returns its reference; plain text is returned unchanged. */
   publish(text: TextInput, name: string): SentText {
     if (typeof text === 'string' || 'secretRef' in text) return text;
     return this.keep(text.secret, name);
@@ -121,11 +121,12 @@ export function completeHeaders(
 }
 
 function refuseBrokenHeader(name: string, value: TextInput, pointer: string): void {
-  if (!/^[a-z0-9!#$%&'*+.^_`|~-]{1,128}$/.test(name)) throw misfit(pointer, 'is not a header name');
+  if (!/^[a-z0-9!#$%&'*+.^_`|~-]{1,128}$/.test(name))
+    throw badField(pointer, 'is not a header name');
   const text = typeof value === 'string' ? value : 'secret' in value ? value.secret : '';
   // eslint-disable-next-line no-control-regex -- a value must not end its line (RFC 9110 5.5)
   if (/[\u0000-\u0008\u000a-\u001f\u007f]/.test(text)) {
-    throw misfit(pointer, 'has a control character');
+    throw badField(pointer, 'has a control character');
   }
 }
 
@@ -150,7 +151,7 @@ export function completeTls(
   };
 }
 
-/** Only what is not as usual, so that older definitions keep their digests. */
+/** Omits defaults, so that older definitions keep their digests. */
 function completeVersions(
   { minVersion, maxVersion }: TlsInput = {},
   block: string,
@@ -158,7 +159,7 @@ function completeVersions(
   const [min, max] = [versionOf(minVersion) ?? '1.2', versionOf(maxVersion) ?? '1.3'];
   if (min > max) {
     const place = block === 'tls' ? '/tls' : `/${block}/tls`;
-    throw misfit(`${place}/minVersion`, `(${min}) is above maxVersion (${max})`);
+    throw badField(`${place}/minVersion`, `(${min}) is above maxVersion (${max})`);
   }
   return {
     ...(min === '1.2' ? {} : { minVersion: min }),
@@ -172,12 +173,12 @@ function versionOf(written: string | number | undefined): TlsVersion | undefined
 }
 
 export function hostOf(target: TargetInput, kind: string): string {
-  if (target.url !== undefined) throw misfit('/url', `is not used by ${kind}: give \`host\``);
+  if (target.url !== undefined) throw badField('/url', `is not used by ${kind}: give \`host\``);
   if (target.host === undefined) throw missing('/host', `is required by ${kind}`);
   return target.host.replace(/^\[(.*)\]$/, '$1');
 }
 
-/** Throws where the kind has no usual port and none was given. */
+/** Throws if there is neither a port nor a default. */
 export function portOf(target: TargetInput, kind: string, usual?: number): number {
   const port = target.port ?? usual;
   if (port === undefined) throw missing('/port', `is required by ${kind}`);
@@ -192,7 +193,7 @@ export function durationAt(
   return value === undefined ? fallbackMs : parseDuration(value, pointer);
 }
 
-export function misfit(
+export function badField(
   pointer: string,
   detail: string,
   kind?: FieldError['kind'],
@@ -203,15 +204,19 @@ export function misfit(
   });
 }
 
-/** A field that this kind of monitor needs, whatever its schema says. */
+/** The error for a field that is optional in the schema, but required here. */
 export function missing(pointer: string, detail: string): TrustMonitorError {
-  return misfit(pointer, detail, 'missing');
+  return badField(pointer, detail, 'missing');
 }
 
 /** Throws for the first of these top-level fields that is set. */
-export function refuseFields<T>(input: T, names: readonly (keyof T & string)[], detail: string): void {
-const name = names.find((one) => input[one] !== undefined);
-if (name !== undefined) throw misfit(`/${name}`, detail);
+export function refuseFields<T>(
+  input: T,
+  names: readonly (keyof T & string)[],
+  detail: string,
+): void {
+  const name = names.find((one) => input[one] !== undefined);
+  if (name !== undefined) throw badField(`/${name}`, detail);
 }
 
 /** Refuses one of two fields without the other. */
@@ -222,5 +227,5 @@ export function requirePair<K extends string>(
 ): void {
   if ((input[one] === undefined) === (input[other] === undefined)) return;
   const absent = input[one] === undefined ? one : other;
-  throw misfit(`/${absent}`, `is required: ${one} and ${other} go together`);
+  throw badField(`/${absent}`, `is required: ${one} and ${other} go together`);
 }

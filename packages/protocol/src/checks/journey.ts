@@ -1,4 +1,4 @@
-/** `journey`: HTTP requests one after the other, with values that are taken from answers. */
+/** `journey`: a sequence of HTTP requests that can reuse values from responses. */
 import Type, { type Static } from 'typebox';
 import { Assertion } from '../assertion.ts';
 import { Strict } from '../schema.ts';
@@ -19,17 +19,17 @@ export const StepContent = Type.Union([
     as: Type.Literal('json'),
     /** JSON, with `null` in place of each secret. */
     text: Type.String({ maxLength: 65_536 }),
-    /** By the JSON pointer of its place. */
+    /** Keyed by JSON pointer. */
     secrets: Type.Optional(Type.Record(Type.String({ maxLength: 1_024 }), SecretRef)),
   }),
   Strict({ as: Type.Literal('form'), fields: Type.Record(FieldName, SentText) }),
 ]);
 export type StepContent = Static<typeof StepContent>;
 
-/** Texts of it may hold `${name}`: see `saved-values.ts`. */
+/** Its strings may contain `${name}`: see `saved-values.ts`. */
 export const JourneyStep = Strict({
   name: StepName,
-  /** Runs also after a failure, and decides nothing. */
+  /** Runs even after a failure, and never affects the verdict. */
   always: Type.Optional(Type.Literal(true)),
   timeoutMs: Type.Integer({ minimum: 50, maximum: 300_000 }),
   url: Type.String({
@@ -38,7 +38,7 @@ export const JourneyStep = Strict({
     maxLength: 2_048,
   }),
   http: HttpSettings,
-  /** Absent where `http.body` is all there is. */
+  /** Absent unless the step sends `json` or `form`. */
   content: Type.Optional(StepContent),
   assertions: Type.Array(Assertion, { maxItems: 64 }),
   save: Type.Optional(Type.Record(Name, SavedValue)),
@@ -56,15 +56,17 @@ export const JourneyCheck = Strict({
 });
 export type JourneyCheck = Static<typeof JourneyCheck>;
 
-/** Readers of schemas look for a description. */
+/** The cast keeps `description` visible to schema consumers. */
 const AnyJson = Type.Unknown({
-  description: 'Content as JSON. A text of it may be `{ secret: VALUE }`.',
+  description: 'A JSON body. Any string may be `{ secret: VALUE }`.',
 }) as Type.TUnknown & { readonly description: string };
 
 export const StepInput = Strict({
   name: writtenText(StepName),
   always: Type.Optional(
-    Type.Boolean({ description: 'Run it also after a failure, to clean up. It decides nothing.' }),
+    Type.Boolean({
+      description: 'Run even after a failure, to clean up. Never affects the verdict.',
+    }),
   ),
   timeout: Type.Optional(DurationInput),
   request: Strict({

@@ -7,7 +7,7 @@ interface Course {
   readonly steps?: readonly Pick<Step, 'name'>[];
 }
 
-/** An origin that a saved value or a removed secret is part of does not match. */
+/** Does not match an origin that contains a saved value or a redacted secret. */
 const ORIGIN = /^[a-z]+:\/\/(?:[^/?#@$[\]]+|\[[\da-f:.]+\](?::\d+)?)(?=[/?#]|$)/i;
 
 /** `https://shop.example:8443`; null for checks without a URL, behind a proxy, and where it is not known. */

@@ -2,7 +2,13 @@ import Type, { type Static } from 'typebox';
 import { escapePointer } from '../pointer.ts';
 import { Slug, Strict } from '../schema.ts';
 import { CheckCommon, SecretRef } from './common.ts';
-import { misfit, missing, refuseFields, type SecretCollector, type TargetInput } from './input.ts';
+import {
+  badField,
+  missing,
+  refuseFields,
+  type SecretCollector,
+  type TargetInput,
+} from './input.ts';
 import { mapValues } from '../objects.ts';
 
 const MAX_ARGUMENTS = 32;
@@ -12,7 +18,7 @@ const NAME = '^[a-z][A-Za-z0-9_-]{0,62}$';
 const CREDENTIAL =
   /(?:pass(?:word|wd|phrase)?|secret|token|community|credentials?|(?:^|[-_]|api)key)$/i;
 
-/** One line: no program takes a NUL as an argument, and most reports break at the others. */
+/** No control characters: arguments cannot hold NUL, and the others break most reports. */
 const ArgumentText = Type.String({
   pattern: '^[^\\x00-\\x1f\\x7f]*$',
   patternErrorMessage: 'must be one line of text',
@@ -53,7 +59,7 @@ export const ArgumentsInput = Type.Record(
     Strict({ secret: Type.String({ minLength: 1, maxLength: 4_096 }) }),
     SecretRef,
   ]),
-  { description: 'What the plugin is given, by the names that its operators allow.' },
+  { description: 'Plugin arguments, by the names that agent operators allow.' },
 );
 export type ArgumentsInput = Static<typeof ArgumentsInput>;
 
@@ -73,7 +79,7 @@ export function completePlugin(
   const entries = Object.entries(given).map(([key, value]) => {
     const pointer = `/arguments/${escapePointer(key)}`;
     if (!new RegExp(NAME).test(key)) {
-      throw misfit(pointer, 'is not the name of an argument, such as host');
+      throw badField(pointer, 'is not the name of an argument, such as host');
     }
     const text = typeof value === 'object' ? value : String(value);
     const place = `plugin.arguments.${key}`;
@@ -85,7 +91,7 @@ export function completePlugin(
   return { type: 'plugin', ...common, plugin: { name, arguments: Object.fromEntries(entries) } };
 }
 
-/** As it is written: `port: 5432`, and not a text of digits. */
+/** The input form, with numbers and booleans restored: `port: 5432`. */
 export function writtenArguments(check: PluginCheck): ArgumentsInput {
   return mapValues(check.plugin.arguments, written);
 }
@@ -99,7 +105,7 @@ function written(text: string | SecretRef): string | number | boolean | SecretRe
 /** Room for the rest of a record's subject. */
 const MAX_TARGET = 1_800;
 
-/** `plugin:postgresql?host=db.example&port=5432`, without what is secret. */
+/** `plugin:postgresql?host=db.example&port=5432`, without secrets. */
 export function pluginTarget({ plugin }: PluginCheck): string {
   let text = `plugin:${plugin.name}`;
   const entries = Object.entries(plugin.arguments).toSorted(([a], [b]) => (a < b ? -1 : 1));

@@ -1,14 +1,14 @@
-/** The HTTP proxy of a monitor: where requests go instead of straight to the target. */
+/** A monitor's HTTP proxy. */
 import Type, { type Static } from 'typebox';
 import { Strict } from '../schema.ts';
 import { SecretRef } from './common.ts';
-import { misfit, type SecretCollector, TextInput } from './input.ts';
+import { badField, type SecretCollector, TextInput } from './input.ts';
 import { splitCredentials } from './url-credentials.ts';
 
 /** `https` targets are reached through a tunnel (CONNECT), so the proxy sees only their names. */
 export const HttpProxy = Strict({
   url: Type.String({ pattern: '^http://', maxLength: 2_048 }),
-  /** Absent where the proxy asks for none. */
+  /** Absent without proxy authentication. */
   username: Type.Optional(Type.String({ pattern: '^[^:]*$', maxLength: 1_024 })),
   password: Type.Optional(SecretRef),
 });
@@ -34,13 +34,13 @@ export function completeProxy(input: HttpProxyInput, secrets: SecretCollector): 
   const { url, credentials } = splitCredentials(given.url, '/http/proxy');
   const address = ADDRESS.exec(url)?.[1];
   if (address === undefined) {
-    // Not shown: it may have a password in a place where none is looked for.
-    throw misfit('/http/proxy', 'is not an HTTP proxy: write http://proxy.example:3128');
+    // The value is not echoed, because it may contain a password.
+    throw badField('/http/proxy', 'is not an HTTP proxy: write http://proxy.example:3128');
   }
   const username = given.username ?? credentials?.username;
   const password = given.password ?? credentials?.password;
   if (username === undefined && password !== undefined) {
-    throw misfit('/http/proxy', 'has a password but no username');
+    throw badField('/http/proxy', 'has a password but no username');
   }
   return {
     url: `http://${address.toLowerCase()}`,

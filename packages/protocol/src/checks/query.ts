@@ -1,7 +1,7 @@
-/** Parameters of a URL's query that are secret: kept out of the URL, which is published. */
+/** Secret query parameters are kept out of the URL, which is published. */
 import Type, { type Static } from 'typebox';
 import { SecretRef } from './common.ts';
-import { misfit, type SecretCollector, TextInput } from './input.ts';
+import { badField, type SecretCollector, TextInput } from './input.ts';
 
 const Name = Type.String({ minLength: 1, maxLength: 128 });
 
@@ -41,7 +41,7 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text.replaceAll('+', ' '));
   } catch {
-    throw misfit('/url', 'has a query that is not percent-encoded properly');
+    throw badField('/url', 'has a query that is not percent-encoded properly');
   }
 }
 
@@ -58,7 +58,7 @@ export function isCredential(parameter: string): boolean {
   return CREDENTIAL_PARAMETERS.has(parameter.toLowerCase());
 }
 
-/** The URL without its secret parameters, and those. The order of the others stays. */
+/** Splits the secret parameters from the URL, keeping the order of the rest. */
 export function concealQuery(
   url: string,
   input: SecretQueryInput,
@@ -69,7 +69,7 @@ export function concealQuery(
   const kept = (search ?? '').split('&').filter((part) => {
     const { name, value } = parameterOf(part);
     if (!isCredential(name) || value === '') return true;
-    if (name in query || name in input) throw misfit('/url', `has ${name} more than once`);
+    if (name in query || name in input) throw badField('/url', `has ${name} more than once`);
     query[name] = secrets.conceal(value, `http.query.${encodeURIComponent(name)}`);
     return false;
   });

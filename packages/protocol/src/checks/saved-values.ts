@@ -12,7 +12,7 @@ export const SAVED_NAME = NAME.source;
 /** An RE2 expression: its first group is the value, or else all that it matches. */
 const Matches = Type.String({ minLength: 1, maxLength: 1_000 });
 
-/** Where in an answer a value is. */
+/** The location of a value in a response. */
 export const SavedValue = Type.Union([
   Strict({
     from: Type.Literal('json'),
@@ -69,7 +69,7 @@ function placeOf(from: string, cursor: Cursor): object {
   }
 }
 
-/** Writes it as `parseSaved` reads it. */
+/** The inverse of `parseSaved`. */
 export function formatSaved(value: SavedValue): string {
   const place =
     value.from === 'body'
@@ -78,7 +78,7 @@ export function formatSaved(value: SavedValue): string {
   return value.matches === undefined ? place : `${place} matches ${JSON.stringify(value.matches)}`;
 }
 
-/** Names that a text refers to, as they are written: some may be none. */
+/** The referenced names, which may be invalid. */
 export function referencesTo(text: string): string[] {
   return [...text.matchAll(REFERENCE)].flatMap(([, name]) => name ?? []);
 }
@@ -97,10 +97,7 @@ export function soleReference(text: string): string | null {
   return /^\$\{([A-Za-z_][A-Za-z0-9_]{0,63})\}$/.exec(text)?.[1] ?? null;
 }
 
-/**
- * Whether a text is made of references, with what says how they are sent beside them: `Bearer ${token}`,
- * `session=${id}`.
- */
+/** Whether a text has only references and their framing: `Bearer ${token}`, `session=${id}`. */
 export function holdsNoSecret(text: string): boolean {
   const rest = fillIn(text, () => '');
   return (

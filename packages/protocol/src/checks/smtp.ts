@@ -41,7 +41,7 @@ export const SmtpInput = Strict({
 });
 export type SmtpInput = Static<typeof SmtpInput>;
 
-const USUAL_PORT = { none: 25, starttls: 587, implicit: 465 } as const;
+const DEFAULT_PORT = { none: 25, starttls: 587, implicit: 465 } as const;
 
 export function completeSmtp(
   target: TargetInput,
@@ -53,7 +53,7 @@ export function completeSmtp(
   return {
     type: 'smtp',
     host: hostOf(target, 'smtp'),
-    port: portOf(target, 'smtp', USUAL_PORT[security]),
+    port: portOf(target, 'smtp', DEFAULT_PORT[security]),
     ...common,
     smtp: {
       security,

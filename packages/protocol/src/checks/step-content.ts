@@ -1,6 +1,6 @@
-/** What a step sends as JSON or as a form, with its secrets put aside. */
+/** A step's JSON or form body, with its secrets extracted. */
 import { escapePointer } from '../pointer.ts';
-import { misfit, type SecretCollector, type TextInput } from './input.ts';
+import { badField, type SecretCollector, type TextInput } from './input.ts';
 import type { StepContent } from './journey.ts';
 import { isCredential } from './query.ts';
 import { referencesTo } from './saved-values.ts';
@@ -20,7 +20,7 @@ export function contentOf(
 ): StepContent | undefined {
   const given = Object.entries({ json, form, body }).filter(([, value]) => value !== undefined);
   const [first, second] = given.map(([name]) => name);
-  if (second !== undefined) throw misfit(`${at}/${second}`, `cannot be sent beside ${first}`);
+  if (second !== undefined) throw badField(`${at}/${second}`, `cannot be combined with ${first}`);
   if (form !== undefined) return { as: 'form', fields: fieldsOf(form, secrets) };
   if (json === undefined) return undefined;
   const found: Record<string, SecretRef> = {};
@@ -40,8 +40,10 @@ const isPlainSecret = (name: string, value: unknown): value is string =>
 
 function fieldsOf(form: Readonly<Record<string, TextInput>>, secrets: SecretCollector) {
   return mapValues(form, (value, name) => {
-  const place = `form.${partOf(name)}`;
-  return isPlainSecret(name, value) ? secrets.conceal(value, place) : secrets.publish(value, place);
+    const place = `form.${partOf(name)}`;
+    return isPlainSecret(name, value)
+      ? secrets.conceal(value, place)
+      : secrets.publish(value, place);
   });
 }
 
@@ -70,7 +72,7 @@ function withoutSecrets(value: unknown, place: Place, name = ''): unknown {
   );
 }
 
-/** `{ secret: VALUE }`, or what the API shows in its place. */
+/** Matches `{ secret: VALUE }` and `{ secretRef: NAME }`. */
 function markedIn(value: unknown): Exclude<TextInput, string> | null {
   if (typeof value !== 'object' || value === null) return null;
   const [[name, text] = [], ...others] = Object.entries(value) as [string, unknown][];

@@ -8,7 +8,7 @@ import { isSavedName, referencesTo } from './saved-values.ts';
 /** These control how a request is sent, and are taken literally. */
 const LITERAL: ReadonlySet<string> = new Set(['auth', 'proxy', 'tls']);
 
-/** Throws `input.invalid`, with all faults at once. */
+/** Throws `input.invalid` with all errors at once. */
 export function requireSaved(steps: readonly StepInput[]): void {
   const faults = steps.flatMap((step, i) => [...faultsOfNames(step, i), ...faultsOfUse(steps, i)]);
   const [first] = faults;
@@ -46,8 +46,7 @@ function faultsOfUse(steps: readonly StepInput[], i: number): FieldError[] {
   );
 }
 
-
-/** Secrets are no texts to fill in. */
+/** Skips secrets, which are never interpolated. */
 function textsIn(value: unknown, pointer: string): { text: string; pointer: string }[] {
   if (typeof value === 'string') return [{ text: value, pointer }];
   if (typeof value !== 'object' || value === null) return [];
@@ -60,7 +59,7 @@ function textsIn(value: unknown, pointer: string): { text: string; pointer: stri
 function whyNoValue(name: string, steps: readonly StepInput[], at: number): string | null {
   const used = `uses \${${name}}`;
   if (!isSavedName(name)) {
-    return `${used}, which is no name of a saved value; write $\${ for a plain \${`;
+    return `${used}, which is not a valid name; write $\${ for a plain \${`;
   }
   const saves = (step: StepInput): boolean => Object.hasOwn(step.save ?? {}, name);
   const earlier = steps.slice(0, at).filter(saves);

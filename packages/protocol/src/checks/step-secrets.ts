@@ -1,10 +1,10 @@
 /**
- * Credentials of a step that are saved values. What holds no secret itself (`Bearer ${token}`) stays
- * readable in the definition, where every other credential is replaced by a reference.
+ * Credentials made of saved values (`Bearer ${token}`) hold no secret, so they stay readable in the definition. All
+ * other credentials become references.
  */
 import { escapePointer } from '../pointer.ts';
 import type { HttpCheck, HttpInput } from './http.ts';
-import { CREDENTIAL_HEADERS, misfit, type TextInput } from './input.ts';
+import { CREDENTIAL_HEADERS, badField, type TextInput } from './input.ts';
 import { isCredential } from './query.ts';
 import { holdsNoSecret, referencesTo } from './saved-values.ts';
 import { pickBy } from '../objects.ts';
@@ -13,7 +13,7 @@ type Request = HttpInput & { readonly url: string };
 type Completed = Pick<HttpCheck, 'url' | 'http'>;
 
 interface Aside {
-  /** For `completeHttp`, which would take what was put aside for secrets. */
+  /** The input for `completeHttp`, without the values that it would mistake for secrets. */
   readonly url: string;
   readonly http: HttpInput;
   readonly restore: (completed: Completed) => Completed;
@@ -50,7 +50,7 @@ export function putAside({ url: written, ...http }: Request, at: string): Aside 
   };
 }
 
-/** The host is written out, or comes with a saved URL: no value may change a part of it. */
+/** The host is literal or comes from a whole saved URL; a value must not change part of it. */
 function hostOf(url: string, at: string): { url: string; start: string } {
   const [start] = /^\$\{[^}]*\}/.exec(url) ?? [];
   if (start !== undefined) return { url: PLACEHOLDER + url.slice(start.length), start };
@@ -59,7 +59,7 @@ function hostOf(url: string, at: string): { url: string; start: string } {
   const rest = url.slice(origin.length);
   const isPath = /^\w+:\/\/.*[\w\]]$/.test(origin) && !/^[^/?#]*@|^\$\{[^}]*\}[^/?#$]/.test(rest);
   if (isPath) return { url: `${origin}/${rest}`, start: '' };
-  throw misfit(
+  throw badField(
     at,
     'must write out its host: only its path and query, or all of it, can be saved values',
   );
@@ -85,7 +85,7 @@ function savedHeaders({ headers = {}, auth }: HttpInput, at: string): Map<string
 
 function requirePure(value: string, at: string): void {
   if (holdsNoSecret(value)) return;
-  throw misfit(
+  throw badField(
     at,
     'mixes a saved value with text that is kept secret: write one of the two, such as Bearer ${token}',
   );
@@ -94,7 +94,7 @@ function requirePure(value: string, at: string): void {
 function literalAuth(auth: NonNullable<HttpInput['auth']>, at: string): typeof auth {
   const [[scheme, login] = []] = Object.entries(auth) as [string, { password?: TextInput }][];
   if (login?.password !== undefined && isReferring(login.password)) {
-    throw misfit(
+    throw badField(
       `${at}/auth/${scheme}/password`,
       'cannot be a saved value: write it as { secret: VALUE }',
     );
@@ -134,4 +134,3 @@ function withParameters(url: string, parameters: readonly string[]): string {
   const [before = '', ...fragment] = url.split(/(?=#)/);
   return [before, before.includes('?') ? '&' : '?', parameters.join('&'), ...fragment].join('');
 }
-

@@ -15,7 +15,7 @@ const Alpn = Type.Array(Type.String({ pattern: '^[\\x21-\\x7e]{1,64}$', examples
   maxItems: 8,
 });
 
-/** A TLS handshake, and what the server proved with it. */
+/** A TLS handshake. */
 export const TlsCheck = Strict({
   type: Type.Literal('tls'),
   host: Host,

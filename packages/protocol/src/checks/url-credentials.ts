@@ -1,6 +1,5 @@
-/** `https://user:password@host/`: a definition is published, so its URLs lose both. */
-import { misfit } from './input.ts';
-
+/** Strips `user:password@` from URLs, because definitions are published. */
+import { badField } from './input.ts';
 
 export function splitCredentials(
   url: string,
@@ -23,6 +22,6 @@ function percentDecoded(text: string, pointer: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    throw misfit(pointer, 'has credentials that are not percent-encoded properly');
+    throw badField(pointer, 'has credentials that are not percent-encoded properly');
   }
 }

@@ -1,7 +1,19 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
 import { CheckCommon, IpFamily, SentHeaders, SentText, TlsSettings } from './common.ts';
-import { completeHeaders, completeTls, HeadersInput, IpFamilyInput, misfit, missing, TextInput, TlsInput, refuseFields, type SecretCollector, type TargetInput } from './input.ts';
+import {
+  completeHeaders,
+  completeTls,
+  HeadersInput,
+  IpFamilyInput,
+  badField,
+  missing,
+  TextInput,
+  TlsInput,
+  refuseFields,
+  type SecretCollector,
+  type TargetInput,
+} from './input.ts';
 import { credentialIn } from './query.ts';
 
 const Subprotocols = Type.Array(
@@ -65,14 +77,14 @@ function websocketUrlOf(target: TargetInput): string {
   refuseFields(target, ['host', 'port'], 'is not used by websocket: give `url`');
   if (target.url === undefined) throw missing('/url', 'is required by websocket');
   if (!/^wss?:\/\/[^/?#\s]+/i.test(target.url)) {
-    throw misfit('/url', `"${target.url}" is not a ws or wss URL`);
+    throw badField('/url', `"${target.url}" is not a ws or wss URL`);
   }
   if (/^wss?:\/\/[^/?#]*@/i.test(target.url)) {
-    throw misfit('/url', 'has credentials: give them as a header, which is kept secret');
+    throw badField('/url', 'has credentials: give them as a header, which is kept secret');
   }
   const secret = credentialIn(target.url);
   if (secret !== undefined) {
-    throw misfit('/url', `has "${secret}" in it: give it as a header, which is kept secret`);
+    throw badField('/url', `has "${secret}" in it: give it as a header, which is kept secret`);
   }
   return target.url.replace(/^wss?/i, (scheme) => scheme.toLowerCase());
 }

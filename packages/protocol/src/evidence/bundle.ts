@@ -4,17 +4,22 @@ import { Base64, Count, Nullable, Sha256Hex, Strict } from '../schema.ts';
 import { Envelope } from './envelope.ts';
 
 export const BUNDLE_MEDIA_TYPE = 'application/vnd.trustmonitor.evidence.v1+json';
-/** Of networks whose key rings are witnessed: older verifiers cannot check those, and say so. */
+/** With witnessed key rings, which older verifiers cannot check. */
 export const BUNDLE_MEDIA_TYPE_V2 = 'application/vnd.trustmonitor.evidence.v2+json';
 
-/** With checks of kinds that came later (`LATER_CHECK_TYPES`): older verifiers say that they are too old. */
+/** With check types from `LATER_CHECK_TYPES`. */
 export const BUNDLE_MEDIA_TYPE_V3 = 'application/vnd.trustmonitor.evidence.v3+json';
 
 /** With logged rules or time-stamps. */
 export const BUNDLE_MEDIA_TYPE_V4 = 'application/vnd.trustmonitor.evidence.v4+json';
 
 /** Indexed by format, from 1. */
-export const BUNDLE_MEDIA_TYPES = [BUNDLE_MEDIA_TYPE, BUNDLE_MEDIA_TYPE_V2, BUNDLE_MEDIA_TYPE_V3, BUNDLE_MEDIA_TYPE_V4] as const;
+export const BUNDLE_MEDIA_TYPES = [
+  BUNDLE_MEDIA_TYPE,
+  BUNDLE_MEDIA_TYPE_V2,
+  BUNDLE_MEDIA_TYPE_V3,
+  BUNDLE_MEDIA_TYPE_V4,
+] as const;
 
 /** A vote's result with its proof of membership in the batch that an agent signed. */
 export const BundledVote = Strict({
@@ -27,7 +32,7 @@ export const BundledVote = Strict({
 });
 export type BundledVote = Static<typeof BundledVote>;
 
-/** Where a document stands in the log whose head `tlogProof` has. */
+/** A document's position under the checkpoint of `tlogProof`. */
 export const LogPlace = Strict({
   index: Count,
   /** Audit path, hashes in hex from the leaf upwards. */
@@ -38,7 +43,7 @@ export type LogPlace = Static<typeof LogPlace>;
 /** A logged statement with its proof; null while the network has no log. */
 export const LoggedEnvelope = Strict({
   envelope: Envelope,
-  /** c2sp.org/tlog-proof text: of the smallest checkpoint that was cosigned over it. */
+  /** c2sp.org/tlog-proof text, under the smallest cosigned checkpoint that includes it. */
   tlogProof: Nullable(Type.String({ maxLength: 65_536 })),
 });
 export type LoggedEnvelope = Static<typeof LoggedEnvelope>;
@@ -58,7 +63,7 @@ export const LogTimestamp = Strict({
 });
 export type LogTimestamp = Static<typeof LogTimestamp>;
 
-/** All that proves one incident, but for the key rings that it is proven by. */
+/** One incident's evidence, without the key rings. */
 export const IncidentEvidence = Strict({
   /** The newest record of the incident. */
   incident: Envelope,
@@ -69,8 +74,8 @@ export const IncidentEvidence = Strict({
   /** c2sp.org/tlog-proof text for `incident`; null while the network has no log. */
   tlogProof: Nullable(Type.String({ maxLength: 65_536 })),
   /**
-   * Places of the records of `chain`, then of batches by keys that were revoked later, each once, as
-   * the votes first name them. Empty while the network has no log.
+   * Positions of the records in `chain`, then of batches by keys revoked later, in order of first reference. Empty
+   * without a log.
    */
   places: Type.Array(LogPlace, { maxItems: 8_192 }),
   /** Cosigned checkpoints that the batches' `seen` point to. */
@@ -80,10 +85,7 @@ export const IncidentEvidence = Strict({
    * them: more than one when the monitor was edited during the incident.
    */
   definitions: Type.Array(CheckDefinition, { minItems: 1, maxItems: 256 }),
-  /**
-   * c2sp.org/tlog-proof text for the first record, where there are later ones: it says when the incident
-   * was first seen. Of networks whose key rings are witnessed.
-   */
+  /** c2sp.org/tlog-proof text that dates the first record. Only with witnessed key rings and later records. */
   openProof: Type.Optional(Type.String({ maxLength: 65_536 })),
   /** Format 4: the logged rules of the revisions that the records name, oldest first. */
   rules: Type.Optional(Type.Array(LoggedEnvelope, { minItems: 1, maxItems: 257 })),
@@ -94,7 +96,7 @@ export const IncidentEvidence = Strict({
 });
 export type IncidentEvidence = Static<typeof IncidentEvidence>;
 
-/** The key rings of a file, with what proves them. */
+/** A file's key rings and their proofs. */
 export const KeyRingEvidence = Strict({
   /** Key ring versions from 1 to the newest needed. */
   keyrings: Type.Array(Envelope, { minItems: 1, maxItems: 256 }),
@@ -108,7 +110,7 @@ export const KeyRingEvidence = Strict({
 });
 export type KeyRingEvidence = Static<typeof KeyRingEvidence>;
 
-/** The one file an outsider gets. Trust starts from the root file that the outsider pinned. */
+/** A self-contained evidence file, verified against a pinned root file. */
 export const Bundle = Strict({
   mediaType: Type.Enum(BUNDLE_MEDIA_TYPES),
   ...IncidentEvidence.properties,

@@ -12,7 +12,7 @@ export const Envelope = Strict({
 });
 export type Envelope = Static<typeof Envelope>;
 
-/** What each kind of signed payload declares itself as; a vote cannot pass for a record. */
+/** Distinct types keep one kind of payload from being passed off as another. */
 export const PAYLOAD_TYPES = {
   batch: 'application/vnd.trustmonitor.batch+json',
   record: 'application/vnd.in-toto+json',

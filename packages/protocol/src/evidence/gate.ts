@@ -1,7 +1,4 @@
-/**
- * What the gate knew, by what rules it judged, and what it decided: one signed statement for each
- * decision. Numbers are integers, as in everything that is signed.
- */
+/** The signed statement of a gate decision: facts, rules and outcome. Signed numbers are always integers. */
 import Type, { type Static } from 'typebox';
 import { Count, Millis, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { ServiceName } from '../service.ts';
@@ -13,16 +10,16 @@ export const GATE_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/gate/v1'
 /** More monitors than one service has; a decision names each of them. */
 export const MAX_GATE_MONITORS = 500;
 
-/** Two indicators of each monitor's own objective, and those of a hundred about several. */
+/** Two indicators for each monitor's own SLO, and for 100 standalone SLOs. */
 export const MAX_GATE_OBJECTIVES = 1_200;
 
-/** Where the deployment is to go. The coordinator's settings say which stages there are. */
+/** The deployment's stage, as defined in the coordinator's settings. */
 export const GateStage = Type.String({
   pattern: '^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$',
   examples: ['production'],
 });
 
-/** What is deployed: a tag, a commit, a build number. */
+/** A tag, a commit or a build number. */
 export const DeployedVersion = Type.String({
   minLength: 1,
   maxLength: 200,
@@ -35,14 +32,14 @@ const Signed = Type.Integer({
   maximum: Number.MAX_SAFE_INTEGER,
 });
 
-/** One watched monitor of the service, as it was decided last. */
+/** An enabled monitor of the service, with its latest verdict. */
 export const GateMonitor = Strict({
   monitor: Slug,
   /** Null before its first round has closed. */
   verdict: Nullable(Verdict),
   /** How long ago its last round was; null before the first. */
   decidedMsAgo: Nullable(Millis),
-  /** After so long without a round nothing is known of it any more. */
+  /** The age at which the verdict is stale. */
   staleAfterMs: Millis,
 });
 export type GateMonitor = Static<typeof GateMonitor>;
@@ -55,7 +52,7 @@ export const GateIncident = Strict({
 });
 export type GateIncident = Static<typeof GateIncident>;
 
-/** The 99th percentile of what successful probes took, over the newest rounds. */
+/** The p99 latency of successful probes in the latest rounds. */
 export const GateLatency = Strict({
   /** Interpolated inside its bucket; null without a single sample. */
   p99Us: Nullable(Count),
@@ -66,20 +63,20 @@ export const GateLatency = Strict({
 });
 export type GateLatency = Static<typeof GateLatency>;
 
-/** An objective that is about monitors of the service. */
+/** An SLO that covers monitors of the service. */
 export const GateObjective = Strict({
   objective: Type.String({ minLength: 1, maxLength: 200 }),
   sli: Type.Enum(['availability', 'latency']),
-  /** Of the whole budget; negative when it is overspent; null where nothing is measured yet. */
+  /** Negative if overspent; null without measurements. */
   budgetLeftPpm: Nullable(Signed),
   /** Thousandths: 1000 spends exactly the budget in the objective's period. */
   burnRateMilli: Nullable(Count),
-  /** Over which it burned so fast. */
+  /** The window of `burnRateMilli`. */
   burnWindowMs: Nullable(Millis),
 });
 export type GateObjective = Static<typeof GateObjective>;
 
-/** Users' own requests in one stretch of time. */
+/** User requests in one period. */
 export const GateRequests = Strict({
   requests: Count,
   /** Answered with 5xx. */
@@ -89,18 +86,18 @@ export const GateRequests = Strict({
 });
 export type GateRequests = Static<typeof GateRequests>;
 
-/** Chances are in millionths: how likely the difference is if both are alike; docs/gate.md names the tests. */
+/** Chances are p-values in millionths; docs/gate.md names the tests. */
 export const GateTraffic = Strict({
   windowMs: Millis,
-  /** Of the stage that is asked about. */
+  /** The stage under test. */
   own: GateRequests,
-  /** Of all other stages of the service, in the same time. */
+  /** All other stages of the service, in the same window. */
   others: GateRequests,
   errorsByChancePpm: Count,
   /** Own requests that were slower than the 99th percentile of the others; null without latencies. */
   slow: Nullable(Count),
   slowByChancePpm: Nullable(Count),
-  /** Of own requests above the stage's limit; null without latencies or a limit. */
+  /** For own requests above the stage's limit; null without latencies or a limit. */
   overLimitByChancePpm: Nullable(Count),
 });
 export type GateTraffic = Static<typeof GateTraffic>;
@@ -108,15 +105,14 @@ export type GateTraffic = Static<typeof GateTraffic>;
 export const GateFacts = Strict({
   service: ServiceName,
   stage: GateStage,
-  /** What is to be deployed, where the caller said so. */
+  /** The version to deploy, if given. */
   version: Nullable(DeployedVersion),
   at: Timestamp,
   /** Leaves of the log when the incidents were read; null where the network keeps none. */
   logSize: Nullable(Count),
   monitors: Type.Array(GateMonitor, { maxItems: MAX_GATE_MONITORS }),
-  /** Monitors of the service that are not watched. */
   disabledMonitors: Type.Array(Slug, { maxItems: MAX_GATE_MONITORS }),
-  /** Open at that moment, of the monitors above and of the disabled ones. */
+  /** The open incidents of enabled and disabled monitors. */
   incidents: Type.Array(GateIncident, { maxItems: MAX_GATE_MONITORS }),
   /** Whether much of the fleet changed at once, so that incidents are held back. */
   incidentsHeld: Type.Boolean(),
@@ -124,21 +120,21 @@ export const GateFacts = Strict({
   latency: Nullable(GateLatency),
   /** Empty: the service has no objective that is measured. */
   objectives: Type.Array(GateObjective, { maxItems: MAX_GATE_OBJECTIVES }),
-  /** Left out, as every monitor of the service that they are about is disabled. Older decisions have none. */
+  /** Ignored, because all their monitors in this service are disabled. Older decisions omit it. */
   pausedObjectives: Type.Optional(
     Type.Array(Type.String({ minLength: 1, maxLength: 200 }), { maxItems: MAX_GATE_OBJECTIVES }),
   ),
-  /** Absent where no agent reads requests of this stage, and nobody asked for them. */
+  /** Absent if this stage's requests are neither read nor required. */
   traffic: Type.Optional(GateTraffic),
 });
 export type GateFacts = Static<typeof GateFacts>;
 
-/** What is asked of the facts at one stage. */
+/** The thresholds of one stage. */
 export const GateThresholds = Strict({
   maxOpenIncidents: Count,
   minBudgetLeftPpm: Signed,
   maxBurnRateMilli: Count,
-  /** Null: latency is not asked about. */
+  /** Null: no latency limit. */
   maxP99Us: Nullable(Count),
 });
 export type GateThresholds = Static<typeof GateThresholds>;
@@ -163,20 +159,20 @@ export const GateRuleResult = Strict({
 });
 export type GateRuleResult = Static<typeof GateRuleResult>;
 
-/** Who was asked. */
+/** The policy that decided. */
 export const GatePolicy = Type.Union([
   Strict({ kind: Type.Literal('built-in'), version: Type.Literal(1) }),
   Strict({
     kind: Type.Literal('opa'),
-    /** Without what may be secret in it: user, password and query. */
+    /** Without user, password and query, which may be secret. */
     url: Type.String({ maxLength: 2_048 }),
-    /** By which OPA's own decision log knows it; null where OPA keeps none or did not answer. */
+    /** The id in OPA's decision log; null if OPA keeps none or did not respond. */
     decisionId: Nullable(Type.String({ maxLength: 200 })),
   }),
 ]);
 export type GatePolicy = Static<typeof GatePolicy>;
 
-/** Only `allowed` lets a deployment through. `indeterminate`: nobody could judge, or not on these facts. */
+/** Only `allowed` lets a deployment through. `indeterminate`: the policy was unavailable, or facts were missing. */
 export const GateOutcome = Type.Enum(['allowed', 'refused', 'indeterminate']);
 export type GateOutcome = Static<typeof GateOutcome>;
 
@@ -191,7 +187,7 @@ export const GatePredicate = Strict({
   outcome: GateOutcome,
   /** Why it was not allowed; empty when it was. */
   reasons: Type.Array(Type.String({ maxLength: 1_000 }), { maxItems: 64 }),
-  /** What each built-in rule says; of a policy elsewhere only its reasons are known. */
+  /** The results of the built-in rules; empty for an external policy. */
   rules: Type.Array(GateRuleResult, { maxItems: GATE_RULES.length }),
 });
 export type GatePredicate = Static<typeof GatePredicate>;

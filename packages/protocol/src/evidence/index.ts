@@ -1,4 +1,4 @@
-/** What is signed, and what it is carried in. */
+/** Signed documents and their containers. */
 export * from './batch.ts';
 export * from './bundle.ts';
 export * from './envelope.ts';

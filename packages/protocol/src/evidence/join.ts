@@ -8,8 +8,8 @@ export const JOIN_TYPE = 'https://trustmonitor.dev/join/v1';
 export const Nkey = Type.String({ pattern: '^U[A-Z2-7]{55}$' });
 
 /**
- * What an agent signs to be enrolled, with every key that it names: so nobody enrols the key of
- * somebody else. Its region is the token's, its group and operator the key ring's.
+ * An enrolment request, signed with every key in it as proof of possession. The region comes from the token, group
+ * and operator from the key ring.
  */
 export const JoinStatement = Strict({
   _type: Type.Literal(JOIN_TYPE),

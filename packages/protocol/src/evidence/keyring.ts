@@ -24,7 +24,7 @@ const jwk = {
 export const RootKey = Strict(jwk);
 export type RootKey = Static<typeof RootKey>;
 
-/** A key with what it may do. Region, group and operator come from here, never from a message. */
+/** A key with its role. Region, group and operator come from here, never from a message. */
 export const RingKey = Strict({
   ...jwk,
   role: KeyRole,
@@ -33,30 +33,27 @@ export const RingKey = Strict({
   group: Nullable(Slug),
   operator: Nullable(Slug),
   validFor: Strict({ start: Timestamp, end: Nullable(Timestamp) }),
-  /** Log size at which the key was revoked; null while it stands. */
+  /** Log size at which the key was revoked; null if it was not. */
   revokedAtLogSize: Nullable(Count),
 });
 export type RingKey = Static<typeof RingKey>;
 
-/**
- * What the enrolment key may do in the root's place: enrol agents in these regions and revoke
- * them. Nothing else, and only until it expires: the root can stay offline.
- */
+/** Lets the enrolment key enrol and revoke agents in these regions until it expires, so the root can stay offline. */
 export const Delegation = Strict({
   key: RootKey,
-  /** Where its agents may be. Group and operator are the root's word, not the agent's. */
+  /** The root sets each region's group and operator; agents cannot. */
   regions: Type.Array(Strict({ region: Slug, group: Slug, operator: Nullable(Slug) }), {
     maxItems: 1_000,
   }),
-  /** Vote keys that may stand in one region at a time. */
+  /** The limit on active vote keys per region. */
   maxAgentsPerRegion: Type.Integer({ minimum: 1, maximum: 1_000 }),
   expires: Timestamp,
-  /** The root lets agents decide that only this key has enrolled, however many. Absent: a minority. */
+  /** Lets agents decide verdicts without the root vouching for them. Absent: only as a minority. */
   voters: Type.Optional(Type.Literal('any')),
 });
 export type Delegation = Static<typeof Delegation>;
 
-/** A key of an agent that the coordinator counts no more, until the root revokes it from there on. */
+/** An agent key that stops counting at `logSize`, pending revocation by the root. */
 export const SetAside = Strict({ kid: jwk.kid, logSize: Count });
 export type SetAside = Static<typeof SetAside>;
 

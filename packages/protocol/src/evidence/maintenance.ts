@@ -6,12 +6,12 @@ import { StatementOf, KeyRingRef } from './statement.ts';
 
 export const MAINTENANCE_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/maintenance/v1';
 
-/** As many monitors as a window may be about. */
+/** The limit on monitors per window. */
 export const MAX_MAINTAINED = 10_000;
 
 /**
- * One occurrence of a window, announced. `plan` says when it is and whom it is about, and nothing
- * of that changes any more; `end` may only bring its end forward, to its start if it is cancelled.
+ * Announces one occurrence of a window. `plan` fixes its time and monitors. `end` can only shorten it, or cancel it
+ * by ending at its start.
  */
 export const MaintenancePredicate = Strict({
   network: Slug,
@@ -22,7 +22,7 @@ export const MaintenancePredicate = Strict({
   previous: Nullable(Sha256Hex),
   startsAt: Timestamp,
   endsAt: Timestamp,
-  /** What was asked for, and the monitors that it came to when this was signed: those are bound. */
+  /** Only `monitors`, the selector's matches at signing, are covered. */
   selector: Selector,
   monitors: Type.Array(Slug, { maxItems: MAX_MAINTAINED }),
   reason: Type.String({ minLength: 1, maxLength: 500 }),
@@ -33,5 +33,9 @@ export const MaintenancePredicate = Strict({
 export type MaintenancePredicate = Static<typeof MaintenancePredicate>;
 
 /** in-toto Statement v1. The subject is the occurrence: SHA-256 of its id as text. */
-export const MaintenanceStatement = StatementOf(MAINTENANCE_PREDICATE_TYPE, MaintenancePredicate, Slug);
+export const MaintenanceStatement = StatementOf(
+  MAINTENANCE_PREDICATE_TYPE,
+  MaintenancePredicate,
+  Slug,
+);
 export type MaintenanceStatement = Static<typeof MaintenanceStatement>;

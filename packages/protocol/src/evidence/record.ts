@@ -6,7 +6,7 @@ import { StatementOf, KeyRingRef, TargetName } from './statement.ts';
 
 export const INCIDENT_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/incident/v1';
 
-/** The decision policy as it was applied: with the votes, enough to decide again. */
+/** The applied policy. With the votes, it is enough to replay the decision. */
 export const DecisionPolicy = Strict({
   quorum: Type.String({ pattern: QUORUM_PATTERN }),
   confirmRounds: Type.Integer({ minimum: 1, maximum: 20 }),
@@ -21,7 +21,7 @@ export type DecisionPolicy = Static<typeof DecisionPolicy>;
 export const Member = Strict({ region: Slug, group: Slug });
 export type Member = Static<typeof Member>;
 
-/** One vote, and where the signed result that it comes from is to be found. */
+/** A vote, with the location of its signed result. */
 export const RecordedVote = Strict({
   agent: Slug,
   region: Slug,
@@ -66,15 +66,19 @@ export const IncidentPredicate = Strict({
   recordedAt: Timestamp,
   rounds: Type.Array(RecordedRound, { maxItems: 64 }),
   policy: DecisionPolicy,
-  /** Fixed when the round opened: those who did not answer are members too. */
+  /** Fixed when the round opened, including regions that did not respond. */
   members: Type.Array(Member, { minItems: 1, maxItems: 64 }),
   keyring: KeyRingRef,
   votes: Type.Array(RecordedVote, { maxItems: 1_024 }),
-  /** What a person says by hand; in an `amend`, and in nothing else. */
+  /** Present exactly in `amend` records. */
   amendment: Type.Optional(Strict({ reason: AmendmentReason })),
 });
 export type IncidentPredicate = Static<typeof IncidentPredicate>;
 
 /** in-toto Statement v1 about one incident step. The subject is the target by its check digest. */
-export const IncidentStatement = StatementOf(INCIDENT_PREDICATE_TYPE, IncidentPredicate, TargetName);
+export const IncidentStatement = StatementOf(
+  INCIDENT_PREDICATE_TYPE,
+  IncidentPredicate,
+  TargetName,
+);
 export type IncidentStatement = Static<typeof IncidentStatement>;

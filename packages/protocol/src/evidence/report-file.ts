@@ -11,7 +11,7 @@ import { Envelope } from './envelope.ts';
 import { MAX_MAINTENANCE } from './uptime.ts';
 
 export const REPORT_MEDIA_TYPE = 'application/vnd.trustmonitor.report.v1+json';
-/** Of networks whose key rings are witnessed, and where downtime is `measured-down`. */
+/** With witnessed key rings, or `measured-down` downtime. */
 export const REPORT_MEDIA_TYPE_V2 = 'application/vnd.trustmonitor.report.v2+json';
 
 /** With incidents of format 3. */
@@ -21,23 +21,28 @@ export const REPORT_MEDIA_TYPE_V3 = 'application/vnd.trustmonitor.report.v3+json
 export const REPORT_MEDIA_TYPE_V4 = 'application/vnd.trustmonitor.report.v4+json';
 
 /** Indexed by format, from 1. */
-export const REPORT_MEDIA_TYPES = [REPORT_MEDIA_TYPE, REPORT_MEDIA_TYPE_V2, REPORT_MEDIA_TYPE_V3, REPORT_MEDIA_TYPE_V4] as const;
+export const REPORT_MEDIA_TYPES = [
+  REPORT_MEDIA_TYPE,
+  REPORT_MEDIA_TYPE_V2,
+  REPORT_MEDIA_TYPE_V3,
+  REPORT_MEDIA_TYPE_V4,
+] as const;
 
-/** What proves one occurrence of maintenance: its plan and, where it was ended early, its end. */
+/** An occurrence's plan, and its end if it ended early. */
 export const MaintenanceEvidence = Strict({
   plan: LoggedEnvelope,
   end: Nullable(LoggedEnvelope),
 });
 export type MaintenanceEvidence = Static<typeof MaintenanceEvidence>;
 
-/** An uptime report as an outsider gets it: the signed statement, and what it rests on. */
+/** A signed uptime statement with its evidence. */
 export const ReportFile = Strict({
   mediaType: Type.Enum(REPORT_MEDIA_TYPES),
   /** The statement: see `UptimeStatement`. */
   report: Envelope,
   /** Evidence of each incident that the statement names, in its order. */
   incidents: Type.Array(IncidentEvidence, { maxItems: 256 }),
-  /** Of each occurrence of maintenance that the statement names, in its order. */
+  /** For each occurrence that the statement names, in its order. */
   maintenance: Type.Optional(Type.Array(MaintenanceEvidence, { maxItems: MAX_MAINTENANCE })),
   ...KeyRingEvidence.properties,
   /** c2sp.org/tlog-proof text for `report`; null while the network has no log. */

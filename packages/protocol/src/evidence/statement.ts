@@ -11,10 +11,18 @@ export const KeyRingRef = Strict({
 });
 
 /** The schema of an in-toto Statement v1. */
-export const StatementOf = <T extends string, P extends TSchema>(predicateType: T, predicate: P, subjectName: TString, maxSubjects = 1) =>
+export const StatementOf = <T extends string, P extends TSchema>(
+  predicateType: T,
+  predicate: P,
+  subjectName: TString,
+  maxSubjects = 1,
+) =>
   Strict({
     _type: Type.Literal(STATEMENT_TYPE),
-    subject: Type.Array(Strict({ name: subjectName, digest: Strict({ sha256: Sha256Hex }) }), { minItems: 1, maxItems: maxSubjects }),
+    subject: Type.Array(Strict({ name: subjectName, digest: Strict({ sha256: Sha256Hex }) }), {
+      minItems: 1,
+      maxItems: maxSubjects,
+    }),
     predicateType: Type.Literal(predicateType),
     predicate,
   });

@@ -5,7 +5,7 @@ import { StatementOf, KeyRingRef, TargetName } from './statement.ts';
 
 export const UPTIME_PREDICATE_TYPE = 'https://trustmonitor.dev/predicates/uptime/v1';
 
-/** A million parts are all of it. */
+/** Parts per million in a whole. */
 export const PPM = 1_000_000;
 
 /** Parts per million as per cent, exactly: `99.9950 %`. */
@@ -17,9 +17,8 @@ export function formatPercent(ppm: number | null): string {
 }
 
 /**
- * Where the time of the period went, in milliseconds: every millisecond is in one of these, so
- * they add up to the period. It is what the last round said, for `policy.holdIntervals` intervals at
- * most, and never after a pause. By `incident-down` an incident goes before that.
+ * Milliseconds per category, adding up to the period. A round's verdict applies for at most `policy.holdIntervals`
+ * intervals, and never after a pause. With `incident-down`, incidents take precedence.
  */
 export const UptimeTime = Strict({
   upMs: Millis,
@@ -28,13 +27,13 @@ export const UptimeTime = Strict({
   partialMs: Millis,
   /** In incidents only. */
   downMs: Millis,
-  /** Rounds said down, and no incident was open: it was not confirmed, or not yet. */
+  /** Down rounds outside any incident. */
   unconfirmedDownMs: Millis,
   /** Rounds could not decide. */
   unknownMs: Millis,
-  /** No round says anything: not monitored. */
+  /** Not covered by any round. */
   unmeasuredMs: Millis,
-  /** In maintenance that does not count, whatever else it was. Absent from older reports. */
+  /** Excluded maintenance, regardless of verdict. Absent from older reports. */
   maintenanceMs: Type.Optional(Millis),
 });
 export type UptimeTime = Static<typeof UptimeTime>;
@@ -45,10 +44,7 @@ export const UptimeIncident = Strict({
   openedAt: Timestamp,
   /** Null while it was open. */
   resolvedAt: Nullable(Timestamp),
-  /**
-   * How long rounds said each in the incident, within the period and outside of what maintenance takes
-   * out; by `incident-down`, how long the incident stood at each.
-   */
+  /** Measured by rounds (by records with `incident-down`), within the period and outside excluded maintenance. */
   downMs: Millis,
   partialMs: Millis,
   /** SHA-256 of the payload of each record, oldest first. */
@@ -56,10 +52,7 @@ export const UptimeIncident = Strict({
 });
 export type UptimeIncident = Static<typeof UptimeIncident>;
 
-/**
- * One occurrence of a window of maintenance, by the statements that announced it. What it takes
- * out begins when it does, and never before it was announced.
- */
+/** One occurrence of a maintenance window. No time is excluded before its start or its announcement. */
 export const UptimeMaintenance = Strict({
   window: Slug,
   occurrence: Uuid7,
@@ -73,24 +66,18 @@ export const UptimeMaintenance = Strict({
 });
 export type UptimeMaintenance = Static<typeof UptimeMaintenance>;
 
-/** As many occurrences as a report may name: one every hour for six weeks. */
+/** The limit on occurrences per report: one every hour for six weeks. */
 export const MAX_MAINTENANCE = 1_024;
 
-/** By what rules the figure is made. Another rule is another value, never a silent change. */
+/** The rules behind the figure. A changed rule always gets a new value. */
 export const UptimePolicy = Strict({
-  /**
-   * `measured-down`: the time in which rounds said `down`. `incident-down`: the time in incidents that
-   * stood at `down`, also where nothing was measured.
-   */
+  /** `measured-down`: time covered by down rounds. `incident-down`: time in down incidents, even if unmeasured. */
   downtime: Type.Enum(['measured-down', 'incident-down']),
-  /**
-   * Time with `unknown`, and time without any verdict, counts neither for nor against; nor does
-   * announced maintenance, of which older reports know nothing.
-   */
+  /** The time that does not count. Older reports do not exclude maintenance. */
   excluded: Type.Enum(['maintenance-unknown-and-unmeasured', 'unknown-and-unmeasured']),
-  /** How many intervals a verdict stands when no round follows. */
+  /** How many intervals a verdict lasts when no round follows. */
   holdIntervals: Type.Integer({ minimum: 1, maximum: 10 }),
-  /** Of the parts per million: to the lower one. */
+  /** To whole parts per million. */
   rounding: Type.Literal('down'),
 });
 export type UptimePolicy = Static<typeof UptimePolicy>;
@@ -98,7 +85,7 @@ export type UptimePolicy = Static<typeof UptimePolicy>;
 export const UptimeFigure = Strict({
   /** The period without `maintenanceMs`, `unknownMs` and `unmeasuredMs`. */
   countedMs: Millis,
-  /** By `measured-down` with `unconfirmedDownMs`. */
+  /** Includes `unconfirmedDownMs` with `measured-down`. */
   downMs: Millis,
   /** floor((countedMs - downMs) * 1,000,000 / countedMs); null when nothing counts. */
   availabilityPpm: Nullable(Type.Integer({ minimum: 0, maximum: PPM })),
@@ -107,7 +94,7 @@ export type UptimeFigure = Static<typeof UptimeFigure>;
 
 const Ppm = Type.Integer({ minimum: 0, maximum: PPM });
 
-/** The operator's table of service credits, and what it gives for the figure. */
+/** The operator's table of service credits, and the credit due. */
 export const UptimeSla = Strict({
   credits: Type.Array(Strict({ belowPpm: Ppm, creditPpm: Ppm }), { minItems: 1, maxItems: 16 }),
   /** The largest credit whose `belowPpm` is above the uptime, else 0; null without a figure. */

@@ -4,7 +4,7 @@ import { MAX_SHORT_JOBS } from './job.ts';
 import { messageParserOf } from '../parse.ts';
 import { CoordinatorId, Count, Micros, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
-/** An agent's sign of life, sent as a request so that the reply measures the clock offset. */
+/** An agent's keepalive, sent as a request so that the reply measures the clock offset. */
 export const Beat = Strict({
   v: Type.Literal(1),
   network: Slug,
@@ -18,7 +18,7 @@ export const Beat = Strict({
   queued: Count,
   spooledBatches: Count,
   loopDelayUs: Micros,
-  /** Whether it takes no jobs, as it was told; older agents do not say it. */
+  /** Confirms a drain. Older agents omit it. */
   drained: Type.Optional(Type.Boolean()),
   /** Whether it also takes jobs in its own inbox; older agents do not. */
   directJobs: Type.Optional(Type.Boolean()),
@@ -28,13 +28,13 @@ export const Beat = Strict({
   missingChecks: Type.Optional(Type.Array(Slug, { maxItems: MAX_SHORT_JOBS })),
   /** Kinds of checks that it cannot run, such as `icmp` without a usable `ping`; absent for none. */
   unsupported: Type.Optional(Type.Array(Slug, { maxItems: 32 })),
-  /** Kinds of checks that came after the first release, and that it can run. */
+  /** The supported check types added after the first release. */
   laterChecks: Type.Optional(Type.Array(Slug, { maxItems: 64 })),
   /** Plugins that its operator has listed; absent from older agents, which run none. */
   plugins: Type.Optional(Type.Array(Slug, { maxItems: 256 })),
   /** Addresses that its checks may come from, so that no other agent bans them. */
   addresses: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 16 })),
-  /** The broker's credential that the agent has; absent where it needs none. */
+  /** The agent's current broker credential, if it needs one. */
   credential: Type.Optional(Strict({ nkey: Nkey, expiresAt: Timestamp })),
 });
 export type Beat = Static<typeof Beat>;
@@ -42,11 +42,11 @@ export type Beat = Static<typeof Beat>;
 export const BeatReply = Strict({
   v: Type.Literal(1),
   receivedAt: Timestamp,
-  /** Whose clock that is: several coordinators may answer, one at a time. */
+  /** The coordinator whose clock gave `receivedAt`. */
   coordinator: Type.Optional(CoordinatorId),
   /**
-   * Whether the agent is to take no jobs: an operator has drained it. Absent from coordinators that
-   * know nothing of drains, and then everything stays as it was; agents that do not either leave it out.
+   * Whether the agent is drained. Older coordinators omit it, which leaves the state unchanged; older agents ignore
+   * it.
    */
   drained: Type.Optional(Type.Boolean()),
   /** A newer credential, when the agent's will soon expire. */

@@ -1,4 +1,4 @@
-/** What the parts of a network say to each other over NATS. */
+/** Messages over NATS. */
 export * from './beat.ts';
 export * from './job.ts';
 export * from './receipt.ts';

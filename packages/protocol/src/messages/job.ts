@@ -4,11 +4,7 @@ import { Secrets } from '../checks/common.ts';
 import { messageParserOf } from '../parse.ts';
 import { CoordinatorId, Millis, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 
-/**
- * What one region is to do in one round. Self-contained: it needs nothing that came before.
- *
- * Sent on `tm.v1.job.<region>`, at most once.
- */
+/** One region's self-contained work for one round. Sent on `tm.v1.job.<region>`, at most once. */
 export const Job = Strict({
   v: Type.Literal(1),
   network: Slug,
@@ -17,13 +13,13 @@ export const Job = Strict({
   region: Slug,
   shard: Type.Integer({ minimum: 0, maximum: 1_023 }),
   phase: Type.Enum(['primary', 'verify']),
-  /** Coordinator's clock. The agent corrects by the offset its heartbeats measured. */
+  /** Coordinator's clock. The agent corrects by the offset its keepalives measured. */
   issuedAt: Timestamp,
-  /** Whose clock that is; absent where nobody says. */
+  /** The coordinator whose clock gave `issuedAt`. */
   coordinator: Type.Optional(CoordinatorId),
-  /** From `issuedAt`; a job whose time is over is dropped, and silence is an abstention. */
+  /** From `issuedAt`. An expired job is dropped, which counts as an abstention. */
   expiresInMs: Millis,
-  /** From `issuedAt`: until then a result that is plainly up may wait for others to share its batch. */
+  /** From `issuedAt`: how long a plain `up` may wait to share a batch. */
   holdMs: Type.Optional(Millis),
   check: Strict({
     /** `sha256(JCS(definition))`; the agent refuses a job whose digest does not fit. */
@@ -32,11 +28,11 @@ export const Job = Strict({
   }),
   /** Values for the definition's `secretRef`s: never logged, stored in the clear or published. */
   secrets: Secrets,
-  /** A failure counts only if the agent's canaries answer when asked again, after this job came. */
+  /** A failure counts only if the canaries pass a fresh check after this job arrived. */
   recheckCanaries: Type.Optional(Type.Boolean()),
-  /** Nothing was wrong so far: a failure is looked into beside the vote, and what may explain it is reported. */
+  /** Set while the monitor is healthy: on failure, also collect diagnostic findings. */
   investigate: Type.Optional(Type.Boolean()),
-  /** Another region gets no connection: a path that works is of use too. */
+  /** Trace the path even on success, because another region cannot connect. */
   tracePath: Type.Optional(Type.Boolean()),
   /** The newest format of results that the sender reads; absent: 1. */
   resultFormat: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000 })),

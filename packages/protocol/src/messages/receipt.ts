@@ -3,8 +3,8 @@ import { messageParserOf } from '../parse.ts';
 import { Count, Sha256Hex, Slug, Strict } from '../schema.ts';
 
 /**
- * Says what became of a batch, to the agent's inbox. `committed` is sent only after COMMIT, and
- * only then may the agent drop the batch. `refused` means that sending it again is no use.
+ * Acknowledges a batch. `committed` is sent only after COMMIT, and only then may the agent drop the batch. `refused`
+ * means that retrying is pointless.
  */
 export const Receipt = Strict({
   v: Type.Literal(1),

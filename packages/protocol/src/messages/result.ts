@@ -15,7 +15,7 @@ import {
 } from '../schema.ts';
 import { Vote } from '../verdict.ts';
 
-/** Microseconds of a monotonic clock; null where the attempt never got there. */
+/** Microseconds of a monotonic clock; null where the attempt did not reach the phase. */
 export const Phases = Strict({
   resolveUs: Nullable(Micros),
   connectUs: Nullable(Micros),
@@ -27,13 +27,13 @@ export const Phases = Strict({
 });
 export type Phases = Static<typeof Phases>;
 
-/** An assertion that did not hold. Texts are bounded excerpts. */
+/** Texts are bounded excerpts. */
 export const FailedAssertion = Strict({
   /** Position in the definition's `assertions`. */
   index: Type.Integer({ minimum: 0, maximum: 63 }),
   expected: Type.String({ maxLength: 300 }),
   actual: Type.String({ maxLength: 300 }),
-  /** The header, JSON path, phase or other part of the answer that was looked at. */
+  /** The header, JSON path, phase or other part of the response that was tested. */
   where: Type.String({ maxLength: 300 }),
 });
 export type FailedAssertion = Static<typeof FailedAssertion>;
@@ -58,21 +58,18 @@ const IcmpObservation = Strict({
 /** SHA-256, the first 64 bits. */
 const ShortDigest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 
-/** Larger content is not looked at: it would hold the agent up. */
+/** Larger bodies are skipped, because they would stall the agent. */
 export const MAX_SHAPED_BYTES = 65_536;
 
-/** The form of an HTTP answer, whatever it says: see docs/anomalies.md. */
+/** Digests of an HTTP response's structure: see docs/anomalies.md. */
 const ResponseShape = Strict({
-  /** Of the names of its headers. */
+  /** Header names. */
   headers: ShortDigest,
-  /**
-   * Of the keys and types of its content. Null for what is no JSON; and for what was not looked at: that
-   * has more than `MAX_SHAPED_BYTES` (`bodyBytes`), or no hash (`bodySha256`).
-   */
+  /** Keys and types. Null if the body is not JSON, exceeds `MAX_SHAPED_BYTES`, or has no `bodySha256`. */
   json: Nullable(ShortDigest),
 });
 
-/** What was seen of the peer, as far as the attempt got. */
+/** Observations of the peer, as far as the attempt got. */
 export const Observation = Strict({
   /** The address connected to, or tried last. */
   address: Nullable(Type.String({ maxLength: 64 })),
@@ -86,9 +83,9 @@ export const Observation = Strict({
   /** Content after decompression. */
   bodyBytes: Nullable(Count),
   bodySha256: Nullable(Sha256Hex),
-  /** Of HTTP answers; older agents do not say it. */
+  /** HTTP only. Older agents omit it. */
   shape: Type.Optional(ResponseShape),
-  /** How the content begins; only of a failed attempt of a check that asks for it. */
+  /** The start of the body; only for failed attempts with `captureBody: excerpt`. */
   bodyExcerpt: Type.Optional(Type.String({ maxLength: 512 })),
   /** Where redirects led, in order, without queries and fragments (they may carry tokens). */
   redirects: Type.Array(Type.String({ maxLength: 2_048 }), { maxItems: 20 }),
@@ -104,7 +101,7 @@ export const Observation = Strict({
 });
 export type Observation = Static<typeof Observation>;
 
-/** How fit the agent was to judge while it probed. */
+/** The agent's own health during the probe. */
 export const SelfCheck = Strict({
   /** Null when the canaries were not run (no failure to attribute). */
   canaries: Nullable(Type.Enum(['ok', 'failed'])),
@@ -113,7 +110,7 @@ export const SelfCheck = Strict({
 });
 export type SelfCheck = Static<typeof SelfCheck>;
 
-/** Something odd that the attempt got past, and that decided nothing: `address_failed`. */
+/** A problem that did not affect the vote, such as `address_failed`. */
 export const Warning = Strict({ code: Code, detail: Type.String({ maxLength: 300 }) });
 export type Warning = Static<typeof Warning>;
 
@@ -129,11 +126,11 @@ export const Step = Strict({
 });
 export type Step = Static<typeof Step>;
 
-/** What may explain a failure, found beside the vote: a path, names, a certificate that changed. */
+/** A diagnostic that may explain a failure: a network path, DNS answers, a changed certificate. */
 export const Finding = Strict({
   code: Code,
   detail: Type.String({ maxLength: 500 }),
-  /** What it rests on, by name: `{"hops": ["1 192.0.2.1", "2 *"], "port": ["443"]}`. */
+  /** Supporting data: `{"hops": ["1 192.0.2.1", "2 *"], "port": ["443"]}`. */
   values: Type.Record(Code, Type.Array(Type.String({ maxLength: 300 }), { maxItems: 32 }), {
     additionalProperties: false,
     maxProperties: 16,
@@ -170,7 +167,7 @@ const common = {
   selfCheck: SelfCheck,
 };
 
-/** What released agents sign, and what a coordinator gets that reads nothing newer. */
+/** Signed by older agents, and for coordinators that read no newer format. */
 export const ResultV1 = Strict({ v: Type.Literal(1), ...common, failure: Nullable(FailureV1) });
 export type ResultV1 = Static<typeof ResultV1>;
 
@@ -179,9 +176,9 @@ export const ResultV2 = Strict({
   ...common,
   failure: Nullable(Failure),
   warnings: Type.Array(Warning, { maxItems: 16 }),
-  /** Time that the attempt was really given: less than the definition's where the job came late. */
+  /** The actual timeout; shorter than the definition's if the job arrived late. */
   timeoutMs: Millis,
-  /** Those that ran, in order. */
+  /** The steps that ran, in order. */
   steps: Type.Optional(Type.Array(Step, { minItems: 1, maxItems: 64 })),
   findings: Type.Optional(Type.Array(Finding, { minItems: 1, maxItems: 16 })),
   measurements: Type.Optional(Type.Array(Measurement, { minItems: 1, maxItems: 64 })),
@@ -203,7 +200,7 @@ export const resultParser = signedMessageParserOf<typeof ResultV1 | typeof Resul
   ResultV2,
 );
 
-/** A result for a reader that knows format 1 alone. What that has no place for is left out. */
+/** Downgrades a result, dropping the fields that format 1 lacks. */
 export function resultAsV1(result: Result): ResultV1 {
   if (result.v === 1) return result;
   const { failure } = result;

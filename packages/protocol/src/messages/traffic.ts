@@ -1,6 +1,6 @@
 /**
- * What the users' own requests say: sums that an agent makes of access logs and metrics near the service.
- * Signed by the agent and sent until a coordinator has stored them. Numbers are integers.
+ * Traffic reports: an agent's aggregates of access logs and metrics. They are signed, and resent until a coordinator
+ * has stored them. Numbers are integers.
  */
 import Type, { type Static } from 'typebox';
 import { GateStage } from '../evidence/gate.ts';
@@ -8,10 +8,10 @@ import { messageParserOf, signedMessageParserOf } from '../parse.ts';
 import { Count, Micros, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { ServiceName } from '../service.ts';
 
-/** Sums are of ten seconds each: three of them answer what happened in the last thirty. */
+/** Three steps make up a 30-second window. */
 export const TRAFFIC_STEP_MS = 10_000;
 
-/** The stage of requests where the settings name none. */
+/** The default stage. */
 export const STABLE_STAGE = 'stable';
 
 /** Rows of one report: some 300 kB when each has a wide histogram, below the broker's limit of 1 MB. */
@@ -30,17 +30,17 @@ export const TrafficSum = Strict({
   requests: Requests,
   /** Answered with 5xx. */
   errors: Requests,
-  /** Answered with 4xx, or given up by the client. */
+  /** Answered with 4xx, or aborted by the client. */
   clientErrors: Requests,
   /** Lines that fit no known format. */
   unread: Requests,
-  /** Latencies together, and how many lie in each bucket (see histogram.ts of alerting). */
+  /** The sum of latencies, followed by their histogram (see histogram.ts in alerting). */
   totalUs: Micros,
   buckets: Type.Array(Type.Integer({ minimum: 0, maximum: 1_000 }), { maxItems: 1_001 }),
   counts: Type.Array(Requests, { maxItems: 1_001 }),
-  /** How full the service is, in millionths, where its metrics say so. */
+  /** Null without a saturation metric. */
   saturationPpm: Nullable(Requests),
-  /** A flood that goes on, in words; absent: none. */
+  /** Describes an ongoing flood, if any. */
   flood: Type.Optional(Type.String({ minLength: 1, maxLength: 400 })),
 });
 export type TrafficSum = Static<typeof TrafficSum>;
@@ -98,7 +98,7 @@ export const TrafficReport = Strict({
 });
 export type TrafficReport = Static<typeof TrafficReport>;
 
-/** What became of a report. `refused`: sending it again is no use. */
+/** `refused` means that retrying is pointless. */
 export const TrafficReceipt = Strict({
   v: Type.Literal(1),
   status: Type.Enum(['stored', 'refused']),

@@ -3,19 +3,19 @@ import { messageParserOf } from '../parse.ts';
 import { Base64, Count, Nullable, Sha256Hex, Slug, Strict } from '../schema.ts';
 
 const Note = Type.String({ maxLength: 65_536 });
-/** A reply names so many; the rest are named in the next. */
+/** Per reply; the rest follow in the next. */
 const MAX_MISSING = 256;
 const AuditPath = Type.Array(Base64, { maxItems: 63 });
 
 /**
  * Asks an agent, as a witness, to cosign a checkpoint: C2SP tlog-witness carried over NATS, on
- * `tm.v1.witness.<agent>`. `batches` proves that the agent's own batches stand in the log.
+ * `tm.v1.witness.<agent>`. `batches` proves that the agent's own batches are in the log.
  */
 export const WitnessRequest = Strict({
   v: Type.Literal(1),
   /** The checkpoint, signed by the log. */
   note: Note,
-  /** Size of the tree that the witness is thought to know. */
+  /** The last tree size that the witness is assumed to have cosigned. */
   oldSize: Count,
   /** Consistency proof from there to the checkpoint. */
   consistency: AuditPath,
@@ -44,12 +44,12 @@ export const WitnessReply = Strict({
   /** Its signature line; null unless `status` is 200. */
   line: Nullable(Type.String({ maxLength: 1_024 })),
   reason: Type.String({ maxLength: 300 }),
-  /** Batches with a receipt whose place in the log it waits to be shown, the oldest of them. */
+  /** The oldest receipted batches that still lack an inclusion proof. */
   missing: Type.Array(Sha256Hex, { maxItems: MAX_MISSING }),
 });
 export type WitnessReply = Static<typeof WitnessReply>;
 
-/** The newest checkpoint with enough cosignatures, told to all agents on `tm.v1.seen`. */
+/** The newest checkpoint with enough cosignatures, broadcast to all agents on `tm.v1.seen`. */
 export const SeenNotice = Strict({ v: Type.Literal(1), note: Note });
 export type SeenNotice = Static<typeof SeenNotice>;
 

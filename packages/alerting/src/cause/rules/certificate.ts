@@ -1,11 +1,11 @@
-/** A certificate that has ended, or another one than before that does not fit. */
+/** An expired certificate, or an invalid new one. */
 import type { Observation } from '@trustmonitor/protocol';
-import { namedByRegions } from '../rule.ts';
+import { majorityRule } from '../rule.ts';
 
 const ended = (certificates: Observation['certificates'], atMs: number): number =>
   certificates.findIndex(({ notAfter }) => Date.parse(notAfter) <= atMs);
 
-export const blameEndedCertificate = namedByRegions(
+export const blameExpiredCertificate = majorityRule(
   ({ failedAtMs }, { failureClass, response }) => {
     if (failureClass !== 'tls_cert_expired' || response === null) return null;
     const { certificates } = response;
@@ -18,16 +18,16 @@ export const blameEndedCertificate = namedByRegions(
   },
 );
 
-const MISFITS: Readonly<Record<string, string>> = {
+const DEFECTS: Readonly<Record<string, string>> = {
   tls_hostname_mismatch: 'is for another name',
   tls_cert_untrusted: 'is not trusted',
   tls_missing_intermediate: 'comes without its intermediate certificate',
 };
 
-export const blameNewCertificate = namedByRegions((_scene, { failureClass, response, before }) => {
-  const misfit = MISFITS[failureClass ?? ''];
+export const blameNewCertificate = majorityRule((_scene, { failureClass, response, before }) => {
+  const defect = DEFECTS[failureClass ?? ''];
   const [is, was] = [response?.certificates[0], before?.certificates[0]];
-  if (misfit === undefined || is === undefined || was === undefined) return null;
+  if (defect === undefined || is === undefined || was === undefined) return null;
   if (is.sha256 === was.sha256) return null;
-  return { key: 'the new certificate', text: `it ${misfit}, unlike the one before,` };
+  return { key: 'the new certificate', text: `it ${defect}, unlike the one before,` };
 });

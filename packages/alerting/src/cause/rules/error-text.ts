@@ -1,8 +1,8 @@
-/** An error page, or the message of a JSON answer, names the reason in words that are known. */
-import { namedByRegions } from '../rule.ts';
+/** Recognises known phrases in an error page or JSON message. */
+import { majorityRule } from '../rule.ts';
 import { findingOf } from '../scene.ts';
 
-/** The whole phrase, as programs write it: a word alone may be part of any text. */
+/** Whole phrases, because a single word can occur in any text. */
 const PHRASES: readonly (readonly [subject: string, phrase: RegExp])[] = [
   [
     'the database',
@@ -23,7 +23,7 @@ const PHRASES: readonly (readonly [subject: string, phrase: RegExp])[] = [
   ['a rate limit', /\btoo many requests\b|rate limit(?:ed| exceeded)/i],
 ];
 
-export const blameErrorText = namedByRegions((scene, witness) => {
+export const blameErrorText = majorityRule((scene, witness) => {
   const page = findingOf(scene, witness, 'http_page') ?? findingOf(scene, witness, 'http_says');
   if (page === null) return undefined;
   const { title = [], lines = [], fields = [] } = page.values;
@@ -40,6 +40,6 @@ export const blameErrorText = namedByRegions((scene, witness) => {
 }, true);
 
 /** RFC 6585 section 4. */
-export const blameRateLimit = namedByRegions((_scene, { response, reason }) =>
+export const blameRateLimit = majorityRule((_scene, { response, reason }) =>
   response?.status === 429 ? { key: 'a rate limit', text: reason ?? 'HTTP 429' } : null,
 );

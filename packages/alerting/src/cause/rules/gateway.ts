@@ -1,11 +1,11 @@
 /** A gateway responds and reports that its upstream does not (RFC 9110 sections 15.6.3 and 15.6.5). */
-import { namedByRegions, type Says } from '../rule.ts';
+import { majorityRule, type ClaimOf } from '../rule.ts';
 import { findingOf } from '../scene.ts';
 
 /** 521 to 523 are Cloudflare's: no connection to the server behind it. */
 const BEHIND: ReadonlySet<number> = new Set([502, 504, 521, 522, 523]);
 
-export const blameBehindGateway = namedByRegions((_scene, { response, reason }) => {
+export const blameBehindGateway = majorityRule((_scene, { response, reason }) => {
   const status = response?.status ?? 0;
   if (!BEHIND.has(status)) return null;
   const server = /^[a-z][a-z-]*/i.exec(response?.headers['server'] ?? '')?.[0];
@@ -16,7 +16,7 @@ export const blameBehindGateway = namedByRegions((_scene, { response, reason }) 
 const TEXT =
   /^(?:\S+\.)?(?:error|message|msg|detail|reason|description|output|title|exception|cause): /i;
 
-const quoted: Says = (scene, witness) => {
+const quoted: ClaimOf = (scene, witness) => {
   const finding = findingOf(scene, witness, 'http_says');
   const field = finding?.values['fields']?.find((one) => TEXT.test(one));
   if (finding === null || field === undefined) return undefined;
@@ -28,6 +28,6 @@ const quoted: Says = (scene, witness) => {
 
 /** The fallback: quote the response without assigning blame. */
 export const quoteAnswer = (scene: Parameters<typeof quoted>[0]) => {
-  const blamed = namedByRegions(quoted, true)(scene);
+  const blamed = majorityRule(quoted, true)(scene);
   return blamed === null ? null : { ...blamed, subject: null };
 };

@@ -1,9 +1,9 @@
-/** The answer names the part that fails: `{"db": "timeout"}`. */
+/** The response names the failing component: `{"db": "timeout"}`. */
 import { partNamed } from '../parts.ts';
-import { namedByRegions } from '../rule.ts';
+import { majorityRule } from '../rule.ts';
 import { findingOf } from '../scene.ts';
 
-export const blameNamedPart = namedByRegions((scene, witness) => {
+export const blameNamedPart = majorityRule((scene, witness) => {
   const finding = findingOf(scene, witness, 'http_says');
   if (finding === null) return undefined;
   const { path = [], fields = [] } = finding.values;

@@ -1,18 +1,18 @@
-/** What the resolvers of regions and the zone's own name servers say of the name. */
+/** DNS causes, from the regions' resolvers and the zone's authoritative servers. */
 import type { Observation } from '@trustmonitor/protocol';
-import { saidBy } from '../agreement.ts';
-import { isUnconnected, upOf, seenBy, type Rule, type Says } from '../rule.ts';
+import { consensusOf } from '../agreement.ts';
+import { isUnconnected, upOf, seenBy, type Rule, type ClaimOf } from '../rule.ts';
 import { findingOf, type Scene, type Witness } from '../scene.ts';
 
 /** How `names` findings spell results other than addresses. */
 const NO_ANSWER = 'no answer';
 
 export const blameNames: Rule = (scene) => {
-  const said = saidBy(scene, (witness) => zoneFault(scene, witness));
-  return said === null ? null : { subject: said.key, said };
+  const consensus = consensusOf(scene, (witness) => zoneFault(scene, witness));
+  return consensus === null ? null : { subject: consensus.key, consensus };
 };
 
-const zoneFault: Says = (scene, witness) => {
+const zoneFault: ClaimOf = (scene, witness) => {
   // A region that is up may have the name in its cache: that says nothing about the zone.
   if (witness.vote !== 'down') return undefined;
   if (witness.failureClass?.startsWith('dns_') !== true) return null;
@@ -57,7 +57,7 @@ const zoneFault: Says = (scene, witness) => {
   return delegationOf(zone.join(), parent_ns, zone_ns);
 };
 
-/** None of the servers that the parent names is one that the zone itself names. */
+/** Matches if the parent's and the zone's NS records are disjoint. */
 function delegationOf(zone: string, parent: readonly string[] = [], own: readonly string[] = []) {
   if (parent.length === 0 || own.length === 0) return null;
   if (parent.some((server) => own.includes(server))) return null;
@@ -80,8 +80,8 @@ export const blameNewAddress: Rule = (scene: Scene) => {
   const was = namedOnce(asked.map(({ before }) => before));
   if (is === null || was === null) return null;
   if (is.split(', ').some((address) => was.split(', ').includes(address))) return null;
-  const said = seenBy(asked, `the name leads to ${is}, and led to ${was},`);
-  return { subject: 'the new address', said };
+  const consensus = seenBy(asked, `the name leads to ${is}, and led to ${was},`);
+  return { subject: 'the new address', consensus };
 };
 
 const isMisled = (witness: Witness): boolean =>

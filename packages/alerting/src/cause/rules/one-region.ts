@@ -1,12 +1,21 @@
-/** Fewer regions fail than reach it: what is wrong lies between those and the target. */
+/** A minority of regions fails, so the fault lies between them and the target. */
 import { listed } from '../agreement.ts';
-import { downOf, isAtWorkingAddress, isUnconnected, isUnreached, upOf, seenBy, type Blamed, type Rule } from '../rule.ts';
+import {
+  downOf,
+  isAtWorkingAddress,
+  isUnconnected,
+  isUnreached,
+  upOf,
+  seenBy,
+  type Blamed,
+  type Rule,
+} from '../rule.ts';
 import { findingOf, type Scene, type Witness } from '../scene.ts';
 
 /** RFC 9110 section 15.5.4, RFC 7725. */
 const FORBIDDEN: ReadonlySet<number> = new Set([403, 451]);
 
-export const blamePartOfWorld: Rule = (scene) => {
+export const blameRegionalFault: Rule = (scene) => {
   const [down, up] = [downOf(scene), upOf(scene)];
   const [first] = down;
   if (first === undefined || up.length <= down.length) return null;
@@ -44,5 +53,5 @@ function blameOwnAddress(scene: Scene, { response, reason }: Witness): Blamed | 
 
 function blamed(scene: Scene, subject: string, reason: string | null): Blamed {
   const text = `${reason ?? 'it fails'}, and the other regions reach it; seen`;
-  return { subject, said: seenBy(downOf(scene), text) };
+  return { subject, consensus: seenBy(downOf(scene), text) };
 }

@@ -1,4 +1,4 @@
-/** What else fails: what the monitor depends on, and what it shares a server or a network with. */
+/** Causes from other failing monitors: dependencies, and those on the same server or network. */
 import { listed } from '../agreement.ts';
 import { downOf, isUnconnected, isUnreached, known, upOf, type Rule } from '../rule.ts';
 import { clockOf, type Neighbour } from '../scene.ts';
@@ -13,8 +13,8 @@ export const blameDependency: Rule = ({ neighbours, failedAtMs }) => {
     )
     .toSorted((a, b) => a.failedAtMs - b.failedAtMs);
   if (first === undefined) return null;
-  const said = known(`it is down since ${clockOf(first.failedAtMs)}, ${first.reason}`);
-  return { subject: `"${first.name}", which it depends on`, said };
+  const consensus = known(`it is down since ${clockOf(first.failedAtMs)}, ${first.reason}`);
+  return { subject: `"${first.name}", which it depends on`, consensus };
 };
 
 const beside = (all: readonly Neighbour[], shares: Neighbour['shares'], atMs: number) =>
@@ -31,14 +31,14 @@ export const blameServer: Rule = (scene) => {
   const [first] = others;
   if (first === undefined || upOf(scene).length > 0 || !downOf(scene).every(isUnconnected))
     return null;
-  const said = known(`${named(others)} there failed in the same minute`);
-  return { subject: `the server at ${first.place}`, said };
+  const consensus = known(`${named(others)} there failed in the same minute`);
+  return { subject: `the server at ${first.place}`, consensus };
 };
 
 export const blameNetwork: Rule = (scene) => {
   const others = beside(scene.neighbours, 'network', scene.failedAtMs);
   const [first] = others;
   if (first === undefined || others.length < 2 || !downOf(scene).every(isUnreached)) return null;
-  const said = known(`${named(others)} there failed in the same minute`);
-  return { subject: `the network ${first.place}`, said };
+  const consensus = known(`${named(others)} there failed in the same minute`);
+  return { subject: `the network ${first.place}`, consensus };
 };

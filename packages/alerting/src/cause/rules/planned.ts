@@ -1,18 +1,21 @@
 /** Causes from recent changes: maintenance and deployments. */
-import { saidBy } from '../agreement.ts';
+import { consensusOf } from '../agreement.ts';
 import { isUnreached, known, upOf, type Rule } from '../rule.ts';
 import { clockOf, type DeployedBefore, type Scene } from '../scene.ts';
 
 export const blameMaintenance: Rule = ({ maintenance }) => {
   const [work] = maintenance;
   if (work === undefined) return null;
-  return { subject: 'maintenance', said: known(`"${work.reason}" since ${clockOf(work.fromMs)}`) };
+  return {
+    subject: 'maintenance',
+    consensus: known(`"${work.reason}" since ${clockOf(work.fromMs)}`),
+  };
 };
 
-/** A deployment longer ago than that is not why it fails now. */
+/** Older deployments are not considered a cause. */
 const DEPLOYED_WITHIN_MS = 5 * 60_000;
 
-/** The last one before it failed. */
+/** The last deployment before the failure. */
 export function newestDeployment({ deployments, failedAtMs }: Scene): DeployedBefore | null {
   const [last] = deployments
     .filter(({ deployedAtMs: at }) => at <= failedAtMs && at >= failedAtMs - DEPLOYED_WITHIN_MS)
@@ -27,14 +30,17 @@ export function newestDeployment({ deployments, failedAtMs }: Scene): DeployedBe
 export const blameDeployment: Rule = (scene) => {
   const last = newestDeployment(scene);
   if (last === null || upOf(scene).length > 0) return null;
-  const said = saidBy(scene, (witness) => {
+  const consensus = consensusOf(scene, (witness) => {
     const { vote, failureClass, reason } = witness;
     if (vote === 'abstain') return undefined;
     const isElsewhere = failureClass === null || /^(?:dns|tls)_/.test(failureClass);
     if (isElsewhere || isUnreached(witness)) return null;
     return { key: 'fails', text: reason ?? 'it fails' };
   });
-  if (said === null) return null;
+  if (consensus === null) return null;
   const { service, version, deployedAtMs } = last;
-  return { subject: `the deployment of ${service} ${version} at ${clockOf(deployedAtMs)}`, said };
+  return {
+    subject: `the deployment of ${service} ${version} at ${clockOf(deployedAtMs)}`,
+    consensus,
+  };
 };

@@ -1,4 +1,4 @@
-/** The proof of one incident as a link: fetched from the site that it is on, and verified on this device. */
+/** The shared proof of one incident: fetched from this site, verified on this device. */
 import {
   dayOf,
   sourceOfAsOf,
@@ -27,7 +27,7 @@ interface Given {
   readonly places: Places;
 }
 
-/** Null while the witnesses have not cosigned it yet. Throws what a reader can do something about. */
+/** Null until the witnesses have cosigned. Error messages are shown to the reader. */
 async function fetchProof(): Promise<Given | null> {
   const [evidence, root, places] = await Promise.all([
     fetch(`${here}/evidence`),
@@ -56,7 +56,7 @@ function show(given: Given, pinning: Node, authorities?: Authorities): void {
   const proof = find('proof', HTMLElement);
   if (!report.passed) {
     const failed = report.checks.find(({ ok }) => !ok);
-    say(`Not verified: ${failed?.detail ?? 'this is no proof'}. Do not rely on it.`);
+    showState(`Not verified: ${failed?.detail ?? 'this is not a proof'}. Do not rely on it.`);
     proof.replaceChildren(...(authorities === undefined ? [] : [pinning]), detailsOf(verified));
   } else {
     const bundle = JSON.parse(new TextDecoder().decode(given.bytes)) as Bundle;
@@ -113,7 +113,7 @@ function asOfHint(asOf: AsOf): Node {
 
 function momentOf(atMs: number): Node {
   const at = new Date(atMs);
-  // The reader's own time is there for who looks for it.
+  // The tooltip shows local time.
   const title = at.toLocaleString();
   return element('time', { datetime: at.toISOString(), title }, `${dayOf(atMs)}, ${timeOf(atMs)}`);
 }
@@ -160,7 +160,7 @@ function detailsOf(verified: Verified): Node {
   );
 }
 
-function say(text: string): void {
+function showState(text: string): void {
   const state = find('state', HTMLElement);
   state.hidden = false;
   state.textContent = text;
@@ -174,10 +174,10 @@ async function start(): Promise<void> {
       show(given, pinning);
       return;
     }
-    say('The witnesses are still signing. This takes a moment.');
+    showState('The witnesses are still signing. This takes a moment.');
     setTimeout(() => void start(), PENDING_MS);
   } catch (error) {
-    say(error instanceof Error ? error.message : 'The site does not answer.');
+    showState(error instanceof Error ? error.message : 'Cannot reach the site.');
   }
 }
 

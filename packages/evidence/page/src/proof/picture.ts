@@ -46,7 +46,7 @@ export function lanesOf({ regions, openedAtMs, resolvedAtMs, recordedAtMs }: Sto
   );
 }
 
-/** Both ends of the outage; one of them where they would lie on each other. */
+/** Labels both ends of the outage, pointing outwards if they would overlap. */
 function axis(
   start: number,
   end: number,
@@ -54,11 +54,7 @@ function axis(
   [from, to]: readonly [number, number],
 ): Node[] {
   const at = (x: number, atMs: number, anchor: string): Node =>
-    drawn(
-      'text',
-      { x, y, 'text-anchor': anchor, class: 'time' },
-      timeOf(atMs),
-    );
+    drawn('text', { x, y, 'text-anchor': anchor, class: 'time' }, timeOf(atMs));
   const isNarrow = end - start < 130;
   return [at(start, from, isNarrow ? 'end' : 'start'), at(end, to, isNarrow ? 'start' : 'end')];
 }
@@ -66,16 +62,16 @@ function axis(
 /** Shapes that differ without their colours. */
 function voteAt(x: number, y: number, vote: Vote): Node {
   return vote === 'down'
-  ? drawn('rect', { x: x - 5, y: y - 5, width: 10, height: 10, class: vote })
-  : drawn('circle', { cx: x, cy: y, r: vote === 'up' ? 5 : 4, class: vote });
+    ? drawn('rect', { x: x - 5, y: y - 5, width: 10, height: 10, class: vote })
+    : drawn('circle', { cx: x, cy: y, r: vote === 'up' ? 5 : 4, class: vote });
 }
 
-/** In degrees, by region: what the server says, and nobody has signed. */
+/** In degrees, by region. Supplied by the server, and unsigned. */
 export type Places = Readonly<
   Record<string, { readonly latitude: number; readonly longitude: number }>
 >;
 
-/** The page has the land; two units are a degree. Null where no region has a place. */
+/** The page holds the world map, at two units per degree. Null if no region has a location. */
 export function mapOf(regions: readonly Witnessing[], places: Places): Node | null {
   const spots = regions.flatMap(({ region, votes }) => {
     const place = Object.hasOwn(places, region) ? places[region] : undefined;

@@ -11,20 +11,26 @@ export function vouchingOf(root: RootFile): Node {
     size: '42',
   });
   const state = element('p', { class: 'state', role: 'status' });
-  const say = (mark: Mark, text: string): void => {
+  const showState = (mark: Mark, text: string): void => {
     state.className = `state ${mark}`;
     state.replaceChildren(markOf(mark), ` ${text}`);
   };
-  say(
+  showState(
     'warn',
     `So far only this site vouches for the key. Compare its fingerprint with the one in your contract, or from another source.`,
   );
   input.addEventListener('input', () => {
-    if (!isFingerprint(input.value)) say('warn', 'A fingerprint has 32 letters and digits.');
+    if (!isFingerprint(input.value)) showState('warn', 'A fingerprint has 32 letters and digits.');
     else if (isFingerprintOf(input.value, root)) {
-      say('pass', `This is the key that you know. The proof holds without trusting this site.`);
+      showState(
+        'pass',
+        `This is the key that you know. The proof holds without trusting this site.`,
+      );
     } else
-      say('fail', 'This is another key. Do not rely on this page, and ask who gave you its link.');
+      showState(
+        'fail',
+        'This is another key. Do not rely on this page, and ask who gave you its link.',
+      );
   });
   return element(
     'section',

@@ -30,7 +30,8 @@ export function rerouted(
     ...alert,
     acknowledged: null,
     tracks: tracks.map((track) => ({
-      ...track, knowsAck: false,
+      ...track,
+      knowsAck: false,
       // Immediate channels get the full delay before it escalates.
       ...(track.knows === 'nothing' ? { namedAtMs: atMs } : {}),
     })),

@@ -1,38 +1,38 @@
 /** Decides what one channel is notified of for one alert now, or what holds that back. */
 import { LIMIT } from './flapping.ts';
-import { flappingHold, quietHold, type Surroundings } from './holds.ts';
+import { flappingHold, quietHold, type HoldContext } from './holds.ts';
 import type { AlertFacts, AlertState, Hold, ItemStep, Track } from './types.ts';
 
-export interface Spoken {
+export interface Decision {
   readonly track: Track;
   /** In this order. */
   readonly steps: readonly ItemStep[];
 }
 
 /** `hold` applies to all channels of the alert. */
-export function speak(
+export function decide(
   alert: AlertState,
   track: Track,
   hold: Hold | null,
-  around: Surroundings,
-): Spoken {
-  if (alert.over !== null) return speakOfEnd(alert, track, around);
+  around: HoldContext,
+): Decision {
+  if (alert.over !== null) return decideRecovery(alert, track, around);
   return track.knows === 'nothing'
-    ? speakFirst(alert, track, hold, around)
-    : speakAgain(alert, track, hold, around);
+    ? decideFirst(alert, track, hold, around)
+    : decideFollowUp(alert, track, hold, around);
 }
 
-function speakFirst(
+function decideFirst(
   alert: AlertState,
   track: Track,
   hold: Hold | null,
-  around: Surroundings,
-): Spoken {
+  around: HoldContext,
+): Decision {
   const { kind } = alert.facts;
   const limit = kind === 'flapping' ? LIMIT.other : LIMIT.badNews;
   const held =
-    inHand(alert) ??
-    tooEarly(alert, track, around.atMs) ??
+    acknowledgedHold(alert) ??
+    escalationHold(alert, track, around.atMs) ??
     holdOf(alert, track, hold, limit, around);
   if (held !== null) return silent(track, held);
   const { atMs } = around;
@@ -43,17 +43,17 @@ function speakFirst(
   };
 }
 
-function speakAgain(
+function decideFollowUp(
   alert: AlertState,
   track: Track,
   hold: Hold | null,
-  around: Surroundings,
-): Spoken {
+  around: HoldContext,
+): Decision {
   if (track.isLeft === true) return silent(track, null);
   const steps: ItemStep[] = [];
   const isNews = track.told === null || track.told < alert.newest;
   const isDue = alert.acknowledged === null && around.atMs >= (reminderAt(track) ?? Infinity);
-  // Reminders come as often as was asked for.
+  // Reminders are exempt from the flapping limit.
   const limit = isNews ? limitOfNews(alert.facts) : null;
   const held = isNews || isDue ? holdOf(alert, track, hold, limit, around) : null;
   if (held === null && isNews) steps.push('updated');
@@ -68,7 +68,7 @@ function speakAgain(
 }
 
 /** A channel that got the alert also gets the recovery, even during a silence. */
-function speakOfEnd(alert: AlertState, track: Track, around: Surroundings): Spoken {
+function decideRecovery(alert: AlertState, track: Track, around: HoldContext): Decision {
   if (track.knows !== 'open') return { track, steps: [] };
   if (!track.onResolve) return { track: { ...track, knows: 'over', held: null }, steps: [] };
   const held = holdOf(alert, track, null, LIMIT.other, around);
@@ -84,13 +84,13 @@ function holdOf(
   track: Track,
   hold: Hold | null,
   limit: number | null,
-  around: Surroundings,
+  around: HoldContext,
 ): Hold | null {
   const { held } = track;
   const { atMs } = around;
   const other = hold ?? flappingHold(facts, track.channel, limit, around);
   if (other !== null) return other;
-  // Found out again only when it is over: time zones take their time.
+  // Reused until it expires, because time zone calculations are slow.
   if (held?.kind === 'quiet_hours' && (held.untilMs ?? 0) > atMs) return held;
   return quietHold(track, facts, atMs);
 }
@@ -99,7 +99,7 @@ function limitOfNews({ verdict }: AlertFacts): number {
   return verdict === 'down' ? LIMIT.badNews : LIMIT.other;
 }
 
-function inHand({ acknowledged }: AlertState): Hold | null {
+function acknowledgedHold({ acknowledged }: AlertState): Hold | null {
   if (acknowledged === null) return null;
   return { kind: 'acknowledged', why: 'it is acknowledged', by: null, untilMs: null };
 }
@@ -108,7 +108,11 @@ function inHand({ acknowledged }: AlertState): Hold | null {
  * The delay counts from the first notification of an immediate channel, if any, but not from before
  * this channel was added.
  */
-function tooEarly({ tracks, openedAtMs }: AlertState, track: Track, atMs: number): Hold | null {
+function escalationHold(
+  { tracks, openedAtMs }: AlertState,
+  track: Track,
+  atMs: number,
+): Hold | null {
   if (track.afterMs === 0) return null;
   const first = tracks.filter(({ afterMs }) => afterMs === 0);
   const notified = first.flatMap(({ firstToldAtMs }) => firstToldAtMs ?? []);
@@ -125,7 +129,7 @@ export function reminderAt({ toldAtMs, remindEveryMs }: Track): number | null {
   return toldAtMs === null || remindEveryMs === null ? null : toldAtMs + remindEveryMs;
 }
 
-function silent(track: Track, held: Hold | null): Spoken {
+function silent(track: Track, held: Hold | null): Decision {
   return { track: isSame(track.held, held) ? track : { ...track, held }, steps: [] };
 }
 
