@@ -1927,7 +1927,7 @@ export interface components {
             };
             until?: components["schemas"]["Timestamp"];
             reason?: string;
-            /** @description Only say what would be changed; nothing is written. */
+            /** @description Preview the changes without applying them. */
             dryRun?: boolean;
         };
         BulkResult: {
@@ -2349,7 +2349,7 @@ export interface components {
             steps?: components["schemas"]["StepInput"][];
             /** @description Name of a plugin, as the operators of the agents have listed it. */
             plugin?: string;
-            /** @description What the plugin is given, by the names that its operators allow. */
+            /** @description Plugin arguments, by the names that agent operators allow. */
             arguments?: {
                 [key: string]: string | number | boolean | {
                     secret: string;
@@ -2362,7 +2362,7 @@ export interface components {
             assertions?: (string | components["schemas"]["Assertion"])[];
             regions?: string[];
             quorum?: string | number;
-            /** @description A monitor whose stored secrets the check refers to. Asks for `monitors:write` too. */
+            /** @description A monitor whose stored secrets the check refers to. Also requires `monitors:write`. */
             secretsOf?: string;
         };
         CheckpointResource: {
@@ -2394,7 +2394,7 @@ export interface components {
             expiresAt: components["schemas"]["Timestamp"] | null;
             lastUsedAt: components["schemas"]["Timestamp"] | null;
             revokedAt: components["schemas"]["Timestamp"] | null;
-            /** @description The token itself. It is shown this once. */
+            /** @description The token. It is shown only once. */
             token: string;
         };
         CredentialRequest: {
@@ -2433,17 +2433,17 @@ export interface components {
             service: components["schemas"]["ServiceName"];
             version: components["schemas"]["DeployedVersion"];
             /**
-             * @description When the change was committed: the oldest commit of the deployment, say.
+             * @description When the change was committed, such as the oldest deployed commit.
              * @example 2026-12-01T01:00:00Z
              */
             committedAt?: string;
             /**
-             * @description When it was in service; now, if not given.
+             * @description When it went live. Default: now.
              * @example 2026-12-01T01:00:00Z
              */
             deployedAt?: string;
             /**
-             * @description `succeeded`, if not given.
+             * @description Default: `succeeded`.
              * @enum {unknown}
              */
             outcome?: "succeeded" | "failed" | "rolled_back";
@@ -2762,7 +2762,7 @@ export interface components {
                  */
                 cron: string;
                 /**
-                 * @description An IANA name; its changes of the clock are followed.
+                 * @description An IANA time zone; daylight saving time is observed.
                  * @example Europe/Berlin
                  */
                 timezone: string;
@@ -3270,7 +3270,7 @@ export interface components {
             cron?: string;
             duration?: components["schemas"]["DurationInput"];
             /**
-             * @description An IANA name; its changes of the clock are followed.
+             * @description An IANA time zone; daylight saving time is observed.
              * @example Europe/Berlin
              */
             timezone?: string;
@@ -3309,7 +3309,7 @@ export interface components {
             cron: string;
             durationMs: number;
             /**
-             * @description An IANA name; its changes of the clock are followed.
+             * @description An IANA time zone; daylight saving time is observed.
              * @example Europe/Berlin
              */
             timezone: string;
@@ -3385,18 +3385,18 @@ export interface components {
             /** @enum {unknown} */
             ipFamily?: "any" | "ipv4" | "ipv6";
             /**
-             * @description Whether one address of the name that answers is enough, or each is checked on its own and the monitor is `partial` while some fail.
+             * @description `any`: one responding address is enough. `all`: each is checked separately, and the monitor is `partial` while some fail.
              * @enum {unknown}
              */
             addresses?: "any" | "all";
             evidence?: {
                 /**
-                 * @description What signed results hold of the content: nothing, its SHA-256, or also how it begins where the check failed.
+                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
                  * @enum {unknown}
                  */
                 captureBody?: "none" | "hash" | "excerpt";
             };
-            /** @description What to do with answers that are not as usual; see docs/anomalies.md. */
+            /** @description How to handle anomalous responses; see docs/anomalies.md. */
             anomalies?: ("off" | "show" | "alert") | {
                 /** @enum {unknown} */
                 mode?: "off" | "show" | "alert";
@@ -3460,7 +3460,7 @@ export interface components {
             smtp?: components["schemas"]["SmtpInput"];
             /** @description Name of a plugin, as the operators of the agents have listed it. */
             plugin?: string;
-            /** @description What the plugin is given, by the names that its operators allow. */
+            /** @description Plugin arguments, by the names that agent operators allow. */
             arguments?: {
                 [key: string]: string | number | boolean | {
                     secret: string;
@@ -3474,7 +3474,7 @@ export interface components {
                  */
                 cron?: string;
                 /**
-                 * @description An IANA name; its changes of the clock are followed.
+                 * @description An IANA time zone; daylight saving time is observed.
                  * @example Europe/Berlin
                  */
                 timezone?: string;
@@ -3513,18 +3513,18 @@ export interface components {
             /** @enum {unknown} */
             ipFamily?: "any" | "ipv4" | "ipv6";
             /**
-             * @description Whether one address of the name that answers is enough, or each is checked on its own and the monitor is `partial` while some fail.
+             * @description `any`: one responding address is enough. `all`: each is checked separately, and the monitor is `partial` while some fail.
              * @enum {unknown}
              */
             addresses?: "any" | "all";
             evidence?: {
                 /**
-                 * @description What signed results hold of the content: nothing, its SHA-256, or also how it begins where the check failed.
+                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
                  * @enum {unknown}
                  */
                 captureBody?: "none" | "hash" | "excerpt";
             };
-            /** @description What to do with answers that are not as usual; see docs/anomalies.md. */
+            /** @description How to handle anomalous responses; see docs/anomalies.md. */
             anomalies?: ("off" | "show" | "alert") | {
                 /** @enum {unknown} */
                 mode?: "off" | "show" | "alert";
@@ -3607,7 +3607,7 @@ export interface components {
                  */
                 cron?: string;
                 /**
-                 * @description An IANA name; its changes of the clock are followed.
+                 * @description An IANA time zone; daylight saving time is observed.
                  * @example Europe/Berlin
                  */
                 timezone?: string;
@@ -3638,7 +3638,7 @@ export interface components {
             addresses?: ("any" | "all") | null;
             evidence?: {
                 /**
-                 * @description What signed results hold of the content: nothing, its SHA-256, or also how it begins where the check failed.
+                 * @description What signed results keep of the body: nothing, its SHA-256, or also an excerpt where the check failed.
                  * @enum {unknown}
                  */
                 captureBody?: "none" | "hash" | "excerpt";
@@ -3855,9 +3855,9 @@ export interface components {
             defaults?: components["schemas"]["MonitorDefaults"];
             channels?: components["schemas"]["ChannelInput"][];
             routing?: components["schemas"]["RoutingInput"];
-            /** @description Objectives about several monitors. Without it they are left as they are. */
+            /** @description SLOs over several monitors. Omit to leave them unchanged. */
             slos?: components["schemas"]["SloInput"][];
-            /** @description Windows of maintenance. Without it they are left as they are. */
+            /** @description Maintenance windows. Omit to leave them unchanged. */
             maintenance?: components["schemas"]["MaintenanceInput"][];
             monitors: components["schemas"]["MonitorInput"][];
         };
@@ -4283,7 +4283,7 @@ export interface components {
         SignInWays: {
             oidc: {
                 name: string;
-                /** @description Where a browser goes; `?next=` is a path to come back to. */
+                /** @description The sign-in URL; `?next=` is the path to return to. */
                 url: string;
                 isReachable: boolean;
             } | null;
@@ -4619,7 +4619,7 @@ export interface components {
         };
         StepInput: {
             name: string;
-            /** @description Run it also after a failure, to clean up. It decides nothing. */
+            /** @description Run even after a failure, to clean up. Never affects the verdict. */
             always?: boolean;
             timeout?: components["schemas"]["DurationInput"];
             request: {
@@ -4657,7 +4657,7 @@ export interface components {
                     username?: string;
                     password?: components["schemas"]["TextInput"];
                 };
-                /** @description Content as JSON. A text of it may be `{ secret: VALUE }`. */
+                /** @description A JSON body. Any string may be `{ secret: VALUE }`. */
                 json?: unknown;
                 /** @description Fields, sent as an HTML form sends them. */
                 form?: {

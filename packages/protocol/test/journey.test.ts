@@ -78,7 +78,13 @@ describe('steps', () => {
       '/steps/1/request/headers/cookie',
       'such as Bearer ${token}',
     ],
-    ['two bodies', then({ json: {}, body: 'x' }), {}, '/steps/1/request/body', 'combined with json'],
+    [
+      'two bodies',
+      then({ json: {}, body: 'x' }),
+      {},
+      '/steps/1/request/body',
+      'combined with json',
+    ],
     [
       'a bad header',
       then({ headers: { 'a b': 'c' } }),
