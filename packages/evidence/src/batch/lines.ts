@@ -11,9 +11,9 @@ import {
 const NEWLINE = 0x0a;
 
 export interface Line {
-  /** What is hashed. */
+  /** The bytes to hash. */
   readonly bytes: Uint8Array;
-  /** What is parsed: the same bytes as text. */
+  /** The same bytes as text, for parsing. */
   readonly text: string;
 }
 
@@ -22,7 +22,7 @@ export interface BatchLines {
   readonly lines: readonly Line[];
 }
 
-/** Cuts a message into bounded lines. Throws `input.too_large` or `message.malformed`. */
+/** Splits a message into bounded lines. Throws `input.too_large` or `message.malformed`. */
 export function splitMessage(message: Uint8Array): BatchLines {
   if (message.length > MAX_BATCH_BYTES) {
     throw tooLarge(`the batch has ${message.length} bytes; the limit is ${MAX_BATCH_BYTES}`);
@@ -37,7 +37,7 @@ export function splitMessage(message: Uint8Array): BatchLines {
   return { head: decodeUtf8(head, 'the envelope'), lines };
 }
 
-/** No byte of a multi-byte UTF-8 character is a line break, so bytes can be cut before decoding. */
+/** Multi-byte UTF-8 characters never contain a newline byte, so splitting first is safe. */
 function cut(message: Uint8Array): Uint8Array[] {
   const lines: Uint8Array[] = [];
   for (let begin = 0; begin < message.length;) {

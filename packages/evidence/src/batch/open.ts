@@ -1,7 +1,6 @@
 /**
- * The reader's side of a batch: from bytes that anybody may have sent to results that a key of
- * the ring vouches for. The order of `openBatch` is the order of trust: nothing is parsed before
- * it is measured, and no result before its batch's signature holds.
+ * Turns untrusted bytes into results signed by a key of the ring. The order in `openBatch` matters:
+ * sizes are checked before parsing, and the batch's signature before any result is parsed.
  */
 import type { Batch, Envelope, Result } from '@trustmonitor/protocol';
 import type { SignatureVerifier } from '../ed25519/types.ts';
@@ -25,21 +24,21 @@ export interface OpenedLeaf {
 
 export interface OpenedBatch {
   readonly batch: Batch;
-  /** SHA-256 of the signed payload: the batch's name. */
+  /** SHA-256 of the signed payload, which identifies the batch. */
   readonly digest: string;
   readonly envelope: Envelope;
-  /** The key that signed: region, group and operator of every result come from it. */
+  /** The signing key, which determines every result's region, group and operator. */
   readonly key: TrustedKey;
   readonly leaves: readonly OpenedLeaf[];
 }
 
 /**
- * Opens a batch message and proves every result in it.
+ * Opens a batch message and verifies every result in it.
  *
- * Throws `input.too_large`, `message.malformed`, `key.unknown` (no such key, or not an agent's
- * vote key), `signature.invalid`, `batch.time` (sealed when the key was not valid, by the agent's own
- * clock), or `batch.invalid` (results that are not those signed, or not those of the signing key). It
- * does not know the time or what was revoked since: see `key`.
+ * Throws `input.too_large`, `message.malformed`, `key.unknown` (no such key, or not an agent's vote
+ * key), `signature.invalid`, `batch.time` (sealed outside the key's validity, by the agent's
+ * clock), or `batch.invalid` (results that do not match the signed head or the signing key). The
+ * caller must check freshness and revocation: see `key`.
  */
 export function openBatch(
   message: Uint8Array,

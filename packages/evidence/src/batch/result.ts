@@ -3,12 +3,12 @@ import { parseCanonicalText } from '../canonical.ts';
 import { invalidBatch } from '../errors.ts';
 import { MAX_DEPTH } from '../limits.ts';
 
-/** A result from its canonical text. Throws `message.malformed`. */
+/** Parses a result's canonical text. Throws `message.malformed`. */
 export function parseResult(text: string, what = 'the result'): Result {
   return resultParser.parse(parseCanonicalText(text, MAX_DEPTH, what), what);
 }
 
-/** A result is of the network, agent and region of the key that signed its batch. */
+/** A result's network, agent and region must match the key that signed its batch. */
 export function requireResultOfKey(result: Result, key: RingKey, network: string): void {
   const claims = [
     ['network', result.network, network],

@@ -30,9 +30,9 @@ export interface BatchHeader {
 }
 
 export interface SealedBatch {
-  /** What is sent, and spooled as it is: the envelope's line, then one line per result. */
+  /** The bytes to send and spool: the envelope's line, then one line per result. */
   readonly message: Uint8Array;
-  /** SHA-256 of the signed payload: the batch's name, and `prev` of the next. */
+  /** SHA-256 of the signed payload. Identifies the batch, and is `prev` of the next. */
   readonly digest: string;
   readonly seq: number;
   readonly results: readonly Result[];

@@ -20,7 +20,7 @@ import { MAX_BATCH_ENVELOPE_BYTES, MAX_DEPTH } from '../limits.ts';
 
 export interface VerifiedBatch {
   readonly batch: Batch;
-  /** SHA-256 of the signed payload: the batch's name. */
+  /** SHA-256 of the signed payload, which identifies the batch. */
   readonly digest: string;
   readonly key: TrustedKey;
 }
@@ -34,7 +34,7 @@ export function parseBatchEnvelope(text: string): Envelope {
   return envelopeParser.parse(parseCanonicalText(text, MAX_DEPTH, 'the envelope'), 'the envelope');
 }
 
-/** Signature by one vote key, canonical payload, and a header that is of that key. */
+/** Requires one vote key's signature, a canonical payload and a header that matches the key. */
 export function verifyBatch(
   envelope: Envelope,
   keys: KeySource,
@@ -54,7 +54,7 @@ export function verifyBatch(
   return { batch, digest, key };
 }
 
-/** By a newer agent: nothing is wrong with it, and it may be understood after an upgrade. */
+/** A newer agent's batch is not invalid: it may be readable after an upgrade. */
 function requireKnownVersion(payload: unknown): void {
   if (typeof payload !== 'object' || payload === null || !('_type' in payload)) return;
   const { _type: type } = payload;
