@@ -1,4 +1,4 @@
-/** Answers that are right and too slow: learnt from what is stored, shown, told, and over again. */
+/** Anomalies: learning baselines from history, display, notification and recovery. */
 import { histogramOf } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import {
@@ -25,10 +25,10 @@ import { resultOf } from './store/rows.ts';
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 const REGIONS = THREE.map(({ region }) => region);
-/** In the middle of an hour of the past, so that no real round comes in between. */
+/** Mid-hour and in the past, so that no real round interferes. */
 const NOW = Math.floor((Date.now() - 3 * HOUR) / HOUR) * HOUR + 30 * MINUTE;
 
-/** Of all monitors here. The test holds it, so that no other loop takes them up. */
+/** The shard of all monitors here. The test holds it, so that no real loop watches them. */
 const SHARD = 1;
 const OWNER = 'the test';
 const EPOCH = 1;
@@ -52,7 +52,7 @@ beforeEach(() => {
   nowMs = NOW;
 });
 
-/** Rolled-up minutes, or hours, in which every region answered with these latencies. */
+/** Inserts a minute or hour rollup with these latencies for every region. */
 async function rolledUp(
   level: 'minute' | 'hour',
   monitor: string,
@@ -77,7 +77,7 @@ async function quietHalfHour(monitor: string): Promise<void> {
   }
 }
 
-/** A monitor that is stored, and followed by a tracker of the test alone. */
+/** Stores a monitor that only the test's tracker follows. */
 async function followed(id: string, anomalies: unknown = 'alert') {
   const labels = { team: id };
   await network.api.create(id, {
@@ -96,7 +96,7 @@ async function followed(id: string, anomalies: unknown = 'alert') {
   return { id, watched, ...coordinatorOf(watched) };
 }
 
-/** As a coordinator has them that was just started. */
+/** A fresh tracker and keeper, as in a newly started coordinator. */
 function coordinatorOf(watched: Watched, id = OWNER) {
   const list = new Map([[watched.definition.id, watched]]);
   const tracker = new AnomalyTracker(list);
@@ -113,7 +113,7 @@ let nowMs = NOW;
 let rounds = 0;
 const FORM = { status: 200, headers: {}, redirects: [], bodyBytes: 1_000, bodySha256: null };
 
-/** A round of all regions closes; each of them took so long. */
+/** Closes a round in which every region had this latency. */
 function round(watched: Watched, tracker: AnomalyTracker, us: number, response: object = {}) {
   const at = NOW + rounds++ * 30_000;
   const id = makeUuid7(at, randomBytes(10));
@@ -133,7 +133,7 @@ function round(watched: Watched, tracker: AnomalyTracker, us: number, response: 
 }
 
 const show = (id: string) => network.api.get<MonitorResource>(`/v1/monitors/${id}`);
-/** Types and summaries of what was told of the monitor, as soon as that is so many messages. */
+/** Waits for `count` notifications about the monitor, and returns their types and summaries. */
 const told = (id: string, count: number) =>
   until(`${count} messages about ${id}`, async () => {
     const rows = await network.sql.rows<{ type: string; summary: string }>(
@@ -144,10 +144,10 @@ const told = (id: string, count: number) =>
     return rows.length < count ? null : rows;
   });
 
-/** Another form, in rounds as quick as ever. */
+/** A different response shape, with normal latency. */
 const LOGIN = { redirects: ['https://x.example/login'], bodyBytes: 90_000 };
 
-/** What the router knows of the monitor's alert, once it does. */
+/** Waits for the router's state of the monitor's alert. */
 const alertOf = (id: string) =>
   until(`an alert of ${id}`, async () => {
     const [alert] = await network.sql.rows<{ held: string | null }>(
@@ -157,7 +157,7 @@ const alertOf = (id: string) =>
     return alert ?? null;
   });
 
-/** Half an hour as ever, and then four rounds that took eight times as long. */
+/** Half an hour of normal latency, then four rounds that are eight times slower. */
 async function slowed(id: string, anomalies?: object) {
   const known = await followed(id, anomalies);
   await quietHalfHour(id);
@@ -169,7 +169,7 @@ async function slowed(id: string, anomalies?: object) {
   return known;
 }
 
-test('slower in every region: shown and told, over a restart, and told when it is over', async () => {
+test('a latency anomaly is shown and notified, survives a restart, and resolves', async () => {
   const silence = await network.api.call<SilenceResource>('POST', '/v1/silences', {
     body: {
       ...{ match: {}, all: true, until: '2999-01-01T00:00:00.000Z' },
@@ -192,7 +192,7 @@ test('slower in every region: shown and told, over a restart, and told when it i
   await network.api.call('DELETE', `/v1/silences/${silence.body.id}`);
   expect(await told(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
 
-  // Another coordinator takes over: it goes on, is not told again, and ends.
+  // After a takeover the anomaly continues without a second notification, then ends.
   const next = coordinatorOf(watched);
   round(watched, next.tracker, 820_000);
   await next.keeper.look();
@@ -213,7 +213,7 @@ test('slower in every region: shown and told, over a restart, and told when it i
   expect(events.map(({ type }) => type)).toEqual(['monitor.anomalous', 'monitor.normal']);
 });
 
-test('what every night brings is none, and what is stored comes near what is usual', async () => {
+test('a nightly slowdown is not an anomaly, and restored baselines are accurate', async () => {
   const { id, watched, tracker, keeper } = await followed('calm', { z: 4 });
   expect(anomalyPolicyOf(watched.definition)).toMatchObject({ mode: 'show', z: 4, times: 5 });
   await quietHalfHour(id);
@@ -231,27 +231,27 @@ test('what every night brings is none, and what is stored comes near what is usu
   }
   for (let i = 0; i < 6; i += 1) round(watched, tracker, 820_000);
   expect(tracker.latencyOf(id)?.isAnomalous).toBe(false);
-  // Elsewhere it is read from the same rows, and the API of this hour has none.
+  // Another coordinator reads the same rows. The API uses the current hour, which has none.
   const elsewhere = await coordinatorOf(watched).keeper.usualOf(watched.definition);
   expect([...elsewhere.regions.keys()].toSorted()).toEqual(REGIONS);
   const shown = await network.api.get<BaselineResource>(`/v1/monitors/${id}/baseline`);
   expect(shown).toMatchObject({ monitor: id, anomalies: [], regions: [] });
 });
 
-test('another form in every region: told where the monitor asks for it, and known after a restart', async () => {
+test('a shape anomaly notifies if enabled, and survives a restart', async () => {
   const { id, watched, tracker, keeper } = await followed('form', { shape: 'alert' });
   round(watched, tracker, 100_000);
   await keeper.look();
   for (let i = 0; i < 130; i += 1) round(watched, tracker, 100_000);
   nowMs = NOW + 3_700_000;
   await keeper.look();
-  // Whoever takes over knows the usual form from what is stored.
+  // After a takeover the usual shape is loaded from the database.
   const next = coordinatorOf(watched);
   round(watched, next.tracker, 100_000, LOGIN);
   await next.keeper.look();
   for (let i = 0; i < 4; i += 1) round(watched, next.tracker, 100_000, LOGIN);
   await next.keeper.look();
-  // The API's own coordinator does not follow it: it reads what is stored.
+  // The API's coordinator does not track this monitor, so it reads the database.
   const { form } = await network.api.get<BaselineResource>(`/v1/monitors/${id}/baseline`);
   expect(form).toContainEqual({
     ...{ facet: 'status', steady: true, values: ['200'] },
@@ -269,7 +269,7 @@ test('another form in every region: told where the monitor asks for it, and know
   const last = coordinatorOf(watched);
   round(watched, last.tracker, 100_000);
   await last.keeper.look();
-  // Whoever has just taken over hears each region before it ends what went on.
+  // After a takeover, every region must report before the anomaly can end.
   for (let i = 0; i < 5; i += 1) round(watched, last.tracker, 100_000);
   expect(last.tracker.shapeOf(id)?.isAnomalous).toBe(true);
   round(watched, last.tracker, 100_000);
@@ -280,7 +280,7 @@ test('another form in every region: told where the monitor asks for it, and know
   expect((await show(id)).openAnomalies).toEqual([]);
 });
 
-test('a form that was accepted is stored with its end: who takes over then tells nobody again', async () => {
+test('an accepted shape is stored, so a takeover does not notify again', async () => {
   const { id, watched, tracker, keeper } = await followed('moved', { shape: 'alert' });
   const see = async (by: ReturnType<typeof coordinatorOf>, count: number, response = {}) => {
     for (let i = 0; i < count; i += 1) round(watched, by.tracker, 100_000, response);
@@ -292,7 +292,7 @@ test('a form that was accepted is stored with its end: who takes over then tells
   await see(first, 130);
   await see(first, 5, LOGIN);
   expect(await told(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
-  // Fifty minutes of it are left out: it lasts for an hour all the same.
+  // Skip fifty minutes of rounds; the anomaly still lasts an hour.
   rounds += 100;
   await see(first, 30, LOGIN);
   const accepted = `The anomaly of ${id} ended because what was new has lasted for an hour, and is usual now`;
@@ -311,7 +311,7 @@ const setTo = (path: string, value: string) => (id: string) =>
     [id, path, value],
   );
 
-test('of one kind that is turned off nothing goes on, and it can begin again; forms stay known', async () => {
+test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled again', async () => {
   const { id, watched, list, tracker, keeper } = await slowed('half', {
     ...{ mode: 'alert', shape: 'show' },
   });
@@ -334,7 +334,7 @@ test('of one kind that is turned off nothing goes on, and it can begin again; fo
   await turn({ mode: 'alert', shape: 'off' });
   expect([tracker.latencyOf(id)?.isAnomalous, tracker.shapeOf(id)]).toEqual([false, null]);
   expect(tracker.formsOf(watched)).toEqual(forms);
-  // It is as slow as before, against what is stored: that is news.
+  // Still slower than the stored baseline, so a new anomaly starts.
   for (let i = 0; i < 4; i += 1) round(list.get(id)!, tracker, 820_000);
   await keeper.look();
   expect(tracker.latencyOf(id)?.isAnomalous).toBe(true);
@@ -344,7 +344,7 @@ test('of one kind that is turned off nothing goes on, and it can begin again; fo
   expect(tracker.formsOf(watched)).toBeNull();
 });
 
-test('of a monitor that is no longer watched none goes on, whoever looks', async () => {
+test('anomalies of unwatched monitors end even after a takeover', async () => {
   const ways = {
     gone: (id: string) => network.api.call('DELETE', `/v1/monitors/${id}`),
     paused: setTo('{enabled}', 'false'),
@@ -354,7 +354,7 @@ test('of a monitor that is no longer watched none goes on, whoever looks', async
     const { watched } = await slowed(id);
     expect(await told(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
     await way(id);
-    // Nobody of those who look now has followed it.
+    // This keeper has never tracked the monitor.
     await coordinatorOf(watched).keeper.look();
     const over = `The anomaly of ${id} ended because the monitor is no longer watched`;
     expect((await told(id, 2))[1]).toEqual({ type: 'monitor.normal', summary: over });
@@ -362,7 +362,7 @@ test('of a monitor that is no longer watched none goes on, whoever looks', async
   expect(await network.sql.count('monitor_anomaly')).toBe(0);
 });
 
-test('a changed check ends what was; nothing is written of shards that are not held', async () => {
+test('a changed check ends its anomaly, and nothing is written for shards that are not held', async () => {
   const { id, watched, tracker, keeper } = await followed('changed');
   const stored = [id, 'latency', 'other', new Date(NOW), 'slow', 9, '{"eu": null}'];
   const insert = 'insert into monitor_anomaly values ($1, $2, $3, $4, $5, $6, $7)';

@@ -1,4 +1,4 @@
-/** The past over HTTP, and the plans that it is read by. */
+/** The history API and its query plans. */
 import { histogramOf, quantile } from '@trustmonitor/alerting';
 import {
   makeUuid7,
@@ -32,7 +32,7 @@ const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 const NOW = Date.now();
 const BASE = Math.floor((NOW - 10 * MINUTE) / HOUR) * HOUR - 5 * HOUR;
-/** Rolled up beyond what is asked for, however long the tests take. */
+/** Roll up past any requested range, however long the tests take. */
 const ROLLED = NOW + 15 * MINUTE;
 const KEEP = { rawDays: 14, minuteDays: 7 };
 const SLO = { target: '99.5%', window: '30d', latency: { threshold: '150ms', target: 99 } };
@@ -44,7 +44,7 @@ beforeAll(async () => {
   await network.start();
   await network.api.create('shop', { enabled: false, interval: '30s', timeout: '1s', slo: SLO });
   await network.sql.rows("update monitor set created_at = now() - interval '100 days'");
-  // Down from 1:00 to 1:15, and nobody looked from 3:00 to 4:00.
+  // Down from 1:00 to 1:15, and no checks from 3:00 to 4:00.
   const rounds = [];
   const results: Result[] = [];
   for (let at = BASE; at < ROLLED; at += 30_000) {
@@ -82,14 +82,14 @@ const historyOf = (from: number, to: number, more = '') =>
 const uptimeOf = (window: string) =>
   network.api.get<Uptime>(`/v1/monitors/shop/uptime?window=${window}`);
 
-/** What a latency of this many microseconds is in its bucket: within 2 % of it. */
+/** The histogram's value for this latency, which is within 2% of it. */
 const within = (us: number): number => {
   const found = quantile(histogramOf([us]), 0.5)!;
   expect(Math.abs(found - us)).toBeLessThanOrEqual(0.02 * us);
   return found;
 };
 
-test('an objective: what was measured, what is left, and which incident spent it', async () => {
+test('an SLO reports measured time, remaining budget and the incidents that used it', async () => {
   const opened = new Date(BASE + HOUR + MINUTE);
   const incident = makeUuid7(opened.getTime(), randomBytes(10));
   await network.sql.rows(
@@ -106,9 +106,9 @@ test('an objective: what was measured, what is left, and which incident spent it
   expect(availability!.measuredMs + availability!.unknownMs).toBe(
     Date.parse(availability!.to) - Date.parse(availability!.from),
   );
-  // Of two regions the far one is always slower than promised.
+  // One of the two regions always exceeds the latency threshold.
   expect(latency!.ratio).toBe(0.5);
-  // The first minute of it was not confirmed yet, and has no record that says when it began.
+  // The first minute was unconfirmed, and this incident has no record of its real start.
   expect(slo.spending).toEqual({
     incidents: [
       {
@@ -135,13 +135,13 @@ test('an objective: what was measured, what is left, and which incident spent it
 });
 
 describe('history', () => {
-  test('in hours: what was measured, and what was not', async () => {
+  test('separates measured from unmeasured time in hourly buckets', async () => {
     const { step, regions, buckets } = await historyOf(BASE, BASE + 5 * HOUR, '&step=1h');
     expect([step, regions, buckets.length]).toEqual(['1h', ['eu', 'us'], 5]);
     expect(buckets.map(({ quorum }) => quorum?.uptime)).toEqual([1, 0.75, 1, 1, 1]);
     expect(buckets.map(({ quorum }) => quorum?.timeMs.down)).toEqual([0, 15 * MINUTE, 0, 0, 0]);
     expect(buckets.map(({ quorum }) => quorum?.rounds.up)).toEqual([120, 90, 120, 0, 120]);
-    // The last verdict before the pause stood for two intervals, of which one was before three.
+    // The last verdict before the gap lasts two intervals, one of them before 3:00.
     expect(buckets.map(({ quorum }) => quorum?.measuredMs)).toEqual(
       [60, 60, 60, 0.5, 60].map((minutes) => minutes * MINUTE),
     );
@@ -164,7 +164,7 @@ describe('history', () => {
     });
   });
 
-  test('in minutes and days agrees with it, and empty buckets are null', async () => {
+  test('is consistent in minutes and days, with null for empty buckets', async () => {
     const minutes = await historyOf(BASE + 2.9 * HOUR, BASE + 3.2 * HOUR);
     expect([minutes.step, minutes.buckets.length]).toEqual(['1m', 18]);
     expect(minutes.buckets.map(({ quorum }) => quorum?.measuredMs ?? null)).toEqual([
@@ -186,7 +186,7 @@ describe('history', () => {
     });
   });
 
-  test('what cannot be answered is refused', async () => {
+  test('rejects invalid queries', async () => {
     for (const [query, pointer] of [
       [`from=${iso(NOW)}&to=${iso(BASE)}`, '/from'],
       [`from=${iso(BASE - 80 * DAY)}&step=1m`, '/step'],
@@ -200,7 +200,7 @@ describe('history', () => {
   });
 });
 
-test('uptime says how much it is based on, in every window the same', async () => {
+test('uptime reports its measured time consistently across windows', async () => {
   const [day, ...longer] = await until('windows that end in the same minute', async () => {
     const all = await Promise.all([uptimeOf('24h'), ...['7d', '30d', '90d'].map(uptimeOf)]);
     return all.every(({ to }) => to === all[0].to) ? all : undefined;
@@ -209,7 +209,7 @@ test('uptime says how much it is based on, in every window the same', async () =
   expect(quorum?.uptime).toBeCloseTo(1 - (15 * MINUTE) / quorum!.measuredMs, 9);
   const span = Date.parse(day.to) - Date.parse(day.from);
   expect(quorum?.unknownShare).toBeCloseTo(1 - quorum!.measuredMs / span, 9);
-  // Everything since the beginning, but for the pause.
+  // All time since the start, except the gap.
   expect(Date.parse(day.to) - BASE - quorum!.measuredMs).toBe(HOUR - 30_000);
   for (const { quorum: wider, regions } of longer) {
     expect({ ...wider, unknownShare: 0 }).toEqual({ ...quorum, unknownShare: 0 });
@@ -229,7 +229,7 @@ interface Plan {
   readonly Plans?: readonly Plan[];
 }
 
-test('only rollups are read, by index, and only the partitions in question', async () => {
+test('queries read only rollups, by index and with partition pruning', async () => {
   const today = Math.floor(NOW / DAY);
   await ensurePartitionsBetween(database, today - 70, today);
   for (const [table, step, first, last] of [

@@ -1,4 +1,4 @@
-/** From bytes to rows: receipts only after COMMIT, and nothing from who may not. */
+/** Batch intake: receipts follow COMMIT, and unauthorised batches are rejected. */
 import { shardOf, type Receipt } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
@@ -15,7 +15,7 @@ const { api, sql } = network;
 const [eu, us] = [network.agent('eu-1'), network.agent('us-1')];
 beforeEach(() => network.showLogsOnFailure());
 
-/** A job that `eu` has in hand; the other regions say nothing. */
+/** Returns a job that `eu` has received. The other regions stay silent. */
 async function jobOf(id: string) {
   await api.create(id, { regions: ['ap', 'eu', 'us'], timeout: '1s' });
   return eu.nextJob(id);
@@ -29,14 +29,14 @@ describe('a receipt', () => {
     const job = await jobOf('held-back');
     const release = await sql.lock('result');
     const sealed = eu.answer(job, 'up');
-    // The transaction waits for the lock: the batch is there, decided about, and not committed.
+    // The transaction waits for the lock: the batch is processed but not committed.
     await until('the commit to wait', () =>
       sql.count(
         'pg_stat_activity',
         "wait_event_type = 'Lock' and query like '%insert into result%'",
       ),
     );
-    // What was sent before is handled before: an answer now means that nothing else is coming.
+    // Messages are handled in order, so after this reply no receipt can still be in flight.
     await eu.beat();
     expect(eu.receiptsOf(sealed.digest)).toEqual([]);
     expect(await batches(sealed.digest)).toBe(0);
@@ -53,7 +53,7 @@ describe('a receipt', () => {
     expect(await results(sealed.digest)).toBe(1);
   });
 
-  test('comes again when the batch does, and the rows stay one', async () => {
+  test('is repeated for a resent batch, without duplicate rows', async () => {
     const job = await jobOf('resent');
     const sealed = eu.answer(job, 'up');
     for (const nth of [1, 2, 3]) {
@@ -65,7 +65,7 @@ describe('a receipt', () => {
     expect(await sql.count('result', 'round = $1 and counted', [job.round])).toBe(1);
   });
 
-  test('is given for results of many monitors at once', async () => {
+  test('covers results of many monitors', async () => {
     const job = await jobOf('many');
     const many = Array.from({ length: 500 }, (_, i) =>
       eu.resultOf(job, { monitor: `unknown-${i}`, attempt: 1 + (i % 16), round: roundNumber(i) }),
@@ -76,7 +76,7 @@ describe('a receipt', () => {
   });
 });
 
-describe('refused, with a receipt that says why, and not stored', () => {
+describe('rejected with a reason and not stored', () => {
   const refusal = async (digest: string, agent = eu): Promise<string> => {
     const receipt = await agent.receiptOf({ digest });
     expect(receipt.status).toBe('refused');
@@ -95,7 +95,7 @@ describe('refused, with a receipt that says why, and not stored', () => {
     expect(await refusal(sealed.digest)).toContain('signature.invalid');
   });
 
-  test('results that are not those that were signed', async () => {
+  test('results that differ from the signed ones', async () => {
     const job = await jobOf('swapped');
     const sealed = eu.seal([eu.resultOf(job, { outcome: 'up' })]);
     const swapped = new TextDecoder()
@@ -117,7 +117,7 @@ describe('refused, with a receipt that says why, and not stored', () => {
     const sealed = us.seal([us.resultOf(job)]);
     eu.publish(sealed.message);
     expect(await refusal(sealed.digest)).toContain('us-1');
-    // The rightful sender is not harmed.
+    // The legitimate sender is unaffected.
     us.publish(sealed.message);
     expect(await us.receiptOf(sealed)).toMatchObject({ status: 'committed' });
   });
@@ -137,7 +137,7 @@ describe('refused, with a receipt that says why, and not stored', () => {
     expect(await refusal(sealed.digest)).toContain('other');
   });
 
-  test('a batch of before its key was valid: the agent hears that it is its clock, and goes on', async () => {
+  test('a batch dated before its key was valid, without affecting later batches', async () => {
     const job = await jobOf('long-ago');
     const early = eu.seal([eu.resultOf(job)], { sealedAtMs: 0 });
     eu.publish(early.message);
@@ -145,7 +145,7 @@ describe('refused, with a receipt that says why, and not stored', () => {
     expect(await eu.receiptOf(eu.answer(job, 'up'))).toMatchObject({ status: 'committed' });
   });
 
-  test('a batch by a key that is revoked', async () => {
+  test('a batch signed with a revoked key', async () => {
     const old = network.agent('old-1');
     const job = await jobOf('revoked');
     const sealed = old.send(old.resultOf(job));
@@ -154,7 +154,7 @@ describe('refused, with a receipt that says why, and not stored', () => {
 });
 
 describe('left unanswered', () => {
-  test('a batch by a key that is not known yet: it stays in the spool', async () => {
+  test('a batch with an unknown key, which stays in the spool', async () => {
     const ghost = network.agent('ghost-1');
     const job = await jobOf('ghostly');
     const sealed = ghost.send(ghost.resultOf(job));
@@ -167,14 +167,14 @@ describe('left unanswered', () => {
     expect((await batches(sealed.digest)) + (await batches(stranger.digest))).toBe(0);
   });
 
-  test('what a newer agent says: it is kept there until the coordinator understands it', async () => {
+  test('a batch in a newer format, which stays in the spool until an upgrade', async () => {
     const job = await jobOf('newer');
     const newer = eu.send({ ...eu.resultOf(job), v: 3 } as never);
     expect(await eu.receiptOf(eu.answer(job, 'up'))).toMatchObject({ status: 'committed' });
     expect(eu.receiptsOf(newer.digest)).toEqual([]);
   });
 
-  test("a batch on another agent's subject: the broker lets nobody publish there", async () => {
+  test("a batch on another agent's subject, which the broker blocks", async () => {
     const job = await jobOf('foreign-subject');
     const sealed = us.seal([us.resultOf(job)]);
     eu.publishRaw(us.resultSubject, sealed.message);
@@ -186,13 +186,13 @@ describe('left unanswered', () => {
 
 const SEED = Number(process.env['TM_TEST_SEED'] ?? fc.readConfigureGlobal().seed ?? Date.now());
 
-/** `TM_FUZZ_MESSAGES=30000` for more of them. */
+/** Set `TM_FUZZ_MESSAGES=30000` for a longer run. */
 const MESSAGES = Number(process.env['TM_FUZZ_MESSAGES'] ?? 2_000);
-/** Fewer than may wait of one agent, and then more than may. */
+/** Below and above the backlog limit per agent. */
 const AT_ONCE = 200;
 const FLOOD = 600;
 test(
-  `${MESSAGES} random and mutated messages change nothing, and it works on (seed ${SEED})`,
+  `${MESSAGES} random and mutated messages change nothing, and intake keeps working (seed ${SEED})`,
   async () => {
     const job = await jobOf('fuzzed');
     const real = eu.seal([eu.resultOf(job), eu.resultOf(job, { attempt: 2 })]).message;
@@ -204,13 +204,14 @@ test(
       for (const [i, message] of fc.sample(mutated([real, beat]), options).entries()) {
         eu.publishRaw(i % 3 === 0 ? beatSubject : eu.resultSubject, message);
       }
-      // The real broker has a limit on what may be in progress.
+      // The real broker limits the data in flight.
       await eu.bus.flush();
     };
     for (let sent = 0; sent < MESSAGES; sent += AT_ONCE) {
       await publish(sent, AT_ONCE);
-      // What is refused changes nothing either; by its receipt all before it was read, and not turned
-      // away unread. It is sent until it has one, as agents do: a connection may end meanwhile.
+      // A rejected batch changes nothing, and its receipt shows that earlier messages were read
+      // rather than dropped. Resend it until it has one, as agents do, because the connection may
+      // close.
       const { digest, message } = eu.seal([eu.resultOf(job, { network: 'other' })]);
       const receipt = await until(`${sent + AT_ONCE} messages to be read`, () => {
         eu.publish(message);
@@ -219,7 +220,7 @@ test(
       expect(receipt.status).toBe('refused');
     }
     await publish(MESSAGES, FLOOD);
-    // At once, though the one that floods has filled its part of what may wait.
+    // Accepted on the first try, although the flooding agent has filled its backlog share.
     const receipt = await us.receiptOf(us.answer(job, 'up'), 1);
     expect(receipt.status).toBe('committed');
     expect(await state()).toEqual({
@@ -239,7 +240,7 @@ test(
   300_000 + 3 * MESSAGES,
 );
 
-test('a heartbeat that no column takes does not keep the others from being written', async () => {
+test('an unstorable keepalive does not block the others', async () => {
   await us.beat({ startedAt: '2026-99-99T99:99:99.999Z', version: 'a\u0000b' });
   await network.agent('ap-1').beat({ skewMs: 1e300 });
   await eu.beat({ version: '1.2.3' });
@@ -258,7 +259,7 @@ function mutated(reals: readonly Uint8Array[]): fc.Arbitrary<Uint8Array> {
   return fc.oneof(
     fc.uint8Array({ maxLength: 400 }),
     fc.json().map((text) => new TextEncoder().encode(text)),
-    // A change of one byte: none of them may pass for the real one.
+    // Change one byte. No such message may be accepted.
     fc.tuple(real, edit).map(([bytes, [at, by]]) => {
       const changed = Uint8Array.from(bytes);
       changed[at % bytes.length]! ^= by;

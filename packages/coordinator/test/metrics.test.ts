@@ -1,4 +1,4 @@
-/** `/metrics`: true to what was decided, bounded in number, and in a form that Prometheus reads. */
+/** `/metrics` is accurate, bounded in cardinality and valid for Prometheus. */
 import { formatTimestamp, type CreatedToken, type Result } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { testNetwork } from './support/network.ts';
@@ -16,7 +16,7 @@ async function scrape(): Promise<string> {
   return text;
 }
 
-/** Value of one series, labels as they are written; null where it is absent. */
+/** The value of one series, matched with its literal labels; null if absent. */
 async function read(series: string): Promise<number | null> {
   const line = (await scrape()).split('\n').find((text) => text.startsWith(`${series} `));
   return line === undefined ? null : Number(line.slice(series.length + 1));
@@ -38,7 +38,7 @@ const seenOverTls: NonNullable<Result['response']> = {
   certificates: [
     { sha256: 'a'.repeat(64), notAfter: formatTimestamp(Date.UTC(2031, 0, 2)) },
     { sha256: 'b'.repeat(64), notAfter: formatTimestamp(Date.UTC(2030, 0, 1)) },
-    // Sent along for old clients, as chains often are; no client that verifies the chain uses it.
+    // An extra certificate for old clients, common in chains. Verifying clients ignore it.
     { sha256: 'c'.repeat(64), notAfter: formatTimestamp(Date.UTC(2021, 8, 30)) },
   ],
   tlsVersion: 'TLSv1.3',
@@ -49,8 +49,8 @@ const seenOverTls: NonNullable<Result['response']> = {
   failedAssertions: [],
 };
 
-describe('what it shows of a monitor', () => {
-  test('is the newest probe of each region, as blackbox_exporter would have it', async () => {
+describe('a monitor’s metrics', () => {
+  test('show each region’s latest probe, as blackbox_exporter does', async () => {
     network.behave('shown', (job, agent) => {
       if (job.region === 'ap') return 'up';
       if (job.region === 'us') return 'abstain';
@@ -74,7 +74,7 @@ describe('what it shows of a monitor', () => {
     expect(await read(`probe_http_redirects{${eu}}`)).toBe(1);
     expect(await read(`probe_http_content_length{${eu}}`)).toBe(97);
     expect(await read(`probe_tls_version_info{${eu},version="TLS 1.3"}`)).toBe(1);
-    // Counted when the round is decided, which is after its results have come.
+    // Counted when the round is decided, after its results arrive.
     await expect.poll(() => read('trustmonitor_votes_total{outcome="down"}')).toBeGreaterThan(0);
 
     network.voteAll('shown', 'up');
@@ -82,7 +82,7 @@ describe('what it shows of a monitor', () => {
     expect(await read(`probe_failure_info{${eu},class="server_error"}`)).toBeNull();
   });
 
-  test('goes away with it', async () => {
+  test('disappear when it is deleted', async () => {
     network.voteAll('passing', 'up');
     await network.api.create('passing');
     await reads('probe_success{monitor="passing",region="eu"}', 1);
@@ -93,7 +93,7 @@ describe('what it shows of a monitor', () => {
     await until('its series to go', async () => !(await scrape()).includes('passing'));
   });
 
-  test('follows its incident', async () => {
+  test('follow its incident', async () => {
     network.voteAll('counted', 'up');
     await network.api.create('counted');
     await reads('trustmonitor_monitor_verdict_info{monitor="counted",verdict="up"}', 1);
@@ -108,7 +108,7 @@ describe('what it shows of a monitor', () => {
   });
 });
 
-test('a limit on monitors holds, and says how many it leaves out', async () => {
+test('the monitor limit is enforced, and omitted monitors are counted', async () => {
   await network.api.create('aaa-first');
   network.voteAll('aaa-first', 'up');
   const running = network.coordinator;
@@ -122,7 +122,7 @@ test('a limit on monitors holds, and says how many it leaves out', async () => {
   await network.restart();
 });
 
-test('only a token that may read all sees it', async () => {
+test('scraping requires a token with full read scope', async () => {
   const narrow = { name: 'narrow', scopes: ['monitors:read'] };
   const wide = { name: 'wide', scopes: ['read'] };
   const tokenOf = async (body: object) =>
@@ -144,7 +144,7 @@ test('agents are counted by region', async () => {
   expect(await read('trustmonitor_agent_spooled_batches{agent="eu-1",region="eu"}')).toBe(3);
 });
 
-test('the exposition is sound: histograms add up, no series twice, promtool has no objection', async () => {
+test('the exposition has consistent histograms and unique series, and passes promtool', async () => {
   network.voteAll('measured', 'up');
   await network.api.create('measured');
   await reads('probe_success{monitor="measured",region="eu"}', 1);

@@ -83,7 +83,7 @@ test.runIf(isLong)('the replica answers only while it is current (npm run test:l
 });
 
 test.runIf(isLong)(
-  'the API reads history there, and survives its loss (npm run test:long)',
+  'the API reads history from the replica and survives its loss (npm run test:long)',
   async () => {
     const { primary, standby } = await startPair();
     // The test network writes its routing to its own database, which needs the schema.

@@ -1,4 +1,4 @@
-/** What is dropped when its time is over, and what is proven long after. */
+/** Retention drops expired data while evidence remains verifiable. */
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { applyRetention } from '../src/history/retention.ts';
@@ -28,7 +28,7 @@ const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
 test.each([
   ['round', ROUND],
   ['result', RESULT],
-])('every column of a %s that is kept is kept', async (table, named) => {
+])('a retained %s keeps every column', async (table, named) => {
   const columnsOf = async (name: string) => {
     const query =
       'select column_name as name from information_schema.columns where table_name = $1';
@@ -41,7 +41,7 @@ test.each([
 });
 
 describe('an incident', () => {
-  test('is proven by its bundle after its day was dropped', async () => {
+  test('still verifies after its partition is dropped', async () => {
     network.showLogsOnFailure();
     await network.start();
     network.voteAll('steady', 'up');
@@ -71,7 +71,7 @@ describe('an incident', () => {
     expect(await network.sql.count('result')).toBe(0);
     expect(await network.sql.count('kept_round', "monitor = 'steady'")).toBe(0);
     expect(await network.sql.count('batch')).toBeLessThan(before);
-    // The next record of this one would name the rounds that failed so far.
+    // This monitor's next record would cite the rounds that have failed so far.
     expect(
       await network.sql.count('kept_round', "monitor = 'begun' and verdict = 'down'"),
     ).toBeGreaterThan(0);
@@ -84,13 +84,13 @@ describe('an incident', () => {
       await network.sql.rows<{ id: string }>("select id from kept_round where monitor = 'ended'")
     )[0]!;
     expect((await network.api.round(id)).results.length).toBeGreaterThan(0);
-    // What stood before it was dropped still ends as it should.
+    // An incident that was open before the drop still resolves and verifies.
     network.voteAll('open', 'up');
     await network.api.incidentOf('open', 'resolved');
     await expectVerified(network, open.id);
   });
 
-  test('a batch that was dropped is gone, not unknown', async () => {
+  test('an expired batch returns `gone` rather than `not_found`', async () => {
     const database = await openDatabase({ url: network.config.databaseUrl });
     const [old, newest] = [batchOf(resultOf()).batch, batchOf(resultOf()).batch];
     await insertBatches(database, [old, newest]);
@@ -105,7 +105,7 @@ describe('an incident', () => {
     expect([gone.status, gone.body.code]).toEqual([410, 'gone']);
     const never = await network.api.call('GET', `/log/payload/${'ab'.repeat(32)}`);
     expect(never.body.code).toBe('not_found');
-    // Its agent can still be shown where it stands, and sending it again changes nothing.
+    // Its agent can still get its log index, and resending it changes nothing.
     expect(await selectAgentBatchIndexes(database, 'eu-1', 0, 2, 9)).toEqual([
       { digest: old.digest, index: 0 },
       { digest: newest.digest, index: 1 },
@@ -119,7 +119,7 @@ describe('partitions', () => {
   const now = Date.UTC(2026, 5, 15, 9);
   const today = now / DAY_MS;
 
-  test('of days that are over go, each table by its own time; late rows go too', async () => {
+  test('are dropped after each table’s retention period, along with late rows', async () => {
     await ensurePartitionsBetween(database, Math.floor(today) - 40, Math.floor(today) + 1);
     const ages = [0, 6.9, 13.9, 14.9, 39, 60];
     const rounds = ages.map((age) => roundRow({ id: newId(now - age * DAY_MS) }));
@@ -158,7 +158,7 @@ describe('partitions', () => {
     expect(await sql.count('pg_inherits', "inhparent = 'round'::regclass")).toBe(17);
   });
 
-  test('in use are left for the next time', async () => {
+  test('are left for the next run while in use', async () => {
     const release = await sql.hold('select 1 from round');
     await expect(applyRetention(database, KEEP, now + 5 * DAY_MS)).rejects.toMatchObject({
       code: 'postgres.unavailable',
@@ -168,7 +168,7 @@ describe('partitions', () => {
   });
 });
 
-describe('heads of the log', () => {
+describe('log checkpoints', () => {
   const DIGEST = (n: number): string => n.toString(16).padStart(64, '0');
   const noteOf = (size: number): string => DIGEST(1_000 + size);
   const sizes = async (): Promise<number[]> =>
@@ -176,7 +176,7 @@ describe('heads of the log', () => {
       Number(row.size),
     );
 
-  /** One of each size, cosigned but for those named, of a month ago. */
+  /** Inserts a month-old checkpoint of each size, cosigned except for those in `alone`. */
   async function signHeads(count: number, alone: readonly number[]): Promise<void> {
     for (let size = 1; size <= count; size++) {
       const note = `note of ${size}`;
@@ -189,7 +189,7 @@ describe('heads of the log', () => {
     await sql.rows("update checkpoint set created_at = now() - interval '30 days'");
   }
 
-  test('go but for those that prove or are named by what is still there, and one of each pass', async () => {
+  test('are pruned, except those that retained data needs and one per pass', async () => {
     const old = Date.now() - 15 * DAY_MS;
     const stays = batchOf(resultOf()).batch;
     const seen = { size: 6, root: DIGEST(6), note: noteOf(6) };
@@ -214,23 +214,23 @@ describe('heads of the log', () => {
       [...(await selectNotes(database, [seen.note])).values()],
     ];
     const before = await look();
-    // What another release left: nobody knows who names it.
+    // Written by an earlier release, so references to it are unknown.
     await sql.rows('update checkpoint set may_go = false where size = 2');
     expect(await sweepCheckpoints(database, old, 5)).toBe(5);
-    // 4 has no cosignature: 5 is the first over the second record.
+    // 4 is not cosigned, so 5 is the first to cover the second record.
     expect(await sizes()).toEqual([1, 2, 3, 5, 6, 7, 8, 9, 10, 11]);
-    // Of 7, 8 and 9, which nothing needs, the last stays: it is that of its pass.
+    // Nothing needs 7, 8 or 9, but each pass keeps its last checkpoint.
     expect(await sweepCheckpoints(database, old, 5)).toBe(3);
     expect(await sizes()).toEqual([1, 2, 3, 5, 6, 9, 10, 11]);
     expect(await sweepCheckpoints(database, old, 5)).toBe(0);
     expect(await look()).toEqual(before);
-    // In its turn, with everything else: the newest still stands.
+    // A full retention run also keeps the newest.
     await applyRetention(database, KEEP, Date.now());
     expect(await sizes()).toEqual([1, 2, 3, 5, 6, 9, 10, 11]);
   });
 });
 
-test('messages go when they were done with long enough ago, and never while they wait', async () => {
+test('delivered and failed notifications expire, but pending ones never do', async () => {
   const done = (column: string | null, days: number) =>
     sql.rows(
       `insert into outbox (channel, payload, created_at${column === null ? '' : `, ${column}`})

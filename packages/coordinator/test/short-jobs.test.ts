@@ -28,7 +28,7 @@ async function watchFromEu(id: string, beat: Partial<Beat>): Promise<void> {
 
 const shortJobs = (id: string) => eu.shortJobs.filter(({ monitor }) => monitor === id);
 
-test('a steady monitor gets short jobs, and the whole job goes only to the region that was asked', async () => {
+test('a steady monitor gets short jobs, and only the assigned region can fetch the full job', async () => {
   await watchFromEu('steady', SEASONED);
   const [short, whole] = await until('a short job that is sent again whole', async () => {
     const newest = shortJobs('steady').at(-1);
@@ -44,7 +44,7 @@ test('a steady monitor gets short jobs, and the whole job goes only to the regio
 test.each([
   ['older', { startedAt: SEASONED.startedAt }],
   ['restarted', { shortJobs: true, startedAt: formatTimestamp(Date.now() + 3_600_000) }],
-])('an agent that is %s gets whole jobs', async (id, beat) => {
+])('an agent that is %s gets full jobs', async (id, beat) => {
   await watchFromEu(id, beat);
   await until('a steady round', () => (eu.lastJob(id)?.phase === 'primary' ? true : null));
   expect(shortJobs(id)).toEqual([]);

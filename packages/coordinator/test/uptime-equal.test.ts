@@ -1,4 +1,4 @@
-/** Uptime is one figure: the API, SLOs, status pages and signed reports say the same of any past. */
+/** The API, SLOs, status pages and signed reports compute the same uptime for any history. */
 import { accountTime, checkDigest, figureOf, type Span } from '@trustmonitor/evidence';
 import type { Verdict } from '@trustmonitor/protocol';
 import fc from 'fast-check';
@@ -25,12 +25,12 @@ afterAll(() => sql.close());
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
-/** All of it lies in one day, so that windows of any kind hold the same past. */
+/** The history fits in one day, so every kind of window covers all of it. */
 const T0 = Date.UTC(2026, 2, 10, 6);
 const NOW = T0 + 5 * HOUR;
 
 interface Stretch {
-  /** What happens in it: rounds that say this, none at all, or a pause. */
+  /** Rounds with this verdict, no rounds, or a pause. */
   readonly is: Verdict | 'silent' | 'paused';
   readonly seconds: number;
 }
@@ -44,12 +44,12 @@ const past = fc.record({
     { minLength: 2, maxLength: 12 },
   ),
   maintenance: fc.option(fc.record({ from: fc.nat(40), minutes: fc.integer({ min: 1, max: 40 }) })),
-  /** Of an incident, which moves no figure. */
+  /** An incident, which must not affect any figure. */
   incident: fc.record({ from: fc.nat(60), minutes: fc.nat(60) }),
 });
 type Past = typeof past extends fc.Arbitrary<infer T> ? T : never;
 
-/** Rounds every 30 s, revisions for each pause and its end, and what was paused in between. */
+/** Inserts a round every 30 s and a revision per pause and resume. Returns the paused spans. */
 async function live(id: string, { stretches, maintenance }: Past): Promise<Span[]> {
   const slo = { target: 99.9 };
   let revision = 0;
@@ -97,7 +97,7 @@ async function live(id: string, { stretches, maintenance }: Past): Promise<Span[
   return pauses;
 }
 
-test('every surface computes the same uptime, and paused time is in none', async () => {
+test('every surface computes the same uptime and excludes paused time', async () => {
   await ensurePartitionsBetween(database, T0 / DAY - 1, T0 / DAY + 2);
   const pasts = fc.sample(past, { numRuns: 12, seed: 17 });
   const pauses: Span[][] = [];

@@ -1,4 +1,4 @@
-/** Signed reports of uptime: what a stranger gets, and whether it verifies. */
+/** The contents and verification of signed uptime reports. */
 import { canonicalBytes, verifyReport, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { generateSigner, nodeVerifier } from '@trustmonitor/evidence/node';
 import type {
@@ -30,7 +30,7 @@ beforeEach(() => network.showLogsOnFailure());
 const path = (id: string, fromMs: number, toMs: number) =>
   `/v1/monitors/${id}/report?from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
 
-/** A period that ends now can be had as soon as it is settled. */
+/** A period that ends now is available once it has settled. */
 const reportOf = (id: string, fromMs: number, toMs: number) =>
   until(
     'the period to be settled',
@@ -51,7 +51,7 @@ async function verified(text: string): Promise<UptimePredicate> {
 }
 
 describe('a report', () => {
-  test('states what the incidents and rounds of the period say, and verifies', async () => {
+  test('matches the period’s incidents and rounds, and verifies', async () => {
     const startedMs = Date.now();
     network.voteAll('shop', 'up');
     await api.create('shop');
@@ -79,7 +79,7 @@ describe('a report', () => {
         records: records.map((r) => r.digest),
       },
     ]);
-    // It was down for two rounds before it was confirmed, and up for two before that was.
+    // Both the outage and the recovery took two rounds to confirm.
     expect(downMs).toBeGreaterThan(0);
     expect(downMs).toBeLessThan(Date.parse(resolvedAt!) - Date.parse(openedAt));
     expect(time.unconfirmedDownMs).toBeGreaterThan(0);
@@ -89,12 +89,12 @@ describe('a report', () => {
     expect(figure.countedMs).toBe(toMs - fromMs - time.unmeasuredMs - time.unknownMs);
     expect(rounds).toBeGreaterThan(3);
 
-    // Whoever asks again gets the same bytes, whatever happened since; it was signed once.
+    // A report is signed once, so later requests return the same bytes.
     expect((await api.call('GET', path('shop', fromMs, toMs))).text).toBe(answer.text);
     const { data } = await api.get<List<AuditResource>>('/v1/audit?action=report.signed');
     expect(data).toHaveLength(1);
 
-    // A part of it, from within the incident, by an incident that goes on.
+    // A period that starts during one incident and ends during an ongoing one.
     network.voteAll('shop', 'down');
     const open = await api.incidentOf('shop', 'open');
     const untilMs = Math.max(Date.now(), Date.parse(open.openedAt) + 1);
@@ -137,7 +137,7 @@ describe('a report', () => {
     ]);
   });
 
-  test('of nothing says so, and one of what is dropped is gone', async () => {
+  test('has no figure without data, and returns `gone` for expired data', async () => {
     await api.create('idle', { enabled: false });
     const nowMs = Date.now();
     const empty = await api.call('GET', path('idle', nowMs - 100_000, nowMs - 50_000));
@@ -154,8 +154,8 @@ describe('a report', () => {
   });
 });
 
-describe('what it is made of', () => {
-  test('verdicts stand until the next round, and for two intervals at most', async () => {
+describe('report storage', () => {
+  test('a verdict lasts until the next round, and two intervals at most', async () => {
     await insertMonitor(database, 'checkout');
     const t0 = Date.UTC(2026, 0, 31, 12);
     const round = (afterS: number, verdict: Verdict) => {

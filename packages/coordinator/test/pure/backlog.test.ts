@@ -8,7 +8,7 @@ const batch = (arrivedAtMs: number, bytes = 10, agent = `agent-${arrivedAtMs}`) 
   arrivedAtMs,
 });
 
-test('gives batches back in order, and knows the oldest that is left', () => {
+test('returns batches in order and tracks the oldest remaining one', () => {
   const backlog = new Backlog<Waiting>();
   expect(backlog.oldestAtMs).toBeNull();
   for (const at of [1, 2, 3]) backlog.add(batch(at));
@@ -23,7 +23,7 @@ test('is bounded in number', () => {
   expect(taken).toHaveLength(2_000);
 });
 
-test('is bounded in bytes, and takes more when some were taken out', () => {
+test('is bounded in bytes, and accepts more once space is freed', () => {
   const backlog = new Backlog<Waiting>();
   const mebibyte = 1024 * 1024;
   let added = 0;
@@ -49,7 +49,7 @@ test('leaves room for others when one agent floods it, in number and in bytes', 
   }
 });
 
-test('gives no more bytes at once than asked for, and one batch at least', () => {
+test('returns at most the requested bytes, but at least one batch', () => {
   const backlog = new Backlog<Waiting>();
   for (const at of [1, 2, 3, 4]) backlog.add(batch(at, 10));
   expect(backlog.take(100, 25).map(({ arrivedAtMs }) => arrivedAtMs)).toEqual([1, 2]);

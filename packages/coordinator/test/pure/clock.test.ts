@@ -49,7 +49,7 @@ test('never goes back, whatever the wall clock does', () => {
   );
 });
 
-test('a small step is made up for slowly, within a tenth', () => {
+test('slews a small step by at most 10%', () => {
   const { clock, pass, step, wall } = clocks();
   const before = clock();
   step(5_000);
@@ -62,13 +62,13 @@ test('a small step is made up for slowly, within a tenth', () => {
   expect(clock()).toBe(wall());
 });
 
-test('a machine that slept is at the right time at once', () => {
+test('catches up immediately after a suspend', () => {
   const { clock, step, wall } = clocks();
   step(8 * 3_600_000);
   expect(clock()).toBe(wall());
 });
 
-test('a wall clock set back ten minutes is met again within twenty', () => {
+test('converges within twenty minutes after a ten-minute step back', () => {
   const { clock, pass, step, wall } = clocks();
   step(-600_000);
   for (let minute = 0; minute < 20; minute++) {

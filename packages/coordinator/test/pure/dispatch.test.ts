@@ -6,11 +6,14 @@ test.each([
   ['primary', [9], 5],
   ['primary', [], 5],
   ['verify', [5, 3, 9], 5],
-] as const)('what a %s job of shard 5 saw, held %j, goes to shard %i', (phase, held, shard) => {
-  expect(
-    answerShard({ phase }, { shard: 5, state: { pastRounds: ['earlier'], unknown: null } }, held),
-  ).toBe(shard);
-});
+] as const)(
+  'the result of a %s job in shard 5, with %j held, goes to shard %i',
+  (phase, held, shard) => {
+    expect(
+      answerShard({ phase }, { shard: 5, state: { pastRounds: ['earlier'], unknown: null } }, held),
+    ).toBe(shard);
+  },
+);
 
 test('first rounds share a batch, although they ask every region', () => {
   const first = { shard: 5, state: { pastRounds: [], unknown: null } };

@@ -49,7 +49,7 @@ test('baselines that are packed after each round equal those that never are', ()
   expect(neighbour.read()).toEqual(START);
 });
 
-test('any numbers and texts come back as they were written', () => {
+test('numbers and strings round-trip', () => {
   const numbers = fc.array(
     fc.oneof(
       fc.double().map((n) => n + 0),

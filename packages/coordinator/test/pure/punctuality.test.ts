@@ -8,7 +8,7 @@ const FROM = 1_800_000_000_000;
 const tick = (n: number): number => nextTick(monitor.id, monitor.intervalMs, FROM) + n * 30_000;
 const over = (n: number) => ({ fromMs: tick(0), toMs: tick(n) });
 
-test('rounds at their ticks: none is missed', () => {
+test('rounds on schedule miss no tick', () => {
   const opened = [0, 1, 2, 3].map((n) => tick(n) + n);
   expect(punctualityOf(monitor, opened, over(4))).toEqual({
     rounds: 4,
@@ -17,7 +17,7 @@ test('rounds at their ticks: none is missed', () => {
   });
 });
 
-test('a round that the engine asked for between two ticks is neither late nor another tick', () => {
+test('an extra round between ticks is neither late nor counted as a tick', () => {
   const opened = [tick(0) + 2, tick(0) + 5_000, tick(1) + 2];
   expect(punctualityOf(monitor, opened, over(2))).toEqual({
     rounds: 3,
@@ -26,13 +26,13 @@ test('a round that the engine asked for between two ticks is neither late nor an
   });
 });
 
-test('without any, each whole interval is missed, and the one that runs is not', () => {
+test('without rounds, every completed interval is missed, but not the current one', () => {
   const missed = (toMs: number): number =>
     punctualityOf(monitor, [], { fromMs: tick(0), toMs }).missed;
   expect([tick(3), tick(3) + 29_999, tick(4)].map(missed)).toEqual([3, 3, 4]);
 });
 
-test('whatever is left out is counted, once', () => {
+test('each missed tick is counted once', () => {
   fc.assert(
     fc.property(
       fc.array(fc.boolean(), { minLength: 1, maxLength: 200 }),

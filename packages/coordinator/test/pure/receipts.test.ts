@@ -24,13 +24,13 @@ const opened = {
 const why = new TrustMonitorError('signature.invalid', 'x'.repeat(500));
 
 describe('a receipt', () => {
-  test('names the batch and says what became of it', () => {
+  test('identifies the batch and its status', () => {
     const name = { v: 1, agent: 'eu-1', seq: 7, batch: sealed.digest, compression: true };
     expect(committed(opened)).toEqual({ ...name, status: 'committed', reason: '' });
     expect(refused(opened, 'no')).toEqual({ ...name, status: 'refused', reason: 'no' });
   });
 
-  test('is always one that an agent can read', () => {
+  test('always matches the schema', () => {
     const unopened = refusedUnopened('eu-1', sealed.message, why);
     for (const receipt of [committed(opened), refused(opened, 'x'.repeat(999)), unopened]) {
       expect(receiptParser.check(receipt)).toBe(true);
@@ -39,7 +39,7 @@ describe('a receipt', () => {
 });
 
 describe('a batch that could not be opened', () => {
-  test('is named by its own words, to the agent that sent it, with the stable code', () => {
+  test('is identified from its header and refused to its sender with the error code', () => {
     expect(refusedUnopened('us-1', sealed.message, why)).toMatchObject({
       agent: 'us-1',
       seq: 7,
@@ -49,7 +49,7 @@ describe('a batch that could not be opened', () => {
     });
   });
 
-  test('is not answered when it does not even say which it is', () => {
+  test('gets no receipt if it cannot be identified', () => {
     const texts = ['', '{}', 'no json', '{"payload":"!!"}', '[]', '\n', '\u0000'];
     for (const text of texts) {
       expect(refusedUnopened('eu-1', new TextEncoder().encode(text), why)).toBeNull();

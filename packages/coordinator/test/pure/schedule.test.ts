@@ -8,7 +8,7 @@ const time = fc.integer({ min: 0, max: 4_000_000_000_000 });
 const monitor = fc.stringMatching(/^[a-z][a-z0-9-]{0,20}$/);
 
 describe('nextTick', () => {
-  test('is after the time given, by an interval at most', () => {
+  test('is at most one interval after the given time', () => {
     fc.assert(
       fc.property(monitor, interval, time, (id, intervalMs, at) => {
         const next = nextTick(id, intervalMs, at);
@@ -38,7 +38,7 @@ describe('nextTick', () => {
     );
   });
 
-  test('a restart finds every monitor at its own place', () => {
+  test('keeps each monitor’s offset across restarts', () => {
     const before = nextTick('checkout', 30_000, 1_000_000);
     expect(nextTick('checkout', 30_000, 1_000_001)).toBe(before);
     expect(nextTick('checkout', 30_000, before)).toBe(before + 30_000);
@@ -54,7 +54,7 @@ describe('nextTick', () => {
     expect(Math.max(...tenths)).toBeLessThan(1_200);
   });
 
-  test('the place comes from the id alone', () => {
+  test('derives the offset from the id alone', () => {
     expect(nextTick('a', 60_000, 0) % 60_000).toBe(fnv1a('a') % 60_000);
   });
 });

@@ -22,7 +22,7 @@ const refusal = (work: () => unknown): string | null => {
 };
 
 describe('a sealed secret', () => {
-  test('opens again, and holds nothing that can be read', () => {
+  test('round-trips and contains no plaintext', () => {
     expect(box.open('checkout', 'http.auth.token', sealed)).toBe('hunter2');
     expect(Buffer.from(sealed, 'base64').includes('hunter2')).toBe(false);
   });
@@ -41,7 +41,7 @@ describe('a sealed secret', () => {
     expect(refusal(() => other.open('checkout', 'http.auth.token', sealed))).toBe('key.invalid');
   });
 
-  test('does not open after any change, or cut short', () => {
+  test('does not open if modified or truncated', () => {
     const bytes = Buffer.from(sealed, 'base64');
     for (let i = 0; i < bytes.length; i++) {
       const changed = Buffer.from(bytes);
@@ -61,7 +61,7 @@ describe('a sealed secret', () => {
 });
 
 describe('the key file', () => {
-  test('is made once, private, and then read', async () => {
+  test('is created once with private permissions, then reused', async () => {
     const file = join(folder, 'made', 'secret.key');
     const [first, second] = await Promise.all([openSecretBox(file), openSecretBox(file)]);
     expect(second.open('m', 'n', first.seal('m', 'n', 'same key'))).toBe('same key');
@@ -77,7 +77,7 @@ describe('the key file', () => {
     });
   });
 
-  test('that cannot be written is named', async () => {
+  test('is named in the error if it cannot be written', async () => {
     await writeFile(join(folder, 'a-file'), '');
     await expect(openSecretBox(join(folder, 'a-file', 'secret.key'))).rejects.toMatchObject({
       code: 'data.unwritable',

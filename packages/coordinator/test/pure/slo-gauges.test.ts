@@ -1,4 +1,4 @@
-/** How long the figures of objectives are shown while the database does not answer, and how often it is asked. */
+/** Staleness and retry backoff of SLO gauges while the database is unavailable. */
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import { SloGauges } from '../../src/metrics/slo-gauges.ts';
@@ -7,7 +7,7 @@ import { monitorOf } from '../support/watched.ts';
 
 const MINUTE = 60_000;
 
-test('figures are shown for some minutes, and a database that fails is asked ever more seldom', async () => {
+test('gauges outlast a database failure by a few minutes, and retries back off', async () => {
   let nowMs = Date.UTC(2026, 0, 31);
   let isAway = false;
   const reads: number[] = [];
@@ -26,7 +26,7 @@ test('figures are shown for some minutes, and a database that fails is asked eve
   } as unknown as Database;
   const log = pino({ level: 'silent' });
   const gauges = new SloGauges({ database, clock: () => nowMs, log, limit: 9 });
-  /** Every 15 s, as Prometheus asks. */
+  /** Scrapes every 15 s, like Prometheus. */
   const scrape = async (minutes: number): Promise<number> => {
     reads.length = 0;
     for (const end = nowMs + minutes * MINUTE; nowMs < end; nowMs += 15_000) await gauges.refresh();

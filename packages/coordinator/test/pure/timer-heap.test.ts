@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TimerHeap } from '../../src/loop/timer-heap.ts';
 
-/** The plain way: a map, sorted each time it is asked. */
+/** The reference implementation: a map that is sorted on every query. */
 class SortedList {
   readonly #entries = new Map<string, number>();
 
@@ -49,7 +49,7 @@ test('behaves as a sorted list does', () => {
         } else {
           const taken = heap.takeDue(step.at, step.limit);
           const expected = list.takeDue(step.at, step.limit);
-          // Keys due at the same time come in any order; their times are what is promised.
+          // Keys due at the same time may come in any order, so compare their times.
           expect(taken.map((name) => timeOf.get(name))).toEqual(expected.map(([, time]) => time));
           expect(new Set(taken).size).toBe(taken.length);
           for (const name of taken) list.delete(name);
@@ -62,7 +62,7 @@ test('behaves as a sorted list does', () => {
   );
 });
 
-test('gives back 20,000 keys in order', () => {
+test('returns 20,000 keys in order', () => {
   const heap = new TimerHeap();
   for (let i = 0; i < 20_000; i++) heap.set(`k${i}`, (i * 7_919) % 20_011);
   const times = heap

@@ -31,7 +31,7 @@ function set(id: string, changes: Partial<Watched['state']>): void {
   watched.set(id, { ...before, state: { ...before.state, ...changes } });
 }
 
-/** As a turn does: opens a round for each. */
+/** Opens a round for each monitor, as a turn does. */
 function open(ids: readonly string[]): void {
   for (const id of ids) set(id, { round: openRound });
   note(ids);
@@ -41,7 +41,7 @@ function note(ids: readonly string[]): void {
   limit.note({ states: new Map(ids.map((id) => [id, true])), results: [] });
 }
 
-/** So many results, of agents that had time or had none. */
+/** Reports `count` results from healthy or overloaded agents. */
 function hear(count: number, hadTime: boolean): void {
   const detail = 'the event loop was late';
   const overloaded = { class: 'agent_overloaded', attribution: 'self', detail } as const;
@@ -60,7 +60,7 @@ const openRound = {
   ...{ unasked: [], asked: [], votes: [], resendAt: null, deadlineAt: T0 + 1_000 },
 };
 
-test('so many are asked at once, and each that ends makes room for the one that waits longest', () => {
+test('limits concurrent rounds, and releases waiting monitors in FIFO order', () => {
   const first = limit.admit(NAMES);
   expect(first).toEqual(NAMES.slice(0, LEAST));
   open(first);
@@ -74,7 +74,7 @@ test('so many are asked at once, and each that ends makes room for the one that 
   expect(limit.waiting).toBe(199);
 });
 
-test('all are asked in the end', () => {
+test('eventually admits every monitor', () => {
   const asked = new Set<string>();
   due = [...NAMES];
   while (due.length > 0) {
@@ -88,13 +88,13 @@ test('all are asked in the end', () => {
   expect(asked.size).toBe(NAMES.length);
 });
 
-test('what is steady, or has its round open, is never held up', () => {
+test('never delays a steady monitor or one with an open round', () => {
   open(limit.admit(NAMES.slice(0, LEAST)));
   set('m200', { unknown: null });
   expect(limit.admit(['m200', 'm3', 'm201'])).toEqual(['m200', 'm3']);
 });
 
-test('rounds of monitors that are watched elsewhere hold no places', () => {
+test('frees the slots of monitors that moved to another coordinator', () => {
   open(limit.admit(NAMES.slice(0, LEAST)));
   expect(limit.admit(['m250'])).toEqual([]);
   for (const id of NAMES.slice(0, 10)) watched.delete(id);
@@ -103,12 +103,12 @@ test('rounds of monitors that are watched elsewhere hold no places', () => {
   expect(limit.admit(due)).toEqual(['m250']);
 });
 
-test('what was never judged has to wait too', () => {
+test('also limits monitors without a verdict', () => {
   for (const id of NAMES) set(id, { verdict: null, unknown: null });
   expect(limit.admit(NAMES)).toEqual(NAMES.slice(0, LEAST));
 });
 
-test('agents without time make places fewer, and the others make them as many as before', () => {
+test('lowers the limit on overload, and restores it on healthy results', () => {
   hear(100, false);
   expect(limit.admit(NAMES)).toHaveLength(5);
   hear(20, true);
@@ -117,7 +117,7 @@ test('agents without time make places fewer, and the others make them as many as
   expect(limit.admit(NAMES)).toHaveLength(LEAST);
 });
 
-test('of many monitors more are asked at once, a hundred in each turn', () => {
+test('raises the limit for large networks, admitting 100 per turn', () => {
   const other = watchedOf('other');
   for (let i = 0; i < 20_000; i += 1) watched.set(`other-${i}`, other);
   for (const from of [0, 100, 200]) {

@@ -1,4 +1,4 @@
-/** PostgreSQL as people have it: behind PgBouncer, while a backup runs, and as a read-only standby. */
+/** PostgreSQL in production setups: behind PgBouncer, during a backup, and as a standby. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -21,7 +21,7 @@ afterAll(() => sql.close());
 async function startPgBouncer(tls: 'disable' | 'require' = 'disable'): Promise<string | null> {
   const target = new URL(store.url);
   const folder = await mkdtemp(join(tmpdir(), 'tm-pgbouncer-'));
-  // It does not run as root, and has to read its settings.
+  // PgBouncer does not run as root, and must be able to read its settings.
   await chmod(folder, 0o755);
   const port = await freePort();
   const [host, own] = [target.hostname, target.port];
@@ -58,7 +58,7 @@ async function startPgBouncer(tls: 'disable' | 'require' = 'disable'): Promise<s
   return isThere ? `postgresql://any@127.0.0.1:${port}${target.pathname}` : null;
 }
 
-test('sslmode=require takes a provider’s certificate, also on an installed server', async (context) => {
+test('sslmode=require accepts a provider’s certificate, even on an installed server', async (context) => {
   const base = await startPgBouncer('require');
   if (base === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -66,14 +66,14 @@ test('sslmode=require takes a provider’s certificate, also on an installed ser
   const untrusted = { hint: expect.stringContaining('sslrootcert=') as string };
   vi.stubEnv('NODE_EXTRA_CA_CERTS', '');
   await until('PgBouncer', () => open(`${base}?sslmode=require`));
-  // An installed server always has it, for its broker.
+  // An installed server always sets this for its broker.
   vi.stubEnv('NODE_EXTRA_CA_CERTS', 'broker-ca.pem');
   await expect(open(`${base}?sslmode=require`)).rejects.toMatchObject(untrusted);
   expect(await open(asLibpqReads(`${base}?sslmode=require`))).toBe(true);
   await expect(open(asLibpqReads(`${base}?sslmode=verify-full`))).rejects.toMatchObject(untrusted);
 });
 
-test('PgBouncer in transaction mode: each transaction brings its limits along', async (context) => {
+test('behind PgBouncer in transaction mode, limits are set per transaction', async (context) => {
   const url = await startPgBouncer();
   if (url === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
   const opened = await until('PgBouncer', () =>
@@ -87,12 +87,12 @@ test('PgBouncer in transaction mode: each transaction brings its limits along', 
     return rows;
   });
   expect(limits).toEqual([{ statement: '900ms', jit: 'off' }]);
-  // What it leaves is nobody else's.
+  // The settings do not leak to other users of the session.
   const { rows } = await opened.query("select current_setting('statement_timeout') as statement");
   expect(rows).toEqual([{ statement: '0' }]);
 });
 
-test('a backup that holds the tables delays new partitions, and nobody else', async () => {
+test('a backup’s locks delay only the creation of partitions', async () => {
   const inAMonth = Date.now() + 30 * 86_400_000;
   const release = await sql.lock('result_default', 'access share');
   expect(await ensurePartitions(store.database, inAMonth)).toBeGreaterThan(0);
@@ -100,7 +100,7 @@ test('a backup that holds the tables delays new partitions, and nobody else', as
   expect(await ensurePartitions(store.database, inAMonth)).toBe(0);
 });
 
-test('a standby is called so, and left for the new primary', async () => {
+test('a standby is reported, and the connection is replaced to reach the new primary', async () => {
   await sql.rows('create table written (n int)');
   const { pathname } = new URL(store.url);
   await sql.rows(`alter database "${pathname.slice(1)}" set default_transaction_read_only = on`);
@@ -112,7 +112,7 @@ test('a standby is called so, and left for the new primary', async () => {
   });
   const admin = 'set default_transaction_read_only = off; alter database';
   await sql.rows(`${admin} "${pathname.slice(1)}" reset default_transaction_read_only`);
-  // On another connection: this one would still refuse.
+  // Succeeds only on a new connection: the old one is still read-only.
   await write();
 });
 
@@ -122,7 +122,7 @@ test.each([
   ['?sslmode=require&sslrootcert=ca.pem', {}, '?sslmode=require&sslrootcert=ca.pem'],
   ['?sslmode=require', { NODE_EXTRA_CA_CERTS: 'ca.pem' }, '?sslmode=require'],
   ['', {}, ''],
-])('TLS as libpq means it: %s with %j', (given, env, meant) => {
+])('TLS modes follow libpq: %s with %j', (given, env, meant) => {
   expect(driverUrl(`postgresql://db.example/tm${given}`, env)).toBe(
     `postgresql://db.example/tm${meant}`,
   );

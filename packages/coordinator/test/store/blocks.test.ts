@@ -1,4 +1,4 @@
-/** Rounds that are packed into blocks: every reader says the same of them as when they were rows. */
+/** Every reader returns the same data for packed rounds as for rows. */
 import { readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
@@ -41,7 +41,7 @@ const { database, url } = await testStore();
 const sql = new Sql(url);
 afterAll(() => sql.close());
 
-/** What a target can put into a result, and what an agent can. */
+/** Unusual values that a target or an agent can put into a result. */
 const ODD = [
   {},
   {
@@ -92,7 +92,7 @@ beforeAll(async () => {
   await fill();
 });
 
-/** All that is ever asked about rounds, of every round. */
+/** The results of every kind of query on rounds. */
 async function answers(): Promise<object> {
   const ids = rounds.map(({ id }) => id);
   const middle = rounds[130]!.id;
@@ -124,7 +124,7 @@ async function answers(): Promise<object> {
   };
 }
 
-test('say the same to every reader, and are rows again for what comes late', async () => {
+test('blocks read the same as rows, and are unpacked for late results', async () => {
   await rollUp(database, KEEP, UNTIL + 3 * HOUR);
   const inRows = await answers();
   const before = await sql.count('round');
@@ -152,14 +152,15 @@ test('say the same to every reader, and are rows again for what comes late', asy
   expect(await answers()).toEqual(inRows);
 });
 
-test('are known to whatever reads rows of rounds and results', async () => {
+test('every reader of round and result rows accounts for blocks', async () => {
   const source = new URL('../../src/', import.meta.url);
   const files = (await readdir(source, { recursive: true })).filter((name) => name.endsWith('.ts'));
   const readers = files.filter((name) =>
     /\b(?:from|join) (?:round|result)\b/.test(readFileSync(new URL(name, source), 'utf8')),
   );
-  // Before you add a file: what is some hours old is in `round_block` (docs/storage.md), so it asks
-  // `selectPacked`, `packedHours` or `selectPackedRounds` too, or reads only the newest rounds of a monitor.
+  // Before adding a file: data older than a few hours is in `round_block` (docs/storage.md). The
+  // file must also use `selectPacked`, `packedHours` or `selectPackedRounds`, or read only a
+  // monitor's newest rounds.
   expect(readers.map((name) => name.replaceAll('\\', '/')).toSorted()).toEqual([
     'causes/findings-table.ts',
     'evidence/uptime/reports-table.ts',
@@ -175,7 +176,7 @@ test('are known to whatever reads rows of rounds and results', async () => {
   ]);
 });
 
-test('of a database that the release filled prove their incidents, also when their day is over', async () => {
+test('incidents in the release’s database verify after packing and retention', async () => {
   const released = new URL('../../../../test/released/data/', import.meta.url);
   const dump = gunzipSync(readFileSync(new URL('database.sql.gz', released))).toString();
   const of = JSON.parse(readFileSync(new URL('answers.json', released), 'utf8')) as Record<
@@ -185,7 +186,7 @@ test('of a database that the release filled prove their incidents, also when the
   const root = of['/v1/keys/root']!;
   const target = await createTestDatabase();
   const old = new Sql(target.url);
-  // Lines with a backslash are for psql alone.
+  // Strip psql meta-commands.
   await old.rows(dump.replaceAll(/^\\.*$/gm, ''));
   await old.close();
   const db = await openDatabase({ url: target.url });
@@ -212,7 +213,7 @@ test('of a database that the release filled prove their incidents, also when the
   await packDue(db, laterMs);
   expect(await now.count('round', 'opened_at <= $1', [last!.at])).toBe(0);
   expect(await now.count('log_leaves')).toBe(1);
-  // An agent's newest, and those of the leaves that do not fill a tile yet.
+  // Each agent's newest batch remains, as do those in the incomplete tile.
   expect(await now.count('batch')).toBeLessThan(batches - 200);
   expect(await bundles()).toEqual(inRows);
   expect(await documents()).toEqual(logged);
@@ -244,7 +245,7 @@ test('of a database that the release filled prove their incidents, also when the
   await Promise.all([db.close(), now.close()]);
 });
 
-/** Rounds and leaves that come later, as many as let the older ones be packed. */
+/** Adds enough later rounds and leaves for the older ones to be packed. */
 async function goOn(db: Database, from: Sql, atMs: number): Promise<void> {
   const monitors = await from.rows<{ monitor: string }>('select distinct monitor from round');
   const later = monitors.flatMap(({ monitor }) =>

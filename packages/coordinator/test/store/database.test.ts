@@ -1,4 +1,4 @@
-/** Connections that break, at each place where they can. */
+/** Connection failures at every possible point. */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { openDatabase } from '../../src/store/database.ts';
@@ -21,7 +21,7 @@ test('a connection that breaks between two statements ends the transaction, not 
   const broken = database.transaction(async (tx) => {
     await tx.query('insert into kept values (1)');
     expect(await sql.terminateOthers()).not.toEqual([]);
-    // The client notices by itself, while nobody asks it anything.
+    // The client detects the break while idle.
     await until('the backend to be gone', async () => (await sql.others()).length === 0);
     await tx.query('insert into kept values (2)');
   });
@@ -30,8 +30,8 @@ test('a connection that breaks between two statements ends the transaction, not 
   expect(await failureOf(database.query('select 1'))).toBe('done');
 });
 
-test('a statement that is cut off is worth another try', async () => {
-  // Waited for from the start: it may fail before the connections have all been cut.
+test('an interrupted statement fails with a retryable error', async () => {
+  // Attach the handler first: the query may fail before all connections are terminated.
   const sleeping = failureOf(database.query('select pg_sleep(30)'));
   await until('the statement to run', () =>
     sql.count('pg_stat_activity', "query = 'select pg_sleep(30)' and state = 'active'"),
@@ -40,7 +40,7 @@ test('a statement that is cut off is worth another try', async () => {
   expect(await sleeping).toBe('postgres.unavailable');
 });
 
-test('a server that does not answer any more is given up, and what was said to it is repeated', async () => {
+test('an unresponsive server times out, and the transaction can be retried safely', async () => {
   const proxy = await startPostgresProxy(store.url);
   const patient = await store.open({
     ...{ url: proxy.url, poolSize: 2, statementTimeoutMs: 800, idleInTransactionMs: 300 },
@@ -51,20 +51,20 @@ test('a server that does not answer any more is given up, and what was said to i
       if (isNew) await tx.query('insert into kept values ($1)', [1_000 + turn]);
       return isNew;
     });
-  // Nothing comes back of what was committed; the turn is known when it is tried again.
+  // The response to COMMIT is lost; the retry finds the turn already recorded.
   proxy.silenceCommitAnswerAfter('insert into kept');
   expect(await failureOf(write(1))).toBe('postgres.unavailable');
   expect(proxy.swallowed).toBe(1);
   expect(await write(1)).toBe(false);
   expect(await sql.count('kept', 'n = 1001')).toBe(1);
-  // In the middle of a transaction and between two: what hears nothing is not used a second time.
+  // A silent connection is never reused, whether it failed during or between transactions.
   const begun = patient.transaction(async (tx) => {
     await noteTurn(tx, 'unheard', 2);
     proxy.forget();
     await tx.query('insert into kept values (1002)');
   });
   expect(await failureOf(begun)).toBe('postgres.unavailable');
-  // The server has not heard that it is over, and holds the row until it has had enough.
+  // The server has not seen the disconnect, and keeps the row lock until its idle timeout.
   expect(await write(2)).toBe(true);
   proxy.forget();
   expect(await failureOf(patient.query('select 1'))).toBe('postgres.unavailable');
@@ -72,7 +72,7 @@ test('a server that does not answer any more is given up, and what was said to i
   await proxy.close();
 });
 
-test('what can never be written is told from what can be later', async () => {
+test('permanent errors are distinguished from transient ones', async () => {
   await database.query('insert into kept values (7)');
   expect(await failureOf(database.query('insert into kept values (7)'))).toBe('23505');
   expect(await failureOf(database.query("select 'x'::int"))).toBe('22P02');
@@ -80,7 +80,7 @@ test('what can never be written is told from what can be later', async () => {
   expect(await failureOf(database.query('select $1::text', ['a\0b']))).toBe('22021');
 });
 
-test('a transaction that fails leaves nothing', async () => {
+test('a failed transaction is rolled back', async () => {
   const failing = database.transaction(async (tx) => {
     await tx.query('insert into kept values (99)');
     throw new RangeError('a fault of ours');
@@ -92,7 +92,7 @@ test('a transaction that fails leaves nothing', async () => {
 test.each([
   ['nobody listens', 'postgres://u:p@127.0.0.1:1/db'],
   ['there is no such database', store.url.replace(/\/[^/]*$/, '/no_such_database')],
-])('where %s, opening says so', async (_what, url) => {
+])('opening fails with a hint when %s', async (_what, url) => {
   await expect(openDatabase({ url })).rejects.toMatchObject({
     code: 'postgres.unavailable',
     hint: expect.stringContaining('DATABASE_URL') as string,

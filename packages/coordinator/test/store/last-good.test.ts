@@ -1,4 +1,4 @@
-/** What monitors were like when they were last up: for all that go down in one turn together. */
+/** Last good results, queried together for all monitors that go down in one turn. */
 import type { Result, Verdict } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { selectLastGood } from '../../src/loop/last-good-table.ts';
@@ -17,7 +17,7 @@ interface Seen {
   readonly counted?: boolean;
 }
 
-/** A round a second, each asking one region; it took as many ms as its place in the row. */
+/** One single-region round per second. Its duration in ms equals its index. */
 async function history(monitor: string, rounds: readonly Seen[]): Promise<void> {
   for (const [i, seen] of rounds.entries()) {
     const { region, outcome = 'up', verdict = 'up', counted = true } = seen;
@@ -31,7 +31,7 @@ async function history(monitor: string, rounds: readonly Seen[]): Promise<void> 
   }
 }
 
-test('the newest counted answer of each region that said up, of the last rounds that did', async () => {
+test('returns each region’s newest counted up result from the last good rounds', async () => {
   const steady = Array.from({ length: 31 }, () => ({ region: 'eu' }));
   await history('shop', [
     ...[{ region: 'ap' }, { region: 'us' }, ...steady],

@@ -1,4 +1,4 @@
-/** A log whose batches have expired shrinks, and answers as before. */
+/** A log with expired batches shrinks and still returns the same data. */
 import { TILE_WIDTH } from '@trustmonitor/evidence';
 import type { Envelope } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
@@ -31,7 +31,7 @@ afterAll(() => sql.close());
 const batches = Array.from({ length: SIZE }, () => batchOf(resultOf()).batch);
 const digests = batches.map(({ digest }) => digest);
 
-/** In a transaction, so that no cache answers. */
+/** Runs in a transaction to bypass the caches. */
 const answers = () =>
   database.transaction(async (tx) => {
     const tiles = await selectTiles(

@@ -1,4 +1,4 @@
-/** The schema: made once, by whoever comes first, and never from the future. */
+/** Migrations run once, and a schema from a newer version is rejected. */
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { readdir } from 'node:fs/promises';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -26,7 +26,7 @@ const partitions = async (table: string): Promise<string[]> => {
 };
 
 describe('migrations', () => {
-  test('are applied once, also when two coordinators start together', async () => {
+  test('are applied once, even when two coordinators start together', async () => {
     const files = (await readdir(new URL('../../migrations/', import.meta.url))).toSorted();
     const applied = await Promise.all([migrate(first), migrate(second)]);
     expect(applied.flat().toSorted()).toEqual(files);
@@ -34,7 +34,7 @@ describe('migrations', () => {
     expect(await sql.count('migration')).toBe(files.length);
   });
 
-  test('each have a number of their own', async () => {
+  test('have unique numbers', async () => {
     const files = await readdir(new URL('../../migrations/', import.meta.url));
     const numbers = files.map((name) => /^(\d{4})_[a-z_]+\.sql$/.exec(name)?.[1]);
     expect(numbers).not.toContain(undefined);
@@ -55,7 +55,7 @@ describe('migrations', () => {
 describe('day partitions', () => {
   const today = Date.UTC(2026, 5, 15, 9);
 
-  test('are made ahead, once, by two coordinators at a time', async () => {
+  test('are created in advance and only once by concurrent coordinators', async () => {
     await Promise.all([ensurePartitions(first, today), ensurePartitions(second, today)]);
     await ensurePartitions(first, today);
     const days = ['0614', '0615', '0616', '0617', '0618', '0619', '0620', '0621', '0622'];
@@ -65,7 +65,7 @@ describe('day partitions', () => {
     }
   });
 
-  test('a row goes to the day of its id', async () => {
+  test('a row goes to the partition for its id’s date', async () => {
     await insertRound(newId(today));
     await insertRound(newId(today + DAY_MS - 9 * 3_600_000 - 60_000));
     await insertRound(newId(Date.UTC(2026, 5, 16)));
@@ -78,7 +78,7 @@ describe('day partitions', () => {
     ]);
   });
 
-  test('rows that came too early, or while none were made, move into theirs', async () => {
+  test('rows in the default partition move when their partition is created', async () => {
     const later = Date.UTC(2026, 7, 1, 3);
     const early = newId(later);
     await insertRound(early);
@@ -93,7 +93,7 @@ describe('day partitions', () => {
     expect(await sql.count('round_default')).toBe(0);
     expect(await sql.count('round_20260801', 'id = $1', [early])).toBe(1);
     expect(await sql.count('result_20260801', 'round = $1', [early])).toBe(1);
-    // Its key still holds: the same id is the same round.
+    // The primary key still rejects the same id.
     await expect(insertRound(early)).rejects.toMatchObject({ code: '23505' });
   });
 

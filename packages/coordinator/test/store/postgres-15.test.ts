@@ -1,4 +1,4 @@
-/** The oldest PostgreSQL that is promised to work, where this machine has one. */
+/** Tests the oldest supported PostgreSQL, if it is installed. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chown, mkdtemp, rm, stat } from 'node:fs/promises';
@@ -70,7 +70,7 @@ async function writeAll(database: Database): Promise<void> {
   expect((await claimOutbox(database, 'ops', 10))?.payload).toEqual({ any: 'thing' });
 }
 
-/** Initialises and starts a server for this test alone, as the user that PostgreSQL insists on. */
+/** Initialises and starts a private server, as the non-root user that PostgreSQL requires. */
 async function startPostgres15(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'tm-postgres-15-'));
   undo.push(() => rm(folder, { recursive: true, force: true }));

@@ -33,7 +33,7 @@ const sql = new Sql(store.url);
 afterAll(() => sql.close());
 
 describe('results and batches', () => {
-  test('sent again are stored once, as they were first seen', async () => {
+  test('are stored once when resent, keeping the first copy', async () => {
     const { batch, rows } = batchOf(resultOf(), resultOf({ attempt: 2 }));
     for (const counted of [true, false, false]) {
       await insertBatches(database, [batch]);
@@ -47,7 +47,7 @@ describe('results and batches', () => {
     expect(await sql.count('result', 'round = $1 and counted', [round])).toBe(1);
   });
 
-  test('a vote that counts takes the place of one that was sent under its name first', async () => {
+  test('a counted vote replaces an uncounted result with the same key', async () => {
     const vote = resultOf();
     const squatter = batchOf({ ...vote, monitor: 'another' });
     const counted = batchOf(vote, { ...vote, monitor: 'another' });
@@ -74,7 +74,7 @@ describe('results and batches', () => {
     expect(await sql.count('result', "batch = decode($1, 'hex')", [batch.digest])).toBe(50);
   });
 
-  test('come back as they were, and each leaf verifies against its batch', async () => {
+  test('round-trip, and each leaf verifies against its batch', async () => {
     const results = Array.from({ length: 7 }, (_, i) => resultOf({ durationMs: i }));
     const { batch, rows } = batchOf(...results);
     await insertBatches(database, [batch]);
@@ -117,7 +117,7 @@ describe('results and batches', () => {
 });
 
 describe('rounds', () => {
-  test('come back as they were, newest first', async () => {
+  test('round-trip, newest first', async () => {
     const now = Date.now();
     const rounds = [3, 1, 2].map((i) => roundRow({ id: newId(now + i), monitor: 'paged' }));
     await insertRounds(database, rounds);
@@ -135,7 +135,7 @@ describe('rounds', () => {
     const at = (i: number) => new Date(now + i);
     expect(await page({ from: at(2), to: at(3) })).toEqual([ids[1]]);
     expect(await page({ from: at(2), before: ids[0]! })).toEqual([ids[1]]);
-    // Whichever bound is the tighter.
+    // The tighter bound applies.
     expect(await page({ to: at(2), before: ids[0]! })).toEqual([ids[2]]);
     expect(await page({ to: at(4), before: ids[1]! })).toEqual([ids[2]]);
     expect(await page({ from: at(4) })).toEqual([]);
@@ -145,7 +145,7 @@ describe('rounds', () => {
 });
 
 describe('incidents', () => {
-  test('at most one is open for a monitor, whoever writes', async () => {
+  test('at most one is open per monitor, even with concurrent writers', async () => {
     await insertMonitor(database, 'one-open');
     const open = (db: typeof database) =>
       insertIncident(db, incidentRow({ monitor: 'one-open' })).then(
@@ -156,7 +156,7 @@ describe('incidents', () => {
     expect(outcomes.toSorted()).toEqual(['23505', '23505', '23505', 'opened']);
   });
 
-  test('keep their worst kind, and stay as they were resolved', async () => {
+  test('keep their worst kind, and do not change once resolved', async () => {
     await insertMonitor(database, 'kinds');
     const incident = incidentRow({ monitor: 'kinds', kind: 'partial', verdict: 'partial' });
     await insertIncident(database, incident);
@@ -173,11 +173,11 @@ describe('incidents', () => {
       verdict: 'up',
       resolvedAtMs: 5_000,
     });
-    // A resolved one does not stand in the way of the next.
+    // A resolved incident does not block the next.
     await insertIncident(database, incidentRow({ monitor: 'kinds' }));
   });
 
-  test('have each step once', async () => {
+  test('reject a duplicate step', async () => {
     await insertMonitor(database, 'steps');
     const incident = incidentRow({ monitor: 'steps' });
     await insertIncident(database, incident);
@@ -195,7 +195,7 @@ describe('incidents', () => {
 });
 
 describe('revisions', () => {
-  test('are never written a second time', async () => {
+  test('cannot be overwritten', async () => {
     await insertMonitor(database, 'revised');
     const changed = monitorOf('revised', { name: 'Another name' });
     await expect(

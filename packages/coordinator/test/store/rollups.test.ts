@@ -1,4 +1,4 @@
-/** Rollups against what a naive reading of the same raw rows says. */
+/** Compares rollups with a naive computation over the same raw rows. */
 import { bucketOf, histogramOf } from '@trustmonitor/alerting';
 import {
   FAILURE_CLASSES,
@@ -31,7 +31,7 @@ const WIDTH = { minute: MINUTE, hour: HOUR, day: DAY };
 type Level = keyof typeof WIDTH;
 
 const VERDICTS: readonly Verdict[] = ['up', 'up', 'up', 'degraded', 'partial', 'down', 'unknown'];
-/** Repeatable chance. */
+/** A seeded random number generator. */
 let seed = 42;
 const chance = () => {
   seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31;
@@ -39,7 +39,7 @@ const chance = () => {
 };
 const pick = <T>(from: readonly T[]): T => from[Math.floor(chance() * from.length)]!;
 
-/** A verdict stands for two intervals at most. */
+/** A verdict is valid for two intervals at most. */
 const LONGEST = 2 * monitorOf('a').intervalMs;
 
 interface Raw {
@@ -87,7 +87,7 @@ const raws = new Map<string, Raw>();
 const FOREIGN = resultOf({ monitor: 'a', round: newId(T0 + HOUR + 5) });
 const UNTIL = T0 + DAY + 3 * HOUR;
 
-/** What the plugin of one of the monitors reports. */
+/** Plugin measurements, which only monitor `b` reports. */
 const measured = ({ monitor, phases }: Result) =>
   monitor === 'b' ? [{ name: "it's", value: `${phases.totalUs}.5`, unit: 'B' }] : [];
 
@@ -110,7 +110,7 @@ beforeAll(async () => {
   }
 });
 
-test('come out the same however late and often results arrive', async () => {
+test('rollups are the same however late or often results arrive', async () => {
   const all = [...raws.values()];
   const late = (result: Result, i: number) => i % 7 === 0 && uuid7Time(result.round) < T0 + DAY;
   for (const { rounds, results } of all) {
@@ -119,7 +119,7 @@ test('come out the same however late and often results arrive', async () => {
     await store(results.filter((r, i) => !late(r, i) && uuid7Time(r.round) < T0 + 5 * HOUR));
   }
   await store([FOREIGN]);
-  // In the middle of the day, by two coordinators at once, and again.
+  // Roll up partway through the day from two coordinators at once, then repeat.
   const other = await testing.open();
   await Promise.all([database, other].map((db) => rollUp(db, KEEP, T0 + 5 * HOUR)));
   await rollUp(database, KEEP, T0 + 5 * HOUR);
@@ -132,7 +132,7 @@ test('come out the same however late and often results arrive', async () => {
   }
   await rollUp(database, KEEP, UNTIL);
   await compare('day', T0 + DAY, { missing: true });
-  // What is late then finds most hours packed.
+  // Most hours are packed by the time the late results arrive.
   await packDue(database, UNTIL);
   expect(await sql.count('round_block')).toBeGreaterThan(20);
   for (const { results } of all) await store(results.filter((r, i) => late(r, i)));
@@ -147,7 +147,7 @@ test('come out the same however late and often results arrive', async () => {
   expect(await rollUp(database, KEEP, UNTIL)).toBe(0);
 });
 
-test('a result that comes after its minutes are over changes nothing', async () => {
+test('a result that arrives after minute retention changes nothing', async () => {
   const before = await sql.rows<{ at: Date }>(
     'select * from rollup_day order by monitor, at, region',
   );
@@ -183,7 +183,7 @@ test('the database and the code agree about buckets', async () => {
   expect(rows.map(({ bucket }) => bucket)).toEqual(values.map((us) => bucketOf(us)));
 });
 
-/** Every bucket of the level that begins before `endMs`, against the naive reading. */
+/** Compares every bucket of the level before `endMs` with the naive computation. */
 async function compare(level: Level, endMs: number, { missing = false } = {}): Promise<void> {
   const width = WIDTH[level];
   const from = new Date(T0 - DAY);

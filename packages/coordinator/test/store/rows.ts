@@ -1,4 +1,4 @@
-/** Rows for the store's tests: real signed batches, and rounds and incidents beside them. */
+/** Fixtures for the store's tests: real signed batches, rounds and incidents. */
 import {
   checkDigest,
   openBatch,
@@ -66,8 +66,8 @@ export const batchOf = (...results: Result[]): { batch: BatchRow; rows: ResultRo
   batchAfter(null, ...results);
 
 /**
- * Seals and opens results as agent and intake do: what is stored is what was signed. `seen`: the
- * checkpoint that the agent knew.
+ * Seals and opens results as the agent and intake do, so the stored bytes are the signed ones.
+ * `seen` is the agent's latest checkpoint.
  */
 export function batchAfter(
   seen: SeenCheckpoint | null,
@@ -140,12 +140,12 @@ interface Maintained {
   readonly monitors: readonly string[];
   readonly fromMs: number;
   readonly toMs: number;
-  /** A day before it where nothing is said. */
+  /** Defaults to a day before the start. */
   readonly recordedAtMs?: number;
   readonly uptime?: MaintenanceWindow['uptime'];
 }
 
-/** An occurrence of maintenance as it is when it was announced, with an envelope that says nothing. */
+/** Inserts an announced maintenance occurrence with a placeholder envelope. */
 export async function insertMaintenance(
   db: Queryable,
   { monitors, fromMs, toMs, recordedAtMs = fromMs - 86_400_000, uptime = 'excluded' }: Maintained,

@@ -1,4 +1,4 @@
-/** The HTTP API over real HTTP, as a stranger would use it. */
+/** A client that calls the API over real HTTP. */
 import type {
   AgentResource,
   IncidentDetail,
@@ -25,7 +25,7 @@ export interface Answer<T> {
 
 export interface Request {
   readonly body?: unknown;
-  /** Sent as it is, instead of `body`. */
+  /** Sent verbatim instead of `body`. */
   readonly raw?: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -103,7 +103,7 @@ export class ApiClient {
   }
 }
 
-/** Rounds follow each other at once until something is confirmed, then every `interval`. */
+/** Rounds run back to back until a verdict is confirmed, then every `interval`. */
 export function quick(id: string, settings: Record<string, unknown> = {}) {
   return {
     name: id,

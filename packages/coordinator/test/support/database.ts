@@ -1,4 +1,4 @@
-/** A migrated database for one test file, and statements on it from outside the system. */
+/** A migrated database for one test file, with direct SQL access. */
 import { createTestDatabase, type DatabaseTemplate } from '@trustmonitor/testkit';
 import pg from 'pg';
 import { afterAll } from 'vitest';
@@ -27,7 +27,7 @@ export interface TestStore {
 export async function testStore(): Promise<TestStore> {
   const opened: Database[] = [];
   const { url } = await createTestDatabase({ template });
-  // Registered last, so that it comes first: before the database is dropped.
+  // Registered last so that it runs before the database is dropped.
   afterAll(async () => {
     for (const database of opened) await database.close();
   });
@@ -39,14 +39,14 @@ export async function testStore(): Promise<TestStore> {
   return { url, database: await open(), open };
 }
 
-/** Plain SQL from outside. */
+/** Direct SQL access, bypassing the system under test. */
 export class Sql {
   readonly #pool: pg.Pool;
 
   constructor(url: string) {
     this.#pool = new pg.Pool({
       ...{ connectionString: url, max: 3, application_name: 'test' },
-      // To open a connection takes the server longer than most statements.
+      // Opening a connection costs the server more than most statements.
       idleTimeoutMillis: 60_000,
     });
     this.#pool.on('error', () => undefined);
@@ -59,7 +59,7 @@ export class Sql {
     return (await this.#pool.query<Row>(text, [...values])).rows;
   }
 
-  /** For what is asked hundreds of times: planned once for each connection. */
+  /** For queries that run hundreds of times: planned once per connection. */
   async prepared<Row extends pg.QueryResultRow>(name: string, text: string): Promise<Row[]> {
     return (await this.#pool.query<Row>({ name, text })).rows;
   }
@@ -72,12 +72,12 @@ export class Sql {
     return row?.n ?? 0;
   }
 
-  /** Holds a lock on a table until what is returned is called. */
+  /** Locks a table until the returned function is called. */
   lock(table: string, mode = 'access exclusive'): Promise<() => Promise<void>> {
     return this.hold(`lock table ${table} in ${mode} mode`);
   }
 
-  /** Holds the locks that a statement takes until what is returned is called. */
+  /** Holds a statement's locks until the returned function is called. */
   async hold(text: string): Promise<() => Promise<void>> {
     const client = await this.#pool.connect();
     await client.query('begin');
@@ -100,7 +100,7 @@ export class Sql {
     return rows.map(({ pid }) => pid);
   }
 
-  /** Breaks every connection of the system under test, whatever it is doing; which they were. */
+  /** Terminates every connection of the system under test, and returns their process ids. */
   async terminateOthers(): Promise<number[]> {
     const pids = await this.others();
     await this.rows('select pg_terminate_backend(pid) from unnest($1::int[]) as pid', [pids]);

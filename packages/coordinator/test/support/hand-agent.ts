@@ -1,6 +1,6 @@
 /**
- * An agent that does what a test says: it takes real jobs from the real bus, seals its results
- * with the evidence package and publishes them, and keeps every receipt.
+ * A scripted agent. It receives jobs from the real bus, seals and publishes results with the
+ * evidence package, and records every receipt.
  */
 import {
   connectBus,
@@ -28,11 +28,11 @@ import {
 import { NETWORK, type AgentKeys } from './keys.ts';
 import { until } from './until.ts';
 
-/** What an agent says to a job: a vote, results of its own making, or nothing. */
+/** A response to a job: a vote, custom results or silence. */
 export type Answer = Vote | readonly Result[] | null;
 export type Behaviour = (job: Job, agent: HandAgent) => Answer;
 
-/** The machine that runs the tests is allowed to be busy. */
+/** Allows for a busy machine. */
 const PATIENCE_MS = 60_000;
 
 export class HandAgent {
@@ -71,12 +71,12 @@ export class HandAgent {
     return agent;
   }
 
-  /** How it answers jobs of a monitor from now on; without a behaviour it stays silent. */
+  /** Sets how it responds to a monitor's jobs. By default it stays silent. */
   behave(monitor: string, behaviour: Behaviour): void {
     this.#behaviours.set(monitor, behaviour);
   }
 
-  /** A job of the monitor that was not looked at by an earlier call. */
+  /** Waits for and consumes the monitor's next job. */
   async nextJob(monitor: string): Promise<Job> {
     return until(`a job for ${monitor} in ${this.keys.region}`, () => {
       const index = this.jobs.findIndex((job) => job.monitor === monitor);
@@ -84,12 +84,12 @@ export class HandAgent {
     });
   }
 
-  /** The newest job of the monitor, whether it was looked at or not; null before the first. */
+  /** The monitor's latest job, consumed or not; null before the first. */
   lastJob(monitor: string): Job | null {
     return this.#last.get(monitor) ?? null;
   }
 
-  /** Seals results as the next batch of this agent, or with other facts where a test lies. */
+  /** Seals results as this agent's next batch. `lie` forges header fields or the signer. */
   seal(
     results: readonly Result[],
     lie: { signer?: Signer; sealedAtMs?: number; agent?: string; network?: string } = {},
@@ -114,7 +114,7 @@ export class HandAgent {
     sendBatch(this.bus, shard, this.keys.agent, message);
   }
 
-  /** Publishes on a subject of the test's choosing; the broker lets pass what it may. */
+  /** Publishes on any subject, subject to the broker's permissions. */
   publishRaw(subject: string, data: Uint8Array): void {
     this.bus.publish(subject, data);
   }
@@ -188,7 +188,7 @@ export class HandAgent {
   }
 }
 
-/** What an agent of these keys may say to a job. */
+/** A valid result of this agent for the job. */
 export function resultBy(
   keys: Pick<AgentKeys, 'agent' | 'region'>,
   job: Pick<Job, 'monitor' | 'round' | 'check'>,

@@ -42,7 +42,7 @@ export interface NetworkKeys {
   readonly pushKeyFile: string;
   readonly enrolmentKeyFile: string;
   readonly root: Signer;
-  /** Any other key: what a forger has. */
+  /** A key outside the key ring, for forgeries. */
   readonly stranger: Signer;
 }
 

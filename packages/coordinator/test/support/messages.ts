@@ -1,4 +1,4 @@
-/** One message of each type, with names that try to be markup, mentions and headers. */
+/** One message of each type, with names that attempt markup, mention and header injection. */
 import { formatTimestamp, type Uuid7 } from '@trustmonitor/protocol';
 import type { GroupMessage } from '../../src/alerts/message.ts';
 import type { IncidentMessage } from '../../src/alerts/incident-message.ts';
@@ -11,7 +11,7 @@ const at = formatTimestamp(Date.parse('2026-01-31T12:00:00Z'));
 const later = formatTimestamp(Date.parse('2026-01-31T13:05:09Z'));
 export const INCIDENT = '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17' as Uuid7;
 
-/** What a monitor can be called. */
+/** A hostile but valid monitor name. */
 export const HOSTILE =
   '<!channel> <@U1> @everyone @admin *b* _i_ ~s~ `c` <b>x</b> [x](http://x.example) ||y|| \r\nBcc: x';
 
@@ -73,7 +73,7 @@ export const GROUP: GroupMessage = {
   ],
 };
 
-/** As many agents as no message has lines for. */
+/** A message that flags `count` agents, for testing truncation. */
 export function flagsOf(count: number): Payload {
   return {
     ...{ type: 'monitoring.agents_flagged', at, summary: 'Look at them', links: agents },
@@ -83,7 +83,7 @@ export function flagsOf(count: number): Payload {
   };
 }
 
-/** What the router says beside beginnings and ends. */
+/** The router's messages other than openings and resolutions. */
 const BY_ROUTING: readonly Payload[] = [
   incidentMessage({ type: 'incident.acknowledged', at: later }),
   incidentMessage({ type: 'incident.reminder', at: later }),

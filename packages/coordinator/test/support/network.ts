@@ -1,4 +1,4 @@
-/** A coordinator in this process on a real broker and a real database, with hand-driven agents. */
+/** An in-process coordinator with a real broker, a real database and scripted agents. */
 import { agentPermissions, coordinatorPermissions, type Vote } from '@trustmonitor/protocol';
 import { createTestDatabase, testNats } from '@trustmonitor/testkit';
 import { DEFAULT_STAGES } from '@trustmonitor/alerting';
@@ -20,7 +20,7 @@ import { HandAgent, type Behaviour } from './hand-agent.ts';
 import { NETWORK, makeKeys, type AgentSpec, type NetworkKeys } from './keys.ts';
 import { PUBLIC_URL } from './test-browser.ts';
 
-/** Three regions of three groups. */
+/** Three regions in separate voting groups. */
 export const THREE: readonly AgentSpec[] = ['ap', 'eu', 'us'].map((region) => ({
   agent: `${region}-1`,
   region,
@@ -76,12 +76,12 @@ export class TestNetwork {
     return [...this.#agents.values()];
   }
 
-  /** All agents answer jobs of the monitor like this from now on. */
+  /** Sets how all agents respond to the monitor's jobs. */
   behave(monitor: string, behaviour: Behaviour): void {
     for (const agent of this.agents) agent.behave(monitor, behaviour);
   }
 
-  /** Each region votes as it is told to; one that is not named is silent. */
+  /** Sets each region's vote. Unlisted regions stay silent. */
   vote(monitor: string, votes: Readonly<Record<string, Vote>>): void {
     this.behave(monitor, ({ region }) => votes[region] ?? null);
   }
@@ -105,7 +105,7 @@ export class TestNetwork {
     this.#running.add(started);
     this.#current = started;
     this.api = new ApiClient(started.url, await this.token());
-    // Each message leaves at once and by itself, unless a test says something else.
+    // Send notifications immediately and ungrouped, unless a test overrides the routing.
     await this.sql.rows(
       `insert into routing (definition) values ('{"groupIntervalMs": 0}') on conflict do nothing`,
     );
@@ -141,7 +141,7 @@ export class TestNetwork {
     });
   }
 
-  /** Stops and disconnects everything; a second time does nothing. */
+  /** Stops and disconnects everything. Idempotent. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
@@ -151,7 +151,7 @@ export class TestNetwork {
   }
 }
 
-/** Call it at the top of a test file, outside of hooks; it starts nothing and cleans up by itself. */
+/** Call at the top level of a test file. Starts no coordinator; cleanup is automatic. */
 export async function testNetwork(
   specs: readonly AgentSpec[] = THREE,
   options: { databaseUrl?: (url: string) => Promise<string> } = {},
@@ -214,7 +214,7 @@ export async function testNetwork(
     },
     { databaseUrl: url, brokerPid: nats.pid },
   );
-  // Registered last, so that it comes first: the broker and the database go after their clients.
+  // Registered last so that clients close before the broker and the database.
   afterAll(() => network.close());
   await network.connect();
   return network;

@@ -18,7 +18,7 @@ export async function insertUnknownMonitor(database: Queryable, now: number): Pr
 
 const subjectsOf = (payload: Record<string, unknown>) => (payload['subjects'] ?? []) as string[];
 
-/** What was written to the channel since the last call. */
+/** The messages queued for the channel since the last call. */
 export async function takeMessages(database: Queryable): Promise<string[]> {
   const { rows } = await database.query<{ payload: Record<string, unknown> }>(
     `with gone as (delete from outbox where channel = 'ops' returning number, payload)

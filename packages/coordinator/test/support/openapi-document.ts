@@ -1,4 +1,4 @@
-/** What tests read of the API's own document. */
+/** The parts of the OpenAPI document that tests read. */
 import type { TSchema } from 'typebox';
 import type { ApiClient } from './api-client.ts';
 
@@ -21,7 +21,7 @@ export interface Document {
   readonly paths: Record<string, Record<string, Operation>>;
 }
 
-/** The document with every reference replaced by what it names. */
+/** The document with all references resolved. */
 export async function readDocument<T = Document>(api: ApiClient): Promise<T> {
   const document = await api.get<Record<string, unknown>>('/openapi.json');
   const resolve = (value: unknown): unknown => {

@@ -8,7 +8,7 @@ export interface PolicyAnswer {
   readonly status?: number;
   readonly location?: string;
   readonly body?: unknown;
-  /** Sent as it is, in place of `body`. */
+  /** Sent verbatim instead of `body`. */
   readonly raw?: string;
   readonly fault?: 'reset' | 'hang' | 'half';
 }
@@ -17,11 +17,11 @@ export interface PolicyServer {
   /** The URL of the policy's document. */
   readonly url: string;
   readonly asked: readonly unknown[];
-  /** What is answered from now on. */
+  /** Sets the response to subsequent requests. */
   readonly answer: (how: PolicyAnswer) => void;
 }
 
-/** Call it in a test: it is gone when the test is. */
+/** Call inside a test. The server stops when the test ends. */
 export async function policyServer(): Promise<PolicyServer> {
   const asked: unknown[] = [];
   let how: PolicyAnswer = { body: {} };

@@ -1,4 +1,4 @@
-/** Stands between the coordinator and PostgreSQL, and hangs up at the worst moment. */
+/** A proxy between the coordinator and PostgreSQL that disconnects at the worst moment. */
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 
@@ -8,21 +8,21 @@ const COMMIT = Buffer.concat([Buffer.from('Q'), Buffer.of(0, 0, 0, 11), Buffer.f
 export interface PostgresProxy {
   /** URL to give to the coordinator. */
   readonly url: string;
-  /** How many commits were carried out whose answer never arrived. */
+  /** Number of successful commits whose response was dropped. */
   readonly swallowed: number;
   /**
-   * The next transaction with a statement that contains `text` is committed, and the answer is
-   * lost with its connection.
+   * Lets the next transaction with a statement containing `text` commit, then drops the response
+   * and closes the connection.
    */
   loseCommitAnswerAfter(text: string): void;
-  /** The same, but the connection stays open: nothing comes over it any more, not even its end. */
+  /** The same, but the connection stays open and silent. */
   silenceCommitAnswerAfter(text: string): void;
   /**
-   * Nothing comes or goes over the connections that are open now, permanently, and nobody is notified: as
-   * behind a firewall that has forgotten them. New ones get through.
+   * Silently black-holes all open connections, like a firewall that has lost their state. New
+   * connections work.
    */
   forget(): void;
-  /** Nobody gets through while it is cut. */
+  /** Blocks all connections until `mend`. */
   cut(): void;
   mend(): void;
   close(): Promise<void>;
@@ -50,7 +50,7 @@ export async function startPostgresProxy(target: string): Promise<PostgresProxy>
       socket.on('close', () => {
         sockets.delete(socket);
         client.destroy();
-        // The server does not hear of the end either.
+        // Hide the disconnect from the server too.
         if (isClosing || !forgotten.has(client)) upstream.destroy();
       });
     }
@@ -69,7 +69,7 @@ export async function startPostgresProxy(target: string): Promise<PostgresProxy>
         client.write(data);
         return;
       }
-      // PostgreSQL has answered: it is committed, and nobody will hear of it.
+      // PostgreSQL has committed. Drop its response.
       swallowed += 1;
       if (suspected?.isSilent === true) forgotten.add(client);
       else client.destroy();

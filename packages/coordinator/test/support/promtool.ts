@@ -1,7 +1,7 @@
-/** `promtool check metrics`, where Debian's package prometheus (or any other) has brought it. */
+/** Runs `promtool check metrics` if it is installed (Debian package prometheus). */
 import { spawnSync } from 'node:child_process';
 
-/** What promtool has to say of an exposition: nothing, at best. Null where there is no promtool. */
+/** Returns promtool's complaints, empty if there are none. Null if promtool is missing. */
 export function promtoolCheck(exposition: string): string | null {
   const { error, status, stdout, stderr } = spawnSync('promtool', ['check', 'metrics'], {
     input: exposition,

@@ -1,6 +1,6 @@
 /**
- * The shape of the body that each provider documents, with its limits. Written from the providers' pages
- * and apart from the code that it checks.
+ * Each provider's request body schema and limits, written from its documentation independently of
+ * the code under test.
  */
 import Type, { type TProperties } from 'typebox';
 
@@ -20,7 +20,7 @@ const slackBlock = Type.Union([
     type: Type.Literal('section'),
     fields: Type.Array(plain(2_000), { minItems: 1, maxItems: 10 }),
   }),
-  // The only markup: links that are ours.
+  // The only markup allowed is our own links.
   strict({
     type: Type.Literal('section'),
     text: strict({
@@ -103,7 +103,7 @@ export const discord = strict({
   ),
 });
 
-/** https://adaptivecards.io/explorer; no element that reads Markdown. */
+/** https://adaptivecards.io/explorer; excludes elements that render Markdown. */
 const run = strict({
   type: Type.Literal('TextRun'),
   text: Type.String({ minLength: 1 }),

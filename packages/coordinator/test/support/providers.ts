@@ -1,6 +1,6 @@
 /**
- * What each provider documents of a request: its place, its credentials and its body. Written from the
- * providers' pages and apart from the code that it checks.
+ * Each provider's request path, credentials and body, written from its documentation independently
+ * of the code under test.
  */
 import type { ChannelType, OpenedChannel } from '@trustmonitor/protocol';
 import Type, { type TSchema } from 'typebox';
@@ -25,9 +25,9 @@ import {
 } from './provider-bodies.ts';
 
 export interface Provider<T extends ChannelType = ChannelType> {
-  /** A channel whose requests come to `url`, which has no path. */
+  /** A channel that sends to `url`, which has no path. */
   readonly channel: (url: string) => OpenedChannel<T>;
-  /** What is secret in it. */
+  /** The channel's secret values. */
   readonly secrets: readonly string[];
   readonly path: RegExp;
   readonly authorization?: string;

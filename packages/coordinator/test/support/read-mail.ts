@@ -1,4 +1,4 @@
-/** A mail as its reader sees it: subject (RFC 2047) and parts (RFC 2045), decoded. */
+/** Decodes an email's subject (RFC 2047) and parts (RFC 2045). */
 
 export function readMail(raw: string): { subject: string; plain: string; html: string } {
   const folded = /^Subject:(.*(?:\r\n[ \t].*)*)/m.exec(raw)?.[1] ?? '';

@@ -24,17 +24,17 @@ export const reset: Reaction = (_response, socket) => socket.resetAndDestroy();
 
 export interface Receiver {
   readonly url: string;
-  /** Every attempt, whatever it was answered. */
+  /** Every attempt, whatever the response. */
   readonly messages: readonly ReceivedMessage[];
-  /** Reactions to the next requests for a path, in order; then, and otherwise, 204. */
+  /** Queues reactions to a path's next requests. The default response is 204. */
   react(path: string, ...reactions: Reaction[]): void;
-  /** One reaction to every request for a path, until `react` says otherwise. */
+  /** Sets the reaction to all of a path's requests, until `react` is called. */
   always(path: string, reaction: Reaction): void;
   of(path: string): ReceivedMessage[];
   close(): Promise<void>;
 }
 
-/** JSON, or a form as some services want it. */
+/** Parses a JSON or form-encoded body. */
 function bodyIn(text: string): Record<string, unknown> {
   if (text.startsWith('{') || text.startsWith('['))
     return JSON.parse(text) as Record<string, unknown>;

@@ -12,7 +12,7 @@ export interface Sent {
   readonly schema: TSchema | undefined;
 }
 
-/** The same key: the same answer for the same request, and none for another. */
+/** Reusing the key replays the response for the same request, and rejects a different one. */
 export async function expectKept(
   api: ApiClient,
   { path, call, schema }: Sent,
@@ -30,7 +30,7 @@ export async function expectKept(
   expect([other.status, other.body.code]).toEqual([422, 'idempotency.reused']);
 }
 
-/** One that fits as well, and differs in one field. */
+/** Another valid body that differs in one field. */
 function anotherBody(schema: TSchema, body: object): object {
   const { properties = {} } = schema as { properties?: object };
   const names = Object.keys({ ...properties, ...body });

@@ -1,4 +1,4 @@
-/** An SMTP server that keeps what it takes, and a channel that writes to it. */
+/** An SMTP server that records accepted mail, and a channel that sends to it. */
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import { makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
 import { once } from 'node:events';
@@ -20,7 +20,7 @@ export interface Mail {
   readonly text: string;
 }
 
-/** Refuses what `options` say; close it at the end. */
+/** `options` can add rejections. The caller must close the server. */
 export async function startSmtp(options: SMTPServerOptions = {}) {
   const mails: Mail[] = [];
   const server = new SMTPServer({
@@ -68,7 +68,7 @@ export async function startSmtp(options: SMTPServerOptions = {}) {
 export const accept: NonNullable<SMTPServerOptions['onRcptTo']> = (_address, _session, done) =>
   done();
 
-/** Refuses recipients, or one of them alone. */
+/** Rejects all recipients, or only `one`. */
 export const refuse =
   (code: number, one?: string): typeof accept =>
   ({ address }, _session, done) =>

@@ -19,10 +19,10 @@ export type Deed =
       readonly minutes: number;
       readonly by: 'id' | 'name' | 'group' | 'label';
     }
-  /** To another team, which is its group and a label. */
+  /** Moves the monitor to another team, which sets its group and a label. */
   | { readonly do: 'move'; readonly team: number }
   | { readonly do: 'route'; readonly team: number; readonly receiver: number }
-  /** On a monitor before it; any other number ends the dependency. */
+  /** Depends on an earlier monitor; any other index removes the dependency. */
   | { readonly do: 'depend'; readonly on: number }
   | { readonly do: 'rename'; readonly receiver: number };
 export type Step = readonly [monitor: number, deed: Deed];
@@ -65,7 +65,7 @@ const deed: fc.Arbitrary<Deed> = fc.oneof(
     arbitrary: fc.record({ do: fc.constant('rename' as const), receiver: fc.nat(2) }),
   },
 );
-/** What is done in each minute, to no monitor twice. */
+/** Each minute's actions, at most one per monitor. */
 export const hour = fc.array(
   fc.uniqueArray(fc.tuple(fc.nat(MONITORS - 1), deed), { selector: ([i]) => i, maxLength: 4 }),
   { minLength: 60, maxLength: 60 },
@@ -80,7 +80,7 @@ interface Notified {
   readonly atMs: number;
 }
 
-/** One monitor as the table has it. */
+/** One monitor's expected state, according to the documented table. */
 export class Modelled {
   alerts: Alerts | null = [[0, 3]];
   team = 0;
@@ -92,7 +92,7 @@ export class Modelled {
   silentUntilMs = 0;
   maintainedUntilMs = 0;
   isDown = false;
-  /** Beginnings and ends of incidents since it was watched: from the third on it would be flapping. */
+  /** Incident openings and resolutions since watching began. A third would count as flapping. */
   turns = 0;
   readonly #notified = new Map<number, Notified>();
 

@@ -1,4 +1,4 @@
-/** As much of a browser as a sign-in needs: cookies by origin, and redirects. */
+/** A minimal browser for sign-in tests: cookies by origin, and redirects. */
 export const PUBLIC_URL = 'https://tm.example';
 const MOST_REDIRECTS = 20;
 
@@ -7,17 +7,17 @@ export class TestBrowser {
   /** `Set-Cookie` headers by origin and name. */
   readonly #cookies = new Map<string, Map<string, string>>();
 
-  /** The server that is at `apiUrl` then answers for `PUBLIC_URL`. */
+  /** Requests for `PUBLIC_URL` go to the server at `apiUrl`. */
   constructor(apiUrl: () => string) {
     this.#apiUrl = apiUrl;
   }
 
-  /** Follows redirects until a page of ours answers that is no sign-in; returns its address. */
+  /** Follows redirects to the first of our pages outside the sign-in flow, and returns its URL. */
   go(url: string): Promise<string> {
     return this.#follow(url, (at) => at.startsWith(PUBLIC_URL) && !at.includes('/v1/session/oidc'));
   }
 
-  /** Follows redirects until one leads to an address with `part` in it, which is not asked for. */
+  /** Follows redirects up to a URL that contains `part`, without requesting it. */
   goUntil(url: string, part: string): Promise<string> {
     return this.#follow(url, (at) => at.includes(part));
   }
@@ -44,7 +44,7 @@ export class TestBrowser {
     return answer;
   }
 
-  /** What it sends, and for our own server what a proxy that ends TLS adds. */
+  /** The browser's headers, plus those of a TLS-terminating proxy for our server. */
   headers(origin: string = PUBLIC_URL): { cookie: string } & Record<string, string> {
     const all = [...(this.#cookies.get(origin)?.values() ?? [])];
     return {

@@ -1,18 +1,18 @@
-/** Waiting for something to be true, and saying so when it never is. */
+/** Polls for a condition, and throws on timeout. */
 import { setTimeout as pause } from 'node:timers/promises';
 
 /**
- * Looks follow each other after a tenth of the time waited so far: what is soon there is met soon, and a
- * long wait leaves the machine to what is waited for.
+ * The polling delay is a tenth of the time waited so far, so short waits end promptly and long ones
+ * use little CPU.
  */
 const SOONEST_MS = 10;
 const LATEST_MS = 100;
 /** For polls that fail until ready: the API throttles 20 failed requests a second. */
 export const IN_VAIN_MS = 250;
-/** Far above what anything takes: only what never comes is waited for that long. */
+/** Far above any normal wait, so only a real failure reaches it. */
 const DEFAULT_LIMIT_MS = 120_000;
 
-/** Asks `look` until it returns something other than null, undefined, false or 0 (none of them). */
+/** Polls `look` until it returns something other than null, undefined, false or 0. */
 export async function until<T>(
   what: string,
   look: () => Promise<T | null | undefined | false | 0> | T | null | undefined | false | 0,

@@ -1,4 +1,4 @@
-/** The evidence of an incident, checked as an outsider does it. */
+/** Verifies an incident's evidence as a third party would. */
 import { verifyBundle } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { RootFile } from '@trustmonitor/protocol';

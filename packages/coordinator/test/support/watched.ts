@@ -1,4 +1,4 @@
-/** Monitors as the cycle holds them, and effects of the engine, for tests of pure parts. */
+/** Fixtures of watched monitors and engine effects, for pure tests. */
 import { checkDigest } from '@trustmonitor/evidence';
 import {
   completeMonitor,

@@ -1,5 +1,5 @@
 /**
- * Alertmanager, as far as it decides whether an alert fires: `postAlertsHandler` of api/v2/api.go, `Put` of
+ * A mock of Alertmanager's firing logic: `postAlertsHandler` of api/v2/api.go, `Put` of
  * provider/mem/mem.go and `Merge` of alert/alert.go in github.com/prometheus/alertmanager.
  */
 import { startService, type Answer } from './service.ts';
@@ -20,11 +20,11 @@ interface Posted {
 
 export interface Alertmanager {
   readonly url: string;
-  /** What fires `afterMs` from now, by the labels. */
+  /** Labels of the alerts that are firing `afterMs` from now. */
   readonly firing: (afterMs?: number) => string[];
 }
 
-/** `aheadMs`: of its clock. */
+/** `aheadMs` is the mock's clock skew. */
 export async function startAlertmanager(aheadMs: number): Promise<Alertmanager> {
   const clock = (): number => Date.now() + aheadMs;
   const alerts = new Map<string, Alert>();

@@ -1,10 +1,10 @@
 /**
- * The Apprise API server with an address that always works and one that never does: the answers of
- * `apprise_api/api/views.py` in github.com/caronc/apprise-api to a request that accepts JSON.
+ * A mock Apprise API server with one working and one failing address. Its JSON responses follow
+ * `apprise_api/api/views.py` in github.com/caronc/apprise-api.
  */
 import { startService, type Answer } from './service.ts';
 
-/** What a stored configuration holds. */
+/** The addresses in each stored configuration. */
 const STORED: Readonly<Record<string, readonly string[]>> = {
   good: ['json://good'],
   partly: ['json://good', 'json://bad'],

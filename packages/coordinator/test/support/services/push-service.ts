@@ -1,6 +1,6 @@
 /**
- * A browser and the push service of its maker, as RFC 8030 (the request), 8291 (the encryption) and 8292
- * (who sends) have them. Written from those and from Node's cryptography alone.
+ * A mock browser and push service, following RFC 8030 (requests), 8291 (encryption) and 8292
+ * (VAPID). Written from the RFCs using only Node's crypto module.
  */
 import {
   createDecipheriv,
@@ -47,12 +47,12 @@ export class Browser {
     const decipher = createDecipheriv('aes-128-gcm', content, nonce, { authTagLength: 16 });
     decipher.setAuthTag(body.subarray(-16));
     const padded = Buffer.concat([decipher.update(body.subarray(keyEnd, -16)), decipher.final()]);
-    // The last record ends with a 2, and what zeros follow it.
+    // The last record ends with the delimiter 2, then optional zero padding.
     return padded.subarray(0, padded.lastIndexOf(2)).toString();
   }
 }
 
-/** What `Authorization: vapid` claims (RFC 8292 section 3); throws where its signature does not hold. */
+/** The claims of `Authorization: vapid` (RFC 8292 section 3). Throws on a bad signature. */
 export function senderOf({ authorization = '' }: IncomingHttpHeaders): {
   readonly publicKey: string;
   readonly claims: { readonly aud: string; readonly exp: number; readonly sub: string };

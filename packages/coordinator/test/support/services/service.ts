@@ -1,15 +1,15 @@
-/** A service outside, as a local server that answers as its documentation or source says. */
+/** A local mock of an external service, following its documentation or source. */
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { listen } from '@trustmonitor/testkit/targets';
 import { onTestFinished } from 'vitest';
 
 export interface Asked {
   readonly method: string;
-  /** With its query. */
+  /** Includes the query. */
   readonly path: string;
   readonly headers: IncomingHttpHeaders;
   readonly bytes: Buffer;
-  /** The body, where it is JSON. */
+  /** The parsed body, if it is JSON. */
   readonly json: unknown;
 }
 
@@ -20,7 +20,7 @@ export interface Answer {
   readonly body?: unknown;
 }
 
-/** Until the end of the test. */
+/** The server stops when the test ends. */
 export async function startService(answer: (asked: Asked) => Answer): Promise<string> {
   const server = createServer((request, response) => {
     const chunks: Buffer[] = [];
