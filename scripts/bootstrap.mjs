@@ -10,7 +10,7 @@ import { COMPILER, lastLines, ROOT, runQuietly, StepFailed, withSeconds } from '
 const OLDEST_NODE = [20, 19];
 
 /**
- * Leaves the repository installed and built. Quick when it is both already.
+ * Installs and builds the repository. Returns quickly if both are up to date.
  * @throws StepFailed with the end of the failing tool's output and what to do
  */
 export async function bootstrap() {
@@ -42,13 +42,13 @@ async function install() {
   );
 }
 
-/** npm says the reason first and then explains its own options at length. */
+/** npm prints the reason first, followed by lengthy usage text. */
 function npmErrors(output) {
   const errors = output.split('\n').filter((line) => line.startsWith('npm error'));
   return errors.length === 0 ? lastLines(output) : errors.slice(0, 15).join('\n');
 }
 
-/** Under `npm start` and `npm test`, the npm that runs us; else the one on PATH. */
+/** Uses the npm that started this script, or else the one on PATH. */
 function npm(args) {
   const running = process.env.npm_execpath;
   return running?.endsWith('.js') === true
@@ -58,7 +58,7 @@ function npm(args) {
 
 async function build() {
   const compile = () => runQuietly(process.execPath, [COMPILER, '-b', 'tsconfig.build.json']);
-  // The console is built from sources, so it need not wait. If both fail, the compiler says best why.
+  // The console builds from source, in parallel. If both fail, the compiler's error is clearer.
   const site = buildConsole();
   const [result] = await Promise.all([
     withSeconds('building (tsc -b)', compile),

@@ -21,10 +21,10 @@ const SOURCES = [
   'scripts/build-console.mjs',
 ];
 
-/** Builds the console unless it is newer than everything that it is made of. */
+/** Builds the console unless it is newer than all its sources. */
 export async function buildConsole() {
   if (await isFresh(join(CONSOLE_SITE, 'index.html'), SOURCES)) return;
-  // Loaded only when there is something to build: it takes longer than the check.
+  // Imported lazily: loading it takes longer than the freshness check.
   const { build } = await import('vite');
   const partial = `${CONSOLE_SITE}.${process.pid}`;
   try {
@@ -36,7 +36,7 @@ export async function buildConsole() {
   }
 }
 
-/** Whole or not at all, even beside another build: of two renames the second follows at once. */
+/** Swaps in the whole site with two renames, retrying if a concurrent build gets in between. */
 async function replaceSite(partial) {
   const before = `${partial}.before`;
   for (;;) {
@@ -60,8 +60,8 @@ async function buildInto(outDir, build) {
     root: CONSOLE,
     configFile: false,
     logLevel: 'error',
-    // For production whatever our own environment says, in both: markup made for development asks for
-    // what React for production does not have.
+    // Force production mode for both JSX and React: development JSX needs functions that production
+    // React lacks.
     esbuild: { jsx: 'automatic', jsxDev: false },
     define: { 'process.env.NODE_ENV': '"production"' },
     resolve: { conditions: ['@trustmonitor/source', 'import', 'module', 'browser', 'default'] },
@@ -69,11 +69,11 @@ async function buildInto(outDir, build) {
       outDir,
       emptyOutDir: true,
       target: 'es2022',
-      // As `data:` URLs they would need a wider policy.
+      // Inlined `data:` URLs would need a looser content security policy.
       assetsInlineLimit: 0,
       modulePreload: { polyfill: false },
       rollupOptions: {
-        // What makes schemas changes nothing: those that no page uses are left out.
+        // Schema builders are pure, so unused schemas can be dropped.
         treeshake: { manualPureFunctions: ['Type', 'Strict', 'Nullable'] },
         input: {
           index: join(CONSOLE, 'index.html'),
@@ -81,7 +81,7 @@ async function buildInto(outDir, build) {
           'event-worker': join(CONSOLE, 'src/event-worker.ts'),
         },
         output: {
-          // Workers keep their names, and a service worker stands above all pages that it is for.
+          // Workers need stable names, and the service worker must be at the root of its scope.
           entryFileNames: ({ name }) =>
             name.endsWith('-worker') ? '[name].js' : 'assets/[name]-[hash].js',
         },
@@ -91,7 +91,7 @@ async function buildInto(outDir, build) {
   });
 }
 
-/** What a browser loads before it shows anything; the map, plots and the verifier come when they are asked for. */
+/** Size budget for the initial load. The map, charts and verifier load on demand. */
 const MOST_MAIN_BYTES = 200_000;
 
 async function requireSmall(folder) {
@@ -101,7 +101,7 @@ async function requireSmall(folder) {
   const parts = await Promise.all(main.map((name) => readFile(join(assets, name))));
   const bytes = parts.reduce((sum, part) => sum + gzipSync(part).length, 0);
   process.stdout.write(`console: ${(bytes / 1_000).toFixed(1)} kB at first, compressed\n`);
-  // The script and the style: fewer, and something else is being measured.
+  // Expect at least the script and the stylesheet, or the wrong files are being measured.
   if (main.length >= 2 && bytes <= MOST_MAIN_BYTES) return;
   throw new StepFailed(
     `the console loads ${bytes} bytes in ${main.length} files at first, compressed; ` +

@@ -1,4 +1,4 @@
-// Builds the pages of packages/evidence/page, each into one HTML file that needs nothing else.
+// Builds each page of packages/evidence/page into a self-contained HTML file.
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ const PAGES = [
   },
 ];
 
-/** Builds each page unless it is newer than everything that it is made of. */
+/** Builds each page unless it is newer than all its sources. */
 export async function buildPage() {
   await mkdir(OUTPUT, { recursive: true });
   for (const page of PAGES) if (!(await isFresh(page.file, SOURCES))) await buildOne(page);
@@ -46,7 +46,7 @@ async function buildOne({ file, template, styles, script, parts }) {
     ['<script type="module"></script>', `<script type="module">${code}</script>`],
     ...((await parts?.()) ?? []),
   ]);
-  // Whole or not at all: somebody may be serving it.
+  // Write atomically, because a server may be reading the file.
   const partial = `${file}.${process.pid}`;
   await writeFile(partial, html);
   await rename(partial, file);
@@ -70,7 +70,7 @@ async function landPath() {
 }
 
 async function bundleScript(script) {
-  // Loaded only when there is something to build: it takes longer than the check.
+  // Imported lazily: loading it takes longer than the freshness check.
   const { build } = await import('vite');
   const result = await build({
     root: PAGE,
@@ -89,11 +89,11 @@ async function bundleScript(script) {
   });
   const { output } = Array.isArray(result) ? result[0] : result;
   if (output.length !== 1) throw new Error(`the page has ${output.length} parts, not one`);
-  // Within a script element the HTML parser looks for these, whatever the script means by them.
+  // Escape the sequences that the HTML parser recognises inside a script element.
   return `\n${output[0].code.trim().replaceAll(/<(\/script|!--)/gi, '\\x3C$1')}\n`;
 }
 
-/** Nothing runs but this script, and it can ask nobody but the server that it came from. */
+/** Only this script may run, and it may connect only to its own origin. */
 function policyFor(script, style) {
   const hash = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
   return [
@@ -106,7 +106,7 @@ function policyFor(script, style) {
   ].join('; ');
 }
 
-/** By function: nothing in a part is taken for a `$&`. */
+/** Uses a replacer function, so that `$&` in a part stays literal. */
 function fill(template, parts) {
   return parts.reduce((html, [place, part]) => {
     if (html.split(place).length !== 2) throw new Error(`the page has no place for ${place}`);

@@ -1,8 +1,8 @@
-// Bundles the commands, the coordinator and the agent into `dist/program`: plain JavaScript that needs
-// Node and nothing else. The npm package, the archives and the .deb are made of this folder.
+// Bundles the CLI, the coordinator and the agent into `dist/program`: plain JavaScript that needs
+// only Node. The npm package, the archives and the .deb are built from this folder.
 //
-// Files lie as they do in the checkout (`packages/coordinator/dist/main.js`, `packages/coordinator/migrations`),
-// so that code finds what is beside it at the same relative place.
+// The layout mirrors the checkout (`packages/coordinator/dist/main.js`,
+// `packages/coordinator/migrations`), so relative paths keep working.
 import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -21,10 +21,10 @@ const ENTRIES = {
   'packages/cli/dist/verifier/verifier': 'packages/cli/dist/verify/verifier.js',
   'packages/coordinator/dist/main': 'packages/coordinator/dist/main.js',
 };
-/** One file with nothing beside it but its version: agents run on small machines. */
+/** A single file plus its version, because agents run on small machines. */
 const AGENT = { 'packages/agent/dist/main': 'packages/agent/dist/main.js' };
 
-/** Read at run time, by code that finds them from its own place. */
+/** Assets that are read at run time through relative paths. */
 const BESIDE = [
   'packages/cli/bin',
   'packages/console/dist',
@@ -33,7 +33,7 @@ const BESIDE = [
   'docs/runbooks',
 ];
 const FONT = 'dejavu-fonts-ttf/ttf/DejaVuSans.ttf';
-/** Files of packages that making a PDF reads, and where the bundled code looks for each. */
+/** Dependencies' data files for PDF generation, and where the bundled code expects them. */
 const PDF_DATA = {
   [FONT]: 'packages/shared/data/DejaVuSans.ttf',
   'pdfkit/js/data/sRGB_IEC61966_2_1.icc': 'packages/shared/data/sRGB_IEC61966_2_1.icc',
@@ -51,7 +51,7 @@ const SOURCES = [
   'scripts/build-program.mjs',
 ];
 
-/** Builds the folder from what `tsc -b` has compiled, unless it is newer than that. */
+/** Bundles the output of `tsc -b`, unless the folder is up to date. */
 export async function buildProgram() {
   await buildPage();
   await buildVerifier();
@@ -79,9 +79,9 @@ export async function buildProgram() {
   }
 }
 
-/** Returns the absolute paths of all files that went in. */
+/** Returns the absolute paths of all input files. */
 async function bundle(entryPoints, splitting, outdir) {
-  // Loaded only when there is something to build: it takes longer than the check.
+  // Imported lazily: loading it takes longer than the freshness check.
   const { build } = await import('esbuild');
   const { metafile } = await build({
     absWorkingDir: ROOT,
@@ -92,12 +92,12 @@ async function bundle(entryPoints, splitting, outdir) {
     platform: 'node',
     format: 'esm',
     target: 'node20.19',
-    // Names stay: they stand in stack traces, which people send us.
+    // Keep identifiers, so that users' stack traces are readable.
     minifySyntax: true,
     minifyWhitespace: true,
     legalComments: 'none',
     chunkNames: 'packages/shared/[name]-[hash]',
-    // Native parts that `pg` and `ws` use where somebody has installed them.
+    // Optional native add-ons of `pg` and `ws`.
     external: ['pg-native', 'bufferutil', 'utf-8-validate'],
     banner: { js: BANNER },
     plugins: splitting ? [samePlaces] : [samePlaces, requiredBuiltins],
@@ -107,7 +107,7 @@ async function bundle(entryPoints, splitting, outdir) {
   return Object.keys(metafile.inputs).map((path) => join(ROOT, path));
 }
 
-/** What CommonJS packages expect, and the folder that stands for the checkout. */
+/** Defines the CommonJS globals, and `__root` as the equivalent of the checkout's root. */
 const BANNER = [
   "import{createRequire as __createRequire}from'node:module'",
   "import{fileURLToPath as __pathOf}from'node:url'",
@@ -118,7 +118,7 @@ const BANNER = [
   '',
 ].join(';');
 
-/** Lets each of our modules believe that it is where it was compiled. */
+/** Rewrites `import.meta` so that each of our modules sees its unbundled path. */
 const samePlaces = {
   name: 'same-places',
   setup(build) {
@@ -142,7 +142,10 @@ const samePlaces = {
   },
 };
 
-/** `import` reads every export of a built-in module, which loads what Node.js keeps for first use: all of undici for `node:http`. */
+/**
+ * `import` reads every export of a built-in module, which defeats lazy loading in Node.js:
+ * `node:http` would load all of undici.
+ */
 const requiredBuiltins = {
   name: 'required-builtins',
   setup(build) {
@@ -155,7 +158,10 @@ const requiredBuiltins = {
   },
 };
 
-/** V8 keeps the source in memory, at two bytes a character if a single one needs that. esbuild leaves them in regular expressions. */
+/**
+ * V8 keeps the source in memory, at two bytes per character if any character needs two. esbuild
+ * does not escape such characters in regular expressions.
+ */
 async function keepToAscii(file) {
   const escape = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   await writeFile(file, (await readFile(file, 'utf8')).replaceAll(/[\u0080-\uffff]/g, escape));

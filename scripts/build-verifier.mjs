@@ -1,5 +1,5 @@
-// Bundles `trustmonitor verify` into a separate package, packages/cli/dist/verifier: one file,
-// with nothing beside it at run time but the cryptography and canonical JSON. `npm pack` it there.
+// Bundles `trustmonitor verify` into a separate package, packages/cli/dist/verifier: one file that
+// depends only on the cryptography and canonical JSON libraries. Run `npm pack` there.
 import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -13,7 +13,7 @@ const ENTRY = join(CLI, 'dist/verify/verifier.js');
 const OUTPUT = join(CLI, 'dist/verifier');
 const BUNDLE = 'verifier.js';
 
-/** As the command asks before it uses the bundle (packages/cli/src/verify/built.ts). */
+/** Mirrors the CLI's freshness check on the bundle (packages/cli/src/verify/built.ts). */
 const SOURCES = [
   'packages/cli/dist/.tsbuildinfo',
   'packages/evidence/dist/.tsbuildinfo',
@@ -25,10 +25,10 @@ const SOURCES = [
   'scripts/build-verifier.mjs',
 ];
 
-/** What stays a dependency: others may want to update it, or to look at it, on its own. */
+/** Left unbundled, so that users can audit or update them separately. */
 const DEPENDENCIES = ['@noble/ed25519', '@noble/hashes', 'canonicalize'];
 
-/** Builds the package from what `tsc -b` has compiled, unless it is newer than that. */
+/** Bundles the output of `tsc -b`, unless the package is up to date. */
 export async function buildVerifier() {
   if (await isFresh(join(OUTPUT, BUNDLE), SOURCES)) return;
   await buildPage();
@@ -40,7 +40,7 @@ export async function buildVerifier() {
   await copyFile(PAGE_FILE, join(OUTPUT, 'verify.html'));
   await copyFile(join(CLI, 'verifier/README.md'), join(OUTPUT, 'README.md'));
   await copyFile(join(ROOT, 'LICENSE'), join(OUTPUT, 'LICENSE'));
-  // Last: while it is old, nobody takes the package for a new one.
+  // Written last, because its timestamp marks the package as up to date.
   await writeWhole(BUNDLE, code);
 }
 
@@ -50,7 +50,7 @@ await runAlone();
 `;
 
 async function bundle() {
-  // Loaded only when there is something to build: it takes longer than the check.
+  // Imported lazily: loading it takes longer than the freshness check.
   const { build } = await import('vite');
   const result = await build({
     root: CLI,
@@ -97,7 +97,7 @@ async function packageFile() {
   )}\n`;
 }
 
-/** Whole or not at all: somebody may be running it. */
+/** Writes atomically, because the file may be in use. */
 async function writeWhole(name, text) {
   const file = join(OUTPUT, name);
   const partial = `${file}.${process.pid}`;

@@ -1,8 +1,7 @@
-// `npm run deps`: holds .dependency-cruiser.cjs against the sources of every package.
+// `npm run deps`: checks every package's sources against .dependency-cruiser.cjs.
 //
-// A misconfigured dependency-cruiser finds nothing to look at and calls that a success. So
-// it must have seen every source file, and each rule must catch a violation that is planted
-// for it, every time.
+// A misconfigured dependency-cruiser scans nothing and reports success. So each run also checks
+// that every source file was scanned, and that each rule catches a planted violation.
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// `npm run check`: the fast gate for a change, with results kept while nothing changes.
+// `npm run check`: the fast gate for a change. Results are cached until their inputs change.
 import { bootstrap } from './bootstrap.mjs';
 import { GATES, runCached, runGates } from './gates.mjs';
 import { runMain } from './steps.mjs';

@@ -1,4 +1,4 @@
-// Programs that some tests need and that Debian lacks, or has too old.
+// Programs that some tests need and that are missing or outdated in Debian.
 import { delimiter, join } from 'node:path';
 import { isThere } from './debian-packages.mjs';
 import { ROOT, runQuietly, withSeconds } from './steps.mjs';
@@ -6,14 +6,14 @@ import { ROOT, runQuietly, withSeconds } from './steps.mjs';
 const INSTALL_LIMIT_S = 180;
 const PREFIX = join(ROOT, '.cache/conda');
 
-/** By a program that each brings. */
+/** Maps each package to a program that it provides. */
 const PACKAGES = {
   cosign: 'cosign',
   'docker-compose': 'docker-compose',
   'kubernetes-helm': 'helm',
 };
 
-/** Puts them on this process's PATH where micromamba is; elsewhere their tests are skipped. Never fails. */
+/** Installs them onto PATH if micromamba exists; otherwise their tests are skipped. Never fails. */
 export async function installCondaPackages() {
   process.env.PATH += delimiter + join(PREFIX, 'bin');
   const missing = () => Object.values(PACKAGES).filter((program) => !isThere(program));

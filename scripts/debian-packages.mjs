@@ -1,11 +1,11 @@
-// Debian packages that some tests need and that no npm package brings.
+// Debian packages that some tests need and that are not available from npm.
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { runQuietly, withSeconds } from './steps.mjs';
 
 const INSTALL_LIMIT_S = 300;
 
-/** By a program that each brings. */
+/** Maps each package to a program that it provides. */
 const PACKAGES = {
   caddy: 'caddy',
   chromium: 'chromium',
@@ -31,7 +31,7 @@ const PACKAGES = {
   systemd: 'systemd-analyze',
 };
 
-/** What only `npm run test:long` needs. */
+/** Packages that only `npm run test:long` needs. */
 export const LONG_PACKAGES = {
   debootstrap: 'debootstrap',
   ldnsutils: 'ldns-signzone',
@@ -44,8 +44,8 @@ export const LONG_PACKAGES = {
 const LIBRARIES = { 'monitoring-plugins-standard': ['libmariadb3', 'libpq5'] };
 
 /**
- * Installs those that are missing where this may be done: by root, where apt-get is. Elsewhere the
- * tests that need them are skipped, and say so. Never fails.
+ * Installs missing packages when running as root with apt-get. Otherwise the tests that need them
+ * are skipped with a message. Never fails.
  */
 export async function installDebianPackages(more = {}) {
   const wanted = { ...PACKAGES, ...more };
@@ -80,9 +80,9 @@ async function apt(args) {
   const env = {
     ...process.env,
     DEBIAN_FRONTEND: 'noninteractive',
-    // Tests start their own servers: systemctl starts none that a package brings.
+    // Tests start their own servers, so stop systemctl from starting the packages' services.
     SYSTEMD_OFFLINE: '1',
-    // And invoke-rc.d, where there is no systemd.
+    // The same for invoke-rc.d on systems without systemd.
     RUNLEVEL: '1',
   };
   const limited = [`${INSTALL_LIMIT_S}`, 'apt-get', '-o', 'DPkg::Lock::Timeout=120', ...args];

@@ -1,4 +1,4 @@
-// Whether something built is newer than everything that it is made of.
+// Whether a build output is newer than all its sources.
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ROOT } from './steps.mjs';
@@ -16,7 +16,7 @@ export async function isFresh(output, sources) {
   return true;
 }
 
-/** Folders count too: a file that is gone changes its folder. */
+/** Includes folders, because deleting a file updates its folder's time. */
 async function newestIn(path) {
   const found = await stat(path);
   if (!found.isDirectory()) return found.mtimeMs;

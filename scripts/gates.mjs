@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { lastLines, ROOT, runQuietly } from './steps.mjs';
 
-/** Independent of each other, once everything is built. The one that takes longest comes first. */
+/** Independent of each other once everything is built. The slowest comes first. */
 export const GATES = ['lint', 'types', 'format:check', 'deps', 'unused'];
 
 const AT_ONCE = 2;
 const FAILED_OUTPUT_LINES = 200;
 
 /**
- * Runs gates, two at a time, and prints a line for each with its seconds; what a failed gate has
- * printed itself is shown when all are done.
+ * Runs gates two at a time and prints each one's duration. The output of failed gates is shown at
+ * the end.
  * @param {readonly string[]} names
  * @param {(name: string) => Promise<{ ok: boolean, output: string, note?: string }>} run
  * @returns {Promise<{ passed: number, failed: number }>}
@@ -43,8 +43,8 @@ export function runBesideTests(name) {
 }
 
 /**
- * Runs a gate's script through turbo, which repeats an earlier success when no input of the
- * gate (turbo.json) has changed. Local cache only; nothing is reported to anybody.
+ * Runs a gate's script through turbo, which reuses an earlier success if the gate's inputs
+ * (turbo.json) are unchanged. The cache is local, and telemetry is off.
  */
 export async function runCached(name) {
   const turbo = join(ROOT, 'node_modules/turbo/bin/turbo');
@@ -53,7 +53,7 @@ export async function runCached(name) {
     TURBO_TELEMETRY_DISABLED: '1',
     DO_NOT_TRACK: '1',
     FORCE_COLOR: '0',
-    // Part of every task's hash: what passed on one Node has not passed on another.
+    // Part of every task's hash, so results are not reused across Node versions.
     TM_RUNTIME: `${process.version} ${process.platform} ${process.arch}`,
   });
   return { ...result, note: / 1 cached/.test(result.output) ? ' (nothing changed)' : '' };

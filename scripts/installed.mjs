@@ -19,7 +19,7 @@ export async function isInstalled(root) {
     );
 }
 
-// Packages for other platforms, and peers that nobody asked for.
+// Packages for other platforms, and unrequested peers.
 function mayBeMissing(entry) {
   return entry.optional === true || entry.devOptional === true || entry.peer === true;
 }

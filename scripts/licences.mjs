@@ -1,4 +1,4 @@
-// The licence of each package that a bundle has code of, as those licences ask.
+// Collects the licence of each bundled package, as those licences require.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 

@@ -1,4 +1,4 @@
-// A rule of the linter for pure packages. The other ways to a clock are restricted names there.
+// A lint rule against `new Date()` in pure packages. Other clock APIs are restricted by name.
 const noClock = {
   create: (context) => ({
     NewExpression(node) {

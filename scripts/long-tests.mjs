@@ -1,13 +1,13 @@
-// What takes minutes by nature. `npm test` runs a sample of it, `npm run test:long` all.
+// Inherently slow tests. `npm test` runs a sample, and `npm run test:long` runs them all.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ROOT } from './steps.mjs';
 
-/** How many files of scenarios `npm test` runs. */
+/** How many scenario files `npm test` runs. */
 const SAMPLE = 1;
 const DAY_MS = 86_400_000;
 
-/** Tests that run as many cases as these say, and a few without them. */
+/** Settings for the full run. Without them, tests run only a few cases. */
 export const LONG_RUN = {
   TM_CONSOLE_TASKS: '1',
   TM_DIFFERENTIAL: '10000',
@@ -64,8 +64,8 @@ export async function propertyTests() {
 }
 
 /**
- * The files of scenarios that are not in today's sample; within ten days each was in one.
- * `TM_TEST_SEED` chooses the sample of another day.
+ * The scenario files outside today's sample, which rotates through all of them in ten days.
+ * `TM_TEST_SEED` selects another day's sample.
  */
 export async function leftOut() {
   const faults = (await readdir(join(ROOT, 'test/faults'))).filter((one) =>

@@ -1,4 +1,4 @@
-// A small copy of the workspace's shape, to plant violations of the dependency rule in.
+// A skeleton workspace for planting violations of the dependency rules.
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -25,8 +25,8 @@ const PACKAGES = [
 const NPM_PACKAGES = ['pg', 'undici', 'vitest', 'undeclared'];
 
 /**
- * Each is what to add to one file so that one rule is broken. A layer is broken by importing
- * a package that is never below it.
+ * Each entry adds a line to one file to break one rule. Layer rules are broken by importing a
+ * package that is never in a lower layer.
  */
 export const VIOLATIONS = [
   ...PACKAGES.map((name) => {
@@ -59,7 +59,7 @@ function planted(rule, file, target) {
   return { rule, file, line: `export * as planted from '${target}';` };
 }
 
-/** An import from one of the coordinator's rooms into another, of a file that is there. */
+/** An import from one coordinator folder of an existing file in another. */
 function plantedRoom(rule, from, to) {
   const rooms = 'packages/coordinator/src';
   const line = `export * as planted from '${'../'.repeat(from.split('/').length)}${to}/inner.ts';`;
@@ -92,7 +92,7 @@ async function addPackage(folder, name) {
   const place = `packages/${name}`;
   const node = { '@trustmonitor/source': './src/node/index.ts' };
   const exports = { '.': { '@trustmonitor/source': './src/index.ts' }, './node': node };
-  // All but one are declared, so that only the rule in question can object.
+  // All but one are declared, so that only the rule under test can fail.
   const dependencies = { pg: '*', undici: '*', vitest: '*' };
   const manifest = { name: `@trustmonitor/${name}`, type: 'module', exports, dependencies };
   await write(folder, `${place}/package.json`, JSON.stringify(manifest));

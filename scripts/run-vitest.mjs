@@ -7,7 +7,7 @@ import { TestSummary } from './test-summary.mjs';
  * @returns {Promise<TestSummary>}
  */
 export async function runVitest(args) {
-  // What npm ci has only just brought.
+  // Imported lazily, because `npm ci` may only just have installed it.
   const { parseCLI, startVitest } = await import('vitest/node');
   const { filter, options } = parseCLI(['vitest', 'run', ...args]);
   const summary = new TestSummary();
@@ -17,7 +17,7 @@ export async function runVitest(args) {
   return summary;
 }
 
-/** Prints the files that took longest, and as the last line what passed. Returns the exit code. */
+/** Prints the slowest files and then the totals. Returns the exit code. */
 export function conclude(tests, gates = { passed: 0, failed: 0 }) {
   const failed = gates.failed + tests.failed;
   const skipped = tests.skipped === 0 ? '' : `, ${tests.skipped} skipped`;

@@ -1,7 +1,6 @@
 // `npm run sim`: bundles the simulator with the product's sources and runs it in this process.
 //
-// A bundle, because the hot loop then calls the engine as fast as it can be called: the sources
-// as modules that a loader rewrites take about half as long again.
+// Bundling speeds up the hot loop: modules rewritten by a loader take about 50% longer.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

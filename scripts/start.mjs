@@ -1,4 +1,4 @@
-// `npm start`: everything that is missing, then `trustmonitor up` with the given arguments.
+// `npm start`: installs and builds if needed, then runs `trustmonitor up` with the given arguments.
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { join } from 'node:path';

@@ -8,17 +8,17 @@ import { fileURLToPath } from 'node:url';
 
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 
-/** The native compiler. The other `typescript` is what tools load that ask about types: it has the API. */
+/** The native compiler. The `typescript` package is for tools that need the compiler API. */
 export const COMPILER = join(ROOT, 'node_modules/typescript-native/bin/tsc');
 
 const TICK_MS = 1_000;
 const CLEAR_LINE = '\r\u001b[K';
 
-/** A step that failed; what is to be said about it has been said. */
+/** An expected failure, reported by its message without a stack trace. */
 export class StepFailed extends Error {}
 
 /**
- * Runs a command in the repository's root with its output kept back.
+ * Runs a command in the repository's root and captures its output.
  * @param {string} command
  * @param {readonly string[]} args
  * @param {NodeJS.ProcessEnv} [env]
@@ -60,7 +60,7 @@ export async function withSeconds(title, work) {
   }
 }
 
-/** The last lines of a tool's output, where the reason of a failure usually is. */
+/** The last lines of a tool's output, which usually explain a failure. */
 export function lastLines(output, count = 25) {
   return output.trimEnd().split('\n').slice(-count).join('\n');
 }

@@ -1,5 +1,5 @@
-// `npm run test:long [-- vitest arguments]`: what takes minutes by nature with its full counts and
-// durations, one file after the other, and the simulator over a thousand seeds. It takes hours.
+// `npm run test:long [-- vitest arguments]`: runs the slow tests at full scale, one file at a time,
+// and the simulator over a thousand seeds. It takes hours.
 import { spawnSync } from 'node:child_process';
 import { bootstrap } from './bootstrap.mjs';
 import { installCondaPackages } from './conda-packages.mjs';
@@ -16,7 +16,7 @@ await runMain(async () => {
   const given = process.argv.slice(2);
   const isAll = given.every((argument) => argument.startsWith('-'));
   const files = isAll ? [...LONG_TESTS, ...(await propertyTests())] : [];
-  // Each file in a new process: what hours of one leave behind is not the next one's.
+  // Run each file in a new process, so that hours of accumulated state cannot affect the next.
   const tests = await runVitest(['--no-file-parallelism', '--isolate', ...files, ...given]);
   const simulated = isAll
     ? spawnSync(process.execPath, ['scripts/sim.mjs', '--long'], { cwd: ROOT, stdio: 'inherit' })

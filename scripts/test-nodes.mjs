@@ -33,7 +33,7 @@ function runOn(release, args) {
   const version = execFileSync(node, ['--version'], { encoding: 'utf8' }).trim();
   process.stdout.write(`\nNode.js ${version}\n`);
   const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs');
-  // What tests start by the name `node` is this release, too.
+  // Child processes started as `node` must use this release too.
   const env = { ...process.env, PATH: `${dirname(node)}${delimiter}${process.env.PATH}` };
   const { status } = spawnSync(node, [vitest, 'run', ...args], {
     cwd: ROOT,
@@ -49,7 +49,7 @@ function programOf(release) {
   const program = join(folder, 'node_modules', name, 'bin/node');
   if (existsSync(program)) return program;
   mkdirSync(folder, { recursive: true });
-  // Else npm would install into the workspace around it.
+  // Otherwise npm would install into the enclosing workspace.
   writeFileSync(join(folder, 'package.json'), '{ "private": true }\n');
   const quiet = ['--no-audit', '--no-fund', '--loglevel=error', '--no-workspaces'];
   execFileSync('npm', ['install', ...quiet, `${name}@${release}`], {

@@ -1,8 +1,8 @@
-// What a run of vitest came to: counts for the last line, and the files that took longest.
+// Summarises a vitest run: the totals and the slowest files.
 
 const SLOWEST = 10;
 
-/** A reporter of vitest, to be asked when the run is over. */
+/** A vitest reporter whose fields are read after the run. */
 export class TestSummary {
   passed = 0;
   failed = 0;
@@ -11,8 +11,8 @@ export class TestSummary {
   files = [];
 
   /**
-   * Counts every kind of failure at least once: a file that does not load or whose hooks fail has no
-   * failed test in it, and an error outside of all tests has no file. A run without a test is none.
+   * Counts every kind of failure at least once, including files that fail to load, failed hooks and
+   * errors outside any test. A run without tests also fails.
    * @param {readonly import('vitest/node').TestModule[]} modules
    * @param {readonly unknown[]} errors
    * @param {import('vitest/node').TestRunEndReason} reason

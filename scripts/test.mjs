@@ -1,4 +1,4 @@
-// `npm test`: everything that is missing, then every gate and every test, then the counts.
+// `npm test`: installs and builds if needed, runs every gate and test, and prints the totals.
 import { bootstrap } from './bootstrap.mjs';
 import { installCondaPackages } from './conda-packages.mjs';
 import { installDebianPackages } from './debian-packages.mjs';

@@ -1,4 +1,4 @@
-/** Makes partitions ahead of time and drops those whose time is over: at the start, then hourly. */
+/** Creates partitions in advance and drops expired ones, at startup and then hourly. */
 import type { Logger } from 'pino';
 import type { Clock } from '../runtime/clock.ts';
 import { applyRetention, archiveLog, type Retention } from './retention.ts';
@@ -23,7 +23,7 @@ export class PartitionKeeper {
     this.#parts = parts;
   }
 
-  /** Partitions must be there; a later failure leaves days to be noticed and fixed. */
+  /** A failure at startup is fatal. Later failures are logged, and leave days to fix the cause. */
   async start(): Promise<void> {
     const { log } = this.#parts;
     await this.#makeAhead();
@@ -55,13 +55,13 @@ export class PartitionKeeper {
     });
   }
 
-  /** What cannot be dropped now, because it is in use, can be in an hour. */
+  /** Partitions that are in use are retried in an hour. */
   async #drop(): Promise<void> {
     const { database, clock, log, retention } = this.#parts;
     try {
       const partitions = await applyRetention(database, retention, clock());
       if (partitions > 0) log.info({ partitions }, 'dropped what was kept for its time');
-      // What was packed leaves empty space, which a day that is over does not fill again.
+      // Packing leaves free space that a past day's partition never reuses.
       const yesterday = Math.floor(clock() / DAY_MS) - 1;
       await rewriteSparse(database, 'result', yesterday);
       await rewriteSparse(database, 'round', yesterday);

@@ -1,14 +1,14 @@
-/** What may be dropped when its time is over, and what must be kept permanently. */
+/** Queries that delete expired data and preserve evidence. */
 import { selectPacked } from '../store/blocks/blocks-table.ts';
 import type { Queryable } from '../store/database.ts';
 import { restoreRows } from './packing/packing-table.ts';
 
 /**
- * Rounds that evidence needs or may come to need, of those since `sinceMs`: named by a record, or
- * by the streak that the next record of a monitor would name.
+ * Rounds since `sinceMs` that evidence needs or may need: those cited by a record, or in a streak
+ * that a monitor's next record would cite.
  *
- * A record is made after its rounds, so older records name none of them. The payload is read as
- * `json`, which, unlike `jsonb`, takes every text that was signed.
+ * A record is written after its rounds, so older records can be skipped. The payload is read as
+ * `json`, which, unlike `jsonb`, accepts every text that can be signed.
  */
 export async function selectNeededRounds(db: Queryable, sinceMs: number): Promise<string[]> {
   const { rows } = await db.query<{ round: string }>(
@@ -27,14 +27,14 @@ export async function selectNeededRounds(db: Queryable, sinceMs: number): Promis
   return rows.map(({ round }) => round);
 }
 
-/** What is kept, by name: a column may stand at another place in the one table than in the other. */
+/** Columns are named explicitly, because their order may differ in the `kept_` tables. */
 export const ROUND =
   'id, monitor, revision, opened_at, closed_at, verdict, required, members, votes';
 export const RESULT =
   'round, agent, attempt, final, monitor, region, outcome, failure, duration_ms, counted, batch, ' +
   'batch_index, leaf, received_at, total_us';
 
-/** Copies those of the rounds that are from before `before` to where nothing is dropped. */
+/** Copies the given rounds that precede `before` to the permanent table. */
 export async function keepRounds(
   tx: Queryable,
   rounds: readonly string[],
@@ -73,14 +73,14 @@ export async function keepPacked(
   if (packed.rounds.length > 0) await restoreRows(tx, packed, 'kept_');
 }
 
-/** Hours that are over before they could be packed: their monitors had few newer rounds. */
+/** Dequeues hours that expired unpacked because their monitors had too few newer rounds. */
 export async function deleteDueHours(tx: Queryable, beforeMs: number): Promise<void> {
   await tx.query('delete from block_due where hour < $1', [new Date(beforeMs)]);
 }
 
 /**
- * Deletes batches that came before `beforeMs`, at most `limit` of them. Those that prove a kept
- * result stay, and each agent's newest, which its next one follows.
+ * Deletes at most `limit` batches received before `beforeMs`. Keeps those that prove a retained
+ * result, and each agent's newest, which its next batch chains to.
  */
 export async function deleteBatches(
   tx: Queryable,
@@ -99,7 +99,7 @@ export async function deleteBatches(
   return rowCount ?? 0;
 }
 
-/** Deletes messages that were delivered or given up before `beforeMs`, at most `limit` of them. */
+/** Deletes at most `limit` notifications that were delivered or abandoned before `beforeMs`. */
 export async function deleteDone(tx: Queryable, beforeMs: number, limit: number): Promise<number> {
   const { rowCount } = await tx.query(
     `delete from outbox where id in (
@@ -113,24 +113,23 @@ export async function deleteDone(tx: Queryable, beforeMs: number, limit: number)
 }
 
 /**
- * Looks at checkpoints from before `beforeMs`, the oldest first and at most `limit` of them, each
- * once: those that something needs or may come to need stay permanently, the others are deleted.
- * Returns how many were looked at. A checkpoint is needed when
+ * Examines at most `limit` checkpoints from before `beforeMs`, oldest first and each only once.
+ * Needed ones are kept permanently and the others deleted. Returns how many were examined. A
+ * checkpoint is needed if
  *
- * - a batch that is still there says that its agent had seen it; or
- * - it is the first with cosignatures over a leaf whose document is still there: it proves that
- *   document, and by when it was logged.
+ * - a stored batch names it as seen by its agent; or
+ * - it is the first cosigned checkpoint over a leaf whose document is still stored, so it proves
+ *   that document and when it was logged.
  *
- * One of each pass stays beside these, so that every leaf has one not long after it, and the next
- * pass need not look back further than to that. The newest with cosignatures, and what is above it,
- * is not looked at.
+ * Each pass also keeps one more, so that every leaf has a checkpoint soon after it and the next
+ * pass need not look further back. The newest cosigned checkpoint and any later ones are skipped.
  */
 export async function sweepCheckpoints(
   tx: Queryable,
   beforeMs: number,
   limit: number,
 ): Promise<number> {
-  // Scalar subqueries, where `exists` would do: that one may be hashed, over all batches that there are.
+  // Scalar subqueries instead of `exists`, which the planner may turn into a hash of all batches.
   const { rows } = await tx.query<{ count: number }>(
     `with old as materialized (
        select size, note_digest, cosigned is not null as is_cosigned,

@@ -1,11 +1,10 @@
 /**
- * Drops what has been kept for its time: raw rounds and results with the batches that they came
- * in, fine rollups, messages that were delivered or given up, and heads of the log that nothing
- * needs. What an incident is proven by is moved out of the way first; the leaves of the log
- * are never dropped.
+ * Drops expired data: raw rounds, results and their batches, minute and hour rollups, delivered or
+ * abandoned notifications, and unneeded checkpoints. Incident evidence is copied out first, and log
+ * leaves are never dropped.
  *
- * Results go before rounds: until both are gone, the rounds say which results there were. Heads go
- * last: the batches that are still there then say which of them they name.
+ * Results are dropped before rounds, because the rounds record which results existed. Checkpoints
+ * follow batches, because the remaining batches determine which are needed.
  */
 import { lock } from '../store/advisory-locks.ts';
 import type { Database, Queryable } from '../store/database.ts';
@@ -32,18 +31,18 @@ import {
   sweepCheckpoints,
 } from './retention-table.ts';
 
-/** How long each kind is kept, in days. Days, and whole incidents' evidence, are kept permanently. */
+/** Retention periods in days. Daily rollups and incident evidence are kept permanently. */
 export interface Retention {
   readonly rawDays: number;
   readonly minuteDays: number;
   readonly hourDays: number;
-  /** Messages, from when they were delivered or given up. */
+  /** For notifications, counted from when they were delivered or abandoned. */
   readonly deliveryDays: number;
 }
 
 const ROWS_AT_ONCE = 5_000;
 const TILES_AT_ONCE = 100;
-/** Five minutes of a busy log: 140 leaves a second are looked at in a second. */
+/** Five minutes of a busy log (140 leaves a second), which takes a second to scan. */
 const HEADS_AT_ONCE = 300;
 
 const KEEP = {
@@ -52,14 +51,14 @@ const KEEP = {
   round_block: keepPacked,
 } as const satisfies Partial<Record<PartitionedTable, typeof keepRounds>>;
 
-/** The first day that is still kept whole, in days since the epoch. */
+/** The first fully retained day, in days since the epoch. */
 const firstKeptDay = (nowMs: number, days: number): number => Math.floor(nowMs / DAY_MS) - days;
 
 /** When that day began, in ms. */
 export const firstKeptMs = (nowMs: number, days: number): number =>
   firstKeptDay(nowMs, days) * DAY_MS;
 
-/** Returns how many partitions were dropped. Safe to be run by several coordinators at a time. */
+/** Returns how many partitions were dropped. Several coordinators can run it concurrently. */
 export async function applyRetention(
   database: Database,
   { rawDays, minuteDays, hourDays, deliveryDays }: Retention,
@@ -81,7 +80,7 @@ export async function applyRetention(
     dropped += await expire(database, table, firstKeptDay(nowMs, days));
   }
   await deleteDueHours(database, firstKeptMs(nowMs, rawDays));
-  // A day more: the clock that dated these is the database's.
+  // Allow an extra day, because these rows are dated by the database's clock.
   const beforeMs = (days: number): number => firstKeptMs(nowMs, days + 1);
   await inParts(database, ROWS_AT_ONCE, (tx, n) => deleteBatches(tx, beforeMs(rawDays), n));
   await inParts(database, TILES_AT_ONCE, (tx, n) => dropPackedBatches(tx, beforeMs(rawDays), n));
@@ -118,8 +117,8 @@ async function expire(
 }
 
 /**
- * Before the lock, so that nobody waits for it. What comes between the two is late or foreign, and
- * was counted for nothing.
+ * Runs before the table is locked, so that the copy blocks no queries. Rows that arrive in between
+ * are late or foreign, and were never counted.
  */
 async function keepEvidence(
   tx: Queryable,
@@ -131,7 +130,7 @@ async function keepEvidence(
   await KEEP[table](tx, await selectNeededRounds(tx, sinceMs), firstUuidOf(beforeDay));
 }
 
-/** `work` does `limit` rows at a time and returns how many they were: nobody waits for all of them. */
+/** Repeats `work` in short transactions until it handles fewer than `limit` rows. */
 async function inParts(
   database: Database,
   limit: number,

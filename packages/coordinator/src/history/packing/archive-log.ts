@@ -18,7 +18,7 @@ export async function archiveTiles(tx: Queryable, limit: number): Promise<number
   return count;
 }
 
-/** None while a coordinator runs that could not read them afterwards. */
+/** Returns none while any running coordinator is too old to read the archive. */
 async function selectNextTiles(tx: Queryable, limit: number) {
   const { rows } = await tx.query<{ tile: number; expired: boolean }>(
     `select l.tile::float8 as tile, batches is null as expired from log_leaves l

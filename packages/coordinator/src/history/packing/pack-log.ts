@@ -1,17 +1,17 @@
 /**
- * Full tiles of the log, one after the other, once all that came with them is some hours old:
+ * Packs full log tiles in order, once all their batches are a few hours old:
  *
  *     leaves and batches in rows -> one row of `log_leaves`
- *     time of the batches over   -> its leaves alone; batches that prove an incident are rows again
+ *     batches expire             -> leaves only; batches that prove an incident become rows again
  *
- * Each agent's newest batch stays a row: its next one follows it.
+ * Each agent's newest batch stays a row, because its next batch chains to it.
  */
 import { TILE_WIDTH } from '@trustmonitor/evidence';
 import { packBatches, packLeaves } from '../../store/blocks/log-tile.ts';
 import { selectPackedBatches } from '../../store/blocks/log-tiles-table.ts';
 import type { Queryable } from '../../store/database.ts';
 
-/** Most of what asks for a batch does so while its rounds are rows. */
+/** Most reads of a batch happen before its rounds are packed. */
 const PACKED_AFTER_MS = 2 * 3_600_000;
 
 interface LeafRow {
@@ -30,7 +30,7 @@ interface BatchRow {
   received_at: Date;
 }
 
-/** Packs the next tile; false when there is none that is full and old enough. */
+/** Returns false if the next tile is not yet full and old enough. */
 export async function packNextTile(tx: Queryable, nowMs: number): Promise<boolean> {
   const { rows: next } = await tx.query<{ tile: string }>(
     'select coalesce(max(tile) + 1, 0) as tile from log_leaves',
@@ -91,8 +91,8 @@ async function takeBatches(tx: Queryable, range: readonly number[]): Promise<Bat
 }
 
 /**
- * Drops packed batches that came before `beforeMs`, of `limit` tiles at most. Those that prove a kept result
- * become rows. Returns how many tiles it were.
+ * Drops packed batches received before `beforeMs` from at most `limit` tiles, and returns the
+ * number of tiles. Batches that prove a retained result are restored as rows.
  */
 export async function dropPackedBatches(
   tx: Queryable,

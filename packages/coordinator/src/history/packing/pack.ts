@@ -1,13 +1,14 @@
 /**
- * Rows of rounds and results -> blocks, once their hour has its rollup; and back, when something came late.
+ * Packs rounds and results into blocks once their hour is rolled up, and unpacks them for late
+ * results.
  *
  *     hour rolled up   -> due
- *     due              -> in rows still, while the monitor has few newer rounds
- *                      -> packed: rows taken out and written as one block, in one transaction
- *     late result      -> its minute is dirty; before it is rolled up the hour is unpacked, and due again
+ *     due              -> stays in rows while the monitor has few newer rounds
+ *                      -> packed: the rows are replaced by one block in one transaction
+ *     late result      -> its minute is dirty; the hour is unpacked for the rollup, and due again
  *
- * Whatever process ends in between, an hour is either in rows or in its block. Hours that older releases left
- * behind are due from the start, and go through the same.
+ * Even after a crash, an hour is either in rows or in its block. Hours written by older releases
+ * start out due and follow the same steps.
  */
 import { uuid7Time } from '@trustmonitor/protocol';
 import { packHour } from '../../store/blocks/block.ts';
@@ -33,18 +34,18 @@ import {
   type Stretch,
 } from './packing-table.ts';
 
-/** Of a monitor that is asked every 30 s an hour is 130 kB of rows. */
+/** At a 30 s interval, an hour is 130 kB of rows. */
 const HOURS_AT_ONCE = 8;
 const MINUTE_MS = 60_000;
 /**
- * Any minute since then has the rounds before it in rows: so many stay there (`ROUNDS_IN_ROWS`), and the last
- * hour with them.
+ * Minutes this recent need no unpacking: the last hour and the newest `ROUNDS_IN_ROWS` rounds are
+ * always in rows.
  */
 const NEW_MS = 10 * MINUTE_MS;
-/** More that is late may come for the same hour. */
+/** Delay before repacking, because more late results may follow. */
 const SETTLES_MS = 10 * MINUTE_MS;
 
-/** Packs the log's leaves and the rounds that are due, in turns. */
+/** Alternates between packing log tiles and due rounds. */
 export async function packDue(database: Database, nowMs: number, pace = FULL_SPEED): Promise<void> {
   await repeatStep(
     database,
@@ -53,7 +54,7 @@ export async function packDue(database: Database, nowMs: number, pace = FULL_SPE
   );
 }
 
-/** Packs some of the hours that are due. Returns how many were looked at; 0 when none is due. */
+/** Packs some of the due hours. Returns how many were examined; 0 if none is due. */
 async function packSome(tx: Queryable, nowMs: number): Promise<number> {
   const { hours, looked } = await takeDueHours(tx, new Date(nowMs), HOURS_AT_ONCE);
   if (hours.length === 0) return looked;
@@ -83,7 +84,7 @@ async function packSome(tx: Queryable, nowMs: number): Promise<number> {
 const keyOf = ({ monitor, id }: { readonly monitor: string; readonly id: string }): string =>
   `${monitor} ${hourOf(uuid7Time(id)).getTime()}`;
 
-/** Before these minutes are rolled up: the rows that are read for it are there. */
+/** Restores the rows that the rollup of these minutes will read. */
 export async function unpackFor(
   tx: Queryable,
   minutes: readonly MonitorBucket[],

@@ -1,4 +1,4 @@
-/** Rows of rounds and results on their way into blocks, and back. */
+/** Queries that move rounds and results into and out of blocks. */
 import type { Result, Uuid7 } from '@trustmonitor/protocol';
 import type { PackedResult } from '../../store/blocks/block.ts';
 import type { MonitorHour, Unpacked } from '../../store/blocks/blocks-table.ts';
@@ -9,8 +9,8 @@ import { ROUND_COLUMNS } from '../../store/rounds.ts';
 import type { StoredRound } from '../../store/stored-round.ts';
 
 /**
- * So many of a monitor's newest rounds stay in rows. Who looks back from the newest one finds them there:
- * the rollup the rounds before it, an incident what it was like before.
+ * This many of a monitor's newest rounds stay in rows, for readers that look back: rollups need the
+ * preceding rounds, and incidents the last good results.
  */
 const ROUNDS_IN_ROWS = 64;
 
@@ -40,8 +40,8 @@ export async function insertDueHours(
 }
 
 /**
- * Takes hours that are due, at most `limit`. `hours` are those that can be packed; the others' monitors
- * have too few newer rounds, and come again in an hour.
+ * Dequeues at most `limit` due hours, and returns those that can be packed. The others' monitors
+ * have too few newer rounds, so they are retried in an hour.
  */
 export async function takeDueHours(
   tx: Queryable,
@@ -69,7 +69,7 @@ export async function takeDueHours(
   return { hours: rows.filter(({ ready }) => ready), looked: rows.length };
 }
 
-/** Takes the closed rounds of these hours out of their table, in order. */
+/** Deletes and returns the closed rounds of these hours, in order. */
 export async function takeRounds(
   tx: Queryable,
   hours: readonly MonitorHour[],
@@ -89,7 +89,7 @@ export async function takeRounds(
   return rows;
 }
 
-/** Takes every result of these rounds, in order of round, agent and attempt. */
+/** Deletes and returns these rounds' results, ordered by round, agent and attempt. */
 export async function takeResults(
   tx: Queryable,
   rounds: readonly Uuid7[],
@@ -111,7 +111,7 @@ const RESULT_VALUES = [
   ...['batch_index', 'leaf', 'received_at', 'total_us'],
 ];
 
-/** Writes rows again, as they were: `kept_` where nothing is dropped. */
+/** Restores the original rows. The `kept_` tables are exempt from retention. */
 export async function restoreRows(
   tx: Queryable,
   { rounds, results }: Pick<Unpacked, 'rounds' | 'results'>,
@@ -122,7 +122,7 @@ export async function restoreRows(
      on conflict do nothing`,
     [JSON.stringify(rounds.map(roundRow))],
   );
-  // What stands there came after the block was made: sent again, or too late to count.
+  // A conflicting row arrived after packing: it was resent, or too late to count.
   await tx.query(
     `insert into ${to}result select * from json_populate_recordset(null::${to}result, $1)
      on conflict (round, agent, attempt) do update
@@ -136,7 +136,7 @@ function roundRow({ openedAtMs, closedAtMs, ...same }: StoredRound): object {
 }
 
 function resultRow(stored: Unpacked['results'][number]): object {
-  // It was verified when it came, and must not hold up a rollup.
+  // Skip validation: it was verified on arrival, and must not block a rollup.
   const result = JSON.parse(stored.leaf) as Result;
   const { agent, attempt, final, monitor, region, outcome } = result;
   return {
@@ -152,7 +152,7 @@ function resultRow(stored: Unpacked['results'][number]): object {
   };
 }
 
-/** A monitor's minutes that are made again, from the first to the last. */
+/** The first and last of a monitor's minutes to rebuild. */
 export interface Stretch {
   readonly monitor: string;
   readonly from: Date;
@@ -160,8 +160,8 @@ export interface Stretch {
 }
 
 /**
- * The packed hours that a rollup of these stretches reads: their own, and those that hold the round before
- * and the one before that one's minute, where they are not in rows.
+ * The packed hours that a rollup of these stretches reads: the stretches' own hours, and those with
+ * the preceding round and the last round before that round's minute.
  */
 export async function selectHoursToUnpack(
   tx: Queryable,

@@ -14,7 +14,7 @@ export interface StoredFigure {
   readonly max: number;
 }
 
-/** A row of one level; from an hour or a day that is due, one of its parts. */
+/** A rollup row. For a due hour or day, this is one of its parts. */
 export interface RegionRow {
   readonly atMs: number;
   readonly region: string;
@@ -23,7 +23,7 @@ export interface RegionRow {
   readonly abstain: number;
   readonly slow: number;
   readonly failures: Readonly<Record<string, number>> | null;
-  /** Of those up. */
+  /** Total latency of the `up` results. */
   readonly totalUs: number;
   readonly buckets: readonly number[];
   readonly counts: readonly number[];
@@ -34,7 +34,7 @@ export interface RegionRow {
 export type VerdictRow = { readonly atMs: number } & Readonly<Record<Verdict, number>> &
   Readonly<Record<`${Verdict}_ms`, number>>;
 
-/** Stretches of one level that rows are taken from, without the buckets in `except`. */
+/** Time ranges to read from one level, excluding the buckets in `except`. */
 export interface Stretches {
   readonly level: Level;
   readonly monitor: string;
@@ -42,7 +42,7 @@ export interface Stretches {
   readonly except: readonly Date[];
 }
 
-/** All that reading a monitor's past needs to know of it. */
+/** The monitor fields needed to read its history. */
 export interface HistorySubject {
   readonly definition: { readonly id: string; readonly intervalMs: number };
   readonly createdAt: Date;
@@ -61,7 +61,7 @@ export async function selectHistorySubject(
   return rows[0] ?? null;
 }
 
-/** Hours and days of the monitor that begin in the time, and are not what their parts say. */
+/** The monitor's outdated hour and day buckets that start in the range. */
 export async function selectDue(
   db: Queryable,
   monitor: string,
@@ -82,8 +82,8 @@ export interface HistoryRows {
 }
 
 /**
- * All rows as one JSON array of arrays, time first: the driver's parsers, and `to_json` in the server, cost
- * more than finding the rows. A test holds the plan.
+ * All rows as one JSON array of arrays, time first: the driver's parsers, and `to_json` in the
+ * server, cost more than finding the rows. A test checks the query plan.
  */
 const rowsSql = (table: string, columns: string): string =>
   `select string_agg('[' || concat_ws(',', date_part('epoch', p.at)::int8 * 1000, ${columns}) || ']', ',')
@@ -140,7 +140,7 @@ export async function selectRows(db: Queryable, from: Stretches): Promise<Histor
   };
 }
 
-/** The outer bounds are there twice: with them partitions are left out before anything runs. */
+/** The outer bounds are passed separately, so that partitions are pruned before execution. */
 export function stretchValues({ monitor, stretches, except }: Omit<Stretches, 'level'>): unknown[] {
   const starts = stretches.map(({ fromMs }) => fromMs);
   const ends = stretches.map(({ toMs }) => toMs);

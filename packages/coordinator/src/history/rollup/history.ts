@@ -1,4 +1,4 @@
-/** What is known of a monitor's past, in aligned buckets and over windows. */
+/** A monitor's history, in aligned buckets and over windows. */
 import {
   TrustMonitorError,
   formatTimestamp,
@@ -29,25 +29,25 @@ const DEFAULT_SPAN_MS = 24 * HOUR_MS;
 
 /** Two months of hours, a day of minutes. */
 const MOST_BUCKETS = 1_500;
-/** `auto` takes the finest step that makes no more than a chart can show. */
+/** `auto` picks the finest step whose buckets fit a chart. */
 const ENOUGH_BUCKETS = 400;
 
-/** Rolling up a minute takes about so long after its end. */
+/** Approximate delay between the end of a minute and its rollup. */
 const ROLLING_MS = 60_000;
 const LONGEST_GRACE_MS = HOUR_MS;
 
 const floorTo = (at: number, width: number): number => Math.floor(at / width) * width;
 
 /**
- * Until when the past is settled: how long a verdict stood is known when the next round closes.
- * Of monitors with long intervals the end is unknown rather than left out.
+ * The end of settled history: a verdict's duration is known only when the next round closes. For
+ * monitors with long intervals, the most recent time shows as unknown rather than being omitted.
  */
 function settledUntil({ definition }: HistorySubject, nowMs: number) {
   const grace = Math.min(2 * definition.intervalMs, LONGEST_GRACE_MS) + ROLLING_MS;
   return floorTo(nowMs - grace, WIDTH_MS.minute);
 }
 
-/** Throws `input.invalid` for a time that is none, is empty, or has too many buckets. */
+/** Throws `input.invalid` if the range is invalid, empty or has too many buckets. */
 export async function historyOf(
   database: Database,
   monitor: HistorySubject,
@@ -82,7 +82,7 @@ export async function historyOf(
 interface Span {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Before the monitor was written there is nothing that could be unknown. */
+  /** Time before the monitor was created does not count as unknown. */
   readonly bornMs: number;
 }
 
@@ -119,8 +119,8 @@ const WINDOWS: Readonly<Record<UptimeWindow, { spanMs: number; level: Level }>> 
 };
 
 /**
- * A window begins at a whole minute, hour or day of UTC, so it is that much longer at most. Maintenance
- * that is excluded counts for nothing, as in SLOs and reports.
+ * A window starts on a UTC minute, hour or day, so it may be up to that much longer. Excluded
+ * maintenance is not counted, as in SLOs and reports.
  */
 export async function uptimeOf(
   database: Database,

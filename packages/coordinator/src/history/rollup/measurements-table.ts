@@ -1,4 +1,4 @@
-/** What plugins measured, in each bucket: written beside the rest of a region's row. */
+/** Rolls up plugin measurements into each region's rollup row. */
 import type { Queryable } from '../../store/database.ts';
 import {
   LEVELS,
@@ -10,13 +10,13 @@ import {
   type MonitorBucket,
 } from './rollups-table.ts';
 
-/** Few monitors have any, and looking into the results of the others would take most of the time. */
+/** Few monitors use plugins, and parsing the others' results would take most of the time. */
 const DUE = `due as materialized (
   select d.monitor, d.at from unnest($1::text[], $2::timestamptz[]) as d (monitor, at)
    where (select definition->'check'->>'type' from monitor_revision
            where monitor = d.monitor order by revision desc limit 1) = 'plugin')`;
 
-/** From the signed results of closed rounds. Their rows must have been written before. */
+/** Reads the signed results of closed rounds. The rollup rows must already exist. */
 export async function rollMinutesByMeasurement(
   tx: Queryable,
   minutes: readonly MonitorBucket[],
@@ -47,7 +47,7 @@ export async function rollMinutesByMeasurement(
   );
 }
 
-/** A coarse bucket's from its parts. */
+/** Aggregates a coarse bucket's measurements from its parts. */
 export async function rollUpByMeasurement(
   tx: Queryable,
   level: CoarseLevel,

@@ -43,10 +43,7 @@ export async function deleteNotes(tx: Queryable, notes: readonly string[]): Prom
   await tx.query(`delete from rollup_dirty where ${NOTE_ID} = any ($1::text[])`, [notes]);
 }
 
-/**
- * Takes buckets that begin by `lastStart` and are due, at most `limit`; days only when none of
- * their hours is.
- */
+/** Dequeues at most `limit` due buckets that start by `lastStart`. Days wait for their hours. */
 export async function takeDue(
   tx: Queryable,
   level: CoarseLevel,

@@ -1,7 +1,6 @@
 /**
- * The rows that a stretch of time is read from: of the level that was asked for, and, where a
- * bucket of it is due, of the level below. The hour that runs is always due, so it is read from
- * minutes, and a day that runs from hours and minutes.
+ * Reads a time range from the requested level, using the level below for due buckets. The current
+ * hour is always due, so it is read from minutes, and the current day from hours and minutes.
  */
 import type { Database } from '../../store/database.ts';
 import {
@@ -19,7 +18,7 @@ export interface Stretch {
   readonly level: Level;
   /** Aligned to the level. */
   readonly fromMs: number;
-  /** Aligned to the minute: what comes after is not known yet. */
+  /** Aligned to the minute. Later data has not settled yet. */
   readonly toMs: number;
 }
 

@@ -5,15 +5,15 @@
  *     hour due, and over           -> hour written from its minutes
  *     day due, over, no hour due   -> day written from its hours
  *
- * The raw rows of an hour that is written are packed then (`packing/pack.ts`).
+ * Once an hour is written, its raw rows are packed (`packing/pack.ts`).
  *
- * A bucket is always made again from all its parts, so doing it twice changes nothing, and a late
- * result only makes its minute dirty again. The commit only notes which minutes it wrote to: one
- * row. (To add to the buckets inside of the commit would be exactly-once too, and cost an update
- * of a minute, an hour and a day per result, in the one transaction that everything waits for.)
+ * A bucket is always rebuilt from all its parts, so rollups are idempotent and a late result only
+ * makes its minute dirty again. The commit just records which minutes it wrote to, in one row.
+ * Incrementing buckets in the commit would also be exactly-once, but would add a minute, hour and
+ * day update per result to the transaction that everything waits for.
  *
- * A due bucket is read from its parts until it is written (`history.ts`), so a reader never sees
- * that this is late.
+ * A due bucket is read from its parts until it is written (`history.ts`), so readers never see the
+ * delay.
  */
 import { insertDueHours } from '../packing/packing-table.ts';
 import { unpackFor } from '../packing/pack.ts';
@@ -33,11 +33,11 @@ import {
 } from './rollups-table.ts';
 
 const MINUTE_MS = 60_000;
-/** Rounds of a minute close a little after its end; what comes later makes it dirty again. */
+/** A minute's rounds close shortly after it ends. Later results make it dirty again. */
 const MINUTE_SETTLES_MS = 15_000;
 /**
- * Later than any reader takes the past for settled (`history.ts`), so that a bucket whose end is cut
- * off is read from its parts.
+ * Longer than any reader's settling delay (`history.ts`), so that a partly settled bucket is still
+ * read from its parts.
  */
 const COARSE_SETTLES_MS = { hour: 65 * MINUTE_MS, day: 75 * MINUTE_MS };
 const WIDTH_MS = { hour: 60 * MINUTE_MS, day: DAY_MS };
@@ -50,7 +50,10 @@ const COARSE_AT_ONCE = 250;
 
 type Kept = Pick<Retention, 'rawDays' | 'minuteDays'>;
 
-/** Brings all rollups up to `nowMs`, unless another coordinator is at it. Returns how many buckets were written. */
+/**
+ * Updates all rollups to `nowMs`, unless another coordinator is doing so. Returns how many buckets
+ * were written.
+ */
 export async function rollUp(database: Database, kept: Kept, nowMs: number): Promise<number> {
   const minutes = await rollUpMinutes(database, kept, nowMs, FULL_SPEED);
   return minutes + (await rollUpCoarse(database, nowMs, FULL_SPEED));

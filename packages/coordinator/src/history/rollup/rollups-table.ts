@@ -2,7 +2,7 @@
 import type { Queryable } from '../../store/database.ts';
 import { endedAfter, standsUntil } from '../../store/verdict-time.ts';
 
-/** A bucket of one monitor: the time is its beginning. */
+/** A bucket of one monitor, identified by its start time. */
 export interface MonitorBucket {
   readonly monitor: string;
   readonly at: Date;
@@ -10,7 +10,7 @@ export interface MonitorBucket {
 
 const MINUTES = `due as (select * from unnest($1::text[], $2::timestamptz[]) as d (monitor, at))`;
 
-/** The hours and days of what was written are not what their parts say any more. */
+/** Marks the hours and days of the written minutes as outdated. */
 const MARK_DUE = `
   insert into rollup_due (level, monitor, at)
   select distinct level, monitor, date_bin(width, at, 'epoch')
@@ -27,11 +27,11 @@ const REPLACE_REGION = `
          buckets = excluded.buckets, counts = excluded.counts`;
 
 /**
- * What the final results of each region said in these minutes, from the raw rows. Only results
- * of rounds that were closed count: nobody else's word makes a round.
+ * Aggregates each region's final results in these minutes from the raw rows. Only results of closed
+ * rounds count, so an agent cannot invent a round.
  *
- * Every step is an index lookup or a grouping, and `offset 0` keeps it so. The planner expects one result where
- * there are thousands, and a join that it is free to plan takes quadratic time.
+ * Every step is an index lookup or a grouping, which `offset 0` enforces. The planner expects one
+ * result where there are thousands, and would otherwise choose a quadratic join.
  */
 export async function rollMinutesByRegion(
   tx: Queryable,
@@ -92,11 +92,11 @@ const intervalOf = (monitor: string, revision: string): string =>
      where v.monitor = ${monitor} and v.revision = ${revision})`;
 
 /**
- * How many rounds decided what in these minutes, and how long each verdict stood (`verdict-time.ts`).
- * The last round of a monitor that is still checked has no end yet.
+ * Counts these minutes' rounds by verdict, and sums each verdict's duration (`verdict-time.ts`). An
+ * active monitor's last round has no end yet.
  *
- * The time since the round before is settled by the first round of a minute, so the minutes from
- * that one on are written too. `oldest` bounds how far back it is looked for.
+ * A minute's first round settles the time since the previous round, so the minutes since that round
+ * are rewritten too. `oldest` bounds the search for it.
  */
 export async function rollMinutesByVerdict(
   tx: Queryable,
@@ -170,7 +170,7 @@ export async function rollMinutesByVerdict(
 
 export type CoarseLevel = 'hour' | 'day';
 
-/** What each level is made of. */
+/** The source level and width of each coarse level. */
 export const LEVELS = {
   hour: { parts: 'minute', width: "interval '1 hour'", widthMs: 3_600_000 },
   day: { parts: 'hour', width: "interval '1 day'", widthMs: 86_400_000 },
@@ -244,7 +244,7 @@ export const columnsOf = (buckets: readonly MonitorBucket[]): [string[], string[
   buckets.map(({ at }) => at.toISOString()),
 ];
 
-/** From the first bucket to the end of the last: other partitions are not even planned for. */
+/** The time range of all the buckets, so that the planner can prune other partitions. */
 export function boundsOf(buckets: readonly MonitorBucket[], widthMs: number): [Date, Date] {
   const times = buckets.map(({ at }) => at.getTime());
   const first = times.reduce((a, b) => Math.min(a, b), Infinity);

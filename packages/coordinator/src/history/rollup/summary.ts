@@ -1,4 +1,4 @@
-/** Rows of any level, added up and put in the API's words. */
+/** Sums rollup rows of any level into the API's format. */
 import { countOf, mergeHistograms, quantile } from '@trustmonitor/alerting';
 import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
 import type { LatencySummary, QuorumHistory, RegionHistory, Verdict } from '@trustmonitor/protocol';
@@ -24,7 +24,7 @@ export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null 
   };
 }
 
-/** Null when no round was decided and no verdict stood. `spanMs`: all the time there was. */
+/** Null if there are no verdict rows. `spanMs` is the total time, measured or not. */
 export function quorumHistory(
   {
     verdicts,
@@ -113,7 +113,7 @@ const shareOf = (part: number, whole: number): number | null => (whole === 0 ? n
 const sum = <T>(rows: readonly T[], of: (row: T) => number): number =>
   rows.reduce((total, row) => total + of(row), 0);
 
-/** Rows by a key, in order of coming. */
+/** Groups rows by key, preserving their order. */
 export function grouped<T, K>(rows: readonly T[], keyOf: (row: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const row of rows) {
