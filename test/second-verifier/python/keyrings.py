@@ -59,7 +59,7 @@ class Ring(Envelope):
 
     def _check_keys(self) -> None:
         own = self.body["root"]["keys"] + ([self.delegation["key"]] if self.delegation else [])
-        for key in own:
+        for key in own + self.keys_of("log"):
             public_key(key)
         for field in ("kid", "x"):
             require_distinct([key[field] for key in own + self.keys], "key")

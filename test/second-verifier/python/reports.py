@@ -91,14 +91,13 @@ def _check_occurrence(monitor: str, named: Json, logged: Json, trust: Trust) -> 
         times.append(max(one.recorded_at, (seen_at or 0) - CLOCK_SKEW_MS))
         previous = steps[0].digest if steps else None
         require((one.says["step"], one.says["previous"]) == (step, previous), f"not its {step}")
-        for field in ("window", "occurrence", "startsAt"):
+        for field in ("window", "occurrence", "startsAt", "uptime"):
             require(one.says[field] == named[field], f"the {step} has another {field}")
         digest = {"sha256": sha256(named["occurrence"].encode()).hex()}
         require(one.subject == {"name": named["window"], "digest": digest}, "another subject")
         steps.append(one)
     require([one.digest for one in steps] == named["statements"], "other statements")
     require(monitor in steps[0].says["monitors"], "the plan does not name the monitor")
-    require(steps[0].says["uptime"] == named["uptime"], "the plan has another effect")
     ends = [millis(one.says["endsAt"]) for one in steps]
     require(all(planned > ended for planned, ended in pairwise(ends)), "the end does not shorten")
     require(millis(named["startsAt"]) <= ends[-1] == millis(named["endsAt"]), "wrong endsAt")

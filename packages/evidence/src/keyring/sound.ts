@@ -112,9 +112,6 @@ function requirePolicy({ policy, keys }: KeyRing): void {
     return;
   }
   const { logs, witnesses } = parsePolicy(policy.witness);
-  if (!policy.witness.endsWith('\n')) {
-    throw invalidKeyRing('the witness policy must end with a line feed');
-  }
   const roleOf = new Map(keys.map(({ kid, role }) => [kid, role]));
   if (logs.length === 0) throw invalidKeyRing('the witness policy names no log');
   for (const { name, publicKey } of logs) {
