@@ -10,7 +10,7 @@ import { connectTo } from '../net/connect.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { revealHeaders } from '../secrets.ts';
+import { revealHeaders, withoutSecrets } from '../secrets.ts';
 
 const METHOD = '/grpc.health.v1.Health/Check';
 const MAX_MESSAGE_BYTES = 4_096;
@@ -46,7 +46,7 @@ function callHealth(run: Run, check: GrpcCheck, socket: Socket): Promise<Buffer>
     let bytes = 0;
     let headers: IncomingHttpHeaders = {};
     const end = (): void => {
-      const failure = callFailure(headers);
+      const failure = callFailure(run, headers);
       if (failure === null) done(Buffer.concat(received));
       else fail(failure);
     };
@@ -120,7 +120,7 @@ function decodeResponse(frame: Buffer): string {
 }
 
 /** Null for `OK`. `headers` includes the trailers. */
-function callFailure(headers: IncomingHttpHeaders): ProbeFailure | null {
+function callFailure(run: Run, headers: IncomingHttpHeaders): ProbeFailure | null {
   const code = headers['grpc-status'];
   if (code === '0') return null;
   if (typeof code !== 'string') {
@@ -130,7 +130,10 @@ function callFailure(headers: IncomingHttpHeaders): ProbeFailure | null {
       : new ProbeFailure('status_unexpected', `HTTP ${status} instead of a gRPC answer`);
   }
   const name = STATUS_NAMES[Number(code)] ?? `status ${code}`;
-  const message = percentDecoded(String(headers['grpc-message'] ?? ''));
+  const message = withoutSecrets(
+    percentDecoded(String(headers['grpc-message'] ?? '')),
+    run.sensitive,
+  );
   return new ProbeFailure('status_unexpected', message === '' ? name : `${name}: ${message}`);
 }
 
