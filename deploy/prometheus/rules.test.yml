@@ -38,16 +38,16 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: trustmonitor, instance: a }
             exp_annotations:
-              summary: Coordinator a does not answer
-              description: Others have its share within 15 seconds, if there are others.
+              summary: Coordinator a is unreachable
+              description: Any other coordinators take over its shards within 15 seconds.
       - { eval_time: 5m, alertname: TrustMonitorDecidesNothing, exp_alerts: [] }
       - eval_time: 15m
         alertname: TrustMonitorDecidesNothing
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: No coordinator decides about anything
-              description: Nothing is monitored. Look at the coordinators, and at the database.
+              summary: No coordinator is running checks
+              description: Nothing is monitored. Check the coordinators and the database.
 
   # Scrapes continue, because /metrics accepts a recently valid token.
   - name: the database is away, and comes back

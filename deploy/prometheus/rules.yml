@@ -11,16 +11,16 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: Coordinator {{ $labels.instance }} does not answer
-          description: Others have its share within 15 seconds, if there are others.
+          summary: Coordinator {{ $labels.instance }} is unreachable
+          description: Any other coordinators take over its shards within 15 seconds.
 
       - alert: TrustMonitorDecidesNothing
         expr: (sum(trustmonitor_leases_fresh) or vector(0)) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: No coordinator decides about anything
-          description: Nothing is monitored. Look at the coordinators, and at the database.
+          summary: No coordinator is running checks
+          description: Nothing is monitored. Check the coordinators and the database.
 
       - alert: TrustMonitorDatabaseAway
         expr: max(trustmonitor_database_up) == 0
@@ -35,15 +35,15 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: 'A part of the monitoring fails: {{ $labels.topic }}'
-          description: docs/reliability.md says of each topic what to do.
+          summary: 'Monitoring problem: {{ $labels.topic }}'
+          description: See the topic's runbook in docs/runbooks.
 
       - alert: TrustMonitorRoundsLate
         expr: trustmonitor:round_lateness_seconds:p99 > 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: One round in a hundred opens {{ $value | humanizeDuration }} late
+          summary: 1% of checks start {{ $value | humanizeDuration }} late
           description: Detection gets slower. Add a coordinator, or look at the load of this one.
 
       - alert: TrustMonitorRoundsMissed
@@ -51,8 +51,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: Rounds are left out, {{ $value | humanize }} a second
-          description: The database was away, or there is too much to do for the coordinators.
+          summary: Checks are being skipped, {{ $value | humanize }} a second
+          description: The database was unavailable, or the coordinators are overloaded.
 
       - alert: TrustMonitorRegionSilent
         expr: |
@@ -84,8 +84,8 @@ groups:
         expr: sum(increase(trustmonitor_messages_given_up_total[1h])) > 0
         labels: { severity: warning }
         annotations:
-          summary: Messages were given up
-          description: Nobody gets them. GET /v1/channels/{id}/deliveries says which, and why.
+          summary: Notifications failed permanently
+          description: They will not be retried. GET /v1/channels/{id}/deliveries says which, and why.
 
       - alert: TrustMonitorLogNotCosigned
         expr: max(trustmonitor_log_size) - max(trustmonitor_checkpoint_size) > 0 and max(trustmonitor_checkpoint_age_seconds) > 300
@@ -111,14 +111,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.agent }} keeps {{ $value }} batches that have no receipt'
-          description: Its way to the broker, or the database, is too slow. The spool is bounded.
+          description: Its connection to the broker, or the database, is too slow. The spool is bounded.
 
       - alert: TrustMonitorSetAside
         expr: sum(increase(trustmonitor_set_aside_total[1h])) > 0
         labels: { severity: critical }
         annotations:
-          summary: The database took something in no form
-          description: This is a fault of TrustMonitor. The coordinator's log names what it was; please report it.
+          summary: The database rejected a write
+          description: This is a bug in TrustMonitor. Please report it with the coordinator's log.
 
   # About your services. Adjust the thresholds to your targets.
   - name: trustmonitor-dora

@@ -1,4 +1,4 @@
-/** Rules and dashboards use only metrics in docs/metrics.md, which is tested against the code. */
+/** Rules and dashboards use only metrics that docs/metrics.md lists. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
