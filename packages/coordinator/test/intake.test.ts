@@ -13,7 +13,11 @@ const network = await testNetwork([
 await network.start();
 const { api, sql } = network;
 const [eu, us] = [network.agent('eu-1'), network.agent('us-1')];
-beforeEach(() => network.showLogsOnFailure());
+beforeEach(async () => {
+  network.showLogsOnFailure();
+  // A region whose keepalives stop is quarantined and gets no jobs.
+  await eu.beat();
+});
 
 /** Returns a job that `eu` has received. The other regions stay silent. */
 async function jobOf(id: string) {

@@ -3,7 +3,12 @@ import acme from 'acme-client';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { readIfExists, writeAtomically } from '../stack/files.ts';
-import type { AcmeSettings } from './api-certificate.ts';
+
+export interface AcmeSettings {
+  readonly directoryUrl: string;
+  /** Receives the CA's requests to port 80. Open only during an order. */
+  readonly port: number;
+}
 
 interface Order extends AcmeSettings {
   readonly host: string;

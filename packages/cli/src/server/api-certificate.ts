@@ -5,13 +5,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 import { readIfExists, writeAtomically } from '../stack/files.ts';
+import type { AcmeSettings } from './acme.ts';
 import { isFor, type CertificateFiles } from './certificate.ts';
-
-export interface AcmeSettings {
-  readonly directoryUrl: string;
-  /** Receives the CA's requests to port 80. Open only during an order. */
-  readonly port: number;
-}
 
 /** A share rather than a fixed time, because CAs keep shortening lifetimes. */
 const RENEW_WITH_SHARE_LEFT = 1 / 3;

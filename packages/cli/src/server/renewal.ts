@@ -2,7 +2,8 @@
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { Broker } from '../stack/nats.ts';
 import type { Runtime } from '../stack/runtime.ts';
-import { ensureApiCertificate, type AcmeSettings } from './api-certificate.ts';
+import type { AcmeSettings } from './acme.ts';
+import { ensureApiCertificate } from './api-certificate.ts';
 import { certificateFiles, ensureCertificate, type CertificateFiles } from './certificate.ts';
 
 /** Well within the five failed validations an hour that Let's Encrypt allows. */
