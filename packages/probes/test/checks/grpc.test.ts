@@ -28,13 +28,14 @@ describe('grpc', () => {
   async function startHealth(
     answer: Buffer | number,
     secure: boolean,
+    details = 'scripted error',
   ): Promise<{ port: number; requests: string[] }> {
     const requests: string[] = [];
     const server = new Server();
     server.addService(HEALTH, {
       check: (call: { request: Buffer }, reply: (error: object | null, value?: Buffer) => void) => {
         requests.push(call.request.toString('latin1'));
-        if (typeof answer === 'number') reply({ code: answer, details: 'scripted error' });
+        if (typeof answer === 'number') reply({ code: answer, details });
         else reply(null, answer);
       },
     });
@@ -66,6 +67,14 @@ describe('grpc', () => {
     expect(requests).toEqual(['\n\x03pay']);
     expect(attempt.response).toMatchObject({ address: '127.0.0.1', httpVersion: '2' });
     expect(attempt.phases.processingUs).toBeGreaterThan(0);
+  });
+
+  it('redacts a long secret that the error message echoes', async () => {
+    const secret = 'token'.repeat(200);
+    const { port } = await startHealth(16, false, secret);
+    const grpc = { tls: false, headers: { authorization: { secret } } } as const;
+    const { failure } = await probeAt({ type: 'grpc', host: 'localhost', port, grpc });
+    expect(failure?.detail).toBe('UNAUTHENTICATED: [secret]');
   });
 
   it('supports TLS like the other check types', async () => {
