@@ -15,6 +15,13 @@ const KEYS = { p256dh: 'B'.repeat(87), auth: 'C'.repeat(22) };
 const ENDPOINT = 'https://push.example/one';
 const PUBLIC_KEY = 'D'.repeat(87);
 
+const COUNT_DISPLAYED = `{
+  const show = registration.showNotification.bind(registration);
+  self.displayed = 0;
+  registration.showNotification = (...args) => show(...args).then(() => { self.displayed += 1; });
+  undefined;
+}`;
+
 describe('a browser', () => {
   if (executablePath === null) {
     test('is notified', (context) => context.skip('there is no chromium here'));
@@ -75,10 +82,17 @@ describe('a browser', () => {
     expect(await page.title()).toBe(PUBLIC_KEY);
 
     const registrationId = await registered;
-    const push = (data: object) =>
-      debug.send('ServiceWorker.deliverPushMessage', {
-        ...{ origin, registrationId, data: JSON.stringify(data) },
-      });
+    // Chromium drops a notification from its list if that is read while it is being displayed.
+    const context = page.context();
+    const worker = context.serviceWorkers()[0] ?? (await context.waitForEvent('serviceworker'));
+    await worker.evaluate(COUNT_DISPLAYED);
+    let pushes = 0;
+    const push = async (data: object) => {
+      const message = { origin, registrationId, data: JSON.stringify(data) };
+      await debug.send('ServiceWorker.deliverPushMessage', message);
+      pushes += 1;
+      await expect.poll(() => worker.evaluate('self.displayed')).toBe(pushes);
+    };
     const shown = () =>
       page.evaluate(async () => {
         const { active } = await navigator.serviceWorker.ready;
