@@ -97,6 +97,9 @@ async function connect(
     ...parameters,
   });
   pool.on('error', options.onIdleError ?? ignore);
+  // The pool leaves a checked-out client without an error listener, and its connection can break
+  // before the borrower runs. That would crash the process; instead the next statement fails.
+  pool.on('connect', (client) => client.on('error', ignore));
   const query = onDriver(pool);
   try {
     await checkVersion({ query });
@@ -136,9 +139,6 @@ async function inTransaction<T>(
   work: (tx: Queryable) => Promise<T>,
 ): Promise<T> {
   const client = await pool.connect().catch(rethrow);
-  // A checked-out client has no error listener, so a connection that breaks between statements
-  // would crash the process. The next statement reports the error to the caller.
-  client.on('error', ignore);
   const query = onDriver(client);
   let broken: Error | undefined;
   try {
@@ -150,7 +150,6 @@ async function inTransaction<T>(
     broken = await rollBack(client, error);
     throw error;
   } finally {
-    client.removeListener('error', ignore);
     // A client whose rollback failed is in an unknown state and must not return to the pool.
     client.release(broken);
   }
