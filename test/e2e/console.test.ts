@@ -165,6 +165,7 @@ describe('the console', async () => {
     // Shorten the interval to keep the test fast.
     const { status } = await api.call('PUT', `/v1/monitors/${id}`, {
       name: 'Shop',
+      labels: { team: 'web' },
       url: target.url,
       interval: '1s',
       confirm: { rounds: 2, after: '1s' },
@@ -215,7 +216,18 @@ describe('the console', async () => {
     expect(await silences()).toEqual([]);
   });
 
+  test('shows an incident as silenced by its monitor’s label', async () => {
+    const inAnHour = new Date(Date.now() + 3_600_000).toISOString();
+    const silence = { match: { labels: { team: 'web' } }, until: inAnHour, reason: 'deployment' };
+    const { status, body } = await api.call<{ id: string }>('POST', '/v1/silences', silence);
+    expect(status).toBe(201);
+    await page.reload();
+    await page.getByRole('button', { name: 'Silenced' }).waitFor();
+    await api.call('DELETE', `/v1/silences/${body.id}`);
+  });
+
   test('verifies evidence against a trusted key, and detects tampering', async () => {
+    await page.locator('.proof > summary').click();
     await page.getByRole('link', { name: 'View proof' }).click();
     await page.locator('[data-verdict="caution"]').waitFor();
     await page.getByLabel('Root file (JSON)').fill(await readFile(network.rootFile, 'utf8'));

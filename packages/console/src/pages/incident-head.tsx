@@ -1,8 +1,9 @@
 /** The sticky header of an incident's page: what is wrong, and the actions. */
-import type { IncidentDetail } from '@trustmonitor/protocol';
+import type { IncidentDetail, MonitorResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { acknowledge } from '../api/actions.ts';
 import { write } from '../api/client.ts';
+import { useResource } from '../api/resource.ts';
 import { shortReason } from '../model/reason.ts';
 import { duration, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
@@ -102,6 +103,10 @@ interface ActionsProps extends HeadProps {
 function Actions({ incident, action, setAction, onDone }: ActionsProps) {
   const { id, monitor, monitorName, acknowledged } = incident;
   const isOpen = incident.state === 'open';
+  // Silences also match by group and label, which an incident does not have.
+  const { data } = useResource<MonitorResource>(
+    isOpen ? `/v1/monitors/${encodeURIComponent(monitor)}` : null,
+  );
   const toggle = (wanted: Action) => () => setAction(action === wanted ? null : wanted);
   return (
     <div className="actions">
@@ -112,7 +117,7 @@ function Actions({ incident, action, setAction, onDone }: ActionsProps) {
       )}
       {isOpen && (
         <SilenceMonitor
-          monitor={{ monitor, name: monitorName, group: null, labels: {} }}
+          monitor={{ name: monitorName, group: null, labels: {}, ...data, monitor }}
           incident={acknowledged === null ? id : null}
           onChange={onDone}
         />
