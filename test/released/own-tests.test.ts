@@ -10,7 +10,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COORDINATOR } from '../support/program.ts';
-import { compile, extract, releasedProgram } from './program.ts';
+import { extract, releasedProgram } from './program.ts';
 
 const LIMIT_MS = 900_000;
 const run = promisify(execFile);
@@ -48,7 +48,6 @@ describe.skipIf(released === null)('the end-to-end tests of the release', () => 
     await chmod(folder, 0o755);
     await cp(released!.folder, folder, { recursive: true, verbatimSymlinks: true });
     await extract(folder, ['test', 'deploy', 'docs', 'package.json', 'vitest.config.ts']);
-    await compile(folder, 'packages/testkit');
     await symlink(dirname(released!.folder), join(folder, '.cache'));
     const main = `import ${JSON.stringify(pathToFileURL(COORDINATOR))};\n`;
     await writeFile(join(folder, 'packages/coordinator/dist/main.js'), main);

@@ -1,16 +1,17 @@
 /** The program as it was released, built from this repository's history. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, symlink } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { transform } from 'esbuild';
 
 /** The released commit. Its data, agents and commands must keep working. */
 const RELEASE = '9439c5b';
 
 const ROOT = resolve(import.meta.dirname, '../..');
-const BUILT = join(ROOT, '.cache', `released-${RELEASE}`);
-const COMPILER = join(ROOT, 'node_modules/typescript-native/bin/tsc');
+const BUILT = join(ROOT, '.cache', `release-${RELEASE}`);
+const RELATIVE_IMPORT = /((?:from |import[ (])"\.[^"]*)\.ts"/g;
 const run = promisify(execFile);
 
 export interface Released {
@@ -47,8 +48,8 @@ async function build(): Promise<void> {
   const folder = `${BUILT}-${process.pid}`;
   await mkdir(folder, { recursive: true });
   await extract(folder, ['packages', 'tsconfig*.json']);
+  await compile(join(folder, 'packages'));
   await linkModules(folder);
-  await compile(folder, 'packages/cli');
   // Another run may have been quicker.
   await rename(folder, BUILT).catch(() => rm(folder, { recursive: true }));
 }
@@ -75,7 +76,17 @@ export async function extract(folder: string, paths: readonly string[]): Promise
   await run('tar', ['-xf', archive, '-C', folder]);
 }
 
-/** Its types were checked when it was released. */
-export async function compile(folder: string, project: string): Promise<void> {
-  await run(process.execPath, [COMPILER, '-b', '--noCheck', project], { cwd: folder });
+/** Only strips the types, which were checked for the release. That is ten times faster than tsc. */
+async function compile(packages: string): Promise<void> {
+  for (const name of await readdir(packages, { recursive: true })) {
+    if (!/^[^/]+\/src\/.+(?<!\.d)\.ts$/.test(name)) continue;
+    const { code } = await transform(await readFile(join(packages, name)), {
+      loader: 'ts',
+      target: 'es2023',
+      tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
+    });
+    const built = join(packages, name.replace('/src/', '/dist/').replace(/ts$/, 'js'));
+    await mkdir(dirname(built), { recursive: true });
+    await writeFile(built, code.replaceAll(RELATIVE_IMPORT, '$1.js"'));
+  }
 }
