@@ -1,6 +1,7 @@
 /** The agent as the process that operators run. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import {
   httpCheck,
@@ -11,6 +12,8 @@ import {
 import { expectOneChain } from '../../packages/agent/test/kit/results.ts';
 import { startTarget, type Target } from '../../packages/agent/test/kit/target.ts';
 import { AGENT } from '../support/program.ts';
+
+const CLOSED_PORT = await closedPort();
 
 let network: TestNetwork;
 let target: Target;
@@ -162,7 +165,7 @@ describe('the process', () => {
 
   test('exits with 0 when stopped while waiting for the broker', async () => {
     const { env } = await network.enrolAgent('eu-1');
-    const agent = run({ ...env, TM_NATS_URL: 'nats://127.0.0.1:1' });
+    const agent = run({ ...env, TM_NATS_URL: `nats://127.0.0.1:${CLOSED_PORT}` });
     await agent.said('waiting for the broker');
     agent.child.kill('SIGTERM');
     expect(await agent.exited).toEqual({ code: 0, signal: null });

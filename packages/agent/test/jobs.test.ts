@@ -6,11 +6,12 @@ import {
   type Job,
   type Result,
 } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Drained } from '../src/jobs/drained.ts';
 import { createKnownChecks } from '../src/jobs/known-checks.ts';
 import { httpCheck, logTo, startNetwork, type LogLine, type TestNetwork } from './kit/network.ts';
-import { closedPort, startTarget, type Target } from './kit/target.ts';
+import { startTarget, type Target } from './kit/target.ts';
 
 let network: TestNetwork;
 let target: Target;
@@ -23,7 +24,7 @@ beforeAll(async () => {
   const seed = createNkeySeed();
   await network.broker.admit({ nkey: publicNkey(seed), publish: ['tm.v1.job.*'], subscribe: [] });
   raw = await connectBus({ url: network.broker.url, client: 'raw', seed });
-  const agent = await network.enrolAgent('eu-1');
+  const agent = await network.enrolAgent('eu-1', { TM_ALLOW_TARGETS: '127.0.0.1/32' });
   await agent.start(lines);
 });
 
@@ -137,7 +138,7 @@ describe('a job', () => {
   });
 
   test('for a private address is blocked unless the operator allows it', async () => {
-    const job = send(httpCheck('http://10.0.0.1/'));
+    const job = send(httpCheck(`http://127.0.0.2:${target.port}/`));
     const [result] = await arrived(job.round);
     expect(result).toMatchObject({ outcome: 'abstain', failure: { class: 'blocked_target' } });
   });

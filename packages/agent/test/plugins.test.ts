@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createGuard, runCheck, type Attempt } from '@trustmonitor/probes';
 import { completeMonitorWithSecrets, type MonitorInput } from '@trustmonitor/protocol';
 import { testPostgres } from '@trustmonitor/testkit';
-import { freePort } from '@trustmonitor/testkit/targets';
+import { closedPort, freePort } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -97,7 +97,7 @@ describe('the recipe for', () => {
     const attempt = await check('postgresql', { ...args, ...login });
     expect(attempt.failure).toBeNull();
     expect(attempt.measurements).toMatchObject([{ name: 'time', unit: 's' }]);
-    const closed = { ...args, port: await freePort() };
+    const closed = { ...args, port: await closedPort() };
     expect(await summaryOf('postgresql', closed)).toMatch(/^down: .*Connection refused/);
     expect(await summaryOf('postgresql', { ...args, database: 'none' })).toMatch(/^down: .*none/);
   });
@@ -141,7 +141,7 @@ describe('the recipe for', () => {
     );
     expect(await summaryOf('redis', { ...args, password: 'wrong' })).toMatch(/^down: .*WRONGPASS/);
     expect(await summaryOf('redis', { ...args, user: 'none' })).toMatch(/^down: .*WRONGPASS/);
-    expect(await summaryOf('redis', { ...args, port: await freePort() })).toMatch(
+    expect(await summaryOf('redis', { ...args, port: await closedPort() })).toMatch(
       /^down: .*refused/,
     );
   });
@@ -184,7 +184,7 @@ describe('the recipe for', () => {
     await expect.poll(() => succeeds(() => runOnce(publish, ''))).toBe(true);
     const args = { ...LOOPBACK, port, topic: 'sensors/state', user: 'a', password: 'b c' };
     expect(await summaryOf('mqtt', args, ['body contains "online"'])).toBe('up');
-    expect(await summaryOf('mqtt', { ...args, port: await freePort() })).toMatch(
+    expect(await summaryOf('mqtt', { ...args, port: await closedPort() })).toMatch(
       /^down: .*refused/,
     );
   });
@@ -213,7 +213,7 @@ describe('the recipe for', () => {
   });
 
   needs('python3')('MongoDB reports a missing driver or a refused connection', async () => {
-    const summary = await summaryOf('mongodb', { ...LOOPBACK, port: await freePort() });
+    const summary = await summaryOf('mongodb', { ...LOOPBACK, port: await closedPort() });
     expect(summary).toMatch(
       /^(?:abstain: .*python3-pymongo is missing|down: MONGODB CRITICAL .*refused)/,
     );

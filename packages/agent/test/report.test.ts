@@ -2,12 +2,13 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { OpenedBatch } from '@trustmonitor/evidence';
 import type { Job } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Lane } from '../src/report/lane.ts';
 import type { KeptBatch } from '../src/spool/spool.ts';
 import { httpCheck, startNetwork, type LogLine, type TestNetwork } from './kit/network.ts';
 import { expectOneChain } from './kit/results.ts';
-import { closedPort, startTarget, type Target } from './kit/target.ts';
+import { startTarget, type Target } from './kit/target.ts';
 
 let network: TestNetwork;
 let target: Target;

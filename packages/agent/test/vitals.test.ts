@@ -1,11 +1,12 @@
 import { createServer } from 'node:net';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { formatTimestamp, type Job } from '@trustmonitor/protocol';
 import type { RunningAgent } from '../src/index.ts';
 import { canariesOf, createCanaries, httpCanary, tcpCanary } from '../src/vitals/canaries.ts';
 import { watchLoopDelay } from '../src/vitals/loop-delay.ts';
 import { httpCheck, startNetwork, type LogLine, type TestNetwork } from './kit/network.ts';
-import { closedPort, startTarget, type Target } from './kit/target.ts';
+import { startTarget, type Target } from './kit/target.ts';
 
 let network: TestNetwork;
 let target: Target;

@@ -1,3 +1,4 @@
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { describe, expect, test } from 'vitest';
 import { writeFile } from 'node:fs/promises';
 import { createServer as createHttpServer } from 'node:http';
@@ -10,6 +11,8 @@ import { readSettings } from '../src/settings.ts';
 import { fakeApi, problem, type FakeResponse } from './fake-api.ts';
 import { scratchFolder } from './harness.ts';
 
+const CLOSED_PORT = await closedPort();
+const STACK_URLS = ['127.0.0.1', 'localhost'].map((host) => `http://${host}:${CLOSED_PORT}`);
 const TOKEN = 'tm_secret';
 const region = (name: string) => ({
   region: name,
@@ -155,13 +158,10 @@ describe('the API is unreachable', () => {
 });
 
 describe('locating the API', () => {
-  /** Its coordinators are down: nothing listens on these ports. */
+  /** Its coordinators are down. */
   async function folderWithStack(): Promise<string> {
     const folder = await scratchFolder();
-    const coordinators = [1, 2].map((port) => ({
-      url: `http://127.0.0.1:${port}`,
-      pid: port,
-    }));
+    const coordinators = STACK_URLS.map((url, i) => ({ url, pid: i + 1 }));
     const apiUrl = coordinators[0]?.url;
     const stack = { apiUrl, coordinators, natsUrl: '', pids: {}, demo: null };
     await writeFile(join(folder, 'stack.json'), JSON.stringify(stack));
@@ -174,7 +174,7 @@ describe('locating the API', () => {
 
   test('uses the files of the local stack', async () => {
     const { url, token } = await locate({ data: await folderWithStack() });
-    expect([url.origin, token]).toEqual(['http://127.0.0.1:1', 'local-token']);
+    expect([url.origin, token]).toEqual([STACK_URLS[0], 'local-token']);
   });
 
   test('prefers flags to variables', async () => {
@@ -192,7 +192,7 @@ describe('locating the API', () => {
     await expect(locate({ data, url: 'http://elsewhere.example' })).rejects.toMatchObject({
       code: 'auth.missing',
     });
-    for (const url of ['http://127.0.0.1:1', 'http://127.0.0.1:2']) {
+    for (const url of STACK_URLS) {
       expect(await locate({ data, url })).toMatchObject({ token: 'local-token' });
     }
     await expect(locate({ data, url: 'http://127.0.0.1:7072' })).rejects.toMatchObject({

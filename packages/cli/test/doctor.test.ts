@@ -1,4 +1,5 @@
 import type { AgentResource, SystemResource } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,6 +10,8 @@ import { examineNetwork } from '../src/commands/doctor/network.ts';
 import { EXIT } from '../src/exit.ts';
 import { fakeApi, problem, type FakeResponse } from './fake-api.ts';
 import { scratchFolder, tm } from './harness.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const NOW = '2026-01-31T12:00:00.000Z';
 const IN_A_YEAR = '2027-01-31T12:00:00.000Z';
@@ -272,7 +275,7 @@ describe('the command', () => {
 
   test('exits with 5 when nothing responds, and still reports on this machine', async () => {
     const data = await scratchFolder();
-    const url = 'http://127.0.0.1:1';
+    const url = `http://127.0.0.1:${CLOSED_PORT}`;
     // No process has this id: Linux ends at 2^22.
     const pids = { coordinator: 2 ** 22 + 1 };
     const stack = { apiUrl: url, coordinators: [{ url, pid: 1 }], natsUrl: '', pids, demo: null };

@@ -1,4 +1,5 @@
 /** Maintenance from the command line, and in monitors files. */
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { expect, test } from 'vitest';
 import { EXIT } from '../src/exit.ts';
 import { loadMonitors } from '../src/monitors-file/load.ts';
@@ -7,6 +8,8 @@ import { tm } from './harness.ts';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+
+const CLOSED_PORT = await closedPort();
 
 const WINDOW = {
   ...{ id: 'db', selector: { groups: ['shop'] }, reason: 'upgrade', uptime: 'excluded' },
@@ -70,7 +73,7 @@ test.each([
   ['for no time', ['--all', '--for', '1s'], 'shorter than a minute'],
 ])('a window %s is refused', async (_, args, why) => {
   const refused = await tm(['maintenance', 'add', 'db', '--reason', 'x', ...args], {
-    env: { TM_URL: 'http://127.0.0.1:1', TM_TOKEN: 't' },
+    env: { TM_URL: `http://127.0.0.1:${CLOSED_PORT}`, TM_TOKEN: 't' },
   });
   expect([refused.code, refused.stderr]).toEqual([EXIT.usage, expect.stringContaining(why)]);
 });

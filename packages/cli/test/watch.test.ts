@@ -1,4 +1,5 @@
 import type { LiveEvent, MonitorResource } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
@@ -14,6 +15,8 @@ import { terminalOn } from '../src/output/terminal.ts';
 import { readSettings } from '../src/settings.ts';
 import { monitor } from './fake-api.ts';
 import { CapturedStream, tm } from './harness.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const AT = '2026-01-31T12:00:00.000Z';
 const roundId = (n: number) => `01900000-0000-7000-8000-${String(n).padStart(12, '0')}`;
@@ -216,7 +219,9 @@ describe('watching', () => {
     const env = { TM_URL: api.url, TM_TOKEN: 't' };
     const missing = await tm(['watch', 'ship'], { env });
     expect([missing.code, missing.stderr]).toEqual([3, expect.stringContaining('no monitor ship')]);
-    const unreachable = await tm(['watch'], { env: { ...env, TM_URL: 'http://127.0.0.1:1' } });
+    const unreachable = await tm(['watch'], {
+      env: { ...env, TM_URL: `http://127.0.0.1:${CLOSED_PORT}` },
+    });
     expect(unreachable.code).toBe(5);
   });
 });

@@ -11,6 +11,7 @@ import {
   type StatusResource,
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { AnomalyKeeper } from '../src/anomalies/keeper.ts';
 import { AnomalyTracker } from '../src/anomalies/tracker.ts';
@@ -21,6 +22,8 @@ import { testNetwork, THREE } from './support/network.ts';
 import { until } from './support/until.ts';
 import { roundOf, watchedOf } from './support/watched.ts';
 import { resultOf } from './store/rows.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -42,7 +45,7 @@ beforeAll(async () => {
     [SHARD, OWNER, EPOCH],
   );
   await network.start();
-  const hook = { id: 'ops', type: 'webhook', url: 'http://127.0.0.1:9/' };
+  const hook = { id: 'ops', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` };
   await network.api.call('PUT', '/v1/channels/ops', { body: hook });
 });
 afterAll(() => database.close());
@@ -104,6 +107,7 @@ function coordinatorOf(watched: Watched, id = OWNER) {
     ...{ watchList: list, database, keyRings: { members: THREE }, me: { id } },
     tenancy: { held: new Map([[SHARD, EPOCH]]) },
     clock: () => nowMs,
+    lagMs: () => 0,
     ...{ links: { apiUrl: 'https://tm.example' }, log: network.log() },
   };
   return { list, tracker, keeper: new AnomalyKeeper(parts, tracker) };

@@ -5,12 +5,15 @@ import {
   type Channel,
   type DeliveryResource,
 } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { startReceiver, status } from './support/receiver.ts';
 import { Browser } from './support/services/push-service.ts';
 import { until } from './support/until.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const receiver = await startReceiver();
 const network = await testNetwork();
@@ -21,7 +24,7 @@ afterAll(() => receiver.close());
 const PLANTED = 'Planted0Secret0Planted0Secret012';
 const { origin } = new URL(receiver.url);
 /** Nothing listens there. */
-const NOWHERE = 'http://127.0.0.1:9';
+const NOWHERE = `http://127.0.0.1:${CLOSED_PORT}`;
 const base64 = Buffer.from(PLANTED).toString('base64');
 
 /** One of each kind; each delivery fails in its own way. */
@@ -54,7 +57,7 @@ const WRITTEN: readonly Record<string, unknown>[] = [
     ...{ p256dh: new Browser().p256dh, auth: PLANTED.slice(0, 22) },
   },
   {
-    ...{ type: 'email', host: '127.0.0.1', port: 9, security: 'tls' },
+    ...{ type: 'email', host: '127.0.0.1', port: CLOSED_PORT, security: 'tls' },
     ...{ username: 'tm', password: PLANTED, from: 'a@b.example', to: ['c@d.example'] },
   },
 ].map((fields) => ({ id: `c-${fields.type}`, ...fields }));

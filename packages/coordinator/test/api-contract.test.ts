@@ -12,10 +12,13 @@ import {
 } from '@trustmonitor/protocol';
 import type { TSchema } from 'typebox';
 import { Value } from 'typebox/value';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { DEFAULT_LIMITS } from '../src/server/api/limits.ts';
 import { testNetwork } from './support/network.ts';
 import { readDocument } from './support/openapi-document.ts';
+
+const CLOSED_PORT = await closedPort();
 
 interface Media {
   readonly schema: TSchema;
@@ -60,7 +63,7 @@ beforeEach(() => network.showLogsOnFailure());
 
 beforeAll(async () => {
   await api.create('checkout', { enabled: false });
-  const hook = { id: 'ops', type: 'webhook', url: 'http://127.0.0.1:9/' };
+  const hook = { id: 'ops', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` };
   await api.call('PUT', '/v1/channels/ops', { body: hook });
   for (const { operation } of operations) {
     const scope = operation['x-required-scope'];
@@ -279,7 +282,7 @@ test('resources of other owners cannot be changed', async () => {
   const strong = { name: 'strong', scopes: ['admin'] };
   const { body: theirs } = await call<CreatedToken>('POST', '/v1/tokens', strong);
   const keyed = { 'idempotency-key': 'theirs' };
-  const hook = { id: 'theirs', type: 'webhook', url: 'http://127.0.0.1:9/' };
+  const hook = { id: 'theirs', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` };
   const made = await call<object>('POST', '/v1/channels', hook, keyed);
   expect(made.status).toBe(201);
   const weak = { name: 'weak', scopes: ['tokens:write', 'channels:write', 'read'] };

@@ -4,6 +4,7 @@
  */
 import type { CreatedToken, MonitorResource, SilenceResource } from '@trustmonitor/protocol';
 import { Compile } from 'typebox/compile';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { quick, type List } from './support/api-client.ts';
 import { MAINTENANCE_SAMPLES } from './support/maintenance-samples.ts';
@@ -16,6 +17,8 @@ import { readDocument } from './support/openapi-document.ts';
 import { expectKept } from './support/replayed.ts';
 import { until } from './support/until.ts';
 import { expectVerified } from './support/verify.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const network = await testNetwork();
 await network.start();
@@ -64,7 +67,7 @@ beforeAll(async () => {
   pingPath = new URL(body.pingUrl ?? '').pathname;
 });
 
-const channel = { id: 'sample', type: 'webhook', url: 'http://127.0.0.1:9/' };
+const channel = { id: 'sample', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` };
 
 /** One call for each route, in this order; each succeeds with the status given. */
 interface Sample {

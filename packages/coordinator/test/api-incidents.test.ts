@@ -10,12 +10,15 @@ import type {
   RoundResource,
   SilenceResource,
 } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { startReceiver } from './support/receiver.ts';
 import { until } from './support/until.ts';
 import { expectVerified } from './support/verify.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const receiver = await startReceiver();
 const network = await testNetwork();
@@ -25,7 +28,7 @@ beforeEach(() => network.showLogsOnFailure());
 afterAll(() => receiver.close());
 
 const hook = { id: 'hook', type: 'webhook', url: receiver.url } as const;
-const dead = { id: 'dead', type: 'webhook', url: 'http://127.0.0.1:9/' } as const;
+const dead = { id: 'dead', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` } as const;
 const deliveries = async (id: string) =>
   (await api.get<List<DeliveryResource>>(`/v1/channels/${id}/deliveries`)).data;
 

@@ -2,12 +2,15 @@
 import type { ApplyEvent, PlanResult } from '@trustmonitor/protocol';
 import { ONE_OFF } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { DEFAULT_LIMITS, LIMITS, readLimits, type LimitName } from '../src/server/api/limits.ts';
 import { quick, type Answer, type ApiClient } from './support/api-client.ts';
 import { Listener } from './support/listener.ts';
 import { testNetwork } from './support/network.ts';
 import { until } from './support/until.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const SMALL =
   'body-bytes=2000,apply-bytes=3000,apply-monitors=3,apply-channels=2,apply-slos=2,' +
@@ -26,7 +29,11 @@ const token = async () => {
   return limited.as((await api.call<{ token: string }>('POST', '/v1/tokens', { body })).body.token);
 };
 const paused = (i: number) => ({ ...quick(`m${i}`), enabled: false, url: 'https://a.example/' });
-const channel = (i: number) => ({ id: `c${i}`, type: 'webhook', url: 'http://127.0.0.1:9/' });
+const channel = (i: number) => ({
+  id: `c${i}`,
+  type: 'webhook',
+  url: `http://127.0.0.1:${CLOSED_PORT}/`,
+});
 const slo = (i: number) => ({ id: `s${i}`, name: `S${i}`, selector: {}, target: 99 });
 const time = { from: '2999-01-01T00:00:00Z', until: '2999-01-01T01:00:00Z', reason: 'r' };
 const window = (i: number) => ({ id: `w${i}`, selector: {}, ...time });

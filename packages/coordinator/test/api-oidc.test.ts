@@ -1,6 +1,7 @@
 /** Sign-in with a real OpenID provider: who is admitted, under which name, and every refusal. */
 import type { AuditResource, SessionResource, SignInWays } from '@trustmonitor/protocol';
 import { CLIENT, startIdentityProvider } from '@trustmonitor/testkit/identity';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { openPending, sealPending, type Pending } from '../src/server/oidc/pending.ts';
 import type { OidcSettings } from '../src/server/oidc/settings.ts';
@@ -8,6 +9,8 @@ import { openSecretBox } from '../src/runtime/secret-box.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { PUBLIC_URL, TestBrowser } from './support/test-browser.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const OURS = { 'x-trustmonitor-console': '1' };
 const provider = await startIdentityProvider([`${PUBLIC_URL}/v1/session/oidc/callback`]);
@@ -222,7 +225,7 @@ describe('an OIDC session', () => {
   });
 
   test.each([
-    ['is unreachable', { issuer: 'http://localhost:9' }, false],
+    ['is unreachable', { issuer: `http://localhost:${CLOSED_PORT}` }, false],
     [
       'reports another issuer',
       { issuer: provider.issuer.replace('localhost', '127.0.0.1') },

@@ -5,9 +5,12 @@ import type {
   RoutingResource,
   SloResource,
 } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { testNetwork } from './support/network.ts';
 import { startSmtp } from './support/smtp.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const smtp = await startSmtp();
 afterAll(smtp.close);
@@ -28,7 +31,7 @@ const job = { name: 'Job', type: 'heartbeat', heartbeat: { period: '1d' }, enabl
 const channel = {
   id: 'ops',
   type: 'webhook',
-  url: 'http://127.0.0.1:9/',
+  url: `http://127.0.0.1:${CLOSED_PORT}/`,
   secrets: [`whsec_${'A'.repeat(44)}`],
 };
 const page = { id: 'public', title: 'Shop', groups: [{ name: 'All', select: {} }] };

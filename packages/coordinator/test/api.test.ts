@@ -2,10 +2,13 @@
 import { ERROR_CATALOGUE, makeUuid7, problemParser, type Problem } from '@trustmonitor/protocol';
 import { connect } from 'node:net';
 import { createHash } from 'node:crypto';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { newToken } from '../src/runtime/token.ts';
 import { quick, type Answer, type Request } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const network = await testNetwork();
 await network.start();
@@ -227,7 +230,7 @@ describe('refusals', () => {
 });
 
 test('a channel that monitors use cannot be deleted', async () => {
-  const channel = { id: 'told', type: 'webhook', url: 'http://127.0.0.1:9/' };
+  const channel = { id: 'told', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` };
   await api.call('PUT', '/v1/channels/told', { body: channel });
   const monitor = quick('teller', { alerts: [{ notify: 'told' }] });
   expect((await api.call('POST', '/v1/monitors', { body: monitor })).status).toBe(201);

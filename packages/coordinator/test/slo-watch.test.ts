@@ -2,6 +2,7 @@
 import { checkDigest } from '@trustmonitor/evidence';
 import type { Verdict } from '@trustmonitor/protocol';
 import { pino } from 'pino';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { SloMessage } from '../src/slo/message.ts';
 import { AlertRouter } from '../src/alerts/router.ts';
@@ -21,6 +22,8 @@ import { upsertSlo } from '../src/slo/slos-table.ts';
 import { Sql, testStore } from './support/database.ts';
 import { insertMaintenance, newId, resultOf, roundRow } from './store/rows.ts';
 import { monitorOf } from './support/watched.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const testing = await testStore();
 const { database } = testing;
@@ -53,8 +56,8 @@ const router = new AlertRouter({
 beforeAll(async () => {
   await ensurePartitionsBetween(database, T0 / DAY - 1, T0 / DAY + 2);
   await database.query(`insert into channel (id, definition) values ('ops', $1), ('web', $2)`, [
-    JSON.stringify({ id: 'ops', type: 'webhook', url: 'http://127.0.0.1:9/' }),
-    JSON.stringify({ id: 'web', type: 'webhook', url: 'http://127.0.0.1:9/' }),
+    JSON.stringify({ id: 'ops', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` }),
+    JSON.stringify({ id: 'web', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` }),
   ]);
   const latency = { threshold: '300ms', target: 90 };
   const alerts = [{ notify: 'ops' }];

@@ -1,9 +1,11 @@
 /** A round as a trace: what a collector is sent of it, and that its ids are those of the record. */
 import { traceIdOf } from '@trustmonitor/protocol';
-import { startOtlpCollector } from '@trustmonitor/testkit/targets';
+import { closedPort, startOtlpCollector } from '@trustmonitor/testkit/targets';
 import { jobSpanId, roundSpanId, tracesUrlIn } from '@trustmonitor/tracing';
 import { expect, onTestFinished, test } from 'vitest';
 import { testNetwork } from './support/network.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const network = await testNetwork();
 
@@ -46,7 +48,7 @@ test('a round is one trace: its jobs, its decision, and the incident that it ope
 });
 
 test('an unreachable collector does not affect rounds', async () => {
-  await network.start({ tracesUrl: 'http://127.0.0.1:1/v1/traces' });
+  await network.start({ tracesUrl: `http://127.0.0.1:${CLOSED_PORT}/v1/traces` });
   network.voteAll('untraced', 'up');
   await network.api.create('untraced');
   await network.api.verdict('untraced', 'up');

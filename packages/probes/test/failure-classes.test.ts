@@ -1,7 +1,7 @@
 /** Every failure class, from a real server or socket that causes it. */
 import { FAILURE_CLASSES, type FailureClass } from '@trustmonitor/protocol';
 import {
-  freePort,
+  closedPort,
   type Identity,
   makeAuthority,
   makeCertificate,
@@ -89,7 +89,7 @@ const CASES: readonly Case[] = [
   {
     what: 'a port where nothing listens',
     expected: 'connect_refused',
-    run: async () => probeAt({ url: `http://127.0.0.1:${await freePort()}/` }),
+    run: async () => probeAt({ url: `http://127.0.0.1:${await closedPort()}/` }),
   },
   {
     what: 'a listener whose queue is full',

@@ -15,8 +15,7 @@ describe('hostile responses', () => {
     expect(responses.length).toBeGreaterThanOrEqual(60);
   });
 
-  // Retried: stalls are measured to within a tick, and on a starved machine those errors add up.
-  it.concurrent.each(responses)('$name', { retry: 2 }, async ({ behave, expected }) => {
+  it.each(responses)('$name', async ({ behave, expected }) => {
     const target = await startRawTarget(behave);
     try {
       const monitored = {

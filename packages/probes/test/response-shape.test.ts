@@ -1,8 +1,10 @@
 /** A response's shape depends on its keys and types, not on its values. */
 import { gzipSync } from 'node:zlib';
-import { startHttpTarget } from '@trustmonitor/testkit/targets';
+import { closedPort, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { expect, test } from 'vitest';
 import { probeAt, using } from './support/probing.ts';
+
+const CLOSED_PORT = await closedPort();
 
 test('the shape covers header names, JSON keys and types', async () => {
   interface Served {
@@ -66,7 +68,7 @@ test('a followed redirect has no shape', async () => {
   const target = await using(
     startHttpTarget(({ url }, response) => {
       response.setHeader('content-type', 'application/json');
-      if (url === '/') response.writeHead(302, { location: 'http://127.0.0.1:1/' });
+      if (url === '/') response.writeHead(302, { location: `http://127.0.0.1:${CLOSED_PORT}/` });
       response.end('{}');
     }),
   );

@@ -1,8 +1,15 @@
 import { FAILURE_CLASSES, failureClassV1, type FailureClassV1 } from '@trustmonitor/protocol';
-import { replyOnce, startHttpTarget, startRawTarget } from '@trustmonitor/testkit/targets';
+import {
+  closedPort,
+  replyOnce,
+  startHttpTarget,
+  startRawTarget,
+} from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
 import { createGuard, runCheck } from '../src/index.ts';
 import { attemptsAt, checkOf, contextOf, probeAt, using, wordFor } from './support/probing.ts';
+
+const CLOSED_PORT = await closedPort();
 
 describe('retries', () => {
   const failing = (status: number, headers: Record<string, string> = {}) =>
@@ -97,7 +104,10 @@ describe('retries', () => {
   });
 
   it('stops when the time is over', async () => {
-    const attempts = await attemptsAt({ url: 'http://127.0.0.1:9/', retries: 5 }, { withinMs: 10 });
+    const attempts = await attemptsAt(
+      { url: `http://127.0.0.1:${CLOSED_PORT}/`, retries: 5 },
+      { withinMs: 10 },
+    );
     expect(attempts).toHaveLength(1);
   });
 });

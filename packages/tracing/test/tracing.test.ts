@@ -1,4 +1,4 @@
-import { startOtlpCollector } from '@trustmonitor/testkit/targets';
+import { closedPort, startOtlpCollector } from '@trustmonitor/testkit/targets';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import {
   TRACING_OFF,
@@ -8,6 +8,8 @@ import {
   tracesUrlIn,
   type Span,
 } from '../src/index.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const ROUND = '01900000-0000-7000-8000-000000000001';
 const TRACE = '01900000000070008000000000000001';
@@ -76,7 +78,7 @@ test('spans are exported with their ids and times unchanged', async () => {
 });
 
 test('an unreachable or overloaded collector blocks nothing', async () => {
-  const { tracing, lines } = await tracingTo('http://127.0.0.1:1/v1/traces');
+  const { tracing, lines } = await tracingTo(`http://127.0.0.1:${CLOSED_PORT}/v1/traces`);
   // Far more than the queue holds; the excess is dropped.
   for (let i = 0; i < 20; i++) tracing.record(() => Array.from({ length: 1_000 }, () => span()));
   tracing.record(() => {

@@ -28,13 +28,6 @@ export async function startTarget(listener: RequestListener = answerOk): Promise
   };
 }
 
-/** A port that nothing listens on. */
-export async function closedPort(): Promise<number> {
-  const target = await startTarget();
-  await target.stop();
-  return target.port;
-}
-
 const answerOk: RequestListener = (_request, response) => {
   response.end('ok');
 };

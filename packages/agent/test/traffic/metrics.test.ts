@@ -7,12 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quantile } from '@trustmonitor/alerting';
 import { pino } from 'pino';
+import { freePort } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
 import { MetricsReader } from '../../src/traffic/metrics-source.ts';
 import { readProtobuf } from '../../src/traffic/metrics/protobuf-format.ts';
 import { parseSources } from '../../src/traffic/settings.ts';
 import { Sums } from '../../src/traffic/sums.ts';
-import { closedPort } from '../kit/target.ts';
 
 const closing: (() => Promise<unknown>)[] = [];
 afterAll(async () => {
@@ -87,7 +87,7 @@ function reader(extra: string, log = pino({ level: 'silent' })) {
 
 async function prometheus(): Promise<(query: string) => Promise<number | null>> {
   const folder = await mkdtemp(join(tmpdir(), 'tm-prometheus-'));
-  const address = `127.0.0.1:${await closedPort()}`;
+  const address = `127.0.0.1:${await freePort()}`;
   const config = {
     global: { scrape_interval: '1s' },
     scrape_configs: [{ job_name: 'shop', static_configs: [{ targets: [new URL(url).host] }] }],

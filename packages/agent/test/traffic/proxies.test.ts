@@ -6,11 +6,11 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
+import { freePort } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
 import { LogReader } from '../../src/traffic/log-source.ts';
 import { parseSources, type LogSource } from '../../src/traffic/settings.ts';
 import { Sums } from '../../src/traffic/sums.ts';
-import { closedPort } from '../kit/target.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'tm-proxies-'));
 const started: ChildProcess[] = [];
@@ -83,7 +83,7 @@ async function sendRequests(url: string, good: number, bad: number): Promise<voi
 }
 
 test.skipIf(!isInstalled('nginx'))('nginx', async () => {
-  const port = await closedPort();
+  const port = await freePort();
   const url = `http://127.0.0.1:${port}/`;
   const names = ['combined', 'timed', 'json'];
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
@@ -126,7 +126,7 @@ test.skipIf(!isInstalled('nginx'))('nginx', async () => {
 });
 
 test.skipIf(!isInstalled('caddy'))('Caddy', async () => {
-  const port = await closedPort();
+  const port = await freePort();
   const url = `http://127.0.0.1:${port}/`;
   const log = join(folder, 'caddy.log');
   const file = join(folder, 'Caddyfile');

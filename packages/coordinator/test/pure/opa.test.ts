@@ -2,10 +2,13 @@
 import { DEFAULT_STAGES } from '@trustmonitor/alerting';
 import { GATE_RULES, type GateFacts } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { askOpa } from '../../src/gate/opa.ts';
 import { judgeFacts } from '../../src/gate/policy.ts';
 import { policyServer, type PolicyAnswer } from '../support/policy-server.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const thresholds = DEFAULT_STAGES['production']!;
 const FACTS: GateFacts = {
@@ -104,7 +107,7 @@ test('signed reasons never contain the token', async () => {
 });
 
 test('the gate stays closed if OPA is unreachable, or the service has no monitors', async () => {
-  const gone = { url: 'http://127.0.0.1:9/v1/data/trustmonitor/gate', token: null };
+  const gone = { url: `http://127.0.0.1:${CLOSED_PORT}/v1/data/trustmonitor/gate`, token: null };
   const away = await judgeFacts(FACTS, thresholds, gone);
   expect(away).toMatchObject({
     fault: 'unreachable',

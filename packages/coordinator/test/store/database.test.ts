@@ -1,11 +1,14 @@
 /** Connection failures at every possible point. */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
 import { openDatabase } from '../../src/store/database.ts';
 import { noteTurn } from '../../src/lease/lease-table.ts';
 import { Sql, testStore } from '../support/database.ts';
 import { startPostgresProxy } from '../support/postgres-proxy.ts';
 import { until } from '../support/until.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const store = await testStore();
 const { database } = store;
@@ -90,7 +93,7 @@ test('a failed transaction is rolled back', async () => {
 });
 
 test.each([
-  ['nobody listens', 'postgres://u:p@127.0.0.1:1/db'],
+  ['nobody listens', `postgres://u:p@127.0.0.1:${CLOSED_PORT}/db`],
   ['there is no such database', store.url.replace(/\/[^/]*$/, '/no_such_database')],
 ])('opening fails with a hint when %s', async (_what, url) => {
   await expect(openDatabase({ url })).rejects.toMatchObject({

@@ -1,6 +1,6 @@
 import { Server, ServerCredentials, type ServiceDefinition } from '@grpc/grpc-js';
 import {
-  freePort,
+  closedPort,
   makeAuthority,
   makeCertificate,
   replyOnce,
@@ -112,7 +112,7 @@ describe('grpc', () => {
   it('reports the outcome of a connection', async () => {
     const at = (port: number, withinMs = 2_000) =>
       probeAt({ type: 'grpc', host: '127.0.0.1', port, grpc: { tls: false } }, { withinMs });
-    expect(wordFor(await at(await freePort()))).toBe('connect_refused');
+    expect(wordFor(await at(await closedPort()))).toBe('connect_refused');
     const silent = await using(startRawTarget(() => undefined));
     expect(wordFor(await at(silent.port, 300))).toBe('read_timeout');
     const web = await using(startRawTarget(replyOnce('HTTP/1.1 400 Bad\r\n\r\n')));

@@ -1,5 +1,5 @@
 import {
-  freePort,
+  closedPort,
   makeAuthority,
   makeCertificate,
   startHttpTarget,
@@ -9,6 +9,8 @@ import { describe, expect, it } from 'vitest';
 import { createGuard } from '../../src/index.ts';
 import { startHttpProxy } from '../support/http-proxy.ts';
 import { probeAt, using } from '../support/probing.ts';
+
+const CLOSED_PORT = await closedPort();
 
 const authority = makeAuthority();
 const identity = makeCertificate({ commonName: 'leaf', names: ['localhost'], issuer: authority });
@@ -34,16 +36,19 @@ describe('an HTTP proxy', () => {
 
   it('failure is an abstention, but an unreachable target is down', async () => {
     const proxy = await using(startHttpProxy('me:secret'));
-    const url = `https://localhost:${await freePort()}/`;
+    const url = `https://localhost:${CLOSED_PORT}/`;
     const at = (address: string) => probeAt({ url, http: { proxy: address } });
     const refused = await at(proxy.url);
     expect(refused).toMatchObject({ outcome: 'abstain', failure: { attribution: 'network' } });
     expect(refused.failure?.detail).toContain('with status 407');
-    const gone = await at(`http://127.0.0.1:${await freePort()}`);
+    const gone = await at(`http://127.0.0.1:${CLOSED_PORT}`);
     expect(gone).toMatchObject({ outcome: 'abstain', failure: { class: 'connect_refused' } });
     const dead = await at(proxy.url.replace('//', '//me:secret@'));
     expect(dead).toMatchObject({ outcome: 'down', failure: { class: 'connect_unreachable' } });
-    const plain = await probeAt({ url: 'http://localhost:9/', http: { proxy: proxy.url } });
+    const plain = await probeAt({
+      url: `http://localhost:${CLOSED_PORT}/`,
+      http: { proxy: proxy.url },
+    });
     expect(plain).toMatchObject({ outcome: 'abstain', failure: { class: 'client_error' } });
   });
 

@@ -45,7 +45,7 @@ async function namesOf(zone: Zone, name = NAME) {
     }),
   );
   const finding = await compareNames(name, {
-    guard: createGuard({ allow: ['127.0.0.0/8'] }),
+    guard: createGuard({ allow: ['127.0.0.1'] }),
     signal: AbortSignal.timeout(10_000),
     resolver: { servers: [server.address], authorityPort: Number(server.address.split(':')[1]) },
     resolved: ['203.0.113.8'],
@@ -76,7 +76,7 @@ test.each<[what: string, zone: Zone, found: object]>([
     { unchecked: ['203.0.113.8'] },
   ],
   // They are not queried, so they are not reported as silent.
-  ['servers that the guard blocks', { servers: '10.0.0.1' }, { authority: [], servers: [] }],
+  ['servers that the guard blocks', { servers: '127.0.0.2' }, { authority: [], servers: [] }],
 ])('%s', async (_what, zone, found) => {
   expect((await namesOf(zone)).values).toMatchObject(found);
 });

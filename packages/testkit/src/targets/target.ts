@@ -1,5 +1,6 @@
 /** Shared by all fake targets: a loopback address and a clean shutdown. */
-import type { Server, Socket } from 'node:net';
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
 export const LOOPBACK = '127.0.0.1';
 
@@ -43,10 +44,27 @@ export async function listen(server: Server, host = LOOPBACK): Promise<Target> {
   };
 }
 
-/** A loopback port where nothing listens. */
+/** A loopback port for a server that is about to start. */
 export async function freePort(): Promise<number> {
-  const { createServer } = await import('node:net');
   const target = await listen(createServer());
   await target.close();
   return target.port;
+}
+
+let closed: Promise<number> | undefined;
+
+/**
+ * A loopback port that refuses connections for the life of this process. A merely free port may be
+ * given to another test's server, so an idle connection keeps this one in use.
+ */
+export const closedPort = (): Promise<number> => (closed ??= reservePort());
+
+async function reservePort(): Promise<number> {
+  const server = createServer((socket) => socket.unref()).listen(0, LOOPBACK);
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  connect(port, LOOPBACK).unref();
+  await once(server, 'connection');
+  server.close();
+  return port;
 }
