@@ -47,7 +47,7 @@ export function mergeHistograms(histograms: readonly Histogram[]): Histogram {
       if (bucket > last) last = bucket;
     }
   }
-  const sums = new Float64Array(Math.max(0, last - first + 1));
+  const sums = Array<number>(Math.max(0, last - first + 1)).fill(0);
   for (const { buckets, counts } of histograms) {
     for (let i = 0; i < buckets.length; i++) {
       const place = (buckets[i] ?? 0) - first;
@@ -69,15 +69,21 @@ export function histogramFrom(byBucket: ReadonlyMap<number, number>): Histogram 
 }
 
 export function countOf({ counts }: Histogram): number {
-  return counts.reduce((sum, count) => sum + count, 0);
+  let sum = 0;
+  for (const count of counts) sum += count;
+  return sum;
 }
 
 /**
  * Microseconds within `RELATIVE_ERROR` of the latency at rank `ceil(q * count)`, and within half
  * a microsecond more for rounding; null of an empty histogram. 0 < q <= 1.
  */
-export function quantile(histogram: Histogram, q: number): number | null {
-  const rank = Math.ceil(q * countOf(histogram));
+export function quantile(
+  histogram: Histogram,
+  q: number,
+  count = countOf(histogram),
+): number | null {
+  const rank = Math.ceil(q * count);
   let seen = 0;
   for (let i = 0; i < histogram.buckets.length; i++) {
     const bucket = histogram.buckets[i] ?? 0;

@@ -188,7 +188,8 @@ async function compare(level: Level, endMs: number, { missing = false } = {}): P
   const width = WIDTH[level];
   const from = new Date(T0 - DAY);
   const regions = await sql.rows(
-    `select * from rollup_${level} where at >= $1 and at < $2 order by monitor, at, region`,
+    `select monitor, region, at, up, down, abstain, slow, failures, total_us, buckets, counts, measurements
+       from rollup_${level} where at >= $1 and at < $2 order by monitor, at, region`,
     [from, new Date(endMs)],
   );
   const naive = [...raws].flatMap(([monitor, raw]) => byRegion(monitor, raw, width, endMs));

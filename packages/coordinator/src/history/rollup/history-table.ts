@@ -1,6 +1,8 @@
 /** Reading rollups: a bucket that is due is read from its parts. */
+import type { Histogram } from '@trustmonitor/alerting';
 import type { Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
+import { unpackHistogram } from './packed-histogram.ts';
 import { VERDICT_COLUMNS } from './rollups-table.ts';
 
 export type Level = 'minute' | 'hour' | 'day';
@@ -91,17 +93,23 @@ const rowsSql = (table: string, columns: string): string =>
      join ${table} p on p.monitor = $1 and p.at >= s.lo and p.at < s.hi
     where p.at >= $4 and p.at < $5 and p.at <> all ($6::timestamptz[])`;
 
+const ARRAYS = `concat('{"buckets":[', array_to_string(buckets, ','),
+                       '],"counts":[', array_to_string(counts, ','), ']}')`;
+const PACKED = `coalesce('"' || encode(histogram, 'hex') || '"', ${ARRAYS})`;
+
 export const regionRowsSql = (level: Level): string =>
   rowsSql(
     `rollup_${level}`,
     `to_json(region), up, down, abstain, slow, coalesce(failures, 'null'), total_us,
-     '[' || array_to_string(buckets, ',') || ']', '[' || array_to_string(counts, ',') || ']',
-     coalesce(measurements, 'null')`,
+     ${level === 'day' ? PACKED : ARRAYS}, coalesce(measurements, 'null')`,
   );
 
 function regionRowOf(values: unknown[]): RegionRow {
-  const [atMs, region, up, down, abstain, slow, failures, totalUs, buckets, counts, measurements] =
-    values;
+  const [atMs, region, up, down, abstain, slow, failures, totalUs, stored, measurements] = values;
+  const { buckets, counts } =
+    typeof stored === 'string'
+      ? unpackHistogram(Buffer.from(stored, 'hex'))
+      : (stored as Histogram);
   return {
     atMs,
     region,

@@ -90,7 +90,7 @@ function added(a: StoredFigure, b: StoredFigure): StoredFigure {
 function latencyOf(rows: readonly RegionRow[]): LatencySummary | null {
   const merged = (rows.length === 1 ? rows[0] : undefined) ?? mergeHistograms(rows);
   const count = countOf(merged);
-  const at = (q: number) => quantile(merged, q) ?? 0;
+  const at = (q: number) => quantile(merged, q, count) ?? 0;
   if (count === 0) return null;
   const meanUs = Math.round(sum(rows, ({ totalUs }) => totalUs) / count);
   return { count, meanUs, p50Us: at(0.5), p95Us: at(0.95), p99Us: at(0.99) };
