@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fnv1a } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { expectInvariants, footprint } from '../../test/faults/support/invariants.ts';
+import { metricsOf } from '../../test/faults/support/metrics.ts';
 import { fragileBroker, fragilePostgres } from '../../test/faults/support/servers.ts';
 import { DOWN, UP } from '../../test/faults/support/truth.ts';
 import { startWorld } from '../../test/faults/support/world.ts';
@@ -40,7 +41,7 @@ const world = await startWorld({
     brokerPid = broker.pid;
     return broker;
   },
-  env: (name) => (name === 'coordinator' ? { NODE_OPTIONS } : {}),
+  env: (name) => (name === 'coordinator' ? { NODE_OPTIONS, TM_METRICS_PUBLIC: '1' } : {}),
   ...(ANSWERED ? { agentScript: resolve(import.meta.dirname, 'answering-agent.mjs') } : {}),
 });
 const { network, truth, sql } = world;
@@ -56,6 +57,7 @@ test('load', async () => {
   await past?.addHour(ids.slice(-Math.ceil((MONITORS * MINUTES) / 60)));
   // Until agents have had every definition, and the first rounds are rolled up.
   await pause(Math.max(SETTLE_MS, started + REGIONS.length * INTERVAL_MS - performance.now()));
+  await until('baselines to be loaded', hasBaselines, 900_000, 15_000);
   await until('the backlog of the import to be cleared', isOnSchedule, 600_000, PAUSE_MS);
   print(`measuring from ${seconds(performance.now() - started)} s on`);
 
@@ -140,6 +142,10 @@ async function watchAll(): Promise<void> {
     900_000,
     PAUSE_MS,
   );
+}
+
+async function hasBaselines(): Promise<true | null> {
+  return (await metricsOf(network.api.url))('trustmonitor_baselines_loading') === 0 || null;
 }
 
 async function isOnSchedule(): Promise<true | null> {

@@ -1,4 +1,4 @@
-/** Rules and dashboards use only metrics that docs/metrics.md lists. */
+/** The coordinator, rules and dashboards use only metrics that docs/metrics.md lists. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -49,6 +49,15 @@ function promtool(context: TestContext, ...args: readonly string[]) {
   if (error !== undefined) context.skip('promtool is not installed (Debian package prometheus)');
   expect([status, status === 0 ? '' : stdout + stderr]).toEqual([0, '']);
 }
+
+test('docs/metrics.md lists every metric of the coordinator', () => {
+  const folder = '../packages/coordinator/src/metrics';
+  const names = readdirSync(join(DEPLOY, folder), { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap((file) => read(folder, file).match(/'(trustmonitor|probe)_[a-z_]+[a-z]'/g) ?? []);
+  expect(names.length).toBeGreaterThan(50);
+  expect(names.flatMap(unknownIn)).toEqual([]);
+});
 
 describe('rules', () => {
   test('query existing metrics and record under non-conflicting names', () => {

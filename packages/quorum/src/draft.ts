@@ -9,7 +9,27 @@ export interface Draft {
 }
 
 export function change(draft: Draft, fields: Partial<MonitorState>): void {
-  draft.state = { ...draft.state, ...fields };
+  draft.state = Object.assign(copyOf(draft.state), fields);
+}
+
+/** A literal gives all states one compact layout in V8. Spread copies are larger and slower. */
+function copyOf(state: MonitorState): Required<MonitorState> {
+  return {
+    revision: state.revision,
+    config: state.config,
+    clock: state.clock,
+    verdict: state.verdict,
+    standing: state.standing,
+    round: state.round,
+    streak: state.streak,
+    incident: state.incident,
+    upheldBy: state.upheldBy,
+    grey: state.grey,
+    unknown: state.unknown,
+    rotation: state.rotation,
+    wantsRoundAt: state.wantsRoundAt,
+    pastRounds: state.pastRounds,
+  };
 }
 
 export function emit(draft: Draft, effect: Effect): void {

@@ -127,6 +127,7 @@ function unaskedOf(
   { quarantined = [], drained = [] }: RoundDue,
   required: number,
 ): string[] {
+  if (quarantined.length + drained.length === 0) return [];
   const out = new Set([...quarantined, ...drained]);
   const left = members.filter(({ region }) => !out.has(region));
   const canSpare = new Set(left.map(({ group }) => group)).size >= required;

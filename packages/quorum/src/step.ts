@@ -43,11 +43,8 @@ export function step(
   event: EngineEvent,
   heldSince: number | null = null,
 ): Stepped {
-  const draft: Draft = {
-    state: { ...state, clock: Math.max(state.clock, event.at) },
-    effects: [],
-    heldSince,
-  };
+  const draft: Draft = { state, effects: [], heldSince };
+  change(draft, { clock: Math.max(state.clock, event.at) });
   switch (event.type) {
     case 'round.due':
       endOverduePhase(draft, { inclusive: true });

@@ -86,7 +86,11 @@ export function remembered<R extends { readonly lastRound: number }>(
   regions: ReadonlyMap<string, R>,
   round: number,
 ): Map<string, R> {
-  return new Map([...regions].filter(([, { lastRound }]) => round - lastRound < FORGOTTEN_AFTER));
+  const recent = new Map<string, R>();
+  regions.forEach((region, name) => {
+    if (round - region.lastRound < FORGOTTEN_AFTER) recent.set(name, region);
+  });
+  return recent;
 }
 
 /**
@@ -213,10 +217,8 @@ class Council {
 
   /** Null if no region that responded has a baseline. */
   isOutlierRound(): boolean | null {
-    const judged = this.#all.flatMap(({ level, lastRound }) =>
-      level !== null && lastRound === this.#round ? [level] : [],
-    );
+    const judged = this.#all.filter((one) => one.level !== null && one.lastRound === this.#round);
     if (judged.length === 0) return null;
-    return judged.filter((level) => level === 'outlier').length * 2 > judged.length;
+    return judged.filter(({ level }) => level === 'outlier').length * 2 > judged.length;
   }
 }

@@ -67,7 +67,8 @@ export function observeLatency(
     return { baseline: learnt(baseline, minute, latencyUs), reading: null };
   const reading = judge(latencyUs, baseline.estimate, hourlyAt(baseline, minute), limits);
   if (reading.level !== 'outlier') {
-    return { baseline: learnt({ ...baseline, outliers: 0 }, minute, latencyUs), reading };
+    const calm = baseline.outliers === 0 ? baseline : { ...baseline, outliers: 0 };
+    return { baseline: learnt(calm, minute, latencyUs), reading };
   }
   const outliers = baseline.outliers + 1;
   const outlierSince = outliers === 1 ? minute : baseline.outlierSince;
@@ -86,13 +87,16 @@ export function hourlyAt({ hourly }: RegionBaseline, minute: number): Estimate |
 }
 
 function learnt(baseline: RegionBaseline, minute: number, latencyUs: number): RegionBaseline {
-  return { ...baseline, window: withLatency(baseline.window, minute, latencyUs) };
+  const { estimate, estimatedAt, outliers, outlierSince, hourly } = baseline;
+  const window = withLatency(baseline.window, minute, latencyUs);
+  return { window, estimate, estimatedAt, outliers, outlierSince, hourly };
 }
 
 /** While outliers are held, the earlier baseline stays in force. */
 function reestimated(baseline: RegionBaseline, minute: number): RegionBaseline {
   if (baseline.estimatedAt === minute || baseline.outliers > 0) return baseline;
-  const logs = logsAt(baseline.window, minute);
+  const { window, outliers, outlierSince, hourly } = baseline;
+  const logs = window.length < MIN_SAMPLES ? [] : logsAt(window, minute);
   const estimate = logs.length < MIN_SAMPLES ? null : estimateOf(logs);
-  return { ...baseline, estimate, estimatedAt: minute };
+  return { window, estimate, estimatedAt: minute, outliers, outlierSince, hourly };
 }

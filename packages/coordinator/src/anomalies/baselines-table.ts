@@ -1,18 +1,42 @@
 /** Queries for the rollup latencies that baselines are built from. */
 import type { Histogram } from '@trustmonitor/alerting';
+import { timeArray } from '../store/arrays.ts';
 import type { Queryable } from '../store/database.ts';
-import { epochMs } from '../store/epoch.ts';
 
 export interface LatencyRow extends Histogram {
-  readonly monitor: string;
   readonly region: string;
   readonly atMs: number;
   readonly totalUs: number;
 }
 
-/** Arrays come as JSON, which the driver reads many times faster. */
-const COLUMNS = `p.monitor, p.region, ${epochMs('p.at')} as "atMs",
-  p.total_us::float8 as "totalUs", to_json(p.buckets) as buckets, to_json(p.counts) as counts`;
+/** One text for each monitor: a takeover reads millions of rows, and the driver is slow with each. */
+const ROWS = `string_agg(
+  concat('[', to_json(region), ',', date_part('epoch', at)::int8 * 1000, ',', total_us,
+         ',[', array_to_string(buckets, ','), '],[', array_to_string(counts, ','), ']]'),
+  ',' order by at, region) as text`;
+
+/** A monitor's rows in time order. They are parsed on demand, so that they are short-lived. */
+export type LatenciesOf = (monitor: string) => LatencyRow[];
+
+async function selectLatencies(
+  db: Queryable,
+  since: ReadonlyMap<string, number>,
+  source: string,
+  bound: Date | readonly Date[],
+): Promise<LatenciesOf> {
+  if (since.size === 0) return () => [];
+  const { rows } = await db.query<{ monitor: string; text: string | null }>(
+    `select monitor, text from unnest($1::text[], $2::timestamptz[]) as s (monitor, since),
+       lateral (select ${ROWS} from ${source} and monitor = s.monitor and at >= s.since and up > 0) as p`,
+    [[...since.keys()], timeArray([...since.values()]), bound],
+  );
+  const texts = new Map(rows.map(({ monitor, text }) => [monitor, text]));
+  type Values = [string, number, number, number[], number[]];
+  return (monitor) =>
+    (JSON.parse(`[${texts.get(monitor) ?? ''}]`) as Values[]).map(
+      ([region, atMs, totalUs, buckets, counts]) => ({ region, atMs, totalUs, buckets, counts }),
+    );
+}
 
 /** When each monitor's current check was defined. Older data belongs to a different check. */
 export async function selectCheckedSince(
@@ -32,39 +56,20 @@ export async function selectCheckedSince(
   return new Map(rows.map(({ id, since }) => [id, since.getTime()]));
 }
 
-/**
- * Minutes in which a region was up, in time order per monitor. `since` holds each monitor's start
- * time.
- */
-export async function selectMinuteLatencies(
+/** Minutes in which a region was up, from each monitor's start time. */
+export function selectMinuteLatencies(
   db: Queryable,
   since: ReadonlyMap<string, number>,
-): Promise<LatencyRow[]> {
-  if (since.size === 0) return [];
-  const times = [...since.values()];
-  const { rows } = await db.query<LatencyRow>(
-    `select ${COLUMNS}
-       from unnest($1::text[], $2::timestamptz[]) as s (monitor, since), lateral (
-         select * from rollup_minute where monitor = s.monitor and at >= s.since and at >= $3
-            and up > 0 order by at, region) as p`,
-    [[...since.keys()], times.map((at) => new Date(at)), new Date(Math.min(...times))],
-  );
-  return rows;
+): Promise<LatenciesOf> {
+  const earliest = new Date(Math.min(...since.values()));
+  return selectLatencies(db, since, 'rollup_minute where at >= $3', earliest);
 }
 
 /** The given hours in which a region was up, from each monitor's start time. */
-export async function selectHourLatencies(
+export function selectHourLatencies(
   db: Queryable,
   since: ReadonlyMap<string, number>,
   hours: readonly Date[],
-): Promise<LatencyRow[]> {
-  if (since.size === 0 || hours.length === 0) return [];
-  const { rows } = await db.query<LatencyRow>(
-    `select ${COLUMNS}
-       from unnest($1::text[], $2::timestamptz[]) as s (monitor, since)
-       join rollup_hour p on p.monitor = s.monitor and p.at >= s.since and p.at = any($3)
-      where p.up > 0`,
-    [[...since.keys()], [...since.values()].map((at) => new Date(at)), hours],
-  );
-  return rows;
+): Promise<LatenciesOf> {
+  return selectLatencies(db, since, 'rollup_hour where at = any($3)', hours);
 }

@@ -64,7 +64,9 @@ export class Bytes {
   }
 
   text(): string {
-    return String.fromCharCode(...this.list((bytes) => bytes.number()));
+    let text = '';
+    for (let left = this.number(); left > 0; left -= 1) text += String.fromCharCode(this.number());
+    return text;
   }
 
   putList<T>(items: readonly T[], put: (bytes: Bytes, item: T) => void): this {

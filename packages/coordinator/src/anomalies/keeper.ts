@@ -2,8 +2,8 @@
  * Loads the history and hourly baselines of newly tracked monitors, stores the start and end of
  * anomalies, and queues alerts for the router (`alerts/`) if the monitor enables them.
  *
- * Works in batches: 50,000 monitors load within two minutes of a takeover. Hourly baselines load at
- * the same rate, starting ten minutes before the hour.
+ * Works in batches: 50,000 monitors load within minutes of a takeover, more slowly while checks are
+ * late. Hourly baselines load at the same rate, starting ten minutes before the hour.
  */
 import type { Logger } from 'pino';
 import {
@@ -31,6 +31,7 @@ import { selectCheckedSince } from './baselines-table.ts';
 import type { Database, Queryable } from '../store/database.ts';
 import { selectForms, upsertForms, type StoredForms } from './forms-table.ts';
 import { Repeater } from '../runtime/repeater.ts';
+import { yieldToChecks } from '../runtime/yield.ts';
 import type { Watched, WatchList } from '../loop/watch-list.ts';
 import { loadHours, loadLatencies, type Learner } from './load.ts';
 import { AnomalyTracker, isLookedFor, type AnomalyChange } from './tracker.ts';
@@ -38,24 +39,27 @@ import { writeChanges } from './write.ts';
 
 const LOOK_EVERY_MS = 1_000;
 const LEARN_AT_ONCE = 500;
-/** A sweep scans all monitors, and ending an orphaned anomaly is not urgent. */
+const LONGEST_YIELD_MS = 3_000;
+/** A sweep scans all monitors and is not urgent, so it waits 1 ms for each, and at least this long. */
 const SWEEP_EVERY_MS = 5_000;
 const HOUR_MS = 3_600_000;
 /** Shapes that change on every request are saved hourly; stable ones are saved once. */
 const SAVE_EVERY_MS = HOUR_MS;
-/** Per sweep, so 50,000 monitors are saved within two minutes. */
+/** Per sweep, so 50,000 monitors are saved within twenty minutes. */
 const SAVE_AT_ONCE = 2_500;
 /** Load the next hour's baseline early, so that jobs running on the hour are expected. */
 const AHEAD_MS = 600_000;
 
 export interface AnomalyKeeperParts {
-  readonly watchList: Pick<WatchList, 'get'>;
+  readonly watchList: Pick<WatchList, 'get' | 'size'>;
   readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'members'>;
   /** The shards this coordinator holds. Nothing is written for other shards. */
   readonly tenancy: { readonly held: Epochs };
   readonly me: Pick<Registration, 'id'>;
   readonly clock: Clock;
+  /** How far the decision loop is behind. */
+  readonly lagMs: () => number;
   readonly links: Pick<LinkSettings, 'apiUrl'>;
   readonly log: Logger;
 }
@@ -64,6 +68,7 @@ export class AnomalyKeeper {
   readonly #parts: AnomalyKeeperParts;
   readonly #tracker: AnomalyTracker;
   readonly #repeater = new Repeater(async () => {
+    if (this.loading > 0) await yieldToChecks(this.#parts.lagMs, LONGEST_YIELD_MS);
     await this.look();
     return LOOK_EVERY_MS;
   });
@@ -72,6 +77,11 @@ export class AnomalyKeeper {
   constructor(parts: AnomalyKeeperParts, tracker = new AnomalyTracker(parts.watchList)) {
     this.#parts = parts;
     this.#tracker = tracker;
+  }
+
+  /** How many monitors are waiting for their baselines. */
+  get loading(): number {
+    return this.#tracker.loading;
   }
 
   start(): void {
@@ -123,7 +133,8 @@ export class AnomalyKeeper {
   /** Runs one pass. Failed steps are retried in the next. */
   async look(): Promise<void> {
     const nowMs = this.#parts.clock();
-    const isSweeping = nowMs - this.#sweptAtMs >= SWEEP_EVERY_MS;
+    const isSweeping =
+      nowMs - this.#sweptAtMs >= Math.max(SWEEP_EVERY_MS, this.#parts.watchList.size);
     if (isSweeping) {
       this.#tracker.sweep();
       await this.#attempt(() => this.#endOrphaned());
@@ -248,7 +259,7 @@ export class AnomalyKeeper {
     try {
       await work();
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'anomalies are not up to date now; it is tried again');
+      this.#parts.log.warn({ err: error }, 'cannot update anomalies; retrying');
     }
   }
 }

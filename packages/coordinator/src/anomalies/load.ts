@@ -41,7 +41,7 @@ export async function loadLatencies(
   regions: number,
   nowMs: number,
 ): Promise<Map<string, LatencyState>> {
-  const rows = await selectMinuteLatencies(
+  const rowsOf = await selectMinuteLatencies(
     db,
     new Map(
       learners.map(({ definition, sinceMs }) => [
@@ -50,10 +50,9 @@ export async function loadLatencies(
       ]),
     ),
   );
-  const byMonitor = grouped(rows, ({ monitor }) => monitor);
   return new Map(
     learners.map(({ definition, open }) => {
-      const stored = (byMonitor.get(definition.id) ?? []).flatMap(latencyOf);
+      const stored = rowsOf(definition.id).flatMap(latencyOf);
       const rules = anomalyPolicyOf(definition);
       return [definition.id, restoredLatency(stored, rules, open && openOf(open))];
     }),
@@ -69,12 +68,12 @@ export async function loadHours(
   const times = hours.flatMap((hour) =>
     Array.from({ length: DAYS }, (_, i) => new Date(hour * HOUR_MS - (i + 1) * DAY_MS)),
   );
-  const rows = await selectHourLatencies(db, since, times);
+  const rowsOf = await selectHourLatencies(db, since, times);
   return new Map(
-    [...grouped(rows, ({ monitor }) => monitor)].map(([monitor, ofMonitor]) => [
+    [...since.keys()].map((monitor) => [
       monitor,
       new Map(
-        [...grouped(ofMonitor, ({ region }) => region)].map(([region, ofRegion]) => [
+        [...grouped(rowsOf(monitor), ({ region }) => region)].map(([region, ofRegion]) => [
           region,
           hours.flatMap((hour) => hourOf(ofRegion, hour)),
         ]),

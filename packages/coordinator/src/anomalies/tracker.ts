@@ -109,6 +109,10 @@ export class AnomalyTracker {
     this.#watchList = watchList;
   }
 
+  get loading(): number {
+    return this.#unlearnt.size;
+  }
+
   /** Called by the loop after each commit. */
   observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
     for (const { result, counted } of results) {

@@ -1,7 +1,7 @@
 /** Recorded deployments, and the inputs of the DORA metrics. */
 import type { DeploymentOutcome, ServiceName, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
-import { epochMs } from '../sql-time.ts';
+import { epochMs } from '../store/sql-time.ts';
 
 export interface NewDeployment {
   readonly service: ServiceName;

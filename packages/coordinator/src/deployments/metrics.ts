@@ -14,7 +14,7 @@ import {
   selectLabelled,
   type StoredDeployment,
 } from './deployments-table.ts';
-import { tooLarge } from '../errors.ts';
+import { tooLarge } from '../runtime/errors.ts';
 
 /** Bounds memory; more deployments or incidents than a service has in a year. */
 const MAX_ROWS = 20_000;

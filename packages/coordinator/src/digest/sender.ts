@@ -5,7 +5,7 @@ import { claimRecipient, markFailed, markSent } from './digest-table.ts';
 import { digestMail } from './mail.ts';
 import { dueWeekEndMs, readWeek, type Week } from './week.ts';
 import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
-import { errorText } from '../errors.ts';
+import { errorText } from '../runtime/errors.ts';
 
 interface DigestParts extends TaskParts {
   readonly secretBox: SecretBox;

@@ -13,7 +13,7 @@ import type { Queryable } from '../store/database.ts';
 import { selectGateView, selectLatencyDelta, type GateViewMonitor } from './gate-table.ts';
 import { objectivesOf, type Fleet } from './objectives.ts';
 import { stageTraffic, type StageQuestion } from './stage-traffic.ts';
-import { tooLarge } from '../errors.ts';
+import { tooLarge } from '../runtime/errors.ts';
 
 /** A monitor without a verdict for this many intervals counts as unknown. */
 const STALE_INTERVALS = 3;

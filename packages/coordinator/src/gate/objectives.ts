@@ -10,7 +10,7 @@ import { objectivesAbout, type Objective } from '../slo/objectives.ts';
 import { statusesOf } from '../slo/status.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectLevelledMonitors, type LevelledMonitor } from '../slo/slos-table.ts';
-import { tooLarge } from '../errors.ts';
+import { tooLarge } from '../runtime/errors.ts';
 
 const MILLI = 1_000;
 

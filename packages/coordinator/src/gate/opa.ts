@@ -14,7 +14,7 @@ import {
 } from '@trustmonitor/protocol';
 import { cut, oneLine } from '../alerts/channels/text.ts';
 import { boundedBody } from '../evidence/bounded-body.ts';
-import { fetchErrorText } from '../errors.ts';
+import { fetchErrorText } from '../runtime/errors.ts';
 
 export interface OpaSettings {
   /** The URL of the policy's document: http://127.0.0.1:8181/v1/data/trustmonitor/gate */

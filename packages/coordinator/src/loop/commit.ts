@@ -96,7 +96,7 @@ export async function commitWrites(writes: Writes, context: CommitContext): Prom
 }
 
 function leaseLost(): TrustMonitorError {
-  return new TrustMonitorError('lease.lost', 'these were taken away meanwhile');
+  return new TrustMonitorError('lease.lost', 'lost shards or monitors during the commit');
 }
 
 async function lostShards(tx: Queryable, epochs: Epochs, owner: string): Promise<number[]> {

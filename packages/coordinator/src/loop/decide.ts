@@ -214,10 +214,10 @@ export class Decisions {
 
   #advanceTick(watched: Watched, nowMs: number): void {
     const { id, intervalMs } = watched.definition;
-    const current = this.#current(watched);
-    this.ticks.push(current.nextTickAt);
-    this.counts.missedRounds += missedTicks(intervalMs, current.nextTickAt, nowMs);
-    this.states.set(id, { ...current, nextTickAt: nextTick(id, intervalMs, nowMs) });
+    const { state, nextTickAt, heard } = this.#current(watched);
+    this.ticks.push(nextTickAt);
+    this.counts.missedRounds += missedTicks(intervalMs, nextTickAt, nowMs);
+    this.states.set(id, { state, nextTickAt: nextTick(id, intervalMs, nowMs), heard });
   }
 
   #countVote(
@@ -273,12 +273,11 @@ export class Decisions {
    * supports.
    */
   #hear(watched: Watched, { round, agent, attempt }: Result): boolean {
-    const current = this.#current(watched);
-    if (current.state.round?.id !== round) return true;
+    const { state, nextTickAt, heard } = this.#current(watched);
+    if (state.round?.id !== round) return true;
     const name = `${agent}/${attempt}`;
-    if (current.heard.has(name)) return false;
-    const heard = new Set(current.heard).add(name);
-    this.states.set(watched.definition.id, { ...current, heard });
+    if (heard.has(name)) return false;
+    this.states.set(watched.definition.id, { state, nextTickAt, heard: new Set(heard).add(name) });
     return true;
   }
 

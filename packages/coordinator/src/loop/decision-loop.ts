@@ -74,13 +74,13 @@ export function openDecisionLoop(
         cycle.offer({ agent, shard, message, arrivedAtMs: clock() }),
       ),
   });
-  const onFresh = (): void => cycle.wake();
-  const keeper = keeperFor(foundations, parts, tenancy, onFresh);
+  const keeper = keeperFor(foundations, parts, tenancy, (): void => cycle.wake());
   const judging = { ...foundations, ...parts, watchList, isFresh: () => keeper.isFresh };
   const sender = { network: parts.network, coordinator: me.id };
   const quarantine = new QuarantineKeeper({ ...judging, sender, newRoundId });
   const brake = new FleetBrake({ watchList, clock, log });
-  const anomalies = new AnomalyKeeper({ ...foundations, ...parts, watchList, tenancy });
+  const lagMs = (): number => cycle.lagMs;
+  const anomalies = new AnomalyKeeper({ ...judging, tenancy, lagMs });
   const cycle = new Cycle({
     ...{ ...judging, tenancy, stats, quarantine, brake },
     jobs: new JobSender({ ...judging, sender, tenancy, brake }),
@@ -142,7 +142,10 @@ function keeperFor(
 /** Asks the coordinator that holds the monitor's shard for an immediate round. */
 function hastenElsewhere({ database }: Foundations, monitor: string, log: LoopParts['log']): void {
   notify(database, 'hasten', monitor).catch((error: unknown) =>
-    log.debug({ err: error, monitor }, 'its next round comes at its time'),
+    log.debug(
+      { err: error, monitor },
+      'cannot request an early check; the next one runs on schedule',
+    ),
   );
 }
 

@@ -111,7 +111,7 @@ export class Isolation {
         return this.#storePart({ ...turn, keys }, intake, { ...part, counts: false });
       }
       stats.setAside += 1;
-      log.error({ err: error, ...part }, 'results cannot be stored like this');
+      log.error({ err: error, ...part }, 'cannot store these results');
       return false;
     }
   }

@@ -64,7 +64,6 @@ export function engineConfigOf(monitor: Monitor): EngineConfig {
 export class WatchList {
   readonly #secretBox: SecretBox;
   readonly #watched = new Map<string, Watched>();
-  readonly #shards = new Map<number, Set<string>>();
   readonly #shared = new SharedValues();
   readonly #census = { settled: 0, failing: 0 };
   readonly #due = new TimerHeap();
@@ -152,18 +151,20 @@ export class WatchList {
     if (watched === undefined) return;
     this.#count(watched, -1);
     this.#watched.delete(id);
-    this.#shards.get(watched.shard)?.delete(id);
     this.#due.delete(id);
   }
 
   forgetShard(shard: number): void {
-    for (const id of [...(this.#shards.get(shard) ?? [])]) this.forget(id);
+    for (const [id, watched] of this.#watched) if (watched.shard === shard) this.forget(id);
   }
 
   /** Adopts what a cycle decided; called only after it is committed. */
-  adopt(id: string, adopted: Adopted): void {
+  adopt(id: string, { state, nextTickAt, heard }: Adopted): void {
     const watched = this.#watched.get(id);
-    if (watched !== undefined) this.#set(id, { ...watched, ...adopted });
+    if (watched === undefined) return;
+    // Twice a round: a spread copy is larger and slower.
+    const { definition, revision, checkDigest, shard, secrets } = watched;
+    this.#set(id, { definition, revision, checkDigest, shard, secrets, nextTickAt, state, heard });
   }
 
   /** Drops an open round whose votes could not be written. The next tick opens a new one. */
@@ -202,9 +203,6 @@ export class WatchList {
     this.#count(watched, 1);
     this.#watched.set(id, watched);
     this.#due.set(id, dueAt(watched));
-    const ofShard = this.#shards.get(watched.shard);
-    if (ofShard === undefined) this.#shards.set(watched.shard, new Set([id]));
-    else ofShard.add(id);
   }
 }
 

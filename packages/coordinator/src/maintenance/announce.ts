@@ -39,7 +39,7 @@ import {
   type StoredOccurrence,
   type StoredStatement,
 } from './occurrences-table.ts';
-import { tooLarge } from '../errors.ts';
+import { tooLarge } from '../runtime/errors.ts';
 
 export interface Announcer {
   readonly network: string;

@@ -2,7 +2,7 @@
 import type { Span } from '@trustmonitor/evidence';
 import type { Envelope, MaintenanceWindow, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
-import { epochMs } from '../sql-time.ts';
+import { epochMs } from '../store/sql-time.ts';
 
 export interface StoredOccurrence {
   readonly id: Uuid7;

@@ -31,7 +31,7 @@ export interface MetricsParts {
   readonly keyRings: Pick<KeyRings, 'ring' | 'members'>;
   readonly roster: Roster;
   /** Anomaly baselines. */
-  readonly anomalies: Followed;
+  readonly anomalies: Followed & { readonly loading: number };
   /** Quarantined regions. */
   readonly quarantine: { readonly regions: ReadonlySet<string> };
   /** Drained regions and agents. */
@@ -94,6 +94,11 @@ export class Metrics {
   *#families(stored: StoredGauges | null): Iterable<Family> {
     const { stats, leases, brake, slos, isLogged } = this.#parts;
     yield* loopFamilies(stats);
+    yield gauge(
+      'trustmonitor_baselines_loading',
+      'Monitors whose anomaly baselines are not loaded yet.',
+      this.#parts.anomalies.loading,
+    );
     yield* gateFamilies(this.#parts.gateStats);
     yield* this.#parts.remoteWrite.families();
     yield counter(

@@ -10,7 +10,7 @@ import type { MeasuredTime } from '@trustmonitor/evidence';
 import { HOUR_MS, MINUTE_MS, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import { DAY_MS } from '../store/partitions.ts';
-import { epochMs } from '../sql-time.ts';
+import { epochMs } from '../store/sql-time.ts';
 
 /** Whole minutes that count as neither good nor bad. */
 export interface ExcludedTime {

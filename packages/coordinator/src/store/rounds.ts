@@ -2,7 +2,7 @@
 import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import { packedHours, selectPacked } from './blocks/blocks-table.ts';
 import type { Queryable } from './database.ts';
-import { epochMs } from './epoch.ts';
+import { epochMs } from './sql-time.ts';
 import { plainArray, textArray, timeArray } from './arrays.ts';
 import type { StoredRound } from './stored-round.ts';
 

@@ -5,7 +5,7 @@ import { createTransport } from 'nodemailer';
 import { failedDelivery, type Deliver, type Delivery, type Message } from './channel.ts';
 import { storyOf } from './story.ts';
 import { cut, linesOf, oneLine } from './text.ts';
-import { errorText } from '../../errors.ts';
+import { errorText } from '../../runtime/errors.ts';
 
 const MAX_SUBJECT = 200;
 /** Shorter than the courier's deadline, whose error is less specific. */

@@ -10,7 +10,7 @@ import { storyOf } from './story.ts';
 import { linesOf, oneLine } from './text.ts';
 import { render } from './liquid.ts';
 import { post } from './post.ts';
-import { errorText } from '../../errors.ts';
+import { errorText } from '../../runtime/errors.ts';
 
 type Template = Pick<OpenedChannel<'template'>, 'body' | 'headers' | 'token'>;
 

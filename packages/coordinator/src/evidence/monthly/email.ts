@@ -10,7 +10,7 @@ import { reportFileOf } from '../uptime/report-file.ts';
 import { selectReport } from '../uptime/reports-table.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
 import { openEmailChannel } from '../../alerts/channels/send-mail.ts';
-import { errorText } from '../../errors.ts';
+import { errorText } from '../../runtime/errors.ts';
 
 interface EmailParts {
   readonly database: Queryable;

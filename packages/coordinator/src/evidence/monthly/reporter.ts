@@ -25,7 +25,7 @@ import {
   type StoredSla,
 } from './sla-table.ts';
 import { PeriodicTask } from '../../lease/periodic-task.ts';
-import { errorText } from '../../errors.ts';
+import { errorText } from '../../runtime/errors.ts';
 
 /** By then the last round of a day has closed, whatever its timeout and retries. */
 const SETTLE_MS = 3_600_000;

@@ -12,7 +12,7 @@ import { selectNewestCheckpoint } from '../../store/log.ts';
 import { boundedBody } from '../bounded-body.ts';
 import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
-import { fetchErrorText } from '../../errors.ts';
+import { fetchErrorText } from '../../runtime/errors.ts';
 
 const POLL_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */

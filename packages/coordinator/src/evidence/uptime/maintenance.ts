@@ -26,7 +26,7 @@ import {
   type StoredOccurrence,
   type StoredStatement,
 } from '../../maintenance/occurrences-table.ts';
-import { tooLarge } from '../../errors.ts';
+import { tooLarge } from '../../runtime/errors.ts';
 
 /**
  * The monitor's announced maintenance in the period, in time order. Time is excluded only after

@@ -45,7 +45,7 @@ import {
   type StoredReport,
 } from './reports-table.ts';
 import { excludedSpans, maintenanceOfPeriod } from './maintenance.ts';
-import { tooLarge } from '../../errors.ts';
+import { tooLarge } from '../../runtime/errors.ts';
 
 /** The limit of the statement's schema. */
 const MAX_INCIDENTS = 256;

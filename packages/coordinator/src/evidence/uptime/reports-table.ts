@@ -4,7 +4,7 @@ import type { Span, VerdictSpan } from '@trustmonitor/evidence';
 import { selectPackedRounds } from '../../store/blocks/blocks-table.ts';
 import type { Queryable } from '../../store/database.ts';
 import { endedAfter, standsUntil } from '../../store/verdict-time.ts';
-import { epochMs } from '../../sql-time.ts';
+import { epochMs } from '../../store/sql-time.ts';
 
 export interface StoredReport {
   /** SHA-256 of the report's payload, in hex. */

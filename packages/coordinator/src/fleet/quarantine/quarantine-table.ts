@@ -2,7 +2,7 @@
 import type { RegionRecord } from './plan.ts';
 import { lock } from '../../store/advisory-locks.ts';
 import type { Queryable } from '../../store/database.ts';
-import { epochMs, dateOf } from '../../sql-time.ts';
+import { epochMs, dateOf } from '../../store/sql-time.ts';
 
 /** Serialises writers, which together could quarantine too many regions. */
 export async function lockQuarantine(tx: Queryable): Promise<Map<string, RegionRecord>> {

@@ -52,12 +52,13 @@ export function refusalOf(
  */
 export function judge(monitor: string, round: ClosedRound): Observation[] {
   const decided = decidedBy(round);
-  return round.votes.flatMap(({ agent, vote }): Observation[] => {
-    const about = { type: 'vote', agent, monitor, atMs: round.closedAt } as const;
-    if (vote === 'abstain') return [{ ...about, stance: 'abstains' }];
-    if (decided === null) return [];
-    return [{ ...about, stance: vote === decided ? 'agrees' : 'disagrees' }];
-  });
+  return round.votes
+    .filter(({ vote }) => vote === 'abstain' || decided !== null)
+    .map(({ agent, vote }) => {
+      const side = vote === decided ? 'agrees' : 'disagrees';
+      const stance = vote === 'abstain' ? 'abstains' : side;
+      return { type: 'vote', agent, monitor, atMs: round.closedAt, stance };
+    });
 }
 
 function decidedBy(round: ClosedRound): 'up' | 'down' | null {

@@ -2,7 +2,7 @@
 import type { TrustScore } from './score.ts';
 import { lock } from '../../store/advisory-locks.ts';
 import type { Queryable } from '../../store/database.ts';
-import { epochMs, dateOf } from '../../sql-time.ts';
+import { epochMs, dateOf } from '../../store/sql-time.ts';
 
 export interface StoredTrust {
   readonly agent: string;

@@ -35,7 +35,7 @@ import {
 } from './packing-table.ts';
 
 /** At a 30 s interval, an hour is 130 kB of rows. */
-const HOURS_AT_ONCE = 8;
+const HOURS_AT_ONCE = 16;
 const MINUTE_MS = 60_000;
 /**
  * Minutes this recent need no unpacking: the last hour and the newest `ROUNDS_IN_ROWS` rounds are

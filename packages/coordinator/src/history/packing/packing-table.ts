@@ -4,7 +4,7 @@ import type { PackedResult } from '../../store/blocks/block.ts';
 import type { MonitorHour, Unpacked } from '../../store/blocks/blocks-table.ts';
 import type { Queryable } from '../../store/database.ts';
 import { plainArray } from '../../store/arrays.ts';
-import { epochMs } from '../../store/epoch.ts';
+import { epochMs } from '../../store/sql-time.ts';
 import { ROUND_COLUMNS } from '../../store/rounds.ts';
 import type { StoredRound } from '../../store/stored-round.ts';
 

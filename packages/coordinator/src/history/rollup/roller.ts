@@ -1,9 +1,9 @@
 /** Rolls up and packs in the background, and yields to the decision loop whenever checks are late. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Duty } from '../../lease/duties.ts';
 import { Repeater } from '../../runtime/repeater.ts';
+import { yieldToChecks } from '../../runtime/yield.ts';
 import { packDue } from '../packing/pack.ts';
 import type { Retention } from '../retention.ts';
 import type { Database } from '../../store/database.ts';
@@ -13,10 +13,6 @@ const EVERY_MS = 20_000;
 /** Hours, days and packing get this much of a pass. Then minutes come first again: alerts read them. */
 const SLICE_MS = 5_000;
 const BETWEEN_SLICES_MS = 500;
-
-const LATE_MS = 150;
-const POLL_MS = 25;
-/** After each step, so that history advances even on an overloaded coordinator. */
 const LONGEST_YIELD_MS = 500;
 
 interface RollerParts {
@@ -66,8 +62,7 @@ export class Roller implements Duty {
   }
 
   async #yield(): Promise<boolean> {
-    const endsAt = performance.now() + LONGEST_YIELD_MS;
-    while (this.#parts.lagMs() > LATE_MS && performance.now() < endsAt) await sleep(POLL_MS);
+    await yieldToChecks(this.#parts.lagMs, LONGEST_YIELD_MS);
     return !this.#isStopping;
   }
 }

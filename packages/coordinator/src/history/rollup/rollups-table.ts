@@ -1,4 +1,5 @@
 /** The statements that build each level of rollups. */
+import { textArray, timeArray } from '../../store/arrays.ts';
 import type { Queryable } from '../../store/database.ts';
 import { endedAfter, standsUntil } from '../../store/verdict-time.ts';
 
@@ -81,15 +82,32 @@ export async function rollMinutesByRegion(
 const VERDICTS = ['up', 'degraded', 'partial', 'down', 'unknown'] as const;
 export const VERDICT_COLUMNS = [...VERDICTS, ...VERDICTS.map((verdict) => `${verdict}_ms`)];
 
+const verdictsOf = (row: string): string =>
+  VERDICT_COLUMNS.map((column) => `${row}.${column}`).join(', ');
+
+/** A minute is computed again with the next one, and often has not changed. */
 const REPLACE_VERDICT = `
   on conflict (monitor, at) do update
-     set ${VERDICT_COLUMNS.map((column) => `${column} = excluded.${column}`).join(', ')}`;
+     set (${VERDICT_COLUMNS.join(', ')}) = (${verdictsOf('excluded')})
+   where (${verdictsOf('stored')}) <> (${verdictsOf('excluded')})`;
 
 const SUM_VERDICTS = VERDICT_COLUMNS.map((column) => `sum(${column})::int`).join(', ');
 
 const intervalOf = (monitor: string, revision: string): string =>
   `(select (v.definition->>'intervalMs')::bigint from monitor_revision v
      where v.monitor = ${monitor} and v.revision = ${revision})`;
+
+/**
+ * A monitor's last round before the id `before`, and not before the time `oldest`. The last hour is tried first,
+ * because the full search descends the index of every day's partition.
+ */
+function previousRound(monitor: string, before: string, oldest: string): string {
+  const since = (at: string) =>
+    `(select id, verdict, revision from round where monitor = ${monitor} and id < ${before}
+         and id >= (select uuid7_floor(${at})) and id < uuid7_floor($5) order by id desc limit 1)`;
+  const recent = since(`greatest(${oldest}, $4::timestamptz - interval '1 hour')`);
+  return `(${recent} union all ${since(oldest)} limit 1)`;
+}
 
 /**
  * Counts these minutes' rounds by verdict, and sums each verdict's duration (`verdict-time.ts`). An
@@ -111,9 +129,7 @@ export async function rollMinutesByVerdict(
      edge as materialized (
        select s.monitor, s.hi, before.revision, greatest(
                 date_bin('1 minute', coalesce(uuid7_time(before.id), s.lo), 'epoch'), $3) as since
-         from stretch s left join lateral (
-           select id, revision from round where monitor = s.monitor and id < s.lo_id
-              and id >= uuid7_floor($3) order by id desc limit 1) as before on true),
+         from stretch s left join lateral ${previousRound('s.monitor', 's.lo_id', '$3')} as before on true),
      -- Computed once for a monitor, and not for each round or each partition of each lookup.
      bounds as materialized (
        select *, uuid7_floor(since) as since_id, uuid7_floor(hi) as hi_id,
@@ -123,15 +139,15 @@ export async function rollMinutesByVerdict(
               case when r.revision = e.revision then e.interval_ms
                    else ${intervalOf('e.monitor', 'r.revision')} end as interval_ms
          from bounds e cross join lateral (
-           (select id, verdict, revision from round
-             where monitor = e.monitor and id < e.since_id
-               and id >= (select uuid7_floor($3 - interval '2 days')) order by id desc limit 1)
+           ${previousRound('e.monitor', 'e.since_id', "$3 - interval '2 days'")}
            union all
            select id, verdict, revision from round
             where monitor = e.monitor and id >= e.since_id and id < e.hi_id
            union all
            (select id, verdict, revision from round
-             where monitor = e.monitor and id >= e.hi_id order by id limit 1)
+             where monitor = e.monitor and id >= e.hi_id
+               -- Skips the empty partitions of the coming days.
+               and id <= (select id from round order by id desc limit 1) order by id limit 1)
          ) as r
        offset 0),
      stood as (
@@ -156,7 +172,7 @@ export async function rollMinutesByVerdict(
                                     least(ends, hi) - interval '1 millisecond',
                                     interval '1 minute') as m (at)),
      written as (
-       insert into verdict_minute (monitor, at, ${VERDICT_COLUMNS.join(', ')})
+       insert into verdict_minute as stored (monitor, at, ${VERDICT_COLUMNS.join(', ')})
        select monitor, at,
               ${VERDICTS.map((v) => `coalesce(sum(n) filter (where verdict = '${v}'), 0)`).join(', ')},
               ${VERDICTS.map((v) => `coalesce(sum(ms) filter (where verdict = '${v}'), 0)`).join(', ')}
@@ -164,7 +180,7 @@ export async function rollMinutesByVerdict(
        ${REPLACE_VERDICT}
        returning monitor, at)
      ${MARK_DUE}`,
-    [...columnsOf(minutes), oldest],
+    [...columnsOf(minutes), oldest, ...boundsOf(minutes, MINUTE_MS)],
   );
 }
 
@@ -228,7 +244,7 @@ export async function rollUpByVerdict(
   const { widthMs } = LEVELS[level];
   await tx.query(
     `with ${MINUTES}
-     insert into verdict_${level} (monitor, at, ${VERDICT_COLUMNS.join(', ')})
+     insert into verdict_${level} as stored (monitor, at, ${VERDICT_COLUMNS.join(', ')})
      select d.monitor, d.at, ${SUM_VERDICTS}
        from due d, ${partsOf('verdict', level)}
       group by d.monitor, d.at
@@ -239,9 +255,9 @@ export async function rollUpByVerdict(
 
 export const MINUTE_MS = 60_000;
 
-export const columnsOf = (buckets: readonly MonitorBucket[]): [string[], string[]] => [
-  buckets.map(({ monitor }) => monitor),
-  buckets.map(({ at }) => at.toISOString()),
+export const columnsOf = (buckets: readonly MonitorBucket[]): [Buffer, Buffer] => [
+  textArray(buckets.map(({ monitor }) => monitor)),
+  timeArray(buckets.map(({ at }) => at.getTime())),
 ];
 
 /** The time range of all the buckets, so that the planner can prune other partitions. */

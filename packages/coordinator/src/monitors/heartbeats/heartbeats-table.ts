@@ -2,7 +2,7 @@
 import type { HeartbeatCheck } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import { dueAfter } from './expected.ts';
-import { epochMs } from '../../sql-time.ts';
+import { epochMs } from '../../store/sql-time.ts';
 
 type Expected = HeartbeatCheck['heartbeat'];
 

@@ -7,7 +7,7 @@ import { UNKNOWN_MONITORS, isSame, type Failing } from './notices.ts';
 import { unknownTroubles } from './unknown-table.ts';
 import { OVERDUE } from '../../loop/punctuality.ts';
 import type { Queryable } from '../../store/database.ts';
-import { epochMs } from '../../sql-time.ts';
+import { epochMs } from '../../store/sql-time.ts';
 
 export interface StoredNotice extends Pick<Failing, 'subject' | 'detail' | 'blinds'> {
   readonly id: Uuid7;

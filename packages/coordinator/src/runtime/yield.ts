@@ -1,0 +1,14 @@
+/** Lets background work wait while checks are late. */
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const LATE_MS = 150;
+const POLL_MS = 25;
+
+/**
+ * Waits for the decision loop to catch up, but at most `limitMs`, so that the work advances even on
+ * an overloaded coordinator.
+ */
+export async function yieldToChecks(lagMs: () => number, limitMs: number): Promise<void> {
+  const endsAt = performance.now() + limitMs;
+  while (lagMs() > LATE_MS && performance.now() < endsAt) await sleep(POLL_MS);
+}
