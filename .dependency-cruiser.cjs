@@ -4,7 +4,7 @@
  * each rule below catches what it is for.
  */
 
-/** Who may import whom, below ARCHITECTURE's layers. What is not listed is forbidden. */
+/** Allowed imports between ARCHITECTURE's layers. All others are forbidden. */
 const MAY_IMPORT = {
   // 0 and 1: pure
   protocol: [],

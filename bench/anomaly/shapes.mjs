@@ -102,7 +102,9 @@ function run(
 }
 
 function falseForms(days, seed) {
-  console.log(`\nForms: told of per monitor-year (${days} days of each, every 30 s)\n`);
+  console.log(
+    `\nResponse shapes: notifications per monitor-year (${days} days of each, every 30 s)\n`,
+  );
   table(['service', ...TOPOLOGIES.map(({ name }) => name), 'another hash than the last']);
   for (const [name, formOf] of Object.entries(QUIET)) {
     let naiveRate = 0;

@@ -42,7 +42,7 @@ function measureCommands(bundle, runs) {
     const [empty, ...rest] = inTurns(commands, runs);
     printTable(
       `The whole command: medians by the clock of ${runs} runs, in turns, and CPU`,
-      ['command', 'ms', 'ms of its own', 'CPU ms', 'CPU ms of its own'],
+      ['command', 'ms', 'ms, net', 'CPU ms', 'CPU ms, net'],
       [empty, ...rest].map(({ name, ms, cpuMs }) => [
         name,
         ms.toFixed(0),

@@ -175,7 +175,7 @@ async function report(run: { since: number; ranS: number; loads: number[] }): Pr
                     and opened_at <= to_timestamp($2::float8 / 1000)`,
     [since, since + ranS * 1_000],
   );
-  // A round of a monitor that is being confirmed is at no tick of its own.
+  // A round of a monitor that is being confirmed is not aligned to the schedule.
   const ofTicks = rounds.filter(({ monitor }) => !ids.slice(0, OUTAGES).includes(monitor));
   const late = ofTicks.map(({ monitor, at }) => latenessOf(monitor, at));
   const took = ofTicks.map(({ ms }) => ms);

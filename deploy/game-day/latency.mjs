@@ -2,17 +2,17 @@
 // A target slows down: first for one region (no outage), then for all (an outage).
 import { runExercise } from './lib/exercise.mjs';
 
-const USAGE = `Latency: answers come later than the monitor waits, in one region, then everywhere.
+const USAGE = `Latency: checks time out in one region, then everywhere.
 
   node deploy/game-day/latency.mjs [--region R]
 
-Should be seen: while one region meets it, that region says down, the others say up, and no incident opens.
-When everybody meets it, an incident opens; when nobody does, it ends.
+Expected: while one region times out, the others outvote it and no incident opens. When all time out, an
+incident opens. It resolves after recovery.
 
-With --break and --mend it is one region's way out that gets slow, by tc for one (docs/game-day.md): the
-region's probes fail, and no incident opens.
+With --break and --restore, slow down one region's network, for example with tc (docs/game-day.md). Its
+checks fail, and no incident opens.
 
-  --region R         the region (the first one)`;
+  --region R         region to break (default: the first)`;
 
 const ONE_REGION_ROUNDS = 3;
 
@@ -29,13 +29,9 @@ await runExercise(USAGE, async (exercise) => {
   };
 
   const quick = await breaks(exercise.demo({ mode: 'slow', regions: [region] }));
-  await see(
-    `${region} has no answer in time, ${ONE_REGION_ROUNDS} rounds on end`,
-    120,
-    async () => {
-      return (await seenSlow()).length >= ONE_REGION_ROUNDS;
-    },
-  );
+  await see(`${region} times out in ${ONE_REGION_ROUNDS} checks`, 120, async () => {
+    return (await seenSlow()).length >= ONE_REGION_ROUNDS;
+  });
   await holds('no round was down', async () => {
     return (await seenSlow()).every(({ verdict }) => verdict !== 'down');
   });
@@ -47,5 +43,5 @@ await runExercise(USAGE, async (exercise) => {
   const incident = await see('an incident opens', 90, async () => (await incidents('open'))[0]);
   exercise.say(`                      ${incident.reason}`);
   await restore();
-  await see('the incident ends', 90, async () => (await incidents('resolved')).length === 1);
+  await see('the incident resolves', 90, async () => (await incidents('resolved')).length === 1);
 });

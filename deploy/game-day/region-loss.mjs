@@ -2,15 +2,15 @@
 // Region outage: no incident opens, the other regions decide, and the region recovers.
 import { runExercise } from './lib/exercise.mjs';
 
-const USAGE = `Region loss: the agents of one region fall silent.
+const USAGE = `Region loss: the agents of one region stop responding.
 
   node deploy/game-day/region-loss.mjs [--region R] [--brief]
 
-Should be seen: its agents are lost after 10 s, and no incident opens. In the local stack the demo target is
-broken then: the others agree, and open an incident without the region. Then region.lost is sent (within a
-minute), and the region is in quarantine. When it is back it is on probation for a minute, and votes again.
+Expected: its agents are lost after 10 s, and no incident opens. In the local stack the demo target then
+fails, and the other regions open an incident. region.lost is sent within a minute, and the region is
+quarantined. After recovery it is on probation for a minute, then votes again.
 
-  --region R         the region (the first one)
+  --region R         region to break (default: the first)
   --brief            do not wait for region.lost and for quarantine`;
 
 await runExercise(USAGE, async (exercise) => {
@@ -58,7 +58,7 @@ async function breakTarget({ breaks, demo, see, incidents }, region) {
     return (await incidents('open'))[0];
   });
   if (found.regionsDown.includes(region)) {
-    throw new Error(`${region} is silent, and is said to have voted in ${found.id}`);
+    throw new Error(`${region} is offline, but has a vote in ${found.id}`);
   }
   return restore;
 }

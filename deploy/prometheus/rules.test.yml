@@ -50,7 +50,7 @@ tests:
               description: Nothing is monitored. Check the coordinators and the database.
 
   # Scrapes continue, because /metrics accepts a recently valid token.
-  - name: the database is away, and comes back
+  - name: the database is unavailable, and comes back
     interval: 15s
     input_series:
       - { series: 'up{job="trustmonitor", instance="a"}', values: '1x80' }

@@ -55,7 +55,7 @@ describe('the console', async () => {
   let arePending = true;
   const known = new Map<string, () => Answer>([
     ['GET /v1/session/ways', () => ({ oidc: null })],
-    ['DELETE /v1/session', () => ({ status: 503, detail: 'The database is away.' })],
+    ['DELETE /v1/session', () => ({ status: 503, detail: 'The database is unavailable.' })],
     ['GET /v1/regions', () => ({ data: [regionOf('eu'), regionOf('us')], nextCursor: null })],
     [
       'GET /v1/uptime',
@@ -202,7 +202,7 @@ describe('the console', async () => {
     await page.getByRole('link', { name: 'Overview' }).first().click();
     await heading('All monitors up');
     await page.getByRole('button', { name: 'Sign out' }).click();
-    await page.getByText('The database is away.').waitFor();
+    await page.getByText('The database is unavailable.').waitFor();
     await heading('All monitors up');
     isKnown = false;
     server.tell(RELEASED);

@@ -124,7 +124,7 @@ test('an incident opens before a failover and resolves after it, with the log in
   process.kill(primary.pid, 'SIGQUIT');
   await primary.exited;
   await pooler.leadTo(standby);
-  await says('demo mend', /demo/);
+  await says('demo restore', /demo/);
   const admin = new pg.Client(standby.url);
   await admin.connect();
   await until(

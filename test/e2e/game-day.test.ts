@@ -42,26 +42,26 @@ async function stateOf(name: string): Promise<string> {
 
 test('a region is lost, and comes back', async () => {
   const { code, said } = await run('region-loss', '--region', 'us-east', '--brief');
-  expect([code, said]).toEqual([0, expect.stringContaining('everything was seen')]);
+  expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
   expect(said).toMatch(/seen after .* the other regions agree, and an incident opens/);
 }, 400_000);
 
 test('the broker is lost, and comes back', async () => {
   const { code, said } = await run('broker-loss');
-  expect([code, said]).toEqual([0, expect.stringContaining('everything was seen')]);
-  expect(said).toMatch(/seen after .* broker\.away is on record/);
+  expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
+  expect(said).toMatch(/seen after .* broker\.away is open/);
 }, 400_000);
 
 test('the gate reports a failed deployment', async () => {
   const { code, said } = await run('deployment-failure');
-  expect([code, said]).toEqual([0, expect.stringContaining('everything was seen')]);
-  expect(said).toMatch(/holds .* counts as failed, by its incident/);
-  expect(said).not.toContain('NOT MENDED');
+  expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
+  expect(said).toMatch(/holds .* counts as a failed deployment/);
+  expect(said).not.toContain('NOT RESTORED');
 }, 400_000);
 
 test('a target is slow for one region, then for all', async () => {
   const { code, said } = await run('latency', '--region', 'us-east');
-  expect([code, said]).toEqual([0, expect.stringContaining('everything was seen')]);
+  expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
   expect(said).toMatch(/holds .* no round was down[^]*seen after .* an incident opens/);
 }, 400_000);
 
@@ -73,23 +73,23 @@ test.skipIf(process.platform !== 'linux')(
       (await stateOf('nats')) === 'T' ? true : null,
     );
     child.kill('SIGTERM');
-    await until('it to say so', () => (said().includes('SIGTERM: mending') ? true : null));
+    await until('it to say so', () => (said().includes('SIGTERM: restoring') ? true : null));
     // A second signal must not interrupt the cleanup.
     child.kill('SIGTERM');
     expect((await ended).code).toBe(143);
-    expect(said()).toContain('mended: pause nats');
+    expect(said()).toContain('restored: pause nats');
     expect(await stateOf('nats')).not.toBe('T');
   },
 );
 
 test('an exercise fails if its effect is not observed, and explains why it cannot start', async () => {
-  const nothing = ['--break', 'true', '--mend', 'true', '--patience', '0.01'];
+  const nothing = ['--break', 'true', '--restore', 'true', '--patience', '0.01'];
   const blind = await run('broker-loss', ...nothing);
   expect([blind.code, blind.said]).toEqual([1, expect.stringContaining('FAILED: not seen within')]);
   const nowhere = await run('region-loss', '--data', stack.at('nowhere'));
   expect([nowhere.code, nowhere.said]).toEqual([2, expect.stringContaining('no stack runs in')]);
   const unnamed = await run('deployment-failure', '--break', 'true', '--mend', 'true');
-  expect([unnamed.code, unnamed.said]).toEqual([2, expect.stringContaining('name with --monitor')]);
+  expect([unnamed.code, unnamed.said]).toEqual([2, expect.stringContaining('pass --monitor')]);
   const halfway = await run('latency', '--break', 'true');
   expect([halfway.code, halfway.said]).toEqual([2, expect.stringContaining('go together')]);
 });

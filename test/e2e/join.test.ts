@@ -119,7 +119,7 @@ test('an agent joins a running network, votes, witnesses and is revoked', async 
   expect(before.err).toMatch(/witness\.policy +\d witness cosignatures: .*sa-1/);
 
   await ok('agents', 'revoke', 'sa-1');
-  await ok('demo', 'mend');
+  await ok('demo', 'restore');
   const incident = await until('the end of the incident', async () =>
     (await api.incidents('demo-shop')).data.find(({ state }) => state === 'resolved'),
   );
@@ -160,7 +160,7 @@ test('the same commands work after the root vouches for the agents', async () =>
     (await api.incidents('demo-shop')).data.find(({ id }) => !known.has(id)),
   );
   await ok('agents', 'revoke', (await api.agents()).data.at(-1)?.agent ?? '');
-  await ok('demo', 'mend');
+  await ok('demo', 'restore');
   const incident = await until('the end of the incident', async () => {
     const { data } = await api.incidents('demo-shop');
     return data.find(({ id, state }) => id === opened.id && state === 'resolved');

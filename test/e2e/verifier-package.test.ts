@@ -110,7 +110,7 @@ test('reports usage errors and invalid files, and includes the verifier page', a
   expect(await verifyBoth(new TextEncoder().encode('hello'))).toMatchObject({ code: 2 });
   expect(await run(alone, ['bundle.json'], folder)).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('nothing says whom to trust'),
+    stderr: expect.stringContaining('no trusted root key was given'),
   });
   const page = join(folder, 'page.html');
   expect(await run(alone, ['--save-page', page], folder)).toMatchObject({ code: 0 });

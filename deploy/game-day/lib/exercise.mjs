@@ -1,6 +1,6 @@
 // An exercise checks health, injects a fault, awaits its effects, restores and checks health again.
 import { setTimeout as pause } from 'node:timers/promises';
-import { CannotBegin, openNetwork } from './network.mjs';
+import { CannotStart, openNetwork } from './network.mjs';
 import { readOptions } from './options.mjs';
 
 const POLL_MS = 500;
@@ -17,17 +17,17 @@ class NotSeen extends Error {}
 export async function runExercise(usage, body) {
   const options = readOptions(usage);
   const undo = [];
-  const mendAll = async () => {
-    let notMended = 0;
+  const restoreAll = async () => {
+    let failures = 0;
     for (const step of undo.splice(0).reverse()) {
       await Promise.resolve()
         .then(step)
         .catch((error) => {
-          notMended += 1;
-          say(`NOT MENDED: ${error.message}`);
+          failures += 1;
+          say(`NOT RESTORED: ${error.message}`);
         });
     }
-    return notMended;
+    return failures;
   };
   /** Set after a signal. It never settles, because the process exits. */
   let stopping = null;
@@ -37,8 +37,8 @@ export async function runExercise(usage, body) {
     ['SIGHUP', 129],
   ]) {
     process.on(signal, () => {
-      say(`${signal}: mending`);
-      stopping ??= mendAll().then(() => process.exit(code));
+      say(`${signal}: restoring`);
+      stopping ??= restoreAll().then(() => process.exit(code));
     });
   }
   const unlessStopping = () => stopping ?? Promise.resolve();
@@ -49,16 +49,16 @@ export async function runExercise(usage, body) {
     await begin(exercise);
     await body(exercise);
     await unlessStopping();
-    if ((await mendAll()) > 0) throw new Error('something is left over, as said above');
+    if ((await restoreAll()) > 0) throw new Error('cleanup failed; see above');
     await exercise.isHealthy('afterwards');
-    say('everything was seen');
+    say('PASSED');
   } catch (error) {
     await unlessStopping();
-    await mendAll();
+    await restoreAll();
     say(
-      error instanceof CannotBegin ? `cannot begin: ${error.message}` : `FAILED: ${error.message}`,
+      error instanceof CannotStart ? `cannot start: ${error.message}` : `FAILED: ${error.message}`,
     );
-    process.exit(error instanceof CannotBegin ? 2 : 1);
+    process.exit(error instanceof CannotStart ? 2 : 1);
   }
   await unlessStopping();
   process.exit(0);
@@ -68,7 +68,7 @@ async function begin({ isHealthy, options }) {
   try {
     await isHealthy('before', 5 / options.patience);
   } catch (error) {
-    throw new CannotBegin(`${error.message}. An exercise begins with a network that is well`);
+    throw new CannotStart(`${error.message}. The network must be healthy first`);
   }
 }
 
@@ -110,7 +110,7 @@ function exerciseOf(network, options, { undo, unlessStopping }) {
     const isTrue = await Promise.resolve(look()).catch(
       (error) => void (why = `: ${error.message}`),
     );
-    if (!isTrue) throw new NotSeen(`it should hold, and does not: ${what}${why}`);
+    if (!isTrue) throw new NotSeen(`expectation failed: ${what}${why}`);
     say(`  holds               ${what}`);
   }
 
@@ -124,8 +124,8 @@ function exerciseOf(network, options, { undo, unlessStopping }) {
       const restore = async () => {
         if (!isBroken) return;
         isBroken = false;
-        await fault.mend();
-        say(`mended: ${fault.what}`);
+        await fault.restore();
+        say(`restored: ${fault.what}`);
       };
       undo.push(restore);
       say(`broken: ${fault.what}`);
@@ -142,8 +142,8 @@ function exerciseOf(network, options, { undo, unlessStopping }) {
         const { status } = await get('/readyz');
         const { verdict } = await get(`/v1/monitors/${monitor}`);
         const open = (await get(`/v1/incidents?monitor=${monitor}&state=open`)).data;
-        const isWell = status === 'ok' && verdict === 'up' && open.length === 0;
-        return isWell && (await noticesOpen()).length === 0;
+        const isReady = status === 'ok' && verdict === 'up' && open.length === 0;
+        return isReady && (await noticesOpen()).length === 0;
       }),
   };
 }

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 const ANSWER_LIMIT_MS = 10_000;
 
 /** The exercise cannot start; nothing was broken. */
-export class CannotBegin extends Error {}
+export class CannotStart extends Error {}
 
 /** @param {ReturnType<import('./options.mjs').readOptions>} options */
 export function openNetwork(options) {
@@ -32,7 +32,7 @@ function readStack(folder) {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
   } catch {
-    throw new CannotBegin(
+    throw new CannotStart(
       `no stack runs in ${folder}: there is no ${file}. Start one with \`npm start\`, name its ` +
         'folder with --data, or name another network with --url',
     );
@@ -43,7 +43,7 @@ function readToken(file) {
   try {
     return readFileSync(file, 'utf8').trim();
   } catch {
-    throw new CannotBegin(`the token file ${file} cannot be read: name one with --token-file`);
+    throw new CannotStart(`the token file ${file} cannot be read: name one with --token-file`);
   }
 }
 
@@ -64,13 +64,13 @@ function caller(url, token) {
 }
 
 /** Null if none were given. */
-function byCommand({ break: breaking, mend }) {
+function byCommand({ break: breaking, restore }) {
   if (breaking === undefined) return null;
   const run = (command) => {
     const { status } = spawnSync(command, { shell: true, stdio: 'inherit' });
-    if (status !== 0) throw new Error(`\`${command}\` ended with ${status}`);
+    if (status !== 0) throw new Error(`\`${command}\` exited with ${status}`);
   };
-  return { what: breaking, break: () => run(breaking), mend: () => run(mend) };
+  return { what: breaking, break: () => run(breaking), restore: () => run(restore) };
 }
 
 /**
@@ -81,27 +81,27 @@ function pausingOf(folder, names) {
   const { pids } = readStack(folder);
   const missing = names.filter((name) => !(Number.isInteger(pids[name]) && pids[name] > 1));
   if (missing.length > 0) {
-    throw new CannotBegin(`the stack in ${folder} has no process named ${missing.join(', ')}`);
+    throw new CannotStart(`the stack in ${folder} has no process named ${missing.join(', ')}`);
   }
   const signal = (name) => names.forEach((process_) => process.kill(pids[process_], name));
   return {
     what: `pause ${names.map((name) => `${name} (process ${pids[name]})`).join(', ')}`,
     break: () => signal('SIGSTOP'),
-    mend: () => signal('SIGCONT'),
+    restore: () => signal('SIGCONT'),
   };
 }
 
 function demoOf(folder, { demo }, state) {
   if (demo === null) {
-    throw new CannotBegin('the stack has no demo target: name a --monitor, --break and --mend');
+    throw new CannotStart('the stack has no demo target: name a --monitor, --break and --restore');
   }
   const secret = readToken(join(folder, 'demo/control.secret'));
   const set = (next) => caller(demo.controlUrl, secret)('PUT', '/state', next);
-  const whom = state.regions.length === 0 ? 'everybody' : state.regions.join(', ');
+  const affected = state.regions.length === 0 ? 'all regions' : state.regions.join(', ');
   return {
-    what: `the demo target is ${state.mode} for ${whom}`,
+    what: `the demo target is ${state.mode} for ${affected}`,
     target: demo.url,
     break: () => set(state),
-    mend: () => set({ mode: 'ok', regions: [] }),
+    restore: () => set({ mode: 'ok', regions: [] }),
   };
 }

@@ -8,6 +8,8 @@ const OPTIONS = {
   monitor: { type: 'string' },
   region: { type: 'string' },
   break: { type: 'string' },
+  restore: { type: 'string' },
+  // An alias of --restore.
   mend: { type: 'string' },
   patience: { type: 'string', default: '1' },
   brief: { type: 'boolean', default: false },
@@ -15,16 +17,15 @@ const OPTIONS = {
 };
 
 const COMMON = `
-  --data DIR         data folder of the local stack (.trustmonitor): its processes are the ones that are
-                     broken. Not needed with --url.
-  --url URL          another network's API, with --token-file FILE
-  --break CMD        how to break it there, as a shell command, and
-  --mend CMD         how to fix it: docker compose pause agent-eu-west-1, for one
-  --monitor ID       the monitor that is looked at (demo-shop)
-  --patience N       how many times as long as usual to wait for what should be seen (1)
+  --data DIR         data folder of the local stack (default: .trustmonitor)
+  --url URL          API of a remote network instead, with --token-file FILE
+  --break CMD        shell command that injects the fault: docker compose pause agent-eu-west-1
+  --restore CMD      shell command that removes it: docker compose unpause agent-eu-west-1
+  --monitor ID       monitor to watch (default: demo-shop)
+  --patience N       multiply all timeouts by N (default: 1)
 
-It ends with 0 when everything was seen, with 1 when something was not, with 2 when it could not begin.
-Whatever happens, what it broke is restored: at the end, on Ctrl-C, and on SIGTERM.`;
+Exit codes: 0 passed, 1 failed, 2 could not start.
+The fault is removed at the end, on Ctrl-C and on SIGTERM.`;
 
 /**
  * Exits with 0 for --help and 2 for an unknown option.
@@ -37,15 +38,14 @@ export function readOptions(usage) {
       process.stdout.write(`${usage}\n${COMMON}\n`);
       process.exit(0);
     }
+    values.restore ??= values.mend;
     const patience = Number(values.patience);
     if (!(patience > 0)) throw new Error('--patience must be a number above 0');
-    if ((values.break === undefined) !== (values.mend === undefined)) {
-      throw new Error('--break and --mend go together: what is broken must be restored');
+    if ((values.break === undefined) !== (values.restore === undefined)) {
+      throw new Error('--break and --restore go together: what is broken must be restored');
     }
     if (values.url !== undefined && values.break === undefined) {
-      throw new Error(
-        '--url is another network: say how to --break it there, and how to --mend it',
-      );
+      throw new Error('--url needs the commands --break and --restore');
     }
     return { ...values, patience };
   } catch (error) {

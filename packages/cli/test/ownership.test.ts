@@ -78,8 +78,8 @@ describe('the output', () => {
       '   MONITOR  CHANGE     OWNER',
       '+  new      create',
       '=  same     unchanged',
-      '=  adopted  unchanged  acme/shop, before nobody',
-      '~  taken    update     acme/shop, before ops',
+      '=  adopted  unchanged  acme/shop, previously unowned',
+      '~  taken    update     acme/shop, previously ops',
       '-  old      delete',
       '',
     ]);

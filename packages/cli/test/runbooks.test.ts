@@ -18,7 +18,7 @@ const SECTIONS = [
   'First three steps',
   'How to resolve',
   'Roll back or fix forward',
-  'Whom to call',
+  'Escalation',
 ];
 
 /** Commands are only inspected, never run. */

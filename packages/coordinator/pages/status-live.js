@@ -1,4 +1,4 @@
-// Times as the reader's clock has them, and the page as it is now, every half minute, while somebody looks.
+// Shows local times, and refreshes the page every 30 s while it is visible.
 // Without this times are in UTC, and the page has to be reloaded.
 const EVERY_MS = 30_000;
 const CLOCK = new Intl.DateTimeFormat(undefined, {

@@ -112,7 +112,7 @@ describe('a coordinator does not decide', () => {
     ['without the broker', { connected: false }, /broker/],
     ['while its decisions wait', { databaseAway: true }, /cannot be written/],
     ['when its loop is stuck', { lagMs: 31_000 }, /31 s overdue/],
-    ['without the database', { fails: true }, /database is away/],
+    ['without the database', { fails: true }, /database is unavailable/],
   ])('%s', async (_when, changes, why) => {
     expect(await whyIdle(parts(changes))).toMatch(why);
   });

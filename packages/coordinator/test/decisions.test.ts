@@ -114,7 +114,7 @@ describe('membership', () => {
     expect(new Set(members.map((regions) => regions.join()))).toEqual(new Set(['ap,us']));
   });
 
-  test('nor is one whose agents do not have the plugin', async () => {
+  test('a region whose agents lack the plugin is no member', async () => {
     await network.agent('eu-1').beat({ laterChecks: ['plugin'], plugins: ['redis'] });
     network.voteAll('router', 'up');
     const check = { type: 'plugin', plugin: 'snmp', url: undefined };
@@ -128,7 +128,7 @@ describe('membership', () => {
     expect((await api.monitor('nobody')).unable).toContain('No region has the plugin snmp');
   });
 
-  test('nor is one whose agents are older than the kind, which nobody asks', async () => {
+  test('a region whose agents are too old for the check type is no member and gets no job', async () => {
     await network.agent('eu-1').beat({ unsupported: ['icmp'], laterChecks: [] });
     network.voteAll('order', 'up');
     const steps = [{ name: 'Order', request: { url: 'https://shop.example/' } }];
@@ -143,7 +143,7 @@ describe('membership', () => {
 });
 
 describe.concurrent('silence', () => {
-  test('abstains: one of three who speak is unknown, and never down', async () => {
+  test('abstains: one vote of three is unknown, and never down', async () => {
     await afterUp('silent');
     network.vote('silent', { eu: 'down' });
     await api.verdict('silent', 'unknown');
@@ -186,7 +186,7 @@ describe.concurrent('a job', () => {
   });
 });
 
-describe.concurrent('a vote that does not count is stored all the same', () => {
+describe.concurrent('a vote that does not count is still stored', () => {
   /** `eu` answers by hand, the others by themselves. */
   async function byHand(id: string, settings: { timeout?: string } = {}): Promise<Job> {
     for (const name of ['ap-1', 'us-1']) network.agent(name).behave(id, () => 'up');
@@ -233,7 +233,7 @@ describe.concurrent('a vote that does not count is stored all the same', () => {
     expect(await storedResult(job.round, 'eu-1')).toMatchObject({ counted: true });
   });
 
-  test('because its agent has the wrong time, and the agent is shown to have it', async () => {
+  test('because its agent has clock skew, which is reported', async () => {
     const job = await byHand('skewed');
     for (const [attempt, offMs] of [600_000, -600_000].entries()) {
       const startedAt = formatTimestamp(Date.now() + offMs);
@@ -293,7 +293,7 @@ describe.concurrent('a vote that does not count is stored all the same', () => {
     ]);
   });
 
-  test('because its agent said otherwise before: what is stored is what decides', async () => {
+  test('because its agent sent a different result first', async () => {
     // The same attempt under another check first, then as a vote: only the first is stored, so
     // the second must not decide, or an incident would have no evidence.
     network.behave('contradicts', (job, agent) => {
@@ -309,7 +309,7 @@ describe.concurrent('a vote that does not count is stored all the same', () => {
   });
 });
 
-test('a monitor that nobody can probe any more is unknown, not what it was last', async () => {
+test('a monitor that no region can check becomes unknown', async () => {
   await afterUp('orphan');
   // As a key ring without its regions would leave it.
   await sql.rows(

@@ -86,7 +86,7 @@ describe('the answer to a COMMIT is lost', () => {
   });
 });
 
-test('connections are killed again and again: nothing is lost or doubled', async () => {
+test('repeatedly killed connections lose and duplicate nothing', async () => {
   await upOnce('killed');
   network.voteAll('killed', 'down');
   const killed = new Set<number>();
@@ -111,7 +111,7 @@ const scrapeToken = async (): Promise<CreatedToken> => {
 };
 const scrape = (token: string) => api.as(token).call('GET', '/metrics');
 
-test('the database is away: nothing is decided or receipted, it is said, and then all goes on', async () => {
+test('a database outage is reported, and pauses decisions and receipts until it ends', async () => {
   await upOnce('away');
   const [scraper, revoked] = [await scrapeToken(), await scrapeToken()];
   for (const { token } of [scraper, revoked]) expect((await scrape(token)).status).toBe(200);
@@ -151,7 +151,7 @@ test('the database is away: nothing is decided or receipted, it is said, and the
   await expectReceiptedIsStored();
 });
 
-test('the database is behind a firewall that has forgotten everybody: it is given up, and asked again', async () => {
+test('connections that a firewall silently drops time out and are reopened', async () => {
   await upOnce('forgotten');
   // The cycle, the leases and who else there is: each finds out by itself that nobody answers.
   proxy.forget();
@@ -195,7 +195,7 @@ describe('input that the database refuses', () => {
     await sql.rows('alter table result drop constraint no_poison');
   });
 
-  test('is refused when it can be stored in no form, and the rest of it is stored', async () => {
+  test('is rejected if it cannot be stored at all, while the rest of its batch is stored', async () => {
     await sql.rows("alter table result add constraint no_poison check (monitor <> 'worse')");
     const eu = network.agent('eu-1');
     await api.create('good');
@@ -209,7 +209,7 @@ describe('input that the database refuses', () => {
     await sql.rows('alter table result drop constraint no_poison');
   });
 
-  test('a decision that cannot be written costs its round, and no turn of the others', async () => {
+  test('a decision that cannot be written loses only its own round', async () => {
     await sql.rows("alter table round add constraint no_poison check (monitor <> 'cursed')");
     network.voteAll('blessed', 'up');
     // Silent: its rounds are closed by their deadlines.
@@ -217,7 +217,7 @@ describe('input that the database refuses', () => {
     await api.create('blessed');
     await api.verdict('blessed', 'up');
     await until('a round to be given up', () =>
-      network.logs.some(({ msg, monitor }) => monitor === 'cursed' && msg.includes('given up')),
+      network.logs.some(({ msg, monitor }) => monitor === 'cursed' && msg.includes('abandoning')),
     );
     expect((await api.monitor('cursed')).verdict).toBeNull();
     await sql.rows('alter table round drop constraint no_poison');

@@ -116,7 +116,7 @@ describe('a restart', () => {
     const path = `${network.config.secretKeyFile}.other`;
     await network.start({ secretKeyFile: path });
     expect(network.logs).toContainEqual(
-      expect.objectContaining({ msg: 'a monitor cannot be watched', monitor: 'has-secret' }),
+      expect.objectContaining({ msg: 'cannot schedule a monitor', monitor: 'has-secret' }),
     );
     network.voteAll('beside-secret', 'up');
     await put('beside-secret');

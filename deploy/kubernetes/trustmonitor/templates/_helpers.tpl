@@ -44,7 +44,7 @@ http://{{ include "trustmonitor.fullname" . }}.{{ .Release.Namespace }}.svc:{{ .
 {{- end -}}
 {{- end -}}
 
-{{/* Of the pod: nobody's root, and nothing that the kernel could be asked for. */}}
+{{/* The pod's security context: non-root and unprivileged. */}}
 {{- define "trustmonitor.podSecurity" -}}
 runAsNonRoot: true
 runAsUser: 10001
@@ -61,7 +61,7 @@ readOnlyRootFilesystem: true
 capabilities: { drop: [ALL] }
 {{- end -}}
 
-{{/* The authority of the broker's certificates: volume, mount, variable. */}}
+{{/* The broker's CA: volume, mount and variable. */}}
 {{- define "trustmonitor.hasCa" -}}
 {{- if and .Values.ca.secret .Values.ca.configMap -}}
 {{- fail "ca: name a Secret or a ConfigMap, not both" -}}

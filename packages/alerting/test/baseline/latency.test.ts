@@ -7,7 +7,7 @@ const THREE = ['ap', 'eu', 'us'];
 const LEARNT = 200;
 const slowFrom = (round: number, factor: number) => (now: number) => (now < round ? 1 : factor);
 
-describe('what is an anomaly', () => {
+describe('latency anomalies', () => {
   test.each([
     ['one region', { regions: ['eu'], mode: 'rotate' }],
     ['three in turn', { regions: THREE, mode: 'rotate' }],
@@ -25,7 +25,7 @@ describe('what is an anomaly', () => {
     }
   });
 
-  test('five times the mean, where answers vary too much for deviations to say it', () => {
+  test('five times the mean, if latency varies too much for a z-score', () => {
     const course: Course = { regions: ['eu'], mode: 'rotate', seed: 2, sigma: 0.55 };
     const { state } = play({ ...course, factor: slowFrom(LEARNT, 12) }, LEARNT + 30);
     expect(outliersOf(state).map(({ reading }) => reading.times > RULES.times)).toEqual([true]);
@@ -36,12 +36,12 @@ describe('what is an anomaly', () => {
     expect(play({ ...course, factor: slowFrom(LEARNT, 1.5) }, LEARNT + 60).changes).toEqual([]);
   });
 
-  test('nothing is judged by less than twelve minutes of answers', () => {
+  test('detection needs twelve minutes of samples', () => {
     const course = { regions: ['eu'], mode: 'all', seed: 4, factor: slowFrom(20, 10) } as const;
     expect(play(course, 30).changes).toEqual([]);
   });
 
-  test('what lasts an hour is the new level, and what follows is measured by it', () => {
+  test('a level that lasts an hour becomes the baseline', () => {
     const course = { regions: THREE, mode: 'all', seed: 5, factor: slowFrom(LEARNT, 3) } as const;
     const { changes } = play(course, LEARNT + 600);
     expect(changes.map(({ change }) => change)).toEqual(['began', 'ended']);
@@ -49,7 +49,7 @@ describe('what is an anomaly', () => {
     expect(changes[1]?.round).toBeLessThan(LEARNT + 130);
   });
 
-  test('it ends when most regions are well again, and not while they are near its limits', () => {
+  test('an anomaly ends when most regions are clearly back to normal', () => {
     const course = (later: number): Course => ({
       ...{ regions: THREE, mode: 'all', seed: 6, sigma: 0.02 },
       // Beyond twice the deviation, below three times: e^0.25 and a floor of ten percent.
@@ -92,7 +92,7 @@ const topologies = fc.record({
   baseUs: fc.integer({ min: 100, max: 2_000_000 }),
 });
 
-describe('whatever the series', () => {
+describe('for any series', () => {
   test('one region of several alone raises nothing', () => {
     fc.assert(
       fc.property(
@@ -112,7 +112,7 @@ describe('whatever the series', () => {
     );
   });
 
-  test('fewer slow rounds than it takes raise nothing', () => {
+  test('too few slow rounds raise nothing', () => {
     fc.assert(
       fc.property(topologies, fc.integer({ min: 1, max: RULES.rounds - 1 }), (topology, rounds) => {
         const short = (round: number) => (round >= LEARNT && round < LEARNT + rounds ? 30 : 1);

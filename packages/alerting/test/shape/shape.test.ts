@@ -42,7 +42,7 @@ function play(course: Course, to: number, from = 0, known = UNKNOWN_SHAPE) {
 
 const learnt = play({ form: () => USUAL }, 2 * HOUR).state;
 
-test.each(['rotate', 'all'] as const)('%s: another form everywhere is reported, once', (mode) => {
+test.each(['rotate', 'all'] as const)('%s: a new shape in all regions is reported once', (mode) => {
   const from = 2 * HOUR;
   const broken = play({ mode, form: () => ERROR_PAGE }, from + 20, from, learnt);
   expect(broken.changes).toEqual([`began ${from + 2}`]);
@@ -57,7 +57,7 @@ test.each(['rotate', 'all'] as const)('%s: another form everywhere is reported, 
   expect(again.changes).toEqual([expect.stringMatching(/^began/)]);
 });
 
-test('what is learnt can be read', () => {
+test('exposes the learnt shape', () => {
   const nowMs = 2 * HOUR * ROUND_MS;
   const sinceMs = 0;
   const { facets } = play({ form: () => ({ ...USUAL, headers: 0xabc }) }, 2 * HOUR).state;
@@ -89,7 +89,7 @@ test('reports nothing in the first hour, for one region alone, or for two rounds
   }
 });
 
-test('what changes at each request is never judged, and hides nothing else', () => {
+test('a facet that changes on every request is ignored, and masks no other', () => {
   const noisy = (round: number): Form => ({ ...USUAL, body: round, headers: round % 7 });
   const quiet = play({ form: noisy }, 30 * HOUR);
   expect(quiet.changes).toEqual([]);
@@ -118,7 +118,7 @@ test('a shape that lasts an hour becomes the baseline, and frequent changes are 
   expect(began(0.5, 5)).toEqual([]);
 });
 
-test('several forms that take turns are all usual; sizes that grow slowly are followed', () => {
+test('alternating shapes and slowly growing sizes are normal', () => {
   const turns = (round: number) => ({ ...USUAL, json: round % 4, status: 200 + (round % 2) });
   expect(play({ form: turns }, 24 * HOUR).changes).toEqual([]);
   // One answer in 97 has another form: rare ones are learnt too.
@@ -130,7 +130,7 @@ test('several forms that take turns are all usual; sizes that grow slowly are fo
   expect(play({ form: growing }, 40 * HOUR).changes).toEqual([]);
 });
 
-test('what is known survives being stored, and so does what goes on', () => {
+test('baselines and ongoing anomalies survive storage', () => {
   const from = 2 * HOUR;
   const broken = play({ form: () => ERROR_PAGE }, from + 20, from, learnt).state;
   const stored = JSON.parse(JSON.stringify(broken.facets)) as typeof broken.facets;
@@ -144,7 +144,7 @@ test('what is known survives being stored, and so does what goes on', () => {
   expect(play({ form: () => USUAL }, from + 40, from + 20, unknown).changes).toHaveLength(1);
 });
 
-test('a restart ends nothing that goes on, whichever regions are asked first', () => {
+test('a restart ends no ongoing anomaly, whichever regions are asked first', () => {
   const regions = ['ap', 'eu', 'sa', 'us', 'za'];
   const from = 2 * HOUR;
   const usual = play({ regions, form: () => USUAL }, from).state;
@@ -165,7 +165,7 @@ test('a restart ends nothing that goes on, whichever regions are asked first', (
   }
 });
 
-test('an answer of an older agent has a form too, and one without HTTP has none', () => {
+test('results of older agents have a shape, and non-HTTP results have none', () => {
   const response = {
     ...{ status: 200, headers: { 'content-type': 'Text/HTML; charset=utf-8' }, redirects: [] },
     ...{ bodyBytes: 5_000, bodySha256: null },

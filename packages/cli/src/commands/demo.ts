@@ -1,4 +1,4 @@
-/** `trustmonitor demo break|slow|wrong|mend|status` */
+/** `trustmonitor demo break|slow|wrong|restore|status` */
 import { Command, Option } from 'commander';
 import type { Context } from '../context.ts';
 import { controlDemo } from '../demo-target/control-client.ts';
@@ -27,7 +27,7 @@ export function command(context: Context): Command {
     .option(...region);
   add('slow', 'make it respond too slowly for its monitor', 'slow').option(...region);
   add('wrong', 'make it lose orders while still returning 200', 'wrong').option(...region);
-  add('mend', 'restore normal responses', 'ok');
+  add('restore', 'restore normal responses', 'ok').alias('mend');
   add('status', 'show the state of the demo target');
   return demo;
 }

@@ -140,7 +140,7 @@ function requireInputs(
     throw new TrustMonitorError('config.invalid', 'name the bundle to verify', { where: 'bundle' });
   }
   if (root !== undefined) return { file, root };
-  throw new TrustMonitorError('config.invalid', 'nothing says whom to trust', {
+  throw new TrustMonitorError('config.invalid', 'no trusted root key was given', {
     where: '--root',
     hint: 'name the root file of the network, from a source that you trust',
   });

@@ -20,7 +20,7 @@ export async function pinnedRoot(
   const local = pathsOf(data ?? settings.dataDirectory).rootFile;
   const isLocal = url === undefined && settings.apiUrl === null;
   if (isLocal && (await readIfExists(local)) !== null) return readRootFile(local);
-  throw new TrustMonitorError('config.invalid', 'nothing says whom to trust', {
+  throw new TrustMonitorError('config.invalid', 'no trusted root key was given', {
     where: '--root',
     hint: 'name the root file of the network, from a source other than the server itself',
   });

@@ -44,7 +44,7 @@ const DEMO: readonly Suggestion[] = [
   ['evidence latest > bundle.json', 'download the proof'],
   ['keys root > root.json', 'save the key that verifiers pin'],
   ['verify bundle.json --root root.json', 'check it, with no network'],
-  ['demo mend', 'the recovery is signed too'],
+  ['demo restore', 'the recovery is signed too'],
 ];
 
 const OWN_MONITORS: readonly Suggestion[] = [

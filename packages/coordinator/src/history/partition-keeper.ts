@@ -30,7 +30,7 @@ export class PartitionKeeper {
     this.#dropping = this.#drop();
     this.#timer = setInterval(() => {
       this.#makeAhead().catch((error: unknown) => {
-        log.error({ err: error }, 'partitions cannot be made ahead');
+        log.error({ err: error }, 'cannot create upcoming partitions');
       });
       this.#dropping = this.#dropping.then(() => this.#drop()).then(() => this.#archive());
     }, EVERY_MS);
@@ -60,13 +60,13 @@ export class PartitionKeeper {
     const { database, clock, log, retention } = this.#parts;
     try {
       const partitions = await applyRetention(database, retention, clock());
-      if (partitions > 0) log.info({ partitions }, 'dropped what was kept for its time');
+      if (partitions > 0) log.info({ partitions }, 'dropped expired data');
       // Packing leaves free space that a past day's partition never reuses.
       const yesterday = Math.floor(clock() / DAY_MS) - 1;
       await rewriteSparse(database, 'result', yesterday);
       await rewriteSparse(database, 'round', yesterday);
     } catch (error) {
-      log.warn({ err: error }, 'nothing old could be dropped; it is tried again in an hour');
+      log.warn({ err: error }, 'cannot apply retention; retrying in an hour');
     }
   }
 }

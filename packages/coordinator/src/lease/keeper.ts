@@ -79,7 +79,7 @@ export class LeaseKeeper {
     try {
       await this.#step();
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'leases cannot be renewed now');
+      this.#parts.log.warn({ err: error }, 'cannot renew leases');
     }
     return this.#times.stepMs;
   });

@@ -55,7 +55,7 @@ export class BatchAnswers {
       if (push !== null && receipt.agent === PUSH.agent) push.receive(receipt);
       else sendReceipt(bus, receipt);
     } catch (error) {
-      log.warn({ err: error, agent: receipt.agent }, 'a receipt cannot be sent');
+      log.warn({ err: error, agent: receipt.agent }, 'cannot send a receipt');
     }
   }
 }

@@ -212,7 +212,7 @@ export class Cycle {
       this.#carryOut(await this.#write(turn), turn.due);
     } catch (error) {
       if (isPassing(error)) throw error;
-      if (error instanceof RingSuperseded) await this.#turn(await this.#takeInAnew(turn));
+      if (error instanceof RingSuperseded) await this.#turn(await this.#verifyAgain(turn));
       else await this.#isolation.isolate(turn, error);
       return;
     }
@@ -220,7 +220,7 @@ export class Cycle {
   }
 
   /** Verifies the same input against the new key ring. */
-  async #takeInAnew(turn: Turn): Promise<Turn> {
+  async #verifyAgain(turn: Turn): Promise<Turn> {
     const keys = await this.#refreshedKeys();
     return {
       ...turn,

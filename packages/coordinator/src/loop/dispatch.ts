@@ -129,7 +129,7 @@ export function dispatch(asks: readonly About<Ask>[], context: DispatchContext):
     try {
       sendShortJobs(bus, region, jobs);
     } catch (error) {
-      log.error({ err: error, region }, 'jobs cannot be sent');
+      log.error({ err: error, region }, 'cannot send jobs');
     }
   }
 }
@@ -166,6 +166,6 @@ function sendWhole(job: Job, agent: string | null, { bus, log }: DispatchContext
     // For example, over the broker's size limit. Only this monitor becomes unknown.
     const { monitor, region, round } = job;
     const names = { monitor, region, round, traceId: traceIdOf(round) };
-    log.error({ err: error, ...names }, 'a job cannot be sent');
+    log.error({ err: error, ...names }, 'cannot send a job');
   }
 }

@@ -70,7 +70,7 @@ export class Isolation {
     const trace = round === undefined ? {} : { round, traceId: traceIdOf(round) };
     log.error(
       { err: error, monitor: id, ...trace },
-      'a decision cannot be written; its round is given up',
+      'cannot store a decision; abandoning its round',
     );
     watchList.giveUpRound(id, clock());
   }

@@ -89,7 +89,8 @@ export class TurnWriter {
   #note(isAway: boolean, error?: unknown): void {
     if (this.#isAway === isAway) return;
     this.#isAway = isAway;
-    if (isAway) this.#parts.log.error({ err: error }, 'database is away; decisions wait');
+    if (isAway)
+      this.#parts.log.error({ err: error }, 'database is unavailable; decisions are paused');
     else this.#parts.log.info('database is back');
   }
 }

@@ -241,7 +241,7 @@ export function takeUp(list: WatchList, stored: StoredMonitor, nowMs: number, lo
   try {
     return list.watch(stored, nowMs);
   } catch (error) {
-    log.error({ err: error, monitor: stored.definition.id }, 'a monitor cannot be watched');
+    log.error({ err: error, monitor: stored.definition.id }, 'cannot schedule a monitor');
     return 0;
   }
 }

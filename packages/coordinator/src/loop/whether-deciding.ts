@@ -20,8 +20,8 @@ export interface DecidingParts {
 /** The first reason why the coordinator is not deciding, or null if it is. */
 export async function whyIdle({ loop, bus, database }: DecidingParts): Promise<string | null> {
   const { cycle } = loop;
-  if (!loop.isFresh) return 'its leases are not known to hold';
-  if (!bus.connected) return 'the broker is away';
+  if (!loop.isFresh) return 'its leases may have expired';
+  if (!bus.connected) return 'the broker is unavailable';
   if (loop.held === 0) return 'other coordinators have all monitors';
   if (cycle.databaseAway) return 'decisions cannot be written';
   if (cycle.lagMs > MAX_LAG_MS) return `rounds are ${Math.round(cycle.lagMs / 1_000)} s overdue`;
@@ -31,7 +31,7 @@ export async function whyIdle({ loop, bus, database }: DecidingParts): Promise<s
 function databaseAnswers(database: Pick<Database, 'query'>): Promise<string | null> {
   const answer = database.query('select 1').then(
     () => null,
-    () => 'the database is away',
+    () => 'the database is unavailable',
   );
   return within(DATABASE_LIMIT_MS, answer, () => 'the database does not answer');
 }

@@ -36,10 +36,10 @@ export function loopFamilies(stats: CycleStats): Family[] {
     ),
     gauge(
       'trustmonitor_unknown_monitors_waiting',
-      'Monitors that could not be judged, and whose next round waits for those of others.',
+      'Undecided monitors queued for a retry.',
       stats.waitingUnknown,
     ),
-    counter('trustmonitor_turns_total', 'Turns of the deciding loop.', stats.turns),
+    counter('trustmonitor_turns_total', 'Turns of the decision loop.', stats.turns),
     counter(
       'trustmonitor_commit_retries_total',
       'Commits retried because the database was unreachable.',

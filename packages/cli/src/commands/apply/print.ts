@@ -43,7 +43,9 @@ function renderMonitors({ owner, changes }: PlanResult, paint: Paint): string {
 /** Empty if the owner does not change. */
 function takenFrom({ action, previousOwner }: MonitorChange, owner: string): string {
   if (action === 'create' || previousOwner === owner) return '';
-  return previousOwner === null ? `${owner}, before nobody` : `${owner}, before ${previousOwner}`;
+  return previousOwner === null
+    ? `${owner}, previously unowned`
+    : `${owner}, previously ${previousOwner}`;
 }
 
 /** `2 to create, 1 unchanged`, or `2 created, 1 unchanged` once it is done. */
