@@ -55,11 +55,12 @@ export function mergeHistograms(histograms: readonly Histogram[]): Histogram {
     }
   }
   const merged = { buckets: [] as number[], counts: [] as number[] };
-  sums.forEach((count, place) => {
-    if (count === 0) return;
-    merged.buckets.push(first + place);
+  for (let bucket = first; bucket <= last; bucket++) {
+    const count = sums[bucket - first] ?? 0;
+    if (count === 0) continue;
+    merged.buckets.push(bucket);
     merged.counts.push(count);
-  });
+  }
   return merged;
 }
 

@@ -12,12 +12,7 @@ import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { rollUp } from '../src/history/rollup/roll-up.ts';
 import { openDatabase, type Database } from '../src/store/database.ts';
-import {
-  regionRowsSql,
-  stretchValues,
-  verdictRowsSql,
-  type Level,
-} from '../src/history/rollup/history-table.ts';
+import { rowsStatement, type Level } from '../src/history/rollup/history-table.ts';
 import { ensurePartitions, ensurePartitionsBetween } from '../src/store/partitions.ts';
 import { insertResults } from '../src/store/results.ts';
 import { insertRounds } from '../src/store/rounds.ts';
@@ -253,11 +248,6 @@ test('queries read only rollups, by index and with partition pruning', async () 
     await network.sql.rows(`analyze verdict_${table}`);
   }
   const from = (today - 45) * DAY;
-  const stretch = (toMs: number) => ({
-    monitor: 'm7',
-    stretches: [{ fromMs: from, toMs }],
-    except: [new Date(from)],
-  });
   const expected: Record<Level, [toMs: number, partitions: string[]]> = {
     minute: [from + HOUR, [dayName(today - 45)]],
     hour: [from + 7 * DAY, [...new Set([-45, -38.1].map((d) => dayName(periodOf(today + d))))]],
@@ -265,21 +255,21 @@ test('queries read only rollups, by index and with partition pruning', async () 
   };
   for (const level of ['minute', 'hour', 'day'] as const) {
     const [toMs, partitions] = expected[level];
-    for (const [family, sql] of [
-      ['rollup', regionRowsSql(level)],
-      ['verdict', verdictRowsSql(level)],
-    ] as const) {
-      const [row] = await network.sql.rows<{ 'QUERY PLAN': [{ Plan: Plan }] }>(
-        `explain (format json) ${sql}`,
-        stretchValues(stretch(toMs)),
-      );
-      const nodes = flatten(row!['QUERY PLAN'][0].Plan);
-      const relations = nodes.flatMap((node) => node['Relation Name'] ?? []);
-      const names = partitions.map((day) => `${family}_${level}${day}`);
-      expect([...new Set(relations)].toSorted()).toEqual(names.toSorted());
-      expect(nodes.map((node) => node['Node Type'])).not.toContain('Seq Scan');
-      expect(nodes.some((node) => node['Node Type'].includes('Index'))).toBe(true);
-    }
+    const spans = [
+      { fromMs: from, toMs: from + HOUR / 4 },
+      { fromMs: from + HOUR / 2, toMs },
+    ];
+    const [sql, values] = rowsStatement('m7', [{ level, spans }]);
+    const [row] = await network.sql.rows<{ 'QUERY PLAN': [{ Plan: Plan }] }>(
+      `explain (format json) ${sql}`,
+      values,
+    );
+    const nodes = flatten(row!['QUERY PLAN'][0].Plan);
+    const relations = nodes.flatMap((node) => node['Relation Name'] ?? []);
+    const names = partitions.flatMap((day) => [`rollup_${level}${day}`, `verdict_${level}${day}`]);
+    expect([...new Set(relations)].toSorted()).toEqual(names.toSorted());
+    expect(nodes.map((node) => node['Node Type'])).not.toContain('Seq Scan');
+    expect(nodes.some((node) => node['Node Type'].includes('Index'))).toBe(true);
   }
 });
 

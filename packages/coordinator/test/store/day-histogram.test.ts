@@ -18,8 +18,8 @@ async function store({ buckets, counts }: Histogram): Promise<boolean | undefine
 }
 
 async function read() {
-  const stretches = [{ fromMs: 0, toMs: 1 }];
-  const rows = await selectRows(database, { level: 'day', monitor: 'shop', stretches, except: [] });
+  const spans = [{ fromMs: 0, toMs: 1 }];
+  const rows = await selectRows(database, 'shop', [{ level: 'day', spans }]);
   return rows.regions;
 }
 

@@ -1,7 +1,9 @@
 /** Reading rollups: a bucket that is due is read from its parts. */
 import type { Histogram } from '@trustmonitor/alerting';
+import type { Span } from '@trustmonitor/evidence';
 import type { Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
+import { epochMs } from '../../store/sql-time.ts';
 import { unpackHistogram } from './packed-histogram.ts';
 import { VERDICT_COLUMNS } from './rollups-table.ts';
 
@@ -36,12 +38,10 @@ export interface RegionRow {
 export type VerdictRow = { readonly atMs: number } & Readonly<Record<Verdict, number>> &
   Readonly<Record<`${Verdict}_ms`, number>>;
 
-/** Time ranges to read from one level, excluding the buckets in `except`. */
-export interface Stretches {
+/** The periods to read from one level. */
+export interface Source {
   readonly level: Level;
-  readonly monitor: string;
-  readonly stretches: readonly { readonly fromMs: number; readonly toMs: number }[];
-  readonly except: readonly Date[];
+  readonly spans: readonly Span[];
 }
 
 /** The monitor fields needed to read its history. */
@@ -63,17 +63,17 @@ export async function selectHistorySubject(
   return rows[0] ?? null;
 }
 
-/** The monitor's outdated hour and day buckets that start in the range. */
-export async function selectDue(
-  db: Queryable,
-  monitor: string,
-  fromMs: number,
-  toMs: number,
-): Promise<{ level: 'hour' | 'day'; at: Date }[]> {
-  const { rows } = await db.query<{ level: 'hour' | 'day'; at: Date }>(
-    `select level, at from rollup_due
+export interface DueBucket {
+  readonly level: Level;
+  readonly atMs: number;
+}
+
+/** The monitor's outdated hours and days that start in the span, oldest first. */
+export async function selectDue(db: Queryable, monitor: string, span: Span): Promise<DueBucket[]> {
+  const { rows } = await db.query<DueBucket>(
+    `select level, ${epochMs('at')} as "atMs" from rollup_due
       where level in ('hour', 'day') and monitor = $1 and at >= $2 and at < $3 order by at`,
-    [monitor, new Date(fromMs), new Date(toMs)],
+    [monitor, new Date(span.fromMs), new Date(span.toMs)],
   );
   return rows;
 }
@@ -83,26 +83,55 @@ export interface HistoryRows {
   readonly verdicts: readonly VerdictRow[];
 }
 
-/**
- * All rows as one JSON array of arrays, time first: the driver's parsers, and `to_json` in the
- * server, cost more than finding the rows. A test checks the query plan.
- */
-const rowsSql = (table: string, columns: string): string =>
-  `select string_agg('[' || concat_ws(',', date_part('epoch', p.at)::int8 * 1000, ${columns}) || ']', ',')
-     from unnest($2::timestamptz[], $3::timestamptz[]) as s (lo, hi)
-     join ${table} p on p.monitor = $1 and p.at >= s.lo and p.at < s.hi
-    where p.at >= $4 and p.at < $5 and p.at <> all ($6::timestamptz[])`;
+export async function selectRows(
+  db: Queryable,
+  monitor: string,
+  sources: readonly Source[],
+): Promise<HistoryRows> {
+  const wanted = sources.filter(({ spans }) => spans.length > 0);
+  if (wanted.length === 0) return { regions: [], verdicts: [] };
+  const { rows } = await db.query<Record<keyof HistoryRows, string>>(
+    ...rowsStatement(monitor, wanted),
+  );
+  const parse = (text = '') => JSON.parse(`[${text}]`) as unknown[][];
+  return {
+    regions: parse(rows[0]?.regions).map(regionRowOf),
+    verdicts: parse(rows[0]?.verdicts).map(verdictRowOf),
+  };
+}
 
 const ARRAYS = `concat('{"buckets":[', array_to_string(buckets, ','),
                        '],"counts":[', array_to_string(counts, ','), ']}')`;
 const PACKED = `coalesce('"' || encode(histogram, 'hex') || '"', ${ARRAYS})`;
 
-export const regionRowsSql = (level: Level): string =>
-  rowsSql(
-    `rollup_${level}`,
-    `to_json(region), up, down, abstain, slow, coalesce(failures, 'null'), total_us,
-     ${level === 'day' ? PACKED : ARRAYS}, coalesce(measurements, 'null')`,
-  );
+const regionColumns = (level: Level): string =>
+  `to_json(region), up, down, abstain, slow, coalesce(failures::text, 'null'), total_us,
+   ${level === 'day' ? PACKED : ARRAYS}, coalesce(measurements::text, 'null')`;
+
+/**
+ * Returns each row as a JSON array, time first: the driver's parsers, and `to_json` in the server, cost
+ * more than finding the rows. Each span is a condition, so that the planner prunes partitions; a test
+ * checks the plan.
+ */
+export function rowsStatement(monitor: string, sources: readonly Source[]): [string, unknown[]] {
+  const values: unknown[] = [monitor];
+  const time = (ms: number): string => `$${values.push(new Date(ms))}`;
+  const filters = sources.map(({ level, spans }) => {
+    const within = spans.map(({ fromMs, toMs }) => `at >= ${time(fromMs)} and at < ${time(toMs)}`);
+    return { level, filter: `monitor = $1 and (${within.join(' or ')})` };
+  });
+  const rowsOf = (table: string, columns: (level: Level) => string): string => {
+    const levels = filters.map(
+      ({ level, filter }) =>
+        `(select '[' || string_agg(concat_ws(',', date_part('epoch', at)::int8 * 1000,
+                                             ${columns(level)}), '],[') || ']'
+            from ${table}_${level} where ${filter})`,
+    );
+    return `concat_ws(',', ${levels.join()})`;
+  };
+  const verdicts = rowsOf('verdict', () => VERDICT_COLUMNS.join());
+  return [`select ${rowsOf('rollup', regionColumns)} as regions, ${verdicts} as verdicts`, values];
+}
 
 function regionRowOf(values: unknown[]): RegionRow {
   const [atMs, region, up, down, abstain, slow, failures, totalUs, stored, measurements] = values;
@@ -125,39 +154,8 @@ function regionRowOf(values: unknown[]): RegionRow {
   } as RegionRow;
 }
 
-export const verdictRowsSql = (level: Level): string =>
-  rowsSql(`verdict_${level}`, VERDICT_COLUMNS.join());
-
 function verdictRowOf(values: unknown[]): VerdictRow {
   const row: Record<string, unknown> = { atMs: values[0] };
   VERDICT_COLUMNS.forEach((column, i) => (row[column] = values[i + 1]));
   return row as VerdictRow;
-}
-
-export async function selectRows(db: Queryable, from: Stretches): Promise<HistoryRows> {
-  if (from.stretches.length === 0) return { regions: [], verdicts: [] };
-  const { rows } = await db.query<Record<keyof HistoryRows, string | null>>(
-    `select (${regionRowsSql(from.level)}) as regions, (${verdictRowsSql(from.level)}) as verdicts`,
-    stretchValues(from),
-  );
-  const parse = (name: keyof HistoryRows) =>
-    JSON.parse(`[${rows[0]?.[name] ?? ''}]`) as unknown[][];
-  return {
-    regions: parse('regions').map(regionRowOf),
-    verdicts: parse('verdicts').map(verdictRowOf),
-  };
-}
-
-/** The outer bounds are passed separately, so that partitions are pruned before execution. */
-export function stretchValues({ monitor, stretches, except }: Omit<Stretches, 'level'>): unknown[] {
-  const starts = stretches.map(({ fromMs }) => fromMs);
-  const ends = stretches.map(({ toMs }) => toMs);
-  return [
-    monitor,
-    starts.map((at) => new Date(at)),
-    ends.map((at) => new Date(at)),
-    new Date(Math.min(...starts)),
-    new Date(Math.max(...ends)),
-    except,
-  ];
 }

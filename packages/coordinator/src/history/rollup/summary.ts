@@ -5,10 +5,13 @@ import type { LatencySummary, QuorumHistory, RegionHistory, Verdict } from '@tru
 import type { RegionRow, StoredFigure, VerdictRow } from './history-table.ts';
 
 export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null {
-  const up = sum(rows, (row) => row.up);
-  const down = sum(rows, (row) => row.down);
-  const abstain = sum(rows, (row) => row.abstain);
-  const slow = sum(rows, (row) => row.slow);
+  let [up, down, abstain, slow] = [0, 0, 0, 0];
+  for (const row of rows) {
+    up += row.up;
+    down += row.down;
+    abstain += row.abstain;
+    slow += row.slow;
+  }
   const all = up + down + abstain;
   if (all === 0) return null;
   return {
