@@ -6,15 +6,6 @@ import type { Settings } from './settings.ts';
 export interface Context {
   readonly terminal: Terminal;
   readonly settings: Settings;
+  /** Set by a command that does not succeed, like `process.exitCode`. */
   exitCode: ExitCode;
-}
-
-/** Wraps a commander action that returns an exit code. */
-export function action<Args extends unknown[]>(
-  context: Context,
-  handler: (...args: Args) => Promise<ExitCode>,
-): (...args: Args) => Promise<void> {
-  return async (...args) => {
-    context.exitCode = await handler(...args);
-  };
 }

@@ -15,3 +15,6 @@ export const EXIT = {
 } as const;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
+
+/** Ends a command with `EXIT.usage` after its errors have been printed. */
+export class ReportedError extends Error {}

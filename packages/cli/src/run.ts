@@ -1,7 +1,7 @@
 /** Runs a commander program and sets the exit code. */
 import { CommanderError, type Command } from 'commander';
 import type { Context } from './context.ts';
-import { EXIT, type ExitCode } from './exit.ts';
+import { EXIT, ReportedError, type ExitCode } from './exit.ts';
 import { terminalOn } from './output/terminal.ts';
 import { readSettings } from './settings.ts';
 
@@ -47,6 +47,7 @@ export async function runProgram(
     return context.exitCode;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
+    if (error instanceof ReportedError) return EXIT.usage;
     const { reportError } = await import('./output/report-error.ts');
     return reportError(error, context.terminal, context.settings.commandName);
   }

@@ -5,9 +5,9 @@ import { Command } from 'commander';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { askOrRead, firstLineOf } from '../input/secrets.ts';
-import { agentScript, runProcess } from '../stack/scripts.ts';
+import { agentScript, runScript } from '../stack/scripts.ts';
 
 const DEFAULT_DATA = 'trustmonitor-agent';
 /** The data folder of the packaged service, used if one of `UNITS` exists. */
@@ -29,14 +29,14 @@ interface JoinOptions {
 }
 
 export function command(context: Context): Command {
-  const command = new Command('agent').option(...agentData).action(
-    action(context, async (options: { data?: string }) => {
+  return new Command('agent')
+    .option(...agentData)
+    .action(async (options: { data?: string }) => {
       const { environment } = context.settings;
       const TM_DATA_DIR = folderOf(options.data, context);
-      return runProcess(agentScript(), { ...environment, TM_DATA_DIR });
-    }),
-  );
-  return command.addCommand(joinCommand(context));
+      context.exitCode = await runScript(agentScript(), { ...environment, TM_DATA_DIR });
+    })
+    .addCommand(joinCommand(context));
 }
 
 function joinCommand(context: Context): Command {

@@ -2,7 +2,7 @@
 import { Channel, DeliveryResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, segment } from '../api/client.ts';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../input/options.ts';
 import type { Column } from '../output/table.ts';
@@ -30,17 +30,15 @@ function testCommand(context: Context): Command {
   return withApiData(new Command('test'))
     .description('send a test message')
     .argument('<id>', 'the channel')
-    .action(
-      action(context, async (id: string, options: ApiDataOptions) => {
-        const { terminal, settings } = context;
-        const api = await connectApi(options, settings);
-        const delivery = await api.post(`/v1/channels/${segment(id)}/test`, DeliveryResource, {});
-        if (options.json === true) terminal.json(delivery);
-        else if (delivery.lastError === null) terminal.print(`${id} accepted the test message.`);
-        else terminal.print(`${id} did not accept the test message: ${delivery.lastError}`);
-        return delivery.lastError === null ? EXIT.ok : EXIT.failed;
-      }),
-    );
+    .action(async (id: string, options: ApiDataOptions) => {
+      const { terminal, settings } = context;
+      const api = await connectApi(options, settings);
+      const delivery = await api.post(`/v1/channels/${segment(id)}/test`, DeliveryResource, {});
+      if (options.json === true) terminal.json(delivery);
+      else if (delivery.lastError === null) terminal.print(`${id} accepted the test message.`);
+      else terminal.print(`${id} did not accept the test message: ${delivery.lastError}`);
+      if (delivery.lastError !== null) context.exitCode = EXIT.failed;
+    });
 }
 
 function deliveriesCommand(context: Context): Command {

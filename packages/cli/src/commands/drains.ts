@@ -4,7 +4,7 @@ import { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectApi, segment, type ApiClient } from '../api/client.ts';
 import type { ApiOptions } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
 import { withApi } from '../input/options.ts';
 
@@ -32,24 +32,20 @@ export function drainCommand(context: Context, kind: DrainKind): Command {
     .argument(`<${kind}>`, 'its name')
     .option('--reason <text>', 'reason, shown to your team')
     .option('--force', 'even if too few would be left for a quorum')
-    .action(
-      action(context, async (name: string, _own: unknown, command: Command) => {
-        const options = command.optsWithGlobals<DrainOptions>();
-        const { reason, force } = options;
-        const api = await connectApi(options, context.settings);
-        await api.put(drainPath(kind, name), DrainResource, { reason, force });
-        const back = `When the work is done: trustmonitor ${kind}s undrain ${name}`;
-        if (kind === 'agent' && !(await isConfirmed(api, name))) {
-          context.terminal.say(
-            `${name} has not confirmed the drain. If it is disconnected, it will take no jobs ` +
-              `on reconnecting. If its version does not support drains, stop it. ${back}`,
-          );
-          return EXIT.failed;
-        }
-        context.terminal.say(`${name} is drained. ${back}`);
-        return EXIT.ok;
-      }),
-    );
+    .action(async (name: string, _own: unknown, command: Command) => {
+      const options = command.optsWithGlobals<DrainOptions>();
+      const { reason, force } = options;
+      const api = await connectApi(options, context.settings);
+      await api.put(drainPath(kind, name), DrainResource, { reason, force });
+      const back = `When the work is done: trustmonitor ${kind}s undrain ${name}`;
+      if (kind === 'agent' && !(await isConfirmed(api, name))) {
+        context.terminal.say(
+          `${name} has not confirmed the drain. If it is disconnected, it will take no jobs ` +
+            `on reconnecting. If its version does not support drains, stop it. ${back}`,
+        );
+        context.exitCode = EXIT.failed;
+      } else context.terminal.say(`${name} is drained. ${back}`);
+    });
 }
 
 export function undrainCommand(context: Context, kind: DrainKind): Command {

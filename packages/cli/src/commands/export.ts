@@ -12,6 +12,7 @@ import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../api/client.ts';
 import type { Context } from '../context.ts';
 import { ownerName, withApiData, type ApiDataOptions } from '../input/options.ts';
+import { printSecretNames } from '../monitors-file/secret-names.ts';
 import { exportMonitors, yamlOf, type Exported } from '../monitors-file/write.ts';
 import { plural } from '../output/words.ts';
 import { writeOutput } from '../output/write-output.ts';
@@ -104,12 +105,7 @@ function printNextSteps(
   { terminal }: Context,
 ): void {
   terminal.say(`Exported ${plural(monitors.length, 'monitor')}.`);
-  if (secrets.length > 0) {
-    terminal.say('Set these (or NAME_FILE) to plan or apply the file:');
-    for (const { variable, monitor, secret } of secrets) {
-      terminal.say(`  ${variable}  ${terminal.paintStderr('dim', `${secret} of ${monitor}`)}`);
-    }
-  }
+  printSecretNames('Set these', secrets, terminal);
   if (options.notifications === true) {
     terminal.say('Anyone who knows the URL of a channel can post to it: keep the file private.');
   }

@@ -17,12 +17,13 @@ import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { action, type Context } from '../context.ts';
-import { EXIT, type ExitCode } from '../exit.ts';
+import type { Context } from '../context.ts';
+import { EXIT } from '../exit.ts';
 import { fileOf } from '../import/file-of.ts';
 import { readKuma } from '../import/kuma-source.ts';
 import { readTexts } from '../import/read-texts.ts';
 import { jsonOption, ownerName, type JsonOption } from '../input/options.ts';
+import { printSecretNames } from '../monitors-file/secret-names.ts';
 import { yamlOf } from '../monitors-file/write.ts';
 import { printable } from '../output/printable.ts';
 import { plural } from '../output/words.ts';
@@ -150,14 +151,12 @@ function toolCommand(tool: Tool, context: Context): Command {
     .option('--pages <folder>', 'write status pages to files there')
     .option(...jsonOption)
     .addHelpText('after', HELP)
-    .action(
-      action(context, async (given: string | string[], options: ImportOptions) => {
-        const files = await Promise.all(
-          [given].flat().map(async (file) => ({ file, bytes: await readInput(file) })),
-        );
-        return write(await tool.read(files, context), tool.isLiteral, options, context);
-      }),
-    );
+    .action(async (given: string | string[], options: ImportOptions) => {
+      const files = await Promise.all(
+        [given].flat().map(async (file) => ({ file, bytes: await readInput(file) })),
+      );
+      await write(await tool.read(files, context), tool.isLiteral, options, context);
+    });
 }
 
 /** Throws `not_found` or `input.malformed`. */
@@ -179,7 +178,7 @@ async function write(
   isLiteral: boolean,
   options: ImportOptions,
   context: Context,
-): Promise<ExitCode> {
+): Promise<void> {
   const { terminal } = context;
   const { monitors, statusPages } = imported;
   const { document, secrets } = fileOf(imported, options.owner ?? null, isLiteral);
@@ -187,19 +186,15 @@ async function write(
   for (const { where, what } of notes) terminal.say(printable(`${where}: ${what}`));
   if (monitors.length === 0) {
     terminal.say(`${terminal.paintStderr('red', 'error:')} there was nothing to import`);
-    return EXIT.failed;
+    context.exitCode = EXIT.failed;
+    return;
   }
   const data = { document, notes, secrets, statusPages };
   const text = options.json === true ? JSON.stringify(data, null, 2) : yamlOf(document);
   await writeOutput(options.output, Buffer.from(`${text.trimEnd()}\n`), context);
   const left = notes.length === 0 ? '' : `; ${plural(notes.length, 'note')} above`;
   terminal.say(`Imported ${plural(monitors.length, 'monitor')}${left}.`);
-  if (secrets.length === 0) return EXIT.ok;
-  terminal.say('Secrets are not copied. Set these (or NAME_FILE) to plan or apply the file:');
-  for (const { variable, monitor, secret } of secrets) {
-    terminal.say(`  ${variable}  ${terminal.paintStderr('dim', `${secret} of ${monitor}`)}`);
-  }
-  return EXIT.ok;
+  printSecretNames('Secrets are not copied. Set these', secrets, terminal);
 }
 
 /** Each page gets a separate file for `trustmonitor status-pages write FILE`. */

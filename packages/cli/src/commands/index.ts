@@ -6,7 +6,7 @@ import type { Context } from '../context.ts';
 type Registered = readonly [usage: string, description: string, load: () => Promise<CommandModule>];
 
 interface CommandModule {
-  readonly command: (context: Context) => Command;
+  readonly command: (context: Context, name: string) => Command;
 }
 
 /** To add a command, create its file in this folder and list it here. */
@@ -46,7 +46,7 @@ const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       () => import('./validate.ts'),
     ],
     ['schema', 'print the JSON Schema of a monitors file', () => import('./schema.ts')],
-    ['plan [options] <path>', 'show what `apply` would change', () => import('./apply/plan.ts')],
+    ['plan [options] <path>', 'show what `apply` would change', () => import('./apply/apply.ts')],
     ['apply [options] <path>', 'apply monitors: all or nothing', () => import('./apply/apply.ts')],
     [
       'export [options] [id...]',
@@ -115,7 +115,7 @@ export async function programOf(context: Context, args?: readonly string[]): Pro
     for (const [usage, description, load] of registered) {
       const [name = ''] = usage.split(' ', 1);
       const isWanted = wanted === null || wanted === name;
-      const command = isWanted ? (await load()).command(context) : new Command(name);
+      const command = isWanted ? (await load()).command(context, name) : new Command(name);
       program.addCommand(command.description(description));
       usages.set(name, usage);
     }

@@ -12,8 +12,8 @@ import {
   type RootFile,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { action, type Context } from '../context.ts';
-import { EXIT, type ExitCode } from '../exit.ts';
+import type { Context } from '../context.ts';
+import { EXIT } from '../exit.ts';
 import { readBounded, readRootFile } from '../input/files.ts';
 import { dataOption } from '../input/options.ts';
 import { writeAtomically } from '../stack/files.ts';
@@ -41,10 +41,8 @@ export function command(context: Context): Command {
     .description(`verify downloads against the ${SIGNED} beside them`)
     .argument('<file...>', 'archives, packages or the SBOM')
     .requiredOption('--root <file>', 'root file of the publisher; or dns:example.com')
-    .action(
-      action(context, async (files: string[], { root }: { root: string }) =>
-        verify(files, await readRoot(root), context),
-      ),
+    .action(async (files: string[], { root }: { root: string }) =>
+      verify(files, await readRoot(root), context),
     );
   return command;
 }
@@ -67,25 +65,19 @@ async function sign(
   terminal.say(`Wrote ${join(folder, SIGNED)}.`);
 }
 
-async function verify(
-  files: readonly string[],
-  root: RootFile,
-  { terminal }: Context,
-): Promise<ExitCode> {
-  let exit: ExitCode = EXIT.ok;
+async function verify(files: readonly string[], root: RootFile, context: Context): Promise<void> {
   for (const file of files) {
     const signed = join(dirname(file), SIGNED);
     const text = decodeText(await readBounded(signed, MAX_BYTES, 'signature file'), signed);
     const lines = signedLines(parserOf(Envelope, 'input.malformed').parseJson(text, signed), root);
     const isSigned = lines.includes(`${await sha256Of(file)}  ${basename(file)}`);
-    terminal.print(
+    context.terminal.print(
       isSigned
         ? `ok    ${file}`
         : `FAIL  ${file} is not what ${root.network} signed under that name`,
     );
-    if (!isSigned) exit = EXIT.failed;
+    if (!isSigned) context.exitCode = EXIT.failed;
   }
-  return exit;
 }
 
 /** Throws `key.unknown` or `signature.invalid`. */

@@ -3,26 +3,24 @@ import { type HealthResource, NoticeResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../api/client.ts';
 import { queryReplicas, type Replica } from '../api/replicas.ts';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
 import { withApiData, type ApiDataOptions } from '../input/options.ts';
 import type { Fact } from '../output/table.ts';
 import { plural } from '../output/words.ts';
 
 export function command(context: Context): Command {
-  return withApiData(new Command('status')).action(
-    action(context, async (options: ApiDataOptions) => {
-      const api = await connectApi(options, context.settings);
-      const health = await api.readiness();
-      const isReady = health.status === 'ok';
-      const overview = isReady ? await overviewOf(api) : null;
-      const local = await queryReplicas(options, context.settings);
-      const coordinators = local.length > 0 || !isReady ? local : await registered(api);
-      if (options.json === true) context.terminal.json({ ...health, overview, coordinators });
-      else printStatus(health, overview, coordinators, context);
-      return isReady ? EXIT.ok : EXIT.failed;
-    }),
-  );
+  return withApiData(new Command('status')).action(async (options: ApiDataOptions) => {
+    const api = await connectApi(options, context.settings);
+    const health = await api.readiness();
+    const isReady = health.status === 'ok';
+    const overview = isReady ? await overviewOf(api) : null;
+    const local = await queryReplicas(options, context.settings);
+    const coordinators = local.length > 0 || !isReady ? local : await registered(api);
+    if (options.json === true) context.terminal.json({ ...health, overview, coordinators });
+    else printStatus(health, overview, coordinators, context);
+    if (!isReady) context.exitCode = EXIT.failed;
+  });
 }
 
 interface Registered {

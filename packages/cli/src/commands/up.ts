@@ -2,8 +2,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import type { ApiClient } from '../api/client.ts';
 import { localPaths } from '../api/locate.ts';
-import { action, type Context } from '../context.ts';
-import { EXIT, type ExitCode } from '../exit.ts';
+import type { Context } from '../context.ts';
 import { dataOption } from '../input/options.ts';
 import type { LoadedMonitors } from '../monitors-file/load.ts';
 import { demoMonitors } from '../stack/demo.ts';
@@ -26,7 +25,7 @@ export function command(context: Context): Command {
       coordinatorCount,
       1,
     )
-    .action(action(context, (options: UpOptions) => up(options, context)));
+    .action((options: UpOptions) => up(options, context));
 }
 
 /** Each needs a PostgreSQL pool and a Node process; more are useless on one machine. */
@@ -45,15 +44,11 @@ interface UpOptions {
   readonly coordinators: number;
 }
 
-/** The API rejected the monitors; the errors are already printed. */
-class MonitorsRefused extends Error {}
-
-async function up(options: UpOptions, context: Context): Promise<ExitCode> {
+async function up(options: UpOptions, context: Context): Promise<void> {
   const { terminal, settings } = context;
   // Validate the input before starting anything.
   const http = parseHttpAddress(options.httpAddr ?? settings.httpAddress ?? DEFAULT_HTTP_ADDRESS);
   const own = options.monitors === undefined ? null : await loadOrReport(options.monitors, context);
-  if (options.monitors !== undefined && own === null) return EXIT.usage;
 
   const start: StartOptions = {
     http,
@@ -61,17 +56,11 @@ async function up(options: UpOptions, context: Context): Promise<ExitCode> {
     wantsDemo: own === null,
     applyMonitors: (api, demo) => applyMonitors(api, own, demo, context),
   };
-  try {
-    await runStack(localPaths(options, settings), context, async (runtime, steps) => {
-      terminal.say(`TrustMonitor ${settings.version}: everything on this machine\n`);
-      const stack = await startStack(start, runtime, steps);
-      terminal.say(renderTour(stack, runtime.paths, settings, terminal.paintStderr));
-    });
-    return EXIT.ok;
-  } catch (error) {
-    if (error instanceof MonitorsRefused) return EXIT.usage;
-    throw error;
-  }
+  await runStack(localPaths(options, settings), context, async (runtime, steps) => {
+    terminal.say(`TrustMonitor ${settings.version}: everything on this machine\n`);
+    const stack = await startStack(start, runtime, steps);
+    terminal.say(renderTour(stack, runtime.paths, settings, terminal.paintStderr));
+  });
 }
 
 /** Applies the user's monitors, and the demo monitors if the demo target is running. */
@@ -84,7 +73,6 @@ async function applyMonitors(
   const summaries: string[] = [];
   if (own !== null) {
     const result = await sendOrReport(api, 'apply', own.body, own, context);
-    if (result === null) throw new MonitorsRefused();
     summaries.push(`${own.files.join(', ')}: ${summarise(result, true)}`);
   }
   if (demo !== null) {

@@ -1,13 +1,79 @@
-/** `trustmonitor upgrade` */
+/**
+ * `trustmonitor upgrade`: upgrades the installed server to this command's version.
+ *
+ *     copied beside the old one -> switched -> ready: done
+ *                                           -> not ready: switched back -> ready again
+ *
+ * A rollback keeps the database: a restored copy would lack leaves that witnesses have cosigned.
+ */
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
+import { EXIT } from '../exit.ts';
 import { rootOption, type RootOption } from '../input/options.ts';
-import { placesOf } from '../server/places.ts';
-import { upgradeServer } from '../server/upgrade.ts';
+import { placesOf, type Places } from '../server/places.ts';
+import {
+  addRelease,
+  currentRelease,
+  keepReleases,
+  switchTo,
+  tolerateMigrations,
+} from '../server/release.ts';
+import { restartServer } from '../server/restart.ts';
+import { serviceOf } from '../server/service/choose.ts';
+import { readSettingsFile } from '../server/settings-file.ts';
+import { readIfExists, writeAtomically } from '../stack/files.ts';
 
 export function command(context: Context): Command {
   return new Command('upgrade')
     .option(...rootOption)
     .addHelpText('after', '\nExit codes: 0 upgraded   1 it did not get ready, and was rolled back')
-    .action(action(context, ({ root }: RootOption) => upgradeServer(placesOf(root), context)));
+    .action(({ root }: RootOption) => upgradeServer(placesOf(root), context));
+}
+
+async function upgradeServer(places: Places, context: Context): Promise<void> {
+  const { settings, terminal } = context;
+  const before = await installedRelease(places);
+  process.umask(0o022);
+  const release = await addRelease(places, settings.version);
+  if (release === before) {
+    terminal.say(
+      `${release} is installed already. To upgrade, run this command of the new package.`,
+    );
+    return;
+  }
+  const service = serviceOf(places, settings);
+  const wasStopped = (await service.state()) === 'stopped';
+  const definition = service.file === null ? null : await readIfExists(service.file);
+  try {
+    await switchTo(places, release);
+    await service.install();
+    // A stopped server may have moved to another machine, and two servers would fork the log.
+    if (!wasStopped) await restartServer(service, places);
+  } catch (error) {
+    terminal.say(`${release}: ${error instanceof Error ? error.message : String(error)}`);
+    await tolerateMigrations(places, before, release);
+    await switchTo(places, before);
+    if (service.file !== null && definition !== null)
+      await writeAtomically(service.file, definition, 0o644);
+    if (!wasStopped) await restartServer(service, places);
+    await keepReleases(places, [before]);
+    terminal.say(`Rolled back to ${before}.`);
+    context.exitCode = EXIT.failed;
+    return;
+  }
+  await keepReleases(places, [before, release]);
+  terminal.say(
+    `Upgraded from ${before} to ${release}.${wasStopped ? ' The server stays stopped.' : ''}`,
+  );
+}
+
+async function installedRelease(places: Places): Promise<string> {
+  await readSettingsFile(places);
+  const release = await currentRelease(places);
+  if (release !== null) return release;
+  throw new TrustMonitorError('not_found', 'the server was uninstalled', {
+    where: places.current,
+    hint: '`trustmonitor server install` continues with the data that was kept',
+  });
 }

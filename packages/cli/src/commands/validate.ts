@@ -1,6 +1,6 @@
 /** `trustmonitor validate PATH` */
 import { Command } from 'commander';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
 import { jsonOption, type JsonOption } from '../input/options.ts';
 import { loadMonitors, type LoadedMonitors } from '../monitors-file/load.ts';
@@ -21,18 +21,16 @@ export function command(context: Context): Command {
     .argument('<path>', 'file, or folder of *.yaml files')
     .option(...jsonOption)
     .addHelpText('after', HELP)
-    .action(
-      action(context, async (path: string, options: JsonOption) => {
-        const { terminal, settings } = context;
-        const result = await loadMonitors(path, settings.environment, { allowUnset: true });
-        const faults = result.ok ? [] : result.faults;
-        const unsetSecrets = result.ok ? result.loaded.unsetSecrets : [];
-        if (options.json === true) terminal.json({ valid: result.ok, faults, unsetSecrets });
-        else if (result.ok) printValid(path, result.loaded, context);
-        else reportFaults(faults, terminal);
-        return result.ok ? EXIT.ok : EXIT.usage;
-      }),
-    );
+    .action(async (path: string, options: JsonOption) => {
+      const { terminal, settings } = context;
+      const result = await loadMonitors(path, settings.environment, { allowUnset: true });
+      const faults = result.ok ? [] : result.faults;
+      const unsetSecrets = result.ok ? result.loaded.unsetSecrets : [];
+      if (options.json === true) terminal.json({ valid: result.ok, faults, unsetSecrets });
+      else if (result.ok) printValid(path, result.loaded, context);
+      else reportFaults(faults, terminal);
+      if (!result.ok) context.exitCode = EXIT.usage;
+    });
 }
 
 function printValid(

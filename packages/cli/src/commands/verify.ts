@@ -8,9 +8,10 @@ import {
 } from '@trustmonitor/evidence/node';
 import { parseDuration, TrustMonitorError, type RootFile } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { action, type Context } from '../context.ts';
+import type { Context } from '../context.ts';
 import { EXIT, type ExitCode } from '../exit.ts';
 import { readBounded, readBundle } from '../input/files.ts';
+import { collect } from '../input/options.ts';
 import { checkLines } from '../output/table.ts';
 import { writeOutput } from '../output/write-output.ts';
 import { askNetwork, type NetworkCheck } from '../verify/online.ts';
@@ -38,8 +39,8 @@ const MAX_CERTIFICATE_BYTES = 1_048_576;
 /** `readPage` returns the standalone HTML verifier, for `--save-page`. */
 export function command(
   context: Context,
+  name: string,
   readPage: () => Promise<Uint8Array> = readVerifyPage,
-  name = 'verify',
 ): Command {
   return new Command(name)
     .argument('[file]', 'evidence bundle or uptime report ("-" is stdin)')
@@ -61,7 +62,7 @@ export function command(
     .option(
       '--authority <file>',
       'require a time-stamp by an authority with this certificate or CA; repeatable',
-      (file, earlier: readonly string[] | undefined) => [...(earlier ?? []), file],
+      collect,
     )
     .option('--stamped-within <time>', 'longest delay of a time-stamp (default: 2h)', (text) =>
       parseDuration(text, '--stamped-within'),
@@ -71,32 +72,30 @@ export function command(
     .option('--insecure-ignore-witnesses', 'trust the log without witness cosignatures')
     .option('--save-page <file>', 'save the verifier as one HTML page, for any browser')
     .addHelpText('after', '\nExit codes: 0 verified, 1 not verified, 2 usage or malformed input.\n')
-    .action(
-      action(context, async (file: string | undefined, options: Options) => {
-        if (options.savePage !== undefined) {
-          await writeOutput(options.savePage, await readPage(), context);
-          if (file === undefined) return EXIT.ok;
-        }
-        const given = requireInputs(file, options);
-        const root = await readRoot(given.root);
-        const bytes = await readBundle(given.file);
-        const how = {
-          verifier: nodeVerifier,
-          insecureIgnoreWitnesses: options.insecureIgnoreWitnesses === true,
-          minNoticeMs: options.minNotice ?? 0,
-          requireRule: options.requireRule === true,
-          authorities: await readAuthorities(options),
-          maxStampDelayMs: options.stampedWithin,
-        };
-        const nowMs = Date.now();
-        const found = isReportFile(bytes)
-          ? presentReport(verifyReport(bytes, root, how), nowMs)
-          : presentBundle(verifyBundle(bytes, root, how), nowMs);
-        const network = await networkChecks(bytes, root, found, options);
-        print(found, network, options, context);
-        return network.every(({ ok }) => ok) ? exitCodeOf(found.report) : EXIT.failed;
-      }),
-    );
+    .action(async (file: string | undefined, options: Options) => {
+      if (options.savePage !== undefined) {
+        await writeOutput(options.savePage, await readPage(), context);
+        if (file === undefined) return;
+      }
+      const given = requireInputs(file, options);
+      const root = await readRoot(given.root);
+      const bytes = await readBundle(given.file);
+      const how = {
+        verifier: nodeVerifier,
+        insecureIgnoreWitnesses: options.insecureIgnoreWitnesses === true,
+        minNoticeMs: options.minNotice ?? 0,
+        requireRule: options.requireRule === true,
+        authorities: await readAuthorities(options),
+        maxStampDelayMs: options.stampedWithin,
+      };
+      const nowMs = Date.now();
+      const found = isReportFile(bytes)
+        ? presentReport(verifyReport(bytes, root, how), nowMs)
+        : presentBundle(verifyBundle(bytes, root, how), nowMs);
+      const network = await networkChecks(bytes, root, found, options);
+      print(found, network, options, context);
+      context.exitCode = network.every(({ ok }) => ok) ? exitCodeOf(found.report) : EXIT.failed;
+    });
 }
 
 /** Online checks run only with `--url`, and only for a verified file. */

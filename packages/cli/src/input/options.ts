@@ -29,7 +29,10 @@ export function positiveInteger(text: string): number {
 }
 
 /** For an option that may be given several times. */
-export const collect = (text: string, before: readonly string[]): string[] => [...before, text];
+export const collect = (text: string, before: readonly string[] = []): string[] => [
+  ...before,
+  text,
+];
 
 /** A copy of the protocol's pattern, so that `--help` need not load that package. */
 const OWNER_NAME = /^[a-z0-9](?:[a-z0-9._/-]{0,98}[a-z0-9])?$/;

@@ -1,4 +1,5 @@
 /** Prepares generated files: secrets become variable references, and other text stays literal. */
+import type { Terminal } from '../output/terminal.ts';
 
 /** A secret, and the variable that its value is expected in. */
 export interface NamedSecret {
@@ -51,4 +52,16 @@ export function escaped(
 function savedBy(steps: unknown): ReadonlySet<string> {
   const each = Array.isArray(steps) ? (steps as { readonly save?: object }[]) : [];
   return new Set(each.flatMap(({ save = {} }) => Object.keys(save)));
+}
+
+/** Lists the variables that a generated file needs. */
+export function printSecretNames(
+  lead: string,
+  secrets: readonly NamedSecret[],
+  terminal: Terminal,
+): void {
+  if (secrets.length > 0) terminal.say(`${lead} (or NAME_FILE) to plan or apply the file:`);
+  for (const { variable, monitor, secret } of secrets) {
+    terminal.say(`  ${variable}  ${terminal.paintStderr('dim', `${secret} of ${monitor}`)}`);
+  }
 }

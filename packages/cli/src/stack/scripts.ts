@@ -19,7 +19,7 @@ function mainBeside(url: string): string {
 const FORWARDED_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 
 /** Resolves when the process exits. Throws `internal` if it cannot be started. */
-export function runProcess(script: string, env: NodeJS.ProcessEnv): Promise<ExitCode> {
+export function runScript(script: string, env: NodeJS.ProcessEnv): Promise<ExitCode> {
   const child = spawn(process.execPath, [script], { env, stdio: 'inherit' });
   const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
   for (const signal of FORWARDED_SIGNALS) process.on(signal, forward);

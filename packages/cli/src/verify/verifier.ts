@@ -15,7 +15,7 @@ const { version } = JSON.parse(readFileSync(beside('package.json'), 'utf8')) as 
 /** `trustmonitor-verify BUNDLE --root FILE`. */
 export const runAlone = (): Promise<void> =>
   runProcess(version, (context) =>
-    verifyCommand(context, readPage, 'trustmonitor-verify').version(
+    verifyCommand(context, 'trustmonitor-verify', readPage).version(
       version,
       '-V, --version',
       'print the version',
@@ -25,7 +25,7 @@ export const runAlone = (): Promise<void> =>
 /** `trustmonitor verify BUNDLE --root FILE`. */
 export const runAsCommand = (): Promise<void> =>
   runProcess(version, (context) =>
-    new Command('trustmonitor').addCommand(verifyCommand(context, readPage)),
+    new Command('trustmonitor').addCommand(verifyCommand(context, 'verify', readPage)),
   );
 
 const readPage = (): Promise<Uint8Array> => readFile(beside('verify.html'));

@@ -1,9 +1,23 @@
-/** `trustmonitor apply PATH` */
-import type { Command } from 'commander';
+/** `trustmonitor plan PATH` and `trustmonitor apply PATH` */
+import { DEFAULT_OWNER, TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectApi } from '../../api/client.ts';
 import type { Context } from '../../context.ts';
-import { sendCommand } from './send.ts';
+import { ownerName, withApiData, type ApiDataOptions } from '../../input/options.ts';
+import type { LoadedMonitors } from '../../monitors-file/load.ts';
+import { renderChanges, summarise } from './print.ts';
+import { loadOrReport, sendOrReport } from './send.ts';
 
-const HELP = `
+const PLAN_HELP = `
+Examples:
+  trustmonitor plan monitors.yaml
+  trustmonitor plan monitors/ --prune              # also what pruning would delete
+  trustmonitor plan monitors.yaml --json | jq '.changes[] | select(.action != "unchanged")'
+
+Nothing is written. What \`apply\` would refuse is refused here too.
+`;
+
+const APPLY_HELP = `
 Examples:
   trustmonitor apply monitors.yaml
   trustmonitor apply monitors/ --prune             # delete monitors that were removed
@@ -15,6 +29,51 @@ Pruning deletes only monitors of this owner. Monitors that were made over the AP
 others, are left alone.
 `;
 
-export function command(context: Context): Command {
-  return sendCommand('apply', context).addHelpText('after', HELP);
+interface PlanOptions extends ApiDataOptions {
+  readonly owner?: string;
+  readonly prune?: boolean;
+  readonly takeOver?: boolean;
+}
+
+/** `plan` and `apply` differ only in the request and the summary. */
+export function command(context: Context, name: string): Command {
+  const method = name === 'apply' ? 'apply' : 'plan';
+  return withApiData(new Command(method))
+    .argument('<path>', 'file, or folder of *.yaml files')
+    .option('--owner <name>', 'owner of the monitors (`owner` in the file)', ownerName)
+    .option('--prune', "delete this owner's monitors that are no longer in the file")
+    .option('--take-over', 'also write monitors that another owner has applied')
+    .addHelpText('after', method === 'apply' ? APPLY_HELP : PLAN_HELP)
+    .action(async (path: string, options: PlanOptions) => {
+      const { terminal, settings } = context;
+      const loaded = await loadOrReport(path, context);
+      const plan = planOf(loaded, options);
+      const api = await connectApi(options, settings);
+      const result = await sendOrReport(api, method, plan, loaded, context);
+      if (options.json === true) terminal.json(result);
+      else {
+        terminal.print(renderChanges(result, terminal.paint));
+        if (method === 'apply') terminal.say(`\nApplied: ${summarise(result, true)}.`);
+        else terminal.say(`\nPlan: ${summarise(result, false)}. Nothing was changed.`);
+      }
+    });
+}
+
+/** The request body. Throws `config.invalid` for `--prune` without an owner. */
+function planOf({ body }: LoadedMonitors, options: PlanOptions): PlanInput {
+  const owner = options.owner ?? body.owner;
+  if (options.prune === true && owner === undefined) {
+    throw new TrustMonitorError('config.invalid', '--prune requires an owner', {
+      where: '--prune',
+      hint:
+        'write "owner: NAME" in the file, or give --owner; what was applied without a name ' +
+        `has --owner ${DEFAULT_OWNER}`,
+    });
+  }
+  return {
+    ...body,
+    ...(owner === undefined ? {} : { owner }),
+    ...(options.prune === true ? { prune: true } : {}),
+    ...(options.takeOver === true ? { takeOver: true } : {}),
+  };
 }

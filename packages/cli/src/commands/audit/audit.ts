@@ -3,7 +3,7 @@ import { AuditResource, DAY_MS, GateDecision, isTrustMonitorError } from '@trust
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../../api/client.ts';
 import type { ApiOptions } from '../../api/locate.ts';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
 import { EXIT } from '../../exit.ts';
 import { withApi } from '../../input/options.ts';
 import { timeOf } from '../../input/times.ts';
@@ -38,26 +38,24 @@ export function command(context: Context): Command {
         'token with `audit:read`. Use `log audit` to check that no decision is missing.\n' +
         'Exit codes: 0 ok, 1 a signature does not verify, 2 usage.\n',
     )
-    .action(
-      action(context, async (options: Options) => {
-        const { settings, terminal } = context;
-        const to = options.to === undefined ? new Date() : new Date(timeOf(options.to, '--to'));
-        const from = options.from ?? new Date(to.getTime() - DEFAULT_PERIOD_MS).toISOString();
-        const period = { from: timeOf(from, '--from'), to: to.toISOString() };
-        const of = options.service === undefined ? {} : { service: options.service };
-        const api = await connectApi(options, settings);
-        const ring = options.verify === true ? await trusted(api, options, context) : null;
-        const stored = await api.list('/v1/gate/decisions', GateDecision, { ...of, ...period });
-        const decisions = stored.map((decision) => openDecision(decision, ring));
-        const requesters = await requestersOf(api, { ...of, ...period }, context);
-        const document = formatDecisions({ ...period, ...of, decisions, requesters });
-        await writeOutput(options.out, new TextEncoder().encode(document), context);
-        const bad = decisions.filter(({ signature }) => signature.state === 'refused');
-        if (bad.length === 0) return EXIT.ok;
-        terminal.say(`${bad.length} of ${decisions.length} decisions do not verify.`);
-        return EXIT.failed;
-      }),
-    );
+    .action(async (options: Options) => {
+      const { settings, terminal } = context;
+      const to = options.to === undefined ? new Date() : new Date(timeOf(options.to, '--to'));
+      const from = options.from ?? new Date(to.getTime() - DEFAULT_PERIOD_MS).toISOString();
+      const period = { from: timeOf(from, '--from'), to: to.toISOString() };
+      const of = options.service === undefined ? {} : { service: options.service };
+      const api = await connectApi(options, settings);
+      const ring = options.verify === true ? await trusted(api, options, context) : null;
+      const stored = await api.list('/v1/gate/decisions', GateDecision, { ...of, ...period });
+      const decisions = stored.map((decision) => openDecision(decision, ring));
+      const requesters = await requestersOf(api, { ...of, ...period }, context);
+      const document = formatDecisions({ ...period, ...of, decisions, requesters });
+      await writeOutput(options.out, new TextEncoder().encode(document), context);
+      const bad = decisions.filter(({ signature }) => signature.state === 'refused');
+      if (bad.length === 0) return;
+      terminal.say(`${bad.length} of ${decisions.length} decisions do not verify.`);
+      context.exitCode = EXIT.failed;
+    });
 }
 
 async function trusted(api: ApiClient, options: Options, { settings }: Context) {

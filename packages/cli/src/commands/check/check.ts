@@ -7,12 +7,17 @@ import {
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../api/client.ts';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
 import { EXIT, type ExitCode } from '../../exit.ts';
 import { collect, withApiData, type ApiDataOptions } from '../../input/options.ts';
-import { checkFrom } from './from-file.ts';
 import { CheckPrinter } from './print.ts';
-import { requireRegions, targetFrom, regionFiltersFrom } from './target.ts';
+import {
+  checkFrom,
+  regionFiltersFrom,
+  requireRegions,
+  targetFrom,
+  type RegionFilter,
+} from './target.ts';
 
 interface Options extends ApiDataOptions {
   readonly file?: string;
@@ -63,29 +68,26 @@ export function command(context: Context): Command {
     )
     .option('--quorum <rule>', 'how many must agree: majority, all, any, 2, 2/3, 60%')
     .addHelpText('after', HELP)
-    .action(
-      action(context, async (url: string | undefined, options: Options) => {
-        const target = await targetOf(url, options, context);
-        if (target === null) return EXIT.usage;
-        const filters = regionFiltersFrom(options.from);
-        const body: CheckInput = {
-          ...target,
-          ...(filters.length === 0 ? {} : { regions: filters.flatMap(({ patterns }) => patterns) }),
-          ...(options.timeout === undefined ? {} : { timeout: options.timeout }),
-          ...(options.assert.length === 0 ? {} : { assertions: [...options.assert] }),
-          ...(options.quorum === undefined ? {} : { quorum: options.quorum }),
-        };
-        const api = await connectApi(options, context.settings);
-        return await follow(api.check(body), filters, options, context);
-      }),
-    );
+    .action(async (url: string | undefined, options: Options) => {
+      const target = await targetOf(url, options, context);
+      const filters = regionFiltersFrom(options.from);
+      const body: CheckInput = {
+        ...target,
+        ...(filters.length === 0 ? {} : { regions: filters.flatMap(({ patterns }) => patterns) }),
+        ...(options.timeout === undefined ? {} : { timeout: options.timeout }),
+        ...(options.assert.length === 0 ? {} : { assertions: [...options.assert] }),
+        ...(options.quorum === undefined ? {} : { quorum: options.quorum }),
+      };
+      const api = await connectApi(options, context.settings);
+      context.exitCode = await follow(api.check(body), filters, options, context);
+    });
 }
 
 async function targetOf(
   url: string | undefined,
   { file }: Options,
   context: Context,
-): Promise<CheckInput | null> {
+): Promise<CheckInput> {
   if (file !== undefined) return checkFrom(file, url, context);
   if (url !== undefined) return targetFrom(url);
   throw new TrustMonitorError('input.malformed', 'no target was given', {
@@ -95,7 +97,7 @@ async function targetOf(
 
 async function follow(
   events: AsyncIterable<CheckEvent>,
-  filters: readonly { text: string; patterns: string[] }[],
+  filters: readonly RegionFilter[],
   { json, timing }: Options,
   { terminal }: Context,
 ): Promise<ExitCode> {

@@ -1,10 +1,13 @@
 /** Turns command-line arguments into the check to run. */
 import {
+  CheckInput,
+  completeMonitor,
   matchRegions,
   TrustMonitorError,
-  type CheckInput,
   type Member,
 } from '@trustmonitor/protocol';
+import { type Context } from '../../context.ts';
+import { loadOrReport } from '../apply/send.ts';
 
 const EXAMPLES =
   'https://shop.example/, tcp://db.example:5432, tls://shop.example, dns://shop.example';
@@ -40,10 +43,13 @@ export function targetFrom(text: string): Target {
   }
 }
 
+export interface RegionFilter {
+  readonly text: string;
+  readonly patterns: readonly string[];
+}
+
 /** Turns `eu,us` into region patterns: a name matches itself and `name-*`. */
-export function regionFiltersFrom(
-  texts: readonly string[],
-): { text: string; patterns: string[] }[] {
+export function regionFiltersFrom(texts: readonly string[]): RegionFilter[] {
   const names = texts.flatMap((text) => text.split(',')).map((name) => name.trim());
   return names
     .filter((name) => name !== '')
@@ -57,14 +63,37 @@ function unreadable(text: string): TrustMonitorError {
 }
 
 /** Ignoring an unknown region would silently weaken the check. */
-export function requireRegions(
-  filters: readonly { readonly text: string; readonly patterns: readonly string[] }[],
-  members: readonly Member[],
-): void {
+export function requireRegions(filters: readonly RegionFilter[], members: readonly Member[]): void {
   const unmet = filters.find(({ patterns }) => matchRegions(patterns, members).length === 0);
   if (unmet === undefined) return;
   throw new TrustMonitorError('monitor.unknown_region', `no region matches ${unmet.text}`, {
     where: '--from',
     hint: '`trustmonitor regions` lists the available regions',
   });
+}
+
+/** Turns a monitor of a file into a one-off check. `id` selects one of several monitors. */
+export async function checkFrom(
+  path: string,
+  id: string | undefined,
+  context: Context,
+): Promise<CheckInput> {
+  const { monitors, defaults } = (await loadOrReport(path, context)).body;
+  const named = monitors.map((monitor) => ({ id: completeMonitor(monitor, defaults).id, monitor }));
+  const found = id === undefined ? named : named.filter((one) => one.id === id);
+  const [first, second] = found;
+  if (first === undefined || second !== undefined) {
+    const what =
+      id === undefined ? `${path} has ${named.length} monitors` : `no monitor ${id} in ${path}`;
+    throw new TrustMonitorError('input.malformed', what, {
+      where: path,
+      hint: `name one of them: ${named.map((one) => one.id).join(', ')}`,
+    });
+  }
+  // Scheduling fields do not apply to a one-off check.
+  const whole = { ...defaults, ...first.monitor };
+  const asked = Object.entries(whole).filter(([name]) =>
+    Object.hasOwn(CheckInput.properties, name),
+  );
+  return Object.fromEntries(asked) as CheckInput;
 }

@@ -4,7 +4,7 @@ import { Command } from 'commander';
 import { ApiClient } from '../../api/client.ts';
 import { localPaths, locateApi, type ApiOptions } from '../../api/locate.ts';
 import { queryReplicas } from '../../api/replicas.ts';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
 import { EXIT } from '../../exit.ts';
 import { withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { asInstalled, exitCodeOf } from '../../output/report-error.ts';
@@ -21,18 +21,14 @@ Exit codes: 0 nothing is wrong (there may be warnings)   1 something is wrong
 export function command(context: Context): Command {
   return withApiData(new Command('doctor'))
     .addHelpText('after', HELP)
-    .action(
-      action(context, async (options: ApiDataOptions) => {
-        const { terminal, settings } = context;
-        const { findings, exit } = await examine(options, settings);
-        if (options.json === true) terminal.json({ level: worst(findings), findings });
-        else
-          terminal.print(
-            asInstalled(renderFindings(findings, terminal.paint), settings.commandName),
-          );
-        return exit;
-      }),
-    );
+    .action(async (options: ApiDataOptions) => {
+      const { terminal, settings } = context;
+      const { findings, exit } = await examine(options, settings);
+      if (options.json === true) terminal.json({ level: worst(findings), findings });
+      else
+        terminal.print(asInstalled(renderFindings(findings, terminal.paint), settings.commandName));
+      context.exitCode = exit;
+    });
 }
 
 async function examine(options: ApiOptions, settings: Settings) {

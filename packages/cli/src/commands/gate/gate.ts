@@ -2,7 +2,7 @@
 import { parseDuration, GateDecision, type GateInput } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type RequestBody } from '../../api/client.ts';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
 import { EXIT, type ExitCode } from '../../exit.ts';
 import { withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { printable } from '../../output/printable.ts';
@@ -41,18 +41,16 @@ Exit codes: 0 allowed, 1 refused, 6 undecided (a fact is missing, or the policy 
 Example:
   $ trustmonitor gate --service checkout --stage canary && ./deploy.sh`,
     )
-    .action(
-      action(context, async (options: Options) => {
-        const { service, stage, release, window } = options;
-        const windowMs = window === undefined ? undefined : parseDuration(window, '--window');
-        const body: RequestBody<GateInput> = { service, stage, version: release, windowMs };
-        const api = await connectApi(options, context.settings);
-        const decision = await api.post('/v1/gate', GateDecision, body);
-        if (options.json === true) context.terminal.json(decision);
-        else print(decision, context);
-        return exitCodeOf(decision);
-      }),
-    );
+    .action(async (options: Options) => {
+      const { service, stage, release, window } = options;
+      const windowMs = window === undefined ? undefined : parseDuration(window, '--window');
+      const body: RequestBody<GateInput> = { service, stage, version: release, windowMs };
+      const api = await connectApi(options, context.settings);
+      const decision = await api.post('/v1/gate', GateDecision, body);
+      if (options.json === true) context.terminal.json(decision);
+      else print(decision, context);
+      context.exitCode = exitCodeOf(decision);
+    });
 }
 
 const COLOUR_OF_OUTCOME = { allowed: 'green', refused: 'red', indeterminate: 'yellow' } as const;

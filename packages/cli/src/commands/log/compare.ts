@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { writeFile } from 'node:fs/promises';
 import { localPaths, locatePublicApi } from '../../api/locate.ts';
 import { transportTo } from '../../api/transport.ts';
-import { action, type Context } from '../../context.ts';
+import type { Context } from '../../context.ts';
 import { EXIT, type ExitCode } from '../../exit.ts';
 import { dataOption, jsonOption, type JsonOption } from '../../input/options.ts';
 import { LogClient } from '../../log/client.ts';
@@ -49,21 +49,19 @@ export function logCompareCommand(context: Context): Command {
       'after',
       '\nExit codes: 0 same or consistent, 1 conflict, 2 usage or malformed input, 6 unproven.\n',
     )
-    .action(
-      action(context, async (a: string, b: string, options: Options) => {
-        const pair: Pair = [openSaved(a, await readNote(a)), openSaved(b, await readNote(b))];
-        const root = await pinnedRoot(options, context.settings);
-        const client = await clientOf(options, context);
-        const log = await logKeyFor(pair[0].origin, root, client, options, context);
-        const proof = await proofFor(pair, client, options);
-        const comparison = compareSaved(pair, log, proof);
-        if (options.saveProof !== undefined && proof !== null) {
-          await writeFile(options.saveProof, formatBeginning(proof));
-        }
-        print(comparison, pair, options, context);
-        return EXIT_OF[comparison];
-      }),
-    );
+    .action(async (a: string, b: string, options: Options) => {
+      const pair: Pair = [openSaved(a, await readNote(a)), openSaved(b, await readNote(b))];
+      const root = await pinnedRoot(options, context.settings);
+      const client = await clientOf(options, context);
+      const log = await logKeyFor(pair[0].origin, root, client, options, context);
+      const proof = await proofFor(pair, client, options);
+      const comparison = compareSaved(pair, log, proof);
+      if (options.saveProof !== undefined && proof !== null) {
+        await writeFile(options.saveProof, formatBeginning(proof));
+      }
+      print(comparison, pair, options, context);
+      context.exitCode = EXIT_OF[comparison];
+    });
 }
 
 const EXIT_OF: Readonly<Record<Comparison, ExitCode>> = {

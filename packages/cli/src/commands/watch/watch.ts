@@ -3,8 +3,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { ApiClient } from '../../api/client.ts';
 import { locateApi, type ApiLocation } from '../../api/locate.ts';
-import { action, type Context } from '../../context.ts';
-import { EXIT } from '../../exit.ts';
+import type { Context } from '../../context.ts';
 import { withApiData, type ApiDataOptions } from '../../input/options.ts';
 import { listenForStop } from '../../stack/stop-request.ts';
 import { boardOf, LiveBoard, type Board } from './board.ts';
@@ -26,17 +25,10 @@ export function command(context: Context): Command {
   return withApiData(new Command('watch'))
     .argument('[monitors...]', 'monitors to watch (all)')
     .addHelpText('after', HELP)
-    .action(
-      action(context, async (monitors: string[], options: ApiDataOptions) => {
-        const stop = listenForStop(() => process.exit(INTERRUPTED));
-        try {
-          await watch(monitors, options, context, stop);
-        } finally {
-          stop.dispose();
-        }
-        return EXIT.ok;
-      }),
-    );
+    .action(async (monitors: string[], options: ApiDataOptions) => {
+      const stop = listenForStop(() => process.exit(INTERRUPTED));
+      await watch(monitors, options, context, stop).finally(() => stop.dispose());
+    });
 }
 
 /** Fast enough to look immediate. */

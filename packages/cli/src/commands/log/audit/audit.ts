@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 import { locateApi } from '../../../api/locate.ts';
 import { transportTo } from '../../../api/transport.ts';
-import { action, type Context } from '../../../context.ts';
+import type { Context } from '../../../context.ts';
 import { EXIT } from '../../../exit.ts';
 import { withApiData, type ApiDataOptions } from '../../../input/options.ts';
 import { LogClient } from '../../../log/client.ts';
@@ -25,17 +25,15 @@ export function logAuditCommand(context: Context): Command {
       '\nThe documents behind the leaves need a token that may read.\n' +
         'Exit codes: 0 passed, 1 a check failed, 2 usage or malformed input.\n',
     )
-    .action(
-      action(context, async (options: Options) => {
-        const { terminal, settings } = context;
-        const root = await pinnedRoot(options, settings);
-        const client = new LogClient(transportTo(await locateApi(options, settings)));
-        const progress = (leaves: number, size: number) =>
-          terminal.progress(`${leaves} of ${size} leaves`);
-        const report = await auditLog(client, root, progress, options.monitor);
-        if (options.json === true) terminal.json(report);
-        else terminal.print(renderAudit(report, terminal.paint));
-        return report.passed ? EXIT.ok : EXIT.failed;
-      }),
-    );
+    .action(async (options: Options) => {
+      const { terminal, settings } = context;
+      const root = await pinnedRoot(options, settings);
+      const client = new LogClient(transportTo(await locateApi(options, settings)));
+      const progress = (leaves: number, size: number) =>
+        terminal.progress(`${leaves} of ${size} leaves`);
+      const report = await auditLog(client, root, progress, options.monitor);
+      if (options.json === true) terminal.json(report);
+      else terminal.print(renderAudit(report, terminal.paint));
+      if (!report.passed) context.exitCode = EXIT.failed;
+    });
 }
