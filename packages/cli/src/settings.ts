@@ -1,7 +1,7 @@
 /** The command's settings: the only file of this process that reads the environment. */
 import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { homeFolder } from './home.ts';
 
 export interface Settings {
   readonly version: string;
@@ -91,4 +91,13 @@ function hasNpxCommand(folder: string): boolean {
   if (existsSync(join(folder, 'node_modules', '.bin', 'trustmonitor'))) return true;
   const parent = dirname(folder);
   return parent !== folder && hasNpxCommand(parent);
+}
+
+/** Falls back to `/`, as container engines do: Node.js throws for a user without a home. */
+export function homeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return '/';
+  }
 }

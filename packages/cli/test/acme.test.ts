@@ -10,7 +10,7 @@ import { identityOf, makeCertificate } from '@trustmonitor/servers';
 import { lastingPort } from '@trustmonitor/testkit/targets';
 import acme from 'acme-client';
 import { expect, onTestFinished, test } from 'vitest';
-import { examineServer } from '../src/commands/doctor/server.ts';
+import { examineServer } from '../src/commands/doctor/machine.ts';
 import { ensureApiCertificate } from '../src/server/api-certificate.ts';
 import {
   certificateFiles,

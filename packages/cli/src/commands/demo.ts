@@ -1,9 +1,12 @@
 /** `trustmonitor demo break|slow|wrong|restore|status` */
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import type { Context } from '../context.ts';
-import { controlDemo } from '../demo-target/control-client.ts';
-import { describeState, type DemoMode } from '../demo-target/modes.ts';
+import { describeState, parseState, type DemoMode, type DemoState } from '../demo-target/modes.ts';
+import { readSecret } from '../demo-target/target-files.ts';
 import { dataOption, jsonOption, type JsonOption } from '../input/options.ts';
+import { pathsOf } from '../stack/paths.ts';
+import { readStackFile } from '../stack/stack-file.ts';
 
 interface Options extends JsonOption {
   readonly data?: string;
@@ -32,10 +35,47 @@ export function command(context: Context): Command {
   return demo;
 }
 
+const RESPONSE_TIMEOUT_MS = 5_000;
+
+/** Without a mode, only reads the state. Throws `stack.not_running`. */
 async function run(mode: DemoMode | undefined, options: Options, context: Context): Promise<void> {
   const { terminal, settings } = context;
-  const { data, json, region: regions = [] } = options;
-  const { url, state } = await controlDemo(data, settings, mode ? { mode, regions } : null);
-  if (json === true) terminal.json({ url, ...state });
+  const paths = pathsOf(options.data ?? settings.dataDirectory);
+  const stack = await readStackFile(paths);
+  const secret = await readSecret(paths.demoFolder);
+  if (stack === null || stack.demo === null || secret === null) {
+    const what = stack === null ? 'no stack runs' : 'the stack has no demo target';
+    throw new TrustMonitorError('stack.not_running', `${what} in ${paths.root}`, {
+      where: paths.stackFile,
+      hint: `\`${settings.commandName} up\` without --monitors starts one with a demo target`,
+    });
+  }
+  const { url, controlUrl } = stack.demo;
+  const next = mode === undefined ? null : { mode, regions: options.region ?? [] };
+  const state = await exchange(controlUrl, secret, next);
+  if (options.json === true) terminal.json({ url, ...state });
   else terminal.print(`The demo target ${url} ${describeState(state)}.`);
+}
+
+async function exchange(url: string, secret: string, state: DemoState | null): Promise<DemoState> {
+  const answer = await fetch(new URL('/state', url), {
+    method: state === null ? 'GET' : 'PUT',
+    headers: { authorization: `Bearer ${secret}` },
+    body: state === null ? null : JSON.stringify(state),
+    signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
+  }).catch((cause: unknown) => {
+    throw new TrustMonitorError('api.unreachable', 'the demo target does not answer', {
+      where: url,
+      hint: 'is the stack still running? its log is in logs/demo-target.log of the data folder',
+      cause,
+    });
+  });
+  const text = await answer.text();
+  const now = answer.ok ? parseState(text) : null;
+  if (now !== null) return now;
+  throw new TrustMonitorError(
+    'internal',
+    `the demo target refused the change: it answered ${answer.status} ${text}`,
+    { where: url },
+  );
 }

@@ -2,8 +2,7 @@
 import { slugOf } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
-import { at } from './violations.ts';
-import type { Path } from './pointer.ts';
+import { at, type Path } from './pointer.ts';
 
 /** An item of a section, with its position. */
 export interface Placed<T> {

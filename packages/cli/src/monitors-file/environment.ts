@@ -13,9 +13,9 @@ import {
   type YAMLSeq,
 } from 'yaml';
 import type { FaultAtOffset } from './fault.ts';
+import { pathOf } from './pointer.ts';
 import { publishedSchema } from './published-schema.ts';
 import { mayBeSecret, schemaAt } from './schema-node.ts';
-import { pathOf } from './types-wanted.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -3,10 +3,8 @@ import type {
   ChannelInput,
   FiledMonitor,
   MaintenanceInput,
-  MonitorDefaults,
   OwnerName,
   PlanInput,
-  RoutingInput,
   SloInput,
 } from '@trustmonitor/protocol';
 import { SourceDocument } from './document.ts';
@@ -14,8 +12,8 @@ import { duplicates, type Placed } from './duplicates.ts';
 import type { Environment } from './environment.ts';
 import { inOrder, type Fault } from './fault.ts';
 import { monitorOf, windowsOf } from './filed-monitor.ts';
-import { at } from './violations.ts';
 import { parseSource } from './parse-source.ts';
+import { at } from './pointer.ts';
 import { readSources } from './read-sources.ts';
 import { readRegionSets, withRegionsOf } from './region-sets.ts';
 import {
@@ -78,8 +76,10 @@ export async function loadMonitors(
 
   const owner = onlyOwner(sources, faults);
   const sets = readRegionSets(sources, faults);
-  const { defaults, origin: defaultsOrigin } = onlyDefaults(sources, faults);
-  const { routing, origin: routingOrigin } = onlyRouting(sources, faults);
+  const defaultsOrigin = onlyFileWith('defaults', sources, faults);
+  const defaults = (defaultsOrigin && readDefaults(defaultsOrigin, faults)) ?? {};
+  const routingOrigin = onlyFileWith('routing', sources, faults);
+  const routing = routingOrigin && readRouting(routingOrigin, faults);
   const channels = sources.flatMap((source) => readChannels(source, faults));
   const monitors = sources.flatMap((source) => readMonitors(source, defaults, faults));
   const slos = sources.flatMap((source) => readSlos(source, faults));
@@ -132,35 +132,23 @@ function onlyOwner(sources: readonly SourceDocument[], faults: Fault[]): OwnerNa
   return first?.owner ?? null;
 }
 
-/** Defaults apply to the whole folder, so only one file may define them. */
-function onlyDefaults(
+/** Defaults and routing apply to the whole folder, so only one file may define each. */
+function onlyFileWith(
+  section: 'defaults' | 'routing',
   sources: readonly SourceDocument[],
   faults: Fault[],
-): { defaults: MonitorDefaults; origin: SourceDocument | null } {
-  const [first, ...others] = sources.filter(({ value }) => at(value, ['defaults']) !== undefined);
-  if (first === undefined) return { defaults: {}, origin: null };
-  for (const other of others) {
-    const what = `are in ${first.file} already, and apply to every file of the folder`;
-    faults.push(other.keyFault(['defaults'], what));
-  }
-  return { defaults: readDefaults(first, faults) ?? {}, origin: first };
-}
-
-/** There is one routing tree, so only one file may define it. */
-function onlyRouting(
-  sources: readonly SourceDocument[],
-  faults: Fault[],
-): { routing: RoutingInput | null; origin: SourceDocument | null } {
-  const [first, ...others] = sources.filter(
-    ({ value }) => (at(value, ['routing']) ?? null) !== null,
-  );
-  if (first === undefined) return { routing: null, origin: null };
-  for (const other of others) {
-    faults.push(
-      other.keyFault(['routing'], `is in ${first.file} already; a folder has one routing`),
-    );
-  }
-  return { routing: readRouting(first, faults), origin: first };
+): SourceDocument | null {
+  const [first, ...others] = sources.filter(({ value }) => {
+    const written = at(value, [section]);
+    return written !== undefined && (written !== null || section === 'defaults');
+  });
+  if (first === undefined) return null;
+  const what =
+    section === 'defaults'
+      ? `are in ${first.file} already, and apply to every file of the folder`
+      : `is in ${first.file} already; a folder has one routing`;
+  for (const other of others) faults.push(other.keyFault([section], what));
+  return first;
 }
 
 function nothingToDo(

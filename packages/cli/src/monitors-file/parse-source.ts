@@ -13,8 +13,8 @@ import { SourceDocument, offsetOfNode, placeAt } from './document.ts';
 import { substituteEnvironment, type Environment } from './environment.ts';
 import type { Fault, FaultAtOffset } from './fault.ts';
 import { findInvisible } from './invisible.ts';
-import { coerceTypes, pathOf } from './types-wanted.ts';
-import { fieldName, type Path } from './pointer.ts';
+import { fieldName, pathOf, type Path } from './pointer.ts';
+import { coerceTypes } from './types-wanted.ts';
 import { publishedSchema } from './published-schema.ts';
 import { readSchemaFiles } from './schema-files.ts';
 

@@ -1,4 +1,5 @@
-/** Converts JSON pointers (RFC 6901) to paths and to readable text. */
+/** Paths into a document: from JSON pointers (RFC 6901) and YAML nodes, to values and to text. */
+import { isPair, isScalar, isSeq } from 'yaml';
 
 export type Path = readonly string[];
 
@@ -14,4 +15,25 @@ export function fieldName(path: Path): string {
   return path
     .map((token, i) => (/^\d+$/.test(token) ? `[${token}]` : i === 0 ? token : `.${token}`))
     .join('');
+}
+
+export function at(value: unknown, path: Path): unknown {
+  return path.reduce<unknown>(
+    (node, name) =>
+      typeof node === 'object' && node !== null
+        ? (node as Record<string, unknown>)[name]
+        : undefined,
+    value,
+  );
+}
+
+/** The keys and indexes that lead to the last node. */
+export function pathOf(ancestors: readonly unknown[]): Path {
+  return ancestors.flatMap((node, i) => {
+    if (isPair(node) && isScalar(node.key)) return [String(node.key.value)];
+    if (!isSeq(node)) return [];
+    const next = ancestors[i + 1];
+    const index = node.items.findIndex((item) => item === next);
+    return index < 0 ? [] : [String(index)];
+  });
 }

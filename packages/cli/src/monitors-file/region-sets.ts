@@ -2,7 +2,7 @@
 import { Monitor, Slug, parserOf, type MonitorDefaults } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
-import { at } from './violations.ts';
+import { at } from './pointer.ts';
 import { checkValue } from './sections.ts';
 
 /** The regions and region patterns of each named set. */

@@ -23,8 +23,8 @@ import type { SourceDocument } from './document.ts';
 import type { Placed } from './duplicates.ts';
 import type { Fault } from './fault.ts';
 import { checkWindowsOf, monitorOf, validateWindow } from './filed-monitor.ts';
-import { at, findViolations, type Violation } from './violations.ts';
-import type { Path } from './pointer.ts';
+import { at, type Path } from './pointer.ts';
+import { findViolations, type Violation } from './violations.ts';
 import { branchesOf, type SchemaNode } from './schema-node.ts';
 import { findUnknownKeys, unknown, type UnknownKey } from './unknown-keys.ts';
 

@@ -2,8 +2,7 @@
 import type { TrustMonitorError } from '@trustmonitor/protocol';
 import { inOrder, type Fault } from './fault.ts';
 import type { BodyOrigin, LoadedMonitors } from './load.ts';
-import { at } from './violations.ts';
-import { parsePointer } from './pointer.ts';
+import { at, parsePointer } from './pointer.ts';
 
 /** Null if none of the error's fields maps to a file. */
 export function faultsOfRefusal(

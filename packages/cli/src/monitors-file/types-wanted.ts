@@ -2,8 +2,8 @@
  * Coerces scalars to their field's type: `name: 404` and `tier: 007` stay text as typed, and `port:
  * "5432"` becomes a number.
  */
-import { Scalar, isPair, isScalar, isSeq, visit, type Document } from 'yaml';
-import type { Path } from './pointer.ts';
+import { Scalar, visit, type Document } from 'yaml';
+import { pathOf, type Path } from './pointer.ts';
 import { branchesOf, schemaAt, type SchemaNode } from './schema-node.ts';
 
 export function coerceTypes(document: Document, schema: SchemaNode): void {
@@ -28,15 +28,4 @@ export function coerceTypes(document: Document, schema: SchemaNode): void {
 function typesAt(schema: SchemaNode, path: Path): ReadonlySet<string> {
   const node = schemaAt(schema, path);
   return new Set(node === undefined ? [] : branchesOf(node).flatMap(({ type }) => type ?? []));
-}
-
-/** The keys and indexes that lead to the last node. */
-export function pathOf(ancestors: readonly unknown[]): Path {
-  return ancestors.flatMap((node, i) => {
-    if (isPair(node) && isScalar(node.key)) return [String(node.key.value)];
-    if (!isSeq(node)) return [];
-    const next = ancestors[i + 1];
-    const index = node.items.findIndex((item) => item === next);
-    return index < 0 ? [] : [String(index)];
-  });
 }

@@ -1,8 +1,7 @@
 /** Collects all validation errors of a value, not just the first. */
 import { isTrustMonitorError, type FieldError } from '@trustmonitor/protocol';
-import { show } from './show.ts';
-import { parsePointer, type Path } from './pointer.ts';
-import { schemaAt, type SchemaNode } from './schema-node.ts';
+import { at, parsePointer, type Path } from './pointer.ts';
+import { mayBeSecret, schemaAt, type SchemaNode } from './schema-node.ts';
 
 export interface Violation {
   readonly path: Path;
@@ -79,16 +78,6 @@ function refusedBy(check: (value: unknown) => void, value: unknown): readonly Fi
   }
 }
 
-export function at(value: unknown, path: Path): unknown {
-  return path.reduce<unknown>(
-    (node, name) =>
-      typeof node === 'object' && node !== null
-        ? (node as Record<string, unknown>)[name]
-        : undefined,
-    value,
-  );
-}
-
 /** A copy without the rejected fields. List items are replaced, so that indexes stay stable. */
 function without(value: unknown, fields: readonly FieldError[]): unknown {
   const copy = structuredClone(value);
@@ -108,4 +97,27 @@ function without(value: unknown, fields: readonly FieldError[]): unknown {
 
 function placeholderFor(path: Path): unknown {
   return path[0] === 'alerts' ? { notify: 'placeholder' } : 'latency < 1s';
+}
+
+const SHOWN_CHARACTERS = 60;
+
+/** Fields that hold credentials. Their values are never printed. */
+const CONFIDENTIAL = /secret|header|auth|password|token|key|body/i;
+
+const TYPES: Readonly<Record<string, string>> = {
+  string: 'text',
+  number: 'a number',
+  boolean: 'true or false',
+};
+
+/** Quotes a value in an error message: truncated, and never a credential. */
+function show(value: unknown, path: Path, schema: SchemaNode | undefined): string {
+  if (value === undefined) return 'missing';
+  if (value === null) return 'empty';
+  if (Array.isArray(value)) return 'a list';
+  if (typeof value === 'object') return 'a map of keys';
+  const isSecret = mayBeSecret(schema) || path.some((name) => CONFIDENTIAL.test(name));
+  if (isSecret) return TYPES[typeof value] ?? 'this';
+  const text = JSON.stringify(value);
+  return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}...` : text;
 }

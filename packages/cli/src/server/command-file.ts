@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { readIfExists } from '../stack/files.ts';
 import type { Places } from './places.ts';
 import { programOf, writeWithFolder } from './service/service.ts';
-import { quoted } from './shell.ts';
+import { quoted } from './settings-file.ts';
 
 const MARK = '# Written by trustmonitor server install.';
 

@@ -1,7 +1,7 @@
 /** The paths of an installed server. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { homeFolder } from '../home.ts';
+import { homeFolder } from '../settings.ts';
 
 export interface Places {
   /** `folder`: below `--root`, without a service manager. */

@@ -4,7 +4,6 @@ import { readIfExists } from '../stack/files.ts';
 import { certificateFiles } from './certificate.ts';
 import type { Places } from './places.ts';
 import type { Plan } from './plan.ts';
-import { quoted } from './shell.ts';
 
 export function settingsFile(places: Places, plan: Plan): string {
   const { url, acme, ports } = plan;
@@ -49,4 +48,9 @@ export async function readSettingsFile({ settings, scope }: Places): Promise<Map
 function unquoted(value: string): string {
   if (value.startsWith("'")) return value.slice(1, -1);
   return value.startsWith('"') ? value.slice(1, -1).replaceAll(/\\(["$\\`])/g, '$1') : value;
+}
+
+/** Quotes one word for `sh`, or for systemd's `EnvironmentFile`. */
+export function quoted(text: string): string {
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : `"${text.replaceAll(/["$\\`]/g, '\\$&')}"`;
 }

@@ -1,13 +1,13 @@
 /** Starts a child process that logs to a file, and stops it gracefully. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { LogFile, type ServerExit } from '@trustmonitor/servers';
 import { writeAtomically } from './files.ts';
 import { readTail } from './log-tail.ts';
-import { identityOf } from './process-identity.ts';
+import { identityOf, isAlive, parseIdentity, terminate } from './process-identity.ts';
 
 export interface ChildSpec {
   /** The display name: `coordinator`, `agent eu-west-1`. */
@@ -85,4 +85,26 @@ async function watch(child: ChildProcess, spec: ChildSpec, log: LogFile): Promis
     },
     logTail: () => readTail(spec.logFile, log.startsAt),
   };
+}
+
+const ORPHAN_GRACE_MS = 10_000;
+
+/** Stops the children that a killed stack left behind. */
+export async function stopOrphans(
+  recordsFolder: string,
+  note: (line: string) => void,
+): Promise<void> {
+  const names = await readdir(recordsFolder).catch(() => []);
+  await Promise.all(names.map((name) => stopOrphan(join(recordsFolder, name), note)));
+}
+
+async function stopOrphan(recordFile: string, note: (line: string) => void): Promise<void> {
+  const identity = parseIdentity(await readFile(recordFile, 'utf8').catch(() => ''));
+  if (identity !== null && (await isAlive(identity))) {
+    const name = basename(recordFile, '.json');
+    note(`stopping ${name} (process ${identity.pid}), left behind by a stack that was killed`);
+    // Another user's process cannot be signalled.
+    await terminate(identity, ORPHAN_GRACE_MS).catch(() => undefined);
+  }
+  await rm(recordFile, { force: true });
 }

@@ -1,8 +1,8 @@
 /** `verify --url`: checks a verified file for later records, newer key rings and a forked log. */
 import { parseTlogProof, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { Bundle, parserOf, TrustMonitorError, type RootFile } from '@trustmonitor/protocol';
-import { compareSaved, fetchConsistency, openSaved } from '../commands/log/saved.ts';
 import { LogClient } from '../log/client.ts';
+import { compareSaved, fetchConsistency, openSaved } from '../log/saved.ts';
 import { logKeyOf, trustedRing } from '../log/trust.ts';
 import { plural } from '../output/words.ts';
 import { fetchFrom, type Source } from './fetch.ts';

@@ -1,13 +1,13 @@
 /** Local checks, which also work while the API is down. */
 import { existsSync } from 'node:fs';
-import { statfs } from 'node:fs/promises';
+import { readFile, statfs } from 'node:fs/promises';
 import type { Replica } from '../../api/replicas.ts';
 import { megabytes } from '../../output/words.ts';
+import { certificateFiles } from '../../server/certificate.ts';
 import type { StackPaths } from '../../stack/paths.ts';
 import { identityOf } from '../../stack/process-identity.ts';
 import { readStackFile, type StackDescription } from '../../stack/stack-file.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
-import { examineServer } from './server.ts';
 
 const OLDEST_NODE = [20, 19] as const;
 const DISK_WARN_BYTES = 2 * 1024 ** 3;
@@ -63,4 +63,23 @@ function replicaFindings({ url, ready, detail }: Replica): Finding[] {
   if (ready) return [];
   const advice = 'see its log in logs/ of the data folder; other coordinators take over its shards';
   return [fail(`coordinator ${url}`, detail, advice)];
+}
+
+/** Checks the manual steps that remain after `server install`. */
+export async function examineServer(paths: StackPaths): Promise<Finding[]> {
+  const read = (file: string) => readFile(file, 'utf8').catch(() => null);
+  const findings: Finding[] = [];
+  const rootKey = await read(paths.rootKeyNoteFile);
+  const found =
+    rootKey === null ? undefined : [rootKey, paths.rootKeyFile].find((file) => existsSync(file));
+  if (found !== undefined) {
+    const advice = 'copy it to two places that are not servers, then delete it here';
+    findings.push(warn('root key', `${found} is still on this machine`, advice));
+  }
+  const failure = await read(certificateFiles(paths.root).acmeFailure);
+  if (failure !== null) {
+    const advice = 'point the name at this machine and open port 80; the server retries every hour';
+    findings.push(warn('ACME', failure, advice));
+  }
+  return findings;
 }

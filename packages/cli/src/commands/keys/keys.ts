@@ -1,12 +1,13 @@
 /** `trustmonitor keys`: the key ring and the root that vouches for it. */
 import { Command } from 'commander';
 import type { Context } from '../../context.ts';
+import { changeRing } from './change.ts';
 import { publishCommand, signCommand } from './draft.ts';
 import { initCommand } from './init.ts';
 import { leafCommand } from './leaf.ts';
 import { listCommand } from './list.ts';
+import { withRoot, type ChangeOptions } from './options.ts';
 import { regionCommand } from './region.ts';
-import { renewCommand } from './renew.ts';
 import { revokeCommand } from './revoke.ts';
 import { rootCommand } from './root.ts';
 import { rotateCommand } from './rotate.ts';
@@ -27,4 +28,13 @@ export function command(context: Context): Command {
     .addCommand(leafCommand(context))
     .addCommand(signCommand(context))
     .addCommand(publishCommand(context));
+}
+
+function renewCommand(context: Context): Command {
+  return withRoot(new Command('renew'))
+    .description('renew the key ring for another year (every other change does so too)')
+    .action(async (options: ChangeOptions) => {
+      const next = await changeRing(options, context, ({ ring: { ring } }) => ({ ring }));
+      context.terminal.say(`It is valid until ${next.expires}.`);
+    });
 }

@@ -9,7 +9,6 @@ import type { Context } from '../../context.ts';
 import { EXIT, type ExitCode } from '../../exit.ts';
 import { dataOption, jsonOption, type JsonOption } from '../../input/options.ts';
 import { LogClient } from '../../log/client.ts';
-import { logKeyOf, pinnedRoot, trustedRing } from '../../log/trust.ts';
 import {
   asInput,
   compareSaved,
@@ -20,7 +19,8 @@ import {
   readNote,
   readProof,
   type SavedCheckpoint,
-} from './saved.ts';
+} from '../../log/saved.ts';
+import { logKeyOf, pinnedRoot, trustedRing } from '../../log/trust.ts';
 
 interface Options extends JsonOption {
   readonly root?: string;

@@ -17,8 +17,8 @@ import {
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { decodeText, type Envelope, TrustMonitorError } from '@trustmonitor/protocol';
-import { readBounded } from '../../input/files.ts';
-import { parseKeyRings, type LogClient } from '../../log/client.ts';
+import { readBounded } from '../input/files.ts';
+import { parseKeyRings, type LogClient } from './client.ts';
 
 export interface SavedCheckpoint extends Checkpoint {
   readonly path: string;
