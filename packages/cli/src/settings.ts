@@ -3,61 +3,41 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 
-export interface Settings {
-  readonly version: string;
-  /** How the user invokes this command, for hints that can be pasted. */
-  readonly commandName: string;
-  readonly dataDirectory: string;
-  /** Downloads shared by all data folders. */
-  readonly cacheDirectory: string;
-
-  /** Null to use the local stack. */
-  readonly apiUrl: string | null;
-  readonly apiToken: string | null;
-  readonly tokenFile: string | null;
-
-  /** `host:port` for the local stack's API; null for the default. */
-  readonly httpAddress: string | null;
-  /** External servers to use instead of those that `up` starts. */
-  readonly databaseUrl: string | null;
-  readonly natsUrl: string | null;
-  readonly publicUrl: string | null;
-  readonly network: string;
-  /** CIDR blocks that local agents may probe besides public addresses. */
-  readonly allowTargets: string;
-  readonly logLevel: string;
-
-  /** For child processes, and for `${NAME}` in monitor files. */
-  readonly environment: Readonly<NodeJS.ProcessEnv>;
-}
-
 export const DEFAULT_DATA_DIRECTORY = '.trustmonitor';
 const OWN_LOOPBACK = '127.0.0.0/8,::1/128';
 
+export type Settings = Readonly<ReturnType<typeof readSettings>>;
+
 /** `serverData` is an installed server's folder, used if no other is given or present. */
 export function readSettings(
-  env: NodeJS.ProcessEnv,
+  env: Readonly<NodeJS.ProcessEnv>,
   version: string,
   script: string,
   serverData?: string,
-): Settings {
+) {
   const usualData = existsSync(DEFAULT_DATA_DIRECTORY) ? undefined : serverData;
   return {
     version,
-    // Set by the launchers of archives and packages.
+    /** How the user invokes this command, for hints. Launchers of archives and packages set it. */
     commandName: given(env['TM_COMMAND_NAME']) ?? commandNameOf(script, process.cwd()),
     dataDirectory: resolve(given(env['TM_DATA_DIR']) ?? usualData ?? DEFAULT_DATA_DIRECTORY),
+    /** Downloads shared by all data folders. */
     cacheDirectory: cacheDirectoryOf(env),
+    /** Null to use the local stack. */
     apiUrl: given(env['TM_URL']),
     apiToken: given(env['TM_TOKEN']),
     tokenFile: given(env['TM_TOKEN_FILE']),
+    /** `host:port` for the local stack's API; null for the default. */
     httpAddress: given(env['TM_HTTP_ADDR']),
+    /** External servers to use instead of those that `up` starts. */
     databaseUrl: given(env['DATABASE_URL']),
     natsUrl: given(env['TM_NATS_URL']),
     publicUrl: given(env['TM_PUBLIC_URL']),
     network: given(env['TM_NETWORK']) ?? 'local',
+    /** CIDR blocks that local agents may probe besides public addresses. */
     allowTargets: given(env['TM_ALLOW_TARGETS']) ?? OWN_LOOPBACK,
     logLevel: given(env['TM_LOG_LEVEL']) ?? 'info',
+    /** For child processes, and for `${NAME}` in monitor files. */
     environment: env,
   };
 }

@@ -56,9 +56,9 @@ async function up(options: UpOptions, context: Context): Promise<void> {
     wantsDemo: own === null,
     applyMonitors: (api, demo) => applyMonitors(api, own, demo, context),
   };
-  await runStack(localPaths(options, settings), context, async (runtime, steps) => {
+  await runStack(localPaths(options, settings), context, async (runtime) => {
     terminal.say(`TrustMonitor ${settings.version}: everything on this machine\n`);
-    const stack = await startStack(start, runtime, steps);
+    const stack = await startStack(start, runtime);
     terminal.say(renderTour(stack, runtime.paths, settings, terminal.paintStderr));
   });
 }

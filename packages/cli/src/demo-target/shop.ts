@@ -43,17 +43,10 @@ export function send(response: ServerResponse, { status, body, headers }: Reply)
   response.end(body === undefined ? undefined : `${JSON.stringify(body)}\n`);
 }
 
-export interface Shop {
-  /** Stays the same while the shop is closed. */
-  readonly port: number;
-  readonly state: DemoState;
-  /** Rejects if the port must be reopened and is in use. */
-  setState(state: DemoState): Promise<void>;
-  close(): Promise<void>;
-}
+export type Shop = Awaited<ReturnType<typeof openShop>>;
 
 /** Port 0 selects any free port. */
-export async function openShop(port: number, state: DemoState): Promise<Shop> {
+export async function openShop(port: number, state: DemoState) {
   let current = state;
   const orders = new Orders();
   const server = createServer((request, response) => {
@@ -65,11 +58,13 @@ export async function openShop(port: number, state: DemoState): Promise<Shop> {
   if (state.mode === 'closed') await stop(server);
 
   return {
+    /** Stays the same while the shop is closed. */
     port: bound,
     get state() {
       return current;
     },
-    async setState(next) {
+    /** Rejects if the port must be reopened and is in use. */
+    async setState(next: DemoState) {
       const isClosed = next.mode === 'closed';
       if (isClosed && server.listening) await stop(server);
       if (!isClosed && !server.listening) await listen(server, bound);

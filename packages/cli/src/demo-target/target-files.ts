@@ -1,7 +1,7 @@
 /** Files that preserve the demo target's state across restarts. */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { readIfExists, writeAtomically } from '../stack/files.ts';
+import { ensureSecretFile, readIfExists, writeAtomically } from '../stack/files.ts';
 import { parseState, WELL, type DemoState } from './modes.ts';
 
 /** The running target's ports, which the next start tries to reuse. */
@@ -20,12 +20,8 @@ export async function readSecret(folder: string): Promise<string | null> {
   return (await readIfExists(secretFile(folder)))?.trim() ?? null;
 }
 
-export async function ensureSecret(folder: string): Promise<string> {
-  const known = await readSecret(folder);
-  if (known !== null) return known;
-  const secret = randomBytes(32).toString('base64url');
-  await writeAtomically(secretFile(folder), `${secret}\n`, 0o600);
-  return secret;
+export function ensureSecret(folder: string): Promise<string> {
+  return ensureSecretFile(secretFile(folder), () => randomBytes(32).toString('base64url'));
 }
 
 export async function readState(folder: string): Promise<DemoState> {

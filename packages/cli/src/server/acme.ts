@@ -2,7 +2,7 @@
 import acme from 'acme-client';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { readIfExists, writeAtomically } from '../stack/files.ts';
+import { ensureSecretFile } from '../stack/files.ts';
 
 export interface AcmeSettings {
   readonly directoryUrl: string;
@@ -34,7 +34,7 @@ export async function orderCertificate(order: Order): Promise<string> {
   try {
     const client = new acme.Client({
       directoryUrl: order.directoryUrl,
-      accountKey: await accountKey(order.accountKeyFile),
+      accountKey: await ensureSecretFile(order.accountKeyFile, newAccountKey),
       backoffMin: 500,
       backoffMax: 10_000,
       backoffAttempts: 15,
@@ -66,10 +66,4 @@ async function signIn(client: acme.Client): Promise<void> {
   });
 }
 
-async function accountKey(file: string): Promise<string> {
-  const known = await readIfExists(file);
-  if (known !== null) return known;
-  const key = (await acme.crypto.createPrivateEcdsaKey()).toString();
-  await writeAtomically(file, key, 0o600);
-  return key;
-}
+const newAccountKey = async () => (await acme.crypto.createPrivateEcdsaKey()).toString();

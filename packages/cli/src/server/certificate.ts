@@ -1,13 +1,12 @@
 /** Creates and renews the server's private CA and its certificate for the broker and the API. */
 import { DAY_MS } from '@trustmonitor/protocol';
-import { identityOf, makeCertificate, type Identity } from '@trustmonitor/servers';
+import { identityOf, makeAuthority, makeCertificate, type Identity } from '@trustmonitor/servers';
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
 import { ensurePrivateFolder, readIfExists, writeAtomically } from '../stack/files.ts';
 
 const LIFETIME_DAYS = 397;
-const AUTHORITY_DAYS = 3_650;
 const RENEW_BEFORE_DAYS = 60;
 const AUTHORITY = 'TrustMonitor server authority';
 
@@ -33,15 +32,7 @@ export function certificateFiles(dataDirectory: string) {
 export async function ensureCertificate(files: CertificateFiles, host: string): Promise<boolean> {
   const authority =
     (await load(files.authority, files.authorityKey, AUTHORITY)) ??
-    (await save(
-      files.authority,
-      files.authorityKey,
-      makeCertificate({
-        commonName: AUTHORITY,
-        isAuthority: true,
-        validForDays: AUTHORITY_DAYS,
-      }),
-    ));
+    (await save(files.authority, files.authorityKey, makeAuthority(AUTHORITY)));
   const before = await load(files.certificate, files.key, host);
   if (before !== null && isGood(before.certificate, host)) return false;
   const names = [...new Set([host, 'localhost', '127.0.0.1', '::1'])];

@@ -24,23 +24,10 @@ export interface PlanOptions {
   readonly ca?: string;
 }
 
-export interface Plan {
-  readonly url: URL;
-  readonly network: string;
-  readonly regions: readonly NewRegion[];
-  readonly databaseUrl: string | null;
-  readonly httpAddress: string;
-  readonly hasIpv6: boolean;
-  readonly ports: Readonly<Record<'https' | 'nats' | 'postgres' | 'acme', number>>;
-  readonly acme: string | null;
-  /** Additional CAs to trust, as PEM. */
-  readonly authorities: string;
-  /** Settings that select the operator's own binaries. */
-  readonly programs: readonly (readonly [name: string, value: string])[];
-}
+export type Plan = Readonly<Awaited<ReturnType<typeof planOf>>>;
 
 /** Throws `config.invalid`. */
-export async function planOf(options: PlanOptions, settings: Settings): Promise<Plan> {
+export async function planOf(options: PlanOptions, settings: Settings) {
   const url = httpsUrl(options.url, '--url', 'https://monitor.example');
   if (url.href !== `${url.origin}/`) {
     throw invalid(
@@ -61,7 +48,9 @@ export async function planOf(options: PlanOptions, settings: Settings): Promise<
     ),
     ports: { https: Number(url.port || 443), nats, postgres, acme },
     acme: acmeOf(options, url),
+    /** Additional CAs to trust, as PEM. */
     authorities: options.ca === undefined ? '' : await readAuthorities(options.ca),
+    /** Settings that select the operator's own binaries. */
     programs: ['TM_NATS_SERVER', 'TM_POSTGRES_SERVER'].flatMap((name) => {
       const value = settings.environment[name];
       return value ? [[name, value] as const] : [];

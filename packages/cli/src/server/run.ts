@@ -23,18 +23,19 @@ export async function runServer(context: Context): Promise<void> {
   const paths = pathsOf(settings.dataDirectory);
   const files = certificateFiles(paths.root);
   const postgresPort = Number(settings.environment['TM_POSTGRES_PORT'] ?? POSTGRES_PORT);
-  await runStack(paths, context, async (runtime, steps) => {
-    await steps.run('data folder', (note) => openDataFolder(runtime, note));
+  await runStack(paths, context, async (runtime) => {
+    const { step } = runtime;
+    await step('data folder', () => openDataFolder(runtime));
     const keys = await ensureKeys(paths, settings.network);
     await ensureCertificate(files, host);
     const tls = { certFile: files.certificate, keyFile: files.key };
-    const broker = await steps.run('NATS', (note) => startBroker(keys, tls, runtime, note));
+    const broker = await step('NATS', () => startBroker(keys, tls, runtime));
     await keepCertificates(host, broker, runtime);
     const databaseUrl = asLibpqReads(
-      await steps.run('PostgreSQL', (note) => startPostgres(runtime, note, postgresPort)),
+      await step('PostgreSQL', () => startPostgres(runtime, postgresPort)),
     );
     const wanted = parseHttpAddress(settings.httpAddress ?? DEFAULT_HTTP_ADDRESS);
-    const replicas = await placeReplicas(wanted, 1, steps.note);
+    const replicas = await placeReplicas(wanted, 1, runtime.note);
     const natsUrl = broker.url;
     const standby = settings.environment['TM_DATABASE_REPLICA_URL'];
     const replicaUrl = standby === undefined ? undefined : asLibpqReads(standby);

@@ -71,3 +71,15 @@ export async function writeAtomically(path: string, content: string, mode: numbe
   }
   await rename(draft, path);
 }
+
+/** The secret in a file, which is created with mode 0600 on first use. */
+export async function ensureSecretFile(
+  path: string,
+  make: () => string | Promise<string>,
+): Promise<string> {
+  const known = await readIfExists(path);
+  if (known !== null) return known.trim();
+  const secret = (await make()).trim();
+  await writeAtomically(path, `${secret}\n`, 0o600);
+  return secret;
+}

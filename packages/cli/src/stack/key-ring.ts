@@ -166,11 +166,7 @@ function nextRing(
   wanted: Wanted,
   nowMs: number,
 ): KeyRing {
-  // A clock that was set back must not make a version older than the one before it.
-  const previousMs = previous === null ? 0 : parseTimestamp(previous.ring.issuedAt);
-  const issuedAtMs = Math.max(nowMs, previousMs);
-  const issuedAt = formatTimestamp(issuedAtMs);
-  const expires = formatTimestamp(issuedAtMs + LIFETIME_MS);
+  const { issuedAt, expires } = validityAfter(previous, nowMs);
   const keys = wanted.keys.map((key): RingKey => ({
     ...key,
     validFor: (previous === null ? undefined : find(previous.ring, key)?.validFor) ?? {
@@ -196,4 +192,10 @@ function nextRing(
       expires,
     },
   };
+}
+
+/** The times of the next version. A clock that was set back must not make it older than `previous`. */
+export function validityAfter(previous: TrustedKeyRing | null, nowMs: number) {
+  const issuedMs = Math.max(nowMs, previous === null ? 0 : parseTimestamp(previous.ring.issuedAt));
+  return { issuedAt: formatTimestamp(issuedMs), expires: formatTimestamp(issuedMs + LIFETIME_MS) };
 }

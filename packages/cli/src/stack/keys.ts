@@ -6,57 +6,46 @@ import {
   noteKeyOf,
   parsePolicy,
   rootFileOf,
-  type NoteKey,
   type Signer,
 } from '@trustmonitor/evidence';
 import { loadOrCreateSigner, loadSigner } from '@trustmonitor/evidence/node';
 import { logOrigin, parserOf, RootFile, TrustMonitorError } from '@trustmonitor/protocol';
-import { readIfExists, writeAtomically } from './files.ts';
+import { ensureSecretFile, readIfExists, writeAtomically } from './files.ts';
 import { readEnvelopes, ringOf } from './key-ring-file.ts';
 import type { StackPaths } from './paths.ts';
 
-export interface StackKeys {
-  /** Loaded lazily: it is needed only to sign a key ring version. */
-  readonly root: () => Signer;
-  readonly report: Signer;
-  /** Signs the log's checkpoints. */
-  readonly log: Signer;
-  /** Signs the coordinator's votes on heartbeat monitors. */
-  readonly push: Signer;
-  /** The log's public key with its origin, for witnesses and verifiers. */
-  readonly logKey: NoteKey;
-  /** Enrols agents on behalf of the root. */
-  readonly enrolment: Signer;
-  /** The keys that the broker trusts. */
-  readonly broker: BrokerSeeds;
-  readonly rootFile: RootFile;
-  /** True on the very first start. */
-  readonly isNew: boolean;
-}
-
 const rootFileParser = parserOf(RootFile, 'input.malformed');
+
+export type StackKeys = Readonly<Awaited<ReturnType<typeof ensureKeys>>>;
 
 /**
  * Loads the keys and creates missing ones. A lost root key is never replaced: verifiers have pinned
  * it, and a new one would invalidate all evidence. Throws `key.missing`, `key.invalid` or
  * `config.invalid`.
  */
-export async function ensureKeys(paths: StackPaths, network: string): Promise<StackKeys> {
+export async function ensureKeys(paths: StackPaths, network: string) {
   const pinned = await readRootFile(paths);
   const rootFile =
     pinned ?? (await writeRootFile(paths, network, loadOrCreateSigner(paths.rootKeyFile)));
   requireNetwork(rootFile, network, paths);
-  await ensureSeed(paths.coordinatorSeedFile, createNkeySeed);
+  await ensureSecretFile(paths.coordinatorSeedFile, createNkeySeed);
   const log = loadOrCreateSigner(paths.logKeyFile);
   return {
+    /** Loaded lazily: it is needed only to sign a key ring version. */
     root: () => loadRoot(rootFile, paths),
     report: loadOrCreateSigner(paths.reportKeyFile),
+    /** Signs the log's checkpoints. */
     log,
+    /** Signs the coordinator's votes on heartbeat monitors. */
     push: loadOrCreateSigner(paths.pushKeyFile),
+    /** The log's public key with its origin, for witnesses and verifiers. */
     logKey: noteKeyOf(await originOf(paths, network, log.publicKey), 'ed25519', log.publicKey),
+    /** Enrols agents on behalf of the root. */
     enrolment: loadOrCreateSigner(paths.enrolmentKeyFile),
+    /** The keys that the broker trusts. */
     broker: await ensureBrokerSeeds(paths),
     rootFile,
+    /** True on the very first start. */
     isNew: pinned === null,
   };
 }
@@ -108,16 +97,8 @@ function loadRoot(rootFile: RootFile, paths: StackPaths): Signer {
 async function ensureBrokerSeeds(paths: StackPaths): Promise<BrokerSeeds> {
   const fresh = createBrokerSeeds();
   return {
-    operator: await ensureSeed(paths.natsOperatorSeedFile, () => fresh.operator),
-    account: await ensureSeed(paths.natsAccountSeedFile, () => fresh.account),
-    system: await ensureSeed(paths.natsSystemSeedFile, () => fresh.system),
+    operator: await ensureSecretFile(paths.natsOperatorSeedFile, () => fresh.operator),
+    account: await ensureSecretFile(paths.natsAccountSeedFile, () => fresh.account),
+    system: await ensureSecretFile(paths.natsSystemSeedFile, () => fresh.system),
   };
-}
-
-async function ensureSeed(file: string, make: () => string): Promise<string> {
-  const known = await readIfExists(file);
-  if (known !== null) return known.trim();
-  const seed = make();
-  await writeAtomically(file, `${seed}\n`, 0o600);
-  return seed;
 }

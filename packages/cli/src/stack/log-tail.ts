@@ -1,5 +1,6 @@
 /** Reads the end of a log for display. */
 import { open } from 'node:fs/promises';
+import pino from 'pino';
 import { printable } from '../output/printable.ts';
 
 const TAIL_BYTES = 16 * 1024;
@@ -23,15 +24,6 @@ export async function readTail(path: string, from: number): Promise<string[]> {
   }
 }
 
-const LEVELS: Readonly<Record<number, string>> = {
-  10: 'trace',
-  20: 'debug',
-  30: 'info',
-  40: 'warn',
-  50: 'error',
-  60: 'fatal',
-};
-
 function inWords(line: string): string {
   try {
     const { level, msg, err, hint } = JSON.parse(line) as {
@@ -43,7 +35,9 @@ function inWords(line: string): string {
     const cause = err?.message ?? '';
     const isRepeated = msg !== undefined && cause.startsWith(msg);
     const parts = [msg, isRepeated ? '' : cause, hint].filter(Boolean);
-    return parts.length === 0 ? line : `${LEVELS[level ?? 0] ?? 'log'}: ${parts.join(' - ')}`;
+    return parts.length === 0
+      ? line
+      : `${pino.levels.labels[level ?? 0] ?? 'log'}: ${parts.join(' - ')}`;
   } catch {
     return line;
   }

@@ -15,7 +15,7 @@ import { writeAtomically } from './files.ts';
 import { isLocal, type HttpAddress } from './http-address.ts';
 import type { StackKeys } from './keys.ts';
 import { adoptServer, type Runtime } from './runtime.ts';
-import type { Note, Outcome } from './steps.ts';
+import type { Outcome } from './steps.ts';
 
 /** The coordinator's client name, which determines its inbox. */
 const COORDINATOR_CLIENT = 'coordinator';
@@ -28,18 +28,17 @@ export async function startNats(
   keys: StackKeys,
   http: HttpAddress,
   runtime: Runtime,
-  note: Note,
 ): Promise<Outcome<string>> {
   const { natsUrl, network } = runtime.settings;
   const trust = await brokerTrustOf(keys.broker, network);
   if (natsUrl !== null) {
     const { natsTrustFile } = runtime.paths;
     await writeAtomically(natsTrustFile, `${renderTrust(trust).join('\n')}\n`, 0o644);
-    note(`the server must include ${natsTrustFile}: the accounts to trust`);
+    runtime.note(`the server must include ${natsTrustFile}: the accounts to trust`);
     await requireAccess(natsUrl, keys, runtime);
     return { value: natsUrl, summary: `${withoutPassword(natsUrl)} (TM_NATS_URL)` };
   }
-  const { binary, options } = await prepareServer({ trust }, runtime, note);
+  const { binary, options } = await prepareServer({ trust }, runtime);
   const server = isLocal(http)
     ? await startNatsServer(options)
     : await startShared(options, http.host.includes(':') ? '::' : '0.0.0.0');
@@ -50,7 +49,7 @@ export async function startNats(
   };
 }
 
-async function prepareServer(config: NatsConfig, { settings, paths }: Runtime, log: Note) {
+async function prepareServer(config: NatsConfig, { settings, paths, note: log }: Runtime) {
   const cacheDir = join(settings.cacheDirectory, 'nats-server');
   const binary = await findNatsServer({ env: settings.environment, cacheDir, log });
   return { binary, options: { binary: binary.path, directory: paths.natsFolder, config, log } };
@@ -67,13 +66,12 @@ export async function startBroker(
   keys: StackKeys,
   tls: NonNullable<NatsConfig['tls']>,
   runtime: Runtime,
-  note: Note,
 ): Promise<Outcome<Broker>> {
   const { settings } = runtime;
   const config = { trust: await brokerTrustOf(keys.broker, settings.network), tls };
   const advertised = settings.environment['TM_NATS_ADVERTISE'] ?? '';
   const port = Number(/:(\d+)$/.exec(advertised)?.[1] ?? DEFAULT_PORT);
-  const { binary, options } = await prepareServer(config, runtime, note);
+  const { binary, options } = await prepareServer(config, runtime);
   const server = await startNatsServer({ ...options, host: '0.0.0.0', port });
   adoptServer('nats', server, runtime);
   const url = `tls://127.0.0.1:${server.port}`;

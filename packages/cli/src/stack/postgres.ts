@@ -2,14 +2,10 @@
 import { startPostgres as startLocal } from '@trustmonitor/servers';
 import { withoutPassword } from './nats.ts';
 import { adoptServer, type Runtime } from './runtime.ts';
-import type { Note, Outcome } from './steps.ts';
+import type { Outcome } from './steps.ts';
 
 /** Returns the URL. `port`: 0 for any free one. */
-export async function startPostgres(
-  runtime: Runtime,
-  note: Note,
-  port = 0,
-): Promise<Outcome<string>> {
+export async function startPostgres(runtime: Runtime, port = 0): Promise<Outcome<string>> {
   const { databaseUrl, environment } = runtime.settings;
   if (databaseUrl !== null) {
     return { value: databaseUrl, summary: `${withoutPassword(databaseUrl)} (DATABASE_URL)` };
@@ -18,7 +14,7 @@ export async function startPostgres(
     dataDirectory: runtime.paths.postgresFolder,
     program: environment['TM_POSTGRES_SERVER'],
     port,
-    log: note,
+    log: runtime.note,
   });
   adoptServer('postgres', server, runtime);
   return {

@@ -12,7 +12,7 @@ import { stepsOn, type Steps } from './steps.ts';
 import { listenForStop, StopRequested } from './stop-request.ts';
 import { supervise, type Supervised } from './supervise.ts';
 
-export interface Runtime {
+export interface Runtime extends Steps {
   readonly paths: StackPaths;
   readonly settings: Settings;
   readonly cleanup: Cleanup;
@@ -34,7 +34,7 @@ const STOP_GRACE_MS = 12_000;
 export async function runStack(
   paths: StackPaths,
   { settings, terminal }: Context,
-  start: (runtime: Runtime, steps: Steps) => Promise<void>,
+  start: (runtime: Runtime) => Promise<void>,
 ): Promise<void> {
   const stop = listenForStop(() => {
     terminal.say('Exiting immediately.');
@@ -42,6 +42,7 @@ export async function runStack(
   });
   const pids = new Map([['stack', process.pid]]);
   const runtime: Runtime = {
+    ...stepsOn(terminal, stop.signal),
     paths,
     settings,
     cleanup: new Cleanup(),
@@ -55,7 +56,7 @@ export async function runStack(
     published: new PublishedStack(paths, pids),
   };
   try {
-    await start(runtime, stepsOn(terminal, stop.signal));
+    await start(runtime);
     await stop.wait();
   } catch (error) {
     if (!(error instanceof StopRequested)) throw error;

@@ -17,7 +17,7 @@ import { startNats } from './nats.ts';
 import { startPostgres } from './postgres.ts';
 import type { Runtime } from './runtime.ts';
 import type { DemoDescription } from './stack-file.ts';
-import type { Note, Outcome, Steps } from './steps.ts';
+import type { Outcome } from './steps.ts';
 
 export interface StartOptions {
   /** The first coordinator's address. */
@@ -39,36 +39,32 @@ export interface StartedStack {
 }
 
 /** Prints each step, and registers everything it starts with the runtime's cleanup. */
-export async function startStack(
-  options: StartOptions,
-  runtime: Runtime,
-  steps: Steps,
-): Promise<StartedStack> {
-  const { signal, published, paths } = runtime;
-  await steps.run('data folder', (note) => openDataFolder(runtime, note));
-  const { keys, members: all } = await steps.run('keys', () => openKeys(runtime));
-  const members = await steps.run('key ring', () => openKeyRing(keys, all, runtime));
+export async function startStack(options: StartOptions, runtime: Runtime): Promise<StartedStack> {
+  const { signal, published, paths, step } = runtime;
+  await step('data folder', () => openDataFolder(runtime));
+  const { keys, members: all } = await step('keys', () => openKeys(runtime));
+  const members = await step('key ring', () => openKeyRing(keys, all, runtime));
   const [natsUrl, databaseUrl] = await bothOf(
-    steps.run('NATS', (note) => startNats(keys, options.http, runtime, note)),
-    steps.run('PostgreSQL', (note) => startPostgres(runtime, note)),
+    step('NATS', () => startNats(keys, options.http, runtime)),
+    step('PostgreSQL', () => startPostgres(runtime)),
   );
-  const replicas = await placeReplicas(options.http, options.coordinators, steps.note);
+  const replicas = await placeReplicas(options.http, options.coordinators, runtime.note);
   // The demo monitor stays in the database, and would be down without its target.
   const hasDemo = options.wantsDemo || (await hasRunDemo(runtime));
   // Start all processes before waiting for any, so that the agents are up for the first rounds.
   if (hasDemo) await startDemoTarget(runtime);
   await startCoordinators(replicas, { natsUrl, databaseUrl }, runtime);
   await startAgents(members, keys, natsUrl, runtime);
-  const demo = await steps.run('demo target', () => demoTargetStep(hasDemo, runtime));
-  const coordinators = await steps.run(replicas.length === 1 ? 'coordinator' : 'coordinators', () =>
+  const demo = await step('demo target', () => demoTargetStep(hasDemo, runtime));
+  const coordinators = await step(replicas.length === 1 ? 'coordinator' : 'coordinators', () =>
     coordinatorsStep(replicas, signal),
   );
   const apiUrl = urlOf(replicas[0].http);
   await published.publish({ ...describe(runtime), apiUrl, coordinators, natsUrl, demo });
   const api = new ApiClient({ url: new URL(apiUrl), token: await readToken(paths.adminTokenFile) });
-  await steps.run('agents', () => agentsStep(api, members, runtime));
-  await steps.run('monitors', async () => done(await options.applyMonitors(api, demo)));
-  await steps.run('first verdict', async () => done(await firstVerdict(api, signal)));
+  await step('agents', () => agentsStep(api, members, runtime));
+  await step('monitors', async () => done(await options.applyMonitors(api, demo)));
+  await step('first verdict', async () => done(await firstVerdict(api, signal)));
   const coordinatorUrls = coordinators.map(({ url }) => url);
   return { apiUrl, coordinatorUrls, demo, signInLink: await api.signInLink() };
 }
@@ -77,8 +73,8 @@ function done(summary: string): Outcome<void> {
   return { value: undefined, summary };
 }
 
-export async function openDataFolder(runtime: Runtime, note: Note): Promise<Outcome<void>> {
-  const { paths, cleanup } = runtime;
+export async function openDataFolder(runtime: Runtime): Promise<Outcome<void>> {
+  const { paths, cleanup, note } = runtime;
   await ensurePrivateFolder(paths.root);
   const unlock = await lockFolder(paths);
   cleanup.add({ name: null, stop: unlock });
@@ -88,10 +84,7 @@ export async function openDataFolder(runtime: Runtime, note: Note): Promise<Outc
   return done(paths.root);
 }
 
-async function openKeys({
-  paths,
-  settings,
-}: Runtime): Promise<Outcome<{ keys: StackKeys; members: Member[] }>> {
+async function openKeys({ paths, settings }: Runtime) {
   const keys = await ensureKeys(paths, settings.network);
   const members = await ensureMembers(paths);
   const summary = keys.isNew

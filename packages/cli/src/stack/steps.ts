@@ -4,9 +4,9 @@ import { printable } from '../output/printable.ts';
 
 export interface Steps {
   /** Runs a step and prints its `summary` next to its name. */
-  run<T>(name: string, step: (note: Note) => Promise<Outcome<T>>): Promise<T>;
-  /** Prints a line between steps. */
-  note: Note;
+  readonly step: <T>(name: string, work: () => Promise<Outcome<T>>) => Promise<T>;
+  /** Prints a remark during or between steps. */
+  readonly note: Note;
 }
 
 export type Note = (line: string) => void;
@@ -27,19 +27,17 @@ export function stepsOn(terminal: Terminal, signal: AbortSignal): Steps {
     if (inProgress.length > 0) terminal.progress(paint('dim', `  … ${inProgress.join(', ')}`));
   }
 
-  const note: Note = (line) => {
-    terminal.say(paint('dim', `    ${' '.repeat(NAME_WIDTH)}${printable(line)}`));
-    showProgress();
-  };
-
   return {
-    note,
-    async run(name, step) {
+    note(line) {
+      terminal.say(paint('dim', `    ${' '.repeat(NAME_WIDTH)}${printable(line)}`));
+      showProgress();
+    },
+    async step(name, work) {
       signal.throwIfAborted();
       inProgress.push(name);
       showProgress();
       try {
-        const { value, summary } = await step(note);
+        const { value, summary } = await work();
         terminal.say(`  ${paint('green', '✓')} ${name.padEnd(NAME_WIDTH)} ${printable(summary)}`);
         return value;
       } catch (error) {

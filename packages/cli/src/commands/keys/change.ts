@@ -1,21 +1,13 @@
 /** Builds, signs and publishes a key ring change that needs the root. */
 import { signKeyRing, vouchedRing, type Signer, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { isEncrypted, loadSigner } from '@trustmonitor/evidence/node';
-import {
-  DAY_MS,
-  formatTimestamp,
-  parseTimestamp,
-  TrustMonitorError,
-  type KeyRing,
-  type RootKey,
-} from '@trustmonitor/protocol';
+import { TrustMonitorError, type KeyRing, type RootKey } from '@trustmonitor/protocol';
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Context } from '../../context.ts';
+import { validityAfter } from '../../stack/key-ring.ts';
 import { openChain, type Chain } from './chain.ts';
 import { readPassphrase, type ChangeOptions } from './options.ts';
-
-const LIFETIME_MS = 365 * DAY_MS;
 
 export interface Change {
   /** The new ring. `changeRing` sets its version, predecessor and times. */
@@ -31,7 +23,7 @@ export async function changeRing(
   change: (chain: Chain, issuedAt: string) => Change | Promise<Change>,
 ): Promise<KeyRing> {
   const chain = await openChain(options, settings);
-  const issuedAt = issueTime(chain.ring, Date.now());
+  const { issuedAt, expires } = validityAfter(chain.ring, Date.now());
   const { ring: changed, newRoots = [] } = await change(chain, issuedAt);
   const ring = changed.succession === 'witnessed' ? vouchedRing(changed) : changed;
   for (const agent of unvouchedAgents(chain.ring)) terminal.say(`The root vouches for ${agent}`);
@@ -40,7 +32,8 @@ export async function changeRing(
     version: chain.ring.version + 1,
     prev: chain.ring.digest,
     issuedAt,
-    ...expiryFrom(ring, issuedAt),
+    expires,
+    ...(ring.delegation && { delegation: { ...ring.delegation, expires } }),
   };
   const signers = await rootSigners(options, chain, chain.ring.ring.root.keys);
   const envelope = signKeyRing(next, [...signers, ...newRoots] as [Signer, ...Signer[]]);
@@ -94,20 +87,4 @@ export async function rootSigners(
     signers.push(signer);
   }
   return signers as [Signer, ...Signer[]];
-}
-
-/** Each root signature extends the ring's validity to one year. */
-function expiryFrom(
-  { delegation }: KeyRing,
-  issuedAt: string,
-): Pick<KeyRing, 'expires' | 'delegation'> {
-  const expires = formatTimestamp(parseTimestamp(issuedAt) + LIFETIME_MS);
-  return delegation === undefined
-    ? { expires }
-    : { expires, delegation: { ...delegation, expires } };
-}
-
-/** A clock that was set back must not make a version older than the one before it. */
-function issueTime({ ring }: TrustedKeyRing, nowMs: number): string {
-  return formatTimestamp(Math.max(nowMs, parseTimestamp(ring.issuedAt)));
 }
