@@ -1,4 +1,5 @@
 export type { Log, RunningServer, ServerExit } from './running-server.ts';
+export { spawnDaemon } from './daemon.ts';
 export { LogFile } from './log-file.ts';
 export { findNatsServer, type NatsBinary } from './nats/find.ts';
 export type { SearchContext } from './nats/source.ts';

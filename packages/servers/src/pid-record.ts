@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import type { StopSignal } from './daemon.ts';
 import { writePrivateFile } from './folders.ts';
 import { processEntry } from './process-table.ts';
 import type { Log } from './running-server.ts';
@@ -30,11 +31,6 @@ export interface RecordedServer {
   readonly marker: string;
   /** Sent in order, each followed by its grace period. */
   readonly stopSignals: readonly StopSignal[];
-}
-
-export interface StopSignal {
-  readonly signal: NodeJS.Signals;
-  readonly graceMs: number;
 }
 
 export async function recordPid(recordFile: string, pid: number): Promise<void> {

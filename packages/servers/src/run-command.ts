@@ -1,4 +1,6 @@
 import { execFile } from 'node:child_process';
+import { access, constants } from 'node:fs/promises';
+import { delimiter, join } from 'node:path';
 
 export interface CommandOptions {
   readonly cwd?: string | undefined;
@@ -32,4 +34,18 @@ export function runCommand(
 
 export function lastLines(text: string, count = 3): string {
   return text.trimEnd().split('\n').slice(-count).join('\n');
+}
+
+/** The first executable called `name` in `env.PATH`, as a shell would find it. */
+export async function onPath(name: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
+  const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
+  for (const folder of folders) {
+    const candidate = join(folder, name);
+    const executable = await access(candidate, constants.X_OK).then(
+      () => true,
+      () => false,
+    );
+    if (executable) return candidate;
+  }
+  return undefined;
 }

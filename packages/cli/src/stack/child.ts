@@ -1,10 +1,7 @@
 /** Starts a child process that logs to a file, and stops it gracefully. */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnDaemon, type ServerExit } from '@trustmonitor/servers';
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { finishesWithin } from '@trustmonitor/timeouts';
-import { LogFile, type ServerExit } from '@trustmonitor/servers';
 import { writeAtomically } from './files.ts';
 import { readTail } from './log-tail.ts';
 import { identityOf, isAlive, parseIdentity, terminate } from './process-identity.ts';
@@ -33,57 +30,27 @@ export interface Child {
 /** Does not wait until the process is ready. */
 export async function startChild(spec: ChildSpec): Promise<Child> {
   await mkdir(dirname(spec.logFile), { recursive: true, mode: 0o700 });
-  const log = new LogFile(spec.logFile);
-  const handle = await log.open();
-  try {
-    const child = spawn(process.execPath, [spec.script, ...spec.args], {
-      env: spec.env,
-      // A separate session, so that Ctrl-C reaches only us and we stop the children in order.
-      detached: true,
-      // A file, not a pipe, so that the child can still log if this process is killed.
-      stdio: ['ignore', handle.fd, handle.fd],
-    });
-    await once(child, 'spawn');
-    return await watch(child, spec, log);
-  } finally {
-    await handle.close();
-  }
-}
-
-async function watch(child: ChildProcess, spec: ChildSpec, log: LogFile): Promise<Child> {
-  const pid = child.pid ?? 0; // Set, once 'spawn' was emitted.
-  let isStopRequested = false;
-  // We exit without waiting. A child that was already asked to stop is not asked again.
-  const killOnExit = () => child.kill(isStopRequested ? 'SIGKILL' : 'SIGTERM');
-  process.once('exit', killOnExit);
-  const exited = new Promise<ServerExit>((resolve) => {
-    const settle = (code: number | null, signal: NodeJS.Signals | null) => {
-      process.off('exit', killOnExit);
-      resolve({ code, signal });
-    };
-    if (child.exitCode !== null || child.signalCode !== null) {
-      settle(child.exitCode, child.signalCode);
-    } else child.once('exit', settle);
-  });
-  void log.rotateUntil(exited);
-  const identity = await identityOf(pid);
   await mkdir(dirname(spec.recordFile), { recursive: true, mode: 0o700 });
-  if (identity !== null) await writeAtomically(spec.recordFile, JSON.stringify(identity), 0o600);
-  const gone = exited.then(async (exit) => {
-    await rm(spec.recordFile, { force: true });
-    return exit;
+  const daemon = await spawnDaemon(process.execPath, [spec.script, ...spec.args], {
+    env: spec.env,
+    logFile: spec.logFile,
+    // A child that was already asked to stop is not asked again.
+    signalOnExit: (wasSignalled) => (wasSignalled ? 'SIGKILL' : 'SIGTERM'),
   });
-
+  const identity = await identityOf(daemon.pid);
+  if (identity !== null) await writeAtomically(spec.recordFile, JSON.stringify(identity), 0o600);
+  const exited = daemon.exited.finally(() => rm(spec.recordFile, { force: true }));
   return {
-    pid,
-    exited: gone,
+    pid: daemon.pid,
+    exited,
     async stop(graceMs) {
-      isStopRequested = true;
-      child.kill('SIGTERM');
-      if (!(await finishesWithin(graceMs, gone))) child.kill('SIGKILL');
-      await gone;
+      await daemon.stop([
+        { signal: 'SIGTERM', graceMs },
+        { signal: 'SIGKILL', graceMs },
+      ]);
+      await exited;
     },
-    logTail: () => readTail(spec.logFile, log.startsAt),
+    logTail: () => readTail(spec.logFile, daemon.log.startsAt),
   };
 }
 

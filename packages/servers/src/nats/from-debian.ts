@@ -1,7 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { onPath } from '../on-path.ts';
-import { lastLines, runCommand, type CommandResult } from '../run-command.ts';
+import { lastLines, onPath, runCommand, type CommandResult } from '../run-command.ts';
 import { cached } from './cache.ts';
 import type { NatsSource, SearchContext } from './source.ts';
 

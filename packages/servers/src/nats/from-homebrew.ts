@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { onPath } from '../on-path.ts';
-import { lastLines, runCommand } from '../run-command.ts';
+import { lastLines, onPath, runCommand } from '../run-command.ts';
 import { cached } from './cache.ts';
 import type { NatsSource } from './source.ts';
 

@@ -1,5 +1,5 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { onPath } from '../on-path.ts';
+import { onPath } from '../run-command.ts';
 import { inspectBinary, isNewEnough, natsServerVersion, OLDEST_NATS_SERVER } from './version.ts';
 import type { NatsSource } from './source.ts';
 

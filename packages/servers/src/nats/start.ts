@@ -5,9 +5,13 @@ import { connect } from 'node:net';
 import { basename, join, resolve } from 'node:path';
 import { ensureWritableFolder, writePrivateFile } from '../folders.ts';
 import { stopOrphan } from '../pid-record.ts';
-import { portTaken } from '../port-taken.ts';
 import type { Log, RunningServer } from '../running-server.ts';
-import { spawnServer, type ServerCommand, type ServerProcess } from '../server-process.ts';
+import {
+  portTaken,
+  spawnServer,
+  type ServerCommand,
+  type ServerProcess,
+} from '../server-process.ts';
 import { until } from '../until.ts';
 import { renderNatsConfig, type NatsConfig } from './config.ts';
 

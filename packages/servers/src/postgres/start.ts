@@ -4,9 +4,13 @@ import { readFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { stopOrphan } from '../pid-record.ts';
-import { portTaken } from '../port-taken.ts';
 import type { Log, RunningServer } from '../running-server.ts';
-import { spawnServer, type ServerCommand, type ServerProcess } from '../server-process.ts';
+import {
+  portTaken,
+  spawnServer,
+  type ServerCommand,
+  type ServerProcess,
+} from '../server-process.ts';
 import { until } from '../until.ts';
 import { findPostgres } from './find.ts';
 import { serverIdentity } from './identity.ts';
