@@ -1,6 +1,6 @@
 /** Parses YAML and keeps source positions. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { LineCounter, isMap, isScalar, isSeq, parseDocument, visit } from 'yaml';
+import { isNode, LineCounter, parseDocument, visit } from 'yaml';
 import type { SourceText } from './draft.ts';
 
 export interface YamlSource {
@@ -33,22 +33,8 @@ export function readYaml({ file, text }: SourceText): YamlSource {
   return {
     value: document.toJS({ maxAliasCount: 1_000 }) as unknown,
     placeOf: (path) => {
-      let node: unknown = document.contents;
-      let offset = 0;
-      for (const name of path) {
-        const next = memberOf(node, name);
-        if (next === undefined) break;
-        node = next;
-        offset = (node as { range?: [number] | null }).range?.[0] ?? offset;
-      }
-      return placeAt(offset);
+      const nodes = path.map((_, i) => document.getIn(path.slice(0, i + 1), true));
+      return placeAt(nodes.findLast(isNode)?.range?.[0] ?? 0);
     },
   };
-}
-
-function memberOf(node: unknown, name: string): unknown {
-  if (isSeq(node)) return node.items[Number(name)] ?? undefined;
-  if (!isMap(node)) return undefined;
-  const pair = node.items.find(({ key }) => isScalar(key) && String(key.value) === name);
-  return pair?.value ?? pair?.key;
 }

@@ -1,7 +1,6 @@
 /** The http prober of blackbox_exporter (prober/http.go). */
-import { concealUrl, login } from '../conceal-url.ts';
+import { concealUrl, login, sentHeaders } from '../credentials.ts';
 import type { DraftAssertion, Extra, Probed, AddNote } from '../draft.ts';
-import { sentHeaders } from '../headers.ts';
 import { quoted } from '../quoted.ts';
 import {
   fieldsOf,

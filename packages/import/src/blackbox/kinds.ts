@@ -1,6 +1,6 @@
 /** Converts the settings of every prober except http. */
+import { sentHeaders } from '../credentials.ts';
 import type { DraftAssertion, Probed, AddNote } from '../draft.ts';
-import { sentHeaders } from '../headers.ts';
 import { quoted } from '../quoted.ts';
 import {
   fieldsOf,

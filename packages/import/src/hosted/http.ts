@@ -1,6 +1,5 @@
 /** Converts a hosted service's HTTP request to a monitor's `url` and `http`. */
-import { concealUrl, login } from '../conceal-url.ts';
-import { sentHeaders } from '../headers.ts';
+import { concealUrl, login, sentHeaders } from '../credentials.ts';
 import { given, orNull, type Fields } from '../values.ts';
 
 export interface Request {

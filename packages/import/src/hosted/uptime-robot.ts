@@ -1,5 +1,5 @@
 /** UptimeRobot: the response of `GET /v3/monitors`, or of `getMonitors` (API v2). */
-import { login } from '../conceal-url.ts';
+import { login } from '../credentials.ts';
 import {
   NEW_PING_URL,
   intervalOf,

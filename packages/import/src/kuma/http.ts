@@ -1,7 +1,6 @@
 /** Uptime Kuma's `http`, `keyword` and `json-query` types. Follows server/model/monitor.js. */
-import { concealUrl, login } from '../conceal-url.ts';
+import { concealUrl, login, sentHeaders } from '../credentials.ts';
 import type { Extra, Probed, AddNote } from '../draft.ts';
-import { sentHeaders } from '../headers.ts';
 import {
   fieldsOf,
   given,

@@ -1,5 +1,5 @@
 /** Maps Uptime Kuma's protocol-specific monitor types to the recipes in docs/plugins.md. */
-import { login } from '../conceal-url.ts';
+import { login } from '../credentials.ts';
 import type { DraftAssertion, Probed, AddNote } from '../draft.ts';
 import { given, jsonOf, listOf, numberOf, textOf, type Fields } from '../values.ts';
 

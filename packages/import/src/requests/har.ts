@@ -3,8 +3,7 @@ import { settle, type Imported, type Note, type SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
 import { decoded, fieldsOf, listOf, numberOf, rowsOf, textOf, type Fields } from '../values.ts';
 import { correlated, type Exchange } from './correlate.ts';
-import { jsonOr } from './postman.ts';
-import { draftOf, limitSteps, type Content, type Recorded } from './recorded.ts';
+import { draftOf, jsonOr, limitSteps, type Content, type Recorded } from './recorded.ts';
 import { asIfSet, Variables } from './variables.ts';
 
 const HINT = 'save it in the network tools of a browser: "Save all as HAR"';

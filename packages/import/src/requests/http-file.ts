@@ -2,8 +2,7 @@
 import { settle, type Imported, type Note, type SourceText } from '../draft.ts';
 import { refused } from '../json-source.ts';
 import { fieldsOf, jsonOf, textOf } from '../values.ts';
-import { jsonOr } from './postman.ts';
-import { draftOf, limitSteps, type Auth, type Recorded } from './recorded.ts';
+import { draftOf, jsonOr, limitSteps, type Auth, type Recorded } from './recorded.ts';
 import { readScript } from './scripts.ts';
 import { asIfSet, Variables } from './variables.ts';
 

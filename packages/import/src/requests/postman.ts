@@ -2,7 +2,7 @@
 import { settle, type Imported, type Note, type AddNote, type SourceText } from '../draft.ts';
 import { readJson, refused } from '../json-source.ts';
 import { fieldsOf, isTrue, listOf, rowsOf, textOf, type Fields } from '../values.ts';
-import { draftOf, limitSteps, type Auth, type Content, type Recorded } from './recorded.ts';
+import { draftOf, jsonOr, limitSteps, type Auth, type Content, type Recorded } from './recorded.ts';
 import { readScript } from './scripts.ts';
 import { asIfSet, Variables } from './variables.ts';
 
@@ -169,17 +169,5 @@ function contentOf(body: Fields, note: AddNote): Content | null {
     default:
       note(`sends a ${mode}, which was left out`);
       return null;
-  }
-}
-
-/** A variable without quotes is marked as one that keeps its type: `{{=name}}`. */
-export function jsonOr(text: string): Content | null {
-  if (text.trim() === '') return null;
-  try {
-    const marked = text.replace(/([:[,]\s*)\{\{([^{}]+)\}\}(?=\s*[,}\]])/g, '$1"{{=$2}}"');
-    const json = JSON.parse(marked) as unknown;
-    return typeof json === 'object' ? { json } : { text };
-  } catch {
-    return { text };
   }
 }

@@ -150,3 +150,15 @@ function withSecrets(value: unknown, variables: Variables, name = ''): unknown {
     Object.entries(value).map(([key, member]) => [key, withSecrets(member, variables, key)]),
   );
 }
+
+/** A variable without quotes is marked as one that keeps its type: `{{=name}}`. */
+export function jsonOr(text: string): Content | null {
+  if (text.trim() === '') return null;
+  try {
+    const marked = text.replace(/([:[,]\s*)\{\{([^{}]+)\}\}(?=\s*[,}\]])/g, '$1"{{=$2}}"');
+    const json = JSON.parse(marked) as unknown;
+    return typeof json === 'object' ? { json } : { text };
+  } catch {
+    return { text };
+  }
+}

@@ -1,5 +1,5 @@
-/** Replaces credentials in a URL with secret references. */
-import { decoded, fieldsOf, type Fields } from './values.ts';
+/** Replaces credentials in URLs and headers with secret references. */
+import { decoded, fieldsOf, textOf, type Fields } from './values.ts';
 
 const SECRET_NAMES =
   /^(?:.*(?:token|secret)|(?:api[-_]?)?key|pass(?:word)?|sig(?:nature)?|x-amz-signature)$/i;
@@ -41,4 +41,20 @@ const authOf = (userinfo: string): Fields => ({
 /** Credentials for `http.auth.basic` or `http.auth.digest`. */
 export function login(username: unknown): Fields {
   return { username, password: { secretRef: 'http.auth.password' } };
+}
+
+const PUBLIC = /^(?:accept|content-type|user-agent|host$|cache-control|origin$)/;
+
+/** Any header may hold a credential, so all but well-known ones become secret references. */
+export function sentHeaders(
+  headers: readonly (readonly [name: string, value: unknown])[],
+  block = 'http',
+): Fields {
+  return Object.fromEntries(
+    headers.map(([name, value]) => {
+      const key = name.toLowerCase();
+      const text = PUBLIC.test(key) ? textOf(value) : null;
+      return [key, text ?? { secretRef: `${block}.headers.${key}` }];
+    }),
+  );
 }
