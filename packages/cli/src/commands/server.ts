@@ -1,14 +1,13 @@
 /** `trustmonitor server`: install and run a server */
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
-import { rootOption, type RootOption } from '../input/options.ts';
+import { collectRegion, rootOption, type RootOption } from '../input/options.ts';
 import { databaseUrlOf, POSTGRES_PORT } from '../server/database-url.ts';
 import type { InstallOptions } from '../server/install.ts';
 import { placesOf, type Places } from '../server/places.ts';
 import { restartServer } from '../server/restart.ts';
 import { serviceOf } from '../server/service/choose.ts';
 import { readSettingsFile } from '../server/settings-file.ts';
-import { regions } from './keys/init.ts';
 
 export function command(context: Context): Command {
   const { settings, terminal } = context;
@@ -52,7 +51,7 @@ function installCommand(context: Context): Command {
       '--url <url>',
       'where people and agents reach it, such as https://monitor.example',
     )
-    .option('--region <spec...>', 'region=group, such as eu-west=hetzner', regions)
+    .option('--region <spec...>', 'region=group, such as eu-west=hetzner', collectRegion)
     .option('--network <name>', 'name of the network (the first part of the host name)')
     .option('--nats-port <port>', 'port of the broker, for agents', port, 4222)
     .option('--postgres-port <port>', 'port of the local PostgreSQL', port, POSTGRES_PORT)

@@ -1,4 +1,5 @@
 /** Options shared by several commands. */
+import type { Delegation } from '@trustmonitor/protocol';
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ApiOptions } from '../api/locate.ts';
 
@@ -51,4 +52,16 @@ export const rootOption = [
 
 export interface RootOption {
   readonly root?: string;
+}
+
+export type NewRegion = Delegation['regions'][number];
+
+/** Parses and collects values such as `eu-west=hetzner@acme`. */
+export function collectRegion(text: string, before: NewRegion[] = []): NewRegion[] {
+  const match = /^([a-z0-9-]+)=([a-z0-9-]+)(?:@([a-z0-9-]+))?$/.exec(text);
+  const [, region, group, operator] = match ?? [];
+  if (region === undefined || group === undefined) {
+    throw new InvalidArgumentError('Write it as region=group or region=group@operator.');
+  }
+  return [...before, { region, group, operator: operator ?? null }];
 }

@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { parserOf, Slug, TrustMonitorError } from '@trustmonitor/protocol';
 import { parse } from 'tldts';
-import type { NewRegion } from '../commands/keys/init.ts';
+import { type NewRegion } from '../input/options.ts';
 import type { Settings } from '../settings.ts';
 import { DEFAULT_HTTP_ADDRESS } from '../stack/http-address.ts';
 

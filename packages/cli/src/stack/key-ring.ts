@@ -21,7 +21,7 @@ import { trustedRing } from '../log/trust.ts';
 import { writeAtomically } from './files.ts';
 import { readEnvelopes } from './key-ring-file.ts';
 import type { StackKeys } from './keys.ts';
-import { LOCAL_OPERATOR, type Member } from './members.ts';
+import type { Member } from './members.ts';
 import type { StackPaths } from './paths.ts';
 
 const LIFETIME_MS = 365 * DAY_MS;
@@ -29,6 +29,8 @@ const LIFETIME_MS = 365 * DAY_MS;
 const RENEW_BEFORE_MS = 60 * DAY_MS;
 
 export const MAX_AGENTS_PER_REGION = 100;
+/** One operator runs all agents of a local stack. */
+const LOCAL_OPERATOR = 'local';
 
 /**
  * Signs a new version if a key or member has changed or the ring expires soon, keeping the agents

@@ -10,9 +10,6 @@ const LOCAL_AGENTS = [
   { agent: 'ap-south-1', region: 'ap-south', group: 'local-ap' },
 ];
 
-/** The key ring records that one operator runs all of them. */
-export const LOCAL_OPERATOR = 'local';
-
 export interface Member {
   readonly agent: string;
   readonly region: string;

@@ -1,14 +1,13 @@
 /** `trustmonitor keys init`: the key ceremony of a new network. */
 import { brokerTrustOf } from '@trustmonitor/bus';
-import { ensureSharedSecrets } from '@trustmonitor/coordinator';
 import { jwkOf, rootFileOf, signKeyRing } from '@trustmonitor/evidence';
 import { generateSigner, saveSigner, type NodeSigner } from '@trustmonitor/evidence/node';
-import { TrustMonitorError, type Delegation } from '@trustmonitor/protocol';
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import { renderTrust } from '@trustmonitor/servers';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
 import { join } from 'node:path';
 import type { Context } from '../../context.ts';
-import { dataOption, positiveInteger } from '../../input/options.ts';
+import { collectRegion, dataOption, positiveInteger, type NewRegion } from '../../input/options.ts';
 import { ensurePrivateFolder, readIfExists, writeAtomically } from '../../stack/files.ts';
 import { firstRing } from '../../stack/key-ring.ts';
 import { ensureKeys } from '../../stack/keys.ts';
@@ -33,7 +32,7 @@ export function initCommand(context: Context): Command {
     .option(
       '--region <spec...>',
       'region=group or region=group@operator: where agents may join',
-      regions,
+      collectRegion,
     )
     .option('--roots <n>', 'root keys', positiveInteger, 1)
     .option('--threshold <n>', 'how many of them must sign (a majority)', positiveInteger)
@@ -63,18 +62,6 @@ export function initCommand(context: Context): Command {
 const NOTES = `
 The data folder then holds what a coordinator needs: root.json, keyring.json and keys/.
 Root keys are PKCS#8 PEM; locked ones use PBES2 (openssl pkey reads them).`;
-
-/** Parses and collects values such as `eu-west=hetzner@acme`. */
-export function regions(text: string, before: NewRegion[] = []): NewRegion[] {
-  const match = /^([a-z0-9-]+)=([a-z0-9-]+)(?:@([a-z0-9-]+))?$/.exec(text);
-  const [, region, group, operator] = match ?? [];
-  if (region === undefined || group === undefined) {
-    throw new InvalidArgumentError('Write it as region=group or region=group@operator.');
-  }
-  return [...before, { region, group, operator: operator ?? null }];
-}
-
-export type NewRegion = Delegation['regions'][number];
 
 interface CeremonyOptions {
   readonly dataDirectory: string;
@@ -114,6 +101,8 @@ export async function holdCeremony(options: CeremonyOptions) {
   const stackKeys = await ensureKeys(paths, network);
   const ring = firstRing(stackKeys, [...regions], Date.now());
   const envelope = signKeyRing(ring, signers);
+  // Imported here, so that the other `keys` commands do not load the coordinator.
+  const { ensureSharedSecrets } = await import('@trustmonitor/coordinator');
   // All coordinators share these secrets, so they must exist before the first one starts.
   await ensureSharedSecrets(paths);
   const trust = renderTrust(await brokerTrustOf(stackKeys.broker, network));
