@@ -169,6 +169,26 @@ describe('keys rotate and revoke', () => {
     expect((await keys('list')).stdout).toContain('revoked from log entry 17');
   });
 
+  test('revoke by a prefix that an already revoked key shares', async () => {
+    const { keys, ring } = await made('--no-passphrase');
+    let pair: string[] | undefined;
+    // Ids begin with one of 64 characters, so two report keys soon share the first.
+    while (pair === undefined) {
+      expect((await keys('rotate', 'coordinator-report')).code).toBe(0);
+      const all = (await ring()).ring.keys;
+      pair = all
+        .map(({ kid }) => all.filter((other) => other.kid[0] === kid[0]))
+        .find(
+          (alike) => alike.length === 2 && alike.every(({ role }) => role === 'coordinator-report'),
+        )
+        ?.map(({ kid }) => kid);
+    }
+    const [first = '', second = ''] = pair;
+    expect((await keys('revoke', '--at-log-size', '17', first)).code).toBe(0);
+    const revoked = await keys('revoke', '--at-log-size', '17', second.slice(0, 1));
+    expect([revoked.code, revoked.stderr]).toEqual([0, expect.stringContaining(second)]);
+  });
+
   test('reject a root key that was rotated out', async () => {
     const { keys, path } = await made('--no-passphrase');
     await copyFile(path('data', 'keys', 'root.key'), path('old-root.key'));

@@ -32,14 +32,16 @@ async function revokeKey(
   context: Context,
 ): Promise<RingKey> {
   const size = options.atLogSize ?? (await newestSize(options, context));
+  let kid = prefix;
   const next = await changeRing(options, context, ({ ring: { ring } }) => {
-    const { kid } = find(ring.keys, prefix);
+    ({ kid } = find(ring.keys, prefix));
     const keys = ring.keys.map((key) =>
       key.kid === kid ? { ...key, revokedAtLogSize: size } : key,
     );
     return { ring: { ...ring, keys } };
   });
-  return find(next.keys, prefix, true);
+  // By its whole id: keys that were revoked earlier may share the prefix.
+  return find(next.keys, kid, true);
 }
 
 function find(keys: readonly RingKey[], prefix: string, revoked = false): RingKey {
