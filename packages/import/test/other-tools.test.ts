@@ -187,6 +187,17 @@ test('Better Stack: monitors and heartbeats, from several pages', () => {
   );
 });
 
+test("Better Stack: a port's keyword is text, not a pattern", () => {
+  const attributes = {
+    url: 'cache.example',
+    monitor_type: 'tcp',
+    port: '6379',
+    required_keyword: '+PONG',
+  };
+  const { monitors } = importBetterStack(of(JSON.stringify({ data: [{ id: '1', attributes }] })));
+  expect(monitors).toMatchObject([{ tcp: { script: [{ expect: '\\+PONG' }] } }]);
+});
+
 test('Checkly: its assertions, by source and comparison', () => {
   const assertion = (source: string, comparison: string, target: string, property = '') => ({
     ...{ source, comparison, target, property },

@@ -10,7 +10,7 @@ import {
   type AddNote,
   type SourceText,
 } from '../draft.ts';
-import { quoted } from '../quoted.ts';
+import { escaped, quoted } from '../quoted.ts';
 import {
   fieldsOf,
   given,
@@ -127,7 +127,8 @@ function port(type: string, host: string, monitor: Fields, note: AddNote): Probe
     note(`checks port ${first} only: write another monitor for ${others.join(', ')}`);
   }
   if (type === 'smtp') return { input: { type, host, port: number } };
-  const expect = textOf(monitor['required_keyword']) ?? GREETINGS[type];
+  const keyword = textOf(monitor['required_keyword']);
+  const expect = keyword === null ? GREETINGS[type] : escaped(keyword);
   const tcp = {
     ...(SECURE.has(number) && type !== 'tcp' ? { implicitTls: true } : {}),
     ...(expect === undefined ? {} : { script: [{ expect }] }),
