@@ -269,7 +269,7 @@ describe('a log that was tampered with', () => {
       'the witnesses are taken off',
       'update checkpoint set cosigned = note where cosigned is not null',
       ['witness.policy'],
-      /cosigned by nobody/,
+      /cosigned by no witness/,
     ],
   ];
 

@@ -63,7 +63,7 @@ test.each<[string, number, Partial<GatePredicate>]>([
   expect(ran.stdout).toMatch(/^Budget left +paid -2\.5 %; at least 10 %$/m);
   expect(ran.stdout).toMatch(/^Burn rate +paid 14\.4 over 1h; at most 2$/m);
   expect(ran.stdout).toMatch(
-    /^p99 latency +112 ms of 27 probes in the last 2m, as 30s are too short;/m,
+    /^p99 latency +112 ms of 27 probes in the last 2m, as 30s is too short;/m,
   );
   expect(ran.stdout).toMatch(/^incidents\.open +failed +1 incident open$/m);
   expect(ran.stderr).toContain(`Decision ${ID}, signed: `);

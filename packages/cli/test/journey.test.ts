@@ -45,7 +45,7 @@ async function stepsOf(input: MonitorInput) {
 
 test('the documented example places an order and detects lost orders', async () => {
   const { shop, url } = await shopIn();
-  const loaded = await loadMonitors(await exampleAt(url), { SHOP_PASSWORD, token: 'of nobody' });
+  const loaded = await loadMonitors(await exampleAt(url), { SHOP_PASSWORD, token: 'unused' });
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.faults));
   const [monitor] = loaded.loaded.body.monitors;
   const [, demo] = demoMonitors({ url });

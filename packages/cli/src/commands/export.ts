@@ -23,7 +23,7 @@ Examples:
   trustmonitor export shop cart --notifications -o shop.yaml
   trustmonitor export --owner acme/shop            # only what this owner has applied
 
-A secret comes as the name of a variable, { secret: "\${SHOP_HTTP_AUTH_TOKEN}" }; the names are listed
+A secret is exported as the name of a variable, { secret: "\${SHOP_HTTP_AUTH_TOKEN}" }; the names are listed
 on stderr. Set them, or NAME_FILE, to plan or apply the file. With --keep-secrets the file says
 instead that the stored value stays: only the server that it came from can apply such a file.
 `;

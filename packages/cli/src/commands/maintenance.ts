@@ -24,8 +24,8 @@ Examples:
   trustmonitor maintenance add sundays --all --cron "0 3 * * 0" --for 1h --timezone Europe/Berlin \\
     --reason "weekly restart"
 
-It is announced in the log, signed, before it begins. Its time is left out of uptime figures, but for
-time before it was announced; with --counted it counts. Checks continue, incidents are recorded and
+It is announced in the log, signed, before it begins. It is excluded from uptime figures, except for
+time before it was announced, or with --counted. Checks continue, incidents are recorded and
 signed; only notifications are held until it ends.
 `;
 

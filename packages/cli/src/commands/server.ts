@@ -41,12 +41,12 @@ export function command(context: Context): Command {
 }
 
 const INSTALL_HELP = `
-A public name gets its certificate from Let's Encrypt, whose subscriber agreement you accept by that.
+A public name gets its certificate from Let's Encrypt, whose subscriber agreement you thereby accept.
 DATABASE_URL names your own PostgreSQL; without it the server runs one.`;
 
 function installCommand(context: Context): Command {
   return new Command('install')
-    .description('install a server here, and print a line for each region')
+    .description('install a server here, and print a join command for each region')
     .requiredOption(
       '--url <url>',
       'where people and agents reach it, such as https://monitor.example',
@@ -60,7 +60,7 @@ function installCommand(context: Context): Command {
     .option('--acme-port <port>', 'where requests to port 80 arrive', port, 80)
     .option('--ca <file>', 'further authorities to trust, such as that of a private ACME (PEM)')
     .option('--wait', 'wait for the agents and their first verdict (default in a terminal)')
-    .option('--no-wait', 'end once the lines are printed')
+    .option('--no-wait', 'exit after printing the join commands')
     .option(...rootOption)
     .addHelpText('after', INSTALL_HELP)
     .action(async (options: InstallOptions) => {

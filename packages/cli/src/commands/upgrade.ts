@@ -27,7 +27,7 @@ import { readIfExists, writeAtomically } from '../stack/files.ts';
 export function command(context: Context): Command {
   return new Command('upgrade')
     .option(...rootOption)
-    .addHelpText('after', '\nExit codes: 0 upgraded   1 it did not get ready, and was rolled back')
+    .addHelpText('after', '\nExit codes: 0 upgraded   1 it failed to start and was rolled back')
     .action(({ root }: RootOption) => upgradeServer(placesOf(root), context));
 }
 

@@ -12,8 +12,8 @@ Examples:
   trustmonitor validate monitors.yaml
   trustmonitor validate monitors/ --json | jq -r '.faults[] | "\\(.file):\\(.line) \\(.what)"'
 
-Every fault is named with file, line and column. No server is asked, and secrets need not be set:
-a value such as { secret: "\${API_TOKEN}" } is checked without them, as a pull request's build has to.
+Every error is shown with file, line and column. No server is needed, and secrets need not be set:
+a value such as { secret: "\${API_TOKEN}" } is checked without its variable, as in a pull request's build.
 `;
 
 export function command(context: Context): Command {

@@ -63,7 +63,7 @@ function incomplete(name: string | undefined): TrustMonitorError {
   return name === undefined
     ? new TrustMonitorError('config.invalid', 'the witness needs a name', {
         where: '--name',
-        hint: 'take your domain, such as --name witness.example/1',
+        hint: 'use your domain, such as --name witness.example/1',
       })
     : new TrustMonitorError('config.invalid', 'the witness needs a log to watch', {
         where: '--log',

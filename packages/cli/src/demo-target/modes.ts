@@ -22,8 +22,8 @@ const BEHAVIOUR: Readonly<Record<DemoMode, string>> = {
 };
 
 export function describeState({ mode, regions }: DemoState): string {
-  const whom = regions.length === 0 ? '' : ` to agents in ${regions.join(', ')} only`;
-  return BEHAVIOUR[mode] + whom;
+  const scope = regions.length === 0 ? '' : ` to agents in ${regions.join(', ')} only`;
+  return BEHAVIOUR[mode] + scope;
 }
 
 /** Agents include their region in the user agent. */

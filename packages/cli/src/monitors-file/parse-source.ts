@@ -55,8 +55,8 @@ export function parseSource(
   if (dangling.length > 0) return dangling;
   const { faults: unset, unsetSecrets } = substituteEnvironment(document, env, allowUnset);
   coerceTypes(document, publishedSchema);
-  const unanswered = [...unset, ...readSchemaFiles(document, file)];
-  if (unanswered.length > 0) return unanswered.map(locate);
+  const unresolved = [...unset, ...readSchemaFiles(document, file)];
+  if (unresolved.length > 0) return unresolved.map(locate);
   try {
     const value: unknown = document.toJS({ maxAliasCount: MAX_ALIASES });
     return new SourceDocument(file, document, lines, value, unsetSecrets);

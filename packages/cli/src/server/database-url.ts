@@ -21,6 +21,7 @@ export async function databaseUrlOf(places: Places): Promise<string> {
  * server always sets that for the broker, so restore the meaning that the mode has in psql.
  */
 export function asLibpqReads(url: string): string {
-  const isMeant = /[?&]sslmode=(require|prefer)(&|$)/.test(url) && !url.includes('uselibpqcompat=');
-  return isMeant ? `${url}&uselibpqcompat=true` : url;
+  const needsCompat =
+    /[?&]sslmode=(require|prefer)(&|$)/.test(url) && !url.includes('uselibpqcompat=');
+  return needsCompat ? `${url}&uselibpqcompat=true` : url;
 }

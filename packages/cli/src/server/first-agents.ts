@@ -18,7 +18,8 @@ export async function printJoinCommands(
 ): Promise<string[]> {
   const joined = new Set((await api.agents()).map(({ region }) => region));
   const empty = regions.map(({ region }) => region).filter((region) => !joined.has(region));
-  if (empty.length > 0) terminal.say('\nRun one line on a machine in each region, within an hour:');
+  if (empty.length > 0)
+    terminal.say('\nRun one command on a machine in each region, within an hour:');
   for (const region of empty) {
     const { install = '' } = await api.invite({ region });
     terminal.print(`\n# ${region}\n${install}`);
@@ -45,7 +46,7 @@ export async function waitForRegions(
   }
   if (missing.size > 0) {
     terminal.say(
-      `No agent in ${[...missing].join(', ')}. New line: trustmonitor agents invite --region REGION`,
+      `No agent in ${[...missing].join(', ')}. For a new command: trustmonitor agents invite --region REGION`,
     );
     return;
   }

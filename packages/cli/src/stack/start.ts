@@ -119,8 +119,8 @@ async function coordinatorsStep(
   signal: AbortSignal,
 ): Promise<Outcome<{ name: string; url: string }[]>> {
   await Promise.all(replicas.map((replica) => waitUntilReady(replica, signal)));
-  const met = replicas.map(({ name, http }) => ({ name, url: urlOf(http) }));
-  return { value: met, summary: `ready on ${met.map(({ url }) => url).join(', ')}` };
+  const ready = replicas.map(({ name, http }) => ({ name, url: urlOf(http) }));
+  return { value: ready, summary: `ready on ${ready.map(({ url }) => url).join(', ')}` };
 }
 
 async function agentsStep(

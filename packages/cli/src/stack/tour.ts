@@ -51,5 +51,5 @@ const OWN_MONITORS: readonly Suggestion[] = [
   ['monitors', 'list monitors and their status'],
   ['incidents --open', 'what is down now'],
   ['plan monitors.yaml', 'what a change to the file would do'],
-  ['apply monitors.yaml', 'do it'],
+  ['apply monitors.yaml', 'apply the change'],
 ];

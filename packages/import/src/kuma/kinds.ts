@@ -58,7 +58,7 @@ function reasonFor(type: string): string {
     return `there is no check for ${type}; a monitor of type tcp can check its port`;
   }
   if (type === 'system-service' || type === 'pm2') {
-    return `there is no check for ${type}; let it report in to a monitor of type heartbeat`;
+    return `there is no check for ${type}; have it ping a monitor of type heartbeat`;
   }
   return `there is no check for ${type === '' ? 'a monitor without a type' : type}`;
 }
@@ -87,7 +87,7 @@ function dns(host: string, port: number | null, monitor: Fields, note: AddNote):
   const [first, ...others] = (textOf(monitor['dns_resolve_server']) ?? '')
     .split(',')
     .map((server) => server.trim());
-  if (others.length > 0) note(`is asked of ${first ?? ''} only: one monitor asks one name server`);
+  if (others.length > 0) note(`queries only ${first ?? ''}: a monitor has one name server`);
   const address = first?.includes(':') === true ? `[${first}]` : first;
   const isUsual = port === null || port === 53;
   const server = isUsual ? first : `${address}:${port}`;

@@ -23,7 +23,7 @@ export function draftPlugin(type: string, monitor: Fields, note: AddNote): Probe
     case 'snmp':
       return snmp(monitor, note);
     case 'docker':
-      note('is seen by the agent on that machine alone: name its region in `regions`');
+      note('is visible only to the agent on that machine: name its region in `regions`');
       return plugin('docker', { container: textOf(monitor['docker_container']) }, note);
     default:
       return null;
@@ -49,7 +49,7 @@ function database(name: string, defaultPort: number, monitor: Fields, note: AddN
   const [, scheme = '', user = '', password, host = '', port, others, path = ''] = parts ?? [];
   if (parts === null) return { why: 'its connection string has no host' };
   if (scheme === 'mongodb+srv') return { why: 'its hosts are found by SRV records: name one' };
-  if (others !== '') note(`asks ${host} only: one monitor asks one server`);
+  if (others !== '') note(`checks only ${host}: a monitor has one server`);
   if (scheme === 'rediss') note('is checked without TLS: add --tls to its plugin');
   const query = textOf(monitor['database_query']);
   if (query !== null && !/^\s*select 1;?\s*$/i.test(query)) {
@@ -89,7 +89,7 @@ function rabbitmq(monitor: Fields, note: AddNote): Probed {
   const nodes = listOf(jsonOf(textOf(monitor['rabbitmq_nodes'])));
   const node = textOf(nodes[0]);
   if (node === null) return { why: 'it names no node' };
-  if (nodes.length > 1) note(`asks ${node} only: one monitor asks one node`);
+  if (nodes.length > 1) note(`checks only ${node}: a monitor has one node`);
   const username = textOf(monitor['rabbitmq_username']);
   const url = `${node.replace(/\/$/, '')}/api/health/checks/alarms`;
   return { input: given({ url, http: username && { auth: { basic: login(username) } } }) };
@@ -97,7 +97,7 @@ function rabbitmq(monitor: Fields, note: AddNote): Probed {
 
 function snmp(monitor: Fields, note: AddNote): Probed {
   const version = textOf(monitor['snmp_version']) ?? '2c';
-  if (version === '3') return { why: 'it speaks SNMP version 3' };
+  if (version === '3') return { why: 'it uses SNMP version 3' };
   const path = textOf(monitor['json_path']) ?? '$';
   const expected = textOf(monitor['expected_value']);
   if (path !== '$') note(`its expression ${path} was left out: its value is compared as it is`);

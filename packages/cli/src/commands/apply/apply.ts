@@ -14,7 +14,7 @@ Examples:
   trustmonitor plan monitors/ --prune              # also what pruning would delete
   trustmonitor plan monitors.yaml --json | jq '.changes[] | select(.action != "unchanged")'
 
-Nothing is written. What \`apply\` would refuse is refused here too.
+Nothing is written. Errors are the same as for \`apply\`.
 `;
 
 const APPLY_HELP = `
@@ -24,8 +24,8 @@ Examples:
   trustmonitor apply monitors.yaml --owner acme/shop
   trustmonitor apply monitors.yaml --take-over     # take them over from another owner
 
-Every monitor bears the name of the owner who applied it: "owner: NAME" in the file, or --owner.
-Pruning deletes only monitors of this owner. Monitors that were made over the API, or applied by
+Every monitor records the owner that applied it: "owner: NAME" in the file, or --owner.
+Pruning deletes only monitors of this owner. Monitors that were created through the API, or applied by
 others, are left alone.
 `;
 

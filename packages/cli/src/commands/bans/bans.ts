@@ -51,13 +51,13 @@ function liftCommand(context: Context): Command {
   return withApiData(new Command('lift'))
     .description('lift a ban, or all bans of a client')
     .argument('<ban>', 'a ban or a client, as listed')
-    .action(async (meant: string, options: ApiDataOptions) => {
+    .action(async (ban: string, options: ApiDataOptions) => {
       const { terminal, settings } = context;
       const api = await connectApi(options, settings);
       const open = await api.list('/v1/traffic-bans', TrafficBanResource, { state: 'open' });
-      const bans = open.filter(({ id, client }) => id === meant || client === meant);
+      const bans = open.filter(({ id, client }) => id === ban || client === ban);
       if (bans.length === 0) {
-        throw new TrustMonitorError('not_found', `no open ban matches ${meant}`, {
+        throw new TrustMonitorError('not_found', `no open ban matches ${ban}`, {
           hint: `List them with: ${settings.commandName} bans`,
         });
       }

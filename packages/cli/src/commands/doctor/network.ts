@@ -88,7 +88,7 @@ function databaseFinding({ health, stored }: SystemResource): Finding {
   const seen = `PostgreSQL ${version}, ${megabytes(bytes)}, its clock ${apart(skewMs)} the coordinator's`;
   return Math.abs(skewMs) <= CLOCK_WARN_MS
     ? ok('database', seen)
-    : warn('database', seen, 'set the clocks of both machines by NTP');
+    : warn('database', seen, 'sync both machines with NTP');
 }
 
 function brokerFinding({ broker: { connected, rttMs } }: SystemResource): Finding {
@@ -161,7 +161,7 @@ function problemsOf(
   const skewMs = agent.skewMs ?? 0;
   if (Math.abs(skewMs) > CLOCK_WARN_MS) {
     const seen = `its clock is ${apart(skewMs)} the coordinator's`;
-    const advice = 'set it by NTP: beyond 120 s its votes do not count';
+    const advice = 'sync it with NTP: beyond 120 s its votes do not count';
     findings.push((Math.abs(skewMs) > CLOCK_FAIL_MS ? fail : warn)(name, seen, advice));
   }
   if (agent.version !== coordinator.version) {
@@ -274,7 +274,7 @@ function logFinding({ stored }: SystemResource): Finding {
     return warn('log', 'the network has no log', advice);
   }
   const { size, witnesses, checkpoint } = log;
-  const advice = 'see whether a majority of the agents is alive: they cosign it as its witnesses';
+  const advice = 'check that a majority of the agents is alive: they cosign it as its witnesses';
   if (checkpoint === null) {
     const seen = `${plural(size, 'leaf', 'leaves')}, and no head is cosigned yet`;
     return size === 0 ? ok('log', 'empty') : warn('log', seen, advice);

@@ -53,7 +53,7 @@ export function leafCommand(context: Context): Command {
 
 const NOTES = `
 It needs keys/nats-account.nk of the data folder. The leaf server runs deploy/nats/leaf.conf, with this
-file as leaf.creds and NATS_ACCOUNT in its environment. When an agent is added, make it again with all names.`;
+file as leaf.creds and NATS_ACCOUNT in its environment. When an agent is added, create it again with all names.`;
 
 /** Throws `config.invalid` for an invalid name, and `key.missing` without the account's seed. */
 async function createLeaf(options: Options, { settings, terminal }: Context): Promise<void> {

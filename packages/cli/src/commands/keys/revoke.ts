@@ -15,7 +15,7 @@ export function revokeCommand(context: Context): Command {
   return withRoot(new Command('revoke'))
     .allowUnknownOption()
     .description('revoke a key (for agents, use agents revoke)')
-    .argument('<key>', 'its id, as `keys list` shows it, or the beginning of that')
+    .argument('<key>', 'its id, as `keys list` shows it, or a prefix of it')
     .option('--at-log-size <n>', 'from this log entry on (the newest checkpoint)', positiveInteger)
     .action(async (kid: string, options: ChangeOptions & { atLogSize?: number }) => {
       const key = await revokeKey(kid, options, context);

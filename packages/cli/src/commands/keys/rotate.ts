@@ -38,7 +38,7 @@ const NEXT_STEP: Readonly<Record<Role, string | null>> = {
 
 export function rotateCommand(context: Context): Command {
   return withRoot(new Command('rotate'))
-    .description('replace a key by a new one')
+    .description('replace a key with a new one')
     .addArgument(new Argument('<role>', 'the key to replace').choices(Object.keys(KEY_FILES)))
     .option('--overlap-days <n>', 'how long the old key stays valid', positiveInteger, 7)
     .addHelpText('after', NOTES)

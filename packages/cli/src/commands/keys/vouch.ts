@@ -14,7 +14,7 @@ export function vouchCommand(context: Context): Command {
   return withRoot(new Command('vouch'))
     .description('have the root sign for the agents that joined, and for the witnesses')
     .addOption(
-      new Option('--voters <which>', 'how much agents that join later may decide')
+      new Option('--voters <which>', 'how much voting power agents that join later may have')
         .choices(['minority', 'any'])
         .default('minority'),
     )

@@ -37,7 +37,7 @@ function addCommand(context: Context): Command {
       if (key.type === 'ed25519') {
         throw new TrustMonitorError('config.invalid', `${key.name} is the key of a log`, {
           where: '<vkey>',
-          hint: 'take the key that `witness serve` prints on the other side',
+          hint: 'use the key that `witness serve` prints on the other side',
         });
       }
       const witness = { name: key.name, key, url: options.address };

@@ -21,11 +21,11 @@ export async function writeFiles(
   files: StatusPageFiles['files'],
 ): Promise<string[]> {
   const paths = files.map(({ path }) => path);
-  const strange = paths.find((path) => !PATH.test(path));
-  if (strange !== undefined) {
+  const invalid = paths.find((path) => !PATH.test(path));
+  if (invalid !== undefined) {
     throw new TrustMonitorError(
       'message.malformed',
-      `${strange} is not a valid path for a page's file`,
+      `${invalid} is not a valid path for a page's file`,
     );
   }
   const known = await readManifest(folder);

@@ -104,7 +104,7 @@ function checkWitnesses({ note, size }: Noted, ring: TrustedKeyRing, findings: F
     });
     if (meetsQuorum(policy, new Set(names))) return names;
     throw refused(
-      `cosigned by ${names.join(', ') || 'nobody'}: not what ` +
+      `cosigned by ${names.join(', ') || 'no witness'}: not what ` +
         `"quorum ${policy.quorum?.name ?? 'none'}" asks for`,
     );
   });
