@@ -1,7 +1,7 @@
 /** The root component: the session and the current page. */
 import type { SessionResource } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
-import { ApiProblem, SIGNED_OUT, get } from './api/client.ts';
+import { SIGNED_OUT, get, hasStatus } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { asError } from './model/errors.ts';
 import { usePath } from './navigation.tsx';
@@ -100,7 +100,7 @@ async function bySession(fault: Error | null): Promise<State> {
   try {
     return { is: 'signed-in', session: await get<SessionResource>('/v1/session') };
   } catch (error) {
-    if (error instanceof ApiProblem && error.status === 401) return { is: 'signed-out', fault };
+    if (hasStatus(error, 401)) return { is: 'signed-out', fault };
     return { is: 'away', error: asError(error) };
   }
 }

@@ -1,82 +1,56 @@
 /** Maps paths to pages. The coordinator serves the same paths (`routes/console/routes.ts`). */
-export type Route =
-  | { readonly page: (typeof TOP_LEVEL)[number] | 'overview' | 'nowhere' }
-  | {
-      readonly page: 'monitor' | 'incident' | 'evidence' | 'slo' | 'private-page';
-      readonly id: string;
-    }
-  | { readonly page: 'editor' | 'status-page'; readonly id: string | null };
 
-/** Pages whose path is their name. */
-const TOP_LEVEL = [
-  'incidents',
-  'check',
-  'regions',
-  'slos',
-  'deployments',
-  'notifications',
-  'maintenance',
-  'transparency',
-  'settings',
-  'status-pages',
-  'import',
-  'wall',
-] as const;
+/** `:id` matches any segment. The first match wins, so `new` comes before it. */
+const PAGES = {
+  overview: { path: '/', title: 'Overview' },
+  'new-monitor': { path: '/monitors/new', title: 'Add monitor' },
+  monitor: { path: '/monitors/:id', title: 'Monitor' },
+  editor: { path: '/monitors/:id/edit', title: 'Edit' },
+  incidents: { path: '/incidents', title: 'Incidents' },
+  incident: { path: '/incidents/:id', title: 'Incident' },
+  evidence: { path: '/incidents/:id/evidence', title: 'Evidence' },
+  check: { path: '/check', title: 'Run a check' },
+  regions: { path: '/regions', title: 'Regions' },
+  slos: { path: '/slos', title: 'SLOs' },
+  slo: { path: '/slos/:id', title: 'SLO' },
+  deployments: { path: '/deployments', title: 'Deployments' },
+  notifications: { path: '/notifications', title: 'Notifications' },
+  maintenance: { path: '/maintenance', title: 'Maintenance' },
+  transparency: { path: '/transparency', title: 'Transparency log' },
+  settings: { path: '/settings', title: 'Settings' },
+  'status-pages': { path: '/status-pages', title: 'Status pages' },
+  'new-status-page': { path: '/status-pages/new', title: 'New status page' },
+  'status-page': { path: '/status-pages/:id', title: 'Status page' },
+  'private-page': { path: '/status-pages/:id/view', title: 'Status page' },
+  import: { path: '/import', title: 'Import monitors' },
+  wall: { path: '/wall', title: 'Wall view' },
+} as const;
+
+export interface Route {
+  readonly page: keyof typeof PAGES | 'nowhere';
+  /** Empty if the page's path has none. */
+  readonly id: string;
+}
+
+const segmentsOf = (path: string): string[] => path.split('/').filter(Boolean);
 
 export function routeOf(path: string): Route {
-  const parts = path.split('/').filter(Boolean).map(decoded);
-  if (parts.length === 0) return { page: 'overview' };
-  if (parts.length === 1) return { page: TOP_LEVEL.find((page) => page === parts[0]) ?? 'nowhere' };
-  return routeWithId(parts) ?? { page: 'nowhere' };
-}
-
-function routeWithId([kind, id, view, ...rest]: readonly string[]): Route | null {
-  if (id === undefined || rest.length > 0) return null;
-  if (kind === 'monitors' && view === undefined) {
-    return id === 'new' ? { page: 'editor', id: null } : { page: 'monitor', id };
+  const segments = segmentsOf(path).map(decoded);
+  for (const page of Object.keys(PAGES) as (keyof typeof PAGES)[]) {
+    const pattern = segmentsOf(PAGES[page].path);
+    if (pattern.length !== segments.length) continue;
+    if (pattern.every((part, i) => part === ':id' || part === segments[i])) {
+      return { page, id: segments[pattern.indexOf(':id')] ?? '' };
+    }
   }
-  if (kind === 'monitors' && view === 'edit') return { page: 'editor', id };
-  if (kind === 'incidents' && view === undefined) return { page: 'incident', id };
-  if (kind === 'incidents' && view === 'evidence') return { page: 'evidence', id };
-  if (kind === 'slos' && view === undefined) return { page: 'slo', id };
-  return kind === 'status-pages' ? routeOfStatusPage(id, view) : null;
+  return { page: 'nowhere', id: '' };
 }
-
-function routeOfStatusPage(id: string, view: string | undefined): Route | null {
-  if (view === undefined) return { page: 'status-page', id: id === 'new' ? null : id };
-  return view === 'view' ? { page: 'private-page', id } : null;
-}
-
-const TITLES: Readonly<Record<Route['page'], string>> = {
-  overview: 'Overview',
-  monitor: 'Monitor',
-  editor: 'Edit',
-  incidents: 'Incidents',
-  incident: 'Incident',
-  evidence: 'Evidence',
-  check: 'Run a check',
-  regions: 'Regions',
-  slos: 'SLOs',
-  deployments: 'Deployments',
-  slo: 'SLO',
-  notifications: 'Notifications',
-  maintenance: 'Maintenance',
-  transparency: 'Transparency log',
-  settings: 'Settings',
-  'status-page': 'Status page',
-  'status-pages': 'Status pages',
-  'private-page': 'Status page',
-  import: 'Import monitors',
-  wall: 'Wall view',
-  nowhere: 'Page not found',
-};
 
 /** The document title. Opaque ids are abbreviated. */
-export function titleOf(route: Route): string {
-  if (route.page === 'editor' && route.id === null) return 'Add monitor';
-  if (route.page === 'status-page' && route.id === null) return 'New status page';
-  const title = TITLES[route.page];
-  return 'id' in route && route.id !== null ? `${title} ${shortId(route.id)}` : title;
+export function titleOf({ page, id }: Route): string {
+  if (page === 'nowhere') return 'Page not found';
+  const { title } = PAGES[page];
+  return id === '' ? title : `${title} ${shortId(id)}`;
 }
 
 const shortId = (id: string): string => (UUID.test(id) ? `${id.slice(0, 13)}…` : id);

@@ -1,7 +1,7 @@
 /** The signed-in user. */
 import type { Scope, SessionResource } from '@trustmonitor/protocol';
 import { createContext, useContext } from 'react';
-import { ApiProblem, remove, write } from './api/client.ts';
+import { hasStatus, remove, write } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { clearVotes } from './api/region-votes.ts';
 import { clearCache } from './api/resource.ts';
@@ -56,7 +56,7 @@ export async function signOut(): Promise<void> {
     await remove('/v1/session');
   } catch (error) {
     // 401: the session had already ended.
-    if (!(error instanceof ApiProblem && error.status === 401)) throw error;
+    if (!hasStatus(error, 401)) throw error;
   }
 }
 

@@ -2,8 +2,6 @@
 import type { Problem } from '@trustmonitor/protocol';
 import { readUpTo, type Page } from '../model/paged.ts';
 
-export type { Page };
-
 /** An error response, with the server's message. */
 export class ApiProblem extends Error {
   readonly status: number;
@@ -19,6 +17,11 @@ export class ApiProblem extends Error {
     this.fields = problem.errors ?? [];
   }
 }
+
+export const hasStatus = (error: unknown, status: number): boolean =>
+  error instanceof ApiProblem && error.status === status;
+
+export const monitorPath = (id: string): string => `/v1/monitors/${encodeURIComponent(id)}`;
 
 /** The window event dispatched when the session has ended. */
 export const SIGNED_OUT = 'console:signed-out';
@@ -104,10 +107,19 @@ export interface Versioned<T> {
   readonly etag: string;
 }
 
-/** Loads a resource for editing. Send its ETag as `If-Match` to detect concurrent changes. */
+/** Loads a resource for editing. Save it with `putVersioned` to detect concurrent changes. */
 export async function getVersioned<T>(path: string, signal?: AbortSignal): Promise<Versioned<T>> {
   const response = await send('GET', path, { signal });
   return { value: (await response.json()) as T, etag: response.headers.get('etag') ?? '*' };
+}
+
+/** Fails if the resource has changed since `etag` or, for null, if it exists. */
+export async function putVersioned(
+  path: string,
+  body: unknown,
+  etag: string | null,
+): Promise<void> {
+  await write('PUT', path, body, etag === null ? { 'if-none-match': '*' } : { 'if-match': etag });
 }
 
 /** All pages of a list, up to `max` entries. */

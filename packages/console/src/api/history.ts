@@ -13,6 +13,7 @@ import {
 } from '../model/bars.ts';
 import type { Span } from '../model/incident-picture.ts';
 import { useNow } from '../parts/time.tsx';
+import { monitorPath } from './client.ts';
 import { useLive } from './live.ts';
 import { useRecentRounds } from './recent-rounds.ts';
 import { useLastSeen, useResource } from './resource.ts';
@@ -59,7 +60,7 @@ export function useBars(
 
 export function historyPath(monitor: string, { fromMs, toMs, step }: Span): string {
   const query = `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
-  return `/v1/monitors/${encodeURIComponent(monitor)}/history?step=${step}&${query}`;
+  return `${monitorPath(monitor)}/history?step=${step}&${query}`;
 }
 
 /** Stable until the last cell has elapsed. */
@@ -70,6 +71,6 @@ export function useGrid(range: RangeName): Grid {
 
 /** Statistics over a whole window. Null until loaded. */
 export function useUptime(id: string, window: UptimeWindow): Uptime | null {
-  const path = `/v1/monitors/${encodeURIComponent(id)}/uptime?window=${window}`;
+  const path = `${monitorPath(id)}/uptime?window=${window}`;
   return useResource<Uptime>(path, { everyMs: 60_000 }).data;
 }

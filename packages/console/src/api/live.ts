@@ -1,6 +1,6 @@
 /** The console's single event stream, and hooks to subscribe to it. */
-import { useEffect, useRef, useSyncExternalStore } from 'react';
-import { ApiProblem, SIGNED_OUT, get } from './client.ts';
+import { useEffect, useEffectEvent, useSyncExternalStore } from 'react';
+import { SIGNED_OUT, get, hasStatus } from './client.ts';
 import { LiveFeed, type LiveState, type Source, type FeedEvent } from './feed.ts';
 import { canShare, sharedSource } from './shared-source.ts';
 
@@ -27,9 +27,7 @@ function ownSource(): Source {
 /** Another tab may have signed out, or the token was revoked: show that immediately. */
 async function noticeSignOut(): Promise<void> {
   const error = await get('/v1/session').catch((caught: unknown) => caught);
-  if (error instanceof ApiProblem && error.status === 401) {
-    window.dispatchEvent(new Event(SIGNED_OUT));
-  }
+  if (hasStatus(error, 401)) window.dispatchEvent(new Event(SIGNED_OUT));
 }
 
 export const liveFeed = new LiveFeed(connect);
@@ -44,9 +42,6 @@ export function useLiveState(): LiveState {
 
 /** Calls the latest `listener` with every event while the component is mounted. */
 export function useLive(listener: (event: FeedEvent) => void): void {
-  const newest = useRef(listener);
-  useEffect(() => {
-    newest.current = listener;
-  });
-  useEffect(() => liveFeed.listen((event) => newest.current(event)), []);
+  const onEvent = useEffectEvent(listener);
+  useEffect(() => liveFeed.listen((event) => onEvent(event)), []);
 }

@@ -1,13 +1,12 @@
 /** The overview's data, with one request per resource type. */
-import type {
-  IncidentResource,
-  MaintenanceResource,
-  MonitorUptime,
-  SilenceResource,
-  UptimeOverview,
+import {
+  isSelected,
+  type IncidentResource,
+  type MaintenanceResource,
+  type MonitorUptime,
+  type SilenceResource,
+  type UptimeOverview,
 } from '@trustmonitor/protocol';
-import { isSelected } from '@trustmonitor/protocol';
-import { useMemo } from 'react';
 import { RANGES, type RangeName } from '../model/bars.ts';
 import { get } from './client.ts';
 import type { FeedEvent } from './feed.ts';
@@ -42,36 +41,33 @@ export function useOpenIncidents(): Resource<readonly IncidentResource[]> {
 
 export interface QuietTimes {
   readonly silences: readonly SilenceResource[];
-  /** Running windows only. */
   readonly windows: readonly MaintenanceResource[];
   readonly reload: () => void;
 }
 
-/** Active silences and maintenance windows. */
+/** Includes silences that have not started yet. */
+export function useOpenSilences(): Resource<readonly SilenceResource[]> {
+  return useAll('/v1/silences?state=open', 500, { everyMs: 30_000 });
+}
+
 export function useQuietTimes(): QuietTimes {
-  const silences = useAll<SilenceResource>('/v1/silences?state=open', 500, { everyMs: 30_000 });
+  const silences = useOpenSilences();
   const windows = useAll<MaintenanceResource>('/v1/maintenance', 500, { everyMs: 30_000 });
-  const { reload } = silences;
-  return useMemo(
-    () => ({
-      silences: (silences.data ?? []).filter(({ state }) => state === 'active'),
-      windows: (windows.data ?? []).filter(({ state }) => state === 'running'),
-      reload,
-    }),
-    [silences.data, windows.data, reload],
-  );
+  return { silences: silences.data ?? [], windows: windows.data ?? [], reload: silences.reload };
 }
 
 type Selected = Pick<MonitorUptime, 'monitor' | 'name' | 'group' | 'labels'>;
 
 const byMonitor = (selected: Selected) => ({ ...selected, id: selected.monitor });
 
-/** The monitor's silence that ends last, or null. */
+/** The monitor's active silence that ends last, or null. */
 export function silenceOf(
   monitor: Selected,
   silences: readonly SilenceResource[],
 ): SilenceResource | null {
-  const own = silences.filter(({ match }) => isSelected(byMonitor(monitor), match));
+  const own = silences.filter(
+    ({ state, match }) => state === 'active' && isSelected(byMonitor(monitor), match),
+  );
   return own.toSorted((a, b) => b.until.localeCompare(a.until))[0] ?? null;
 }
 
@@ -81,7 +77,9 @@ export function maintenanceUntil(
   windows: readonly MaintenanceResource[],
 ): string | null {
   const ends = windows
-    .filter(({ selector }) => isSelected(byMonitor(monitor), selector))
+    .filter(
+      ({ state, selector }) => state === 'running' && isSelected(byMonitor(monitor), selector),
+    )
     .flatMap(({ occurrences }) => occurrences.at(-1)?.endsAt ?? []);
   return ends.toSorted().at(-1) ?? null;
 }

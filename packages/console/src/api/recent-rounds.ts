@@ -1,7 +1,6 @@
 /** The checks that history does not have yet: it is rolled up a few minutes late. */
 import type { History, RoundResource } from '@trustmonitor/protocol';
-import type { Page } from './client.ts';
-import { useLastSeen, useResource } from './resource.ts';
+import { useFirstPage, useLastSeen } from './resource.ts';
 
 const NONE: readonly RoundResource[] = [];
 
@@ -11,6 +10,6 @@ export function useRecentRounds(history: History | null, toMs: number): readonly
   const path = isShort
     ? `/v1/monitors/${history.monitor}/rounds?limit=200&from=${history.to}`
     : null;
-  const page = useLastSeen(useResource<Page<RoundResource>>(path, { everyMs: 15_000 }));
-  return isShort ? (page?.data ?? NONE) : NONE;
+  const rounds = useLastSeen(useFirstPage<RoundResource>(path, { everyMs: 15_000 }));
+  return isShort ? (rounds ?? NONE) : NONE;
 }

@@ -1,9 +1,11 @@
 /** API data for a component: loaded on mount, and reloaded on events. */
-import { useCallback, useEffect, useRef, useState } from 'react';
+import { useCallback, useEffect, useEffectEvent, useRef, useState } from 'react';
+import type { Page } from '../model/paged.ts';
 import { get, getAll, send } from './client.ts';
 import { asError } from '../model/errors.ts';
 import type { FeedEvent } from './feed.ts';
 import { useLive } from './live.ts';
+import { loadPart } from './part.ts';
 import { Reader, type Read } from './reader.ts';
 
 export interface Resource<T> {
@@ -51,16 +53,13 @@ export function useRead<T>(key: string | null, read: Read<T>, refresh: Refresh =
     error: null,
   });
   const isCached = refresh.isCached ?? true;
-  const newestRead = useRef(read);
-  useEffect(() => {
-    newestRead.current = read;
-  });
+  const newestRead = useEffectEvent(read);
 
   const reader = useRef<Reader<T> | null>(null);
   const reload = useCallback(() => reader.current?.again(), []);
   useEffect(() => {
     if (key === null) return;
-    const current = new Reader<T>((signal) => newestRead.current(signal), {
+    const current = new Reader<T>((signal) => newestRead(signal), {
       onData: (data) => {
         if (isCached) addToCache(key, data);
         setState({ key, data, error: null });
@@ -131,6 +130,12 @@ export function useResource<T>(path: string | null, refresh: Refresh = {}): Reso
   return useRead<T>(path, (signal) => get<T>(path ?? '', signal), refresh);
 }
 
+/** The entries on the first page of a list. */
+export function useFirstPage<T>(path: string | null, refresh?: Refresh): Resource<readonly T[]> {
+  const read = async (signal: AbortSignal) => (await get<Page<T>>(path ?? '', signal)).data;
+  return useRead(path && `first page ${path}`, read, refresh);
+}
+
 /** All pages of a list, up to `max` entries. */
 export function useAll<T>(path: string, max: number, refresh?: Refresh): Resource<readonly T[]> {
   return useRead(`all ${path}`, (signal) => getAll<T>(path, max, signal), refresh);
@@ -139,4 +144,9 @@ export function useAll<T>(path: string, max: number, refresh?: Refresh): Resourc
 /** A response as unparsed text, for signed documents. */
 export function useText(path: string, refresh?: Refresh): Resource<string> {
   return useRead(path, async (signal) => (await send('GET', path, { signal })).text(), refresh);
+}
+
+/** A code chunk, loaded once per mount. */
+export function usePart<T>(load: () => Promise<T>): Resource<T> {
+  return useRead('part', () => loadPart(load), { isCached: false });
 }

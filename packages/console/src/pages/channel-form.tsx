@@ -1,7 +1,7 @@
 /** The form to add or edit a channel. */
 import type { Channel, ChannelType } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { usePart } from '../api/part.ts';
+import { usePart } from '../api/resource.ts';
 import type * as channelForms from '../editor/channels.ts';
 import type { ChannelField, ChannelText } from '../editor/channels.ts';
 import { useAction } from '../parts/act.tsx';
@@ -20,13 +20,11 @@ interface Props {
 }
 
 export function ChannelForm(props: Props) {
-  const { part: channels, error } = usePart<Channels>(loadChannels);
+  const { data: channels, error } = usePart(() => import('../editor/channels.ts'));
   if (error !== null) return <ReloadError error={error} />;
   if (channels === null) return <Loading />;
   return <Form {...props} channels={channels} />;
 }
-
-const loadChannels = () => import('../editor/channels.ts');
 
 function Form({ stored, only, save, onCancel, channels }: Props & { readonly channels: Channels }) {
   const [id, setId] = useState<string>(only ?? '');

@@ -1,7 +1,6 @@
 /** Deployments, DORA metrics and gate decisions. */
 import type { DeploymentResource, DoraMetrics, GateDecision } from '@trustmonitor/protocol';
-import type { Page } from '../api/client.ts';
-import { useResource } from '../api/resource.ts';
+import { useFirstPage, useResource } from '../api/resource.ts';
 import { duration, percent } from '../model/words.ts';
 import {
   Empty,
@@ -21,11 +20,11 @@ const SHOWN = 50;
 
 export function DeploymentsPage() {
   const refresh = { everyMs: READ_EVERY_MS };
-  const decisions = useResource<Page<GateDecision>>(`/v1/gate/decisions?limit=${SHOWN}`, refresh);
-  const deployed = useResource<Page<DeploymentResource>>(`/v1/deployments?limit=${SHOWN}`, refresh);
+  const decisions = useFirstPage<GateDecision>(`/v1/gate/decisions?limit=${SHOWN}`, refresh);
+  const deployed = useFirstPage<DeploymentResource>(`/v1/deployments?limit=${SHOWN}`, refresh);
   const failed = [decisions, deployed].find(({ error }) => error !== null);
   const isRead = decisions.data !== null && deployed.data !== null;
-  const services = new Set(deployed.data?.data.map(({ service }) => service));
+  const services = new Set(deployed.data?.map(({ service }) => service));
   return (
     <>
       <PageHead title="Deployments" lead="DORA metrics, and decisions of the deployment gate." />
@@ -45,9 +44,9 @@ export function DeploymentsPage() {
           </li>
         ))}
       </ul>
-      {(decisions.data?.data.length ?? 0) > 0 && (
+      {decisions.data !== null && decisions.data.length > 0 && (
         <Section title="Gate decisions">
-          <Decisions decisions={decisions.data?.data ?? []} />
+          <Decisions decisions={decisions.data} />
         </Section>
       )}
     </>

@@ -1,6 +1,6 @@
 /** Edits a stored channel without overwriting concurrent changes. */
 import type { Channel } from '@trustmonitor/protocol';
-import { getVersioned, write } from '../api/client.ts';
+import { getVersioned, putVersioned } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
 import { LoadState } from '../parts/basics.tsx';
 import { ChannelForm } from './channel-form.tsx';
@@ -21,7 +21,7 @@ export function EditChannel({ id, onSaved, onCancel }: Props) {
   return (
     <ChannelForm
       stored={channel}
-      save={(changed) => write('PUT', path, changed, { 'if-match': etag }).then(onSaved)}
+      save={(changed) => putVersioned(path, changed, etag).then(onSaved)}
       onCancel={onCancel}
     />
   );

@@ -1,9 +1,8 @@
 /** Edits a monitor as a form or as YAML, kept in sync. */
 import type { MonitorResource, MonitorRevisionResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { ApiProblem, get, write as send } from '../api/client.ts';
-import { usePart } from '../api/part.ts';
-import { useRead } from '../api/resource.ts';
+import { ApiProblem, get, monitorPath, write as send } from '../api/client.ts';
+import { usePart, useRead } from '../api/resource.ts';
 import type * as fileFormat from '../editor/written.ts';
 import {
   EMPTY,
@@ -41,7 +40,7 @@ interface Initial {
 
 export function EditorPage({ id }: { readonly id: string | null }) {
   const from = useQuery().get('from');
-  const { part: format, error: loadError } = usePart<Format>(loadFormat);
+  const { data: format, error: loadError } = usePart(() => import('../editor/written.ts'));
   const source = id ?? from;
   // Editing and cloning need different keys: only editing keeps the id.
   const editKey = id === null ? `clone ${from ?? ''}` : `edit ${id}`;
@@ -49,7 +48,7 @@ export function EditorPage({ id }: { readonly id: string | null }) {
     format === null ? null : editKey,
     async () => {
       if (source === null || format === null) return { written: {}, revision: null };
-      const at = `/v1/monitors/${encodeURIComponent(source)}`;
+      const at = monitorPath(source);
       const { revision } = await get<MonitorResource>(at);
       const stored = await get<MonitorRevisionResource>(`${at}/revisions/${revision}`);
       const written = format.writtenMonitor(stored.definition);
@@ -82,8 +81,6 @@ export function EditorPage({ id }: { readonly id: string | null }) {
     </>
   );
 }
-
-const loadFormat = () => import('../editor/written.ts');
 
 interface EditorProps {
   readonly id: string | null;
@@ -205,5 +202,5 @@ function saveMonitor(
 ): Promise<MonitorResource> {
   if (id === null) return send<MonitorResource>('POST', '/v1/monitors', written);
   const unchanged = revision === null ? {} : { 'if-match': `"${revision}"` };
-  return send<MonitorResource>('PUT', `/v1/monitors/${encodeURIComponent(id)}`, written, unchanged);
+  return send<MonitorResource>('PUT', monitorPath(id), written, unchanged);
 }

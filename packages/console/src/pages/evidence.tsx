@@ -1,9 +1,8 @@
 /** An incident's evidence, verified in the browser: the checks, the trusted key, and the tamper test. */
 import type { Bundle } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
-import { ApiProblem } from '../api/client.ts';
-import { usePart } from '../api/part.ts';
-import { useText } from '../api/resource.ts';
+import { hasStatus } from '../api/client.ts';
+import { usePart, useText } from '../api/resource.ts';
 import { pinnedRoot } from '../evidence/pinned-root.ts';
 import { attempt } from '../model/errors.ts';
 import { textOfBundle, type Tampered } from '../model/tamper.ts';
@@ -29,7 +28,7 @@ export function EvidencePage({ id }: { readonly id: string }) {
     on: (event) => 'incident' in event && event.incident === id,
   });
   const { error, reload } = evidence;
-  const isPending = error instanceof ApiProblem && error.status === 409;
+  const isPending = hasStatus(error, 409);
   useEffect(() => {
     if (!isPending) return;
     const again = window.setTimeout(reload, 2_000);
@@ -66,7 +65,7 @@ interface VerificationProps {
 
 function Verification({ id, text }: VerificationProps) {
   const { network } = useSession();
-  const { part: verifier, error: loadError } = usePart(loadVerifier);
+  const { data: verifier, error: loadError } = usePart(() => import('../evidence/verifier.ts'));
   const [pinned, setPinned] = useState(() => pinnedRoot(network));
   const served = useText('/v1/keys/root');
   const [forgery, setForgery] = useState<Tampered | null>(null);
@@ -124,8 +123,6 @@ function Verification({ id, text }: VerificationProps) {
     </div>
   );
 }
-
-const loadVerifier = () => import('../evidence/verifier.ts');
 
 function Downloads({ id }: { readonly id: string }) {
   const file = `incident-${id}.json`;

@@ -1,7 +1,7 @@
 /** Onboarding: create the first monitor, see its verdict, and set up alerts. */
 import type { MonitorResource, RegionResource } from '@trustmonitor/protocol';
 import { useEffect, useState } from 'react';
-import { write } from '../api/client.ts';
+import { monitorPath, write } from '../api/client.ts';
 import { useLive } from '../api/live.ts';
 import { useResource } from '../api/resource.ts';
 import { stateOf } from '../model/filters.ts';
@@ -121,7 +121,7 @@ const READ_EVERY_MS = 2_000;
 /** Polls until the first verdict. */
 function Welcome({ id }: { readonly id: string }) {
   const [isDecided, setDecided] = useState(false);
-  const { data, error } = useResource<MonitorResource>(`/v1/monitors/${encodeURIComponent(id)}`, {
+  const { data, error } = useResource<MonitorResource>(monitorPath(id), {
     ...(isDecided ? {} : { everyMs: READ_EVERY_MS }),
     on: (event) => 'monitor' in event && event.monitor === id && event.type !== 'vote.cast',
   });

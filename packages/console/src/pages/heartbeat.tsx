@@ -1,8 +1,8 @@
 /** A heartbeat monitor's ping URL, usage examples and recent pings. */
 import type { MonitorResource, PingResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import type { Page } from '../api/client.ts';
-import { useResource } from '../api/resource.ts';
+import { monitorPath } from '../api/client.ts';
+import { useFirstPage } from '../api/resource.ts';
 import { duration } from '../model/words.ts';
 import { Choice, Copyable, Section } from '../parts/basics.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
@@ -15,13 +15,10 @@ const MAX_SHOWN = 5;
 
 export function HeartbeatSection({ monitor }: { readonly monitor: MonitorResource }) {
   const [hasPinged, setHasPinged] = useState(false);
-  const { data } = useResource<Page<PingResource>>(
-    `/v1/monitors/${encodeURIComponent(monitor.id)}/pings`,
-    {
-      everyMs: hasPinged ? READ_EVERY_MS : WAITING_MS,
-    },
-  );
-  const pings = data?.data ?? [];
+  const { data } = useFirstPage<PingResource>(`${monitorPath(monitor.id)}/pings`, {
+    everyMs: hasPinged ? READ_EVERY_MS : WAITING_MS,
+  });
+  const pings = data ?? [];
   if (pings.length > 0 && !hasPinged) setHasPinged(true);
   const { pingUrl } = monitor;
   return (

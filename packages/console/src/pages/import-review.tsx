@@ -1,7 +1,7 @@
 /** Reviews and selects the objects to import. */
 import type { PlanInput, StatusPage } from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
-import { ApiProblem, write } from '../api/client.ts';
+import { ApiProblem, putVersioned, write } from '../api/client.ts';
 import { candidatesOf, planOf, type Candidate, type Existing } from '../import/plan.ts';
 import type { Source } from '../import/read-files.ts';
 import { asError } from '../model/errors.ts';
@@ -153,9 +153,8 @@ async function apply(plan: PlanInput, pages: readonly StatusPage[]): Promise<voi
   });
   const sentences = [`Imported ${plural(plan.monitors.length, 'monitor')}.`];
   for (const page of pages) {
-    await write('PUT', `/v1/status-pages/${page.id}`, page, { 'if-none-match': '*' }).catch(
-      (error: unknown) =>
-        sentences.push(`${page.title} was not published: ${asError(error).message}.`),
+    await putVersioned(`/v1/status-pages/${page.id}`, page, null).catch((error: unknown) =>
+      sentences.push(`${page.title} was not published: ${asError(error).message}.`),
     );
   }
   showToast(sentences.join(' '));

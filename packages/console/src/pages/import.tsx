@@ -1,7 +1,7 @@
 /** Import from another tool: its files are read in the browser. */
 import { isTrustMonitorError, type UptimeOverview } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { ApiProblem, get, getAll } from '../api/client.ts';
+import { get, getAll, hasStatus } from '../api/client.ts';
 import type { Existing } from '../import/plan.ts';
 import { readFiles, type Source } from '../import/read-files.ts';
 import { useAction } from '../parts/act.tsx';
@@ -80,7 +80,7 @@ async function idsAt(path: string): Promise<Set<string>> {
     return new Set((await getAll<{ id: string }>(path, Infinity)).map(({ id }) => id));
   } catch (error) {
     // A user who cannot read them cannot overwrite them either.
-    if (error instanceof ApiProblem && error.status === 403) return new Set();
+    if (hasStatus(error, 403)) return new Set();
     throw error;
   }
 }

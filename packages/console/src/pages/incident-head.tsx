@@ -2,7 +2,7 @@
 import type { IncidentDetail, MonitorResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { acknowledge } from '../api/actions.ts';
-import { write } from '../api/client.ts';
+import { monitorPath, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { shortReason } from '../model/reason.ts';
 import { duration, plural } from '../model/words.ts';
@@ -104,9 +104,7 @@ function Actions({ incident, action, setAction, onDone }: ActionsProps) {
   const { id, monitor, monitorName, acknowledged } = incident;
   const isOpen = incident.state === 'open';
   // Silences also match by group and label, which an incident does not have.
-  const { data } = useResource<MonitorResource>(
-    isOpen ? `/v1/monitors/${encodeURIComponent(monitor)}` : null,
-  );
+  const { data } = useResource<MonitorResource>(isOpen ? monitorPath(monitor) : null);
   const toggle = (wanted: Action) => () => setAction(action === wanted ? null : wanted);
   return (
     <div className="actions">

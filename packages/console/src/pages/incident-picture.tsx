@@ -9,10 +9,9 @@ import {
   type IncidentDetail,
 } from '@trustmonitor/protocol';
 import { useMemo, useRef } from 'react';
-import type { Page } from '../api/client.ts';
 import { historyPath } from '../api/history.ts';
 import { useRecentRounds } from '../api/recent-rounds.ts';
-import { useLastSeen, useResource } from '../api/resource.ts';
+import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
 import { lanesCsv } from '../model/csv.ts';
 import {
   clustersOf,
@@ -50,14 +49,14 @@ export function IncidentPicture({ incident, events }: PictureProps) {
   const to = new Date(span.toMs).toISOString();
   const history = useLastSeen(useResource<History>(historyPath(monitor, span)));
   const deployments = useLastSeen(
-    useResource<Page<DeploymentResource>>(`/v1/deployments?limit=50&from=${from}&to=${to}`),
+    useFirstPage<DeploymentResource>(`/v1/deployments?limit=50&from=${from}&to=${to}`),
   );
   const rounds = useRecentRounds(history, span.toMs);
   const lanes = useMemo(
     () => (history === null ? null : lanesOf(history, rounds)),
     [history, rounds],
   );
-  const flags = useMemo(() => flagsOf(events, deployments?.data ?? []), [events, deployments]);
+  const flags = useMemo(() => flagsOf(events, deployments ?? []), [events, deployments]);
   const frame = useRef<HTMLDivElement>(null);
   const width = useWidth(frame);
   return (

@@ -1,8 +1,8 @@
 /** Loads an incident's rounds: recorded ones, those during it, and those that led to it. */
 import type { IncidentDetail, RoundDetail, RoundResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
-import { ApiProblem, get, type Page } from '../api/client.ts';
-import { useRead, useResource } from '../api/resource.ts';
+import { get, hasStatus } from '../api/client.ts';
+import { useFirstPage, useRead } from '../api/resource.ts';
 import { leadInOf, roundsQuery } from '../model/lead-in.ts';
 import type { ReadRecord } from '../model/statement.ts';
 
@@ -58,7 +58,7 @@ function useRoundDetail(id: string | null): RoundDetail | null {
 /** Null if it has expired. */
 function readRound(id: string, signal: AbortSignal): Promise<RoundDetail | null> {
   return get<RoundDetail>(`/v1/rounds/${id}`, signal).catch((error: unknown) => {
-    if (error instanceof ApiProblem && (error.status === 404 || error.status === 410)) return null;
+    if (hasStatus(error, 404) || hasStatus(error, 410)) return null;
     throw error;
   });
 }
@@ -68,11 +68,9 @@ function useLeadIn(
   { monitor }: IncidentDetail,
   records: readonly ReadRecord[],
 ): { readonly leadIn: readonly RoundResource[]; readonly good: string | null } {
-  const { data } = useResource<Page<RoundResource>>(
-    roundsQuery.before(monitor, records, MAX_ROUNDS),
-  );
+  const { data } = useFirstPage<RoundResource>(roundsQuery.before(monitor, records, MAX_ROUNDS));
   return useMemo(() => {
-    const before = data?.data ?? NONE;
+    const before = data ?? NONE;
     const good = before.find(({ verdict }) => verdict === 'up')?.id ?? null;
     return { leadIn: leadInOf(before, MAX_ROUNDS), good };
   }, [data]);
@@ -84,12 +82,9 @@ function useListedRounds(
   records: readonly ReadRecord[],
 ): readonly RoundResource[] {
   const isOpen = incident.resolvedAt === null;
-  const { data } = useResource<Page<RoundResource>>(
-    roundsQuery.during(incident, records, MAX_ROUNDS),
-    {
-      on: (event) => isOpen && 'monitor' in event && event.monitor === incident.monitor,
-      ...(isOpen ? { everyMs: 5_000 } : {}),
-    },
-  );
-  return data?.data ?? NONE;
+  const { data } = useFirstPage<RoundResource>(roundsQuery.during(incident, records, MAX_ROUNDS), {
+    on: (event) => isOpen && 'monitor' in event && event.monitor === incident.monitor,
+    ...(isOpen ? { everyMs: 5_000 } : {}),
+  });
+  return data ?? NONE;
 }

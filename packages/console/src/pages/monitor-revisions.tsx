@@ -1,8 +1,9 @@
 /** The monitor's earlier versions. */
 import type { MonitorRevisionResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { get, type Page } from '../api/client.ts';
+import { get, monitorPath } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
+import type { Page } from '../model/paged.ts';
 import { shortDigest } from '../model/words.ts';
 import { Section } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
@@ -14,7 +15,7 @@ interface RevisionsProps {
 
 export function MonitorRevisions({ id, current }: RevisionsProps) {
   const [shown, setShown] = useState<number | null>(null);
-  const path = `/v1/monitors/${encodeURIComponent(id)}/revisions?limit=10`;
+  const path = `${monitorPath(id)}/revisions?limit=10`;
   const { data } = useRead(`${path} up to ${current}`, (signal) =>
     get<Page<MonitorRevisionResource>>(path, signal),
   );

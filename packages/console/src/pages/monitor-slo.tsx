@@ -1,21 +1,20 @@
 /** A monitor's SLO and its remaining error budget. */
 import type { SliStatus, SloResource } from '@trustmonitor/protocol';
-import type { Page } from '../api/client.ts';
-import { useResource } from '../api/resource.ts';
+import { useFirstPage } from '../api/resource.ts';
 import { duration, percent } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Section } from '../parts/basics.tsx';
 import { paths } from '../routes.ts';
 
 export function MonitorSlos({ id }: { readonly id: string }) {
-  const { data } = useResource<Page<SloResource>>(`/v1/slos?monitor=${encodeURIComponent(id)}`, {
+  const { data } = useFirstPage<SloResource>(`/v1/slos?monitor=${encodeURIComponent(id)}`, {
     everyMs: 60_000,
   });
-  if (data === null || data.data.length === 0) return null;
+  if (data === null || data.length === 0) return null;
   return (
     <Section title="SLOs">
       <ul className="rows">
-        {data.data.map((slo) => (
+        {data.map((slo) => (
           <li key={slo.id}>
             <div className="grow">
               <Link to={paths.slo(slo.id)} className="name">

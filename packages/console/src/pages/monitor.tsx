@@ -6,11 +6,11 @@ import {
   type RoundDetail,
   type RoundResource,
 } from '@trustmonitor/protocol';
+import { monitorPath, remove, write } from '../api/client.ts';
 import { useBars } from '../api/history.ts';
-import { remove, write, type Page } from '../api/client.ts';
 import type { FeedEvent } from '../api/feed.ts';
 import { useNamed, useRegions } from '../api/regions.ts';
-import { useLastSeen, useResource } from '../api/resource.ts';
+import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
 import { readFilters, stateOf, targetOf } from '../model/filters.ts';
 import { duration, shortDigest } from '../model/words.ts';
 import { Link, navigate, useQuery } from '../navigation.tsx';
@@ -38,14 +38,14 @@ const RECENT_ROUNDS = 20;
 const NONE: readonly RoundResource[] = [];
 
 export function MonitorPage({ id }: { readonly id: string }) {
-  const at = `/v1/monitors/${encodeURIComponent(id)}`;
+  const at = monitorPath(id);
   const concerns = (event: FeedEvent): boolean => 'monitor' in event && event.monitor === id;
   const monitor = useResource<MonitorResource>(at, { on: concerns, everyMs: 5_000 });
-  const rounds = useResource<Page<RoundResource>>(`${at}/rounds?limit=${RECENT_ROUNDS}`, {
+  const rounds = useFirstPage<RoundResource>(`${at}/rounds?limit=${RECENT_ROUNDS}`, {
     on: concerns,
     everyMs: 5_000,
   });
-  const newest = rounds.data?.data[0] ?? null;
+  const newest = rounds.data?.[0] ?? null;
   // Keep the previous round until the next has loaded.
   const detail = useLastSeen(useResource<RoundDetail>(newest && `/v1/rounds/${newest.id}`));
   if (monitor.data === null) return <LoadState of={monitor} />;
@@ -53,7 +53,7 @@ export function MonitorPage({ id }: { readonly id: string }) {
   return (
     <>
       <ErrorMessage error={error} retry={reload} />
-      <Shown monitor={data} round={detail} recent={rounds.data?.data ?? NONE} reload={reload} />
+      <Shown monitor={data} round={detail} recent={rounds.data ?? NONE} reload={reload} />
     </>
   );
 }
@@ -162,7 +162,7 @@ function Head({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
 }
 
 function Actions({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
-  const at = `/v1/monitors/${encodeURIComponent(monitor.id)}`;
+  const at = monitorPath(monitor.id);
   return (
     <>
       <SilenceMonitor
@@ -228,7 +228,7 @@ function Settings({ monitor }: { readonly monitor: MonitorResource }) {
 
 function Incidents({ id }: { readonly id: string }) {
   const path = `/v1/incidents?limit=5&monitor=${encodeURIComponent(id)}`;
-  const incidents = useResource<Page<IncidentResource>>(path, {
+  const incidents = useFirstPage<IncidentResource>(path, {
     on: (event) => event.type.startsWith('incident.') && 'monitor' in event && event.monitor === id,
   });
   return (
@@ -236,7 +236,7 @@ function Incidents({ id }: { readonly id: string }) {
       title="Incidents"
       aside={<Link to={`${paths.incidents}?monitor=${encodeURIComponent(id)}`}>View all</Link>}
     >
-      {incidents.data === null ? <Loading /> : <IncidentList incidents={incidents.data.data} />}
+      {incidents.data === null ? <Loading /> : <IncidentList incidents={incidents.data} />}
     </Section>
   );
 }

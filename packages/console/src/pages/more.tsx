@@ -1,8 +1,8 @@
 /** A paginated list that loads more on request. */
 import { useEffect, useState } from 'react';
-import { get, type Page } from '../api/client.ts';
+import { get } from '../api/client.ts';
 import { useRead, type Refresh, type Resource } from '../api/resource.ts';
-import { readUpTo } from '../model/paged.ts';
+import { readUpTo, type Page } from '../model/paged.ts';
 
 interface List<T> extends Resource<readonly T[]> {
   readonly hasMore: boolean;
@@ -16,7 +16,7 @@ export function useList<T>(
   pageSize: number,
   refresh: Refresh,
 ): List<T> {
-  const [max, setMost] = useState(pageSize);
+  const [max, setMax] = useState(pageSize);
   // The key omits the limit, so that rows stay visible while more are loaded.
   const { data, error, reload } = useRead(
     `${path} ${new URLSearchParams(filter).toString()}`,
@@ -32,7 +32,7 @@ export function useList<T>(
     data: data?.rows ?? null,
     hasMore,
     isReadingMore: hasMore && error === null && (data?.rows.length ?? 0) < max,
-    more: () => setMost((before) => before + pageSize),
+    more: () => setMax((before) => before + pageSize),
     error,
     reload,
   };

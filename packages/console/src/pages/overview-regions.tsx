@@ -1,18 +1,19 @@
 /** Regions in one line, which opens to a map. */
-import { Suspense, lazy, useState } from 'react';
-import { loadPart } from '../api/part.ts';
+import { useState } from 'react';
 import { Link } from '../navigation.tsx';
 import { Boundary } from '../parts/boundary.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { lazyPart } from '../parts/lazy.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import type { MapProps } from './overview-map.tsx';
 import { toneOf } from './region-tone.ts';
 
 /** Lazy: the map data is larger than the rest of the page. */
-const OverviewMap = lazy(async () => ({
-  default: (await loadPart(() => import('./overview-map.tsx'))).OverviewMap,
-}));
+const OverviewMap = lazyPart(
+  async () => (await import('./overview-map.tsx')).OverviewMap,
+  <div className="map-card waiting" />,
+);
 
 const KEY = 'map';
 
@@ -44,9 +45,7 @@ export function RegionStrip({ regions, monitors }: MapProps) {
       </div>
       {isOpen && (
         <Boundary>
-          <Suspense fallback={<div className="map-card waiting" />}>
-            <OverviewMap regions={regions} monitors={monitors} />
-          </Suspense>
+          <OverviewMap regions={regions} monitors={monitors} />
         </Boundary>
       )}
     </section>

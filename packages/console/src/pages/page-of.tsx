@@ -1,8 +1,8 @@
 /** Renders the page for a route. */
+import type { ComponentType } from 'react';
 import { Link } from '../navigation.tsx';
-import { Suspense, lazy } from 'react';
-import { loadPart } from '../api/part.ts';
 import { Empty, Loading, PageHead } from '../parts/basics.tsx';
+import { lazyPart } from '../parts/lazy.tsx';
 import { paths, type Route } from '../routes.ts';
 import { CheckPage } from './check.tsx';
 import { DeploymentsPage } from './deployments.tsx';
@@ -22,67 +22,42 @@ import { StatusPagesPage } from './status-pages.tsx';
 import { TransparencyPage } from './transparency.tsx';
 import { WallPage } from './wall.tsx';
 
-const StatusPageEditor = lazy(async () => ({
-  default: (await loadPart(() => import('./status-page-editor.tsx'))).StatusPageEditor,
-}));
+const StatusPageEditor = lazyPart(
+  async () => (await import('./status-page-editor.tsx')).StatusPageEditor,
+  <Loading />,
+);
 
-const ImportPage = lazy(async () => ({
-  default: (await loadPart(() => import('./import.tsx'))).ImportPage,
-}));
+const ImportPage = lazyPart(async () => (await import('./import.tsx')).ImportPage, <Loading />);
 
-export function PageOf({ route }: { readonly route: Route }) {
-  switch (route.page) {
-    case 'overview':
-      return <OverviewPage />;
-    case 'monitor':
-      return <MonitorPage key={route.id} id={route.id} />;
-    case 'incidents':
-      return <IncidentsPage />;
-    case 'incident':
-      return <IncidentPage key={route.id} id={route.id} />;
-    case 'evidence':
-      return <EvidencePage key={route.id} id={route.id} />;
-    case 'check':
-      return <CheckPage />;
-    case 'regions':
-      return <RegionsPage />;
-    case 'deployments':
-      return <DeploymentsPage />;
-    case 'slos':
-      return <SlosPage />;
-    case 'slo':
-      return <SloPage key={route.id} id={route.id} />;
-    case 'notifications':
-      return <NotificationsPage />;
-    case 'maintenance':
-      return <MaintenancePage />;
-    case 'transparency':
-      return <TransparencyPage />;
-    case 'settings':
-      return <SettingsPage />;
-    case 'status-page':
-      return (
-        <Suspense fallback={<Loading />}>
-          <StatusPageEditor key={route.id} id={route.id} />
-        </Suspense>
-      );
-    case 'status-pages':
-      return <StatusPagesPage />;
-    case 'private-page':
-      return <PrivatePage id={route.id} />;
-    case 'import':
-      return (
-        <Suspense fallback={<Loading />}>
-          <ImportPage />
-        </Suspense>
-      );
-    case 'wall':
-      return <WallPage />;
-    case 'editor':
-      return <EditorPage key={route.id} id={route.id} />;
-    case 'nowhere':
-      return <Nowhere />;
-  }
+const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> = {
+  overview: OverviewPage,
+  'new-monitor': () => <EditorPage id={null} />,
+  monitor: MonitorPage,
+  editor: EditorPage,
+  incidents: IncidentsPage,
+  incident: IncidentPage,
+  evidence: EvidencePage,
+  check: CheckPage,
+  regions: RegionsPage,
+  slos: SlosPage,
+  slo: SloPage,
+  deployments: DeploymentsPage,
+  notifications: NotificationsPage,
+  maintenance: MaintenancePage,
+  transparency: TransparencyPage,
+  settings: SettingsPage,
+  'status-pages': StatusPagesPage,
+  'new-status-page': () => <StatusPageEditor id={null} />,
+  'status-page': StatusPageEditor,
+  'private-page': PrivatePage,
+  import: ImportPage,
+  wall: WallPage,
+  nowhere: Nowhere,
+};
+
+export function PageOf({ route: { page, id } }: { readonly route: Route }) {
+  const Page = PAGES[page];
+  return <Page id={id} />;
 }
 
 function Nowhere() {

@@ -1,8 +1,8 @@
 /** Posts a public incident update, starting from a template. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { write, type Page } from '../api/client.ts';
-import { useResource } from '../api/resource.ts';
+import { write } from '../api/client.ts';
+import { useFirstPage } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
 import { useAction } from '../parts/act.tsx';
 import { Choice, ErrorMessage } from '../parts/basics.tsx';
@@ -35,8 +35,8 @@ export function PostUpdate({ incident, onDone }: PostProps) {
   const [phase, setPhase] = useState<Phase>('investigating');
   const [text, setText] = useState<string>(TEMPLATES.investigating);
   const act = useAction();
-  const pages = useResource<Page<StatusPage>>('/v1/status-pages?limit=1');
-  const hasPage = pages.data?.data.length !== 0;
+  const pages = useFirstPage<StatusPage>('/v1/status-pages?limit=1');
+  const hasPage = pages.data?.length !== 0;
   const choose = (chosen: Phase): void => {
     // Keep text that the user has edited.
     if (text === TEMPLATES[phase] || text.trim() === '') setText(TEMPLATES[chosen]);

@@ -1,7 +1,7 @@
 /** The routing rules, in their file format. */
 import type { RoutingResource } from '@trustmonitor/protocol';
-import { getVersioned, write, type Versioned } from '../api/client.ts';
-import { loadPart } from '../api/part.ts';
+import { getVersioned, putVersioned, type Versioned } from '../api/client.ts';
+import { loadFileFormat } from '../api/part.ts';
 import { useRead } from '../api/resource.ts';
 import { LoadState, Section } from '../parts/basics.tsx';
 import { YamlForm } from '../parts/form.tsx';
@@ -28,9 +28,7 @@ export function RoutingSection({ mayWrite }: { readonly mayWrite: boolean }) {
           action="Save routing rules"
           example={EXAMPLE}
           text={data.value}
-          save={(routing) =>
-            write('PUT', '/v1/routing', routing, { 'if-match': data.etag }).then(reload)
-          }
+          save={(routing) => putVersioned('/v1/routing', routing, data.etag).then(reload)}
         />
       )}
       {data !== null && !mayWrite && (
@@ -40,9 +38,8 @@ export function RoutingSection({ mayWrite }: { readonly mayWrite: boolean }) {
   );
 }
 
-/** The schemas and YAML are larger than the page, so they load lazily. */
 async function readRouting(signal: AbortSignal): Promise<Versioned<string>> {
-  const { yamlOf } = await loadPart(() => import('../editor/written.ts'));
+  const { yamlOf } = await loadFileFormat();
   const { value, etag } = await getVersioned<RoutingResource>('/v1/routing', signal);
   return { value: Object.keys(value.spec).length === 0 ? '' : yamlOf(value.spec), etag };
 }

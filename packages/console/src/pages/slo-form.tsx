@@ -1,7 +1,7 @@
 /** Creates, edits and deletes SLOs over several monitors. */
 import type { SloDetail } from '@trustmonitor/protocol';
 import { remove, write } from '../api/client.ts';
-import { loadPart } from '../api/part.ts';
+import { loadFileFormat } from '../api/part.ts';
 import { useRead } from '../api/resource.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
@@ -85,7 +85,7 @@ function ChangeForm({ slo, reload }: Props) {
   const text = useRead<string>(
     key,
     async () => {
-      const { writtenSloOf, yamlOf } = await loadPart(() => import('../editor/written.ts'));
+      const { writtenSloOf, yamlOf } = await loadFileFormat();
       return yamlOf(writtenSloOf(slo));
     },
     { isCached: false },

@@ -1,7 +1,7 @@
 /** Edits a status page in place, as visitors see it. */
 import type { StatusPage, UptimeOverview } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { get, getVersioned, write } from '../api/client.ts';
+import { get, getVersioned, putVersioned } from '../api/client.ts';
 import { useMonitorList } from '../api/overview.ts';
 import { useRead } from '../api/resource.ts';
 import { groupsOf } from '../model/filters.ts';
@@ -70,9 +70,7 @@ function Editor({ initial: given }: { readonly initial: Read }) {
     setPage((before) => withChanges(before, changes));
   };
   const save = act.onSubmit(async () => {
-    const condition =
-      initial.etag === null ? { 'if-none-match': '*' } : { 'if-match': initial.etag };
-    await write('PUT', `/v1/status-pages/${encodeURIComponent(page.id)}`, page, condition);
+    await putVersioned(`/v1/status-pages/${encodeURIComponent(page.id)}`, page, initial.etag);
     showToast(`Saved ${page.title}.`);
     navigate(paths.statusPages);
   });

@@ -1,8 +1,8 @@
 /** Lists status pages and edits them as YAML. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { getVersioned, remove, write } from '../api/client.ts';
-import { loadPart } from '../api/part.ts';
+import { getVersioned, putVersioned, remove } from '../api/client.ts';
+import { loadFileFormat } from '../api/part.ts';
 import { useAll } from '../api/resource.ts';
 import type { Fields } from '../model/draft.ts';
 import { Link } from '../navigation.tsx';
@@ -15,7 +15,7 @@ import { useMay } from '../session.tsx';
 /** The page being edited: an existing one or a new one. */
 interface Draft {
   readonly id: string | null;
-  readonly etag: string;
+  readonly etag: string | null;
   readonly text: string;
 }
 
@@ -79,7 +79,7 @@ function PageList() {
           <Link to={paths.newStatusPage} className="button primary">
             Create status page
           </Link>
-          <button type="button" onClick={() => setDraft({ id: null, etag: '', text: '' })}>
+          <button type="button" onClick={() => setDraft({ id: null, etag: null, text: '' })}>
             New status page (YAML)
           </button>
         </div>
@@ -127,9 +127,8 @@ function PageButtons({ id, onEdit, onGone }: ButtonsProps) {
   );
 }
 
-/** The YAML library is larger than the page, so it loads lazily. */
 async function readDraft(id: string): Promise<Draft> {
-  const { yamlOf } = await loadPart(() => import('../editor/written.ts'));
+  const { yamlOf } = await loadFileFormat();
   const { value, etag } = await getVersioned<StatusPage>(`/v1/status-pages/${id}`);
   return { id, etag, text: yamlOf(value) };
 }
@@ -141,6 +140,5 @@ async function save({ id, etag }: Draft, page: Fields): Promise<void> {
   if (id !== null && named !== id) {
     throw new Error(`The id ${id} can’t be changed: create a new page and delete this one`);
   }
-  const condition = id === null ? { 'if-none-match': '*' } : { 'if-match': etag };
-  await write('PUT', `/v1/status-pages/${encodeURIComponent(named)}`, page, condition);
+  await putVersioned(`/v1/status-pages/${encodeURIComponent(named)}`, page, etag);
 }

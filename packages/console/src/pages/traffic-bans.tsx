@@ -1,7 +1,8 @@
 /** The clients of a service that are banned for flooding it. */
 import type { TrafficBanResource } from '@trustmonitor/protocol';
-import { remove, type Page } from '../api/client.ts';
+import { remove } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
+import type { Page } from '../model/paged.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';

@@ -1,13 +1,11 @@
 /** A time series chart. The plotting library loads lazily. */
 import { useEffect, useRef } from 'react';
-import { usePart } from '../api/part.ts';
+import { usePart } from '../api/resource.ts';
 import { seriesCsv } from '../model/csv.ts';
 import type { Series } from '../model/latency.ts';
 import { ReloadError } from './basics.tsx';
 import { Downloadable } from './downloadable.tsx';
 import { useScheme } from './scheme.ts';
-
-const loadPlotter = () => import('./plot.ts');
 
 interface ChartProps {
   /** Must be memoised: a new object redraws the chart. */
@@ -20,7 +18,7 @@ interface ChartProps {
 
 export function Chart({ series, label, title, unit }: ChartProps) {
   const place = useRef<HTMLDivElement>(null);
-  const { part: plotter, error } = usePart(loadPlotter);
+  const { data: plotter, error } = usePart(() => import('./plot.ts'));
   const scheme = useScheme();
   useEffect(() => {
     if (plotter === null || place.current === null) return;

@@ -1,6 +1,6 @@
 /** Text forms that reset after a successful submit. */
 import { useState, type ReactNode, type SubmitEvent } from 'react';
-import { loadPart } from '../api/part.ts';
+import { loadFileFormat } from '../api/part.ts';
 import type { Fields } from '../model/draft.ts';
 import { useAction } from './act.tsx';
 import { ErrorMessage } from './basics.tsx';
@@ -62,8 +62,7 @@ export function YamlForm(props: YamlProps) {
   const [text, setText] = useState(before);
   const act = useAction();
   const onSubmit = act.onSubmit(async () => {
-    // The schemas and YAML are larger than the page, so they load lazily.
-    const { fromYaml } = await loadPart(() => import('../editor/written.ts'));
+    const { fromYaml } = await loadFileFormat();
     await save(text.trim() === '' ? {} : fromYaml(text));
     if (before === '') setText('');
   });

@@ -1,14 +1,12 @@
 /** Keys that work on every page: Ctrl-K opens the command palette, which lists the others. */
-import { Suspense, lazy, useEffect, useState } from 'react';
-import { loadPart } from '../api/part.ts';
+import { useEffect, useState } from 'react';
 import { isTyping } from '../model/keys.ts';
 import { navigate } from '../navigation.tsx';
 import { paths } from '../routes.ts';
 import { Icon } from './icon.tsx';
+import { lazyPart } from './lazy.tsx';
 
-const Palette = lazy(async () => ({
-  default: (await loadPart(() => import('./palette.tsx'))).Palette,
-}));
+const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
 
 /** Focuses the previous or next row. */
 function moveInList(by: 1 | -1): void {
@@ -57,11 +55,7 @@ export function PaletteKeys() {
       <button type="button" className="jump" onClick={() => setOpen(true)}>
         <Icon name="search" /> Jump to… <kbd>Ctrl K</kbd>
       </button>
-      {isOpen && (
-        <Suspense>
-          <Palette onClose={() => setOpen(false)} />
-        </Suspense>
-      )}
+      {isOpen && <Palette onClose={() => setOpen(false)} />}
     </>
   );
 }

@@ -15,9 +15,14 @@ import { ThemeChoice } from './theme.tsx';
 type Entry = readonly [to: string, words: string, icon: IconName, pages: readonly Route['page'][]];
 
 const MONITORING: readonly Entry[] = [
-  [paths.overview, 'Overview', 'overview', ['overview', 'monitor', 'editor', 'import']],
+  [
+    paths.overview,
+    'Overview',
+    'overview',
+    ['overview', 'monitor', 'new-monitor', 'editor', 'import'],
+  ],
   [paths.incidents, 'Incidents', 'incident', ['incidents', 'incident', 'evidence']],
-  [paths.statusPages, 'Status pages', 'screen', ['status-pages', 'status-page']],
+  [paths.statusPages, 'Status pages', 'screen', ['status-pages', 'new-status-page', 'status-page']],
   [paths.slos, 'SLOs', 'slo', ['slos', 'slo']],
   [paths.deployments, 'Deployments', 'play', ['deployments']],
   [paths.check, 'Run a check', 'check', ['check']],

@@ -1,16 +1,13 @@
 /** The button that opens the silence panel, which loads lazily. */
 import type { SilenceResource } from '@trustmonitor/protocol';
-import { Suspense, lazy, useRef, useState, type ReactNode } from 'react';
+import { useRef, useState, type ReactNode } from 'react';
 import type { Subject } from '../api/actions.ts';
-import { silenceOf } from '../api/overview.ts';
-import { loadPart } from '../api/part.ts';
-import { useAll } from '../api/resource.ts';
+import { silenceOf, useOpenSilences } from '../api/overview.ts';
 import { clockOf } from '../model/words.ts';
 import { Icon } from './icon.tsx';
+import { lazyPart } from './lazy.tsx';
 
-const SilencePanel = lazy(async () => ({
-  default: (await loadPart(() => import('./silence-panel.tsx'))).SilencePanel,
-}));
+const SilencePanel = lazyPart(async () => (await import('./silence-panel.tsx')).SilencePanel);
 
 interface SilenceProps {
   readonly subject: Subject;
@@ -54,13 +51,11 @@ export function SilenceButton(props: SilenceProps) {
         {children ?? <Icon name={silence === null ? 'bell' : 'bellOff'} />}
       </button>
       {isOpen && (
-        <Suspense>
-          <SilencePanel
-            anchor={button.current}
-            {...{ subject, silence, incident, onChange }}
-            onClose={() => setOpen(false)}
-          />
-        </Suspense>
+        <SilencePanel
+          anchor={button.current}
+          {...{ subject, silence, incident, onChange }}
+          onClose={() => setOpen(false)}
+        />
       )}
     </>
   );
@@ -72,11 +67,8 @@ interface MonitorProps extends Pick<SilenceProps, 'incident' | 'onChange'> {
 
 /** The labelled button of a page header, which looks up the monitor's silence itself. */
 export function SilenceMonitor({ monitor, incident = null, onChange }: MonitorProps) {
-  const silences = useAll<SilenceResource>('/v1/silences?state=open', 500, { everyMs: 30_000 });
-  const silence = silenceOf(
-    monitor,
-    silences.data?.filter(({ state }) => state === 'active') ?? [],
-  );
+  const silences = useOpenSilences();
+  const silence = silenceOf(monitor, silences.data ?? []);
   return (
     <SilenceButton
       className=""

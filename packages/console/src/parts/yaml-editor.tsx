@@ -1,27 +1,21 @@
 /** A lazily loaded YAML editor with highlighting and completion. */
-import { useEffect, useRef } from 'react';
-import { usePart } from '../api/part.ts';
+import { useEffect, useEffectEvent, useRef } from 'react';
+import { usePart } from '../api/resource.ts';
 import type { OpenYaml, YamlOptions } from '../editor/yaml-view.ts';
 import { Loading, ReloadError } from './basics.tsx';
 
-const loadViews = () => import('../editor/yaml-view.ts');
-
 export function YamlEditor({ label, text, onText }: YamlOptions) {
-  const { part: views, error } = usePart(loadViews);
+  const { data: views, error } = usePart(() => import('../editor/yaml-view.ts'));
   const place = useRef<HTMLDivElement>(null);
   const view = useRef<OpenYaml | null>(null);
-  const newest = useRef({ text, onText });
+  const emit = useEffectEvent(onText);
+  const open = useEffectEvent((host: HTMLElement) =>
+    views?.openYaml(host, { label, text, onText: emit }),
+  );
+  useEffect(() => view.current?.show(text), [text]);
   useEffect(() => {
-    newest.current = { text, onText };
-    view.current?.show(text);
-  }, [text, onText]);
-  useEffect(() => {
-    if (views === null || place.current === null) return;
-    const opened = views.openYaml(place.current, {
-      label,
-      text: newest.current.text,
-      onText: (written) => newest.current.onText(written),
-    });
+    const opened = place.current === null ? undefined : open(place.current);
+    if (opened === undefined) return;
     view.current = opened;
     return () => {
       view.current = null;
