@@ -14,7 +14,7 @@ import { completeYaml } from './yaml-completion.ts';
 export interface YamlOptions {
   readonly label: string;
   readonly text: string;
-  readonly onText: (text: string) => void;
+  readonly onValue: (text: string) => void;
 }
 
 export interface OpenYaml {
@@ -53,7 +53,7 @@ const COLOURS = HighlightStyle.define([
   { tag: tags.comment, color: 'var(--soft)' },
 ]);
 
-export function openYaml(place: HTMLElement, { label, text, onText }: YamlOptions): OpenYaml {
+export function openYaml(place: HTMLElement, { label, text, onValue }: YamlOptions): OpenYaml {
   const host = document.createElement('div');
   place.append(host);
   const root = host.attachShadow({ mode: 'open' });
@@ -74,7 +74,7 @@ export function openYaml(place: HTMLElement, { label, text, onText }: YamlOption
         EditorView.lineWrapping,
         EditorView.contentAttributes.of({ 'aria-label': label }),
         EditorView.updateListener.of(({ docChanged, state }) => {
-          if (docChanged) onText(state.doc.toString());
+          if (docChanged) onValue(state.doc.toString());
         }),
         LOOK,
       ],

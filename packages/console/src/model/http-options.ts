@@ -1,5 +1,5 @@
 /** Form values for a monitor's `http` block, preserving fields that the form lacks. */
-import { asFields, fieldText, type Fields } from './draft.ts';
+import { asFields, fieldText, withFields, type Fields } from './draft.ts';
 
 /** Plain text, or a reference to a stored secret. */
 export type Text = string | Fields;
@@ -54,6 +54,6 @@ export function writtenAuth({ kind, username, secret }: Auth): Fields | undefine
 
 /** Undefined if the block ends up empty. */
 export function httpWith(http: Fields, changes: Fields): Fields | undefined {
-  const fields = Object.entries({ ...http, ...changes }).filter(([, value]) => value !== undefined);
-  return fields.length === 0 ? undefined : Object.fromEntries(fields);
+  const fields = withFields(http, changes);
+  return Object.keys(fields).length === 0 ? undefined : fields;
 }

@@ -4,7 +4,6 @@ import { ALL_MONITORS, selectorOf, type SelectorText } from './selector.ts';
 import { duration } from './words.ts';
 
 export interface WindowText extends SelectorText {
-  readonly [name: string]: string;
   readonly id: string;
   readonly reason: string;
   readonly uptime: 'excluded' | 'counted';

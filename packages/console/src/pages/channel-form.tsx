@@ -4,9 +4,10 @@ import { useState } from 'react';
 import { usePart } from '../api/resource.ts';
 import type * as channelForms from '../editor/channels.ts';
 import type { ChannelField, ChannelText } from '../editor/channels.ts';
-import { useAction } from '../parts/act.tsx';
-import { ErrorMessage, Loading, ReloadError } from '../parts/basics.tsx';
-import { Field, Select, TextArea } from '../parts/field.tsx';
+import { toggled } from '../model/sets.ts';
+import { Loading, ReloadError } from '../parts/basics.tsx';
+import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
+import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 
 type Channels = typeof channelForms;
 
@@ -33,80 +34,66 @@ function Form({ stored, only, save, onCancel, channels }: Props & { readonly cha
     stored === null ? {} : channels.textOfChannel(stored),
   );
   const [forgotten, setForgotten] = useState<ReadonlySet<string>>(new Set());
-  const act = useAction();
-  const submit = act.onSubmit(async () => {
+  const submit = async (): Promise<void> => {
     const before = stored === null ? null : { channel: stored, forgotten };
     const name = stored?.id ?? id;
     await save(channels.channelOf(type, name, text, before));
     setId('');
     setText({});
-  });
-  const forget = (name: string, isForgotten: boolean): void => {
-    const others = [...forgotten].filter((other) => other !== name);
-    setForgotten(new Set(isForgotten ? [...others, name] : others));
   };
   return (
-    <>
-      <form className="form-grid" onSubmit={submit} onInput={act.clear}>
-        {stored === null && only === undefined && (
-          <>
-            <Select label="Type" value={type} options={channels.kinds} onChoose={setType} />
-            <Field label="Name" value={id} onText={setId} required placeholder="ops" />
-          </>
-        )}
-        {channels.fieldsOf(type).map((field) => (
-          <ChannelInput
-            key={`${type} ${field.name}`}
-            field={field}
-            value={text[field.name] ?? ''}
-            onText={(value) => setText({ ...text, [field.name]: value })}
-            isStored={stored !== null && field.name in stored}
-            isForgotten={forgotten.has(field.name)}
-            onForget={(isForgotten) => forget(field.name, isForgotten)}
-          />
-        ))}
-        <div className="actions">
-          <button type="submit" className="primary" disabled={act.isBusy}>
-            {stored === null ? 'Add channel' : 'Save'}
-          </button>
-          {onCancel !== undefined && (
-            <button type="button" onClick={onCancel}>
-              Cancel
-            </button>
-          )}
-        </div>
-      </form>
-      <ErrorMessage error={act.error} />
-    </>
+    <ActionForm className="form-grid" work={submit} hasErrorBelow>
+      {stored === null && only === undefined && (
+        <>
+          <Select label="Type" value={type} options={channels.kinds} onValue={setType} />
+          <Field label="Name" value={id} onValue={setId} required placeholder="ops" />
+        </>
+      )}
+      {channels.fieldsOf(type).map((field) => (
+        <ChannelInput
+          key={`${type} ${field.name}`}
+          field={field}
+          value={text[field.name] ?? ''}
+          onValue={(value) => setText({ ...text, [field.name]: value })}
+          isStored={stored !== null && field.name in stored}
+          isForgotten={forgotten.has(field.name)}
+          onToggleForgotten={() => setForgotten(toggled(forgotten, field.name))}
+        />
+      ))}
+      <div className="actions">
+        <Submit>{stored === null ? 'Add channel' : 'Save'}</Submit>
+        <Cancel onClick={onCancel} />
+      </div>
+    </ActionForm>
   );
 }
 
 interface InputProps {
   readonly field: ChannelField;
   readonly value: string;
-  readonly onText: (text: string) => void;
+  readonly onValue: (text: string) => void;
   readonly isStored: boolean;
   readonly isForgotten: boolean;
-  readonly onForget: (isForgotten: boolean) => void;
+  readonly onToggleForgotten: () => void;
 }
 
-function ChannelInput({ field, value, onText, ...secret }: InputProps) {
+function ChannelInput({ field, value, onValue, ...secret }: InputProps) {
   const { shape, isRequired, hint, options } = field;
   const label = isRequired ? field.label : `${field.label} (optional)`;
   switch (shape) {
     case 'secret':
     case 'secrets':
-      return <SecretInput {...{ field, label, value, onText, ...secret }} />;
+      return <SecretInput {...{ field, label, value, onValue, ...secret }} />;
     case 'choice': {
       const choices = [['', 'Default'], ...options.map((one) => [one, one] as const)] as const;
-      return <Select<string> {...{ label, value }} options={choices} onChoose={onText} />;
+      return <Select<string> {...{ label, value }} options={choices} onValue={onValue} />;
     }
     case 'long':
-      return <TextArea {...{ label, value, onText, hint }} required={isRequired} />;
+      return <TextArea {...{ label, value, onValue, hint }} required={isRequired} />;
     default:
       return (
         <Field
-          {...{ label, value, onText, hint }}
+          {...{ label, value, onValue, hint }}
           required={isRequired}
           inputMode={shape === 'number' ? 'numeric' : 'text'}
           {...(field.name.toLowerCase().endsWith('url')
@@ -122,15 +109,15 @@ function SecretInput({
   field: { isRequired, hint },
   label,
   value,
-  onText,
+  onValue,
   isStored,
   isForgotten,
-  onForget,
+  onToggleForgotten,
 }: InputProps & { readonly label: string }) {
   return (
     <div>
       <Field
-        {...{ label, value, onText, hint }}
+        {...{ label, value, onValue, hint }}
         type="password"
         autoComplete="new-password"
         required={isRequired && !isStored}
@@ -138,14 +125,7 @@ function SecretInput({
         placeholder={isStored && !isForgotten ? 'saved; type to replace' : ''}
       />
       {isStored && !isRequired && (
-        <label>
-          <input
-            type="checkbox"
-            checked={isForgotten}
-            onChange={(event) => onForget(event.target.checked)}
-          />{' '}
-          Clear saved value
-        </label>
+        <Checkbox label="Clear saved value" checked={isForgotten} onCheck={onToggleForgotten} />
       )}
     </div>
   );

@@ -69,14 +69,14 @@ function DigestForm({ spec, senders, onSaved }: FormProps) {
         multiple
         hint="Separate with commas; leave empty to turn it off"
         value={text}
-        onText={setText}
+        onValue={setText}
         fault={act.error?.message ?? null}
       />
       <Select
         label="Sent by"
         value={channel}
         options={senders.map((id) => [id, id])}
-        onChoose={choose}
+        onValue={choose}
       />
       <button type="submit" disabled={act.isBusy}>
         Save digest

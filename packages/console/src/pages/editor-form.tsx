@@ -26,12 +26,29 @@ interface FormProps extends WrittenProps {
   readonly onChange: (changes: Partial<Draft>) => void;
 }
 
-const setterOf = (onChange: FormProps['onChange']) => (name: keyof Draft) => (value: string) =>
-  onChange({ [name]: value });
+type PartProps = Pick<FormProps, 'draft' | 'onChange'> & Partial<Pick<FormProps, 'errorAt'>>;
+
+/** Where the server reports a field's errors, if not at its name. */
+const POINTERS: Partial<Record<keyof Draft, readonly string[]>> = {
+  name: ['/name', '/id'],
+  target: ['/url', '/host', '/plugin'],
+  period: ['/heartbeat/period'],
+  grace: ['/heartbeat/grace'],
+  mode: [],
+};
+
+/** The props that connect an input to a field of the draft. */
+function bind({ draft, onChange, errorAt }: PartProps, name: keyof Draft) {
+  const faults = (POINTERS[name] ?? [`/${name}`]).flatMap((pointer) => errorAt?.(pointer) ?? []);
+  return {
+    value: draft[name],
+    onValue: (value: string) => onChange({ [name]: value }),
+    fault: faults[0] ?? null,
+  };
+}
 
 export function EditorForm(props: FormProps) {
-  const { draft, written, onChange, onWrite, errorAt } = props;
-  const set = setterOf(onChange);
+  const { draft, onChange } = props;
   const { type } = draft;
   /** Defaults the name to the URL's host. */
   const suggestName = (): void => {
@@ -40,28 +57,17 @@ export function EditorForm(props: FormProps) {
   };
   return (
     <div className="editor-form">
-      <TypeTiles {...{ draft, onChange }} />
+      <TypeTiles {...props} />
       <div onBlur={suggestName}>
-        <TargetFields {...{ draft, onChange, errorAt }} />
+        <TargetFields {...props} />
       </div>
-      <Field
-        label="Name"
-        value={draft.name}
-        onText={set('name')}
-        required
-        maxLength={200}
-        fault={errorAt('/name') ?? errorAt('/id')}
-      />
-      {isHeartbeat(type) ? (
-        <HeartbeatFields {...{ draft, onChange, errorAt }} />
-      ) : (
-        <Interval {...{ draft, onChange, errorAt }} />
-      )}
-      <ChannelBoxes written={written} onWrite={onWrite} />
-      {isJourney(type) && <StepsEditor {...{ written, onWrite, errorAt }} />}
-      {type === 'http' && <HttpOptions {...{ written, onWrite, errorAt }} />}
+      <Field label="Name" {...bind(props, 'name')} required maxLength={200} />
+      {isHeartbeat(type) ? <HeartbeatFields {...props} /> : <Interval {...props} />}
+      <ChannelBoxes {...props} />
+      {isJourney(type) && <StepsEditor {...props} />}
+      {type === 'http' && <HttpOptions {...props} />}
       {!isHeartbeat(type) && <VotingFields {...props} />}
-      <Grouping {...{ draft, onChange, errorAt }} />
+      <Grouping {...props} />
     </div>
   );
 }
@@ -89,10 +95,6 @@ function TypeTiles({ draft, onChange }: PartProps) {
   );
 }
 
-type PartProps = Pick<FormProps, 'draft' | 'onChange'> & Partial<Pick<FormProps, 'errorAt'>>;
-
-const noFault = (): null => null;
-
 const INTERVALS = [
   ['10s', '10 seconds'],
   ['30s', '30 seconds'],
@@ -119,106 +121,81 @@ type Choices = readonly (readonly [value: string, words: string])[];
 const withCurrent = (choices: Choices, value: string): Choices =>
   value === '' || choices.some(([one]) => one === value) ? choices : [...choices, [value, value]];
 
-function Interval({ draft, onChange, errorAt = noFault }: PartProps) {
+function Interval(props: PartProps) {
   return (
     <div className="pair">
-      <Select<string>
+      <Select
         label="Check interval"
-        value={draft.interval}
-        options={withCurrent(INTERVALS, draft.interval)}
-        onChoose={(interval) => onChange({ interval })}
-        fault={errorAt('/interval')}
+        {...bind(props, 'interval')}
+        options={withCurrent(INTERVALS, props.draft.interval)}
       />
-      <Field
-        label="Timeout"
-        value={draft.timeout}
-        onText={(timeout) => onChange({ timeout })}
-        hint="such as 10s"
-        fault={errorAt('/timeout')}
-      />
+      <Field label="Timeout" {...bind(props, 'timeout')} hint="such as 10s" />
     </div>
   );
 }
 
-function HeartbeatFields({ draft, onChange, errorAt = noFault }: PartProps) {
+function HeartbeatFields(props: PartProps) {
   return (
     <div className="pair">
-      <Select<string>
+      <Select
         label="Expected every"
-        value={draft.period}
-        options={withCurrent([['', 'choose'], ...PERIODS], draft.period)}
-        onChoose={(period) => onChange({ period })}
+        {...bind(props, 'period')}
+        options={withCurrent([['', 'choose'], ...PERIODS], props.draft.period)}
         required
-        fault={errorAt('/heartbeat/period')}
       />
       <Field
         label="Grace period"
-        value={draft.grace}
-        onText={(grace) => onChange({ grace })}
+        {...bind(props, 'grace')}
         placeholder="a tenth of the period"
         hint="how late a ping may be, such as 10m"
-        fault={errorAt('/heartbeat/grace')}
       />
     </div>
   );
 }
 
-function VotingFields({ draft, written, onChange, errorAt }: FormProps) {
-  const set = setterOf(onChange);
+function VotingFields(props: FormProps) {
   return (
     <details>
       <summary>Assertions and regions</summary>
-      {keepsObjects(written) ? (
+      {keepsObjects(props.written) ? (
         <p className="muted">These assertions can only be edited as YAML.</p>
       ) : (
-        <Assertions {...{ draft, onChange, errorAt }} rows={3} />
+        <Assertions {...props} rows={3} />
       )}
-      <Select<string>
-        label="Check from"
-        value={draft.mode}
-        options={MODES}
-        onChoose={set('mode')}
-      />
+      <Select label="Check from" {...bind(props, 'mode')} options={MODES} />
       <div className="pair">
         <Field
           label="Regions that must agree"
-          value={draft.quorum}
-          onText={set('quorum')}
+          {...bind(props, 'quorum')}
           hint="majority, 2/3, 60%, all, any or a number"
-          fault={errorAt('/quorum')}
         />
-        <Regions {...{ draft, onChange, errorAt }} />
+        <Regions {...props} />
       </div>
     </details>
   );
 }
 
-function Grouping({ draft, onChange, errorAt = noFault }: PartProps) {
-  const set = setterOf(onChange);
+function Grouping(props: PartProps) {
   return (
     <div className="pair">
-      <Field label="Group" value={draft.group} onText={set('group')} fault={errorAt('/group')} />
+      <Field label="Group" {...bind(props, 'group')} />
       <Field
         label="Uptime target (SLO), %"
-        value={draft.slo}
-        onText={set('slo')}
+        {...bind(props, 'slo')}
         placeholder="none"
         hint="such as 99.9, over 30 days"
-        fault={errorAt('/slo')}
       />
     </div>
   );
 }
 
-export function Regions({ draft, onChange, errorAt = noFault }: PartProps) {
+export function Regions(props: PartProps) {
   return (
     <Field
       label="Regions"
-      value={draft.regions}
-      onText={(regions) => onChange({ regions })}
+      {...bind(props, 'regions')}
       placeholder="all regions"
       hint="comma-separated; * allowed"
-      fault={errorAt('/regions')}
     />
   );
 }
@@ -227,14 +204,12 @@ interface AssertionsProps extends PartProps {
   readonly rows: number;
 }
 
-export function Assertions({ draft, onChange, rows, errorAt = noFault }: AssertionsProps) {
+export function Assertions({ rows, ...props }: AssertionsProps) {
   return (
     <TextArea
       label="Assertions (one per line)"
-      value={draft.assertions}
-      onText={(assertions) => onChange({ assertions })}
+      {...bind(props, 'assertions')}
       rows={rows}
-      fault={errorAt('/assertions')}
       hint={
         <>
           such as <code>status == 200</code>, <code>latency &lt; 800ms</code>,{' '}
@@ -249,40 +224,35 @@ export function Assertions({ draft, onChange, rows, errorAt = noFault }: Asserti
 export function Target({ draft, onChange }: PartProps) {
   return (
     <>
-      <Select<string>
+      <Select
         label="Type"
         value={draft.type}
         options={ONE_OFF_KINDS.map(([kind, words]) => [kind, words] as const)}
-        onChoose={(kind) => onChange(ofKind(draft, kind))}
+        onValue={(kind) => onChange(ofKind(draft, kind))}
       />
       <TargetFields {...{ draft, onChange }} />
     </>
   );
 }
 
-function TargetFields({ draft, onChange, errorAt = noFault }: PartProps) {
-  const { type } = draft;
+function TargetFields(props: PartProps) {
+  const { type } = props.draft;
   const port = defaultPort(type);
-  const set = setterOf(onChange);
   return (
     <>
       {!isHeartbeat(type) && !isJourney(type) && (
         <Field
           label={hasUrl(type) ? 'URL' : isPlugin(type) ? 'Plugin' : 'Host'}
           name={hasUrl(type) ? 'url' : isPlugin(type) ? 'plugin' : 'host'}
-          value={draft.target}
-          onText={set('target')}
+          {...bind(props, 'target')}
           required
-          fault={errorAt('/url') ?? errorAt('/host') ?? errorAt('/plugin')}
         />
       )}
       {isPlugin(type) && (
         <TextArea
           label="Arguments (one per line)"
-          value={draft.arguments}
-          onText={set('arguments')}
+          {...bind(props, 'arguments')}
           rows={3}
-          fault={errorAt('/arguments')}
           hint={
             <>
               such as <code>host: db.example</code>
@@ -293,13 +263,11 @@ function TargetFields({ draft, onChange, errorAt = noFault }: PartProps) {
       {port !== undefined && (
         <Field
           label="Port"
-          value={draft.port}
-          onText={set('port')}
+          {...bind(props, 'port')}
           inputMode="numeric"
           pattern="[0-9]*"
           required={port === null}
           placeholder={port ?? ''}
-          fault={errorAt('/port')}
         />
       )}
     </>

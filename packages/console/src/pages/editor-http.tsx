@@ -36,7 +36,7 @@ export function HttpOptions({ written, onWrite, errorAt }: WrittenProps) {
         label="Method"
         value={method}
         options={METHODS}
-        onChoose={(chosen) => set({ method: chosen === 'GET' ? undefined : chosen })}
+        onValue={(chosen) => set({ method: chosen === 'GET' ? undefined : chosen })}
       />
       <Headers written={http} onWrite={set} errorAt={(at) => errorAt(`/http${at}`)} />
       <Authentication written={http} onWrite={set} errorAt={(at) => errorAt(`/http${at}`)} />
@@ -102,14 +102,14 @@ function Authentication({ written, onWrite, errorAt }: WrittenProps) {
         label="Authentication"
         value={kind}
         options={AUTH_KINDS}
-        onChoose={(chosen) => onChange({ ...auth, kind: chosen })}
+        onValue={(chosen) => onChange({ ...auth, kind: chosen })}
         fault={errorAt('/auth')}
       />
       {(kind === 'basic' || kind === 'digest') && (
         <Field
           label="Username"
           value={username}
-          onText={(text) => onChange({ ...auth, username: text })}
+          onValue={(text) => onChange({ ...auth, username: text })}
           autoComplete="off"
           required
         />
@@ -120,7 +120,7 @@ function Authentication({ written, onWrite, errorAt }: WrittenProps) {
           type="password"
           autoComplete="new-password"
           value={typeof secret === 'string' ? secret : ''}
-          onText={(text) => onChange({ ...auth, secret: text })}
+          onValue={(text) => onChange({ ...auth, secret: text })}
           placeholder={isStored ? 'saved; type to replace' : ''}
           required={!isStored}
         />

@@ -14,7 +14,7 @@ import {
   writtenLines,
   writtenSaves,
 } from '../model/steps.ts';
-import { Field, Select, TextArea } from '../parts/field.tsx';
+import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
 import { Headers, METHODS, type WrittenProps } from './editor-http.tsx';
 
 export function StepsEditor({ written, onWrite, errorAt }: WrittenProps) {
@@ -88,7 +88,7 @@ function StepFields({ step, number, onChange, errorAt }: StepProps) {
       <Field
         label={`Step ${number}`}
         value={text(step['name'])}
-        onText={(name) => onChange({ name })}
+        onValue={(name) => onChange({ name })}
         required
         maxLength={100}
         fault={errorAt('/name')}
@@ -98,14 +98,14 @@ function StepFields({ step, number, onChange, errorAt }: StepProps) {
           label="Method"
           value={methodOf(request)}
           options={METHODS}
-          onChoose={(method) => send({ method })}
+          onValue={(method) => send({ method })}
           fault={errorAt('/request/method')}
         />
         <Field
           label="URL"
           name="url"
           value={text(request['url'])}
-          onText={(url) => send({ url })}
+          onValue={(url) => send({ url })}
           required
           fault={errorAt('/request/url')}
         />
@@ -118,7 +118,7 @@ function StepFields({ step, number, onChange, errorAt }: StepProps) {
           <Typed
             label="Body"
             text={bodyOf(request)}
-            onText={(body) => send(writtenBody(body))}
+            onValue={(body) => send(writtenBody(body))}
             fault={errorAt('/request/json') ?? errorAt('/request/body')}
             hint={
               <>
@@ -141,14 +141,14 @@ function StepChecks({ step, onChange, errorAt }: Omit<StepProps, 'number'>) {
         <Typed
           label="Assertions (one per line)"
           text={linesOf(step['assertions'])}
-          onText={(lines) => onChange({ assertions: writtenLines(lines) })}
+          onValue={(lines) => onChange({ assertions: writtenLines(lines) })}
           fault={errorAt('/assertions')}
           hint={<code>status == 201</code>}
         />
         <Typed
           label="Save for later steps (one per line)"
           text={savesOf(step)}
-          onText={(lines) => onChange({ save: writtenSaves(lines) })}
+          onValue={(lines) => onChange({ save: writtenSaves(lines) })}
           fault={errorAt('/save')}
           hint={
             <>
@@ -157,14 +157,11 @@ function StepChecks({ step, onChange, errorAt }: Omit<StepProps, 'number'>) {
           }
         />
       </div>
-      <label>
-        <input
-          type="checkbox"
-          checked={step['always'] === true}
-          onChange={({ target }) => onChange({ always: target.checked ? true : undefined })}
-        />{' '}
-        Always run, to clean up: a failure here is ignored
-      </label>
+      <Checkbox
+        label="Always run, to clean up: a failure here is ignored"
+        checked={step['always'] === true}
+        onCheck={(isOn) => onChange({ always: isOn ? true : undefined })}
+      />
     </>
   );
 }
@@ -174,16 +171,16 @@ interface TypedProps extends Omit<Parameters<typeof TextArea>[0], 'value' | 'row
 }
 
 /** Keeps the typed text, since parsing and formatting it again would change it. */
-function Typed({ text, onText, ...rest }: TypedProps) {
+function Typed({ text, onValue, ...rest }: TypedProps) {
   const [typed, setTyped] = useState(text);
   return (
     <TextArea
       {...rest}
       value={typed}
       rows={Math.min(12, Math.max(2, typed.split('\n').length))}
-      onText={(next) => {
+      onValue={(next) => {
         setTyped(next);
-        onText(next);
+        onValue(next);
       }}
     />
   );

@@ -149,12 +149,12 @@ function Editor({ id, initial: given, format }: EditorProps) {
             label="Edit as"
             value={isYaml ? 'yaml' : 'form'}
             options={VIEWS}
-            onChoose={(view) => setIsYaml(view === 'yaml')}
+            onValue={(view) => setIsYaml(view === 'yaml')}
           />
         }
       >
         {isYaml ? (
-          <YamlEditor label="Monitor (YAML)" text={yaml} onText={byYaml} />
+          <YamlEditor label="Monitor (YAML)" text={yaml} onValue={byYaml} />
         ) : (
           <EditorForm
             {...{ draft, written }}

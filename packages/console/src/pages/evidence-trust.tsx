@@ -54,7 +54,7 @@ export function TrustChoice({ network, trust, verifier, onPinned }: TrustProps) 
             <b>That proves that the file is consistent, and no more.</b> Paste the root file that
             the operator gave you through a separate channel.
           </p>
-          <TextArea label="Root file (JSON)" value={text} onText={setText} rows={3} />
+          <TextArea label="Root file (JSON)" value={text} onValue={setText} rows={3} />
           <div className="actions">
             <button type="button" disabled={text.trim() === ''} onClick={() => pin(text)}>
               Trust this key

@@ -7,8 +7,8 @@ import { useResource } from '../api/resource.ts';
 import { stateOf } from '../model/filters.ts';
 import { latency, plural } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
-import { useAction } from '../parts/act.tsx';
 import { ErrorMessage } from '../parts/basics.tsx';
+import { ActionForm, Submit } from '../parts/form.tsx';
 import { Mark, type Tone } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import { AlertTiles } from './alert-tiles.tsx';
@@ -72,15 +72,14 @@ export function FirstRun({ regions }: { readonly regions: readonly RegionResourc
 
 function UrlForm({ regions }: { readonly regions: number }) {
   const [url, setUrl] = useState('');
-  const act = useAction();
-  const submit = act.onSubmit(async () => {
+  const submit = async (): Promise<void> => {
     const made = await write<MonitorResource>('POST', '/v1/monitors', inputOf(url.trim()));
     setQuery({ welcome: made.id });
-  });
+  };
   return (
     <>
       <h1>What do you want to monitor?</h1>
-      <form onSubmit={submit} onInput={act.clear}>
+      <ActionForm work={submit} hasErrorBelow>
         <input
           type="text"
           inputMode="url"
@@ -93,11 +92,8 @@ function UrlForm({ regions }: { readonly regions: number }) {
           value={url}
           onChange={(event) => setUrl(event.target.value)}
         />
-        <button type="submit" className="primary" disabled={act.isBusy}>
-          Create monitor
-        </button>
-      </form>
-      <ErrorMessage error={act.error} />
+        <Submit>Create monitor</Submit>
+      </ActionForm>
       <p className="lead">
         {regions === 0 ? (
           <>

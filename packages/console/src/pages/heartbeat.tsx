@@ -73,7 +73,7 @@ function Snippets({ url }: { readonly url: string }) {
   return (
     <>
       <Copyable text={url} label="ping address" />
-      <Choice label="Example" value={kind} options={KINDS} onChoose={setKind} />
+      <Choice label="Example" value={kind} options={KINDS} onValue={setKind} />
       <Copyable text={LINES[kind](url)} label="example" />
     </>
   );

@@ -5,6 +5,7 @@ import { ApiProblem, putVersioned, write } from '../api/client.ts';
 import { candidatesOf, planOf, type Candidate, type Existing } from '../import/plan.ts';
 import type { Source } from '../import/read-files.ts';
 import { asError } from '../model/errors.ts';
+import { toggled } from '../model/sets.ts';
 import { plural } from '../model/words.ts';
 import { navigate } from '../navigation.tsx';
 import { useAction } from '../parts/act.tsx';
@@ -22,10 +23,7 @@ interface ReviewProps {
 
 function useToggles(): [ReadonlySet<string>, (id: string) => void] {
   const [ids, setIds] = useState<ReadonlySet<string>>(new Set());
-  return [
-    ids,
-    (id) => setIds(new Set(ids.has(id) ? [...ids].filter((one) => one !== id) : [...ids, id])),
-  ];
+  return [ids, (id) => setIds(toggled(ids, id))];
 }
 
 const kept = <T,>(all: readonly Candidate<T>[], leftOut: ReadonlySet<string>): Candidate<T>[] =>

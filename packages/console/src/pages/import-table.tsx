@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { trialOf, type Candidate } from '../import/plan.ts';
 import { useTrials, type Trial } from '../import/trials.ts';
 import { Section, Table } from '../parts/basics.tsx';
+import { Checkbox } from '../parts/field.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { useMay } from '../session.tsx';
 
@@ -46,15 +47,12 @@ export function ImportTable({ monitors, leftOut, onToggle }: TableProps) {
           return (
             <tr key={id}>
               <th scope="row">
-                <label>
-                  <input
-                    type="checkbox"
-                    disabled={state !== 'ready'}
-                    checked={isChosen}
-                    onChange={() => onToggle(id)}
-                  />{' '}
-                  <bdi>{spec.name}</bdi>
-                </label>
+                <Checkbox
+                  label={<bdi>{spec.name}</bdi>}
+                  disabled={state !== 'ready'}
+                  checked={isChosen}
+                  onCheck={() => onToggle(id)}
+                />
               </th>
               <td className="muted">{spec.group}</td>
               <td className="muted">{spec.url ?? spec.host ?? spec.plugin ?? spec.type}</td>

@@ -7,9 +7,9 @@ import { useResource } from '../api/resource.ts';
 import { shortReason } from '../model/reason.ts';
 import { duration, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { ActionButton, useAction } from '../parts/act.tsx';
-import { ErrorMessage } from '../parts/basics.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { TextArea } from '../parts/field.tsx';
+import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, Moment, Since } from '../parts/time.tsx';
@@ -55,7 +55,7 @@ export function IncidentHead({ incident, onDone }: HeadProps) {
       )}
       {action === 'publish' && <PostUpdate incident={incident.id} onDone={done} />}
       {(action === 'note' || action === 'resolve') && (
-        <ActionForm
+        <TextForm
           key={action}
           action={action}
           id={incident.id}
@@ -152,28 +152,22 @@ const FORMS = {
   },
 };
 
-function ActionForm({ action, id, onDone, onCancel }: FormProps) {
+function TextForm({ action, id, onDone, onCancel }: FormProps) {
   const [text, setText] = useState('');
-  const act = useAction();
   const form = FORMS[action];
-  const submit = act.onSubmit(async () => {
+  const submit = async (): Promise<void> => {
     const trimmed = text.trim();
     if (action === 'note') await write('POST', `/v1/incidents/${id}/notes`, { note: trimmed });
     else await write('POST', `/v1/incidents/${id}/resolve`, { reason: trimmed });
     onDone();
-  });
+  };
   return (
-    <form className="deed" onSubmit={submit} onInput={act.clear}>
-      <TextArea label={form.label} hint={form.hint} value={text} onText={setText} required />
+    <ActionForm className="deed" work={submit}>
+      <TextArea label={form.label} hint={form.hint} value={text} onValue={setText} required />
       <div className="actions">
-        <button type="submit" className="primary" disabled={act.isBusy}>
-          {form.button}
-        </button>
-        <button type="button" onClick={onCancel}>
-          Cancel
-        </button>
+        <Submit>{form.button}</Submit>
+        <Cancel onClick={onCancel} />
       </div>
-      <ErrorMessage error={act.error} />
-    </form>
+    </ActionForm>
   );
 }

@@ -51,7 +51,7 @@ export function IncidentsPage() {
               ['open', 'Open'],
               ['resolved', 'Resolved'],
             ]}
-            onChoose={(chosen) => setQuery({ state: chosen === 'all' ? null : chosen })}
+            onValue={(chosen) => setQuery({ state: chosen === 'all' ? null : chosen })}
           />
         }
       />

@@ -29,9 +29,7 @@ export function MonitorLatency({ id, range, history }: LatencyProps) {
   return (
     <Section
       title="Latency"
-      aside={
-        <Choice label="Quantile" value={quantile} options={QUANTILES} onChoose={setQuantile} />
-      }
+      aside={<Choice label="Quantile" value={quantile} options={QUANTILES} onValue={setQuantile} />}
     >
       {series === null || table === null ? (
         <Loading />

@@ -2,9 +2,9 @@
 import { write } from '../api/client.ts';
 import { noWindow, windowOf, type WindowText } from '../model/quiet-time.ts';
 import { ALL_MONITORS, selectorOf, type SelectorText } from '../model/selector.ts';
-import { ErrorMessage, Section } from '../parts/basics.tsx';
+import { Section } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
-import { useForm, type Form } from '../parts/form.tsx';
+import { ActionForm, Submit, useFields, type Bind } from '../parts/form.tsx';
 import { Matching } from '../parts/matching.tsx';
 
 interface FormProps {
@@ -23,22 +23,18 @@ const EFFECTS = [
 
 export function NewMaintenance({ onCreated }: FormProps) {
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-  const form = useForm(noWindow(timeZone), async (values) => {
+  const { values, field, reset } = useFields(noWindow(timeZone));
+  const submit = async (): Promise<void> => {
     await write('POST', '/v1/maintenance', windowOf(values));
     onCreated();
-  });
-  const { field, values } = form;
+    reset();
+  };
   return (
     <Section title="Schedule maintenance" aside="published immediately; locked once started">
-      <form className="form-grid" onSubmit={form.onSubmit} onInput={form.act.clear}>
+      <ActionForm className="form-grid" work={submit} hasErrorBelow>
         <Field label="Name" {...field('id')} required placeholder="db-upgrade" />
         <Which whenEmpty="all monitors" field={field} text={values} />
-        <Select
-          label="Repeats"
-          value={values.schedule}
-          options={SCHEDULES}
-          onChoose={(schedule) => form.set({ schedule })}
-        />
+        <Select label="Repeats" {...field('schedule')} options={SCHEDULES} />
         {values.schedule === 'once' ? <Once {...{ field }} /> : <Recurring {...{ field }} />}
         <Field
           label="Public description"
@@ -46,22 +42,16 @@ export function NewMaintenance({ onCreated }: FormProps) {
           required
           hint="Shown on status pages."
         />
-        <Select
-          label="Uptime during maintenance"
-          value={values.uptime}
-          options={EFFECTS}
-          onChoose={(uptime) => form.set({ uptime })}
-        />
-        <button type="submit" className="primary" disabled={form.act.isBusy}>
-          Schedule maintenance
-        </button>
-      </form>
-      <ErrorMessage error={form.act.error} />
+        <Select label="Uptime during maintenance" {...field('uptime')} options={EFFECTS} />
+        <Submit>Schedule maintenance</Submit>
+      </ActionForm>
     </Section>
   );
 }
 
-type FieldsProps = Pick<Form<WindowText>, 'field'>;
+interface FieldsProps {
+  readonly field: Bind<WindowText>;
+}
 
 function Once({ field }: FieldsProps) {
   return (
@@ -92,7 +82,7 @@ interface WhichProps {
   /** The meaning of an empty selection. */
   readonly whenEmpty: string;
   readonly text: SelectorText;
-  readonly field: (name: keyof SelectorText) => ReturnType<FieldsProps['field']>;
+  readonly field: (name: keyof SelectorText) => ReturnType<Bind<SelectorText>>;
 }
 
 function Which({ whenEmpty, field, text }: WhichProps) {
@@ -131,36 +121,24 @@ const SCOPES = [
 const NO_SILENCE = { ...ALL_MONITORS, scope: 'some', reason: '', minutes: '60' };
 
 export function NewSilence({ onCreated }: FormProps) {
-  const form = useForm(NO_SILENCE, async ({ scope, reason, minutes, ...which }) => {
+  const { values, field, reset } = useFields(NO_SILENCE);
+  const submit = async (): Promise<void> => {
+    const { scope, reason, minutes, ...which } = values;
     const until = new Date(Date.now() + Number(minutes) * 60_000).toISOString();
     const meant = scope === 'all' ? { match: {}, all: true } : { match: selectorOf(which) };
     await write('POST', '/v1/silences', { ...meant, until, reason });
     onCreated();
-  });
+    reset();
+  };
   return (
     <Section title="Silence alerts">
-      <form className="form-grid" onSubmit={form.onSubmit} onInput={form.act.clear}>
-        <Select<string>
-          label="Silence"
-          value={form.values.scope}
-          options={SCOPES}
-          onChoose={(scope) => form.set({ scope })}
-        />
-        {form.values.scope === 'some' && (
-          <Which whenEmpty="any" field={form.field} text={form.values} />
-        )}
-        <Select<string>
-          label="For"
-          value={form.values.minutes}
-          options={LENGTHS}
-          onChoose={(minutes) => form.set({ minutes })}
-        />
-        <Field label="Reason" {...form.field('reason')} required />
-        <button type="submit" className="primary" disabled={form.act.isBusy}>
-          Silence alerts
-        </button>
-      </form>
-      <ErrorMessage error={form.act.error} />
+      <ActionForm className="form-grid" work={submit} hasErrorBelow>
+        <Select label="Silence" {...field('scope')} options={SCOPES} />
+        {values.scope === 'some' && <Which whenEmpty="any" field={field} text={values} />}
+        <Select label="For" {...field('minutes')} options={LENGTHS} />
+        <Field label="Reason" {...field('reason')} required />
+        <Submit>Silence alerts</Submit>
+      </ActionForm>
     </Section>
   );
 }

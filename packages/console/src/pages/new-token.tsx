@@ -1,9 +1,9 @@
 import { DAY_MS, type CreatedToken } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
-import { useAction } from '../parts/act.tsx';
-import { Copyable, ErrorMessage } from '../parts/basics.tsx';
+import { Copyable } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
+import { ActionForm, Submit } from '../parts/form.tsx';
 
 type Kind = 'read' | 'deploy' | 'operate' | 'admin';
 
@@ -44,26 +44,22 @@ export function NewToken({ onCreated }: { readonly onCreated: () => void }) {
   const [kind, setKind] = useState<Kind>('read');
   const [days, setDays] = useState<(typeof LIFETIMES)[number][0]>('90');
   const [made, setMade] = useState<CreatedToken | null>(null);
-  const act = useAction();
-  const submit = act.onSubmit(async () => {
+  const submit = async (): Promise<void> => {
     const expiresAt =
       days === '' ? null : new Date(Date.now() + Number(days) * DAY_MS).toISOString();
     const input = { name, scopes: SCOPES[kind], expiresAt };
     setMade(await write<CreatedToken>('POST', '/v1/tokens', input));
     setName('');
     onCreated();
-  });
+  };
   return (
     <>
-      <form className="form-row" onSubmit={submit} onInput={act.clear}>
-        <Field label="Name" value={name} onText={setName} required placeholder="ci" />
-        <Select label="Permissions" value={kind} options={KINDS} onChoose={setKind} />
-        <Select label="Expires" value={days} options={LIFETIMES} onChoose={setDays} />
-        <button type="submit" disabled={act.isBusy}>
-          Create token
-        </button>
-      </form>
-      <ErrorMessage error={act.error} />
+      <ActionForm className="form-row" work={submit} hasErrorBelow>
+        <Field label="Name" value={name} onValue={setName} required placeholder="ci" />
+        <Select label="Permissions" value={kind} options={KINDS} onValue={setKind} />
+        <Select label="Expires" value={days} options={LIFETIMES} onValue={setDays} />
+        <Submit className="">Create token</Submit>
+      </ActionForm>
       {made !== null && (
         <>
           <p>Copy it now. You won’t see it again.</p>

@@ -2,8 +2,8 @@
 import { useState } from 'react';
 import { deleteAll, label, setPaused, type Subject } from '../api/actions.ts';
 import { pairsOf } from '../model/selector.ts';
-import { ActionButton, useAction } from '../parts/act.tsx';
-import { ErrorMessage } from '../parts/basics.tsx';
+import { ActionButton } from '../parts/act.tsx';
+import { ActionForm, Submit } from '../parts/form.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { SilenceButton } from '../parts/silence-button.tsx';
 
@@ -57,13 +57,12 @@ interface LabelProps extends Omit<BulkProps, 'onClear'> {
 
 function LabelForm({ subject, onChange, onDone }: LabelProps) {
   const [text, setText] = useState('');
-  const act = useAction();
-  const submit = act.onSubmit(async () => {
+  const submit = async (): Promise<void> => {
     await label(subject, pairsOf(text), onChange);
     onDone();
-  });
+  };
   return (
-    <form onSubmit={submit} onInput={act.clear}>
+    <ActionForm work={submit}>
       <input
         aria-label="Labels"
         placeholder="team=web"
@@ -72,10 +71,7 @@ function LabelForm({ subject, onChange, onDone }: LabelProps) {
         value={text}
         onChange={(event) => setText(event.target.value)}
       />
-      <button type="submit" className="primary" disabled={act.isBusy}>
-        Add labels
-      </button>
-      <ErrorMessage error={act.error} />
-    </form>
+      <Submit>Add labels</Submit>
+    </ActionForm>
   );
 }

@@ -20,7 +20,7 @@ const RANGE_CHOICES: readonly (readonly [RangeName, string])[] = [
 
 export function RangeChoice({ label, range }: Pick<Filters, 'range'> & { readonly label: string }) {
   const choose = (chosen: RangeName): void => setQuery({ range: chosen === '1h' ? null : chosen });
-  return <Choice label={label} value={range} options={RANGE_CHOICES} onChoose={choose} />;
+  return <Choice label={label} value={range} options={RANGE_CHOICES} onValue={choose} />;
 }
 
 export function FilterBar({ filters, counts }: FilterBarProps) {

@@ -8,6 +8,7 @@ import type { QuietTimes } from '../api/overview.ts';
 import { groupsOf } from '../model/filters.ts';
 import type { RangeName } from '../model/bars.ts';
 import { foldedGroups, itemsOf, rememberFolded, type ListItem } from '../model/list-items.ts';
+import { toggled } from '../model/sets.ts';
 import { useMay } from '../session.tsx';
 import { BulkActions } from './overview-bulk.tsx';
 import { GroupRow, MonitorRow } from './overview-row.tsx';
@@ -34,8 +35,7 @@ export function MonitorList({ monitors, range, incidents, quiet, onChange }: Lis
   const mayWrite = useMay('monitors:write');
   const { body, rows } = useRows(items);
   const fold = (name: string): void => {
-    const next = new Set(folded);
-    if (!next.delete(name)) next.add(name);
+    const next = toggled(folded, name);
     rememberFolded(next);
     setFolded(next);
   };

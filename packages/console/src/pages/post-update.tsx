@@ -4,9 +4,9 @@ import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { useFirstPage } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
-import { useAction } from '../parts/act.tsx';
-import { Choice, ErrorMessage } from '../parts/basics.tsx';
+import { Choice } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
+import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { showToast } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 
@@ -34,7 +34,6 @@ interface PostProps {
 export function PostUpdate({ incident, onDone }: PostProps) {
   const [phase, setPhase] = useState<Phase>('investigating');
   const [text, setText] = useState<string>(TEMPLATES.investigating);
-  const act = useAction();
   const pages = useFirstPage<StatusPage>('/v1/status-pages?limit=1');
   const hasPage = pages.data?.length !== 0;
   const choose = (chosen: Phase): void => {
@@ -42,17 +41,17 @@ export function PostUpdate({ incident, onDone }: PostProps) {
     if (text === TEMPLATES[phase] || text.trim() === '') setText(TEMPLATES[chosen]);
     setPhase(chosen);
   };
-  const submit = act.onSubmit(async () => {
+  const submit = async (): Promise<void> => {
     const body = { note: text.trim(), public: true };
     await write('POST', `/v1/incidents/${incident}/notes`, body);
     showToast(
       hasPage ? 'Update posted to any status page that shows this monitor.' : 'Update saved.',
     );
     onDone();
-  });
+  };
   return (
-    <form className="post-update" onSubmit={submit} onInput={act.clear}>
-      <Choice label="Status" value={phase} options={PHASES} onChoose={choose} />
+    <ActionForm className="post-update" work={submit}>
+      <Choice label="Status" value={phase} options={PHASES} onValue={choose} />
       <TextArea
         label="Status update"
         hint={
@@ -66,18 +65,13 @@ export function PostUpdate({ incident, onDone }: PostProps) {
           )
         }
         value={text}
-        onText={setText}
+        onValue={setText}
         required
       />
       <div className="actions">
-        <button type="submit" className="primary" disabled={act.isBusy}>
-          Publish
-        </button>
-        <button type="button" onClick={onDone}>
-          Cancel
-        </button>
+        <Submit>Publish</Submit>
+        <Cancel onClick={onDone} />
       </div>
-      <ErrorMessage error={act.error} />
-    </form>
+    </ActionForm>
   );
 }

@@ -2,9 +2,9 @@
 import type { RegionResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
-import { ActionButton, useAction } from '../parts/act.tsx';
-import { ErrorMessage } from '../parts/basics.tsx';
+import { ActionButton } from '../parts/act.tsx';
 import { Field } from '../parts/field.tsx';
+import { ActionForm, Submit } from '../parts/form.tsx';
 import { useMay } from '../session.tsx';
 
 export interface RegionProps {
@@ -35,34 +35,30 @@ function wordsOf(location: RegionResource['location']): string {
 function PlaceForm({ region: { region, location }, reload }: RegionProps) {
   const [latitude, setLatitude] = useState(String(location?.latitude ?? ''));
   const [longitude, setLongitude] = useState(String(location?.longitude ?? ''));
-  const act = useAction();
   const at = `/v1/regions/${region}/location`;
-  const submit = act.onSubmit(async () => {
+  const submit = async (): Promise<void> => {
     await write('PUT', at, { latitude: Number(latitude), longitude: Number(longitude) });
     reload();
-  });
+  };
   const number = { type: 'number', step: 'any', required: true, inputMode: 'decimal' } as const;
   return (
-    <form className="form-row" onSubmit={submit} onInput={act.clear}>
+    <ActionForm className="form-row" work={submit}>
       <Field
         {...number}
-        {...{ label: 'Latitude', min: -90, max: 90, value: latitude, onText: setLatitude }}
+        {...{ label: 'Latitude', min: -90, max: 90, value: latitude, onValue: setLatitude }}
         hint="North is positive"
       />
       <Field
         {...number}
-        {...{ label: 'Longitude', min: -180, max: 180, value: longitude, onText: setLongitude }}
+        {...{ label: 'Longitude', min: -180, max: 180, value: longitude, onValue: setLongitude }}
         hint="East is positive"
       />
-      <button type="submit" disabled={act.isBusy}>
-        Set location
-      </button>
+      <Submit className="">Set location</Submit>
       {location?.source === 'set' && (
         <ActionButton className="quiet" work={() => remove(at).then(reload)}>
           Infer from name
         </ActionButton>
       )}
-      <ErrorMessage error={act.error} />
-    </form>
+    </ActionForm>
   );
 }

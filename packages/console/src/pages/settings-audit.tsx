@@ -1,9 +1,10 @@
 /** The audit log. Its filters are kept in the URL. */
 import type { AuditResource } from '@trustmonitor/protocol';
-import { useState, type SubmitEvent } from 'react';
+import type { SubmitEvent } from 'react';
 import { setQuery, useQuery } from '../navigation.tsx';
 import { LoadState, Section } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
+import { useFields } from '../parts/form.tsx';
 import { Moment } from '../parts/time.tsx';
 import { More, useList } from './more.tsx';
 
@@ -28,14 +29,10 @@ export function Audit() {
 }
 
 function Filter({ filter }: { readonly filter: AuditFilter }) {
-  const [wanted, setWanted] = useState(filter);
-  const field = (name: keyof AuditFilter) => ({
-    value: wanted[name],
-    onText: (text: string) => setWanted({ ...wanted, [name]: text }),
-  });
+  const { values, field } = useFields(filter);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    setQuery({ ...wanted });
+    setQuery({ ...values });
   };
   return (
     <form className="form-row" role="search" onSubmit={submit}>

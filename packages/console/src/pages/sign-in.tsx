@@ -35,7 +35,7 @@ export function SignIn({ onSignedIn, fault: earlier }: SignInProps) {
           required
           autoFocus
           value={token}
-          onText={setToken}
+          onValue={setToken}
           hint="The browser keeps a session, not the token."
         />
         <button type="submit" className="primary" disabled={act.isBusy || token === ''}>

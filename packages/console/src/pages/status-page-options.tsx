@@ -23,14 +23,14 @@ export function PageOptions(props: OptionsProps) {
             label="Accent colour"
             type="color"
             value={accent}
-            onText={(text) => change({ accent: text })}
+            onValue={(text) => change({ accent: text })}
           />
           <Field
             label="Website"
             type="url"
             placeholder="https://shop.example"
             value={page.homepage ?? ''}
-            onText={(homepage) => change({ homepage })}
+            onValue={(homepage) => change({ homepage })}
           />
         </div>
         <div className="boxes">
@@ -56,14 +56,14 @@ export function PageOptions(props: OptionsProps) {
             title="a–z, 0–9 and dashes"
             hint={`/status/${page.id}/`}
             value={page.id}
-            onText={(id) => change({ id })}
+            onValue={(id) => change({ id })}
           />
           <Field
             label="Custom domain"
             placeholder="status.shop.example"
             hint="Point it at a TLS proxy in front of this server"
             value={page.domain ?? ''}
-            onText={(text) => change({ domain: text.trim().toLowerCase() })}
+            onValue={(text) => change({ domain: text.trim().toLowerCase() })}
           />
         </div>
         <Access {...props} />
@@ -89,7 +89,7 @@ function Access({ page: { access = 'public', password }, stored, change }: Optio
           label="Visible to"
           value={access}
           options={ACCESS}
-          onChoose={(chosen) => change({ access: chosen, password: undefined })}
+          onValue={(chosen) => change({ access: chosen, password: undefined })}
         />
         {access === 'password' && (
           <Field
@@ -100,7 +100,7 @@ function Access({ page: { access = 'public', password }, stored, change }: Optio
             required={!hasPassword}
             placeholder={hasPassword ? 'saved; type to replace' : 'at least 8 characters'}
             value={password ?? ''}
-            onText={(text) => change({ password: text })}
+            onValue={(text) => change({ password: text })}
           />
         )}
       </div>
@@ -127,7 +127,7 @@ function Updates({ page, change }: OptionsProps) {
         label="Updates by email"
         value={channel}
         options={[['', senders.length === 0 ? 'Add an email channel first' : 'Off'], ...senders]}
-        onChoose={(by) => set(by, webhooks)}
+        onValue={(by) => set(by, webhooks)}
       />
       <div className="boxes">
         <Checkbox

@@ -187,11 +187,11 @@ export interface ChoiceProps<T extends string> {
   readonly label: string;
   readonly value: T;
   readonly options: readonly (readonly [value: T, words: string])[];
-  readonly onChoose: (value: T) => void;
+  readonly onValue: (value: T) => void;
 }
 
 /** A few exclusive choices side by side. */
-export function Choice<T extends string>({ label, value, options, onChoose }: ChoiceProps<T>) {
+export function Choice<T extends string>({ label, value, options, onValue }: ChoiceProps<T>) {
   return (
     <div className="choice" role="group" aria-label={label}>
       {options.map(([option, words]) => (
@@ -199,7 +199,7 @@ export function Choice<T extends string>({ label, value, options, onChoose }: Ch
           key={option}
           type="button"
           aria-pressed={option === value}
-          onClick={() => onChoose(option)}
+          onClick={() => onValue(option)}
         >
           {words}
         </button>

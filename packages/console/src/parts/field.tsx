@@ -5,12 +5,12 @@ import type { ChoiceProps } from './basics.tsx';
 interface FieldProps extends Omit<InputHTMLAttributes<HTMLInputElement>, 'onChange' | 'value'> {
   readonly label: ReactNode;
   readonly value: string;
-  readonly onText: (text: string) => void;
+  readonly onValue: (text: string) => void;
   readonly hint?: ReactNode;
   readonly fault?: string | null;
 }
 
-export function Field({ label, value, onText, hint, fault = null, ...rest }: FieldProps) {
+export function Field({ label, value, onValue, hint, fault = null, ...rest }: FieldProps) {
   const id = useId();
   const isFaulty = fault !== null;
   return (
@@ -20,7 +20,7 @@ export function Field({ label, value, onText, hint, fault = null, ...rest }: Fie
         {...rest}
         id={id}
         value={value}
-        onChange={(event) => onText(event.target.value)}
+        onChange={(event) => onValue(event.target.value)}
         aria-describedby={`${id}-hint`}
         aria-invalid={isFaulty}
       />
@@ -33,13 +33,13 @@ export function Field({ label, value, onText, hint, fault = null, ...rest }: Fie
 
 interface AreaProps extends Pick<
   FieldProps,
-  'label' | 'value' | 'onText' | 'hint' | 'required' | 'fault'
+  'label' | 'value' | 'onValue' | 'hint' | 'required' | 'fault'
 > {
   readonly rows?: number;
 }
 
 export function TextArea(props: AreaProps) {
-  const { label, value, onText, rows = 3, hint, required = false, fault = null } = props;
+  const { label, value, onValue, rows = 3, hint, required = false, fault = null } = props;
   const id = useId();
   return (
     <div className="field">
@@ -51,7 +51,7 @@ export function TextArea(props: AreaProps) {
         required={required}
         spellCheck={false}
         aria-invalid={fault !== null}
-        onChange={(event) => onText(event.target.value)}
+        onChange={(event) => onValue(event.target.value)}
       />
       {(fault ?? hint) !== undefined && (
         <p className={fault === null ? 'hint' : 'hint faulty'}>{fault ?? hint}</p>
@@ -67,7 +67,7 @@ interface SelectProps<T extends string> extends ChoiceProps<T> {
 }
 
 export function Select<T extends string>(props: SelectProps<T>) {
-  const { label, value, options, onChoose, required = false, fault = null } = props;
+  const { label, value, options, onValue, required = false, fault = null } = props;
   const id = useId();
   return (
     <div className="field">
@@ -77,7 +77,7 @@ export function Select<T extends string>(props: SelectProps<T>) {
         value={value}
         required={required}
         aria-invalid={fault !== null}
-        onChange={(event) => onChoose(event.target.value as T)}
+        onChange={(event) => onValue(event.target.value as T)}
       >
         {options.map(([option, words]) => (
           <option key={option} value={option}>
@@ -91,7 +91,7 @@ export function Select<T extends string>(props: SelectProps<T>) {
 }
 
 interface CheckboxProps {
-  readonly label: string;
+  readonly label: ReactNode;
   readonly checked: boolean;
   readonly disabled?: boolean;
   readonly onCheck: (checked: boolean) => void;
@@ -105,7 +105,7 @@ export function Checkbox({ label, checked, disabled = false, onCheck }: Checkbox
         checked={checked}
         disabled={disabled}
         onChange={({ target }) => onCheck(target.checked)}
-      />
+      />{' '}
       {label}
     </label>
   );

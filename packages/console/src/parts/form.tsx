@@ -1,46 +1,74 @@
-/** Text forms that reset after a successful submit. */
-import { useState, type ReactNode, type SubmitEvent } from 'react';
+/** Forms: their values, and submitting them. */
+import { createContext, useContext, useState, type ComponentProps, type ReactNode } from 'react';
 import { loadFileFormat } from '../api/part.ts';
 import type { Fields } from '../model/draft.ts';
 import { useAction } from './act.tsx';
 import { ErrorMessage } from './basics.tsx';
 import { TextArea } from './field.tsx';
 
-type Values = Readonly<Record<string, string>>;
+/** The props that connect an input to one of a form's values. */
+export type Bind<T> = <K extends keyof T>(
+  name: K,
+) => {
+  readonly value: T[K];
+  readonly onValue: (value: T[K]) => void;
+};
 
-export interface Form<T extends Values> {
-  readonly values: T;
-  readonly act: ReturnType<typeof useAction>;
-  readonly set: (changes: Partial<T>) => void;
-  /** The value and change handler of a named input. */
-  readonly field: (name: keyof T) => {
-    readonly value: string;
-    readonly onText: (text: string) => void;
-  };
-  readonly onSubmit: (event: SubmitEvent) => void;
+export function useFields<T extends object>(initial: T) {
+  const [values, setValues] = useState(initial);
+  const field: Bind<T> = (name) => ({
+    value: values[name],
+    onValue: (value) => setValues((before) => ({ ...before, [name]: value })),
+  });
+  return { values, field, reset: () => setValues(initial) };
 }
 
-export function useForm<T extends Values>(empty: T, save: (values: T) => Promise<void>): Form<T> {
-  const [values, setValues] = useState(empty);
+const IsBusy = createContext(false);
+
+interface FormProps {
+  readonly className?: string;
+  readonly work: () => Promise<void>;
+  /** Shows the error below the form, out of its row or grid. */
+  readonly hasErrorBelow?: boolean;
+  readonly children: ReactNode;
+}
+
+/** Runs `work` on submit, and shows its error until the next input. */
+export function ActionForm({ className, work, hasErrorBelow = false, children }: FormProps) {
   const act = useAction();
-  const set = (changes: Partial<T>): void => {
-    act.clear();
-    setValues((before) => ({ ...before, ...changes }));
-  };
-  const onSubmit = act.onSubmit(async () => {
-    await save(values);
-    setValues(empty);
-  });
-  return {
-    values,
-    act,
-    set,
-    onSubmit,
-    field: (name) => ({
-      value: values[name] ?? '',
-      onText: (text) => set({ [name]: text } as unknown as Partial<T>),
-    }),
-  };
+  const error = <ErrorMessage error={act.error} />;
+  return (
+    <IsBusy value={act.isBusy}>
+      <form className={className} onSubmit={act.onSubmit(work)} onInput={act.clear}>
+        {children}
+        {!hasErrorBelow && error}
+      </form>
+      {hasErrorBelow && error}
+    </IsBusy>
+  );
+}
+
+/** The button of an `ActionForm`. */
+export function Submit({
+  className = 'primary',
+  disabled = false,
+  children,
+}: ComponentProps<'button'>) {
+  const isBusy = useContext(IsBusy);
+  return (
+    <button type="submit" className={className} disabled={isBusy || disabled}>
+      {children}
+    </button>
+  );
+}
+
+/** Renders nothing without a handler. */
+export function Cancel({ onClick }: { readonly onClick: (() => void) | undefined }) {
+  return onClick === undefined ? null : (
+    <button type="button" onClick={onClick}>
+      Cancel
+    </button>
+  );
 }
 
 interface YamlProps {
@@ -60,37 +88,29 @@ interface YamlProps {
 export function YamlForm(props: YamlProps) {
   const { label, hint, text: before, example, action, save, onCancel } = props;
   const [text, setText] = useState(before);
-  const act = useAction();
-  const onSubmit = act.onSubmit(async () => {
+  const submit = async (): Promise<void> => {
     const { fromYaml } = await loadFileFormat();
     await save(text.trim() === '' ? {} : fromYaml(text));
     if (before === '') setText('');
-  });
+  };
   return (
-    <form className="yaml-form" onSubmit={onSubmit} onInput={act.clear}>
+    <ActionForm className="yaml-form" work={submit}>
       <TextArea
         label={label}
         value={text}
-        onText={setText}
+        onValue={setText}
         rows={Math.min(20, Math.max(6, text.split('\n').length + 1))}
         hint={hint}
       />
       <div className="form-row">
-        <button type="submit" className="primary" disabled={act.isBusy || text === before}>
-          {action}
-        </button>
+        <Submit disabled={text === before}>{action}</Submit>
         {text === '' && (
           <button type="button" onClick={() => setText(example)}>
             Insert example
           </button>
         )}
-        {onCancel !== undefined && (
-          <button type="button" onClick={onCancel}>
-            Cancel
-          </button>
-        )}
+        <Cancel onClick={onCancel} />
       </div>
-      <ErrorMessage error={act.error} />
-    </form>
+    </ActionForm>
   );
 }

@@ -78,7 +78,7 @@ export function SilencePanel(props: PanelProps) {
       )}
       <UntilTime
         isBusy={act.isBusy}
-        onChoose={(until) => carryOut(() => silenceFor(subject, until, onChange))}
+        onValue={(until) => carryOut(() => silenceFor(subject, until, onChange))}
       />
       <ErrorMessage error={act.error} />
     </Popover>
@@ -98,14 +98,14 @@ async function silenceUntilFixed(
 
 interface UntilProps {
   readonly isBusy: boolean;
-  readonly onChoose: (until: Date) => void;
+  readonly onValue: (until: Date) => void;
 }
 
-function UntilTime({ isBusy, onChoose }: UntilProps) {
+function UntilTime({ isBusy, onValue }: UntilProps) {
   const [local, setLocal] = useState('');
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    onChoose(new Date(local));
+    onValue(new Date(local));
   };
   return (
     <form onSubmit={submit}>

@@ -31,7 +31,7 @@ export function ThemeChoice() {
         ['light', 'Light'],
         ['dark', 'Dark'],
       ]}
-      onChoose={choose}
+      onValue={choose}
     />
   );
 }

@@ -4,13 +4,13 @@ import { usePart } from '../api/resource.ts';
 import type { OpenYaml, YamlOptions } from '../editor/yaml-view.ts';
 import { Loading, ReloadError } from './basics.tsx';
 
-export function YamlEditor({ label, text, onText }: YamlOptions) {
+export function YamlEditor({ label, text, onValue }: YamlOptions) {
   const { data: views, error } = usePart(() => import('../editor/yaml-view.ts'));
   const place = useRef<HTMLDivElement>(null);
   const view = useRef<OpenYaml | null>(null);
-  const emit = useEffectEvent(onText);
+  const emit = useEffectEvent(onValue);
   const open = useEffectEvent((host: HTMLElement) =>
-    views?.openYaml(host, { label, text, onText: emit }),
+    views?.openYaml(host, { label, text, onValue: emit }),
   );
   useEffect(() => view.current?.show(text), [text]);
   useEffect(() => {
