@@ -7,7 +7,7 @@ import {
   type SilenceResource,
   type UptimeOverview,
 } from '@trustmonitor/protocol';
-import { RANGES, type RangeName } from '../model/bars.ts';
+import { startOf, type RangeName } from '../model/bars.ts';
 import { get } from './client.ts';
 import type { FeedEvent } from './feed.ts';
 import { useAll, useLastSeen, useRead, type Resource } from './resource.ts';
@@ -17,13 +17,9 @@ const changesList = ({ type }: FeedEvent): boolean => type !== 'vote.cast';
 
 /** Every monitor with its state, uptime and last latency over `range`. */
 export function useMonitorList(range: RangeName): Resource<readonly MonitorUptime[]> {
-  const { stepMs, cells } = RANGES[range];
   const read = useRead<UptimeOverview>(
     `uptime ${range}`,
-    (signal) => {
-      const from = new Date(Date.now() - stepMs * cells).toISOString();
-      return get<UptimeOverview>(`/v1/uptime?from=${encodeURIComponent(from)}`, signal);
-    },
+    (signal) => get(`/v1/uptime?from=${encodeURIComponent(startOf(range))}`, signal),
     { everyMs: 15_000, on: changesList },
   );
   const last = useLastSeen(read);

@@ -1,7 +1,7 @@
 /** The chart data of an overview row, loaded once the row has been visible briefly. */
 import type { History, MonitorUptime } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
-import { barsOf, type Cell, type Grid } from '../model/bars.ts';
+import { barsOf, stateOfVotes, type Cell, type Grid } from '../model/bars.ts';
 import { historyPath } from './history.ts';
 import { recordVote } from './region-votes.ts';
 import { useLastSeen, useResource } from './resource.ts';
@@ -52,9 +52,8 @@ function useRegionsOf(monitor: string, history: History | null): void {
     if (history?.step !== '1m') return;
     const { at, regions } = history.buckets.at(-1) ?? { at: '', regions: {} };
     for (const [region, seen] of Object.entries(regions)) {
-      if (seen === null || seen.up + seen.down === 0) continue;
-      const state = seen.down === 0 ? 'up' : seen.up === 0 ? 'down' : 'partial';
-      recordVote(region, monitor, { state, atMs: Date.parse(at) });
+      const state = seen && stateOfVotes({ ...seen, abstain: 0, slow: 0 });
+      if (state !== null) recordVote(region, monitor, { state, atMs: Date.parse(at) });
     }
   }, [monitor, history]);
 }

@@ -40,6 +40,10 @@ export function gridOf(range: RangeName, nowMs: number): Grid {
   return { ...RANGES[range], fromMs: toMs - cells * stepMs, toMs };
 }
 
+/** The start of a range that ends now, as RFC 3339. */
+export const startOf = (range: RangeName): string =>
+  new Date(Date.now() - RANGES[range].stepMs * RANGES[range].cells).toISOString();
+
 export interface Cell {
   readonly atMs: number;
   /** Null: no data. */

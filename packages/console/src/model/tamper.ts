@@ -71,7 +71,8 @@ function flipVote(bundle: Bundle): Tampered | null {
   return { bundle: { ...bundle, votes }, where: `votes/${at}/leaf`, before: 'down', after: 'up' };
 }
 
-type Change = (statement: IncidentStatement) => { before: string; after: string };
+type Changed = Pick<Tampered, 'before' | 'after'>;
+type Change = (statement: IncidentStatement) => Changed;
 
 function rewriteRecord(bundle: Bundle, where: string, change: Change): Tampered | null {
   const statement = JSON.parse(textOf(bundle.incident.payload)) as IncidentStatement;
@@ -81,19 +82,19 @@ function rewriteRecord(bundle: Bundle, where: string, change: Change): Tampered 
   return { bundle: { ...bundle, incident }, where: `incident/${where}`, before, after };
 }
 
-function milderVerdict({ predicate }: IncidentStatement): { before: string; after: string } {
+function milderVerdict({ predicate }: IncidentStatement): Changed {
   const before = predicate.verdict;
   predicate.verdict = before === 'degraded' ? 'up' : 'degraded';
   return { before, after: predicate.verdict };
 }
 
-function laterOpening({ predicate }: IncidentStatement): { before: string; after: string } {
+function laterOpening({ predicate }: IncidentStatement): Changed {
   const before = predicate.openedAt;
   predicate.openedAt = new Date(Date.parse(before) + 60_000).toISOString();
   return { before, after: predicate.openedAt };
 }
 
-function otherQuorum({ predicate }: IncidentStatement): { before: string; after: string } {
+function otherQuorum({ predicate }: IncidentStatement): Changed {
   const before = predicate.policy.quorum;
   predicate.policy.quorum = before === 'all' ? 'any' : 'all';
   return { before, after: predicate.policy.quorum };

@@ -73,6 +73,12 @@ function firstFailure(rounds: readonly RoundDetail[]): Bare | null {
   };
 }
 
+const VOTE_LABELS = [
+  ['down', 'down'],
+  ['up', 'up'],
+  ['abstain', 'no vote'],
+] as const;
+
 function roundEvents(records: readonly ReadRecord[]): Bare[] {
   const seen = new Set<string>();
   return records.flatMap(({ predicate }) =>
@@ -80,25 +86,17 @@ function roundEvents(records: readonly ReadRecord[]): Bare[] {
       if (seen.has(round.round)) return [];
       seen.add(round.round);
       const votes = predicate.votes.filter((vote) => vote.round === round.round);
-      const regionsVoting = (vote: string): string[] =>
-        votes.filter((one) => one.vote === vote).map(({ region }) => region);
-      const [down, up, abstain] = [
-        regionsVoting('down'),
-        regionsVoting('up'),
-        regionsVoting('abstain'),
-      ];
-      const parts = [
-        down.length > 0 ? `down: ${down.join(', ')}` : '',
-        up.length > 0 ? `up: ${up.join(', ')}` : '',
-        abstain.length > 0 ? `no vote: ${abstain.join(', ')}` : '',
-      ];
+      const parts = VOTE_LABELS.flatMap(([cast, label]) => {
+        const regions = votes.filter(({ vote }) => vote === cast).map(({ region }) => region);
+        return regions.length === 0 ? [] : `${label}: ${regions.join(', ')}`;
+      });
       return [
         {
           at: round.closedAt,
           kind: 'round',
           tone: round.verdict,
           title: `${capitalised(round.verdict)} in one check`,
-          detail: `${parts.filter(Boolean).join('; ')} · quorum ${predicate.policy.quorum} of ${plural(predicate.members.length, 'region')}`,
+          detail: `${parts.join('; ')} · quorum ${predicate.policy.quorum} of ${plural(predicate.members.length, 'region')}`,
         },
       ];
     }),
@@ -180,18 +178,11 @@ function eventsOfEntry(entry: TimelineEntry): Bare[] {
 }
 
 /** Times since the first failure; null if not reached yet. */
-export interface Milestones {
-  readonly recordedMs: number | null;
-  /** When witnesses cosigned a checkpoint that covers the opening record. */
-  readonly witnessedMs: number | null;
-  readonly notifiedMs: number | null;
-  readonly resolvedMs: number | null;
-}
-
-export function milestonesOf(events: readonly TimelineEvent[]): Milestones {
+export function milestonesOf(events: readonly TimelineEvent[]) {
   const first = (kind: EventKind) => events.find((event) => event.kind === kind)?.afterMs ?? null;
   return {
     recordedMs: first('record'),
+    /** When witnesses cosigned a checkpoint that covers the opening record. */
     witnessedMs: first('witnessed'),
     notifiedMs: first('notified'),
     resolvedMs: first('resolved'),

@@ -5,7 +5,7 @@ import { hasStatus } from '../api/client.ts';
 import { usePart, useText } from '../api/resource.ts';
 import { pinnedRoot } from '../evidence/pinned-root.ts';
 import { attempt } from '../model/errors.ts';
-import { textOfBundle, type Tampered } from '../model/tamper.ts';
+import { FORGERIES, textOfBundle, type Tampered } from '../model/tamper.ts';
 import { Link } from '../navigation.tsx';
 import {
   Copyable,
@@ -20,7 +20,6 @@ import { Icon } from '../parts/icon.tsx';
 import { paths } from '../routes.ts';
 import { useSession } from '../session.tsx';
 import { CheckList, Verdict } from './evidence-checks.tsx';
-import { TamperDemo } from './evidence-tamper.tsx';
 import { TrustChoice, type Trust } from './evidence-trust.tsx';
 
 export function EvidencePage({ id }: { readonly id: string }) {
@@ -177,5 +176,46 @@ function Download({ href, name, words, note }: DownloadProps) {
       </a>{' '}
       <span className="muted">{note}</span>
     </li>
+  );
+}
+
+interface TamperProps {
+  readonly bundle: Bundle;
+  readonly tampered: Tampered | null;
+  readonly onTamper: (tampered: Tampered | null) => void;
+}
+
+/** Falsifies the browser's copy of the evidence to show that verification detects it. */
+function TamperDemo({ bundle, tampered: shown, onTamper }: TamperProps) {
+  return (
+    <Section title="Tamper test">
+      <p>Change one thing in this browser’s copy, and see which check detects it.</p>
+      <ul className="lies">
+        {FORGERIES.map((forgery) => {
+          const tampered = attempt(() => forgery.apply(bundle));
+          const possible = tampered instanceof Error ? null : tampered;
+          return (
+            <li key={forgery.id}>
+              <button
+                type="button"
+                disabled={possible === null}
+                aria-pressed={shown !== null && shown.where === possible?.where}
+                onClick={() => onTamper(possible)}
+              >
+                {forgery.title}
+              </button>
+              <span className="muted">
+                {tampered instanceof Error ? 'Not applicable to this file.' : forgery.why}
+              </span>
+            </li>
+          );
+        })}
+      </ul>
+      {shown !== null && (
+        <button type="button" className="primary" onClick={() => onTamper(null)}>
+          Restore original
+        </button>
+      )}
+    </Section>
   );
 }

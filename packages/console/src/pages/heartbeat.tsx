@@ -45,7 +45,7 @@ function Newest({ ping }: { readonly ping: PingResource | null }) {
         </>
       ) : (
         <>
-          <Mark tone={TONES[ping.kind]} label="" /> Last ping <Ago at={ping.at} />
+          <Mark tone={PINGS[ping.kind].tone} label="" /> Last ping <Ago at={ping.at} />
         </>
       )}
     </p>
@@ -79,15 +79,10 @@ function Snippets({ url }: { readonly url: string }) {
   );
 }
 
-const TONES: Readonly<Record<PingResource['kind'], Tone>> = {
-  ok: 'up',
-  fail: 'down',
-  start: 'pending',
-};
-const WORDS: Readonly<Record<PingResource['kind'], string>> = {
-  ok: 'Success',
-  fail: 'Failed',
-  start: 'Started',
+const PINGS: Readonly<Record<PingResource['kind'], { tone: Tone; label: string }>> = {
+  ok: { tone: 'up', label: 'Success' },
+  fail: { tone: 'down', label: 'Failed' },
+  start: { tone: 'pending', label: 'Started' },
 };
 
 function PingList({ pings }: { readonly pings: readonly PingResource[] }) {
@@ -95,9 +90,9 @@ function PingList({ pings }: { readonly pings: readonly PingResource[] }) {
     <ul className="rows">
       {pings.map(({ at, kind, exitCode, runMs, output }) => (
         <li key={`${at} ${kind}`}>
-          <Mark tone={TONES[kind]} label="" size={13} />
+          <Mark tone={PINGS[kind].tone} label="" size={13} />
           <span className="grow">
-            {WORDS[kind]}
+            {PINGS[kind].label}
             {exitCode !== null && `, exit code ${exitCode}`}
             {runMs !== null && `, ran ${duration(runMs)}`}
             {output !== null && (

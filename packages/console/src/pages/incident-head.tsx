@@ -1,22 +1,24 @@
 /** The sticky header of an incident's page: what is wrong, and the actions. */
-import type { IncidentDetail, MonitorResource } from '@trustmonitor/protocol';
+import type { IncidentDetail, MonitorResource, ProofLinkResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { acknowledge } from '../api/actions.ts';
-import { monitorPath, write } from '../api/client.ts';
+import { monitorPath, remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { shortReason } from '../model/reason.ts';
 import { duration, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
+import { Copyable, copyText } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
+import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
+import { showToast } from '../parts/notice.tsx';
 import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, Moment, Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { PostUpdate } from './post-update.tsx';
-import { SharedProof, ShareProof } from './share-proof.tsx';
 
 type Action = 'note' | 'publish' | 'resolve';
 
@@ -169,5 +171,43 @@ function TextForm({ action, id, onDone, onCancel }: FormProps) {
         <Cancel onClick={onCancel} />
       </div>
     </ActionForm>
+  );
+}
+
+/** Creates a link to the proof for people without an account. */
+function ShareProof({ incident: { id }, onDone }: HeadProps) {
+  const share = async (): Promise<void> => {
+    const { url } = await write<ProofLinkResource>('PUT', `/v1/incidents/${id}/proof-link`, {});
+    const isCopied = await copyText(url);
+    onDone();
+    showToast(isCopied ? 'Link to the proof copied.' : 'Proof shared.', async () => {
+      await remove(`/v1/incidents/${id}/proof-link`);
+      onDone();
+    });
+  };
+  return (
+    <ActionButton work={share}>
+      <Icon name="seal" /> Share proof
+    </ActionButton>
+  );
+}
+
+function SharedProof({
+  incident: { id },
+  link,
+  onDone,
+}: HeadProps & { readonly link: ProofLinkResource }) {
+  const mayWrite = useMay('incidents:write');
+  const stop = async (): Promise<void> => {
+    await remove(`/v1/incidents/${id}/proof-link`);
+    onDone();
+    showToast('The proof is no longer shared.');
+  };
+  return (
+    <div className="shared-proof">
+      <span>Anyone with this link can see the proof:</span>
+      <Copyable text={link.url} label="the link to the proof" />
+      {mayWrite && <ActionButton work={stop}>Stop sharing</ActionButton>}
+    </div>
   );
 }

@@ -213,12 +213,13 @@ function pathOf(
     .join('');
 }
 
-const LETTERS: Readonly<Record<FlagKind, string>> = {
-  confirmed: '!',
-  notified: '✉',
-  note: '✎',
-  resolved: '✓',
-  deployed: '⇡',
+/** In the order of the key. */
+const FLAG_KINDS: Readonly<Record<FlagKind, { letter: string; label: string }>> = {
+  confirmed: { letter: '!', label: 'confirmed' },
+  notified: { letter: '✉', label: 'notified' },
+  note: { letter: '✎', label: 'note' },
+  deployed: { letter: '⇡', label: 'deployment' },
+  resolved: { letter: '✓', label: 'resolved' },
 };
 
 function FlagMark({ x, flags, bottom }: Cluster & { readonly bottom: number }) {
@@ -231,26 +232,18 @@ function FlagMark({ x, flags, bottom }: Cluster & { readonly bottom: number }) {
       <path d={`M${x} 24V${bottom}`} />
       <circle cx={x} cy={14} r={10} />
       <text x={x} y={18}>
-        {flags.length > 1 ? flags.length : LETTERS[first.kind]}
+        {flags.length > 1 ? flags.length : FLAG_KINDS[first.kind].letter}
       </text>
     </g>
   );
 }
 
-const KEY: readonly (readonly [FlagKind, string])[] = [
-  ['confirmed', 'confirmed'],
-  ['notified', 'notified'],
-  ['note', 'note'],
-  ['deployed', 'deployment'],
-  ['resolved', 'resolved'],
-];
-
 function Key() {
   return (
     <ul className="picture-key" aria-label="Key">
-      {KEY.map(([kind, words]) => (
-        <li key={kind}>
-          <i aria-hidden="true">{LETTERS[kind]}</i> {words}
+      {Object.values(FLAG_KINDS).map(({ letter, label }) => (
+        <li key={label}>
+          <i aria-hidden="true">{letter}</i> {label}
         </li>
       ))}
     </ul>

@@ -5,19 +5,19 @@ import { useResource } from '../api/resource.ts';
 import { attempt } from '../model/errors.ts';
 import { matrixOf } from '../model/matrix.ts';
 import { readRecords, type ReadRecord } from '../model/statement.ts';
-import { milestonesOf, timelineOf, type Milestones } from '../model/timeline.ts';
+import { milestonesOf, timelineOf, type TimelineEvent } from '../model/timeline.ts';
 import { whatChanged } from '../model/what-changed.ts';
 import { duration } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
-import { Facts, ErrorMessage, LoadState, Section } from '../parts/basics.tsx';
+import { Empty, ErrorMessage, Facts, LoadState, Section } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { Mark } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { IncidentCause } from './incident-cause.tsx';
 import { IncidentHead } from './incident-head.tsx';
 import { IncidentPicture } from './incident-picture.tsx';
 import { MAX_ROUNDS, useRounds } from './incident-rounds.ts';
-import { Timeline } from './incident-timeline.tsx';
 import { VoteMatrix } from './vote-matrix.tsx';
 
 export function IncidentPage({ id }: { readonly id: string }) {
@@ -54,7 +54,7 @@ function Shown({ incident, records }: ShownProps) {
   return (
     <>
       <IncidentPicture incident={incident} events={events} />
-      <Steps milestones={milestonesOf(events)} incident={incident} />
+      <Milestones events={events} incident={incident} />
       <div className="columns">
         <div>
           <IncidentCause incident={incident} changed={changed} />
@@ -71,14 +71,14 @@ function Shown({ incident, records }: ShownProps) {
   );
 }
 
-interface StepsProps {
-  readonly milestones: Milestones;
+interface MilestonesProps {
+  readonly events: readonly TimelineEvent[];
   readonly incident: IncidentDetail;
 }
 
 /** The time to each milestone. */
-function Steps({ milestones, incident }: StepsProps) {
-  const { recordedMs, witnessedMs, notifiedMs, resolvedMs } = milestones;
+function Milestones({ events, incident }: MilestonesProps) {
+  const { recordedMs, witnessedMs, notifiedMs, resolvedMs } = milestonesOf(events);
   const notNotified = incident.alerts.length === 0 ? 'no channel' : 'pending';
   const steps: readonly (readonly [string, number | null, string])[] = [
     ['Detected', recordedMs === null ? null : 0, 'not kept'],
@@ -172,5 +172,56 @@ function Decision({ records, incident }: ShownProps) {
         { name: 'Incident', value: <code>{incident.id}</code> },
       ]}
     />
+  );
+}
+
+function Timeline({ events }: { readonly events: readonly TimelineEvent[] }) {
+  if (events.length === 0) return <Empty>No data retained</Empty>;
+  return (
+    <ol className="timeline">
+      {events.map((event, i) => (
+        <li key={`${event.at} ${event.kind} ${i}`} className={`kind-${event.kind}`}>
+          <span className="after">{afterOf(event)}</span>
+          <span className="dot">
+            <Dot event={event} />
+          </span>
+          <div>
+            <p className="title">{event.title}</p>
+            {event.detail !== '' && (
+              <p className="detail" dir="auto">
+                {event.detail}
+              </p>
+            )}
+            <p className="at">
+              <Moment at={event.at} show="exact" />
+            </p>
+          </div>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function afterOf({ afterMs }: TimelineEvent): string {
+  if (afterMs === null) return '';
+  return afterMs === 0 ? '0 s' : `${afterMs < 0 ? '−' : '+'}${duration(Math.abs(afterMs))}`;
+}
+
+function Dot({ event: { kind, tone } }: { readonly event: TimelineEvent }) {
+  if (kind === 'record' || kind === 'resolved' || kind === 'witnessed') return <SealDot />;
+  if (tone !== null) return <Mark tone={tone} label="" size={14} />;
+  return (
+    <svg width="14" height="14" viewBox="0 0 16 16" aria-hidden="true">
+      <circle cx="8" cy="8" r="4" className="plain" />
+    </svg>
+  );
+}
+
+function SealDot() {
+  return (
+    <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
+      <path d="M8 .8l6 2.200v4.800c0 3.6-2.6 6-6 7.2-3.4-1.2-6-3.6-6-7.200V3z" className="seal" />
+      <path d="M5.3 8l1.9 1.9 3.5-3.8" className="tick" />
+    </svg>
   );
 }

@@ -9,7 +9,7 @@ import { Moment, Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { More, useList } from './more.tsx';
 
-const AT_ONCE = 100;
+const PAGE_SIZE = 100;
 
 type Shown = 'all' | 'open' | 'resolved';
 
@@ -22,7 +22,7 @@ export function IncidentsPage() {
     ...(shown === 'all' ? {} : { state: shown }),
     ...(monitor === null ? {} : { monitor }),
   };
-  const incidents = useList<IncidentResource>('/v1/incidents', filter, AT_ONCE, {
+  const incidents = useList<IncidentResource>('/v1/incidents', filter, PAGE_SIZE, {
     on: ({ type }) => type.startsWith('incident.'),
     everyMs: 30_000,
   });

@@ -3,15 +3,18 @@ import {
   SERVICE_LABEL,
   type IncidentResource,
   type MonitorResource,
+  type MonitorRevisionResource,
   type RoundDetail,
   type RoundResource,
 } from '@trustmonitor/protocol';
-import { monitorPath, remove, write } from '../api/client.ts';
+import { useState } from 'react';
+import { get, monitorPath, remove, write } from '../api/client.ts';
 import { useBars } from '../api/history.ts';
 import type { FeedEvent } from '../api/feed.ts';
 import { useNamed, useRegions } from '../api/regions.ts';
-import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
+import { useFirstPage, useLastSeen, useRead, useResource } from '../api/resource.ts';
 import { readFilters, stateOf, targetOf } from '../model/filters.ts';
+import type { Page } from '../model/paged.ts';
 import { duration, shortDigest } from '../model/words.ts';
 import { Link, navigate, useQuery } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
@@ -29,9 +32,9 @@ import { MonitorMeasurements } from './monitor-measurements.tsx';
 import { MonitorNow } from './monitor-now.tsx';
 import { MonitorSlos } from './monitor-slo.tsx';
 import { MonitorTraffic } from './monitor-traffic.tsx';
-import { MonitorRevisions } from './monitor-revisions.tsx';
 import { MonitorSteps } from './monitor-steps.tsx';
 import { RangeChoice } from './overview-filters.tsx';
+import { TrafficBans } from './traffic-bans.tsx';
 
 /** Enough to include every region when regions rotate. */
 const RECENT_ROUNDS = 20;
@@ -71,6 +74,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
   const regions = useRegions();
   const asked = useNamed(monitor.regions, regions);
   const past = useBars(monitor, range, asked);
+  const service = monitor.labels[SERVICE_LABEL];
   return (
     <>
       <Head monitor={monitor} reload={reload} />
@@ -84,7 +88,8 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
       {monitor.check.type === 'journey' && <MonitorSteps recent={recent} />}
       <MonitorLatency id={monitor.id} range={range} history={past.history} />
       {monitor.check.type === 'plugin' && <MonitorMeasurements history={past.history} />}
-      <MonitorTraffic service={monitor.labels[SERVICE_LABEL]} range={range} />
+      {service !== undefined && <MonitorTraffic service={service} range={range} />}
+      {service !== undefined && <TrafficBans service={service} />}
       <div className="columns">
         <div>
           <MonitorSlos id={monitor.id} />
@@ -237,6 +242,48 @@ function Incidents({ id }: { readonly id: string }) {
       aside={<Link to={`${paths.incidents}?monitor=${encodeURIComponent(id)}`}>View all</Link>}
     >
       {incidents.data === null ? <Loading /> : <IncidentList incidents={incidents.data} />}
+    </Section>
+  );
+}
+
+interface RevisionsProps {
+  readonly id: string;
+  readonly current: number;
+}
+
+function MonitorRevisions({ id, current }: RevisionsProps) {
+  const [shown, setShown] = useState<number | null>(null);
+  const path = `${monitorPath(id)}/revisions?limit=10`;
+  const { data } = useRead(`${path} up to ${current}`, (signal) =>
+    get<Page<MonitorRevisionResource>>(path, signal),
+  );
+  if (data === null) return null;
+  return (
+    <Section title="Revisions" aside="each edit makes a new one; none is overwritten">
+      <ul className="rows">
+        {data.data.map(({ revision, createdAt, checkDigest }) => (
+          <li key={revision}>
+            <b>{revision}</b>
+            <span className="grow">
+              <Moment at={createdAt} /> <code className="muted">{shortDigest(checkDigest)}</code>
+            </span>
+            <button
+              type="button"
+              aria-expanded={shown === revision}
+              onClick={() => setShown(shown === revision ? null : revision)}
+            >
+              {shown === revision ? 'Hide' : 'Show'}
+            </button>
+          </li>
+        ))}
+      </ul>
+      {data.data.map(({ revision, definition }) =>
+        revision === shown ? (
+          <pre key={revision} tabIndex={0}>
+            {JSON.stringify(definition, null, 2)}
+          </pre>
+        ) : null,
+      )}
     </Section>
   );
 }

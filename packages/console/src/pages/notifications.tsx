@@ -1,8 +1,9 @@
 /** Notification channels, test messages and delivery history. */
 import type { Channel, DeliveryResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { remove, write } from '../api/client.ts';
-import { useAll } from '../api/resource.ts';
+import { getVersioned, putVersioned, remove, write } from '../api/client.ts';
+import { useAll, useRead } from '../api/resource.ts';
+import { canSubscribe, subscribeThisBrowser } from '../model/push-subscription.ts';
 import { Link } from '../navigation.tsx';
 import { ActionButton, useAction } from '../parts/act.tsx';
 import { Empty, ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
@@ -10,10 +11,9 @@ import { Mark, type Tone } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
+import { ChannelForm } from './channel-form.tsx';
 import { DigestSection } from './digest.tsx';
-import { EditChannel } from './edit-channel.tsx';
 import { More, useList } from './more.tsx';
-import { NewChannel } from './new-channel.tsx';
 import { RoutingSection } from './routing.tsx';
 
 export function NotificationsPage() {
@@ -137,5 +137,48 @@ function Deliveries({ deliveries }: { readonly deliveries: readonly DeliveryReso
         </li>
       ))}
     </ul>
+  );
+}
+
+function NewChannel({ onCreated }: { readonly onCreated: () => void }) {
+  return (
+    <Section
+      title="Add a channel"
+      aside={
+        canSubscribe() && (
+          <ActionButton work={() => subscribeThisBrowser().then(onCreated)}>
+            Notify this browser
+          </ActionButton>
+        )
+      }
+    >
+      <ChannelForm
+        stored={null}
+        save={(channel) => write('POST', '/v1/channels', channel).then(onCreated)}
+      />
+    </Section>
+  );
+}
+
+interface EditProps {
+  readonly id: string;
+  readonly onSaved: () => void;
+  readonly onCancel: () => void;
+}
+
+/** Does not overwrite concurrent changes. */
+function EditChannel({ id, onSaved, onCancel }: EditProps) {
+  const path = `/v1/channels/${encodeURIComponent(id)}`;
+  const read = useRead(`edit ${path}`, (signal) => getVersioned<Channel>(path, signal), {
+    isCached: false,
+  });
+  if (read.data === null) return <LoadState of={read} />;
+  const { value: channel, etag } = read.data;
+  return (
+    <ChannelForm
+      stored={channel}
+      save={(changed) => putVersioned(path, changed, etag).then(onSaved)}
+      onCancel={onCancel}
+    />
   );
 }

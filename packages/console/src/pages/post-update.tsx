@@ -3,6 +3,7 @@ import type { StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { useFirstPage } from '../api/resource.ts';
+import { capitalised } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Choice } from '../parts/basics.tsx';
 import { TextArea } from '../parts/field.tsx';
@@ -19,12 +20,7 @@ const TEMPLATES = {
 
 type Phase = keyof typeof TEMPLATES;
 
-const PHASES: readonly (readonly [Phase, string])[] = [
-  ['investigating', 'Investigating'],
-  ['identified', 'Identified'],
-  ['monitoring', 'Monitoring'],
-  ['resolved', 'Resolved'],
-];
+const PHASES = (Object.keys(TEMPLATES) as Phase[]).map((one) => [one, capitalised(one)] as const);
 
 interface PostProps {
   readonly incident: string;

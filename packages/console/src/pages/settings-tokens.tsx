@@ -1,11 +1,13 @@
 /** API tokens, with their permissions and expiry. */
-import type { TokenResource } from '@trustmonitor/protocol';
-import { remove } from '../api/client.ts';
+import { DAY_MS, type CreatedToken, type TokenResource } from '@trustmonitor/protocol';
+import { useState } from 'react';
+import { remove, write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
 import { ActionButton } from '../parts/act.tsx';
-import { LoadState, Section } from '../parts/basics.tsx';
+import { Copyable, LoadState, Section } from '../parts/basics.tsx';
+import { Field, Select } from '../parts/field.tsx';
+import { ActionForm, Submit } from '../parts/form.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
-import { NewToken } from './new-token.tsx';
 
 export function Tokens({ mayWrite }: { readonly mayWrite: boolean }) {
   const tokens = useAll<TokenResource>('/v1/tokens', 500);
@@ -66,5 +68,70 @@ function Token({ token, mayWrite, reload }: TokenProps) {
         </ActionButton>
       )}
     </li>
+  );
+}
+
+type Kind = 'read' | 'deploy' | 'operate' | 'admin';
+
+/** Presets for common uses; the API accepts any set of scopes. */
+const SCOPES: Readonly<Record<Kind, readonly string[]>> = {
+  read: ['read'],
+  deploy: ['monitors:write', 'checks:run', 'deployments:write', 'gate:ask'],
+  operate: [
+    'read',
+    'monitors:write',
+    'incidents:write',
+    'channels:write',
+    'maintenance:write',
+    'checks:run',
+  ],
+  admin: ['admin'],
+};
+
+const KINDS: readonly (readonly [Kind, string])[] = [
+  ['read', 'Read everything'],
+  ['operate', 'Operate: monitors, incidents, channels'],
+  ['deploy', 'Deploy: apply monitors, ask the gate'],
+  ['admin', 'Everything'],
+];
+
+/** In days; empty never expires. */
+const LIFETIMES = [
+  ['', 'never'],
+  ['1', 'a day'],
+  ['7', 'a week'],
+  ['30', '30 days'],
+  ['90', '90 days'],
+  ['365', 'a year'],
+] as const;
+
+function NewToken({ onCreated }: { readonly onCreated: () => void }) {
+  const [name, setName] = useState('');
+  const [kind, setKind] = useState<Kind>('read');
+  const [days, setDays] = useState<(typeof LIFETIMES)[number][0]>('90');
+  const [made, setMade] = useState<CreatedToken | null>(null);
+  const submit = async (): Promise<void> => {
+    const expiresAt =
+      days === '' ? null : new Date(Date.now() + Number(days) * DAY_MS).toISOString();
+    const input = { name, scopes: SCOPES[kind], expiresAt };
+    setMade(await write<CreatedToken>('POST', '/v1/tokens', input));
+    setName('');
+    onCreated();
+  };
+  return (
+    <>
+      <ActionForm className="form-row" work={submit} hasErrorBelow>
+        <Field label="Name" value={name} onValue={setName} required placeholder="ci" />
+        <Select label="Permissions" value={kind} options={KINDS} onValue={setKind} />
+        <Select label="Expires" value={days} options={LIFETIMES} onValue={setDays} />
+        <Submit className="">Create token</Submit>
+      </ActionForm>
+      {made !== null && (
+        <>
+          <p>Copy it now. You won’t see it again.</p>
+          <Copyable text={made.token} label="the token" />
+        </>
+      )}
+    </>
   );
 }

@@ -1,20 +1,19 @@
 /** Edits a status page in place, as visitors see it. */
-import type { StatusPage, UptimeOverview } from '@trustmonitor/protocol';
+import type { PageSubscriber, StatusPage, UptimeOverview } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { get, getVersioned, putVersioned } from '../api/client.ts';
+import { get, getVersioned, putVersioned, remove } from '../api/client.ts';
 import { useMonitorList } from '../api/overview.ts';
-import { useRead } from '../api/resource.ts';
+import { useAll, useRead } from '../api/resource.ts';
 import { groupsOf } from '../model/filters.ts';
 import { shownGroups, withChanges, type PageChanges } from '../model/page-draft.ts';
 import { Link, navigate } from '../navigation.tsx';
-import { useAction } from '../parts/act.tsx';
-import { ErrorMessage, LoadState, PageHead } from '../parts/basics.tsx';
+import { ActionButton, useAction } from '../parts/act.tsx';
+import { ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { showToast } from '../parts/notice.tsx';
 import { paths } from '../routes.ts';
 import { LogoField } from './status-page-logo.tsx';
 import { PageGroups } from './status-page-groups.tsx';
 import { PageOptions } from './status-page-options.tsx';
-import { Subscribers } from './status-page-subscribers.tsx';
 
 interface Read {
   readonly page: StatusPage;
@@ -121,5 +120,32 @@ function Editor({ initial: given }: { readonly initial: Read }) {
       </div>
       {initial.page.updates !== undefined && <Subscribers page={page.id} />}
     </form>
+  );
+}
+
+function Subscribers({ page }: { readonly page: string }) {
+  const path = `/v1/status-pages/${page}/subscribers`;
+  const { data, error, reload } = useAll<PageSubscriber>(path, Infinity);
+  return (
+    <Section title="Subscribers" aside={data?.length}>
+      <ErrorMessage error={error} retry={reload} />
+      {data?.length === 0 && <p className="muted">No subscribers yet.</p>}
+      <ul className="rows">
+        {data?.map(({ id, kind, address, confirmedAt }) => (
+          <li key={id}>
+            <span className="grow">
+              <bdi>{address}</bdi>
+            </span>
+            <span className="tag">{confirmedAt === null ? `${kind}, unconfirmed` : kind}</span>
+            <ActionButton
+              confirm="Remove this subscriber?"
+              work={() => remove(`${path}/${id}`).then(reload)}
+            >
+              Remove
+            </ActionButton>
+          </li>
+        ))}
+      </ul>
+    </Section>
   );
 }

@@ -21,74 +21,47 @@ interface GroupsProps {
 
 const DRAGGED = 'application/x-trustmonitor-monitor';
 
-export function PageGroups({ page, shown, monitors, onChange }: GroupsProps) {
-  const { groups, names = {} } = page;
-  const setGroups = (next: StatusPage['groups']): void => onChange({ groups: next });
-  const rename = (monitor: string, name: string): void => {
-    const { [monitor]: _before, ...others } = names;
-    onChange({ names: name === '' ? others : { ...others, [monitor]: name } });
-  };
-  const inPlace = new Set(shown.flatMap(({ members }) => members.map(({ monitor }) => monitor)));
+export function PageGroups(props: GroupsProps) {
+  const {
+    page: { groups },
+    shown,
+    onChange,
+  } = props;
+  const add = (): void => onChange({ groups: withGroup(groups, `Group ${groups.length + 1}`) });
   return (
     <>
-      {shown.map((group, i) => (
-        <Group
-          key={i}
-          group={group}
-          names={names}
-          others={monitors.filter(({ monitor }) => !inPlace.has(monitor))}
-          targets={shown.map(({ name, isListed }, at) => ({ name, at, isListed }))}
-          at={i}
-          onRename={(name) => setGroups(groups.map((one, k) => (k === i ? { ...one, name } : one)))}
-          onRenameMonitor={rename}
-          onMove={(monitor, to) => setGroups(moveTo(groups, monitor, to))}
-          onList={() => setGroups(listed(groups, i, group))}
-          onOrder={(by) => setGroups(moveGroup(groups, i, by))}
-          onRemove={groups.length === 1 ? null : () => setGroups(groups.toSpliced(i, 1))}
-        />
+      {shown.map((group, at) => (
+        <Group key={at} {...props} group={group} at={at} />
       ))}
-      <button
-        type="button"
-        className="quiet"
-        onClick={() => setGroups(withGroup(groups, `Group ${groups.length + 1}`))}
-      >
+      <button type="button" className="quiet" onClick={add}>
         + Add group
       </button>
     </>
   );
 }
 
-interface Target {
-  readonly name: string;
-  readonly at: number;
-  readonly isListed: boolean;
-}
-
-interface GroupProps {
+interface GroupProps extends GroupsProps {
   readonly group: ShownGroup;
-  readonly names: Readonly<Record<string, string>>;
-  /** Monitors that the page does not show. */
-  readonly others: readonly Member[];
-  readonly targets: readonly Target[];
+  /** Its index in the page's groups. */
   readonly at: number;
-  readonly onRename: (name: string) => void;
-  readonly onRenameMonitor: (monitor: string, name: string) => void;
-  readonly onMove: (monitor: string, to: number | null) => void;
-  /** Replaces the group's rule with a list of its monitors. */
-  readonly onList: () => void;
-  readonly onOrder: (by: 1 | -1) => void;
-  readonly onRemove: (() => void) | null;
 }
 
 function Group(props: GroupProps) {
-  const { group, names, others, targets, at, onRenameMonitor, onMove } = props;
+  const { page, onChange, group, at } = props;
+  const { groups, names = {} } = page;
   const { name, members, isListed } = group;
   const [isOver, setOver] = useState(false);
+  const move = (monitor: string, to: number | null): void =>
+    onChange({ groups: moveTo(groups, monitor, to) });
+  const rename = (monitor: string, to: string): void => {
+    const { [monitor]: _before, ...others } = names;
+    onChange({ names: to === '' ? others : { ...others, [monitor]: to } });
+  };
   const take = (event: DragEvent): void => {
     event.preventDefault();
     setOver(false);
     const monitor = event.dataTransfer.getData(DRAGGED);
-    if (monitor !== '') onMove(monitor, at);
+    if (monitor !== '') move(monitor, at);
   };
   const allow = (event: DragEvent): void => {
     if (!isListed || !event.dataTransfer.types.includes(DRAGGED)) return;
@@ -116,45 +89,49 @@ function Group(props: GroupProps) {
               aria-label={`Public name of ${own}`}
               placeholder={own}
               value={names[monitor] ?? ''}
-              onChange={({ target }) => onRenameMonitor(monitor, target.value)}
+              onChange={({ target }) => rename(monitor, target.value)}
             />
             {isListed && (
-              <MoveMenu
-                label={`Move ${own}`}
-                targets={targets.filter((one) => one.isListed && one.at !== at)}
-                onMove={(to) => onMove(monitor, to)}
-              />
+              <MoveMenu {...props} label={`Move ${own}`} onMove={(to) => move(monitor, to)} />
             )}
           </li>
         ))}
         {members.length === 0 && <li className="muted">No monitors yet. Drag one here.</li>}
       </ul>
-      {isListed && others.length > 0 && (
-        <select
-          aria-label={`Add a monitor to ${name}`}
-          value=""
-          onChange={({ target }) => onMove(target.value, at)}
-        >
-          <option value="">+ Add monitor</option>
-          {others.map(({ monitor, name: own }) => (
-            <option key={monitor} value={monitor}>
-              {own}
-            </option>
-          ))}
-        </select>
-      )}
+      {isListed && <AddMenu {...props} onAdd={(monitor) => move(monitor, at)} />}
     </section>
   );
 }
 
-interface MoveMenuProps {
+/** Offers the monitors that the page does not show. */
+function AddMenu({ group, shown, monitors, onAdd }: GroupProps & { onAdd: (id: string) => void }) {
+  const onPage = new Set(shown.flatMap(({ members }) => members.map(({ monitor }) => monitor)));
+  const others = monitors.filter(({ monitor }) => !onPage.has(monitor));
+  if (others.length === 0) return null;
+  return (
+    <select
+      aria-label={`Add a monitor to ${group.name}`}
+      value=""
+      onChange={({ target }) => onAdd(target.value)}
+    >
+      <option value="">+ Add monitor</option>
+      {others.map(({ monitor, name }) => (
+        <option key={monitor} value={monitor}>
+          {name}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+interface MoveMenuProps extends GroupProps {
   readonly label: string;
-  readonly targets: readonly Target[];
   /** Null: off the page. */
   readonly onMove: (to: number | null) => void;
 }
 
-function MoveMenu({ label, targets, onMove }: MoveMenuProps) {
+function MoveMenu({ label, shown, at: from, onMove }: MoveMenuProps) {
+  const targets = [...shown.entries()].filter(([at, { isListed }]) => isListed && at !== from);
   return (
     <select
       aria-label={label}
@@ -162,7 +139,7 @@ function MoveMenu({ label, targets, onMove }: MoveMenuProps) {
       onChange={({ target }) => onMove(target.value === 'off' ? null : Number(target.value))}
     >
       <option value="">Move to…</option>
-      {targets.map(({ name, at }) => (
+      {targets.map(([at, { name }]) => (
         <option key={at} value={at}>
           {name}
         </option>
@@ -172,8 +149,13 @@ function MoveMenu({ label, targets, onMove }: MoveMenuProps) {
   );
 }
 
-function GroupHead({ group, onRename, onList, onOrder, onRemove }: GroupProps) {
+function GroupHead({ page: { groups }, onChange, group, at }: GroupProps) {
   const { name, isListed } = group;
+  const rename = (to: string): void =>
+    onChange({ groups: groups.map((one, i) => (i === at ? { ...one, name: to } : one)) });
+  const list = (): void => onChange({ groups: listed(groups, at, group) });
+  const shift = (by: 1 | -1): void => onChange({ groups: moveGroup(groups, at, by) });
+  const remove = (): void => onChange({ groups: groups.toSpliced(at, 1) });
   return (
     <div className="group-head">
       <input
@@ -181,21 +163,21 @@ function GroupHead({ group, onRename, onList, onOrder, onRemove }: GroupProps) {
         required
         maxLength={100}
         value={name}
-        onChange={({ target }) => onRename(target.value)}
+        onChange={({ target }) => rename(target.value)}
       />
       {!isListed && (
-        <button type="button" title="Monitors are here by a rule" onClick={onList}>
+        <button type="button" title="Monitors are here by a rule" onClick={list}>
           Edit list
         </button>
       )}
-      <button type="button" aria-label={`Move ${name} up`} onClick={() => onOrder(-1)}>
+      <button type="button" aria-label={`Move ${name} up`} onClick={() => shift(-1)}>
         ↑
       </button>
-      <button type="button" aria-label={`Move ${name} down`} onClick={() => onOrder(1)}>
+      <button type="button" aria-label={`Move ${name} down`} onClick={() => shift(1)}>
         ↓
       </button>
-      {onRemove !== null && (
-        <button type="button" aria-label={`Remove ${name}`} onClick={onRemove}>
+      {groups.length > 1 && (
+        <button type="button" aria-label={`Remove ${name}`} onClick={remove}>
           ×
         </button>
       )}

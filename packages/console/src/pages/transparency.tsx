@@ -1,14 +1,22 @@
 /** The transparency log: its latest checkpoint, witnesses and audit command. */
-import type { SystemResource } from '@trustmonitor/protocol';
+import type { CheckpointResource, SystemResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useResource, useText } from '../api/resource.ts';
 import { attempt } from '../model/errors.ts';
 import { readCheckpoint, type Head } from '../model/statement.ts';
-import { plural } from '../model/words.ts';
-import { Copyable, Facts, ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
+import { duration, plural } from '../model/words.ts';
+import {
+  Copyable,
+  Empty,
+  ErrorMessage,
+  Facts,
+  LoadState,
+  PageHead,
+  Section,
+} from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
-import { Checkpoints } from './transparency-checkpoints.tsx';
+import { More, useList } from './more.tsx';
 import { ConsistencyCheck } from './transparency-consistency.tsx';
 
 export function TransparencyPage() {
@@ -110,5 +118,52 @@ function Stored({ log: { size, witnesses, checkpoint } }: { readonly log: Stored
         ]}
       />
     </Section>
+  );
+}
+
+const PAGE_SIZE = 20;
+
+function Checkpoints() {
+  const list = useList<CheckpointResource>('/v1/log/checkpoints', {}, PAGE_SIZE, {
+    everyMs: 15_000,
+  });
+  return (
+    <Section title="Checkpoints" aside="newest first; old checkpoints are pruned">
+      <LoadState of={list} />
+      {list.data?.length === 0 && <Empty>No checkpoints yet.</Empty>}
+      {list.data !== null && list.data.length > 0 && (
+        <ul className="rows">
+          {list.data.map((checkpoint) => (
+            <CheckpointRow key={checkpoint.size} checkpoint={checkpoint} />
+          ))}
+        </ul>
+      )}
+      <More list={list} what="checkpoints" />
+    </Section>
+  );
+}
+
+function CheckpointRow({ checkpoint }: { readonly checkpoint: CheckpointResource }) {
+  const { size, signedAt, cosignedAt, cosignatures } = checkpoint;
+  const tookMs = Date.parse(cosignedAt) - Date.parse(signedAt);
+  return (
+    <li>
+      <div className="grow">
+        <b>{plural(size, 'leaf', 'leaves')}</b>{' '}
+        <span className="muted">
+          signed <Moment at={signedAt} />, cosigned within {duration(Math.max(0, tookMs))}
+        </span>
+        <p className="muted">
+          {cosignatures.length === 0
+            ? 'no witnesses required'
+            : cosignatures.map(({ witness, at }, i) => (
+                <span key={witness} title={witness}>
+                  {i > 0 && ' · '}
+                  {witness.split('/').at(-1)} <Moment at={at} show="clock" />
+                </span>
+              ))}
+        </p>
+      </div>
+    </li>
   );
 }
