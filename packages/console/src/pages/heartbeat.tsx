@@ -38,7 +38,7 @@ export function HeartbeatSection({ monitor }: { readonly monitor: MonitorResourc
 
 function Newest({ ping }: { readonly ping: PingResource | null }) {
   return (
-    <p className={ping === null ? 'first-ping' : 'first-ping heard'} role="status">
+    <p className="first-ping" role="status">
       {ping === null ? (
         <>
           <i aria-hidden="true" /> Waiting for the first ping…

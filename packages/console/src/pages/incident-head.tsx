@@ -164,7 +164,7 @@ function TextForm({ action, id, onDone, onCancel }: FormProps) {
     onDone();
   };
   return (
-    <ActionForm className="deed" work={submit}>
+    <ActionForm className="note-form" work={submit}>
       <TextArea label={form.label} hint={form.hint} value={text} onValue={setText} required />
       <div className="actions">
         <Submit>{form.button}</Submit>

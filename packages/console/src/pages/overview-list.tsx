@@ -41,12 +41,7 @@ export function MonitorList({ monitors, range, incidents, quiet, onChange }: Lis
   };
   const chosen = monitors.filter(({ monitor }) => picked.ids.has(monitor));
   return (
-    <div
-      className={mayWrite ? 'monitors picking' : 'monitors'}
-      role="table"
-      aria-label="Monitors"
-      aria-rowcount={items.length + 1}
-    >
+    <div className="monitors" role="table" aria-label="Monitors" aria-rowcount={items.length + 1}>
       <div role="rowgroup" className="head">
         {chosen.length === 0 ? (
           <Columns range={range} />
