@@ -33,7 +33,7 @@ import { Traffic } from './traffic/traffic.ts';
 import { AGENT_VERSION } from './version.ts';
 import { canariesOf, createCanaries } from './vitals/canaries.ts';
 import { createNetworkClock, trafficClock, type NetworkClock } from './vitals/clock.ts';
-import { startHeartbeat } from './vitals/heartbeat.ts';
+import { startKeepalives } from './vitals/keepalive.ts';
 import { watchLoopDelay, type LoopDelay } from './vitals/loop-delay.ts';
 import { nameServerCanary } from './vitals/name-servers.ts';
 import { createVitals } from './vitals/vitals.ts';
@@ -137,7 +137,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
   const probing = assembleProbing(parts, sinks, loopDelay, pluginHost);
   const { queue, runner, abstain, investigations } = probing;
   const drained = new Drained(log);
-  const heartbeat = startHeartbeat({
+  const keepalives = startKeepalives({
     bus,
     config,
     intervalMs: parts.keepaliveMs,
@@ -156,11 +156,11 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
   });
   credential.start(() => void link.renew());
   // Without the coordinator's time the first jobs would be judged by a clock that may be off.
-  await heartbeat.first;
+  await keepalives.first;
   const traffic = await assembleTraffic(parts, clock);
   const canReport = () => !attest.blocked;
   const intake = { ...config, bus, clock, queue, canReport, abstain, drained, log };
-  const jobs = takeJobs({ ...intake, requestChecks: heartbeat.requestChecks });
+  const jobs = takeJobs({ ...intake, requestChecks: keepalives.requestChecks });
   // Wait until the broker has the subscriptions. If it is down, reconnecting restores them.
   await bus.flush().catch(() => undefined);
 
@@ -174,7 +174,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
     await attest.close();
     await traffic?.stop();
     await report.drained(DRAIN_MS);
-    heartbeat.stop();
+    keepalives.stop();
     credential.stop();
     report.stop();
     await witness?.stop();

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
 import { errnoOf } from './errors.ts';
 import { writeDurably } from './spool/disk.ts';
 
@@ -22,12 +22,27 @@ export async function ensureFolder(folder: string): Promise<void> {
 }
 
 /** Null if the file is missing. Throws `data.unwritable`. */
-export async function readDataFile(file: string): Promise<string | null> {
+async function readDataFile(file: string): Promise<string | null> {
   try {
     return await readFile(file, 'utf8');
   } catch (error) {
     if (errnoOf(error) === 'ENOENT') return null;
     throw unwritable(file, `${file} cannot be read`, error);
+  }
+}
+
+/** Null if the file is missing. Throws `data.unwritable`, or `damaged` if `parse` throws. */
+export async function parseDataFile<T>(
+  file: string,
+  parse: (text: string) => T,
+  damaged: { readonly code: ErrorCode; readonly message: string; readonly hint: string },
+): Promise<T | null> {
+  const text = await readDataFile(file);
+  try {
+    return text === null ? null : parse(text);
+  } catch (cause) {
+    const { code, message, hint } = damaged;
+    throw new TrustMonitorError(code, message, { where: file, hint, cause });
   }
 }
 

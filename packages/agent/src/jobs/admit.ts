@@ -33,7 +33,7 @@ export interface AdmissionContext {
   readonly checks: Pick<KnownChecks, 'matches'>;
   /** Our monotonic clock. */
   readonly now: number;
-  /** The clock of the coordinator that sent it; null while it has answered no heartbeat. */
+  /** The clock of the coordinator that sent it; null while it has answered no keepalive. */
   readonly coordinatorNow: number | null;
 }
 

@@ -3,17 +3,12 @@ import { canonicalBytes, digestOf } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { CheckDefinition, Job, ShortJob } from '@trustmonitor/protocol';
 
-export interface KnownChecks {
-  /** Whether the definition is the one that the digest names; if so, it is remembered. */
-  matches(job: Pick<Job, 'monitor' | 'check'>): boolean;
-  /** Null when the definition is not known. */
-  complete(job: ShortJob): Job | null;
-}
+export type KnownChecks = ReturnType<typeof createKnownChecks>;
 
 /** Some 100,000 ordinary checks. */
 const MAX_CHARACTERS = 64_000_000;
 
-export function createKnownChecks(maxCharacters = MAX_CHARACTERS): KnownChecks {
+export function createKnownChecks(maxCharacters = MAX_CHARACTERS) {
   /** By monitor, oldest first. As text: it is smaller, and comparing it takes 2 us where hashing takes 60. */
   const known = new Map<string, { readonly digest: string; readonly text: string }>();
   let characters = 0;
@@ -29,7 +24,8 @@ export function createKnownChecks(maxCharacters = MAX_CHARACTERS): KnownChecks {
   }
 
   return {
-    matches({ monitor, check: { digest, definition } }) {
+    /** Whether the definition is the one that the digest names; if so, it is remembered. */
+    matches({ monitor, check: { digest, definition } }: Pick<Job, 'monitor' | 'check'>): boolean {
       const text = JSON.stringify(definition);
       if (textOf(monitor, digest) === text) return true;
       if (digestOf(canonicalBytes(definition), nodeVerifier.sha256) !== digest) return false;
@@ -42,7 +38,8 @@ export function createKnownChecks(maxCharacters = MAX_CHARACTERS): KnownChecks {
       }
       return true;
     },
-    complete(job) {
+    /** Null when the definition is not known. */
+    complete(job: ShortJob): Job | null {
       const text = textOf(job.monitor, job.check);
       if (text === null) return null;
       const definition = JSON.parse(text) as CheckDefinition;

@@ -1,15 +1,12 @@
 /** The rounds already admitted, so that a repeated job cannot cast a second vote. */
 
-export interface SeenRounds {
-  /** False if the round was seen before; otherwise it is remembered until `until`. */
-  add(round: string, until: number, now: number): boolean;
-}
+export type SeenRounds = ReturnType<typeof createSeenRounds>;
 
 /** Bounds memory whatever deadlines a sender claims: 40 MB, or 2,000 jobs a second for 100 s. */
 const MAX_ROUNDS = 200_000;
 
 /** Rounds are kept until their deadline, after which the job is refused as expired. */
-export function createSeenRounds(): SeenRounds {
+export function createSeenRounds() {
   const deadlines = new Map<string, number>();
 
   /** Evicts from the oldest end, in amortised constant time. */
@@ -21,7 +18,8 @@ export function createSeenRounds(): SeenRounds {
   }
 
   return {
-    add(round, until, now) {
+    /** False if the round was seen before; otherwise it is remembered until `until`. */
+    add(round: string, until: number, now: number): boolean {
       if (deadlines.has(round)) return false;
       forget(now);
       deadlines.set(round, until);

@@ -8,7 +8,6 @@ import { readCredential, signWithNkey, type CredentialClaims } from '@trustmonit
 import { encodeBase64, encodeUtf8 } from '@trustmonitor/evidence';
 import {
   CredentialResource,
-  TrustMonitorError,
   credentialRequestText,
   formatTimestamp,
   parserOf,
@@ -16,7 +15,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { AgentConfig } from '../config.ts';
-import { readDataFile, writeDataFile } from '../data-directory.ts';
+import { parseDataFile, writeDataFile } from '../data-directory.ts';
 import type { AgentKeys } from '../identity.ts';
 import { post } from './api.ts';
 
@@ -128,16 +127,10 @@ export class Credential {
   }
 }
 
-async function read(file: string): Promise<Stored | null> {
-  const text = (await readDataFile(file))?.trim();
-  if (text === undefined) return null;
-  try {
-    return { text, ...readCredential(text) };
-  } catch (cause) {
-    throw new TrustMonitorError('key.invalid', `${file} holds no credential for the broker`, {
-      where: file,
-      hint: 'Remove it where the broker has a list of users, or join again.',
-      cause,
-    });
-  }
+function read(file: string): Promise<Stored | null> {
+  return parseDataFile(file, (text) => ({ text: text.trim(), ...readCredential(text.trim()) }), {
+    code: 'key.invalid',
+    message: `${file} holds no credential for the broker`,
+    hint: 'Remove it where the broker has a list of users, or join again.',
+  });
 }

@@ -1,8 +1,8 @@
 /** The settings received at join time: `agent.json` in the data folder. */
 import { join } from 'node:path';
-import { JoinedResource, Strict, TrustMonitorError, parserOf } from '@trustmonitor/protocol';
+import { JoinedResource, Strict, parserOf } from '@trustmonitor/protocol';
 import type { Static } from 'typebox';
-import { readDataFile, writeDataFile } from '../data-directory.ts';
+import { parseDataFile, writeDataFile } from '../data-directory.ts';
 
 const { network, agent, region, natsUrl, apiUrl, logVkey } = JoinedResource.properties;
 const Joined = Strict({ network, agent, region, natsUrl, apiUrl, logVkey });
@@ -13,19 +13,13 @@ const parser = parserOf(Joined, 'config.invalid');
 const fileIn = (dataDirectory: string): string => join(dataDirectory, 'agent.json');
 
 /** Null for an agent that is configured entirely by its environment. Throws `config.invalid`. */
-export async function readJoined(dataDirectory: string): Promise<Joined | null> {
+export function readJoined(dataDirectory: string): Promise<Joined | null> {
   const file = fileIn(dataDirectory);
-  const text = await readDataFile(file);
-  if (text === null) return null;
-  try {
-    return parser.parseJson(text, file);
-  } catch (cause) {
-    throw new TrustMonitorError('config.invalid', `${file} is damaged`, {
-      where: file,
-      hint: 'Restore it from a backup, or join again with a new token that names this agent.',
-      cause,
-    });
-  }
+  return parseDataFile(file, (text) => parser.parseJson(text, file), {
+    code: 'config.invalid',
+    message: `${file} is damaged`,
+    hint: 'Restore it from a backup, or join again with a new token that names this agent.',
+  });
 }
 
 /** Durable when it resolves. Throws `data.unwritable`. */

@@ -14,9 +14,9 @@ import {
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import { parse } from 'yaml';
+import { BAN_HELPER_SOCKET } from '../ban-helper/protocol.ts';
 import { errnoOf, messageOf } from '../errors.ts';
 import { rangeOf } from './bans/ranges.ts';
-import { WrittenBan, banSettingsOf, type BanSettings } from './bans/settings.ts';
 import { clientReader, type ClientOf } from './floods/client.ts';
 
 const Text = Type.String({ minLength: 1, maxLength: 4_096 });
@@ -42,6 +42,14 @@ const WrittenMetrics = Strict({
   requests: Type.Optional(Text),
   /** A gauge that is a ratio, or two gauges: `in_flight / limit`. */
   saturation: Type.Optional(Text),
+});
+
+const WrittenBan = Strict({
+  mode: Type.Optional(Type.Enum(['dry-run', 'enforce'])),
+  allow: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 1_000 })),
+  maxClientsPercent: Type.Optional(Type.Number({ minimum: 1, maximum: 90 })),
+  minRequests: Type.Optional(Type.Integer({ minimum: 120 })),
+  helper: Type.Optional(Type.String({ minLength: 1, maxLength: 100 })),
 });
 
 const WrittenLog = Strict({
@@ -76,6 +84,15 @@ interface Source {
   readonly stage: string;
   /** Each field with its accepted values. */
   readonly match: readonly (readonly [string, readonly string[]])[];
+}
+
+export interface BanSettings {
+  /** Socket of the ban helper; null in a dry run. */
+  readonly helper: string | null;
+  readonly allow: readonly string[];
+  readonly maxClientsPercent: number;
+  /** Per address and minute. */
+  readonly minRequests: number;
 }
 
 export interface LogSource extends Source {
@@ -137,10 +154,7 @@ export function parseSources(text: string, path: string): Sources {
       `ban is set twice for ${twice}; set it on one source, and it applies to all`,
     );
   }
-  return {
-    logs,
-    metrics: all.filter((one) => 'metrics' in one),
-  };
+  return { logs, metrics: all.filter((one) => 'metrics' in one) };
 }
 
 function sourceOf(value: unknown, path: string, number: number): LogSource | MetricsSource {
@@ -192,4 +206,13 @@ function invalid(path: string, detail: string, cause?: unknown): TrustMonitorErr
     hint: `Each source has a service, and a log or metrics, such as:\n${EXAMPLE}`,
     cause,
   });
+}
+
+function banSettingsOf(written: Static<typeof WrittenBan>): BanSettings {
+  return {
+    helper: written.mode === 'enforce' ? resolve(written.helper ?? BAN_HELPER_SOCKET) : null,
+    allow: written.allow ?? [],
+    maxClientsPercent: written.maxClientsPercent ?? 10,
+    minRequests: written.minRequests ?? 600,
+  };
 }

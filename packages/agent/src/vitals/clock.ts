@@ -19,34 +19,29 @@ export const systemClocks: LocalClocks = {
   wall: () => Date.now(),
 };
 
-export interface NetworkClock {
-  /** Records one round trip: monotonic times, and the coordinator's. Unnamed coordinators count as one. */
-  measured(sentAt: number, receivedAt: number, coordinatorMs: number, coordinator?: string): void;
-  /** That coordinator's time now, since the epoch; null before the first exchange with it. */
-  coordinatorNow(coordinator?: string): number | null;
-  /** Our wall clock minus that of the coordinator that answered last; null before the first. */
-  skewMs(): number | null;
-}
+export type NetworkClock = ReturnType<typeof createNetworkClock>;
 
-/** 16 s of heartbeats: three bad exchanges in a row do not move the median. */
+/** 16 s of keepalives: three bad exchanges in a row do not move the median. */
 const EXCHANGES_KEPT = 8;
 
 /** More than ever run at once; the least recently seen is evicted. */
 const COORDINATORS_KEPT = 16;
 const NAMELESS = '';
 
-export function createNetworkClock(clocks: LocalClocks = systemClocks): NetworkClock {
+export function createNetworkClock(clocks: LocalClocks = systemClocks) {
   /** Offsets by coordinator, most recently seen last. */
   const known = new Map<string, number[]>();
   let last = NAMELESS;
 
+  /** That coordinator's time now, since the epoch; null before the first exchange with it. */
   const coordinatorNow = (coordinator = NAMELESS): number | null => {
     const offsets = known.get(coordinator);
     return offsets === undefined ? null : clocks.monotonic() + median(offsets);
   };
 
   return {
-    measured(sentAt, receivedAt, coordinatorMs, coordinator = NAMELESS) {
+    /** Records one round trip: monotonic times, and the coordinator's. Unnamed coordinators count as one. */
+    measured(sentAt: number, receivedAt: number, coordinatorMs: number, coordinator = NAMELESS) {
       if (!Number.isFinite(coordinatorMs)) return;
       const offsets = known.get(coordinator) ?? [];
       // NTP (RFC 5905 section 8) with one remote reading, assuming symmetric delay.
@@ -59,7 +54,8 @@ export function createNetworkClock(clocks: LocalClocks = systemClocks): NetworkC
       last = coordinator;
     },
     coordinatorNow,
-    skewMs() {
+    /** Our wall clock minus that of the coordinator that answered last; null before the first. */
+    skewMs(): number | null {
       const now = coordinatorNow(last);
       return now === null ? null : Math.round(clocks.wall() - now);
     },

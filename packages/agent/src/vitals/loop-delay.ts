@@ -2,14 +2,7 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { systemClocks, type LocalClocks } from './clock.ts';
 
-export interface LoopDelay {
-  /**
-   * Maximum delay in microseconds over the last one to two seconds, or from `since` (monotonic
-   * milliseconds). System suspend counts as delay.
-   */
-  worstUs(since?: number): number;
-  stop(): void;
-}
+export type LoopDelay = ReturnType<typeof watchLoopDelay>;
 
 const RESOLUTION_MS = 10;
 const WINDOW_MS = 1_000;
@@ -22,7 +15,7 @@ const CLOCKS_APART_MS = 1_000;
  * Two histograms are reset alternately, so that the older one always covers a full window: a
  * histogram misses the stall during which it was reset.
  */
-export function watchLoopDelay(clocks: LocalClocks = systemClocks): LoopDelay {
+export function watchLoopDelay(clocks: LocalClocks = systemClocks) {
   let older = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   let newer = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   older.enable();
@@ -47,7 +40,11 @@ export function watchLoopDelay(clocks: LocalClocks = systemClocks): LoopDelay {
   turn.unref();
 
   return {
-    worstUs(since = Infinity) {
+    /**
+     * Maximum delay in microseconds over the last one to two seconds, or from `since` (monotonic
+     * milliseconds). System suspend counts as delay.
+     */
+    worstUs(since = Infinity): number {
       let worst = latestUs();
       // Called for every probe, so it visits only the windows that ended since.
       for (let i = ended.length - 1; i >= 0; i -= 1) {

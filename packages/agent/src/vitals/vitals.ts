@@ -22,12 +22,7 @@ export interface Probed {
   readonly recheckCanaries: boolean;
 }
 
-export interface Vitals {
-  /** Call right after a probe. Checks the canaries if it failed. */
-  afterProbe(probed: Probed): Promise<Fitness>;
-  /** For a job that never ran. */
-  overloaded(detail: string): Fitness;
-}
+export type Vitals = ReturnType<typeof createVitals>;
 
 export interface VitalsOptions {
   readonly canaries: Canaries;
@@ -44,7 +39,7 @@ export interface VitalsOptions {
  */
 const FULL_LIMIT_TIMEOUT_MS = 2_500;
 
-export function createVitals(options: VitalsOptions): Vitals {
+export function createVitals(options: VitalsOptions) {
   const { canaries, nameServers, loopDelay, loopDelayLimitMs, queued } = options;
 
   const selfCheck = (state: SelfCheck['canaries'], since?: number): SelfCheck => ({
@@ -53,11 +48,8 @@ export function createVitals(options: VitalsOptions): Vitals {
     queued: queued(),
   });
 
-  async function checkCanaries({
-    beganAt,
-    failure,
-    recheckCanaries,
-  }: Probed): Promise<CanaryReport> {
+  async function checkCanaries(probed: Probed): Promise<CanaryReport> {
+    const { beganAt, failure, recheckCanaries } = probed;
     const query = { probeBeganAt: beganAt, since: recheckCanaries ? beganAt : undefined };
     const blamesResolver = failure?.attribution === 'resolver' && failure.class !== 'dns_nxdomain';
     const groups = blamesResolver ? [canaries, nameServers] : [canaries];
@@ -66,7 +58,8 @@ export function createVitals(options: VitalsOptions): Vitals {
   }
 
   return {
-    async afterProbe(probed) {
+    /** Call right after a probe. Checks the canaries if it failed. */
+    async afterProbe(probed: Probed): Promise<Fitness> {
       const { beganAt, failure } = probed;
       // A stall is recorded only after timers have run.
       await sleep(1);
@@ -87,7 +80,8 @@ export function createVitals(options: VitalsOptions): Vitals {
         state === 'ok' ? null : ownFailure('agent_offline', `canaries do not answer: ${detail}`);
       return { selfCheck: selfCheck(state, beganAt), unfit };
     },
-    overloaded: (detail) => ({
+    /** For a job that never ran. */
+    overloaded: (detail: string): Fitness => ({
       selfCheck: selfCheck(null),
       unfit: ownFailure('agent_overloaded', detail),
     }),

@@ -3,9 +3,9 @@
  * is sent, because a witness that lost it could cosign a second history.
  */
 import { decodeHex, encodeHex, type KnownTree } from '@trustmonitor/evidence';
-import { Count, Sha256Hex, Strict, TrustMonitorError, parserOf } from '@trustmonitor/protocol';
+import { Count, Sha256Hex, Strict, parserOf } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
-import { readDataFile } from '../data-directory.ts';
+import { parseDataFile } from '../data-directory.ts';
 import { writeDurably } from '../spool/disk.ts';
 
 /** A committed batch whose inclusion in the log is not yet proven. */
@@ -30,18 +30,13 @@ const EMPTY: WitnessMemory = { tree: { size: 0, root: new Uint8Array(32) }, owed
 
 /** Throws `message.malformed` when the file is damaged: then it must not cosign at all. */
 export async function readMemory(file: string): Promise<WitnessMemory> {
-  const text = await readDataFile(file);
-  if (text === null) return EMPTY;
-  try {
-    const { size, root, owed } = parser.parseJson(text, file);
-    return { tree: { size, root: decodeHex(root) }, owed };
-  } catch (cause) {
-    throw new TrustMonitorError('message.malformed', `${file} is damaged`, {
-      where: file,
-      hint: 'Restore it from a backup, or enrol this agent again: without it, it cannot be a witness.',
-      cause,
-    });
-  }
+  const stored = await parseDataFile(file, (text) => parser.parseJson(text, file), {
+    code: 'message.malformed',
+    message: `${file} is damaged`,
+    hint: 'Restore it from a backup, or enrol this agent again: without it, it cannot be a witness.',
+  });
+  if (stored === null) return EMPTY;
+  return { tree: { size: stored.size, root: decodeHex(stored.root) }, owed: stored.owed };
 }
 
 /** Durable when it resolves. */

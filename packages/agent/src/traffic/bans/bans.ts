@@ -24,13 +24,12 @@ import { MAX_BLOCKS } from '../../ban-helper/protocol.ts';
 import type { Sighting } from '../floods/flood-watch.ts';
 import { floodWords, shownName, type Privacy } from '../floods/words.ts';
 import type { TrafficClock } from '../../vitals/clock.ts';
-import type { LogSource } from '../settings.ts';
+import type { BanSettings, LogSource } from '../settings.ts';
 import type { StateFile } from '../state-file.ts';
 import { Audience } from './audience.ts';
 import type { Crawlers } from './crawlers.ts';
 import { endOf, isOpen, ledgerFile, pruned, type Entry, type Ledger } from './ledger.ts';
 import { crawlerProtection, protectionOf, type Protection } from './protection.ts';
-import type { BanSettings } from './settings.ts';
 
 export interface BansOptions {
   readonly sources: readonly LogSource[];

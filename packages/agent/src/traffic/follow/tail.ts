@@ -2,9 +2,9 @@
  * Reads one log file from a saved position. Files are identified by their first bytes, because
  * inodes and names are reused.
  */
-import { createHash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
 import { Count, Sha256Hex, Strict } from '@trustmonitor/protocol';
+import { sha256Hex } from '../../spool/file.ts';
 import Type, { type Static } from 'typebox';
 
 export const Position = Strict({
@@ -96,7 +96,7 @@ export class Tail {
   async #noteHead(): Promise<void> {
     const headBytes = Math.min(this.#position.offset, HEAD_BYTES);
     if (headBytes === this.#position.headBytes) return;
-    const head = digestOf(await readAt(this.#handle, 0, headBytes));
+    const head = sha256Hex(await readAt(this.#handle, 0, headBytes));
     this.#position = { ...this.#position, head, headBytes };
   }
 }
@@ -115,7 +115,7 @@ export async function holds(path: string, position: Position): Promise<boolean> 
 }
 
 async function hasHead(handle: FileHandle, { head, headBytes }: Position): Promise<boolean> {
-  return headBytes === 0 || digestOf(await readAt(handle, 0, headBytes)) === head;
+  return headBytes === 0 || sha256Hex(await readAt(handle, 0, headBytes)) === head;
 }
 
 async function inodeOf(handle: FileHandle): Promise<string> {
@@ -127,5 +127,3 @@ async function readAt(handle: FileHandle, offset: number, length: number): Promi
   const { buffer, bytesRead } = await handle.read(Buffer.alloc(length), 0, length, offset);
   return buffer.subarray(0, bytesRead);
 }
-
-const digestOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');

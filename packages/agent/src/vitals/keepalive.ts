@@ -15,7 +15,7 @@ import type { Credential } from '../membership/credential.ts';
 import { AGENT_VERSION } from '../version.ts';
 import type { NetworkClock } from './clock.ts';
 
-export interface HeartbeatOptions {
+export interface KeepaliveOptions {
   readonly bus: Bus;
   readonly config: Pick<AgentConfig, 'network' | 'agent' | 'region'>;
   readonly intervalMs: number;
@@ -32,10 +32,10 @@ export interface HeartbeatOptions {
   readonly log: Logger;
 }
 
-export interface Heartbeat {
+export interface Keepalives {
   /** Resolves when the first keepalive is answered or times out. */
   readonly first: Promise<void>;
-  /** Sends an extra beat that names monitors whose definitions are missing. */
+  /** Sends an extra keepalive that names monitors whose definitions are missing. */
   readonly requestChecks: (monitors: readonly string[]) => void;
   stop(): void;
 }
@@ -44,7 +44,7 @@ const TIMEOUT_MS = 1_500;
 /** A line is logged whenever the skew crosses this limit. */
 const SKEW_LIMIT_MS = 1_000;
 
-export function startHeartbeat(options: HeartbeatOptions): Heartbeat {
+export function startKeepalives(options: KeepaliveOptions): Keepalives {
   const startedAt = formatTimestamp(Date.now());
   const report = reporter(options);
 
@@ -75,7 +75,7 @@ export function startHeartbeat(options: HeartbeatOptions): Heartbeat {
   return { first, requestChecks, stop: () => clearInterval(timer) };
 }
 
-function compose(options: HeartbeatOptions, startedAt: string): Beat {
+function compose(options: KeepaliveOptions, startedAt: string): Beat {
   const { network, agent, region } = options.config;
   const { claims } = options.credential;
   return {
@@ -100,13 +100,13 @@ function compose(options: HeartbeatOptions, startedAt: string): Beat {
 }
 
 /** Logs changes of reachability and skew, and calls `onCoordinatorBack`. */
-function reporter({ clock, onCoordinatorBack, log }: HeartbeatOptions) {
+function reporter({ clock, onCoordinatorBack, log }: KeepaliveOptions) {
   let wasAnswered: boolean | null = null;
   let skewed = false;
   return (answered: boolean): void => {
     if (answered !== wasAnswered) {
       if (answered) log.info('the coordinator answers');
-      else log.warn('no coordinator answers heartbeats');
+      else log.warn('no coordinator answers keepalives');
       if (answered && wasAnswered === false) onCoordinatorBack();
       wasAnswered = answered;
     }
