@@ -32,6 +32,10 @@ describe('the appearance of a page', () => {
     expect(styleSheet({})).toContain('--accent:#1a5fb4;--link:#1a5fb4;--bg:#ffffff;--fg:#1b1f24');
   });
 
+  test('tightens the letters of the title', () => {
+    expect(styleSheet({})).toMatch(/^h1\{[^}]*letter-spacing:/m);
+  });
+
   test.each(['#000000', '#777777', '#ffffff', '#3355aa', '#c62828', '#ffdd00'])(
     'keeps all text readable on a background of %s',
     (background) => {

@@ -72,7 +72,7 @@ header img{max-width:50%;object-fit:contain}
 header h1 a{display:flex;align-items:center;gap:.75rem;color:inherit;text-decoration:none}
 a{color:var(--link);text-decoration-color:var(--line);text-underline-offset:.2em}
 a:hover{text-decoration-color:currentcolor}
-h1{margin:0;font-size:1.5rem;message-spacing:-.02em}
+h1{margin:0;font-size:1.5rem;letter-spacing:-.02em}
 h2{font-size:1.1rem;margin:2.5rem 0 .75rem}
 h3{font-size:1rem;margin:1.5rem 0 .5rem}
 ul,ol{list-style:none;margin:0;padding:0}
