@@ -22,7 +22,6 @@ import { MaintenancePlanner } from './maintenance/planner.ts';
 import { Metrics } from './metrics/metrics.ts';
 import { NewestResults } from './metrics/newest-results.ts';
 import { openRemoteWrite } from './metrics/remote-write/remote-write.ts';
-import { SloGauges } from './metrics/slo-gauges.ts';
 import { CauseKeeper } from './causes/keeper.ts';
 import { Courier } from './alerts/channels/courier.ts';
 import { PartitionKeeper } from './history/partition-keeper.ts';
@@ -198,8 +197,7 @@ async function serve(
   const { httpHost, httpPort, tls } = config;
   const limit = config.metrics.monitors;
   const parts = { ...running, limit, leases: loop, anomalies, gateStats: new GateStats() };
-  const slos = new SloGauges(parts);
-  const metrics = new Metrics({ ...parts, slos, monitors, quarantine, brake, stats: cycle.stats });
+  const metrics = new Metrics({ ...parts, monitors, quarantine, brake, stats: cycle.stats });
   remoteWrite.start(() => metrics.probes(), closing);
 
   const reader = openReader(config.replicaUrl, running, closing);

@@ -3,9 +3,14 @@ import { isPush } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../fleet/agents.ts';
 import type { KeyRings } from '../fleet/keyrings.ts';
 import type { AgentStatus } from '../store/agents.ts';
-import type { Family, Sample } from './exposition.ts';
+import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';
 
-export type Roster = Pick<AgentRoster, 'status' | 'isAlive'>;
+export interface FleetParts {
+  readonly keyRings: Pick<KeyRings, 'ring' | 'members'>;
+  readonly roster: Pick<AgentRoster, 'status' | 'isAlive'>;
+  readonly quarantine: { readonly regions: ReadonlySet<string> };
+  readonly drains: { readonly regions: ReadonlySet<string>; readonly agents: ReadonlySet<string> };
+}
 
 interface Enrolled {
   readonly agent: string;
@@ -14,67 +19,52 @@ interface Enrolled {
   readonly status: AgentStatus | undefined;
 }
 
-export function agentFamilies(parts: {
-  readonly keyRings: Pick<KeyRings, 'ring'>;
-  readonly roster: Roster;
-  readonly quarantine: { readonly regions: ReadonlySet<string> };
-  readonly drains: { readonly regions: ReadonlySet<string>; readonly agents: ReadonlySet<string> };
-}): Family[] {
+export function agentFamilies(parts: FleetParts): Family[] {
   const agents = enrolledOf(parts);
   const regions = [...new Set(agents.map(({ region }) => region))];
   const membersOf = (some: ReadonlySet<string>): Sample[] =>
     regions.map((region) => ({ labels: { region }, value: Number(some.has(region)) }));
   return [
-    {
-      name: 'trustmonitor_region_quarantined',
-      type: 'gauge',
-      help: 'Whether a region is in quarantine: it is not asked in rounds.',
-      samples: membersOf(parts.quarantine.regions),
-    },
-    {
-      name: 'trustmonitor_region_drained',
-      type: 'gauge',
-      help: 'Whether an operator has taken a region out of the rounds.',
-      samples: membersOf(parts.drains.regions),
-    },
-    {
-      name: 'trustmonitor_agents_drained',
-      type: 'gauge',
-      help: 'Enrolled agents that an operator has drained, by region.',
-      samples: countByRegion(agents, ({ agent }) => Number(parts.drains.agents.has(agent))),
-    },
-    {
-      name: 'trustmonitor_agents_enrolled',
-      type: 'gauge',
-      help: 'Agents that the key ring lets vote, by region.',
-      samples: countByRegion(agents, () => 1),
-    },
-    {
-      name: 'trustmonitor_agents_alive',
-      type: 'gauge',
-      help: 'Enrolled agents that are online, by region.',
-      samples: countByRegion(agents, ({ isAlive }) => Number(isAlive)),
-    },
-    {
-      name: 'trustmonitor_agent_clock_skew_seconds',
-      type: 'gauge',
-      help: 'How far an online agent’s clock is ahead of the coordinator’s.',
-      samples: ofAlive(agents, ({ skewMs }) => (skewMs === null ? null : skewMs / 1_000)),
-    },
-    {
-      name: 'trustmonitor_agent_spooled_batches',
-      type: 'gauge',
-      help: 'Batches that an online agent has queued until they are receipted.',
-      samples: ofAlive(agents, ({ spooledBatches }) => spooledBatches),
-    },
+    gauge(
+      'trustmonitor_region_quarantined',
+      'Whether a region is in quarantine: it is not asked in rounds.',
+      membersOf(parts.quarantine.regions),
+    ),
+    gauge(
+      'trustmonitor_region_drained',
+      'Whether an operator has taken a region out of the rounds.',
+      membersOf(parts.drains.regions),
+    ),
+    gauge(
+      'trustmonitor_agents_drained',
+      'Enrolled agents that an operator has drained, by region.',
+      countByRegion(agents, ({ agent }) => Number(parts.drains.agents.has(agent))),
+    ),
+    gauge(
+      'trustmonitor_agents_enrolled',
+      'Agents that the key ring lets vote, by region.',
+      countByRegion(agents, () => 1),
+    ),
+    gauge(
+      'trustmonitor_agents_alive',
+      'Enrolled agents that are online, by region.',
+      countByRegion(agents, ({ isAlive }) => Number(isAlive)),
+    ),
+    gauge(
+      'trustmonitor_agent_clock_skew_seconds',
+      'How far an online agent’s clock is ahead of the coordinator’s.',
+      ofAlive(agents, ({ skewMs }) => (skewMs === null ? null : skewMs / 1_000)),
+    ),
+    gauge(
+      'trustmonitor_agent_spooled_batches',
+      'Batches that an online agent has queued until they are receipted.',
+      ofAlive(agents, ({ spooledBatches }) => spooledBatches),
+    ),
   ];
 }
 
 /** Excludes the coordinator's own vote key, and counts an agent with several keys once. */
-function enrolledOf({
-  keyRings,
-  roster,
-}: Omit<Parameters<typeof agentFamilies>[0], 'quarantine' | 'drains'>): Enrolled[] {
+function enrolledOf({ keyRings, roster }: FleetParts): Enrolled[] {
   const agents = new Map<string, Enrolled>();
   for (const key of keyRings.ring.standingKeysOf('agent-vote')) {
     const { agent, region } = key;
@@ -97,8 +87,7 @@ function ofAlive(
   agents: readonly Enrolled[],
   read: (status: AgentStatus) => number | null,
 ): Sample[] {
-  return agents.flatMap(({ agent, region, isAlive, status }) => {
-    const value = !isAlive || status === undefined ? null : read(status);
-    return value === null ? [] : [{ labels: { agent, region }, value }];
-  });
+  return agents.flatMap(({ agent, region, isAlive, status }) =>
+    isAlive && status !== undefined ? sampleOf({ agent, region }, read(status)) : [],
+  );
 }

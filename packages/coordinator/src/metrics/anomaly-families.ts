@@ -2,7 +2,7 @@
 import { summariesOf, type LatencyState, type ShapeState } from '@trustmonitor/alerting';
 import type { AnomalyKind } from '@trustmonitor/protocol';
 import type { Watched } from '../loop/watch-list.ts';
-import type { Family, Sample } from './exposition.ts';
+import { gauge, sampleOf, type Family } from './exposition.ts';
 
 export interface Followed {
   /** Null for a monitor that is not tracked. */
@@ -11,42 +11,29 @@ export interface Followed {
 }
 
 export function anomalyFamilies(shown: readonly Watched[], followed: Followed): Family[] {
-  const known = shown.flatMap(({ definition: { id } }) => {
-    const latency = followed.latencyOf(id);
-    return latency === null ? [] : [{ id, latency }];
+  const monitors = shown.map(({ definition }) => definition.id);
+  const anomalous = (
+    kind: AnomalyKind,
+    stateOf: (id: string) => LatencyState | ShapeState | null,
+  ) =>
+    monitors.flatMap((monitor) => {
+      const state = stateOf(monitor);
+      return sampleOf({ monitor, kind }, state && Number(state.isAnomalous));
+    });
+  const scores = monitors.flatMap((monitor) => {
+    const latency = followed.latencyOf(monitor);
+    const summaries = latency === null ? [] : summariesOf(latency, 0);
+    return summaries.flatMap(({ region, z }) => sampleOf({ monitor, region }, z));
   });
   return [
-    {
-      name: 'trustmonitor_monitor_anomalous',
-      type: 'gauge',
-      help: 'Whether responses are successful but anomalous.',
-      samples: [
-        ...known.map(({ id, latency }) => anomalousSample(id, 'latency', latency)),
-        ...shown.flatMap(({ definition: { id } }) => {
-          const shape = followed.shapeOf(id);
-          return shape === null ? [] : [anomalousSample(id, 'shape', shape)];
-        }),
-      ],
-    },
-    {
-      name: 'trustmonitor_monitor_latency_z',
-      type: 'gauge',
-      help: 'Standard deviations of the newest latency above what is usual, by region.',
-      samples: known.flatMap(zSamples),
-    },
+    gauge('trustmonitor_monitor_anomalous', 'Whether responses are successful but anomalous.', [
+      ...anomalous('latency', (id) => followed.latencyOf(id)),
+      ...anomalous('shape', (id) => followed.shapeOf(id)),
+    ]),
+    gauge(
+      'trustmonitor_monitor_latency_z',
+      'Standard deviations of the newest latency above what is usual, by region.',
+      scores,
+    ),
   ];
-}
-
-function anomalousSample(
-  monitor: string,
-  kind: AnomalyKind,
-  { isAnomalous }: LatencyState | ShapeState,
-): Sample {
-  return { labels: { monitor, kind }, value: Number(isAnomalous) };
-}
-
-function zSamples({ id, latency }: { id: string; latency: LatencyState }): Sample[] {
-  return summariesOf(latency, 0).flatMap(({ region, z }) =>
-    z === null ? [] : [{ labels: { monitor: id, region }, value: z }],
-  );
 }

@@ -15,7 +15,7 @@ export interface GaugesParts {
   readonly database: Database;
   readonly clock: Clock;
   readonly log: Logger;
-  /** How many SLOs get their own series. */
+  /** How many monitors, and how many SLOs, get their own series. */
   readonly limit: number;
 }
 

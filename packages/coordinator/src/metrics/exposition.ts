@@ -26,6 +26,38 @@ export interface Family {
   readonly samples: Iterable<Sample>;
 }
 
+/** A number is the one series of a metric without labels. */
+type Values = number | Iterable<Sample>;
+
+const familyOf =
+  (type: Family['type']) =>
+  (name: string, help: string, values: Values): Family => ({
+    name,
+    type,
+    help,
+    samples: typeof values === 'number' ? [{ value: values }] : values,
+  });
+
+export const counter = familyOf('counter');
+export const gauge = familyOf('gauge');
+export const histogram = familyOf('histogram');
+
+/** One series per key, including zeros, which alert rules need. */
+export function byLabel(
+  label: string,
+  values: Readonly<Record<string, number>>,
+  common: Labels = {},
+): Sample[] {
+  return Object.entries(values).map(([key, value]) => ({
+    labels: { ...common, [label]: key },
+    value,
+  }));
+}
+
+/** No series for a null value. For use with `flatMap`. */
+export const sampleOf = (labels: Labels, value: number | null): Sample[] =>
+  value === null ? [] : [{ labels, value }];
+
 const LINES_AT_ONCE = 1_000;
 
 /** Omits families without samples. */

@@ -1,29 +1,32 @@
 /** Metrics of this coordinator's decision loop. */
 import { LATENESS_BOUNDS_MS, type Lateness } from '../loop/lateness.ts';
 import type { CycleStats } from '../loop/cycle-stats.ts';
-import type { Family, Sample } from './exposition.ts';
+import { byLabel, counter, gauge, histogram, type Family, type Sample } from './exposition.ts';
 
 export function loopFamilies(stats: CycleStats): Family[] {
   return [
-    byLabel('trustmonitor_rounds_total', 'Rounds closed.', 'verdict', stats.rounds),
-    byLabel('trustmonitor_votes_total', 'Votes counted.', 'outcome', stats.votes),
-    byLabel(
+    counter('trustmonitor_rounds_total', 'Rounds closed.', byLabel('verdict', stats.rounds)),
+    counter('trustmonitor_votes_total', 'Votes counted.', byLabel('outcome', stats.votes)),
+    counter(
       'trustmonitor_votes_refused_total',
       'Final results that were stored and not counted as votes.',
-      'reason',
-      {
+      byLabel('reason', {
         late: stats.lateVotes,
         foreign: stats.foreignVotes,
         skewed: stats.skewedVotes,
         duplicate: stats.duplicateVotes,
-      },
+      }),
     ),
     counter('trustmonitor_results_total', 'Results stored.', stats.results),
-    byLabel('trustmonitor_batches_total', 'Batches received, by outcome.', 'outcome', {
-      stored: stats.batches,
-      refused: stats.refusedBatches,
-      turned_away: stats.turnedAwayBatches,
-    }),
+    counter(
+      'trustmonitor_batches_total',
+      'Batches received, by outcome.',
+      byLabel('outcome', {
+        stored: stats.batches,
+        refused: stats.refusedBatches,
+        turned_away: stats.turnedAwayBatches,
+      }),
+    ),
     counter(
       'trustmonitor_rounds_missed_total',
       'Rounds skipped because they were too late.',
@@ -50,17 +53,12 @@ export function loopFamilies(stats: CycleStats): Family[] {
       'Decisions and results that the database rejects permanently. Each is a bug to report.',
       stats.setAside,
     ),
-    latenessFamily(stats.lateness),
+    histogram(
+      'trustmonitor_round_lateness_seconds',
+      'How much later than their ticks rounds were opened.',
+      latenessSamples(stats.lateness),
+    ),
   ];
-}
-
-function latenessFamily(lateness: Lateness): Family {
-  return {
-    name: 'trustmonitor_round_lateness_seconds',
-    type: 'histogram',
-    help: 'How much later than their ticks rounds were opened.',
-    samples: latenessSamples(lateness),
-  };
 }
 
 /** Buckets in the exposition format are cumulative. */
@@ -74,26 +72,4 @@ function* latenessSamples({ counts, count, sumMs }: Lateness): Iterable<Sample> 
   }
   yield { suffix: '_sum', value: sumMs / 1_000 };
   yield { suffix: '_count', value: count };
-}
-
-export function counter(name: string, help: string, value: number): Family {
-  return { name, help, type: 'counter', samples: [{ value }] };
-}
-
-export function gauge(name: string, help: string, value: number): Family {
-  return { name, help, type: 'gauge', samples: [{ value }] };
-}
-
-/** One series per key, including zeros, which alert rules need. */
-export function byLabel(
-  name: string,
-  help: string,
-  label: string,
-  values: Readonly<Record<string, number>>,
-): Family {
-  const samples = Object.entries(values).map(([key, value]) => ({
-    labels: { [label]: key },
-    value,
-  }));
-  return { name, help, type: 'counter', samples };
 }

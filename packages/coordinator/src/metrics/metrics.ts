@@ -1,58 +1,40 @@
 /** Assembles `/metrics` from this coordinator's activity, probe results and stored state. */
-import { uuid7Time, type Member } from '@trustmonitor/protocol';
+import { uuid7Time } from '@trustmonitor/protocol';
 import { collectDefaultMetrics, Registry } from 'prom-client';
-import type { Logger } from 'pino';
 import { within } from '@trustmonitor/timeouts';
-import type { Clock } from '../runtime/clock.ts';
 import type { CycleStats } from '../loop/cycle-stats.ts';
 import type { Ending } from '../self-monitoring/expiry/endings.ts';
 import type { GateStats } from '../gate/stats.ts';
-import type { KeyRings } from '../fleet/keyrings.ts';
-import type { Database } from '../store/database.ts';
 import { selectGauges, type StoredGauges } from './gauges-table.ts';
 import { membersOf, type Watched, type WatchList } from '../loop/watch-list.ts';
 import { anomalyFamilies, type Followed } from './anomaly-families.ts';
-import { agentFamilies, type Roster } from './agent-families.ts';
+import { agentFamilies, type FleetParts } from './agent-families.ts';
 import { doraFamilies, doraGauges } from './dora-families.ts';
-import { expose, type Family } from './exposition.ts';
-import { counter, gauge, loopFamilies } from './loop-families.ts';
-import { gateFamilies } from './gate-families.ts';
+import { expose, byLabel, counter, gauge, type Family } from './exposition.ts';
+import { loopFamilies } from './loop-families.ts';
 import { monitorFamilies } from './monitor-families.ts';
-import type { NewestResults, Seen } from './newest-results.ts';
+import type { NewestResults } from './newest-results.ts';
 import { probeFamilies, type ShownProbe } from './probe-families.ts';
-import { sloFamilies } from './slo-families.ts';
-import type { SloGauges } from './slo-gauges.ts';
+import { sloFamilies, sloGauges } from './slo-families.ts';
 import { storedFamilies } from './stored-families.ts';
+import type { GaugesParts } from './cached-gauges.ts';
 
-export interface MetricsParts {
+export interface MetricsParts extends FleetParts, GaugesParts {
   readonly stats: CycleStats;
   readonly monitors: Pick<WatchList, 'all'>;
   readonly newest: NewestResults;
-  readonly keyRings: Pick<KeyRings, 'ring' | 'members'>;
-  readonly roster: Roster;
   /** Anomaly baselines. */
   readonly anomalies: Followed & { readonly loading: number };
-  /** Quarantined regions. */
-  readonly quarantine: { readonly regions: ReadonlySet<string> };
-  /** Drained regions and agents. */
-  readonly drains: { readonly regions: ReadonlySet<string>; readonly agents: ReadonlySet<string> };
   /** Whether incidents are held back. */
   readonly brake: { readonly sinceMs: number | null };
   /** This coordinator's shards. */
   readonly leases: { readonly isFresh: boolean; readonly held: number };
-  /** The status of SLOs. */
-  readonly slos: Pick<SloGauges, 'known' | 'refresh'>;
   readonly remoteWrite: { families(): Family[] };
   readonly gateStats: GateStats;
   /** Certificates and keys that expire. */
   readonly endings: { readonly known: readonly Ending[] };
   readonly courier: { readonly givenUp: number };
-  readonly database: Database;
   readonly isLogged: boolean;
-  /** How many monitors get per-monitor series. */
-  readonly limit: number;
-  readonly clock: Clock;
-  readonly log: Logger;
 }
 
 /** A scrape has ten seconds, and must return the process's own metrics even if the database hangs. */
@@ -67,11 +49,13 @@ const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_acti
 export class Metrics {
   readonly #parts: MetricsParts;
   readonly #process = new Registry();
+  readonly #slos: ReturnType<typeof sloGauges>;
   readonly #dora: ReturnType<typeof doraGauges>;
   #underWay: Promise<string> | null = null;
 
   constructor(parts: MetricsParts) {
     this.#parts = parts;
+    this.#slos = sloGauges(parts);
     this.#dora = doraGauges(parts);
     collectDefaultMetrics({ register: this.#process });
     for (const name of MISNAMED) this.#process.removeSingleMetric(name);
@@ -86,20 +70,30 @@ export class Metrics {
   async #expose(): Promise<string> {
     const stored = await this.#stored();
     // A slower refresh serves the next scrape.
-    const refreshed = Promise.all([this.#parts.slos.refresh(), this.#dora.refresh()]);
+    const refreshed = Promise.all([this.#slos.refresh(), this.#dora.refresh()]);
     await within(DATABASE_LIMIT_MS, refreshed, () => undefined);
     return (await expose(this.#families(stored))) + (await this.#process.metrics());
   }
 
   *#families(stored: StoredGauges | null): Iterable<Family> {
-    const { stats, leases, brake, slos, isLogged } = this.#parts;
+    const { stats, gateStats, leases, brake, isLogged } = this.#parts;
     yield* loopFamilies(stats);
     yield gauge(
       'trustmonitor_baselines_loading',
       'Monitors whose anomaly baselines are not loaded yet.',
       this.#parts.anomalies.loading,
     );
-    yield* gateFamilies(this.#parts.gateStats);
+    // Not labelled by service, since callers choose the names.
+    yield counter(
+      'trustmonitor_gate_decisions_total',
+      'Decisions of the gate.',
+      byLabel('outcome', gateStats.decisions),
+    );
+    yield counter(
+      'trustmonitor_gate_policy_faults_total',
+      'Gate requests without a usable response from Open Policy Agent.',
+      byLabel('fault', gateStats.faults),
+    );
     yield* this.#parts.remoteWrite.families();
     yield counter(
       'trustmonitor_messages_given_up_total',
@@ -123,18 +117,17 @@ export class Metrics {
       Number(stored !== null),
     );
     if (stored !== null) yield* storedFamilies(stored, isLogged);
-    yield* sloFamilies(slos.known);
+    yield* sloFamilies(this.#slos.known);
     yield* doraFamilies(this.#dora.known);
     yield* agentFamilies(this.#parts);
-    yield {
-      name: 'trustmonitor_expiry_timestamp_seconds',
-      type: 'gauge',
-      help: 'When a certificate or key expires, in seconds since the epoch.',
-      samples: this.#parts.endings.known.map(({ name, endsAtMs }) => ({
+    yield gauge(
+      'trustmonitor_expiry_timestamp_seconds',
+      'When a certificate or key expires, in seconds since the epoch.',
+      this.#parts.endings.known.map(({ name, endsAtMs }) => ({
         labels: { name },
         value: endsAtMs / 1_000,
       })),
-    };
+    );
 
     const { all, shown } = this.#monitors();
     yield* monitorFamilies(all, shown);
@@ -163,8 +156,8 @@ export class Metrics {
     const members = membersOf(definition, keyRings.members);
     const turnMs = definition.intervalMs * members.length;
     const since = clock() - Math.max(STALE_AFTER_MS, STALE_TURNS * turnMs);
-    return members.flatMap(({ region }: Member) => {
-      const seen: Seen | undefined = regions.get(region);
+    return members.flatMap(({ region }) => {
+      const seen = regions.get(region);
       if (seen === undefined || uuid7Time(seen.round) < since) return [];
       return [{ monitor: definition.id, region, kind: definition.check.type, seen }];
     });

@@ -1,37 +1,31 @@
 /** Verdict metrics for this coordinator's monitors. */
 import type { Verdict } from '@trustmonitor/protocol';
 import type { Watched } from '../loop/watch-list.ts';
-import type { Family } from './exposition.ts';
-import { gauge } from './loop-families.ts';
+import { byLabel, gauge, type Family } from './exposition.ts';
 
 /** `shown` is the part of `all` that gets per-monitor series. */
 export function monitorFamilies(all: readonly Watched[], shown: readonly Watched[]): Family[] {
   const byVerdict = { up: 0, degraded: 0, partial: 0, down: 0, unknown: 0, pending: 0 };
   for (const watched of all) byVerdict[verdictOf(watched)] += 1;
   return [
-    {
-      name: 'trustmonitor_monitors',
-      type: 'gauge',
-      help: 'Monitors that are watched here, by verdict.',
-      samples: Object.entries(byVerdict).map(([verdict, value]) => ({
-        labels: { verdict },
-        value,
-      })),
-    },
+    gauge(
+      'trustmonitor_monitors',
+      'Monitors that are watched here, by verdict.',
+      byLabel('verdict', byVerdict),
+    ),
     gauge(
       'trustmonitor_metrics_monitors_omitted',
       'Monitors without per-monitor series, because of the TM_METRICS_MONITORS limit.',
       all.length - shown.length,
     ),
-    {
-      name: 'trustmonitor_monitor_verdict_info',
-      type: 'gauge',
-      help: 'The confirmed verdict of each monitor, in the label.',
-      samples: shown.map((watched) => ({
+    gauge(
+      'trustmonitor_monitor_verdict_info',
+      'The confirmed verdict of each monitor, in the label.',
+      shown.map((watched) => ({
         labels: { monitor: watched.definition.id, verdict: verdictOf(watched) },
         value: 1,
       })),
-    },
+    ),
   ];
 }
 

@@ -3,7 +3,7 @@
  * alerts keep working. `monitor` and `region` replace `instance`.
  */
 import { uuid7Time, type CheckDefinition } from '@trustmonitor/protocol';
-import type { Family, Labels, Sample } from './exposition.ts';
+import { gauge, type Family, type Labels, type Sample } from './exposition.ts';
 import type { Seen } from './newest-results.ts';
 
 /** A region's latest result for one monitor. */
@@ -150,12 +150,7 @@ const FAMILIES: readonly ProbeFamily[] = [
 ];
 
 export function probeFamilies(probes: readonly ShownProbe[]): Family[] {
-  return FAMILIES.map(({ name, help, read }) => ({
-    name,
-    help,
-    type: 'gauge',
-    samples: samplesOf(probes, read),
-  }));
+  return FAMILIES.map(({ name, help, read }) => gauge(name, help, samplesOf(probes, read)));
 }
 
 function* samplesOf(probes: readonly ShownProbe[], read: ProbeFamily['read']): Iterable<Sample> {

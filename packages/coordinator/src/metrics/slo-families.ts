@@ -1,37 +1,45 @@
 /** SLO metrics, identical on every coordinator. */
 import { formatDuration, type SliStatus, type SloResource } from '@trustmonitor/protocol';
-import type { Family, Sample } from './exposition.ts';
+import { loadObjectives } from '../slo/objectives.ts';
+import { statusesOf } from '../slo/status.ts';
+import { CachedGauges, type GaugesParts } from './cached-gauges.ts';
+import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';
+
+export function sloGauges(parts: GaugesParts): CachedGauges<SloResource> {
+  const { database, limit } = parts;
+  return new CachedGauges(parts, 'SLOs', async (nowMs) => {
+    const objectives = await loadObjectives(database, {});
+    return statusesOf(database, objectives.slice(0, limit), nowMs);
+  });
+}
 
 export function sloFamilies(slos: readonly SloResource[]): Family[] {
   const all = slos.flatMap(({ id, indicators }) =>
     indicators.map((status) => ({ status, labels: { slo: id, sli: status.sli } })),
   );
-  const gauge = (name: string, help: string, of: (status: SliStatus) => number | null): Family => ({
-    ...{ name: `trustmonitor_slo_${name}`, type: 'gauge', help },
-    samples: all.flatMap(({ status, labels }): Sample[] => {
-      const value = of(status);
-      return value === null ? [] : [{ labels, value }];
-    }),
-  });
-  if (all.length === 0) return [];
-  return [
-    gauge('objective_ratio', 'The SLO target, from 0 to 1.', ({ target }) => target / 100),
+  const slo = (name: string, help: string, of: (status: SliStatus) => number | null): Family =>
     gauge(
+      `trustmonitor_slo_${name}`,
+      help,
+      all.flatMap(({ status, labels }) => sampleOf(labels, of(status))),
+    );
+  return [
+    slo('objective_ratio', 'The SLO target, from 0 to 1.', ({ target }) => target / 100),
+    slo(
       'indicator_ratio',
       'Ratio of good to valid events in the SLO window; absent without data.',
       ({ ratio }) => ratio,
     ),
-    gauge(
+    slo(
       'error_budget_remaining_ratio',
       'Remaining error budget: 1 untouched, 0 spent, below 0 overspent.',
       ({ budget }) => budget.leftRatio,
     ),
-    {
-      name: 'trustmonitor_slo_burn_rate',
-      type: 'gauge',
-      help: 'Burn rate of the error budget; 1 spends it in exactly the SLO window.',
-      samples: all.flatMap(({ status, labels }) => burnsOf(status, labels)),
-    },
+    gauge(
+      'trustmonitor_slo_burn_rate',
+      'Burn rate of the error budget; 1 spends it in exactly the SLO window.',
+      all.flatMap(({ status, labels }) => burnsOf(status, labels)),
+    ),
   ];
 }
 
@@ -42,7 +50,7 @@ function burnsOf({ burn }: SliStatus, labels: Record<string, string>): Sample[] 
       [longMs, longRate] as const,
     ]),
   );
-  return [...rates].flatMap(([ms, value]): Sample[] =>
-    value === null ? [] : [{ labels: { ...labels, window: formatDuration(ms) }, value }],
+  return [...rates].flatMap(([ms, rate]) =>
+    sampleOf({ ...labels, window: formatDuration(ms) }, rate),
   );
 }

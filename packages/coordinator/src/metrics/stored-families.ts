@@ -1,8 +1,7 @@
 /** Metrics from the database, identical on every coordinator. */
 import { NOTICE_TOPICS } from '@trustmonitor/protocol';
 import type { StoredGauges } from './gauges-table.ts';
-import type { Family } from './exposition.ts';
-import { gauge } from './loop-families.ts';
+import { gauge, type Family } from './exposition.ts';
 
 export function storedFamilies(stored: StoredGauges, isLogged: boolean): Family[] {
   return [
@@ -17,15 +16,14 @@ export function storedFamilies(stored: StoredGauges, isLogged: boolean): Family[
       'Age of the oldest message that waits; 0 when none does.',
       stored.outboxOldestSeconds,
     ),
-    {
-      name: 'trustmonitor_notices_open',
-      type: 'gauge',
-      help: 'Parts of the monitoring itself that fail, by topic; see /v1/notices.',
-      samples: NOTICE_TOPICS.map((topic) => ({
+    gauge(
+      'trustmonitor_notices_open',
+      'Parts of the monitoring itself that fail, by topic; see /v1/notices.',
+      NOTICE_TOPICS.map((topic) => ({
         labels: { topic },
         value: stored.notices[topic] ?? 0,
       })),
-    },
+    ),
     ...(isLogged ? logFamilies(stored) : []),
   ];
 }

@@ -1,7 +1,7 @@
 /** Staleness and retry backoff of SLO gauges while the database is unavailable. */
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { SloGauges } from '../../src/metrics/slo-gauges.ts';
+import { sloGauges } from '../../src/metrics/slo-families.ts';
 import type { Database } from '../../src/store/database.ts';
 import { monitorOf } from '../support/watched.ts';
 
@@ -25,7 +25,7 @@ test('gauges outlast a database failure by a few minutes, and retries back off',
     },
   } as unknown as Database;
   const log = pino({ level: 'silent' });
-  const gauges = new SloGauges({ database, clock: () => nowMs, log, limit: 9 });
+  const gauges = sloGauges({ database, clock: () => nowMs, log, limit: 9 });
   /** Scrapes every 15 s, like Prometheus. */
   const scrape = async (minutes: number): Promise<number> => {
     reads.length = 0;

@@ -2,8 +2,7 @@
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { COORDINATOR_VERSION } from '../../runtime/version.ts';
-import type { Family } from '../exposition.ts';
-import { byLabel } from '../loop-families.ts';
+import { byLabel, counter, type Family } from '../exposition.ts';
 import { writeRequests } from './encode.ts';
 
 export interface RemoteWriteSettings {
@@ -36,11 +35,10 @@ export class Receiver {
   }
 
   get family(): Family {
-    return byLabel(
+    return counter(
       'trustmonitor_remote_write_requests_total',
       'Requests of remote write.',
-      'outcome',
-      this.#requests,
+      byLabel('outcome', this.#requests),
     );
   }
 

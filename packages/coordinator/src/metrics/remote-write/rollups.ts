@@ -5,7 +5,7 @@
 import { quantile } from '@trustmonitor/alerting';
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
-import type { Family, Sample } from '../exposition.ts';
+import { byLabel, gauge, type Family, type Sample } from '../exposition.ts';
 import type { Receiver } from './receiver.ts';
 import {
   advanceCursor,
@@ -50,37 +50,28 @@ function familiesOf(
   regions: readonly RegionMinute[],
   verdicts: readonly VerdictMinute[],
 ): Family[] {
-  const gauge = (name: string, samples: Sample[]): Family => ({
-    name: `trustmonitor_rollup_${name}`,
-    type: 'gauge',
-    help: '',
-    samples,
-  });
+  const rollup = (name: string, samples: Sample[]) =>
+    gauge(`trustmonitor_rollup_${name}`, '', samples);
   const answered = regions.filter(({ up }) => up > 0);
   return [
-    gauge(
+    rollup(
       'checks',
-      verdicts.flatMap(({ monitor, ...counts }) =>
-        Object.entries(counts).map(([verdict, value]) => ({ labels: { monitor, verdict }, value })),
-      ),
+      verdicts.flatMap(({ monitor, ...counts }) => byLabel('verdict', counts, { monitor })),
     ),
-    gauge(
+    rollup(
       'probes',
       regions.flatMap(({ monitor, region, up, down, abstain }) =>
-        Object.entries({ up, down, abstain }).map(([outcome, value]) => ({
-          labels: { monitor, region, outcome },
-          value,
-        })),
+        byLabel('outcome', { up, down, abstain }, { monitor, region }),
       ),
     ),
-    gauge(
+    rollup(
       'duration_sum_seconds',
       answered.map(({ monitor, region, totalUs }) => ({
         labels: { monitor, region },
         value: totalUs / US,
       })),
     ),
-    gauge(
+    rollup(
       'duration_max_seconds',
       answered.map(({ monitor, region, ...histogram }) => ({
         labels: { monitor, region },
