@@ -40,6 +40,7 @@ import {
 } from './assertion.ts';
 import { Cursor } from './assertion-cursor.ts';
 import { formatDuration, parseDuration } from './duration.ts';
+import { HEADER_NAME } from './schema.ts';
 
 type TlsVersion = (typeof TLS_VERSIONS)[number];
 type Rule = (cursor: Cursor) => Assertion;
@@ -142,7 +143,7 @@ function latencyRule(cursor: Cursor, phase: LatencyPhase): Assertion {
 
 function headerRule(cursor: Cursor): Assertion {
   const name = cursor.argument('a header name').toLowerCase();
-  if (!/^[a-z0-9!#$%&'*+.^_`|~-]{1,128}$/.test(name)) {
+  if (!HEADER_NAME.test(name)) {
     throw cursor.expected('a header name between the parentheses', name);
   }
   const present = presence(cursor);

@@ -3,7 +3,7 @@
  * docs/assertions.md); a definition holds the objects below, one spelling for each meaning.
  */
 import Type, { type Static } from 'typebox';
-import { Sha256Hex, Strict } from './schema.ts';
+import { Sha256Hex, Strict, HEADER_NAME } from './schema.ts';
 
 export const COMPARISONS = ['==', '!=', '<', '<=', '>', '>='] as const;
 export const Comparison = Type.Enum([...COMPARISONS]);
@@ -24,11 +24,12 @@ const Presence = Type.Enum(['exists', 'not exists']);
 const Membership = Type.Enum(['in', 'not in']);
 const Equality = Type.Enum(['==', '!=']);
 const Text = Type.String({ maxLength: 4_096 });
-const Path = Type.String({ pattern: '^\\$', examples: ['$.items[0].id'], maxLength: 1_024 });
-const HeaderName = Type.String({
-  pattern: "^[a-z0-9!#$%&'*+.^_`|~-]{1,128}$",
-  examples: ['content-type'],
+export const JsonPath = Type.String({
+  pattern: '^\\$',
+  examples: ['$.items[0].id'],
+  maxLength: 1_024,
 });
+const HeaderName = Type.String({ pattern: HEADER_NAME.source, examples: ['content-type'] });
 
 export const LATENCY_PHASES = [
   'total',
@@ -90,14 +91,14 @@ export const Assertion = Type.Union([
     value: Text,
   }),
   Strict({ subject: Type.Literal('header'), name: HeaderName, op: Presence }),
-  Strict({ subject: Type.Literal('json'), path: Path, op: Comparison, value: JsonLiteral }),
+  Strict({ subject: Type.Literal('json'), path: JsonPath, op: Comparison, value: JsonLiteral }),
   Strict({
     subject: Type.Literal('json'),
-    path: Path,
+    path: JsonPath,
     op: Type.Enum(['contains', 'not contains', 'matches', 'not matches']),
     value: Text,
   }),
-  Strict({ subject: Type.Literal('json'), path: Path, op: Presence }),
+  Strict({ subject: Type.Literal('json'), path: JsonPath, op: Presence }),
   /** `schema` is the JSON text of the schema, so that its digest does not depend on a parser. */
   Strict({
     subject: Type.Literal('jsonSchema'),
@@ -131,3 +132,9 @@ export const Assertion = Type.Union([
   number('warnings'),
 ]);
 export type Assertion = Static<typeof Assertion>;
+
+/** As users write them: text, or the object form. */
+export const AssertionsInput = Type.Array(
+  Type.Union([Type.String({ maxLength: 70_000 }), Assertion]),
+  { maxItems: 64 },
+);

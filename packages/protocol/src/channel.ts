@@ -67,7 +67,7 @@ function requireAddresses(input: Readonly<Record<string, unknown>>): void {
   for (const field of ['url', 'apiUrl']) {
     const value = input[field];
     if (typeof value !== 'string' || URL.canParse(value)) continue;
-    throw badField(`/${field}`, 'is no address: its host or its port cannot be read');
+    throw badField(`/${field}`, 'is not a valid URL: check its host and port');
   }
 }
 

@@ -75,9 +75,9 @@ export function formatDuration(ms: number): string {
 }
 
 const SPAN_UNITS = [
-  ['d', 86_400_000],
-  ['h', 3_600_000],
-  ['min', 60_000],
+  ['d', DAY_MS],
+  ['h', HOUR_MS],
+  ['min', MINUTE_MS],
   ['s', 1_000],
 ] as const;
 

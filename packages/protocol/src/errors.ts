@@ -40,7 +40,7 @@ export const ERROR_CATALOGUE = {
   'method.not_allowed': { title: 'Method not allowed', http: 405 },
   not_found: { title: 'Not found', http: 404 },
   gone: { title: 'Expired', http: 410 },
-  conflict: { title: 'Changed by somebody else', http: 412 },
+  conflict: { title: 'Changed by someone else', http: 412 },
   'precondition.required': { title: 'If-Match is required', http: 428 },
   'idempotency.busy': { title: 'A request with this Idempotency-Key is in progress', http: 409 },
   'idempotency.reused': { title: 'The Idempotency-Key was used for another request', http: 422 },

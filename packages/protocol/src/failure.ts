@@ -35,7 +35,7 @@ const policy = factsOf('policy', 'self');
  */
 const FORMAT_1 = {
   /** NXDOMAIN, from the authority or from a resolver that makes it up. */
-  dns_nxdomain: resolver('the name does not exist', false),
+  dns_nxdomain: resolver('the name does not exist'),
   /** No name server answered: a dead server, a filter and a lost packet look the same. */
   dns_timeout: resolver('the name server did not answer in time', true),
   /** SERVFAIL, REFUSED, FORMERR, or no address of the family that was asked for. */
@@ -49,18 +49,18 @@ const FORMAT_1 = {
   /** A router says so (`target`), or this machine has no route or family (`network`). */
   connect_unreachable: transport('no route to the address', true),
   /** Alerts, no common version or cipher, not TLS at all, or a handshake that stalls. */
-  tls_handshake: transport('the TLS handshake failed', false),
-  tls_cert_expired: transport('the certificate has expired', false),
+  tls_handshake: transport('the TLS handshake failed'),
+  tls_cert_expired: transport('the certificate has expired'),
   /** Self-signed, an unknown issuer, a missing intermediate, not yet valid, or revoked. */
-  tls_cert_untrusted: transport('the certificate is not trusted', false),
-  tls_hostname_mismatch: transport('the certificate is for another name', false),
+  tls_cert_untrusted: transport('the certificate is not trusted'),
+  tls_hostname_mismatch: transport('the certificate is for another name'),
   /** Slow, stalled and silently lost look the same from here. */
   read_timeout: transport('no complete answer in time', true),
   /** A reset, or an orderly close before the answer was complete. */
   read_reset: transport('the connection broke during the answer', true),
-  protocol_error: transport('the answer is not valid for its protocol', false),
-  body_too_large: transport('the answer is larger than the limit', false),
-  too_many_redirects: transport('too many redirects', false),
+  protocol_error: transport('the answer is not valid for its protocol'),
+  body_too_large: transport('the answer is larger than the limit'),
+  too_many_redirects: transport('too many redirects'),
   client_error: application('HTTP 4xx'),
   server_error: application('HTTP 5xx'),
   status_unexpected: application('unexpected HTTP status'),
@@ -100,7 +100,7 @@ const SINCE_FORMAT_2 = {
   plugin_unknown: { ...own('the plugin could not tell'), countsAs: 'unsupported' },
   /** Browsers that fetch or cache it still open the site; other clients fail. */
   tls_missing_intermediate: {
-    ...transport('the server does not send its intermediate certificate', false),
+    ...transport('the server does not send its intermediate certificate'),
     countsAs: 'tls_cert_untrusted',
   },
 } as const satisfies Record<string, ClassFacts & { readonly countsAs: FailureClassV1 }>;

@@ -1,7 +1,7 @@
 /** The input form of monitors, in YAML and the API. */
 import Type, { type Static } from 'typebox';
 import { AnomaliesInput } from './anomalies.ts';
-import { Assertion } from './assertion.ts';
+import { AssertionsInput } from './assertion.ts';
 import type { CheckDefinition } from './check.ts';
 import { DnsInput } from './checks/dns.ts';
 import { GrpcInput } from './checks/grpc.ts';
@@ -57,9 +57,7 @@ const Settings = {
   addresses: AddressesInput,
   evidence: Type.Optional(EvidenceInput),
   anomalies: Type.Optional(AnomaliesInput),
-  assertions: Type.Optional(
-    Type.Array(Type.Union([Type.String({ maxLength: 70_000 }), Assertion]), { maxItems: 64 }),
-  ),
+  assertions: Type.Optional(AssertionsInput),
   slo: Type.Optional(Nullable(ServiceLevelInput)),
   alerts: Type.Optional(
     Type.Array(

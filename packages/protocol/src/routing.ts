@@ -3,8 +3,8 @@
  * parent. `RoutingInput` is the input form; `Routing` is complete.
  */
 import Type, { type Static } from 'typebox';
-import { durationAt, DurationInput, badField, refuseFields } from './checks/input.ts';
-import { DAY_MS, formatDuration } from './duration.ts';
+import { DurationInput, badField, refuseFields } from './checks/input.ts';
+import { DAY_MS, formatDuration, parseDuration } from './duration.ts';
 import { Millis, Slug, Strict } from './schema.ts';
 import { Selector } from './selector.ts';
 import { inputParserOf } from './text.ts';
@@ -137,14 +137,14 @@ function complete(input: RoutingInput, at: string): Routing {
 }
 
 function short(value: string | number, pointer: string): number {
-  const ms = durationAt(value, 0, pointer);
+  const ms = parseDuration(value, pointer);
   if (ms > LONGEST_GROUP_MS) throw badField(pointer, 'must be at most 1h');
   return ms;
 }
 
 /** Parses the delay from an alert's start to its notification. */
 export function delayAt(value: string | number, pointer: string): number {
-  const ms = durationAt(value, 0, pointer);
+  const ms = parseDuration(value, pointer);
   if (ms > 7 * DAY_MS) throw badField(pointer, 'must be at most 7d');
   return ms;
 }

@@ -55,3 +55,6 @@ export type Timestamp = Static<typeof Timestamp>;
 
 /** The id of one coordinator process. */
 export const CoordinatorId = Type.String({ pattern: '^[0-9a-f-]{36}$' });
+
+/** The name of an HTTP header, in lower case (RFC 9110 `token`). */
+export const HEADER_NAME = /^[a-z0-9!#$%&'*+.^_`|~-]{1,128}$/;

@@ -1,9 +1,8 @@
 /** The channel types, in display order. To add one, add a file and a line here. */
 import { ALERTMANAGER } from './alertmanager.ts';
 import { APPRISE } from './apprise.ts';
-import { DISCORD } from './discord.ts';
+import { DISCORD, GOOGLE_CHAT, SLACK, TEAMS } from './chat-webhooks.ts';
 import { EMAIL } from './email.ts';
-import { GOOGLE_CHAT } from './google-chat.ts';
 import { GOTIFY } from './gotify.ts';
 import { JSM } from './jsm.ts';
 import { MATRIX } from './matrix.ts';
@@ -11,8 +10,6 @@ import { NTFY } from './ntfy.ts';
 import { OPSGENIE } from './opsgenie.ts';
 import { PAGERDUTY } from './pagerduty.ts';
 import { PUSHOVER } from './pushover.ts';
-import { SLACK } from './slack.ts';
-import { TEAMS } from './teams.ts';
 import { TELEGRAM } from './telegram.ts';
 import { TEMPLATE } from './template.ts';
 import { TWILIO } from './twilio.ts';

@@ -1,10 +1,8 @@
 /** The description of a channel type, from which its schemas are derived. */
 import Type, {
   type Static,
-  type TArray,
   type TLiteral,
   type TObject,
-  type TOptional,
   type TProperties,
   type TSchema,
   type TStringOptions,
@@ -25,27 +23,18 @@ type Shown<S extends SecretFields> = { [K in keyof S]: S[K]['shown'] };
 /** Its value, or the `{ secretRef: NAME }` that is shown in its place, which keeps the stored value. */
 const SecretText = (options: TStringOptions) =>
   Type.Union([Type.String({ minLength: 1, maxLength: 2_048, ...options }), SecretRef]);
-type SecretText = ReturnType<typeof SecretText>;
 
 export const secret = (options: TStringOptions = {}) => ({
   written: SecretText(options),
   shown: SecretRef,
 });
 
-export const optionalSecret = (
-  options: TStringOptions = {},
-): { readonly written: TOptional<SecretText>; readonly shown: TOptional<typeof SecretRef> } => ({
+export const optionalSecret = (options: TStringOptions = {}) => ({
   written: Type.Optional(SecretText(options)),
   shown: Type.Optional(SecretRef),
 });
 
-export const optionalSecrets = (
-  maxItems: number,
-  options: TStringOptions = {},
-): {
-  readonly written: TOptional<TArray<SecretText>>;
-  readonly shown: TOptional<TArray<typeof SecretRef>>;
-} => ({
+export const optionalSecrets = (maxItems: number, options: TStringOptions = {}) => ({
   written: Type.Optional(Type.Array(SecretText(options), { minItems: 1, maxItems })),
   shown: Type.Optional(Type.Array(SecretRef, { minItems: 1, maxItems })),
 });

@@ -2,7 +2,7 @@
 import Type, { type Static, type TObject } from 'typebox';
 import { Assertion } from '../assertion.ts';
 import { FailureClassV1 } from '../failure.ts';
-import { Millis, Nullable, Strict } from '../schema.ts';
+import { Millis, Nullable, Strict, HEADER_NAME } from '../schema.ts';
 
 /** Which failures are retried inside one job, and how. The job's deadline covers them all. */
 export const RetryPolicy = Strict({
@@ -49,9 +49,9 @@ export type Secrets = Static<typeof Secrets>;
 export const SentText = Type.Union([Type.String({ maxLength: 65_536 }), SecretRef]);
 export type SentText = Static<typeof SentText>;
 
-/** Header and metadata names, in lower case (RFC 9110 `token`). */
+/** Also for gRPC metadata. */
 const HeaderName = Type.String({
-  pattern: "^[a-z0-9!#$%&'*+.^_`|~-]{1,128}$",
+  pattern: HEADER_NAME.source,
   patternErrorMessage: 'must be the name of a header, such as x-tenant',
 });
 

@@ -3,7 +3,7 @@ import Type, { type Static } from 'typebox';
 import { parseDuration } from '../duration.ts';
 import { TrustMonitorError, type FieldError } from '../errors.ts';
 import { escapePointer } from '../pointer.ts';
-import { Strict } from '../schema.ts';
+import { Strict, HEADER_NAME } from '../schema.ts';
 import {
   IpFamily,
   SecretRef,
@@ -75,19 +75,14 @@ export class SecretCollector {
 
   /** Stores a secret under `name` and returns its reference; plain text is returned unchanged. */
   publish(text: TextInput, name: string): SentText {
-    if (typeof text === 'string' || 'secretRef' in text) return text;
-    return this.keep(text.secret, name);
+    return typeof text === 'string' ? text : this.conceal(text, name);
   }
 
   /** Like `publish`, for text that is secret even when it is written plainly. */
   conceal(text: TextInput, name: string): SecretRef {
-    if (typeof text === 'string') return this.keep(text, name);
-    return 'secretRef' in text ? text : this.keep(text.secret, name);
-  }
-
-  private keep(value: string, name: string): SecretRef {
+    if (typeof text !== 'string' && 'secretRef' in text) return text;
     const whole = this.prefix + name;
-    this.values[whole] = value;
+    this.values[whole] = typeof text === 'string' ? text : text.secret;
     return { secretRef: whole };
   }
 }
@@ -121,8 +116,7 @@ export function completeHeaders(
 }
 
 function refuseBrokenHeader(name: string, value: TextInput, pointer: string): void {
-  if (!/^[a-z0-9!#$%&'*+.^_`|~-]{1,128}$/.test(name))
-    throw badField(pointer, 'is not a header name');
+  if (!HEADER_NAME.test(name)) throw badField(pointer, 'is not a header name');
   const text = typeof value === 'string' ? value : 'secret' in value ? value.secret : '';
   // eslint-disable-next-line no-control-regex -- a value must not end its line (RFC 9110 5.5)
   if (/[\u0000-\u0008\u000a-\u001f\u007f]/.test(text)) {

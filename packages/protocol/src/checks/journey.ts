@@ -1,6 +1,6 @@
 /** `journey`: a sequence of HTTP requests that can reuse values from responses. */
 import Type, { type Static } from 'typebox';
-import { Assertion } from '../assertion.ts';
+import { Assertion, AssertionsInput } from '../assertion.ts';
 import { Strict } from '../schema.ts';
 import { writtenText } from '../text.ts';
 import { CheckCommon, SecretRef, SentText } from './common.ts';
@@ -79,9 +79,7 @@ export const StepInput = Strict({
       }),
     ),
   }),
-  assertions: Type.Optional(
-    Type.Array(Type.Union([Type.String({ maxLength: 70_000 }), Assertion]), { maxItems: 64 }),
-  ),
+  assertions: Type.Optional(AssertionsInput),
   save: Type.Optional(
     Type.Record(
       Type.String({ maxLength: 64 }),

@@ -58,13 +58,19 @@ export function isCredential(parameter: string): boolean {
   return CREDENTIAL_PARAMETERS.has(parameter.toLowerCase());
 }
 
+/** `search` is without its `?`, and undefined if there is none. */
+export function partsOfUrl(url: string) {
+  const [, base = url, search, fragment = ''] = /^([^?#]*)(?:\?([^#]*))?(#.*)?$/s.exec(url) ?? [];
+  return { base, search, fragment };
+}
+
 /** Splits the secret parameters from the URL, keeping the order of the rest. */
 export function concealQuery(
   url: string,
   input: SecretQueryInput,
   secrets: SecretCollector,
 ): { url: string; query: SecretQuery } {
-  const [, base = url, search, fragment = ''] = /^([^?#]*)(?:\?([^#]*))?(#.*)?$/s.exec(url) ?? [];
+  const { base, search, fragment } = partsOfUrl(url);
   const query: SecretQuery = {};
   const kept = (search ?? '').split('&').filter((part) => {
     const { name, value } = parameterOf(part);

@@ -1,7 +1,8 @@
 /** `${name}` in the texts of a journey: a value that an earlier step has saved. */
 import Type, { type Static } from 'typebox';
 import { Cursor } from '../assertion-cursor.ts';
-import { Strict } from '../schema.ts';
+import { Strict, HEADER_NAME } from '../schema.ts';
+import { JsonPath } from '../assertion.ts';
 
 /** `$${` escapes a literal `${`. */
 const REFERENCE = /\$\$\{|\$\{([^}]*)\}?/g;
@@ -16,15 +17,12 @@ const Matches = Type.String({ minLength: 1, maxLength: 1_000 });
 export const SavedValue = Type.Union([
   Strict({
     from: Type.Literal('json'),
-    path: Type.String({ pattern: '^\\$', examples: ['$.items[0].id'], maxLength: 1_024 }),
+    path: JsonPath,
     matches: Type.Optional(Matches),
   }),
   Strict({
     from: Type.Literal('header'),
-    name: Type.String({
-      pattern: "^[a-z0-9!#$%&'*+.^_`|~-]{1,128}$",
-      examples: ['location'],
-    }),
+    name: Type.String({ pattern: HEADER_NAME.source, examples: ['location'] }),
     matches: Type.Optional(Matches),
   }),
   /** From the cookie jar after the step. */

@@ -5,7 +5,7 @@
 import { escapePointer } from '../pointer.ts';
 import type { HttpCheck, HttpInput } from './http.ts';
 import { CREDENTIAL_HEADERS, badField, type TextInput } from './input.ts';
-import { isCredential } from './query.ts';
+import { isCredential, partsOfUrl } from './query.ts';
 import { holdsNoSecret, referencesTo } from './saved-values.ts';
 import { pickBy } from '../objects.ts';
 
@@ -108,8 +108,7 @@ function withoutParameters(
   query: NonNullable<HttpInput['query']>,
   at: string,
 ): { url: string; parameters: string[] } {
-  const [, base = url, search = '', fragment = ''] =
-    /^([^?#]*)(?:\?([^#]*))?(#.*)?$/s.exec(url) ?? [];
+  const { base, search = '', fragment } = partsOfUrl(url);
   const parts = search === '' ? [] : search.split('&');
   const isSaved = (part: string): boolean => {
     const [name = '', value = ''] = part.split('=', 2);

@@ -11,16 +11,12 @@ export function splitCredentials(
   const colon = userinfo.indexOf(':');
   const username = colon < 0 ? userinfo : userinfo.slice(0, colon);
   const password = colon < 0 ? '' : userinfo.slice(colon + 1);
-  const decoded = (text: string): string => percentDecoded(text, pointer);
-  return {
-    url: scheme + rest,
-    credentials: { username: decoded(username), password: decoded(password) },
-  };
-}
-
-function percentDecoded(text: string, pointer: string): string {
   try {
-    return decodeURIComponent(text);
+    const credentials = {
+      username: decodeURIComponent(username),
+      password: decodeURIComponent(password),
+    };
+    return { url: scheme + rest, credentials };
   } catch {
     throw badField(pointer, 'has credentials that are not percent-encoded properly');
   }

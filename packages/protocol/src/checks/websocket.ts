@@ -18,9 +18,7 @@ import { credentialIn } from './query.ts';
 
 const Subprotocols = Type.Array(
   Type.String({ pattern: '^[A-Za-z0-9._-]{1,64}$', examples: ['graphql-ws'] }),
-  {
-    maxItems: 8,
-  },
+  { maxItems: 8 },
 );
 const Expect = Type.String({ minLength: 1, maxLength: 1_000 });
 
