@@ -46,9 +46,9 @@ test("an incident shows each record's position in the log once it is cosigned", 
   await sql.rows('update checkpoint set cosigned_at = $1 where size = 7', [measured]);
   expect(await logs()).toEqual([{ ...place, cosignedAt: measured }]);
 
-  const anybody = api.as(null);
+  const anonymous = api.as(null);
   const heads = (query: string) =>
-    anybody.get<List<CheckpointResource>>(`/v1/log/checkpoints?${query}`);
+    anonymous.get<List<CheckpointResource>>(`/v1/log/checkpoints?${query}`);
   const newest = await heads('limit=1');
   const rest = await heads(`limit=2&cursor=${newest.nextCursor}`);
   expect([...newest.data, ...rest.data].map(({ size }) => size)).toEqual([8, 7, 5]);

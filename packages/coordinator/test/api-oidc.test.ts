@@ -157,10 +157,10 @@ describe('sign-in is refused', () => {
   });
 
   test("for another user's sign-in, planted by a page of another subdomain", async () => {
-    const somebody = await onItsWay();
+    const attacker = await onItsWay();
     const victim = browse();
-    victim.setCookie('tm_sign_in', somebody.browser.cookie(SIGN_IN));
-    expect(await victim.go(somebody.back)).toBe(failed('oidc.expired'));
+    victim.setCookie('tm_sign_in', attacker.browser.cookie(SIGN_IN));
+    expect(await victim.go(attacker.back)).toBe(failed('oidc.expired'));
     expect(victim.cookie(SESSION)).toBeNull();
   });
 
@@ -237,12 +237,15 @@ describe('an OIDC session', () => {
     async (_how, changes, isReachable) => {
       await network.stop();
       await network.start({ trustedProxies, oidc: { ...oidc, ...changes } });
-      const nobody = network.api.as(null);
-      const { body } = await nobody.call<SignInWays>('GET', '/v1/session/ways');
+      const anonymous = network.api.as(null);
+      const { body } = await anonymous.call<SignInWays>('GET', '/v1/session/ways');
       expect(body.oidc).toMatchObject({ isReachable });
       expect(await browse().go(`${PUBLIC_URL}/v1/session/oidc`)).toBe(failed('oidc.unavailable'));
       const token = await network.token();
-      const signed = await nobody.call('POST', '/v1/session', { body: { token }, headers: OURS });
+      const signed = await anonymous.call('POST', '/v1/session', {
+        body: { token },
+        headers: OURS,
+      });
       expect(signed.status).toBe(201);
       expect(JSON.stringify(network.logs)).not.toContain(oidc.clientSecret);
     },

@@ -23,13 +23,13 @@ import { testNetwork } from './support/network.ts';
 const network = await testNetwork();
 await network.start();
 const { api, sql } = network;
-const nobody = api.as(null);
+const anonymous = api.as(null);
 const OURS = { 'x-trustmonitor-console': '1' };
 beforeEach(() => network.showLogsOnFailure());
 
 /** Signs in and returns the session cookie. */
 async function signIn(by: { token: string } | { code: string }): Promise<string> {
-  const answer = await nobody.call<SessionResource>('POST', '/v1/session', {
+  const answer = await anonymous.call<SessionResource>('POST', '/v1/session', {
     body: by,
     headers: OURS,
   });
@@ -46,16 +46,18 @@ describe('a session', () => {
   test("has its token's scopes, and its name in the audit log", async () => {
     const made = await makeToken(['monitors:write']);
     const cookie = await signIn({ token: made.token });
-    const who = await nobody.call<SessionResource>('GET', '/v1/session', { headers: { cookie } });
+    const who = await anonymous.call<SessionResource>('GET', '/v1/session', {
+      headers: { cookie },
+    });
     expect(who.body).toMatchObject({ name: 'browser', scopes: ['monitors:write'] });
     expect(who.body.expiresAt).not.toBeNull();
 
     const body = quick('by-browser', { enabled: false });
     const headers = { cookie, ...OURS };
-    expect((await nobody.call('POST', '/v1/monitors', { body, headers })).status).toBe(201);
+    expect((await anonymous.call('POST', '/v1/monitors', { body, headers })).status).toBe(201);
     const { data } = await api.get<List<AuditResource>>('/v1/audit?subject=by-browser');
     expect(data[0]).toMatchObject({ actor: 'browser', action: 'monitor.created' });
-    expect((await nobody.call('GET', '/v1/incidents', { headers })).status).toBe(403);
+    expect((await anonymous.call('GET', '/v1/incidents', { headers })).status).toBe(403);
     const begun = await api.get<List<AuditResource>>(`/v1/audit?subject=${made.id}`);
     expect(begun.data[0]).toMatchObject({ action: 'session.begun', detail: { by: 'token' } });
     expect(JSON.stringify(await sql.rows('select * from session'))).not.toContain(
@@ -66,7 +68,7 @@ describe('a session', () => {
   test('ends when its token is revoked, on sign-out, and when idle', async () => {
     const made = await makeToken(['read']);
     const get = async (cookie: string) =>
-      (await nobody.call('GET', '/v1/agents', { headers: { cookie } })).status;
+      (await anonymous.call('GET', '/v1/agents', { headers: { cookie } })).status;
     const [revoked, left, idle] = [
       await signIn({ token: made.token }),
       await signIn({ token: await network.token() }),
@@ -74,7 +76,9 @@ describe('a session', () => {
     ];
     expect([await get(revoked), await get(left), await get(idle)]).toEqual([200, 200, 200]);
     await api.call('DELETE', `/v1/tokens/${made.id}`);
-    const out = await nobody.call('DELETE', '/v1/session', { headers: { cookie: left, ...OURS } });
+    const out = await anonymous.call('DELETE', '/v1/session', {
+      headers: { cookie: left, ...OURS },
+    });
     expect([out.status, out.headers.get('set-cookie')]).toEqual([
       204,
       expect.stringContaining('Max-Age=0'),
@@ -90,7 +94,7 @@ describe('a session', () => {
   ])('writes nothing %s', async (_what, headers) => {
     const cookie = await signIn({ token: await network.token() });
     const body = quick('forged', { enabled: false });
-    const refused = await nobody.call('POST', '/v1/monitors', {
+    const refused = await anonymous.call('POST', '/v1/monitors', {
       body,
       headers: { cookie, ...headers },
     });
@@ -98,22 +102,24 @@ describe('a session', () => {
     expect(await sql.count('monitor', "id = 'forged'", [])).toBe(0);
     // Another page cannot sign the browser in as a different user either.
     const token = await network.token();
-    const pushed = await nobody.call('POST', '/v1/session', { body: { token }, headers });
+    const pushed = await anonymous.call('POST', '/v1/session', { body: { token }, headers });
     expect(pushed.status).toBe(403);
   });
 
   test('needs an unused link or a valid token', async () => {
     const { code } = (await api.call<SignInCode>('POST', '/v1/session/codes')).body;
     const cookie = await signIn({ code });
-    const again = await nobody.call('POST', '/v1/session', { body: { code }, headers: OURS });
+    const again = await anonymous.call('POST', '/v1/session', { body: { code }, headers: OURS });
     expect([again.status, again.body.code]).toEqual([401, 'auth.refused']);
     // A session alone cannot extend itself.
-    const more = await nobody.call('POST', '/v1/session/codes', { headers: { cookie, ...OURS } });
+    const more = await anonymous.call('POST', '/v1/session/codes', {
+      headers: { cookie, ...OURS },
+    });
     expect(more.status).toBe(403);
     const old = (await api.call<SignInCode>('POST', '/v1/session/codes')).body;
     await sql.rows("update sign_in_code set expires_at = now() - interval '1 s'");
     for (const body of [{ code: old.code }, { token: 'tm_wrong_00000000' }, { token: 'x' }]) {
-      const { status } = await nobody.call('POST', '/v1/session', { body, headers: OURS });
+      const { status } = await anonymous.call('POST', '/v1/session', { body, headers: OURS });
       expect([body, status]).toEqual([body, 401]);
     }
   });
@@ -176,6 +182,6 @@ test('a request resets the idle time of its session only', async () => {
   const cookie = await signIn({ token: await network.token() });
   await signIn({ token: await network.token() });
   await sql.rows("update session set last_used_at = now() - interval '11 hours'");
-  expect((await nobody.call('GET', '/v1/session', { headers: { cookie } })).status).toBe(200);
+  expect((await anonymous.call('GET', '/v1/session', { headers: { cookie } })).status).toBe(200);
   expect(await sql.count('session', "last_used_at > now() - interval '1 hour'")).toBe(1);
 });

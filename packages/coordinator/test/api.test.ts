@@ -230,14 +230,14 @@ describe('refusals', () => {
 });
 
 test('a channel that monitors use cannot be deleted', async () => {
-  const channel = { id: 'told', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` };
-  await api.call('PUT', '/v1/channels/told', { body: channel });
-  const monitor = quick('teller', { alerts: [{ notify: 'told' }] });
+  const channel = { id: 'in-use', type: 'webhook', url: `http://127.0.0.1:${CLOSED_PORT}/` };
+  await api.call('PUT', '/v1/channels/in-use', { body: channel });
+  const monitor = quick('notifying', { alerts: [{ notify: 'in-use' }] });
   expect((await api.call('POST', '/v1/monitors', { body: monitor })).status).toBe(201);
-  const problem = expectProblem(await api.call('DELETE', '/v1/channels/told'), 'channel.busy');
-  expect(problem.detail).toContain('teller');
-  await api.call('DELETE', '/v1/monitors/teller');
-  expect((await api.call('DELETE', '/v1/channels/told')).status).toBe(204);
+  const problem = expectProblem(await api.call('DELETE', '/v1/channels/in-use'), 'channel.busy');
+  expect(problem.detail).toContain('notifying');
+  await api.call('DELETE', '/v1/monitors/notifying');
+  expect((await api.call('DELETE', '/v1/channels/in-use')).status).toBe(204);
 });
 
 function* manyHeaders(): Generator<[string, string]> {

@@ -15,7 +15,7 @@ import { expectVerifies } from './support/verify.ts';
 const network = await testNetwork();
 await network.start();
 const { api } = network;
-const anybody = api.as(null);
+const anonymous = api.as(null);
 beforeEach(() => network.showLogsOnFailure());
 
 const SECRET = 'a-token-that-nobody-may-see';
@@ -33,7 +33,7 @@ beforeAll(async () => {
   const http = { headers: { authorization: SECRET } };
   network.voteAll('broken', 'up');
   await api.create('broken', { labels: { public: 'yes', cost: 'cost-centre-7' }, http });
-  await api.create('inner', { name: 'Nobody hears of this one' });
+  await api.create('inner', { name: 'Internal monitor' });
   await api.verdict('broken', 'up');
   network.voteAll('broken', 'down');
   incident = (await api.incidentOf('broken', 'open')).id;
@@ -44,13 +44,15 @@ describe('a page', () => {
   test('is public, and shows ongoing incidents', async () => {
     const redirect = await fetch(`${api.url}/status`, { redirect: 'manual' });
     expect(redirect.headers.get('location')).toBe('/status/shop/');
-    const { status, text, headers } = await anybody.call('GET', '/status/shop/');
+    const { status, text, headers } = await anonymous.call('GET', '/status/shop/');
     expect(status).toBe(200);
     expect(headers.get('content-security-policy')).toContain("default-src 'none'");
     expect(text).toContain('is down');
     const again = { 'if-none-match': headers.get('etag') ?? '' };
-    expect((await anybody.call('GET', '/status/shop/', { headers: again })).status).toBe(304);
-    expect((await anybody.call('GET', `/status/shop/incidents/${incident}.html`)).status).toBe(200);
+    expect((await anonymous.call('GET', '/status/shop/', { headers: again })).status).toBe(304);
+    expect((await anonymous.call('GET', `/status/shop/incidents/${incident}.html`)).status).toBe(
+      200,
+    );
   });
 
   test('emails confirmed subscribers until they unsubscribe', async () => {
@@ -109,29 +111,32 @@ describe('a page', () => {
 
   test('has the same content security policy in its documents and headers', async () => {
     for (const path of ['', 'history.html', `incidents/${incident}.html`]) {
-      const { text, headers } = await anybody.call('GET', `/status/shop/${path}`);
+      const { text, headers } = await anonymous.call('GET', `/status/shop/${path}`);
       const [, said] = /http-equiv="content-security-policy" content="([^"]+)"/.exec(text) ?? [];
       expect(said).toContain("default-src 'none'");
       expect(headers.get('content-security-policy')).toBe(`${said}; frame-ancestors 'none'`);
     }
-    const verifier = await anybody.call('GET', '/status/shop/verify.html');
+    const verifier = await anonymous.call('GET', '/status/shop/verify.html');
     expect(verifier.headers.get('content-security-policy')).toBeNull();
   });
 
   test("shows an incident's public updates, and no internal notes", async () => {
     const note = (body: object) => api.call('POST', `/v1/incidents/${incident}/notes`, { body });
     await note({ note: 'It was Eve who pulled the plug' });
-    const { body } = await note({ note: 'We know why, and mend it', public: true });
+    const { body } = await note({ note: 'We know why, and are fixing it', public: true });
     expect(body).toMatchObject({ kind: 'note', public: true });
     // A page that is not cached yet is rendered from current data.
-    await put({ ...PAGE, id: 'told' });
+    await put({ ...PAGE, id: 'updated' });
     const { files } = await api.get<StatusPageFiles>(
-      '/v1/status-pages/told/files?base=https://status.example/',
+      '/v1/status-pages/updated/files?base=https://status.example/',
     );
     const text = new Map(files.map((file) => [file.path, file.text]));
     const paths = [`incidents/${incident}.html`, 'feed.atom', 'api/v2/summary.json', 'index.html'];
     for (const path of paths) {
-      expect([path, text.get(path)?.includes('We know why, and mend it')]).toEqual([path, true]);
+      expect([path, text.get(path)?.includes('We know why, and are fixing it')]).toEqual([
+        path,
+        true,
+      ]);
     }
     expect(JSON.stringify(files)).not.toContain('pulled the plug');
     expect(text.get(`incidents/${incident}.html`)).toContain('Outage confirmed: down.');
@@ -150,18 +155,18 @@ describe('a page', () => {
                       ('${at(7_200_000)}', '{broken}'), ('${at(3_600_000)}', '{inner}')) v (ends, monitors)`,
     );
     await put({ ...PAGE, id: 'racks' });
-    const { text } = await anybody.call('GET', '/status/racks/history.html');
+    const { text } = await anonymous.call('GET', '/status/racks/history.html');
     expect(text.match(/Maintenance: <bdi>A new rack.*?: <bdi>broken</gs)).toHaveLength(1);
     expect(text.match(/A new rack/g)).toHaveLength(1);
-    const json = await anybody.call('GET', '/status/racks/api/v2/scheduled-maintenances.json');
+    const json = await anonymous.call('GET', '/status/racks/api/v2/scheduled-maintenances.json');
     expect(json.body).toMatchObject({ scheduled_maintenances: [{ status: 'completed' }] });
   });
 
   test('publishes evidence for its incidents if enabled, and it verifies', async () => {
-    const { text } = await anybody.call('GET', `/status/shop/evidence/${incident}.json`);
+    const { text } = await anonymous.call('GET', `/status/shop/evidence/${incident}.json`);
     await expectVerifies(network, Buffer.from(text));
     await put({ ...PAGE, id: 'silent', evidence: false });
-    const silent = await anybody.call('GET', `/status/silent/evidence/${incident}.json`);
+    const silent = await anonymous.call('GET', `/status/silent/evidence/${incident}.json`);
     expect(silent.status).toBe(404);
   });
 
@@ -182,7 +187,7 @@ describe('a page', () => {
         expect(isBundle && !evidence).toBe(false);
         // The signed check definition includes the URL, header names and assertions.
         if (isBundle) expect(text).toContain('authorization');
-        const secrets = isBundle ? [] : [SECRET, 'cost-centre-7', 'Nobody hears', address];
+        const secrets = isBundle ? [] : [SECRET, 'cost-centre-7', 'Internal monitor', address];
         for (const secret of secrets) {
           expect([path, secret, text.includes(secret)]).toEqual([path, secret, false]);
         }
@@ -193,7 +198,7 @@ describe('a page', () => {
   test.each(['/status/none/', '/status/shop/other.html', '/status/shop/../../etc/passwd'])(
     'that does not exist returns 404: %s',
     async (path) => {
-      expect((await anybody.call('GET', path)).status).toBe(404);
+      expect((await anonymous.call('GET', path)).status).toBe(404);
     },
   );
 });
@@ -209,7 +214,7 @@ describe('a page definition', () => {
     const { data } = await api.get<List<StatusPage>>('/v1/status-pages');
     expect(data.find(({ id }) => id === 'made')?.title).toBe('Other');
     expect((await api.call('DELETE', '/v1/status-pages/made')).status).toBe(204);
-    expect((await anybody.call('GET', '/status/made/')).status).toBe(404);
+    expect((await anonymous.call('GET', '/status/made/')).status).toBe(404);
     const audit = await api.get<List<AuditResource>>('/v1/audit?subject=made');
     expect(audit.data.map(({ action }) => action)).toEqual([
       'status_page.deleted',
@@ -231,7 +236,7 @@ describe('a page definition', () => {
   test('appears in the index, unless it is unlisted', async () => {
     await put({ ...PAGE, id: 'other', title: 'Another <shop>' });
     await put({ ...PAGE, id: 'quiet', title: 'For those who know', listed: false });
-    const { status, text, headers } = await anybody.call('GET', '/status');
+    const { status, text, headers } = await anonymous.call('GET', '/status');
     expect(status).toBe(200);
     expect(headers.get('content-security-policy')).toContain("default-src 'none'");
     expect(text).toContain('<a href="/status/other/"><b><bdi>Another &lt;shop&gt;</bdi></b></a>');
