@@ -4,15 +4,12 @@ import { mkdir, readFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { BUNDLE_MEDIA_TYPE } from '@trustmonitor/protocol';
+import { BUNDLE_MEDIA_TYPE, DAY_MS } from '@trustmonitor/protocol';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import {
-  mediaTypeOf,
-  siteOf,
-  type Site,
-} from '../../packages/coordinator/src/server/status-page/site.ts';
-import { DAY_MS, pageView } from '../../packages/coordinator/src/server/status-page/view.ts';
+import { siteOf, type Site } from '../../packages/coordinator/src/server/status-page/site.ts';
+import { mediaTypeOf } from '../../packages/coordinator/src/server/media-types.ts';
+import { pageView } from '../../packages/coordinator/src/server/status-page/view.ts';
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { violationsIn } from '../support/axe.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';

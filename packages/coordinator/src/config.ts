@@ -162,11 +162,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     deadMan: () => deadMan(env),
     gate: () =>
       readAll({ stages: () => readStages(given(env, 'TM_GATE_FILE')), opa: () => opa(env) }),
-    oidc: () =>
-      readOidcSettings({
-        text: (name) => given(env, name),
-        file: (name) => optionalFile(env, name),
-      }),
+    oidc: () => readOidcSettings(env),
     logLevel: () => oneOf(env, 'TM_LOG_LEVEL', LOG_LEVELS, 'info'),
   });
 }

@@ -1,6 +1,9 @@
 /** Which users of an identity provider are admitted. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { isTrustMonitorError } from '@trustmonitor/protocol';
-import { expect, test } from 'vitest';
+import { expect, test, onTestFinished } from 'vitest';
 import {
   entriesOf,
   mergeClaims,
@@ -65,11 +68,7 @@ const GOOD = {
   TM_OIDC_CLIENT_ID: 'trustmonitor',
   TM_OIDC_READERS: 'staff, ada@example.com',
 };
-const read = (changes: Record<string, string>) =>
-  readOidcSettings({
-    text: (name) => ({ ...GOOD, ...changes })[name] || undefined,
-    file: (name) => (name in changes ? 'from a file' : null),
-  });
+const read = (changes: Record<string, string>) => readOidcSettings({ ...GOOD, ...changes });
 
 test('applies defaults, and is off without an issuer', () => {
   expect(read({})).toEqual({
@@ -84,7 +83,11 @@ test('applies defaults, and is off without an issuer', () => {
     sessionHours: 12,
   });
   expect(read({ TM_OIDC_ISSUER: '' })).toBeNull();
-  expect(read({ TM_OIDC_CLIENT_SECRET_FILE: '/x' })?.clientSecret).toBe('from a file');
+  const folder = mkdtempSync(join(tmpdir(), 'tm-oidc-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'secret');
+  writeFileSync(file, 'from a file');
+  expect(read({ TM_OIDC_CLIENT_SECRET_FILE: file })?.clientSecret).toBe('from a file');
   expect(read({ TM_OIDC_ISSUER: 'http://localhost:9000' })?.issuer).toBe('http://localhost:9000');
 });
 

@@ -1,9 +1,9 @@
 /** The content of a status page, and that nothing else leaks into it. */
 import { describe, expect, test } from 'vitest';
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError, DAY_MS } from '@trustmonitor/protocol';
 import { filesOf } from '../../src/server/status-page/export.ts';
 import { siteOf } from '../../src/server/status-page/site.ts';
-import { DAY_MS, pageView, type PageParts } from '../../src/server/status-page/view.ts';
+import { pageView, type PageParts } from '../../src/server/status-page/view.ts';
 import { percent } from '../../src/server/status-page/words.ts';
 import {
   NOW,
@@ -193,7 +193,7 @@ describe('the files', () => {
 
   test('show changes and public updates, in every format', async () => {
     const page = (await site.get(`incidents/${INCIDENT.id}.html`)!()) as string;
-    const said = 'We know why &amp; mend it.\nNobody loses data.';
+    const said = 'We know why &amp; fix it.\nNobody loses data.';
     const [opened, note, changed] = [
       'Outage confirmed: down for some regions. 4 of 5 regions agreed when it began',
       said,
@@ -212,7 +212,7 @@ describe('the files', () => {
     expect(updated).toBe(INCIDENT.steps[1]!.at);
     for (const feed of ['feed.atom', 'feed.rss']) {
       expect(textOf(feed)).toContain('Changed: down');
-      expect(textOf(feed)).toContain('We know why &amp;amp; mend it.');
+      expect(textOf(feed)).toContain('We know why &amp;amp; fix it.');
     }
   });
 

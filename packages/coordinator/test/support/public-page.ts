@@ -1,5 +1,6 @@
 /** A page with one incident, as data. */
-import { DAY_MS, type PageParts } from '../../src/server/status-page/view.ts';
+import { DAY_MS } from '@trustmonitor/protocol';
+import type { PageParts } from '../../src/server/status-page/view.ts';
 
 export const NOW = Date.UTC(2026, 10, 21, 12);
 const TODAY = Date.UTC(2026, 10, 21);
@@ -31,7 +32,7 @@ export const INCIDENT = {
     {
       id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d20',
       at: new Date(NOW - 2_000_000).toISOString(),
-      note: 'We know why & mend it.\nNobody loses data.',
+      note: 'We know why & fix it.\nNobody loses data.',
     },
   ],
 };

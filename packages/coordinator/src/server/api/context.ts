@@ -21,6 +21,7 @@ import type { Metrics } from '../../metrics/metrics.ts';
 import type { PingAddresses } from '../../monitors/heartbeats/addresses.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import type { Database } from '../../store/database.ts';
+import type { PageDirectory } from '../status-page/directory.ts';
 
 /** This coordinator's shard leases. */
 export interface Leases {
@@ -70,3 +71,8 @@ export type Router = FastifyInstance<
   FastifyBaseLogger,
   TypeBoxTypeProvider
 >;
+
+/** The context of status page routes. */
+export interface PageContext extends ApiContext {
+  readonly directory: PageDirectory;
+}

@@ -5,9 +5,6 @@ import Type, { type Static } from 'typebox';
 
 const DEFAULT_LIMIT = 50;
 
-/** The response of routes without a body. */
-export const NO_CONTENT = Type.Null({ description: 'Done' });
-
 export const BY_UUID = { key: 'id', pattern: new RegExp(UUID7_PATTERN) } as const;
 export const BY_SLUG = { key: 'id', pattern: /^[a-z0-9-]{1,63}$/ } as const;
 

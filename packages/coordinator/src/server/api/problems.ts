@@ -9,15 +9,16 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
-import { KnownPaths } from './known-paths.ts';
 import { limitExceeded, type ApiLimits } from './limits.ts';
 import { notFound } from '../errors.ts';
+import { errorText } from '../../runtime/errors.ts';
 
 const MEDIA_TYPE = 'application/problem+json';
 const PROBLEM_RESPONSE = {
   description: 'An error with a stable code (RFC 9457)',
   content: { 'application/problem+json': { schema: Problem } },
 };
+const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const DOCS = 'https://trustmonitor.dev/errors';
 
 const isTooLarge = (error: unknown): boolean =>
@@ -29,7 +30,6 @@ function tooLarge({ routeOptions }: FastifyRequest, limits: ApiLimits): TrustMon
 }
 
 export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLimits): void {
-  const known = new KnownPaths(app);
   app.setErrorHandler((error, request, reply) => {
     const problem = isTooLarge(error) ? tooLarge(request, limits) : asKnown(error);
     if (ERROR_CATALOGUE[problem.code].http >= 500) {
@@ -45,7 +45,10 @@ export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLi
     if (config?.scope === 'public') schema.security = [];
   });
   app.setNotFoundHandler(({ method, url }, reply) => {
-    const allowed = known.methodsOf(url);
+    // RFC 9110 section 15.5.6. Fastify's type omits the null for no match.
+    const allowed = METHODS.filter(
+      (one) => (app.findRoute({ method: one, url }) as unknown) !== null,
+    );
     if (allowed.length > 0) reply.header('allow', allowed.join(', '));
     const problem =
       allowed.length === 0
@@ -131,8 +134,5 @@ function asKnown(error: unknown): TrustMonitorError {
   const { statusCode } = error as { statusCode?: unknown };
   const isClientError = typeof statusCode === 'number' && statusCode < 500;
   if (!isClientError) return new TrustMonitorError('internal', 'internal error', { cause: error });
-  return new TrustMonitorError(
-    'input.malformed',
-    error instanceof Error ? error.message : String(error),
-  );
+  return new TrustMonitorError('input.malformed', errorText(error));
 }

@@ -3,42 +3,54 @@
  * input form, which PUT takes and PATCH changes. PUT also accepts the whole response, and uses
  * whichever form was changed.
  */
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError, parserOf } from '@trustmonitor/protocol';
+import type { FastifyRequest } from 'fastify';
 import { isDeepStrictEqual } from 'node:util';
+import type { Static, TObject, TProperties } from 'typebox';
 import { invalidInput } from '../errors.ts';
 
-export interface Forms<Spec extends object, Complete extends object> {
-  /** The complete form as a GET returns it, without the read-only fields. */
-  readonly complete: { parse(value: unknown): Complete };
-  readonly fields: readonly string[];
-  readonly written: (complete: Complete) => Spec;
-}
-
 type Fields = Readonly<Record<string, unknown>>;
+type Request = Pick<FastifyRequest, 'body' | 'params'>;
 
 const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Converts a request body to the input form. Throws `input.invalid`. */
-export async function writtenBody<Spec extends object, Complete extends object>(
-  body: unknown,
-  { complete, fields, written }: Forms<Spec, Complete>,
-  stored: () => Promise<Complete | null>,
-): Promise<Spec> {
-  // The route's schema validates it next.
-  if (!isFields(body) || !isFields(body['spec'])) return body as Spec;
-  const spec = body['spec'] as Spec;
-  const topLevel = Object.fromEntries(
-    Object.entries(body).filter(([name]) => fields.includes(name)),
-  );
-  if (Object.keys(topLevel).length === 0) return spec;
-  const shown = complete.parse(topLevel);
-  const before = await stored();
-  if (before === null || isDeepStrictEqual(shown, before)) return spec;
-  const converted = written(shown);
-  if (isDeepStrictEqual(converted, spec) || isDeepStrictEqual(written(before), spec))
-    return converted;
-  throw changedTwice(shown as Fields, before as Fields);
+/** The `preValidation` of a PUT whose GET returns the resource only as `spec`. */
+export function acceptSpec(request: Request, _reply: unknown, done: () => void): void {
+  const { body } = request;
+  if (isFields(body) && isFields(body['spec'])) request.body = body['spec'];
+  done();
+}
+
+/**
+ * The `preValidation` of a PUT: converts the body to the input form. `complete` is the form that a
+ * GET returns, without the read-only fields. Throws `input.invalid`.
+ */
+export function acceptEitherForm<P extends TProperties>(
+  complete: TObject<P>,
+  written: (complete: Static<TObject<P>>) => object,
+  load: (id: string) => Promise<Static<TObject<P>> | null | undefined>,
+) {
+  const parser = parserOf(complete);
+  const inputOf = async (body: Fields, spec: Fields, id: string): Promise<object> => {
+    const topLevel = Object.entries(body).filter(([name]) =>
+      Object.hasOwn(complete.properties, name),
+    );
+    if (topLevel.length === 0) return spec;
+    const shown = parser.parse(Object.fromEntries(topLevel));
+    const before = await load(id);
+    if (!before || isDeepStrictEqual(shown, before)) return spec;
+    const converted = written(shown);
+    if (isDeepStrictEqual(converted, spec) || isDeepStrictEqual(written(before), spec))
+      return converted;
+    throw changedTwice(shown as Fields, before as Fields);
+  };
+  return async (request: Request): Promise<void> => {
+    const { body, params } = request;
+    // The route's schema validates it next.
+    if (!isFields(body) || !isFields(body['spec'])) return;
+    request.body = await inputOf(body, body['spec'], (params as { id: string }).id);
+  };
 }
 
 function changedTwice(shown: Fields, before: Fields): TrustMonitorError {

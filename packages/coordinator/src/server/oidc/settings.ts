@@ -1,4 +1,5 @@
 /** The `TM_OIDC_*` settings: the identity provider, and who may sign in. */
+import { given, optionalFile, required, type Environment } from '../../runtime/environment.ts';
 import { invalid } from '../../runtime/setting-problem.ts';
 import { readEntry, type Admission } from './admission.ts';
 
@@ -25,33 +26,25 @@ export interface OidcSettings {
 export const CLIENT_AUTHS = ['client_secret_basic', 'client_secret_post'] as const;
 export type ClientAuth = (typeof CLIENT_AUTHS)[number];
 
-/** Access to the environment. */
-export interface Given {
-  /** A variable's value, unless it is empty. */
-  readonly text: (name: string) => string | undefined;
-  /** The content of the file that a variable names. */
-  readonly file: (name: string) => string | null;
-}
-
 const MAX_HOURS = 168;
 
 /** Null if no provider is configured. Throws `config.invalid`. */
-export function readOidcSettings(given: Given): OidcSettings | null {
-  const issuer = given.text('TM_OIDC_ISSUER');
+export function readOidcSettings(env: Environment): OidcSettings | null {
+  const issuer = given(env, 'TM_OIDC_ISSUER');
   if (issuer === undefined) return null;
   requireIssuer(issuer);
-  const clientId = given.text('TM_OIDC_CLIENT_ID');
-  if (clientId === undefined) throw invalid('TM_OIDC_CLIENT_ID', 'is not set');
+
   return {
     issuer,
-    clientId,
-    clientSecret: given.text('TM_OIDC_CLIENT_SECRET') ?? given.file('TM_OIDC_CLIENT_SECRET_FILE'),
-    clientAuth: clientAuthOf(given.text('TM_OIDC_CLIENT_AUTH')),
-    name: given.text('TM_OIDC_NAME') ?? new URL(issuer).host,
-    scope: scopeOf(given.text('TM_OIDC_SCOPES') ?? 'openid email profile'),
-    groupsClaim: given.text('TM_OIDC_GROUPS_CLAIM') ?? 'groups',
-    admission: readAdmission(given),
-    sessionHours: hoursOf(given.text('TM_OIDC_SESSION_HOURS') ?? '12'),
+    clientId: required(env, 'TM_OIDC_CLIENT_ID'),
+    clientSecret:
+      given(env, 'TM_OIDC_CLIENT_SECRET') ?? optionalFile(env, 'TM_OIDC_CLIENT_SECRET_FILE'),
+    clientAuth: clientAuthOf(given(env, 'TM_OIDC_CLIENT_AUTH')),
+    name: given(env, 'TM_OIDC_NAME') ?? new URL(issuer).host,
+    scope: scopeOf(given(env, 'TM_OIDC_SCOPES') ?? 'openid email profile'),
+    groupsClaim: given(env, 'TM_OIDC_GROUPS_CLAIM') ?? 'groups',
+    admission: readAdmission(env),
+    sessionHours: hoursOf(given(env, 'TM_OIDC_SESSION_HOURS') ?? '12'),
   };
 }
 
@@ -86,18 +79,18 @@ function scopeOf(text: string): string {
   throw invalid('TM_OIDC_SCOPES', `is "${text}", without the scope openid`);
 }
 
-function readAdmission(given: Given): Admission {
+function readAdmission(env: Environment): Admission {
   const admission = {
-    admin: entriesIn(given, 'TM_OIDC_ADMINS'),
-    operator: entriesIn(given, 'TM_OIDC_OPERATORS'),
-    reader: entriesIn(given, 'TM_OIDC_READERS'),
+    admin: entriesIn(env, 'TM_OIDC_ADMINS'),
+    operator: entriesIn(env, 'TM_OIDC_OPERATORS'),
+    reader: entriesIn(env, 'TM_OIDC_READERS'),
   };
   if (Object.values(admission).some(({ length }) => length > 0)) return admission;
   throw invalid('TM_OIDC_ADMINS', 'is not set, nor are TM_OIDC_OPERATORS and TM_OIDC_READERS');
 }
 
-function entriesIn(given: Given, name: string): string[] {
-  const parts = (given.text(name) ?? '').split(',').map((part) => part.trim());
+function entriesIn(env: Environment, name: string): string[] {
+  const parts = (given(env, name) ?? '').split(',').map((part) => part.trim());
   return parts.filter(Boolean).map(readEntry);
 }
 

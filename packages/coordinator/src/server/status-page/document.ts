@@ -1,12 +1,26 @@
 /** The layout of every page. It needs no script, font or other host. */
+import type { StatusPage } from '@trustmonitor/protocol';
 import { timeOf } from './items.ts';
 import { ownLogoOf } from './logo.ts';
 import { markup, said, type Markup } from '../../runtime/markup.ts';
-import { policyOf } from './policy.ts';
 import type { PageView } from './view.ts';
 
 /** The size limit of each HTML document. */
 export const MAX_BYTES = 50_000;
+
+/** The content security policy: only the page's files and its logo. As a meta tag it applies on any host. */
+export function policyOf({ logo }: Pick<StatusPage, 'logo'>): string {
+  const isElsewhere = logo !== undefined && ownLogoOf({ logo }) === null;
+  const images = isElsewhere ? ` ${new URL(logo).origin}` : '';
+  return (
+    `default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; ` +
+    `img-src 'self'${images}; base-uri 'none'; form-action 'none'`
+  );
+}
+
+/** For the response header, which can also forbid framing. */
+export const servedPolicyOf = (page: Pick<StatusPage, 'logo'>): string =>
+  `${policyOf(page)}; frame-ancestors 'none'`;
 
 /** The start of every document, up to the shared part of its `<head>`. */
 export const preamble = (policy: string): Markup => markup`<!doctype html>

@@ -7,7 +7,8 @@ import {
 } from '@trustmonitor/protocol';
 import { loadSite, type LoadParts } from './load.ts';
 import { isPrivate } from './passwords.ts';
-import { isEvidence, mediaTypeOf, type Content, type Site } from './site.ts';
+import { isEvidence, type Content, type Site } from './site.ts';
+import { mediaTypeOf } from '../media-types.ts';
 
 export async function filesToExport(
   page: StatusPage,

@@ -1,9 +1,8 @@
 /** The pages on which visitors enter a password, subscribe, confirm and unsubscribe. They work without scripts. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { markup, type Markup } from '../../runtime/markup.ts';
-import { policyOf, servedPolicyOf } from './policy.ts';
 import { kindsOf, type SubscriberKind } from './subscribers/destination.ts';
-import { preamble } from './document.ts';
+import { policyOf, preamble, servedPolicyOf } from './document.ts';
 
 export interface Form {
   readonly heading: string;

@@ -1,8 +1,7 @@
 /** The index at `/status`, if there are several pages. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { markup, said } from '../../runtime/markup.ts';
-import { policyOf, servedPolicyOf } from './policy.ts';
-import { preamble } from './document.ts';
+import { policyOf, preamble, servedPolicyOf } from './document.ts';
 
 /** Uses the first page's style sheet. */
 export function listPage(pages: readonly Pick<StatusPage, 'id' | 'title'>[]) {

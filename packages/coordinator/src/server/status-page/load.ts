@@ -1,7 +1,7 @@
 /** Loads a page's data and builds its site. */
 import { readFile } from 'node:fs/promises';
 import { readVerifyPage } from '@trustmonitor/evidence/node';
-import { TrustMonitorError, uuid7Time, type StatusPage } from '@trustmonitor/protocol';
+import { TrustMonitorError, uuid7Time, DAY_MS, type StatusPage } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Clock } from '../../runtime/clock.ts';
 import { bundleOf } from '../../evidence/evidence.ts';
@@ -17,7 +17,7 @@ import { selectPublicIncidents, selectPublicMonitors } from './status-pages-tabl
 import { siteOf, type Site } from './site.ts';
 import { addressOf } from './address.ts';
 import { readVerdictDays } from './verdict-days.ts';
-import { DAYS, DAY_MS, pageView, selectedFor, type PageView, type PublicWindow } from './view.ts';
+import { DAYS, pageView, selectedFor, type PageView, type PublicWindow } from './view.ts';
 
 const MAX_INCIDENTS = 500;
 const MAX_PAST_WINDOWS = 500;

@@ -6,9 +6,10 @@ import { createHash } from 'node:crypto';
 import { Kept } from '../../runtime/kept.ts';
 import { addressOf } from './address.ts';
 import { loadSite, type LoadParts } from './load.ts';
-import { servedPolicyOf } from './policy.ts';
-import { mediaTypeOf, type Site } from './site.ts';
+import { servedPolicyOf } from './document.ts';
+import { type Site } from './site.ts';
 import type { StoredPage } from './status-pages-table.ts';
+import { mediaTypeOf } from '../media-types.ts';
 
 const TTL_MS = 10_000;
 const MAX_PAGES = 20;

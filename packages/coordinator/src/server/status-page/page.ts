@@ -1,10 +1,10 @@
 /** The main page: current status, 90 days of each component, and the last two weeks. */
-import { formatCoverage } from '@trustmonitor/protocol';
+import { formatCoverage, DAY_MS } from '@trustmonitor/protocol';
 import { GAPS, barsOf } from './bars.ts';
 import { MAX_BYTES, document } from './document.ts';
 import { incidentItem, maintenanceItem, sign } from './items.ts';
 import { firstWithin, markup, said, type Markup } from '../../runtime/markup.ts';
-import { DAYS, DAY_MS, isHiddenBlip, type ComponentView, type PageView } from './view.ts';
+import { DAYS, isHiddenBlip, type ComponentView, type PageView } from './view.ts';
 import { HEADLINES, STATE_WORDS, formatMinutes, percent } from './words.ts';
 
 const RECENT_MS = 14 * DAY_MS;

@@ -17,24 +17,6 @@ export type Site = ReadonlyMap<string, () => Content | Promise<Content>>;
 
 export type Content = string | Uint8Array;
 
-const TYPES = {
-  html: 'text/html; charset=utf-8',
-  css: 'text/css; charset=utf-8',
-  js: 'text/javascript; charset=utf-8',
-  json: 'application/json',
-  svg: 'image/svg+xml',
-  atom: 'application/atom+xml; charset=utf-8',
-  rss: 'application/rss+xml; charset=utf-8',
-  ics: 'text/calendar; charset=utf-8',
-  png: 'image/png',
-  jpg: 'image/jpeg',
-  webp: 'image/webp',
-} as const;
-
-export function mediaTypeOf(path: string): string {
-  return TYPES[path.slice(path.lastIndexOf('.') + 1) as keyof typeof TYPES];
-}
-
 export interface SiteParts {
   /** The folder's URL with a trailing slash; feeds need absolute URLs. */
   readonly base: string;

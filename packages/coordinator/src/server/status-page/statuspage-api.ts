@@ -3,6 +3,7 @@
  * documentation. That format has no unknown state, so unknown is reported as `degraded_performance`,
  * never as operational.
  */
+import { formatTimestamp } from '@trustmonitor/protocol';
 import {
   worstOf,
   type ComponentView,
@@ -72,7 +73,7 @@ function scheduledOf(view: PageView, base: string, test: (one: MaintenanceView) 
 
 export function pageOf({ page, atMs }: PageView, base: string): object {
   const { id, title: name } = page;
-  return { id, name, url: base, time_zone: 'Etc/UTC', updated_at: iso(atMs) };
+  return { id, name, url: base, time_zone: 'Etc/UTC', updated_at: formatTimestamp(atMs) };
 }
 
 type Shown = Pick<ComponentView, 'id' | 'name' | 'state' | 'createdAtMs'>;
@@ -84,12 +85,12 @@ function componentsOf(view: PageView) {
     id,
     name,
     status: COMPONENT_STATUS[state],
-    created_at: iso(createdAtMs),
-    updated_at: iso(view.atMs),
+    created_at: formatTimestamp(createdAtMs),
+    updated_at: formatTimestamp(view.atMs),
     position: (position += 1),
     description: null,
     showcase: false,
-    start_date: iso(createdAtMs).slice(0, 10),
+    start_date: formatTimestamp(createdAtMs).slice(0, 10),
     group_id: groupId,
     page_id: view.page.id,
     group: groupId === null,
@@ -117,15 +118,15 @@ function membersOf(view: PageView, isAffected: (component: Pick<Shown, 'id' | 'n
 function incidentOf(incident: IncidentView, view: PageView, base: string): object {
   const { id, openedAtMs, resolvedAtMs } = incident;
   const timeline = timelineOf(incident);
-  const resolved = resolvedAtMs === null ? null : iso(resolvedAtMs);
+  const resolved = resolvedAtMs === null ? null : formatTimestamp(resolvedAtMs);
   return {
     id,
     name: incidentTitle(incident),
     status: resolved === null ? phaseAfter(timeline) : 'resolved',
     impact: incident.kind === 'down' ? 'critical' : 'major',
-    created_at: iso(openedAtMs),
-    started_at: iso(openedAtMs),
-    updated_at: timeline.at(-1)?.at ?? iso(openedAtMs),
+    created_at: formatTimestamp(openedAtMs),
+    started_at: formatTimestamp(openedAtMs),
+    updated_at: timeline.at(-1)?.at ?? formatTimestamp(openedAtMs),
     monitoring_at: null,
     resolved_at: resolved,
     shortlink: `${base}incidents/${id}.html`,
@@ -155,20 +156,20 @@ function maintenanceOf(one: MaintenanceView, view: PageView, base: string): obje
     name: reason,
     status: stage,
     impact: 'maintenance',
-    created_at: iso(announcedAtMs),
-    updated_at: iso(updates.at(-1)?.atMs ?? announcedAtMs),
+    created_at: formatTimestamp(announcedAtMs),
+    updated_at: formatTimestamp(updates.at(-1)?.atMs ?? announcedAtMs),
     monitoring_at: null,
-    resolved_at: stage === 'completed' ? iso(untilMs) : null,
+    resolved_at: stage === 'completed' ? formatTimestamp(untilMs) : null,
     shortlink: base,
     page_id: view.page.id,
-    scheduled_for: iso(fromMs),
-    scheduled_until: iso(untilMs),
+    scheduled_for: formatTimestamp(fromMs),
+    scheduled_until: formatTimestamp(untilMs),
     incident_updates: updates.toReversed().map(({ status, atMs, body }) => ({
       id: `${id}-${status}`,
       incident_id: id,
       status,
       body,
-      ...updateTimes(iso(atMs)),
+      ...updateTimes(formatTimestamp(atMs)),
     })),
     components: membersOf(view, ({ name }) => components.includes(name)),
   };
@@ -184,5 +185,3 @@ function updateTimes(at: string): object {
     deliver_notifications: false,
   };
 }
-
-const iso = (atMs: number): string => new Date(atMs).toISOString();

@@ -1,9 +1,8 @@
 /** Daily verdict totals, for a page's bars and uptime. */
-import { HOUR_MS, type Verdict } from '@trustmonitor/protocol';
+import { HOUR_MS, DAY_MS, type Verdict } from '@trustmonitor/protocol';
 import { excludedTimes } from '../../evidence/uptime/excluded-times.ts';
 import { selectVerdictSums } from '../../slo/slo-sums-table.ts';
 import type { Queryable } from '../../store/database.ts';
-import { DAY_MS } from '../../store/partitions.ts';
 
 /** The time in each verdict on one day (UTC), in milliseconds. */
 export type VerdictDay = Readonly<Record<Verdict, number>> & {

@@ -4,12 +4,11 @@
  */
 import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
 import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
-import { isSelected, type StatusPage, type Verdict } from '@trustmonitor/protocol';
+import { isSelected, DAY_MS, type StatusPage, type Verdict } from '@trustmonitor/protocol';
 import type { PublicIncident, PublicMonitor } from './status-pages-table.ts';
 import type { VerdictDay } from './verdict-days.ts';
 
 export const DAYS = 90;
-export const DAY_MS = 86_400_000;
 /** Maintenance that begins later is not announced yet. */
 const AHEAD_MS = 30 * DAY_MS;
 

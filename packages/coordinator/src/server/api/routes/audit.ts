@@ -3,6 +3,7 @@ import { AuditResource, PageOf, PageQuery, Strict } from '@trustmonitor/protocol
 import Type from 'typebox';
 import { selectAuditPage, type StoredAudit } from '../../../store/audit.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';
 
 const Word = Type.Optional(Type.String({ minLength: 1, maxLength: 200 }));
@@ -15,24 +16,18 @@ const Query = Strict({
 });
 
 export function auditRoutes(app: Router, { database }: ApiContext): void {
-  app.get(
-    '/v1/audit',
-    {
-      config: { scope: 'audit:read' },
-      schema: {
-        summary: 'List audit log entries, newest first',
-        tags: ['audit'],
-        querystring: Query,
-        response: { 200: PageOf(AuditResource) },
-      },
-    },
-    ({ query }) =>
+  endpoints(app, 'audit').get('/v1/audit', {
+    scope: 'audit:read',
+    summary: 'List audit log entries, newest first',
+    querystring: Query,
+    response: { 200: PageOf(AuditResource) },
+    handler: ({ query }) =>
       paginate(query, BY_UUID, async (before, limit) => {
         const { actor = null, action = null, subject = null } = query;
         const filter = { actor, action, subject, before, ...timeRangeOf(query) };
         return (await selectAuditPage(database, filter, limit)).map(showEntry);
       }),
-  );
+  });
 }
 
 function showEntry({ at, actor, ...entry }: StoredAudit): AuditResource {

@@ -3,62 +3,48 @@ import { BanResource, PageOf, PageQuery, Strict, Uuid7 } from '@trustmonitor/pro
 import { insertAudit } from '../../../store/audit.ts';
 import { liftBan, selectBan, selectBanPage, type StoredBan } from './bans-table.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import type { Guard } from '../defence/guard.ts';
-import { NO_CONTENT, paginate, BY_UUID } from '../page.ts';
+import { paginate, BY_UUID } from '../page.ts';
 import { found } from '../../errors.ts';
 
-const tags = ['bans'];
 const Path = Strict({ id: Uuid7 });
 
 export function banRoutes(app: Router, { database, clock }: ApiContext, guard: Guard): void {
-  app.get(
-    '/v1/bans',
-    {
-      config: { scope: 'bans:read' },
-      schema: {
-        summary: 'List bans of addresses and tokens, newest first, including expired ones',
-        tags,
-        querystring: PageQuery,
-        response: { 200: PageOf(BanResource) },
-      },
-    },
-    ({ query }) =>
+  const api = endpoints(app, 'bans');
+  api.get('/v1/bans', {
+    scope: 'bans:read',
+    summary: 'List bans of addresses and tokens, newest first, including expired ones',
+    querystring: PageQuery,
+    response: { 200: PageOf(BanResource) },
+    handler: ({ query }) =>
       paginate(query, BY_UUID, async (before, limit) =>
         (await selectBanPage(database, before, limit)).map((ban) => showBan(ban, clock())),
       ),
-  );
+  });
 
-  app.get(
-    '/v1/bans/:id',
-    {
-      config: { scope: 'bans:read' },
-      schema: { summary: 'Show a ban', tags, params: Path, response: { 200: BanResource } },
-    },
-    async ({ params: { id } }) =>
+  api.get('/v1/bans/:id', {
+    scope: 'bans:read',
+    summary: 'Show a ban',
+    params: Path,
+    response: { 200: BanResource },
+    handler: async ({ params: { id } }) =>
       showBan(found(await selectBan(database, id), `ban ${id}`), clock()),
-  );
+  });
 
-  app.delete(
-    '/v1/bans/:id',
-    {
-      config: { scope: 'bans:write' },
-      schema: {
-        summary: 'Lift a ban; other replicas follow within seconds',
-        tags,
-        params: Path,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor }, reply) => {
+  api.delete('/v1/bans/:id', {
+    scope: 'bans:write',
+    summary: 'Lift a ban; other replicas follow within seconds',
+    params: Path,
+    handler: async ({ params: { id }, actor }) => {
       await database.transaction(async (tx) => {
         const ban = found(await liftBan(tx, id, actor.name), `ban ${id}`);
         const detail = { subject: ban.subject };
         await insertAudit(tx, { actor, action: 'ban.lifted', subject: id, detail });
       });
       await guard.refresh();
-      return reply.status(204).send(null);
     },
-  );
+  });
 }
 
 function showBan(ban: StoredBan, nowMs: number): BanResource {

@@ -3,20 +3,15 @@ import { facetSummariesOf, summariesOf } from '@trustmonitor/alerting';
 import { BaselineResource, Slug, Strict, formatTimestamp } from '@trustmonitor/protocol';
 import { anomaliesOf, requireMonitor } from './show-monitor.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 
 export function baselineRoutes(app: Router, { database, anomalies, clock }: ApiContext): void {
-  app.get(
-    '/v1/monitors/:id/baseline',
-    {
-      config: { scope: 'monitors:read' },
-      schema: {
-        summary: 'Show the baselines and anomalies of a monitor, by region',
-        tags: ['history'],
-        params: Strict({ id: Slug }),
-        response: { 200: BaselineResource },
-      },
-    },
-    async ({ params }): Promise<BaselineResource> => {
+  endpoints(app, 'history').get('/v1/monitors/:id/baseline', {
+    scope: 'monitors:read',
+    summary: 'Show the baselines and anomalies of a monitor, by region',
+    params: Strict({ id: Slug }),
+    response: { 200: BaselineResource },
+    handler: async ({ params }): Promise<BaselineResource> => {
       const stored = await requireMonitor(database, params.id);
       const nowMs = clock();
       const latency = await anomalies.usualOf(stored.definition);
@@ -37,5 +32,5 @@ export function baselineRoutes(app: Router, { database, anomalies, clock }: ApiC
         })),
       };
     },
-  );
+  });
 }

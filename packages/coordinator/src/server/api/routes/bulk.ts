@@ -10,34 +10,29 @@ import {
 } from '../../../monitors/bulk.ts';
 import { requireScope } from '../access/auth.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { changeSigned } from '../signed-change.ts';
 import { createSilence } from './silences.ts';
 
 type Caller = Pick<FastifyRequest, 'token' | 'permission' | 'actor'>;
 
 export function bulkRoutes(app: Router, context: ApiContext): void {
-  app.post(
-    '/v1/bulk',
-    {
-      config: { scope: 'monitors:read' },
-      schema: {
-        operationId: 'changeMonitors',
-        summary: 'Pause, resume, label, silence or delete all monitors that match a selector',
-        description:
-          'Atomic. Needs `monitors:write`, or `incidents:write` to silence; a dry run needs neither.',
-        tags: ['monitors'],
-        body: BulkInput,
-        response: { 200: BulkResult },
-      },
-    },
-    async (request) => {
+  endpoints(app, 'monitors').post('/v1/bulk', {
+    scope: 'monitors:read',
+    operationId: 'changeMonitors',
+    summary: 'Pause, resume, label, silence or delete all monitors that match a selector',
+    description:
+      'Atomic. Needs `monitors:write`, or `incidents:write` to silence; a dry run needs neither.',
+    body: BulkInput,
+    response: { 200: BulkResult },
+    handler: async (request) => {
       const { body } = request;
       requireMeant(body);
       return body.action === 'silence'
         ? silence(body, request, context)
         : change(body, request, context);
     },
-  );
+  });
 }
 
 async function change(body: BulkInput, caller: Caller, context: ApiContext): Promise<BulkResult> {

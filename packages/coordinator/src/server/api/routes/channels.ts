@@ -9,6 +9,7 @@ import {
   TrustMonitorError,
   channelsOf,
   covers,
+  WebPushKey,
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import { digestOfChannel, writeChannel } from '../../../alerts/channels/channels.ts';
@@ -25,60 +26,58 @@ import {
 import type { Queryable } from '../../../store/database.ts';
 import type { StoredToken } from '../access/tokens-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, paginate, BY_SLUG } from '../page.ts';
+import { endpoints, type Endpoints } from '../endpoints.ts';
+import { paginate, BY_SLUG } from '../page.ts';
 import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../preconditions.ts';
 import { found, requireSameId } from '../../errors.ts';
+import { vapidKeysOf } from '../../../alerts/channels/vapid.ts';
 
-const tags = ['channels'];
-const READ = { scope: 'channels:read' as const };
-const WRITE = { scope: 'channels:write' as const };
 const Path = Strict({ id: Slug });
 
 export function channelRoutes(app: Router, context: ApiContext): void {
-  readRoutes(app, context);
-  writeRoutes(app, context);
-  deleteRoute(app, context);
-}
+  const { database } = context;
+  const api = endpoints(app, 'channels');
 
-function readRoutes(app: Router, { database }: ApiContext): void {
-  app.get(
-    '/v1/channels',
-    {
-      config: READ,
-      schema: {
-        summary: 'List notification channels, by id',
-        tags,
-        querystring: PageQuery,
-        response: { 200: PageOf(Channel) },
-      },
-    },
-    ({ query, token }) =>
+  api.get('/v1/channels', {
+    scope: 'channels:read',
+    summary: 'List notification channels, by id',
+    querystring: PageQuery,
+    response: { 200: PageOf(Channel) },
+    handler: ({ query, token }) =>
       paginate(query, BY_SLUG, async (after, limit) =>
         (await selectChannelPage(database, after ?? '', limit)).map((one) => shown(one, token)),
       ),
-  );
+  });
 
-  app.get(
-    '/v1/channels/:id',
-    {
-      config: READ,
-      schema: { summary: 'Show a channel', tags, params: Path, response: { 200: Channel } },
-    },
-    async ({ params, token }, reply) => {
+  api.get('/v1/channels/:id', {
+    scope: 'channels:read',
+    summary: 'Show a channel',
+    params: Path,
+    response: { 200: Channel },
+    handler: async ({ params, token }, reply) => {
       const channel = await requireChannel(database, params.id);
       return shown(sendChannel(reply, channel), token);
     },
-  );
+  });
+
+  writeRoutes(api, context);
+
+  // Each Web Push subscription is a channel.
+  api.get('/v1/web-push/key', {
+    scope: 'channels:read',
+    summary: 'Get the public key for Web Push subscriptions',
+    response: { 200: WebPushKey },
+    handler: () => ({ publicKey: vapidKeysOf(context.secretBox).publicKey }),
+  });
 }
 
-function writeRoutes(app: Router, { database, secretBox }: ApiContext): void {
-  app.post(
-    '/v1/channels',
-    {
-      config: WRITE,
-      schema: { summary: 'Create a channel', tags, body: ChannelInput, response: { 201: Channel } },
-    },
-    async ({ body, actor }, reply) => {
+function writeRoutes(api: Endpoints, { database, secretBox }: ApiContext): void {
+  api.post('/v1/channels', {
+    scope: 'channels:write',
+    summary: 'Create a channel',
+    body: ChannelInput,
+    response: { 201: Channel },
+    handler: async ({ body, actor }, reply) => {
       const written = await database.transaction(async (tx) => {
         await lockById(tx, 'channel', body.id);
         if ((await selectChannel(tx, body.id)) !== null) {
@@ -91,22 +90,16 @@ function writeRoutes(app: Router, { database, secretBox }: ApiContext): void {
       reply.status(201).header('location', `/v1/channels/${body.id}`);
       return sendChannel(reply, written);
     },
-  );
+  });
 
-  app.put(
-    '/v1/channels/:id',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Create or replace a channel',
-        tags,
-        params: Path,
-        headers: PreconditionHeaders,
-        body: ChannelInput,
-        response: { 200: Channel },
-      },
-    },
-    async ({ params: { id }, body, actor, headers }, reply) => {
+  api.put('/v1/channels/:id', {
+    scope: 'channels:write',
+    summary: 'Create or replace a channel',
+    params: Path,
+    headers: PreconditionHeaders,
+    body: ChannelInput,
+    response: { 200: Channel },
+    handler: async ({ params: { id }, body, actor, headers }, reply) => {
       requireSameId(body.id, id);
       const written = await database.transaction(async (tx) => {
         await lockById(tx, 'channel', id);
@@ -116,24 +109,15 @@ function writeRoutes(app: Router, { database, secretBox }: ApiContext): void {
       });
       return sendChannel(reply, written);
     },
-  );
-}
+  });
 
-function deleteRoute(app: Router, { database }: ApiContext): void {
-  app.delete(
-    '/v1/channels/:id',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Delete a channel',
-        tags,
-        params: Path,
-        headers: PreconditionHeaders,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor, headers }, reply) => {
-      await database.transaction(async (tx) => {
+  api.delete('/v1/channels/:id', {
+    scope: 'channels:write',
+    summary: 'Delete a channel',
+    params: Path,
+    headers: PreconditionHeaders,
+    handler: ({ params: { id }, actor, headers }) =>
+      database.transaction(async (tx) => {
         // Prevents new references to it until it is deleted.
         await lock(tx, 'telling');
         await lockById(tx, 'channel', id);
@@ -143,10 +127,8 @@ function deleteRoute(app: Router, { database }: ApiContext): void {
         await deleteChannel(tx, id);
         const before = digestOfChannel(stored);
         await insertAudit(tx, { actor, action: 'channel.deleted', subject: id, before });
-      });
-      return reply.status(204).send(null);
-    },
-  );
+      }),
+  });
 }
 
 export async function requireChannel(db: Queryable, id: string): Promise<StoredChannel> {

@@ -18,52 +18,41 @@ import type { StoredChannel } from '../../../store/channels.ts';
 import { insertDone, selectDeliveryPage, type StoredDelivery } from './deliveries-table.ts';
 import { requireChannel } from './channels.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { paginate } from '../page.ts';
 
-const tags = ['channels'];
 const Path = Strict({ id: Slug });
 const BY_NUMBER = { key: 'number', pattern: /^[1-9]\d{0,15}$/ } as const;
 /** A user is waiting for the result. */
 const TEST_TIMEOUT_MS = 10_000;
 
 export function deliveryRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'channels');
   const { database } = context;
 
-  app.post(
-    '/v1/channels/:id/test',
-    {
-      config: { scope: 'channels:write' },
-      schema: {
-        summary: 'Send a test notification and return the outcome',
-        tags,
-        params: Path,
-        response: { 200: DeliveryResource },
-      },
-    },
-    async ({ params, actor }) =>
+  api.post('/v1/channels/:id/test', {
+    scope: 'channels:write',
+    summary: 'Send a test notification and return the outcome',
+    params: Path,
+    response: { 200: DeliveryResource },
+    handler: async ({ params, actor }) =>
       showDelivery(await sendTest(context, await requireChannel(database, params.id), actor)),
-  );
+  });
 
-  app.get(
-    '/v1/channels/:id/deliveries',
-    {
-      config: { scope: 'channels:read' },
-      schema: {
-        summary: 'List the deliveries of a channel, newest first',
-        tags,
-        params: Path,
-        querystring: PageQuery,
-        response: { 200: PageOf(DeliveryResource) },
-      },
-    },
-    async ({ params, query }) => {
+  api.get('/v1/channels/:id/deliveries', {
+    scope: 'channels:read',
+    summary: 'List the deliveries of a channel, newest first',
+    params: Path,
+    querystring: PageQuery,
+    response: { 200: PageOf(DeliveryResource) },
+    handler: async ({ params, query }) => {
       await requireChannel(database, params.id);
       const page = await paginate(query, BY_NUMBER, (before, limit) =>
         selectDeliveryPage(database, params.id, before, limit),
       );
       return { ...page, data: page.data.map(showDelivery) };
     },
-  );
+  });
 }
 
 /** Sent once, bypassing the outbox: it neither queues nor is retried. */

@@ -23,12 +23,9 @@ import {
   type StoredDeployment,
 } from '../../../deployments/deployments-table.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { Instant, instantOf, paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';
 import { found, invalidInput } from '../../errors.ts';
-
-const tags = ['deployments'];
-const READ = { scope: 'deployments:read' as const };
-const WRITE = { scope: 'deployments:write' as const };
 
 /** How far the client's clock may be ahead. */
 const MAX_AHEAD_MS = 5 * 60_000;
@@ -55,24 +52,15 @@ const DoraQuery = Strict({
   ),
 });
 
-export function deploymentRoutes(app: Router, context: ApiContext): void {
-  writeRoute(app, context);
-  readRoutes(app, context);
-}
+export function deploymentRoutes(app: Router, { database, clock }: ApiContext): void {
+  const api = endpoints(app, 'deployments');
 
-function writeRoute(app: Router, { database, clock }: ApiContext): void {
-  app.post(
-    '/v1/deployments',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Record a deployment; it cannot be changed afterwards',
-        tags,
-        body: DeploymentInput,
-        response: { 201: DeploymentResource },
-      },
-    },
-    async ({ body, actor }, reply) => {
+  api.post('/v1/deployments', {
+    scope: 'deployments:write',
+    summary: 'Record a deployment; it cannot be changed afterwards',
+    body: DeploymentInput,
+    response: { 201: DeploymentResource },
+    handler: async ({ body, actor }, reply) => {
       const deployment = deploymentOf(body, actor.name, clock());
       const stored = await database.transaction(async (tx) => {
         const written = await insertDeployment(tx, deployment);
@@ -85,7 +73,44 @@ function writeRoute(app: Router, { database, clock }: ApiContext): void {
       reply.status(201).header('location', `/v1/deployments/${stored.id}`);
       return show(stored);
     },
-  );
+  });
+
+  api.get('/v1/deployments', {
+    scope: 'deployments:read',
+    summary: 'List deployments, most recently recorded first',
+    querystring: ListQuery,
+    response: { 200: PageOf(DeploymentResource) },
+    handler: ({ query }) =>
+      paginate(query, BY_UUID, async (before, limit) => {
+        const filter = { service: query.service ?? null, before, ...timeRangeOf(query) };
+        return (await selectDeploymentPage(database, filter, limit)).map(show);
+      }),
+  });
+
+  api.get('/v1/deployments/:id', {
+    scope: 'deployments:read',
+    summary: 'Show a deployment',
+    params: Strict({ id: Uuid7 }),
+    response: { 200: DeploymentResource },
+    handler: async ({ params: { id } }) =>
+      show(found(await selectDeployment(database, id), `deployment ${id}`)),
+  });
+
+  api.get('/v1/dora', {
+    scope: 'deployments:read',
+    summary: 'Show the DORA metrics of a service, with their definitions and inputs',
+    querystring: DoraQuery,
+    response: { 200: DoraMetrics },
+    handler: async ({ query }) => {
+      const nowMs = clock();
+      const toMs = instantOf(query.to, '/to')?.getTime() ?? nowMs;
+      const fromMs = instantOf(query.from, '/from')?.getTime() ?? toMs - DEFAULT_PERIOD_MS;
+      const windowMs = parseDuration(query.window ?? DEFAULT_WINDOW);
+      const request = { service: query.service, fromMs, toMs, windowMs };
+      requireValidPeriod(request);
+      return doraMetricsOf(database, request, nowMs);
+    },
+  });
 }
 
 /** Throws `input.invalid` for impossible times. */
@@ -110,63 +135,6 @@ function timeOf(text: string, where: string): Date {
   const ms = parseInstant(text);
   if (ms === null) throw invalidInput(where, `${text} is not a time`);
   return new Date(ms);
-}
-
-function readRoutes(app: Router, { database, clock }: ApiContext): void {
-  app.get(
-    '/v1/deployments',
-    {
-      config: READ,
-      schema: {
-        summary: 'List deployments, most recently recorded first',
-        tags,
-        querystring: ListQuery,
-        response: { 200: PageOf(DeploymentResource) },
-      },
-    },
-    ({ query }) =>
-      paginate(query, BY_UUID, async (before, limit) => {
-        const filter = { service: query.service ?? null, before, ...timeRangeOf(query) };
-        return (await selectDeploymentPage(database, filter, limit)).map(show);
-      }),
-  );
-
-  app.get(
-    '/v1/deployments/:id',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show a deployment',
-        tags,
-        params: Strict({ id: Uuid7 }),
-        response: { 200: DeploymentResource },
-      },
-    },
-    async ({ params: { id } }) =>
-      show(found(await selectDeployment(database, id), `deployment ${id}`)),
-  );
-
-  app.get(
-    '/v1/dora',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show the DORA metrics of a service, with their definitions and inputs',
-        tags,
-        querystring: DoraQuery,
-        response: { 200: DoraMetrics },
-      },
-    },
-    async ({ query }) => {
-      const nowMs = clock();
-      const toMs = instantOf(query.to, '/to')?.getTime() ?? nowMs;
-      const fromMs = instantOf(query.from, '/from')?.getTime() ?? toMs - DEFAULT_PERIOD_MS;
-      const windowMs = parseDuration(query.window ?? DEFAULT_WINDOW);
-      const request = { service: query.service, fromMs, toMs, windowMs };
-      requireValidPeriod(request);
-      return doraMetricsOf(database, request, nowMs);
-    },
-  );
 }
 
 function requireValidPeriod({ fromMs, toMs, windowMs }: DoraRequest): void {

@@ -10,16 +10,14 @@ import {
 import { drain, undrain, type Drainable } from '../../../fleet/drains/drain.ts';
 import type { Drain } from '../../../fleet/drains/drains-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT } from '../page.ts';
+import { endpoints } from '../endpoints.ts';
 import { notFound, found } from '../../errors.ts';
-
-const WRITE = { scope: 'agents:write' as const };
 
 const KINDS = [
   {
     kind: 'region',
     noun: 'a region',
-    tags: ['network'],
+    tag: 'network',
     find: regionOf,
     description:
       'It stays a member of every round and abstains, so the quorum is unchanged. Unless forced, ' +
@@ -28,7 +26,7 @@ const KINDS = [
   {
     kind: 'agent',
     noun: 'an agent',
-    tags: ['agents'],
+    tag: 'agents',
     find: agentOf,
     description:
       'The agent learns of it with its next keepalive, and sets `confirmed` with the one after. ' +
@@ -38,44 +36,36 @@ const KINDS = [
 
 export function drainRoutes(app: Router, context: ApiContext): void {
   const { clock, drains } = context;
-  for (const { kind, noun, tags, find, description } of KINDS) {
+  for (const { kind, noun, tag, find, description } of KINDS) {
+    const api = endpoints(app, tag);
     const url = `/v1/${kind}s/:${kind}/drain`;
     const Path = Strict({ [kind]: Slug });
 
-    app.put(
-      url,
-      {
-        config: WRITE,
-        schema: {
-          summary: `Drain ${noun} for planned work`,
-          description,
-          tags,
-          params: Path,
-          body: DrainInput,
-          response: { 200: DrainResource },
-        },
-      },
-      async ({ params, body, actor }) => {
+    api.put(url, {
+      scope: 'agents:write',
+      summary: `Drain ${noun} for planned work`,
+      description,
+      params: Path,
+      body: DrainInput,
+      response: { 200: DrainResource },
+      handler: async ({ params, body, actor }) => {
         const target = find(params[kind] ?? '', context);
         const drained = await drain(target, body, actor, context, clock());
         // The other coordinators see it within seconds; this one need not wait.
         await drains.look();
         return showDrain(drained);
       },
-    );
+    });
 
-    app.delete(
-      url,
-      {
-        config: WRITE,
-        schema: { summary: `Undrain ${noun}`, tags, params: Path, response: { 204: NO_CONTENT } },
-      },
-      async ({ params, actor }, reply) => {
+    api.delete(url, {
+      scope: 'agents:write',
+      summary: `Undrain ${noun}`,
+      params: Path,
+      handler: async ({ params, actor }) => {
         await undrain(find(params[kind] ?? '', context), actor, context, clock());
         await drains.look();
-        return reply.status(204).send(null);
       },
-    );
+    });
   }
 }
 

@@ -24,121 +24,79 @@ import { insertAudit, type Actor } from '../../../store/audit.ts';
 import { insertJoinToken, selectEnrolledNkey } from '../../../fleet/enrolment/enrolment-table.ts';
 import { claimsFor, installLine } from '../../installer/line.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { actorOf } from '../defence/caller.ts';
 
-const PUBLIC = { scope: 'public' as const };
-const AGENTS = { scope: 'agents:write' as const };
-const KEYS = { scope: 'keys:write' as const };
-const tags = ['agents'];
 const Path = Strict({ agent: Slug });
 /** The clock skew allowed in a renewal request. */
 const MAX_SKEW_MS = 120_000;
 
 export function enrolmentRoutes(app: Router, context: ApiContext): void {
-  joinRoutes(app, context);
-  ringRoutes(app, context);
-}
-
-function joinRoutes(app: Router, context: ApiContext): void {
   const { enrolment } = context;
+  const api = endpoints(app, 'agents');
 
-  app.post(
-    '/v1/agents/join-tokens',
-    {
-      config: AGENTS,
-      schema: {
-        operationId: 'createJoinToken',
-        summary: 'Create a token for one agent to join a region',
-        description:
-          'The token can be used once, within an hour at most, and is shown only in this response.',
-        tags,
-        body: JoinTokenInput,
-        response: { 201: JoinTokenResource },
-      },
-    },
-    async ({ body, actor }, reply) => reply.status(201).send(await invite(body, actor, context)),
-  );
+  api.post('/v1/agents/join-tokens', {
+    scope: 'agents:write',
+    operationId: 'createJoinToken',
+    summary: 'Create a token for one agent to join a region',
+    description:
+      'The token can be used once, within an hour at most, and is shown only in this response.',
+    body: JoinTokenInput,
+    response: { 201: JoinTokenResource },
+    handler: async ({ body, actor }, reply) =>
+      reply.status(201).send(await invite(body, actor, context)),
+  });
 
-  app.post(
-    '/v1/agents/join',
-    {
-      config: PUBLIC,
-      schema: {
-        operationId: 'joinAsAgent',
-        summary: 'Join as an agent, with a join token',
-        tags,
-        body: JoinRequest,
-        response: { 201: JoinedResource },
-      },
-    },
-    async (request, reply) => {
+  api.post('/v1/agents/join', {
+    scope: 'public',
+    operationId: 'joinAsAgent',
+    summary: 'Join as an agent, with a join token',
+    body: JoinRequest,
+    response: { 201: JoinedResource },
+    handler: async (request, reply) => {
       const actor = actorOf(request, 'join token');
       const enrolled = await enrolment.join(request.body, actor).catch(blameCaller);
       return reply.status(201).send(await describe(enrolled, context));
     },
-  );
+  });
 
-  app.post(
-    '/v1/agents/:agent/credential',
-    {
-      config: PUBLIC,
-      schema: {
-        operationId: 'renewAgentCredential',
-        summary: 'Renew the credential of an agent that was offline for too long',
-        description: 'Signed by the NKey that the agent joined with.',
-        tags,
-        params: Path,
-        body: CredentialRequest,
-        response: { 200: CredentialResource },
-      },
-    },
-    async ({ params, body }) => ({ credential: await renew(params.agent, body, context) }),
-  );
-}
+  api.post('/v1/agents/:agent/credential', {
+    scope: 'public',
+    operationId: 'renewAgentCredential',
+    summary: 'Renew the credential of an agent that was offline for too long',
+    description: 'Signed by the NKey that the agent joined with.',
+    params: Path,
+    body: CredentialRequest,
+    response: { 200: CredentialResource },
+    handler: async ({ params, body }) => ({ credential: await renew(params.agent, body, context) }),
+  });
 
-function ringRoutes(app: Router, { enrolment }: ApiContext): void {
-  app.post(
-    '/v1/agents/:agent/revoke',
-    {
-      config: AGENTS,
-      schema: {
-        summary: 'Revoke an agent; its results are rejected from now on',
-        tags,
-        params: Path,
-        response: { 200: KeyRingResource },
-      },
-    },
-    async ({ params, actor }) => ({ version: await enrolment.revoke(params.agent, actor) }),
-  );
+  api.post('/v1/agents/:agent/revoke', {
+    scope: 'agents:write',
+    summary: 'Revoke an agent; its results are rejected from now on',
+    params: Path,
+    response: { 200: KeyRingResource },
+    handler: async ({ params, actor }) => ({
+      version: await enrolment.revoke(params.agent, actor),
+    }),
+  });
 
-  app.post(
-    '/v1/keyrings',
-    {
-      config: KEYS,
-      schema: {
-        summary: 'Publish signed versions of the key ring',
-        tags: ['keys'],
-        body: KeyRingInput,
-        response: { 200: KeyRingResource },
-      },
-    },
-    async ({ body, actor }) => ({
+  endpoints(app, 'keys').post('/v1/keyrings', {
+    scope: 'keys:write',
+    summary: 'Publish signed versions of the key ring',
+    body: KeyRingInput,
+    response: { 200: KeyRingResource },
+    handler: async ({ body, actor }) => ({
       version: await enrolment.publish(body.envelopes, actor).catch(blameCaller),
     }),
-  );
+  });
 
-  app.get(
-    '/v1/join-regions',
-    {
-      config: { scope: 'agents:read' },
-      schema: {
-        summary: 'List the regions that agents can join, including empty ones',
-        tags,
-        response: { 200: Strict({ regions: Type.Array(Slug) }) },
-      },
-    },
-    () => ({ regions: [...enrolment.regions] }),
-  );
+  api.get('/v1/join-regions', {
+    scope: 'agents:read',
+    summary: 'List the regions that agents can join, including empty ones',
+    response: { 200: Strict({ regions: Type.Array(Slug) }) },
+    handler: () => ({ regions: [...enrolment.regions] }),
+  });
 }
 
 async function invite(

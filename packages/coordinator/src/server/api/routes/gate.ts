@@ -21,12 +21,9 @@ import {
   type StoredDecision,
 } from '../../../gate/gate-table.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';
 import { found } from '../../errors.ts';
-
-const tags = ['gate'];
-const READ = { scope: 'gate:read' as const };
-const ASK = { scope: 'gate:ask' as const };
 
 const ListQuery = Strict({
   ...PageQuery.properties,
@@ -36,61 +33,45 @@ const ListQuery = Strict({
 });
 
 export function gateRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'gate');
   const { database, transparency, settings, gateStats: stats } = context;
   const { network, gate } = settings;
   const fleet: Fleet = new Kept(1, FLEET_KEPT_MS);
   const parts = { ...context, network, gate, stats, fleet, isLogged: transparency !== null };
 
-  app.post(
-    '/v1/gate',
-    {
-      config: ASK,
-      schema: {
-        operationId: 'askGate',
-        summary:
-          'Ask whether a deployment may proceed. The decision is signed, stored and logged; only ' +
-          '`allowed` lets it through',
-        tags,
-        body: GateInput,
-        response: { 200: GateDecision },
-      },
-    },
-    async ({ body, actor }) =>
+  api.post('/v1/gate', {
+    scope: 'gate:ask',
+    operationId: 'askGate',
+    summary:
+      'Ask whether a deployment may proceed. The decision is signed, stored and logged; only ' +
+      '`allowed` lets it through',
+    body: GateInput,
+    response: { 200: GateDecision },
+    handler: async ({ body, actor }) =>
       show(await askGate(body, actor, { ...parts, signer: context.reportKey.inForce() })),
-  );
+  });
 
-  app.get(
-    '/v1/gate/decisions',
-    {
-      config: READ,
-      schema: {
-        summary: 'List gate decisions with their facts and signatures, newest first',
-        tags,
-        querystring: ListQuery,
-        response: { 200: PageOf(GateDecision) },
-      },
-    },
-    ({ query }) =>
+  api.get('/v1/gate/decisions', {
+    scope: 'gate:read',
+    summary: 'List gate decisions with their facts and signatures, newest first',
+    querystring: ListQuery,
+    response: { 200: PageOf(GateDecision) },
+    handler: ({ query }) =>
       paginate(query, BY_UUID, async (before, limit) => {
         const { service = null, outcome = null } = query;
         const filter = { service, outcome, before, ...timeRangeOf(query) };
         return (await selectDecisionPage(database, filter, limit)).map(show);
       }),
-  );
+  });
 
-  app.get(
-    '/v1/gate/decisions/:id',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show a gate decision',
-        tags,
-        params: Strict({ id: Uuid7 }),
-        response: { 200: GateDecision },
-      },
-    },
-    async ({ params: { id } }) => show(found(await selectDecision(database, id), `decision ${id}`)),
-  );
+  api.get('/v1/gate/decisions/:id', {
+    scope: 'gate:read',
+    summary: 'Show a gate decision',
+    params: Strict({ id: Uuid7 }),
+    response: { 200: GateDecision },
+    handler: async ({ params: { id } }) =>
+      show(found(await selectDecision(database, id), `decision ${id}`)),
+  });
 }
 
 /** Read from the signed statement. */

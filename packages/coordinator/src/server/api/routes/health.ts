@@ -3,37 +3,26 @@ import { HealthResource, Strict, isPush } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { within } from '@trustmonitor/timeouts';
 import type { ApiContext, Router } from '../context.ts';
-
-const PUBLIC = { scope: 'public' as const };
+import { endpoints } from '../endpoints.ts';
+import { errorText } from '../../../runtime/errors.ts';
 
 export function healthRoutes(app: Router, context: ApiContext): void {
-  app.get(
-    '/healthz',
-    {
-      config: PUBLIC,
-      schema: {
-        summary: 'Check liveness',
-        tags: ['health'],
-        response: { 200: Strict({ status: Type.Literal('ok') }) },
-      },
-    },
-    () => ({ status: 'ok' as const }),
-  );
-  app.get(
-    '/readyz',
-    {
-      config: PUBLIC,
-      schema: {
-        summary: 'Check readiness',
-        tags: ['health'],
-        response: { 200: HealthResource, 503: HealthResource },
-      },
-    },
-    async (_request, reply) => {
+  const api = endpoints(app, 'health');
+  api.get('/healthz', {
+    scope: 'public',
+    summary: 'Check liveness',
+    response: { 200: Strict({ status: Type.Literal('ok') }) },
+    handler: () => ({ status: 'ok' as const }),
+  });
+  api.get('/readyz', {
+    scope: 'public',
+    summary: 'Check readiness',
+    response: { 200: HealthResource, 503: HealthResource },
+    handler: async (_request, reply) => {
       const health = await healthOf(context);
       return reply.status(health.status === 'ok' ? 200 : 503).send(health);
     },
-  );
+  });
 }
 
 export async function healthOf(context: ApiContext): Promise<HealthResource> {
@@ -53,10 +42,7 @@ type Check = HealthResource['checks'][number];
 const DATABASE_LIMIT_MS = 2_000;
 
 async function databaseCheck({ database, cycle }: ApiContext): Promise<Check> {
-  const answer = database.query('select 1').then(
-    () => null,
-    (error: unknown) => (error instanceof Error ? error.message : String(error)),
-  );
+  const answer = database.query('select 1').then(() => null, errorText);
   const late = () => `no answer in ${DATABASE_LIMIT_MS} ms`;
   const error = await within(DATABASE_LIMIT_MS, answer, late);
   const away = error ?? (cycle.databaseAway ? 'decisions cannot be written' : null);

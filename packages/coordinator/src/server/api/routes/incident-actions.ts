@@ -24,95 +24,36 @@ import {
 import { lockIncident, selectIncident, type StoredIncident } from '../../../store/incidents.ts';
 import { selectMonitor } from '../../../store/monitors.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { changeSigned } from '../signed-change.ts';
 import { showIncident } from './show-incident.ts';
 import { found } from '../../errors.ts';
 
-const tags = ['incidents'];
-const config = { scope: 'incidents:write' as const };
 const Path = Strict({ id: Uuid7 });
 
 export function incidentActionRoutes(app: Router, context: ApiContext): void {
-  noteRoutes(app, context);
-  resolveRoute(app, context);
-}
-
-function resolveRoute(app: Router, context: ApiContext): void {
   const { database, reportKey } = context;
+  const api = endpoints(app, 'incidents');
 
-  app.post(
-    '/v1/incidents/:id/resolve',
-    {
-      config,
-      schema: {
-        summary:
-          'Resolve an incident manually; the reason becomes part of the signed record. A monitor ' +
-          'that still fails opens another',
-        tags,
-        params: Path,
-        body: IncidentResolveInput,
-        response: { 200: IncidentResource },
-      },
-    },
-    async ({ params: { id }, body: { reason }, actor }) => {
-      // Refuse the action if it cannot be signed.
-      reportKey.inForce();
-      await changeSigned(context, actor, (_tx, { closings }) =>
-        closings.add(id, { by: 'hand', reason }),
-      );
-      const closed = found(await selectIncident(database, id), `incident ${id}`);
-      return showIncident(closed, (await selectAcks(database, [id])).get(id));
-    },
-  );
-}
+  api.post('/v1/incidents/:id/ack', {
+    scope: 'incidents:write',
+    summary:
+      'Acknowledge an incident; the first acknowledgement wins. If it gets worse, it can be ' +
+      'acknowledged again',
+    params: Path,
+    body: IncidentAckInput,
+    response: { 200: IncidentNoteResource },
+    handler: async ({ params, body, actor }) =>
+      showNote(await acknowledge(context, params.id, body.note ?? null, actor)),
+  });
 
-function noteRoutes(app: Router, { database, settings }: ApiContext): void {
-  const acknowledge = (incident: Uuid7, note: string | null, actor: Actor) =>
-    database.transaction(async (tx) => {
-      const stored = found(await lockIncident(tx, incident), `incident ${incident}`);
-      const addition = { incident, kind: 'ack', note, isPublic: false, actor } as const;
-      const added = await add(tx, addition);
-      const isAgain = added === null && (await hasAckLapsed(tx, incident));
-      if (isAgain) await audit(tx, addition);
-      if (stored.resolvedAtMs === null && (added !== null || isAgain)) {
-        const acknowledgement = added ?? { actor: actor.name, at: new Date(), note };
-        await notifyOfAck(tx, stored, acknowledgement, settings.publicUrl);
-      }
-      if (added !== null) await emitUpdate(tx, stored, added);
-      return added ?? firstAck(await selectAcks(tx, [incident]), incident);
-    });
-
-  app.post(
-    '/v1/incidents/:id/ack',
-    {
-      config,
-      schema: {
-        summary:
-          'Acknowledge an incident; the first acknowledgement wins. If it gets worse, it can be ' +
-          'acknowledged again',
-        tags,
-        params: Path,
-        body: IncidentAckInput,
-        response: { 200: IncidentNoteResource },
-      },
-    },
-    async ({ params, body, actor }) =>
-      showNote(await acknowledge(params.id, body.note ?? null, actor)),
-  );
-
-  app.post(
-    '/v1/incidents/:id/notes',
-    {
-      config,
-      schema: {
-        summary: 'Add an internal note or a public update to an incident',
-        tags,
-        params: Path,
-        body: IncidentNoteInput,
-        response: { 201: IncidentNoteResource },
-      },
-    },
-    async ({ params: { id: incident }, body, actor }, reply) => {
+  api.post('/v1/incidents/:id/notes', {
+    scope: 'incidents:write',
+    summary: 'Add an internal note or a public update to an incident',
+    params: Path,
+    body: IncidentNoteInput,
+    response: { 201: IncidentNoteResource },
+    handler: async ({ params: { id: incident }, body, actor }, reply) => {
       const { note, public: isPublic = false } = body;
       const added = await database.transaction(async (tx) => {
         const stored = found(await lockIncident(tx, incident), `incident ${incident}`);
@@ -123,7 +64,49 @@ function noteRoutes(app: Router, { database, settings }: ApiContext): void {
       });
       return reply.status(201).send(showNote(added));
     },
-  );
+  });
+
+  api.post('/v1/incidents/:id/resolve', {
+    scope: 'incidents:write',
+    summary:
+      'Resolve an incident manually; the reason becomes part of the signed record. A monitor ' +
+      'that still fails opens another',
+    params: Path,
+    body: IncidentResolveInput,
+    response: { 200: IncidentResource },
+    handler: async ({ params: { id }, body: { reason }, actor }) => {
+      // Refuse the action if it cannot be signed.
+      reportKey.inForce();
+      await changeSigned(context, actor, (_tx, { closings }) =>
+        closings.add(id, { by: 'hand', reason }),
+      );
+      const closed = found(await selectIncident(database, id), `incident ${id}`);
+      return showIncident(closed, (await selectAcks(database, [id])).get(id));
+    },
+  });
+}
+
+function acknowledge(
+  { database, settings }: ApiContext,
+  incident: Uuid7,
+  note: string | null,
+  actor: Actor,
+): Promise<IncidentNote> {
+  return database.transaction(async (tx) => {
+    const stored = found(await lockIncident(tx, incident), `incident ${incident}`);
+    const addition = { incident, kind: 'ack', note, isPublic: false, actor } as const;
+    const added = await add(tx, addition);
+    const isAgain = added === null && (await hasAckLapsed(tx, incident));
+    if (isAgain) await audit(tx, addition);
+    if (stored.resolvedAtMs === null && (added !== null || isAgain)) {
+      const acknowledgement = added ?? { actor: actor.name, at: new Date(), note };
+      await notifyOfAck(tx, stored, acknowledgement, settings.publicUrl);
+    }
+    if (added !== null) await emitUpdate(tx, stored, added);
+    const first = added ?? (await selectAcks(tx, [incident])).get(incident);
+    if (first === undefined) throw new TrustMonitorError('internal', 'an acknowledgement is gone');
+    return first;
+  });
 }
 
 interface Addition {
@@ -175,12 +158,6 @@ async function notifyOfAck(
   const message = acknowledgedMessageOf(incident, ack, { apiUrl, runbook });
   const facts = storedFacts(incident, definition);
   await insertAlertEvents(tx, [{ step: 'acknowledged', facts, message }]);
-}
-
-function firstAck(acks: ReadonlyMap<Uuid7, IncidentNote>, incident: Uuid7): IncidentNote {
-  const ack = acks.get(incident);
-  if (ack === undefined) throw new TrustMonitorError('internal', 'an acknowledgement is gone');
-  return ack;
 }
 
 function showNote({ id, kind, actor, at, note, isPublic }: IncidentNote): IncidentNoteResource {

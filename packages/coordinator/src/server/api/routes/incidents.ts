@@ -1,9 +1,5 @@
 /** Incidents, their signed records, and the evidence file. */
 import {
-  BUNDLE_MEDIA_TYPE,
-  BUNDLE_MEDIA_TYPE_V2,
-  BUNDLE_MEDIA_TYPE_V3,
-  BUNDLE_MEDIA_TYPE_V4,
   IncidentDetail,
   IncidentResource,
   PageOf,
@@ -13,6 +9,7 @@ import {
   TotalQuery,
   TrustMonitorError,
   Uuid7,
+  BUNDLE_MEDIA_TYPES,
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
 import Type from 'typebox';
@@ -23,14 +20,13 @@ import type { Queryable } from '../../../store/database.ts';
 import { countIncidents, selectIncident, selectIncidentPage } from '../../../store/incidents.ts';
 import { cosignBundleOf } from '../../../evidence/sigstore/export.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { MonitorSelection, labelsOf } from '../monitor-selection.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';
 import { sendPdf, evidenceResponse, sendBundle, sendSigstore } from './send-evidence.ts';
 import { showIncident, loadIncidentDetail } from './show-incident.ts';
 import { notFound, found } from '../../errors.ts';
 
-const tags = ['incidents'];
-const READ = { scope: 'incidents:read' as const };
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
   ...PageQuery.properties,
@@ -56,31 +52,16 @@ const EvidenceQuery = Strict({
   format: Type.Optional(Type.Enum(['bundle', 'pdf', 'cosign', 'sigstore', 'tlog-proof'])),
 });
 
-const BUNDLE_RESPONSE = evidenceResponse('The bundle file', [
-  BUNDLE_MEDIA_TYPE,
-  BUNDLE_MEDIA_TYPE_V2,
-  BUNDLE_MEDIA_TYPE_V3,
-  BUNDLE_MEDIA_TYPE_V4,
-]);
-
 export function incidentRoutes(app: Router, context: ApiContext): void {
-  readRoutes(app, context);
-  evidenceRoute(app, context);
-}
+  const { database, keyRings, settings } = context;
+  const api = endpoints(app, 'incidents');
 
-function readRoutes(app: Router, { database, settings }: ApiContext): void {
-  app.get(
-    '/v1/incidents',
-    {
-      config: READ,
-      schema: {
-        summary: 'List incidents, newest first',
-        tags,
-        querystring: ListQuery,
-        response: { 200: PageOf(IncidentResource) },
-      },
-    },
-    async ({ query }) => {
+  api.get('/v1/incidents', {
+    scope: 'incidents:read',
+    summary: 'List incidents, newest first',
+    querystring: ListQuery,
+    response: { 200: PageOf(IncidentResource) },
+    handler: async ({ query }) => {
       const filter = {
         state: query.state ?? null,
         monitor: query.monitor ?? null,
@@ -99,42 +80,26 @@ function readRoutes(app: Router, { database, settings }: ApiContext): void {
       if (query.total !== true) return page;
       return { ...page, total: await countIncidents(database, filter) };
     },
-  );
+  });
 
-  app.get(
-    '/v1/incidents/:id',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show an incident with its signed records and timeline',
-        tags,
-        params: Path,
-        response: { 200: IncidentDetail },
-      },
-    },
-    async ({ params: { id } }) => {
+  api.get('/v1/incidents/:id', {
+    scope: 'incidents:read',
+    summary: 'Show an incident with its signed records and timeline',
+    params: Path,
+    response: { 200: IncidentDetail },
+    handler: async ({ params: { id } }) => {
       const incident = found(await selectIncident(database, id), `incident ${id}`);
       return loadIncidentDetail(database, incident, settings.publicUrl);
     },
-  );
-}
+  });
 
-function evidenceRoute(app: Router, context: ApiContext): void {
-  const { database, keyRings } = context;
-
-  app.get(
-    '/v1/incidents/:id/evidence',
-    {
-      config: READ,
-      schema: {
-        summary: 'Download the evidence bundle, which `trustmonitor verify` checks offline',
-        tags,
-        params: Path,
-        querystring: EvidenceQuery,
-        response: { 200: BUNDLE_RESPONSE },
-      },
-    },
-    async ({ params, query }, reply) => {
+  api.get('/v1/incidents/:id/evidence', {
+    scope: 'incidents:read',
+    summary: 'Download the evidence bundle, which `trustmonitor verify` checks offline',
+    params: Path,
+    querystring: EvidenceQuery,
+    response: { 200: evidenceResponse('The bundle file', BUNDLE_MEDIA_TYPES) },
+    handler: async ({ params, query }, reply) => {
       const { format = 'bundle' } = query;
       if (format !== 'bundle' && format !== 'pdf') {
         return sendForeign(reply, params.id, format, context);
@@ -144,7 +109,7 @@ function evidenceRoute(app: Router, context: ApiContext): void {
       if (format === 'pdf') return sendPdf(reply, incidentDocument(bundle, keyRings.root));
       return sendBundle(reply, bundle, `incident-${params.id}`);
     },
-  );
+  });
 }
 
 /** Sends the newest record in a format for third-party tools. */

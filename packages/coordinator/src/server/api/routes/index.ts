@@ -11,7 +11,6 @@ import { consoleRoutes } from './console/routes.ts';
 import { deliveryRoutes } from './deliveries.ts';
 import { deploymentRoutes } from './deployments.ts';
 import { digestRoutes } from './digest.ts';
-import { docsRoutes } from './docs-page.ts';
 import { enrolmentRoutes } from './enrolment.ts';
 import { eventRoutes } from './events/routes.ts';
 import { gateRoutes } from './gate.ts';
@@ -28,6 +27,7 @@ import { monitorLogRoutes } from './monitor-log.ts';
 import { monitorRoutes } from './monitors.ts';
 import { networkRoutes } from './network.ts';
 import { noticeRoutes } from './notices.ts';
+import { pageRoutes } from './pages.ts';
 import { pingHistoryRoutes } from './ping-history.ts';
 import { pingRoutes } from './pings.ts';
 import { planRoutes } from './plan/routes.ts';
@@ -48,8 +48,6 @@ import { tokenRoutes } from './tokens.ts';
 import { trafficBanRoutes } from './traffic-bans.ts';
 import { trafficRoutes } from './traffic.ts';
 import { uptimeRoutes } from './uptime.ts';
-import { verifyPageRoutes } from './verify-page.ts';
-import { webPushRoutes } from './web-push.ts';
 
 /** Adds the routes of one resource. */
 type Routes = (app: Router, context: ApiContext, guard: Guard) => void;
@@ -58,7 +56,6 @@ export const ROUTES: readonly Routes[] = [
   healthRoutes,
   metricsRoutes,
   keyRoutes,
-  verifyPageRoutes,
   runbookRoutes,
   logRoutes,
   monitorLogRoutes,
@@ -79,7 +76,6 @@ export const ROUTES: readonly Routes[] = [
   proofLinkRoutes,
   maintenanceRoutes,
   channelRoutes,
-  webPushRoutes,
   deliveryRoutes,
   digestRoutes,
   deploymentRoutes,
@@ -102,6 +98,6 @@ export const ROUTES: readonly Routes[] = [
   statusRoutes,
   statusPageRoutes,
   systemRoutes,
-  docsRoutes,
+  pageRoutes,
   consoleRoutes,
 ];

@@ -20,27 +20,20 @@ import {
   tileKey,
 } from '../../../store/log.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { paginate } from '../page.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
 
-const PUBLIC = { scope: 'public' as const };
-const tags = ['log'];
 const HASH_BYTES = 32;
 const BY_SIZE = { key: 'size', pattern: /^\d{1,15}$/ } as const;
 
-export function logRoutes(app: Router, context: ApiContext): void {
-  checkpointRoutes(app, context);
-  contentRoutes(app, context);
-}
+export function logRoutes(app: Router, { database }: ApiContext): void {
+  const api = endpoints(app, 'log');
 
-function checkpointRoutes(app: Router, { database }: ApiContext): void {
-  app.get(
-    '/log/checkpoint',
-    {
-      config: PUBLIC,
-      schema: { summary: 'Get the newest cosigned checkpoint, as a signed note', tags },
-    },
-    async (_request, reply) => {
+  api.get('/log/checkpoint', {
+    scope: 'public',
+    summary: 'Get the newest cosigned checkpoint, as a signed note',
+    handler: async (_request, reply) => {
       const newest = await selectNewestCheckpoint(database, { cosigned: true });
       const note = newest?.cosigned ?? null;
       if (note === null) {
@@ -51,39 +44,25 @@ function checkpointRoutes(app: Router, { database }: ApiContext): void {
         .header('cache-control', 'no-store')
         .send(Buffer.from(note));
     },
-  );
+  });
 
-  app.get(
-    '/v1/log/checkpoints',
-    {
-      config: PUBLIC,
-      schema: {
-        summary: 'List retained checkpoints with their cosignatures, newest first',
-        tags,
-        querystring: PageQuery,
-        response: { 200: PageOf(CheckpointResource) },
-      },
-    },
-    ({ query }) =>
+  api.get('/v1/log/checkpoints', {
+    scope: 'public',
+    summary: 'List retained checkpoints with their cosignatures, newest first',
+    querystring: PageQuery,
+    response: { 200: PageOf(CheckpointResource) },
+    handler: ({ query }) =>
       paginate(query, BY_SIZE, async (last, limit) => {
         const before = last === null ? null : Number(last);
         return (await selectCheckpointPage(database, before, limit)).map(showCheckpoint);
       }),
-  );
-}
+  });
 
-function contentRoutes(app: Router, { database }: ApiContext): void {
-  app.get(
-    '/log/tile/*',
-    {
-      config: PUBLIC,
-      schema: {
-        summary: 'Get a tile: <level>/<n> or entries/<n>, with .p/<width> for a partial one',
-        tags,
-        // No schema for the path: typebox makes a regular expression of its name, which is `*`.
-      },
-    },
-    async ({ params }, reply) => {
+  api.get('/log/tile/*', {
+    scope: 'public',
+    summary: 'Get a tile: <level>/<n> or entries/<n>, with .p/<width> for a partial one',
+    // No schema for the path: typebox makes a regular expression of its name, which is `*`.
+    handler: async ({ params }, reply) => {
       const path = (params as { readonly '*': string })['*'];
       const bytes = await tileBytes(database, `tile/${path}`);
       if (bytes === null) throw new TrustMonitorError('not_found', 'the log has no such tile');
@@ -91,24 +70,19 @@ function contentRoutes(app: Router, { database }: ApiContext): void {
       reply.header('cache-control', 'public, max-age=31536000, immutable');
       return reply.type('application/octet-stream').send(Buffer.from(bytes));
     },
-  );
+  });
 
-  app.get(
-    '/log/payload/:digest',
-    {
-      schema: {
-        summary: 'Get a logged document by the SHA-256 of its payload',
-        tags,
-        params: Strict({ digest: Sha256Hex }),
-        response: { 200: Envelope },
-      },
-    },
-    async ({ params }) => {
+  api.get('/log/payload/:digest', {
+    scope: 'read',
+    summary: 'Get a logged document by the SHA-256 of its payload',
+    params: Strict({ digest: Sha256Hex }),
+    response: { 200: Envelope },
+    handler: async ({ params }) => {
       const envelope = await selectLoggedEnvelope(database, params.digest);
       if (envelope !== null) return envelope;
       throw await missing(database, params.digest);
     },
-  );
+  });
 }
 
 /** A document that is logged but no longer stored is an expired batch. */

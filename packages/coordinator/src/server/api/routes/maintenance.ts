@@ -7,7 +7,6 @@ import {
   PageQuery,
   Slug,
   Strict,
-  parserOf,
   writtenMaintenance,
 } from '@trustmonitor/protocol';
 import { showWindow } from '../../../maintenance/show.ts';
@@ -27,25 +26,19 @@ import {
   type StoredWindow,
 } from '../../../maintenance/maintenance-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, paginate, BY_SLUG } from '../page.ts';
-import { changeSigned } from '../signed-change.ts';
-import { writtenBody } from '../written.ts';
+import { endpoints, type Endpoints } from '../endpoints.ts';
+import { paginate, BY_SLUG } from '../page.ts';
+import { changeSigned, type SignedChange } from '../signed-change.ts';
+import { acceptEitherForm } from '../written.ts';
 import { found, invalidInput, requireSameId } from '../../errors.ts';
+import type { Actor } from '../../../store/audit.ts';
 
-const tags = ['maintenance'];
-const READ = { scope: 'maintenance:read' as const };
-const WRITE = { scope: 'maintenance:write' as const };
 const Path = Strict({ id: Slug });
-const FORMS = {
-  complete: parserOf(MaintenanceWindow),
-  fields: Object.keys(MaintenanceWindow.properties),
-  written: writtenMaintenance,
-};
 
 export function maintenanceRoutes(app: Router, context: ApiContext): void {
-  readRoutes(app, context);
-  writeRoutes(app, context);
-  endRoutes(app, context);
+  const api = endpoints(app, 'maintenance');
+  readRoutes(api, context);
+  writeRoutes(api, context);
 }
 
 async function requireWindow(db: Queryable, id: string): Promise<StoredWindow> {
@@ -56,21 +49,15 @@ async function shown({ database, clock }: ApiContext, id: string): Promise<Maint
   return showWindow(database, await requireWindow(database, id), clock());
 }
 
-function readRoutes(app: Router, context: ApiContext): void {
+function readRoutes(api: Endpoints, context: ApiContext): void {
   const { database, clock } = context;
 
-  app.get(
-    '/v1/maintenance',
-    {
-      config: READ,
-      schema: {
-        summary: 'List maintenance windows, by id',
-        tags,
-        querystring: PageQuery,
-        response: { 200: PageOf(MaintenanceResource) },
-      },
-    },
-    async ({ query }) => {
+  api.get('/v1/maintenance', {
+    scope: 'maintenance:read',
+    summary: 'List maintenance windows, by id',
+    querystring: PageQuery,
+    response: { 200: PageOf(MaintenanceResource) },
+    handler: async ({ query }) => {
       const page = await paginate(query, BY_SLUG, async (after, limit) => {
         const rows = await selectWindowPage(database, after ?? '', limit);
         return rows.map((row) => ({ id: row.definition.id, row }));
@@ -79,38 +66,34 @@ function readRoutes(app: Router, context: ApiContext): void {
       for (const { row } of page.data) data.push(await showWindow(database, row, clock()));
       return { ...page, data };
     },
-  );
+  });
 
-  app.get(
-    '/v1/maintenance/:id',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show a maintenance window and its announced occurrences',
-        tags,
-        params: Path,
-        response: { 200: MaintenanceResource },
-      },
-    },
-    ({ params: { id } }) => shown(context, id),
-  );
+  api.get('/v1/maintenance/:id', {
+    scope: 'maintenance:read',
+    summary: 'Show a maintenance window and its announced occurrences',
+    params: Path,
+    response: { 200: MaintenanceResource },
+    handler: ({ params: { id } }) => shown(context, id),
+  });
 }
 
-function writeRoutes(app: Router, context: ApiContext): void {
-  const { clock, database } = context;
+type WindowChange = (tx: Queryable, stored: StoredWindow, change: SignedChange) => Promise<unknown>;
 
-  app.post(
-    '/v1/maintenance',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Schedule a maintenance window; occurrences within a day are announced at once',
-        tags,
-        body: MaintenanceInput,
-        response: { 201: MaintenanceResource },
-      },
-    },
-    async ({ body, actor }, reply) => {
+function writeRoutes(api: Endpoints, context: ApiContext): void {
+  const { clock, database } = context;
+  const load = async (id: string) => (await selectWindow(database, id))?.definition;
+  const changeWindow = (id: string, actor: Actor, work: WindowChange) =>
+    changeSigned(context, actor, async (tx, change) => {
+      await lockById(tx, 'window', id);
+      await work(tx, await requireWindow(tx, id), change);
+    });
+
+  api.post('/v1/maintenance', {
+    scope: 'maintenance:write',
+    summary: 'Schedule a maintenance window; occurrences within a day are announced at once',
+    body: MaintenanceInput,
+    response: { 201: MaintenanceResource },
+    handler: async ({ body, actor }, reply) => {
       const window = prepareUpcoming(body, clock());
       const { id } = window;
       await changeSigned(context, actor, async (tx, change) => {
@@ -122,78 +105,42 @@ function writeRoutes(app: Router, context: ApiContext): void {
       reply.status(201).header('location', `/v1/maintenance/${id}`);
       return shown(context, id);
     },
-  );
+  });
 
-  app.put(
-    '/v1/maintenance/:id',
-    {
-      config: WRITE,
-      preValidation: async (request) => {
-        const stored = async () =>
-          (await selectWindow(database, request.params.id))?.definition ?? null;
-        request.body = await writtenBody(request.body, FORMS, stored);
-      },
-      schema: {
-        summary: 'Change a maintenance window; an occurrence that has started stays as announced',
-        tags,
-        params: Path,
-        body: MaintenanceInput,
-        response: { 200: MaintenanceResource },
-      },
-    },
-    async ({ params: { id }, body, actor }) => {
+  api.put('/v1/maintenance/:id', {
+    scope: 'maintenance:write',
+    summary: 'Change a maintenance window; an occurrence that has started stays as announced',
+    params: Path,
+    body: MaintenanceInput,
+    response: { 200: MaintenanceResource },
+    preValidation: acceptEitherForm(MaintenanceWindow, writtenMaintenance, load),
+    handler: async ({ params: { id }, body, actor }) => {
       requireSameId(body.id, id);
       const window = prepareUpcoming(body, clock());
-      await changeSigned(context, actor, async (tx, change) => {
-        await lockById(tx, 'window', id);
-        const stored = await requireWindow(tx, id);
-        await writeWindow(tx, window, stored, stored.owner, change);
-      });
+      await changeWindow(id, actor, (tx, stored, change) =>
+        writeWindow(tx, window, stored, stored.owner, change),
+      );
       return shown(context, id);
     },
-  );
-}
+  });
 
-function endRoutes(app: Router, context: ApiContext): void {
-  app.post(
-    '/v1/maintenance/:id/end',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'End the running occurrence of a window, or cancel a one-off window',
-        tags,
-        params: Path,
-        response: { 200: MaintenanceResource },
-      },
-    },
-    async ({ params: { id }, actor }) => {
-      await changeSigned(context, actor, async (tx, change) => {
-        await lockById(tx, 'window', id);
-        await endWindow(tx, await requireWindow(tx, id), change);
-      });
+  api.post('/v1/maintenance/:id/end', {
+    scope: 'maintenance:write',
+    summary: 'End the running occurrence of a window, or cancel a one-off window',
+    params: Path,
+    response: { 200: MaintenanceResource },
+    handler: async ({ params: { id }, actor }) => {
+      await changeWindow(id, actor, endWindow);
       return shown(context, id);
     },
-  );
+  });
 
-  app.delete(
-    '/v1/maintenance/:id',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Delete a window: ends its running occurrence and cancels announced ones',
-        tags,
-        params: Path,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor }, reply) => {
-      await changeSigned(context, actor, async (tx, change) => {
-        await lockById(tx, 'window', id);
-        await removeWindow(tx, await requireWindow(tx, id), change);
-      });
-      return reply.status(204).send(null);
-    },
-  );
+  api.delete('/v1/maintenance/:id', {
+    scope: 'maintenance:write',
+    summary: 'Delete a window: ends its running occurrence and cancels announced ones',
+    params: Path,
+    handler: ({ params: { id }, actor }) => changeWindow(id, actor, removeWindow),
+  });
 }
 
 function prepareUpcoming(input: MaintenanceInput, nowMs: number): MaintenanceWindow {

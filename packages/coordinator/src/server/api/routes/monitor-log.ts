@@ -13,23 +13,18 @@ import { selectMarkedDocuments } from '../../../evidence/rules/markers-table.ts'
 import { selectFirstRule } from '../../../evidence/rules/rules-table.ts';
 import { requireScope } from '../access/auth.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 
 const PAGE = 200;
 
 export function monitorLogRoutes(app: Router, { database, keyRings }: ApiContext): void {
-  app.get(
-    '/log/monitors/:id',
-    {
-      config: { scope: 'token' },
-      schema: {
-        summary: "List a monitor's logged records and reports; needs the scope evidence:ID:read",
-        tags: ['log'],
-        params: Strict({ id: Slug }),
-        querystring: Strict({ after: Type.Optional(Count) }),
-        response: { 200: MonitorLogResource },
-      },
-    },
-    async (request) => {
+  endpoints(app, 'log').get('/log/monitors/:id', {
+    scope: 'token',
+    summary: "List a monitor's logged records and reports; needs the scope evidence:ID:read",
+    params: Strict({ id: Slug }),
+    querystring: Strict({ after: Type.Optional(Count) }),
+    response: { 200: MonitorLogResource },
+    handler: async (request) => {
       const { id } = request.params;
       const { after = 0 } = request.query;
       requireScope(request, evidenceScopeOf(id));
@@ -47,5 +42,5 @@ export function monitorLogRoutes(app: Router, { database, keyRings }: ApiContext
         next: documents.length < PAGE ? null : after + PAGE,
       };
     },
-  );
+  });
 }

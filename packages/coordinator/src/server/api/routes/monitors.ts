@@ -11,7 +11,6 @@ import {
   TotalQuery,
   TrustMonitorError,
   monitorInputParser,
-  monitorParser,
   writtenMonitor,
   type Member,
 } from '@trustmonitor/protocol';
@@ -37,6 +36,7 @@ import {
 } from '../../../store/monitors.ts';
 import { mapInSlices } from '../../../runtime/map-in-slices.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints, type Endpoints } from '../endpoints.ts';
 import {
   MonitorOrder,
   MonitorSelection,
@@ -44,24 +44,16 @@ import {
   filterOf,
   orderOf,
 } from '../monitor-selection.ts';
-import { NO_CONTENT, limitOf, pageOf } from '../page.ts';
+import { limitOf, pageOf } from '../page.ts';
 import { PreconditionHeaders, requireCondition, requireUnchanged } from '../preconditions.ts';
 import { validatorOf } from '../validate.ts';
-import { anyPatch, merged, writtenBody } from '../written.ts';
+import { anyPatch, merged, acceptEitherForm } from '../written.ts';
 import { etagOf, requireMonitor, sendMonitor, showMonitor } from './show-monitor.ts';
 import { changeSigned } from '../signed-change.ts';
 import { requireSameId } from '../../errors.ts';
 
-const tags = ['monitors'];
-const READ = { scope: 'monitors:read' as const };
-const WRITE = { scope: 'monitors:write' as const };
 const Path = Strict({ id: Slug });
 const FIXED_ID = 'An id cannot be changed: create a new monitor and delete the old one.';
-const FORMS = {
-  complete: monitorParser,
-  fields: Object.keys(Monitor.properties),
-  written: writtenMonitor,
-};
 
 const ListQuery = Strict({
   ...PageQuery.properties,
@@ -71,27 +63,21 @@ const ListQuery = Strict({
 });
 
 export function monitorRoutes(app: Router, context: ApiContext): void {
-  readRoutes(app, context);
-  writeRoutes(app, context);
-  patchRoute(app, context);
-  deleteRoute(app, context);
+  const api = endpoints(app, 'monitors');
+  readRoutes(api, context);
+  writeRoutes(api, context);
+  changeRoutes(api, context);
 }
 
-function readRoutes(app: Router, context: ApiContext): void {
+function readRoutes(api: Endpoints, context: ApiContext): void {
   const { database } = context;
 
-  app.get(
-    '/v1/monitors',
-    {
-      config: READ,
-      schema: {
-        summary: 'List monitors, by id',
-        tags,
-        querystring: ListQuery,
-        response: { 200: PageOf(MonitorResource) },
-      },
-    },
-    async (request) => {
+  api.get('/v1/monitors', {
+    scope: 'monitors:read',
+    summary: 'List monitors, by id',
+    querystring: ListQuery,
+    response: { 200: PageOf(MonitorResource) },
+    handler: async (request) => {
       const { query } = request;
       const limit = limitOf(query);
       const filter = filterOf(query);
@@ -110,17 +96,16 @@ function readRoutes(app: Router, context: ApiContext): void {
         ...(query.total === true ? { total: await countMonitors(database, filter) } : {}),
       };
     },
-  );
+  });
 
-  app.get(
-    '/v1/monitors/:id',
-    {
-      config: READ,
-      schema: { summary: 'Show a monitor', tags, params: Path, response: { 200: MonitorResource } },
-    },
-    async ({ params }, reply) =>
+  api.get('/v1/monitors/:id', {
+    scope: 'monitors:read',
+    summary: 'Show a monitor',
+    params: Path,
+    response: { 200: MonitorResource },
+    handler: async ({ params }, reply) =>
       sendMonitor(reply, await requireMonitor(database, params.id), context),
-  );
+  });
 }
 
 /** Checks that the monitor's channels and dependencies exist. */
@@ -129,20 +114,16 @@ async function requireReferences(tx: Queryable, prepared: PreparedMonitor): Prom
   await requireDependencies(tx, { written: [prepared.definition], removed: [] });
 }
 
-function writeRoutes(app: Router, context: ApiContext): void {
+function writeRoutes(api: Endpoints, context: ApiContext): void {
   const { database, secretBox, cycle, keyRings } = context;
-  app.post(
-    '/v1/monitors',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Create a monitor',
-        tags,
-        body: MonitorInput,
-        response: { 201: MonitorResource },
-      },
-    },
-    async ({ body, actor }, reply) => {
+  const load = async (id: string) => (await selectMonitor(database, id))?.definition;
+
+  api.post('/v1/monitors', {
+    scope: 'monitors:write',
+    summary: 'Create a monitor',
+    body: MonitorInput,
+    response: { 201: MonitorResource },
+    handler: async ({ body, actor }, reply) => {
       const prepared = prepareMonitor(body, {}, keyRings.members);
       const { id } = prepared.definition;
       await changeSigned(context, actor, async (tx, { closings }) => {
@@ -161,27 +142,17 @@ function writeRoutes(app: Router, context: ApiContext): void {
       reply.status(201).header('location', `/v1/monitors/${id}`);
       return sendMonitor(reply, await requireMonitor(database, id), context);
     },
-  );
+  });
 
-  app.put(
-    '/v1/monitors/:id',
-    {
-      config: WRITE,
-      preValidation: async (request) => {
-        const stored = async () =>
-          (await selectMonitor(database, request.params.id))?.definition ?? null;
-        request.body = await writtenBody(request.body, FORMS, stored);
-      },
-      schema: {
-        summary: 'Create or replace a monitor; If-Match guards against lost updates',
-        tags,
-        params: Path,
-        headers: PreconditionHeaders,
-        body: MonitorInput,
-        response: { 200: MonitorResource },
-      },
-    },
-    async ({ params: { id }, body, actor, headers }, reply) => {
+  api.put('/v1/monitors/:id', {
+    scope: 'monitors:write',
+    summary: 'Create or replace a monitor; If-Match guards against lost updates',
+    params: Path,
+    headers: PreconditionHeaders,
+    body: MonitorInput,
+    response: { 200: MonitorResource },
+    preValidation: acceptEitherForm(Monitor, writtenMonitor, load),
+    handler: async ({ params: { id }, body, actor, headers }, reply) => {
       const prepared = prepareMonitor({ ...body, id }, {}, keyRings.members);
       requireSameId(body.id, id, FIXED_ID);
       await changeSigned(context, actor, async (tx, { closings }) => {
@@ -196,29 +167,23 @@ function writeRoutes(app: Router, context: ApiContext): void {
       cycle.monitorsChanged([id]);
       return sendMonitor(reply, await requireMonitor(database, id), context);
     },
-  );
+  });
 }
 
-function patchRoute(app: Router, context: ApiContext): void {
+function changeRoutes(api: Endpoints, context: ApiContext): void {
   const { database, secretBox, cycle, keyRings } = context;
-  app.patch(
-    '/v1/monitors/:id',
-    {
-      config: WRITE,
-      // The patched result is validated instead, so that errors point into it.
-      validatorCompiler: ({ schema, httpPart }) =>
-        httpPart === 'body' ? anyPatch : validatorOf(schema as TSchema, httpPart),
-      schema: {
-        summary: 'Change fields of a monitor, or pause and resume it (JSON Merge Patch of `spec`)',
-        description: 'Pausing closes its open incident.',
-        tags,
-        params: Path,
-        headers: PreconditionHeaders,
-        body: MonitorPatch,
-        response: { 200: MonitorResource },
-      },
-    },
-    async ({ params: { id }, body, actor, headers }, reply) => {
+  api.patch('/v1/monitors/:id', {
+    scope: 'monitors:write',
+    summary: 'Change fields of a monitor, or pause and resume it (JSON Merge Patch of `spec`)',
+    description: 'Pausing closes its open incident.',
+    params: Path,
+    headers: PreconditionHeaders,
+    body: MonitorPatch,
+    response: { 200: MonitorResource },
+    // The patched result is validated instead, so that errors point into it.
+    validatorCompiler: ({ schema, httpPart }) =>
+      httpPart === 'body' ? anyPatch : validatorOf(schema as TSchema, httpPart),
+    handler: async ({ params: { id }, body, actor, headers }, reply) => {
       requireCondition(headers);
       await changeSigned(context, actor, async (tx, { closings }) => {
         await shareLock(tx, 'telling');
@@ -233,7 +198,26 @@ function patchRoute(app: Router, context: ApiContext): void {
       cycle.monitorsChanged([id]);
       return sendMonitor(reply, await requireMonitor(database, id), context);
     },
-  );
+  });
+
+  api.delete('/v1/monitors/:id', {
+    scope: 'monitors:write',
+    summary: 'Delete a monitor and close its open incident; its history stays',
+    params: Path,
+    headers: PreconditionHeaders,
+    handler: async ({ params: { id }, actor, headers }) => {
+      await changeSigned(context, actor, async (tx, change) => {
+        await requireDependencies(tx, { written: [], removed: [id] });
+        await change.closings.expect([id]);
+        // Serialises the deletion with the opening of an incident.
+        await lockMonitor(tx, id);
+        const stored = await requireMonitor(tx, id);
+        requireUnchanged(headers, etagOf(stored), id);
+        await removeMonitors(tx, [stored], change);
+      });
+      context.cycle.monitorsChanged([id]);
+    },
+  });
 }
 
 /** Pausing or resuming changes nothing else, even if defaults have changed since. */
@@ -250,33 +234,4 @@ function patched(
   const input = monitorInputParser.parse(merged(writtenMonitor(definition), patch), 'the monitor');
   requireSameId(input.id, id, FIXED_ID);
   return prepareMonitor({ ...input, id }, {}, enrolled);
-}
-
-function deleteRoute(app: Router, context: ApiContext): void {
-  app.delete(
-    '/v1/monitors/:id',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Delete a monitor and close its open incident; its history stays',
-        tags,
-        params: Path,
-        headers: PreconditionHeaders,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor, headers }, reply) => {
-      await changeSigned(context, actor, async (tx, change) => {
-        await requireDependencies(tx, { written: [], removed: [id] });
-        await change.closings.expect([id]);
-        // Serialises the deletion with the opening of an incident.
-        await lockMonitor(tx, id);
-        const stored = await requireMonitor(tx, id);
-        requireUnchanged(headers, etagOf(stored), id);
-        await removeMonitors(tx, [stored], change);
-      });
-      context.cycle.monitorsChanged([id]);
-      return reply.status(204).send(null);
-    },
-  );
 }

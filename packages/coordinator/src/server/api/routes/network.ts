@@ -27,68 +27,51 @@ import {
 } from '../../../fleet/trust/score.ts';
 import type { Queryable } from '../../../store/database.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { drainRoutes, showDrain } from './drains.ts';
 import { regionLocationRoutes } from './region-location.ts';
 import { found } from '../../errors.ts';
 
-const tags = ['network'];
-const READ = { scope: 'agents:read' as const };
-
 export function networkRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'network');
   const { database } = context;
   const loadAgents = async () => agentsOf(context, await selectFleetState(database));
   const loadRegions = async () =>
     regionsOf(context, await selectFleetState(database), await selectRegionLocations(database));
   regionLocationRoutes(app, context);
   drainRoutes(app, context);
-  app.get(
-    '/v1/agents',
-    {
-      config: READ,
-      schema: { summary: 'List agents', tags, response: { 200: PageOf(AgentResource) } },
-    },
-    async () => ({ data: await loadAgents(), nextCursor: null }),
-  );
-  app.get(
-    '/v1/agents/:agent',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show an agent',
-        tags,
-        params: Strict({ agent: Slug }),
-        response: { 200: AgentResource },
-      },
-    },
-    async ({ params: { agent } }) => {
+  api.get('/v1/agents', {
+    scope: 'agents:read',
+    summary: 'List agents',
+    response: { 200: PageOf(AgentResource) },
+    handler: async () => ({ data: await loadAgents(), nextCursor: null }),
+  });
+  api.get('/v1/agents/:agent', {
+    scope: 'agents:read',
+    summary: 'Show an agent',
+    params: Strict({ agent: Slug }),
+    response: { 200: AgentResource },
+    handler: async ({ params: { agent } }) => {
       const match = (await loadAgents()).find((one) => one.agent === agent);
       return found(match, `agent ${agent}`);
     },
-  );
-  app.get(
-    '/v1/regions',
-    {
-      config: READ,
-      schema: { summary: 'List regions', tags, response: { 200: PageOf(RegionResource) } },
-    },
-    async () => ({ data: await loadRegions(), nextCursor: null }),
-  );
-  app.get(
-    '/v1/regions/:region',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show a region',
-        tags,
-        params: Strict({ region: Slug }),
-        response: { 200: RegionResource },
-      },
-    },
-    async ({ params: { region } }) => {
+  });
+  api.get('/v1/regions', {
+    scope: 'agents:read',
+    summary: 'List regions',
+    response: { 200: PageOf(RegionResource) },
+    handler: async () => ({ data: await loadRegions(), nextCursor: null }),
+  });
+  api.get('/v1/regions/:region', {
+    scope: 'agents:read',
+    summary: 'Show a region',
+    params: Strict({ region: Slug }),
+    response: { 200: RegionResource },
+    handler: async ({ params: { region } }) => {
       const match = (await loadRegions()).find((one) => one.region === region);
       return found(match, `region ${region}`);
     },
-  );
+  });
 }
 
 /** Trust scores by agent, quarantines by region, and drains. */

@@ -6,6 +6,7 @@ import {
   type StoredNotice,
 } from '../../../self-monitoring/notices/notices-table.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { paginate, BY_UUID } from '../page.ts';
 
 const Query = Strict({
@@ -14,22 +15,16 @@ const Query = Strict({
 });
 
 export function noticeRoutes(app: Router, { database }: ApiContext): void {
-  app.get(
-    '/v1/notices',
-    {
-      config: { scope: 'agents:read' },
-      schema: {
-        summary: 'List current and past problems of the monitoring itself, newest first',
-        tags: ['health'],
-        querystring: Query,
-        response: { 200: PageOf(NoticeResource) },
-      },
-    },
-    ({ query }) =>
+  endpoints(app, 'health').get('/v1/notices', {
+    scope: 'agents:read',
+    summary: 'List current and past problems of the monitoring itself, newest first',
+    querystring: Query,
+    response: { 200: PageOf(NoticeResource) },
+    handler: ({ query }) =>
       paginate(query, BY_UUID, async (before, limit) =>
         (await selectNoticePage(database, { state: query.state ?? null, before }, limit)).map(show),
       ),
-  );
+  });
 }
 
 function show(notice: StoredNotice): NoticeResource {

@@ -3,24 +3,19 @@ import { PingResource, Slug, Strict, formatTimestamp } from '@trustmonitor/proto
 import Type from 'typebox';
 import { selectPings } from '../../../monitors/heartbeats/heartbeats-table.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { requireMonitor } from './show-monitor.ts';
 
 export function pingHistoryRoutes(app: Router, { database }: ApiContext): void {
-  app.get(
-    '/v1/monitors/:id/pings',
-    {
-      config: { scope: 'monitors:read' },
-      schema: {
-        summary: 'List the last 100 pings of a heartbeat monitor, newest first',
-        tags: ['pings'],
-        params: Strict({ id: Slug }),
-        response: { 200: Strict({ data: Type.Array(PingResource) }) },
-      },
-    },
-    async ({ params: { id } }) => {
+  endpoints(app, 'pings').get('/v1/monitors/:id/pings', {
+    scope: 'monitors:read',
+    summary: 'List the last 100 pings of a heartbeat monitor, newest first',
+    params: Strict({ id: Slug }),
+    response: { 200: Strict({ data: Type.Array(PingResource) }) },
+    handler: async ({ params: { id } }) => {
       await requireMonitor(database, id);
       const pings = await selectPings(database, id);
       return { data: pings.map(({ atMs, ...ping }) => ({ at: formatTimestamp(atMs), ...ping })) };
     },
-  );
+  });
 }

@@ -7,6 +7,7 @@ import { cleanMessage, lastLinesOf } from '../../../monitors/heartbeats/message.
 import { storePing, type PingKind } from '../../../monitors/heartbeats/heartbeats-table.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { notFound } from '../../errors.ts';
+import { endpoints } from '../endpoints.ts';
 
 /** Any text, so that an invalid id gets the same response as a wrong secret. */
 const Path = Strict({ monitor: Type.String(), secret: Type.String() });
@@ -44,28 +45,24 @@ export function pingRoutes(app: Router, context: ApiContext): void {
   app.addContentTypeParser('*', (_request: FastifyRequest, payload: IncomingMessage) =>
     endsOf(payload),
   );
+  const api = endpoints(app, 'pings');
   // Fastify adds HEAD to GET.
-  for (const method of ['GET', 'POST'] as const) {
+  for (const method of ['get', 'post'] as const) {
     for (const { kind, suffix, summary } of SIGNALS) {
-      app.route({
-        method,
-        url: `/ping/:monitor/:secret${suffix}`,
-        config: { scope: 'public' },
-        schema: { summary, tags: ['pings'], params: Path, response: { 200: Recorded } },
+      api[method](`/ping/:monitor/:secret${suffix}`, {
+        scope: 'public',
+        summary,
+        params: Path,
+        response: { 200: Recorded },
         handler: ({ params, body }) => take(params, kind, null, body, context),
       });
     }
-    app.route({
-      method,
-      url: '/ping/:monitor/:secret/:exitCode',
-      config: { scope: 'public' },
-      schema: {
-        operationId: method === 'GET' ? 'getPingExit' : 'exitPing',
-        summary: 'Report the exit code of a job; the body is its output',
-        tags: ['pings'],
-        params: ExitPath,
-        response: { 200: Recorded },
-      },
+    api[method]('/ping/:monitor/:secret/:exitCode', {
+      scope: 'public',
+      operationId: method === 'get' ? 'getPingExit' : 'exitPing',
+      summary: 'Report the exit code of a job; the body is its output',
+      params: ExitPath,
+      response: { 200: Recorded },
       handler: ({ params, body }) =>
         take(params, params.exitCode === 0 ? 'ok' : 'fail', params.exitCode, body, context),
     });

@@ -15,35 +15,24 @@ import { selectRegionLocations } from '../../../fleet/regions/region-locations-t
 import { insertAudit } from '../../../store/audit.ts';
 import { selectIncident, selectRecords } from '../../../store/incidents.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT } from '../page.ts';
+import { endpoints } from '../endpoints.ts';
 import { noEvidence } from './incidents.ts';
 import { showProofLink } from './show-incident.ts';
 import { found } from '../../errors.ts';
 import { PUBLIC_PAGE, sendStandalonePage } from '../browser.ts';
 
-const tags = ['incidents'];
-const WRITE = { scope: 'incidents:write' as const };
 const Path = Strict({ id: Uuid7 });
 
 export function proofLinkRoutes(app: Router, context: ApiContext): void {
-  sharingRoutes(app, context);
-  publicRoutes(app, context);
-}
+  const { database, settings } = context;
+  const api = endpoints(app, 'incidents');
 
-function sharingRoutes(app: Router, { database, settings }: ApiContext): void {
-  app.put(
-    '/v1/incidents/:id/proof-link',
-    {
-      config: WRITE,
-      schema: {
-        summary:
-          'Share the proof of an incident: anyone who has the link sees its evidence, verified',
-        tags,
-        params: Path,
-        response: { 200: ProofLinkResource },
-      },
-    },
-    async ({ params: { id }, actor }) => {
+  api.put('/v1/incidents/:id/proof-link', {
+    scope: 'incidents:write',
+    summary: 'Share the proof of an incident: anyone who has the link sees its evidence, verified',
+    params: Path,
+    response: { 200: ProofLinkResource },
+    handler: async ({ params: { id }, actor }) => {
       if ((await selectRecords(database, id)).length === 0) throw await noEvidence(database, id);
       const link = await database.transaction(async (tx) => {
         if (await insertProofLink(tx, id, actor.name)) {
@@ -54,28 +43,21 @@ function sharingRoutes(app: Router, { database, settings }: ApiContext): void {
       if (link === null) throw new TrustMonitorError('internal', 'a link was not written');
       return showProofLink(id, link, settings.publicUrl);
     },
-  );
+  });
 
-  app.delete(
-    '/v1/incidents/:id/proof-link',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Stop sharing the proof of an incident, and disable its link',
-        tags,
-        params: Path,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor }, reply) => {
-      await database.transaction(async (tx) => {
+  api.delete('/v1/incidents/:id/proof-link', {
+    scope: 'incidents:write',
+    summary: 'Stop sharing the proof of an incident, and disable its link',
+    params: Path,
+    handler: ({ params: { id }, actor }) =>
+      database.transaction(async (tx) => {
         if (await deleteProofLink(tx, id)) {
           await insertAudit(tx, { actor, action: 'incident.proof_withdrawn', subject: id });
         }
-      });
-      return reply.status(204).send(null);
-    },
-  );
+      }),
+  });
+
+  publicRoutes(app, context);
 }
 
 /** The page's resources are below its path, so it works behind any prefix. */

@@ -7,14 +7,13 @@ import {
   type Coordinates,
 } from '../../../fleet/regions/region-locations-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT } from '../page.ts';
+import { endpoints } from '../endpoints.ts';
 import { notFound } from '../../errors.ts';
 
-const tags = ['network'];
 const Path = Strict({ region: Slug });
-const WRITE = { scope: 'agents:write' as const };
 
 export function regionLocationRoutes(app: Router, { database, keyRings }: ApiContext): void {
+  const api = endpoints(app, 'network');
   const requireRegion = (region: string): void => {
     if (keyRings.members.some((member) => member.region === region)) return;
     throw notFound(`region ${region}`);
@@ -31,41 +30,27 @@ export function regionLocationRoutes(app: Router, { database, keyRings }: ApiCon
       await insertAudit(tx, { actor, action: 'region.location_forgotten', subject: region });
     });
 
-  app.put(
-    '/v1/regions/:region/location',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Set the location of a region on maps',
-        tags,
-        params: Path,
-        body: RegionLocationInput,
-        response: { 200: RegionLocationInput },
-      },
-    },
-    async ({ params: { region }, body: { source, ...coordinates }, actor }) => {
+  api.put('/v1/regions/:region/location', {
+    scope: 'agents:write',
+    summary: 'Set the location of a region on maps',
+    params: Path,
+    body: RegionLocationInput,
+    response: { 200: RegionLocationInput },
+    handler: async ({ params: { region }, body: { source, ...coordinates }, actor }) => {
       requireRegion(region);
       if (source === 'name') await forget(region, actor);
       else await locate(region, coordinates, actor);
       return coordinates;
     },
-  );
+  });
 
-  app.delete(
-    '/v1/regions/:region/location',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Reset the location of a region to the one that its name implies',
-        tags,
-        params: Path,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { region }, actor }, reply) => {
+  api.delete('/v1/regions/:region/location', {
+    scope: 'agents:write',
+    summary: 'Reset the location of a region to the one that its name implies',
+    params: Path,
+    handler: async ({ params: { region }, actor }) => {
       requireRegion(region);
       await forget(region, actor);
-      return reply.status(204).send(null);
     },
-  );
+  });
 }

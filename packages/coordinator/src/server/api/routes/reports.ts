@@ -1,12 +1,5 @@
 /** Signed reports of a monitor's uptime. */
-import {
-  REPORT_MEDIA_TYPE,
-  REPORT_MEDIA_TYPE_V2,
-  REPORT_MEDIA_TYPE_V3,
-  REPORT_MEDIA_TYPE_V4,
-  Slug,
-  Strict,
-} from '@trustmonitor/protocol';
+import { Slug, Strict, REPORT_MEDIA_TYPES } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { reportDocument } from '../../../evidence/document/content.ts';
 import { selectReport, selectReportedMonitor } from '../../../evidence/uptime/reports-table.ts';
@@ -15,6 +8,7 @@ import { requirePeriod } from '../../../evidence/uptime/period.ts';
 import { reportFileOf } from '../../../evidence/uptime/report-file.ts';
 import { cosignBundleOf } from '../../../evidence/sigstore/export.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { Instant, requireInstant } from '../page.ts';
 import { sendPdf, evidenceResponse, sendBundle, sendSigstore } from './send-evidence.ts';
 import { found } from '../../errors.ts';
@@ -26,32 +20,19 @@ const Query = Strict({
   format: Type.Optional(Type.Enum(['json', 'pdf', 'cosign'])),
 });
 
-const FILE = evidenceResponse('The report file', [
-  REPORT_MEDIA_TYPE,
-  REPORT_MEDIA_TYPE_V2,
-  REPORT_MEDIA_TYPE_V3,
-  REPORT_MEDIA_TYPE_V4,
-]);
-
 export function reportRoutes(app: Router, context: ApiContext): void {
   const { database, keyRings, transparency, settings, clock } = context;
   const parts = { ...context, network: settings.network, isLogged: transparency !== null };
 
-  app.get(
-    '/v1/monitors/:id/report',
-    {
-      config: { scope: 'incidents:read' },
-      schema: {
-        summary:
-          'Get the uptime report of a period, which `trustmonitor verify` checks offline. It is ' +
-          'signed and logged on the first request, and never changes',
-        tags: ['reports'],
-        params: Path,
-        querystring: Query,
-        response: { 200: FILE },
-      },
-    },
-    async ({ params: { id: monitor }, query, actor }, reply) => {
+  endpoints(app, 'reports').get('/v1/monitors/:id/report', {
+    scope: 'incidents:read',
+    summary:
+      'Get the uptime report of a period, which `trustmonitor verify` checks offline. It is ' +
+      'signed and logged on the first request, and never changes',
+    params: Path,
+    querystring: Query,
+    response: { 200: evidenceResponse('The report file', REPORT_MEDIA_TYPES) },
+    handler: async ({ params: { id: monitor }, query, actor }, reply) => {
       const period = {
         fromMs: requireInstant(query.from, '/from').getTime(),
         toMs: requireInstant(query.to, '/to').getTime(),
@@ -71,5 +52,5 @@ export function reportRoutes(app: Router, context: ApiContext): void {
       if (query.format === 'pdf') return sendPdf(reply, reportDocument(bytes, keyRings.root));
       return sendBundle(reply, bytes, `uptime-${monitor}`);
     },
-  );
+  });
 }

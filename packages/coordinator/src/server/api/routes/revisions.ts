@@ -4,51 +4,39 @@ import Type from 'typebox';
 import { selectRevisionPage } from '../../../store/revisions.ts';
 import { mapInSlices } from '../../../runtime/map-in-slices.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { paginate } from '../page.ts';
 import { showRevision } from './show-monitor.ts';
 import { notFound } from '../../errors.ts';
 
-const tags = ['monitors'];
-const config = { scope: 'monitors:read' as const };
 const BY_REVISION = { key: 'revision', pattern: /^[1-9]\d{0,8}$/ } as const;
 
 export function revisionRoutes(app: Router, { database }: ApiContext): void {
-  app.get(
-    '/v1/monitors/:id/revisions',
-    {
-      config,
-      schema: {
-        summary: 'List the revisions of a monitor, newest first, even after its deletion',
-        tags,
-        params: Strict({ id: Slug }),
-        querystring: PageQuery,
-        response: { 200: PageOf(MonitorRevisionResource) },
-      },
-    },
-    async ({ params: { id }, query }) => {
+  const api = endpoints(app, 'monitors');
+  api.get('/v1/monitors/:id/revisions', {
+    scope: 'monitors:read',
+    summary: 'List the revisions of a monitor, newest first, even after its deletion',
+    params: Strict({ id: Slug }),
+    querystring: PageQuery,
+    response: { 200: PageOf(MonitorRevisionResource) },
+    handler: async ({ params: { id }, query }) => {
       const page = await paginate(query, BY_REVISION, (last, limit) =>
         selectRevisionPage(database, id, last === null ? null : Number(last), limit),
       );
       if (page.data.length === 0 && query.cursor === undefined) throw notFound(`monitor ${id}`);
       return { ...page, data: await mapInSlices(page.data, (row) => showRevision(row, database)) };
     },
-  );
+  });
 
-  app.get(
-    '/v1/monitors/:id/revisions/:revision',
-    {
-      config,
-      schema: {
-        summary: 'Show a revision of a monitor',
-        tags,
-        params: Strict({ id: Slug, revision: Type.Integer({ minimum: 1, maximum: 999_999_999 }) }),
-        response: { 200: MonitorRevisionResource },
-      },
-    },
-    async ({ params: { id, revision } }) => {
+  api.get('/v1/monitors/:id/revisions/:revision', {
+    scope: 'monitors:read',
+    summary: 'Show a revision of a monitor',
+    params: Strict({ id: Slug, revision: Type.Integer({ minimum: 1, maximum: 999_999_999 }) }),
+    response: { 200: MonitorRevisionResource },
+    handler: async ({ params: { id, revision } }) => {
       const [stored] = await selectRevisionPage(database, id, revision + 1, 1);
       if (stored?.revision !== revision) throw notFound(`revision ${revision} of ${id}`);
       return showRevision(stored, database);
     },
-  );
+  });
 }

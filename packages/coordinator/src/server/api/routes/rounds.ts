@@ -19,30 +19,23 @@ import { selectResults, selectWarnings, type StoredWarnings } from '../../../sto
 import { selectRound, selectRoundPage, type StoredRound } from '../../../store/rounds.ts';
 import { traceUrlOf } from '../../../alerts/trace-url.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';
 import { notFound } from '../../errors.ts';
 import { requireMonitor } from './show-monitor.ts';
 
-const tags = ['rounds'];
-const READ = { scope: 'monitors:read' as const };
-
 const ListQuery = Strict({ ...PageQuery.properties, ...TimeRange('Opened') });
 
 export function roundRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'rounds');
   const { database, settings } = context;
-  app.get(
-    '/v1/monitors/:id/rounds',
-    {
-      config: READ,
-      schema: {
-        summary: 'List the rounds of a monitor, newest first',
-        tags,
-        params: Strict({ id: Slug }),
-        querystring: ListQuery,
-        response: { 200: PageOf(RoundResource) },
-      },
-    },
-    async ({ params, query }) => {
+  api.get('/v1/monitors/:id/rounds', {
+    scope: 'monitors:read',
+    summary: 'List the rounds of a monitor, newest first',
+    params: Strict({ id: Slug }),
+    querystring: ListQuery,
+    response: { 200: PageOf(RoundResource) },
+    handler: async ({ params, query }) => {
       await requireMonitor(database, params.id);
       return paginate(query, BY_UUID, async (before, limit) => {
         const filter = { before, ...timeRangeOf(query) };
@@ -52,20 +45,14 @@ export function roundRoutes(app: Router, context: ApiContext): void {
         return rows.map((row) => showRound(row, warnings, settings.traceUrlTemplate));
       });
     },
-  );
+  });
 
-  app.get(
-    '/v1/rounds/:id',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show a round with all its signed results',
-        tags,
-        params: Strict({ id: Uuid7 }),
-        response: { 200: RoundDetail },
-      },
-    },
-    async ({ params }) => {
+  api.get('/v1/rounds/:id', {
+    scope: 'monitors:read',
+    summary: 'Show a round with all its signed results',
+    params: Strict({ id: Uuid7 }),
+    response: { 200: RoundDetail },
+    handler: async ({ params }) => {
       const round = await selectRound(database, params.id);
       if (round === null) throw await absence(params.id, context);
       const results = await selectResults(database, [round.id]);
@@ -81,7 +68,7 @@ export function roundRoutes(app: Router, context: ApiContext): void {
         })),
       };
     },
-  );
+  });
 }
 
 /** Distinguishes a round that may have expired from one that never existed. */

@@ -6,7 +6,6 @@ import {
   TrustMonitorError,
   channelsOf,
   completeRouting,
-  parserOf,
   writtenRouting,
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
@@ -17,46 +16,27 @@ import { insertAudit, type Actor } from '../../../store/audit.ts';
 import { selectChannels } from '../../../store/channels.ts';
 import type { Queryable } from '../../../store/database.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../preconditions.ts';
-import { writtenBody } from '../written.ts';
-
-const tags = ['routing'];
-const FORMS = {
-  complete: parserOf(Routing),
-  fields: Object.keys(Routing.properties),
-  written: writtenRouting,
-};
+import { acceptEitherForm } from '../written.ts';
 
 export function routingRoutes(app: Router, { database }: ApiContext): void {
-  app.get(
-    '/v1/routing',
-    {
-      config: { scope: 'channels:read' },
-      schema: {
-        summary: 'Show alert routing; empty: every channel gets every alert',
-        tags,
-        response: { 200: RoutingResource },
-      },
-    },
-    async (_request, reply) => sendRouting(reply, (await selectRouting(database)) ?? {}),
-  );
+  const api = endpoints(app, 'routing');
+  api.get('/v1/routing', {
+    scope: 'channels:read',
+    summary: 'Show alert routing; empty: every channel gets every alert',
+    response: { 200: RoutingResource },
+    handler: async (_request, reply) => sendRouting(reply, (await selectRouting(database)) ?? {}),
+  });
 
-  app.put(
-    '/v1/routing',
-    {
-      config: { scope: 'channels:write' },
-      preValidation: async (request) => {
-        request.body = await writtenBody(request.body, FORMS, () => selectRouting(database));
-      },
-      schema: {
-        summary: 'Replace alert routing',
-        tags,
-        headers: PreconditionHeaders,
-        body: RoutingInput,
-        response: { 200: RoutingResource },
-      },
-    },
-    async ({ body, actor, headers }, reply) => {
+  api.put('/v1/routing', {
+    scope: 'channels:write',
+    summary: 'Replace alert routing',
+    headers: PreconditionHeaders,
+    body: RoutingInput,
+    response: { 200: RoutingResource },
+    preValidation: acceptEitherForm(Routing, writtenRouting, () => selectRouting(database)),
+    handler: async ({ body, actor, headers }, reply) => {
       const routing = completeRouting(body);
       await database.transaction(async (tx) => {
         await lock(tx, 'telling');
@@ -66,7 +46,7 @@ export function routingRoutes(app: Router, { database }: ApiContext): void {
       });
       return sendRouting(reply, routing);
     },
-  );
+  });
 }
 
 /** Writes the tree, unless it is unchanged. */

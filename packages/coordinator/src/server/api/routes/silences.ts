@@ -22,12 +22,10 @@ import {
   type StoredSilence,
 } from '../../../alerts/silences-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, paginate, BY_UUID, requireInstant } from '../page.ts';
+import { endpoints } from '../endpoints.ts';
+import { paginate, BY_UUID, requireInstant } from '../page.ts';
 import { found } from '../../errors.ts';
 
-const tags = ['silences'];
-const READ = { scope: 'incidents:read' as const };
-const WRITE = { scope: 'incidents:write' as const };
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
   ...PageQuery.properties,
@@ -37,72 +35,51 @@ const ListQuery = Strict({
 });
 
 export function silenceRoutes(app: Router, { database, clock }: ApiContext): void {
-  app.get(
-    '/v1/silences',
-    {
-      config: READ,
-      schema: {
-        summary: 'List silences, newest first, including ended ones',
-        tags,
-        querystring: ListQuery,
-        response: { 200: PageOf(SilenceResource) },
-      },
-    },
-    ({ query }) =>
+  const api = endpoints(app, 'silences');
+  api.get('/v1/silences', {
+    scope: 'incidents:read',
+    summary: 'List silences, newest first, including ended ones',
+    querystring: ListQuery,
+    response: { 200: PageOf(SilenceResource) },
+    handler: ({ query }) =>
       paginate(query, BY_UUID, async (before, limit) => {
         const filter = { state: query.state ?? null, before };
         const rows = await selectSilencePage(database, filter, limit);
         return rows.map((row) => showSilence(row, clock()));
       }),
-  );
+  });
 
-  app.get(
-    '/v1/silences/:id',
-    {
-      config: READ,
-      schema: { summary: 'Show a silence', tags, params: Path, response: { 200: SilenceResource } },
-    },
-    async ({ params }) => showSilence(await requireSilence(database, params.id), clock()),
-  );
+  api.get('/v1/silences/:id', {
+    scope: 'incidents:read',
+    summary: 'Show a silence',
+    params: Path,
+    response: { 200: SilenceResource },
+    handler: async ({ params }) => showSilence(await requireSilence(database, params.id), clock()),
+  });
 
-  app.post(
-    '/v1/silences',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Silence matching monitors; if none matches, the error suggests similar ones',
-        tags,
-        body: SilenceInput,
-        response: { 201: SilenceResource },
-      },
-    },
-    async ({ body, actor }, reply) => {
+  api.post('/v1/silences', {
+    scope: 'incidents:write',
+    summary: 'Silence matching monitors; if none matches, the error suggests similar ones',
+    body: SilenceInput,
+    response: { 201: SilenceResource },
+    handler: async ({ body, actor }, reply) => {
       const written = await createSilence({ database, clock }, body, actor);
       reply.status(201).header('location', `/v1/silences/${written.id}`);
       return showSilence(written, clock());
     },
-  );
+  });
 
-  app.delete(
-    '/v1/silences/:id',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'End a silence; alerts that are still open are sent then',
-        tags,
-        params: Path,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor }, reply) => {
-      await database.transaction(async (tx) => {
+  api.delete('/v1/silences/:id', {
+    scope: 'incidents:write',
+    summary: 'End a silence; alerts that are still open are sent then',
+    params: Path,
+    handler: ({ params: { id }, actor }) =>
+      database.transaction(async (tx) => {
         await requireSilence(tx, id);
         if (!(await endSilence(tx, id, actor.name))) return;
         await insertAudit(tx, { actor, action: 'silence.ended', subject: id });
-      });
-      return reply.status(204).send(null);
-    },
-  );
+      }),
+  });
 }
 
 export async function createSilence(

@@ -1,7 +1,6 @@
 /** A monitor's SLA: its credits, and the recipients of its monthly report. */
 import {
   formatTimestamp,
-  parserOf,
   Sla,
   SlaResource,
   Slug,
@@ -23,76 +22,51 @@ import type { Queryable } from '../../../store/database.ts';
 import { selectMonitor } from '../../../store/monitors.ts';
 import { requireScope } from '../access/auth.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT } from '../page.ts';
-import { writtenBody } from '../written.ts';
+import { endpoints } from '../endpoints.ts';
+import { acceptSpec } from '../written.ts';
 import { notFound, requireEmailChannel } from '../../errors.ts';
 
 const PATH = '/v1/monitors/:id/sla';
-const tags = ['reports'];
 const params = Strict({ id: Slug });
 const DELIVERIES_SHOWN = 100;
-/** A GET returns it only as `spec`. */
-const FORMS = { complete: parserOf(Sla), fields: [], written: (sla: Sla) => sla };
 
 export function slaRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'reports');
   const { database } = context;
 
-  app.get(
-    PATH,
-    {
-      config: { scope: 'monitors:read' },
-      schema: {
-        summary: "Show a monitor's SLA and the emails of its monthly reports",
-        tags,
-        params,
-        response: { 200: SlaResource },
-      },
-    },
-    ({ params: { id } }) => showSla(database, id),
-  );
+  api.get(PATH, {
+    scope: 'monitors:read',
+    summary: "Show a monitor's SLA and the emails of its monthly reports",
+    params,
+    response: { 200: SlaResource },
+    handler: ({ params: { id } }) => showSla(database, id),
+  });
 
-  app.put(
-    PATH,
-    {
-      config: { scope: 'monitors:write' },
-      preValidation: async (request) => {
-        request.body = await writtenBody(request.body, FORMS, () => Promise.resolve(null));
-      },
-      schema: {
-        summary: "Set a monitor's SLA: a signed report each month. `email` needs channels:write",
-        tags,
-        params,
-        body: Sla,
-        response: { 200: SlaResource },
-      },
-    },
-    async (request) => {
+  api.put(PATH, {
+    scope: 'monitors:write',
+    summary: "Set a monitor's SLA: a signed report each month. `email` needs channels:write",
+    params,
+    body: Sla,
+    response: { 200: SlaResource },
+    preValidation: acceptSpec,
+    handler: async (request) => {
       if (request.body.email !== undefined) requireScope(request, 'channels:write');
       await writeSla(context, request.params.id, request.body, request.actor);
       return showSla(database, request.params.id);
     },
-  );
+  });
 
-  app.delete(
-    PATH,
-    {
-      config: { scope: 'monitors:write' },
-      schema: {
-        summary: "Delete a monitor's SLA; signed reports are kept",
-        tags,
-        params,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor }, reply) => {
-      await database.transaction(async (tx) => {
+  api.delete(PATH, {
+    scope: 'monitors:write',
+    summary: "Delete a monitor's SLA; signed reports are kept",
+    params,
+    handler: ({ params: { id }, actor }) =>
+      database.transaction(async (tx) => {
         const before = digestOfState((await requireSla(tx, id)).definition);
         await deleteSla(tx, id);
         await insertAudit(tx, { actor, action: 'sla.deleted', subject: id, before });
-      });
-      return reply.status(204).send(null);
-    },
-  );
+      }),
+  });
 }
 
 async function writeSla(

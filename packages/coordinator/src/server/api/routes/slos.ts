@@ -11,7 +11,6 @@ import {
   Strict,
   TrustMonitorError,
   completeSlo,
-  parserOf,
   writtenSlo,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
@@ -23,18 +22,12 @@ import { shareLock } from '../../../store/advisory-locks.ts';
 import { selectChannels } from '../../../store/channels.ts';
 import { lockSlos, selectSlo, type StoredSlo } from '../../../slo/slos-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, paginate } from '../page.ts';
-import { writtenBody } from '../written.ts';
+import { endpoints, type Endpoints } from '../endpoints.ts';
+import { paginate } from '../page.ts';
+import { acceptEitherForm } from '../written.ts';
 import { notFound, requireSameId } from '../../errors.ts';
+import type { Actor } from '../../../store/audit.ts';
 
-const tags = ['service levels'];
-const READ = { scope: 'monitors:read' as const };
-const WRITE = { scope: 'monitors:write' as const };
-const FORMS = {
-  complete: parserOf(Slo),
-  fields: Object.keys(Slo.properties),
-  written: writtenSlo,
-};
 const BY_ID = { key: 'id', pattern: /^[a-z0-9:-]{1,80}$/ } as const;
 
 const Query = Strict({
@@ -45,24 +38,18 @@ const Query = Strict({
 });
 
 export function sloRoutes(app: Router, context: ApiContext): void {
-  readRoutes(app, context);
-  writeRoutes(app, context);
-  deleteRoute(app, context);
+  const api = endpoints(app, 'service levels');
+  readRoutes(api, context);
+  writeRoutes(api, context);
 }
 
-function readRoutes(app: Router, { database, clock, settings }: ApiContext): void {
-  app.get(
-    '/v1/slos',
-    {
-      config: READ,
-      schema: {
-        summary: 'List SLOs with their error budgets, by id',
-        tags,
-        querystring: Query,
-        response: { 200: PageOf(SloResource) },
-      },
-    },
-    async ({ query }) => {
+function readRoutes(api: Endpoints, { database, clock, settings }: ApiContext): void {
+  api.get('/v1/slos', {
+    scope: 'monitors:read',
+    summary: 'List SLOs with their error budgets, by id',
+    querystring: Query,
+    response: { 200: PageOf(SloResource) },
+    handler: async ({ query }) => {
       const selection = query.monitor === undefined ? {} : { monitor: query.monitor };
       const page = await paginate(query, BY_ID, async (after) =>
         (await loadObjectives(database, selection)).filter(({ id }) => id > (after ?? '')),
@@ -71,20 +58,14 @@ function readRoutes(app: Router, { database, clock, settings }: ApiContext): voi
       const byId = new Map(statuses.map((status) => [status.id, status]));
       return { ...page, data: page.data.flatMap(({ id }) => byId.get(id) ?? []) };
     },
-  );
+  });
 
-  app.get(
-    '/v1/slos/:id',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show an SLO and the incidents that used its budget',
-        tags,
-        params: Strict({ id: SloId }),
-        response: { 200: SloDetail },
-      },
-    },
-    async ({ params: { id } }) => {
+  api.get('/v1/slos/:id', {
+    scope: 'monitors:read',
+    summary: 'Show an SLO and the incidents that used its budget',
+    params: Strict({ id: SloId }),
+    response: { 200: SloDetail },
+    handler: async ({ params: { id } }) => {
       const [objective] = await loadObjectives(database, { id });
       if (objective === undefined) throw noSlo(id);
       const nowMs = clock();
@@ -99,96 +80,68 @@ function readRoutes(app: Router, { database, clock, settings }: ApiContext): voi
       });
       return { ...status, spending };
     },
-  );
+  });
 }
 
-function writeRoutes(app: Router, { database }: ApiContext): void {
-  app.post(
-    '/v1/slos',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Create an SLO for several monitors',
-        tags,
-        body: SloInput,
-        response: { 201: Slo },
-      },
-    },
-    async ({ body, actor }, reply) => {
+function writeRoutes(api: Endpoints, { database }: ApiContext): void {
+  const load = async (id: string) => (await selectSlo(database, id))?.definition;
+  const write = (definition: Slo, actor: Actor, check: (stored: StoredSlo | null) => void) =>
+    database.transaction(async (tx) => {
+      await shareLock(tx, 'telling');
+      await lockSlos(tx);
+      const stored = await selectSlo(tx, definition.id);
+      check(stored);
+      requireSloChannels(definition, await selectChannels(tx));
+      await writeSlo(tx, { definition, owner: null }, stored, actor);
+    });
+
+  api.post('/v1/slos', {
+    scope: 'monitors:write',
+    summary: 'Create an SLO for several monitors',
+    body: SloInput,
+    response: { 201: Slo },
+    handler: async ({ body, actor }, reply) => {
       const definition = completeSlo(body);
       const { id } = definition;
-      await database.transaction(async (tx) => {
-        await shareLock(tx, 'telling');
-        await lockSlos(tx);
-        if ((await selectSlo(tx, id)) !== null) {
-          throw new TrustMonitorError('conflict', `there is an objective ${id} already`, {
-            where: '/id',
-            hint: 'Replace it with PUT, or choose another id.',
-          });
-        }
-        requireSloChannels(definition, await selectChannels(tx));
-        await writeSlo(tx, { definition, owner: null }, null, actor);
+      await write(definition, actor, (stored) => {
+        if (stored === null) return;
+        throw new TrustMonitorError('conflict', `there is an objective ${id} already`, {
+          where: '/id',
+          hint: 'Replace it with PUT, or choose another id.',
+        });
       });
       return reply.status(201).header('location', `/v1/slos/${id}`).send(definition);
     },
-  );
+  });
 
-  app.put(
-    '/v1/slos/:id',
-    {
-      config: WRITE,
-      preValidation: async (request) => {
-        const stored = async () =>
-          (await selectSlo(database, request.params.id))?.definition ?? null;
-        request.body = await writtenBody(request.body, FORMS, stored);
-      },
-      schema: {
-        summary: 'Create or replace an SLO for several monitors',
-        tags,
-        params: Strict({ id: Slug }),
-        body: SloInput,
-        response: { 200: Slo },
-      },
-    },
-    async ({ params: { id }, body, actor }) => {
+  api.put('/v1/slos/:id', {
+    scope: 'monitors:write',
+    summary: 'Create or replace an SLO for several monitors',
+    params: Strict({ id: Slug }),
+    body: SloInput,
+    response: { 200: Slo },
+    preValidation: acceptEitherForm(Slo, writtenSlo, load),
+    handler: async ({ params: { id }, body, actor }) => {
       const definition = completeSlo({ id, ...body });
       requireSameId(definition.id, id);
-      await database.transaction(async (tx) => {
-        await shareLock(tx, 'telling');
-        await lockSlos(tx);
-        const stored = await selectSlo(tx, id);
-        requireUnowned(stored);
-        requireSloChannels(definition, await selectChannels(tx));
-        await writeSlo(tx, { definition, owner: null }, stored, actor);
-      });
+      await write(definition, actor, requireUnowned);
       return definition;
     },
-  );
-}
+  });
 
-function deleteRoute(app: Router, { database }: ApiContext): void {
-  app.delete(
-    '/v1/slos/:id',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Delete an SLO for several monitors',
-        tags,
-        params: Strict({ id: Slug }),
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor }, reply) => {
-      await database.transaction(async (tx) => {
+  api.delete('/v1/slos/:id', {
+    scope: 'monitors:write',
+    summary: 'Delete an SLO for several monitors',
+    params: Strict({ id: Slug }),
+    handler: ({ params: { id }, actor }) =>
+      database.transaction(async (tx) => {
         await lockSlos(tx);
         const stored = await selectSlo(tx, id);
         if (stored === null) throw noSlo(id);
         requireUnowned(stored);
         await removeSlo(tx, stored, actor);
-      });
-      return reply.status(204).send(null);
-    },
-  );
+      }),
+  });
 }
 
 /** The next apply would undo a change to an SLO from a file. */

@@ -7,22 +7,17 @@ import { selectDrains } from '../../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../../fleet/quarantine/quarantine-table.ts';
 import { countByVerdict } from '../../../store/monitors.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { healthOf } from './health.ts';
 import { agentsOf, regionsOf } from './network.ts';
 
 export function statusRoutes(app: Router, context: ApiContext): void {
-  app.get(
-    '/v1/status',
-    {
-      config: { scope: 'monitors:read' },
-      schema: {
-        summary: 'Show a summary of monitors, incidents, regions and agents',
-        tags: ['health'],
-        response: { 200: StatusResource },
-      },
-    },
-    () => statusOf(context),
-  );
+  endpoints(app, 'health').get('/v1/status', {
+    scope: 'monitors:read',
+    summary: 'Show a summary of monitors, incidents, regions and agents',
+    response: { 200: StatusResource },
+    handler: () => statusOf(context),
+  });
 }
 
 async function statusOf(context: ApiContext): Promise<StatusResource> {

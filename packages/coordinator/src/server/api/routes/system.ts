@@ -7,6 +7,7 @@ import { selectNewestCheckpoint } from '../../../store/log.ts';
 import { selectSystem } from './system-table.ts';
 import { COORDINATOR_VERSION } from '../../../runtime/version.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { healthOf } from './health.ts';
 
 /** A slower component counts as unavailable. */
@@ -14,18 +15,12 @@ const ANSWER_LIMIT_MS = 2_000;
 
 export function systemRoutes(app: Router, context: ApiContext): void {
   const startedAt = formatTimestamp(context.clock());
-  app.get(
-    '/v1/system',
-    {
-      config: { scope: 'read' },
-      schema: {
-        summary: 'Show system status: broker, database, key ring, log, outbox',
-        tags: ['health'],
-        response: { 200: SystemResource },
-      },
-    },
-    () => systemOf(context, startedAt),
-  );
+  endpoints(app, 'health').get('/v1/system', {
+    scope: 'read',
+    summary: 'Show system status: broker, database, key ring, log, outbox',
+    response: { 200: SystemResource },
+    handler: () => systemOf(context, startedAt),
+  });
 }
 
 async function systemOf(context: ApiContext, startedAt: string): Promise<SystemResource> {

@@ -23,81 +23,59 @@ import {
   type ListedToken,
 } from '../access/tokens-table.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { digestOfState } from '../../../runtime/state-digest.ts';
-import { NO_CONTENT, paginate, BY_UUID } from '../page.ts';
+import { paginate, BY_UUID } from '../page.ts';
 import { hashToken, newToken } from '../../../runtime/token.ts';
 import { found, invalidInput } from '../../errors.ts';
 
-const tags = ['tokens'];
 const Path = Strict({ id: Uuid7 });
-const READ = { scope: 'tokens:read' as const };
-const WRITE = { scope: 'tokens:write' as const };
 
 export function tokenRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'tokens');
   const { database, clock } = context;
 
-  app.get(
-    '/v1/tokens',
-    {
-      config: READ,
-      schema: {
-        summary: 'List tokens, newest first, including revoked ones',
-        tags,
-        querystring: PageQuery,
-        response: { 200: PageOf(TokenResource) },
-      },
-    },
-    ({ query }) =>
+  api.get('/v1/tokens', {
+    scope: 'tokens:read',
+    summary: 'List tokens, newest first, including revoked ones',
+    querystring: PageQuery,
+    response: { 200: PageOf(TokenResource) },
+    handler: ({ query }) =>
       paginate(query, BY_UUID, async (before, limit) =>
         (await selectTokenPage(database, before, limit)).map((row) => showToken(row, clock())),
       ),
-  );
+  });
 
-  app.get(
-    '/v1/tokens/:id',
-    {
-      config: READ,
-      schema: { summary: 'Show a token', tags, params: Path, response: { 200: TokenResource } },
-    },
-    async ({ params: { id } }) => showToken(await requireToken(database, id), clock()),
-  );
+  api.get('/v1/tokens/:id', {
+    scope: 'tokens:read',
+    summary: 'Show a token',
+    params: Path,
+    response: { 200: TokenResource },
+    handler: async ({ params: { id } }) => showToken(await requireToken(database, id), clock()),
+  });
 
-  app.post(
-    '/v1/tokens',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Create a token; it is shown only in this response',
-        tags,
-        body: TokenInput,
-        response: { 201: CreatedToken },
-      },
-    },
-    async ({ body, actor, token }, reply) => {
+  api.post('/v1/tokens', {
+    scope: 'tokens:write',
+    summary: 'Create a token; it is shown only in this response',
+    body: TokenInput,
+    response: { 201: CreatedToken },
+    handler: async ({ body, actor, token }, reply) => {
       requireHeld(body.scopes, token?.scopes ?? []);
       const made = newToken();
       const stored = await storeToken(context, body, made, actor);
       reply.status(201).header('location', `/v1/tokens/${stored.id}`);
       return { ...showToken(stored, clock()), token: made };
     },
-  );
+  });
 
-  app.delete(
-    '/v1/tokens/:id',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Revoke a token, from the next request on',
-        tags,
-        params: Path,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params, actor, token }, reply) => {
+  api.delete('/v1/tokens/:id', {
+    scope: 'tokens:write',
+    summary: 'Revoke a token, from the next request on',
+    params: Path,
+    handler: async ({ params, actor, token }) => {
       await database.transaction((tx) => revoke(tx, params.id, token?.scopes ?? [], actor));
-      return reply.status(204).send(null);
     },
-  );
+  });
 }
 
 async function requireToken(db: Queryable, id: Uuid7): Promise<ListedToken> {

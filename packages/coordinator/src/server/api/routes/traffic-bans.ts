@@ -16,10 +16,10 @@ import {
   selectTrafficBanPage,
 } from '../../../traffic/bans/bans-table.ts';
 import type { ApiContext, Router } from '../context.ts';
-import { NO_CONTENT, paginate, BY_UUID } from '../page.ts';
+import { endpoints } from '../endpoints.ts';
+import { paginate, BY_UUID } from '../page.ts';
 import { found } from '../../errors.ts';
 
-const tags = ['traffic'];
 const Path = Strict({ id: Uuid7 });
 const ListQuery = Strict({
   ...PageQuery.properties,
@@ -30,59 +30,38 @@ const ListQuery = Strict({
 });
 
 export function trafficBanRoutes(app: Router, { database }: ApiContext): void {
-  app.get(
-    '/v1/traffic-bans',
-    {
-      config: { scope: 'bans:read' },
-      schema: {
-        summary: 'List banned clients of monitored services, newest first',
-        tags,
-        querystring: ListQuery,
-        response: { 200: PageOf(TrafficBanResource) },
-      },
-    },
-    async ({ query }) => {
-      const { service = null, state = null } = query;
-      return paginate(query, BY_UUID, (before, limit) =>
-        selectTrafficBanPage(database, { service, state, before }, limit),
-      );
-    },
-  );
+  const api = endpoints(app, 'traffic');
+  api.get('/v1/traffic-bans', {
+    scope: 'bans:read',
+    summary: 'List banned clients of monitored services, newest first',
+    querystring: ListQuery,
+    response: { 200: PageOf(TrafficBanResource) },
+    handler: ({ query }) =>
+      paginate(query, BY_UUID, (before, limit) => {
+        const { service = null, state = null } = query;
+        return selectTrafficBanPage(database, { service, state, before }, limit);
+      }),
+  });
 
-  app.get(
-    '/v1/traffic-bans/:id',
-    {
-      config: { scope: 'bans:read' },
-      schema: {
-        summary: 'Get the ban of a client',
-        tags,
-        params: Path,
-        response: { 200: TrafficBanResource },
-      },
-    },
-    ({ params: { id } }) => requireBan(database, id),
-  );
+  api.get('/v1/traffic-bans/:id', {
+    scope: 'bans:read',
+    summary: 'Get the ban of a client',
+    params: Path,
+    response: { 200: TrafficBanResource },
+    handler: ({ params: { id } }) => requireBan(database, id),
+  });
 
-  app.delete(
-    '/v1/traffic-bans/:id',
-    {
-      config: { scope: 'bans:write' },
-      schema: {
-        summary: 'Lift the ban of a client; it is `lifting` until its agent confirms',
-        tags,
-        params: Path,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor }, reply) => {
-      await database.transaction(async (tx) => {
+  api.delete('/v1/traffic-bans/:id', {
+    scope: 'bans:write',
+    summary: 'Lift the ban of a client; it is `lifting` until its agent confirms',
+    params: Path,
+    handler: ({ params: { id }, actor }) =>
+      database.transaction(async (tx) => {
         await requireBan(tx, id);
         if (!(await requestLift(tx, id, actor.name))) return;
         await insertAudit(tx, { actor, action: 'traffic_ban.lift_requested', subject: id });
-      });
-      return reply.status(204).send(null);
-    },
-  );
+      }),
+  });
 }
 
 async function requireBan(db: Queryable, id: Uuid7): Promise<TrafficBanResource> {

@@ -77,7 +77,7 @@ export function confirmationMessage(page: StatusPage, publicUrl: string, secret:
   return {
     subject: `${isolated(title)}: confirm your subscription`,
     text: [
-      `Somebody, probably you, asked for updates of "${isolated(title)}" at this address.`,
+      `Someone, probably you, asked for updates of "${isolated(title)}" at this address.`,
       '',
       `Confirm it here: ${confirmUrl}`,
       '',

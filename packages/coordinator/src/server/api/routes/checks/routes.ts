@@ -8,6 +8,7 @@ import { insertAudit } from '../../../../store/audit.ts';
 import { membersOf } from '../../../../loop/watch-list.ts';
 import { requireScope } from '../../access/auth.ts';
 import type { ApiContext, Router } from '../../context.ts';
+import { endpoints } from '../../endpoints.ts';
 import { asReleased } from '../../released.ts';
 import { limitExceeded, type ApiLimits } from '../../limits.ts';
 import { requireMonitor } from '../show-monitor.ts';
@@ -20,28 +21,22 @@ const NDJSON = 'application/x-ndjson';
 export function checkRoutes(app: Router, context: ApiContext): void {
   const running = new Set<{ token: string }>();
 
-  app.post(
-    '/v1/checks',
-    {
-      config: { scope: 'checks:run' },
-      schema: {
-        operationId: 'runCheck',
-        summary: 'Run a check once from the given regions',
-        description:
-          'Each line, or each event where `Accept` asks for text/event-stream, is one step: ' +
-          '`check.started`, a `check.result` for every attempt as its region reports, ' +
-          '`check.silent` for regions that did not, and `check.verdict`.',
-        tags: ['checks'],
-        body: CheckInput,
-        response: {
-          200: {
-            description: 'The steps, as they happen',
-            content: { [NDJSON]: { schema: CheckEvent }, [SSE]: { schema: CheckEvent } },
-          },
-        },
+  endpoints(app, 'checks').post('/v1/checks', {
+    scope: 'checks:run',
+    operationId: 'runCheck',
+    summary: 'Run a check once from the given regions',
+    description:
+      'Each line, or each event where `Accept` asks for text/event-stream, is one step: ' +
+      '`check.started`, a `check.result` for every attempt as its region reports, ' +
+      '`check.silent` for regions that did not, and `check.verdict`.',
+    body: CheckInput,
+    response: {
+      200: {
+        description: 'The steps, as they happen',
+        content: { [NDJSON]: { schema: CheckEvent }, [SSE]: { schema: CheckEvent } },
       },
     },
-    async (request, reply) => {
+    handler: async (request, reply) => {
       const { body, actor, token, headers } = request;
       const check = await prepare(body, request, context);
       if (!context.bus.connected) throw brokerUnreachable();
@@ -74,7 +69,7 @@ export function checkRoutes(app: Router, context: ApiContext): void {
         });
       return stream.send(reply, isSse ? SSE : NDJSON);
     },
-  );
+  });
 }
 
 /**

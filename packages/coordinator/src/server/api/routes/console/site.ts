@@ -3,20 +3,12 @@ import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { mediaTypeOf } from '../../../media-types.ts';
 
 const compress = promisify(gzip);
 
-const TYPES: Readonly<Record<string, string>> = {
-  html: 'text/html; charset=utf-8',
-  js: 'text/javascript; charset=utf-8',
-  css: 'text/css; charset=utf-8',
-  svg: 'image/svg+xml',
-  json: 'application/json',
-  webmanifest: 'application/manifest+json',
-};
-
 /** A single segment, which prevents path traversal. */
-const NAME = /^[A-Za-z0-9_-][A-Za-z0-9._-]*\.([a-z]+)$/;
+const ASSET_NAME = /^[\w-][\w.-]*\.(?:html|js|css|svg|json|webmanifest)$/;
 
 export interface SiteFile {
   readonly type: string;
@@ -47,29 +39,28 @@ export class ConsoleSite {
     const version = `${known.ctimeMs}/${known.size}`;
     const cached = this.#pages.get(name);
     if (cached?.version === version) return cached.file;
-    const file = read(url, NAME.exec(name)?.[1] ?? '');
+    const file = read(url);
     this.#pages.set(name, { version, file });
     return file;
   }
 
   /** A file in `assets`. It never changes, so it is read and compressed once. */
   async asset(name: string): Promise<SiteFile | null> {
-    const extension = NAME.exec(name)?.[1];
-    if (extension === undefined || !(extension in TYPES)) return null;
+    if (!ASSET_NAME.test(name)) return null;
     const known = this.#assets.get(name);
     if (known !== undefined) return known;
-    const file = read(new URL(`assets/${name}`, this.#folder), extension);
+    const file = read(new URL(`assets/${name}`, this.#folder));
     // Do not cache misses: the next build may add the file, and anyone can request any name.
     if ((await file) !== null) this.#assets.set(name, file);
     return file;
   }
 }
 
-async function read(file: URL, extension: string): Promise<SiteFile | null> {
+async function read(file: URL): Promise<SiteFile | null> {
   const bytes = await readFile(file).catch(() => null);
   if (bytes === null) return null;
   return {
-    type: TYPES[extension] ?? 'application/octet-stream',
+    type: mediaTypeOf(file.pathname),
     bytes,
     gzipped: await compress(bytes),
     etag: `"${createHash('sha256').update(bytes).digest('hex').slice(0, 32)}"`,

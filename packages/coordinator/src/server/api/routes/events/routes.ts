@@ -2,6 +2,7 @@
 import { LIVE_EVENT_TYPES, LiveEvent, Slug, Strict } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import type { ApiContext, Router } from '../../context.ts';
+import { endpoints } from '../../endpoints.ts';
 import { limitExceeded } from '../../limits.ts';
 import { OutStream, sseEvent } from '../../stream.ts';
 import { EventFeed, type NumberedEvent } from './feed.ts';
@@ -34,29 +35,23 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
     done();
   });
 
-  app.get(
-    '/v1/events',
-    {
-      config: { scope: 'events:read' },
-      schema: {
-        operationId: 'streamEvents',
-        summary: 'Stream live events',
-        description:
-          'Server-sent events. If `Last-Event-ID` is too old to resume from, the first event is ' +
-          '`stream.reset`: reload your data and keep listening. When the token or the session ' +
-          'ends, the last event is `stream.ended`.',
-        tags: ['events'],
-        querystring: Query,
-        headers: Headers,
-        response: {
-          200: {
-            description: 'An endless stream',
-            content: { 'text/event-stream': { schema: LiveEvent } },
-          },
-        },
+  endpoints(app, 'events').get('/v1/events', {
+    scope: 'events:read',
+    operationId: 'streamEvents',
+    summary: 'Stream live events',
+    description:
+      'Server-sent events. If `Last-Event-ID` is too old to resume from, the first event is ' +
+      '`stream.reset`: reload your data and keep listening. When the token or the session ' +
+      'ends, the last event is `stream.ended`.',
+    querystring: Query,
+    headers: Headers,
+    response: {
+      200: {
+        description: 'An endless stream',
+        content: { 'text/event-stream': { schema: LiveEvent } },
       },
     },
-    async ({ query, headers, permission }, reply) => {
+    handler: async ({ query, headers, permission }, reply) => {
       if (streams.size >= limits['event-streams']) {
         throw limitExceeded('event-streams', limits, 'rate.limited');
       }
@@ -77,7 +72,7 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
       reply.header('last-event-id', `${start.row}-${start.index}`);
       return stream.send(reply, 'text/event-stream');
     },
-  );
+  });
 }
 
 type Wanted = (event: LiveEvent) => boolean;

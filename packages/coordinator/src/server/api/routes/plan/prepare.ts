@@ -40,9 +40,8 @@ export function prepareWindows(
     ids.add(input.id);
     return prepareWindow(input, nowMs);
   });
-  const [first] = faults;
-  if (first === undefined) return windows;
-  throw new TrustMonitorError('input.invalid', first.detail, { fields: faults });
+  requireNoFaults(faults);
+  return windows;
 }
 
 /** `slos` is null if the plan omits them. */
@@ -87,10 +86,7 @@ export async function preparePlan(
     faults.push(...(await faultsOfDependencies(monitors, body, context.database)));
     faults.push(...(await faultsOfSecrets(monitors, context.database)));
   }
-  const [first] = faults;
-  if (first !== undefined) {
-    throw new TrustMonitorError('input.invalid', first.detail, { fields: faults });
-  }
+  requireNoFaults(faults);
   const owner = ownerOf(body);
   return { owner, prune, takeOver, monitors, slos: body.slos === undefined ? null : slos };
 }
@@ -176,6 +172,11 @@ async function faultsOfSecrets(
     first += part.length;
   }
   return faults;
+}
+
+function requireNoFaults(fields: readonly FieldError[]): void {
+  const [first] = fields;
+  if (first !== undefined) throw new TrustMonitorError('input.invalid', first.detail, { fields });
 }
 
 function requireNewId({ id }: { readonly id: string }, before: Set<string>, what: string): void {

@@ -12,7 +12,7 @@ import {
 import type { FastifyRequest } from 'fastify';
 import { writeChannel } from '../../../../alerts/channels/channels.ts';
 import { applyWindows, touchesWindows } from '../../../../maintenance/windows.ts';
-import { applyChanges, planChanges } from '../../../../monitors/apply.ts';
+import { applyChanges, planChanges, partsOf } from '../../../../monitors/apply.ts';
 import { withEarlierIds } from '../../../../monitors/earlier-ids.ts';
 import { requireChannels } from '../../../../monitors/monitors.ts';
 import type { SecretBox } from '../../../../runtime/secret-box.ts';
@@ -24,14 +24,13 @@ import { selectChannel, selectChannels } from '../../../../store/channels.ts';
 import type { Queryable } from '../../../../store/database.ts';
 import { requireScope } from '../../access/auth.ts';
 import type { ApiContext, Router } from '../../context.ts';
+import { endpoints } from '../../endpoints.ts';
 import { changeSigned } from '../../signed-change.ts';
 import { OutStream } from '../../stream.ts';
 import { requireNamedChannels, writeRouting } from '../routing.ts';
 import { readPlans } from './body.ts';
 import { faultsOf, preparePlan, prepareWindows } from './prepare.ts';
-import { streamProgress, type ApplyStep } from './progress.ts';
-
-const tags = ['monitors as code'];
+import { problemOfError } from '../../problems.ts';
 
 const NDJSON = 'application/x-ndjson';
 const AS_LINES =
@@ -39,26 +38,21 @@ const AS_LINES =
   'monitor per line.';
 
 export function planRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'monitors as code');
   const { database, secretBox, settings } = context;
   const bodyLimit = settings.apiLimits['apply-bytes'];
   readPlans(app, settings.apiLimits);
 
-  app.post(
-    '/v1/plan',
-    {
-      config: { scope: 'monitors:read' },
-      bodyLimit,
-      schema: {
-        summary: 'Preview the changes that an apply would make',
-        description:
-          'For a token without `monitors:write`, a monitor with a secret value is always ' +
-          `an \`update\`: whether the value is the stored one is not revealed. ${AS_LINES}`,
-        tags,
-        body: PlanInput,
-        response: { 200: PlanResult },
-      },
-    },
-    async ({ body: written, token }) => {
+  api.post('/v1/plan', {
+    scope: 'monitors:read',
+    summary: 'Preview the changes that an apply would make',
+    description:
+      'For a token without `monitors:write`, a monitor with a secret value is always ' +
+      `an \`update\`: whether the value is the stored one is not revealed. ${AS_LINES}`,
+    body: PlanInput,
+    response: { 200: PlanResult },
+    bodyLimit,
+    handler: async ({ body: written, token }) => {
       const body = await withEarlierIds(database, written);
       const { slos, ...plan } = await preparePlan(body, context);
       prepareWindows(body.maintenance ?? [], context.clock());
@@ -69,32 +63,26 @@ export function planRoutes(app: Router, context: ApiContext): void {
         ...(slos === null ? {} : { slos: await planSlos(database, { ...plan, slos }) }),
       };
     },
-  );
+  });
 
-  app.post(
-    '/v1/apply',
-    {
-      config: { scope: 'monitors:write' },
-      bodyLimit,
-      schema: {
-        summary: 'Apply monitors and channels atomically',
-        description:
-          `${AS_LINES} With \`Accept: application/x-ndjson\` the response streams progress: ` +
-          '`apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.',
-        tags,
-        body: PlanInput,
-        response: {
-          200: {
-            description: 'The changes; or, as NDJSON, the progress',
-            content: {
-              'application/json': { schema: PlanResult },
-              [NDJSON]: { schema: ApplyEvent },
-            },
-          },
+  api.post('/v1/apply', {
+    scope: 'monitors:write',
+    summary: 'Apply monitors and channels atomically',
+    description:
+      `${AS_LINES} With \`Accept: application/x-ndjson\` the response streams progress: ` +
+      '`apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.',
+    body: PlanInput,
+    response: {
+      200: {
+        description: 'The changes; or, as NDJSON, the progress',
+        content: {
+          'application/json': { schema: PlanResult },
+          [NDJSON]: { schema: ApplyEvent },
         },
       },
     },
-    async (request, reply) => {
+    bodyLimit,
+    handler: async (request, reply) => {
       if (request.headers.accept?.includes(NDJSON) !== true) {
         return applyPlan(request, context, () => undefined);
       }
@@ -102,7 +90,30 @@ export function planRoutes(app: Router, context: ApiContext): void {
       void streamProgress(stream, (emit) => applyPlan(request, context, emit), context);
       return stream.send(reply, NDJSON);
     },
-  );
+  });
+}
+
+type ApplyStep = Extract<ApplyEvent, { type: 'apply.progress' }>['step'];
+
+/** Streams the progress of an apply as NDJSON. */
+async function streamProgress(
+  stream: OutStream,
+  apply: (emit: (step: ApplyStep, done: number) => void) => Promise<PlanResult>,
+  { log }: ApiContext,
+): Promise<void> {
+  const send = (event: ApplyEvent): boolean => stream.write(`${JSON.stringify(event)}\n`);
+  try {
+    const result = await apply((step, done) => send({ type: 'apply.progress', step, done }));
+    for (const changes of partsOf(result.changes)) {
+      send({ type: 'apply.changes', changes });
+      await stream.caughtUp();
+    }
+    const { owner, slos } = result;
+    send({ type: 'apply.done', owner, ...(slos === undefined ? {} : { slos }) });
+  } catch (error) {
+    send({ type: 'apply.failed', problem: problemOfError(error, log) });
+  }
+  stream.end();
 }
 
 const writesChannels = ({ channels = [], routing }: PlanInput): boolean =>

@@ -15,6 +15,7 @@ import { OidcProvider, type Person } from '../../../oidc/provider.ts';
 import type { OidcSettings } from '../../../oidc/settings.ts';
 import { insertAudit } from '../../../../store/audit.ts';
 import type { ApiContext, Router } from '../../context.ts';
+import { endpoints } from '../../endpoints.ts';
 import { actorOf } from '../../defence/caller.ts';
 import { beginSession, setSession, type NewSession } from './begin.ts';
 import { isOverHttps, pendingCookie, pendingOf } from './cookie.ts';
@@ -36,22 +37,16 @@ export function oidcRoutes(app: Router, context: ApiContext): void {
   const provider =
     oidc && new OidcProvider(oidc, { redirectUri: publicUrl + CALLBACK, clock, log });
 
-  app.get(
-    '/v1/session/ways',
-    {
-      config: { scope: 'public' },
-      schema: {
-        summary: "List the console's sign-in methods other than a token",
-        tags: ['session'],
-        response: { 200: SignInWays },
-      },
-    },
-    async (): Promise<SignInWays> => {
+  endpoints(app, 'session').get('/v1/session/ways', {
+    scope: 'public',
+    summary: "List the console's sign-in methods other than a token",
+    response: { 200: SignInWays },
+    handler: async (): Promise<SignInWays> => {
       if (oidc === null || provider === null) return { oidc: null };
       const isReachable = await provider.isReachable();
       return { oidc: { name: oidc.name, url: publicUrl + BEGIN, isReachable } };
     },
-  );
+  });
 
   if (oidc === null || provider === null) return;
   const parts = { context, oidc, provider };

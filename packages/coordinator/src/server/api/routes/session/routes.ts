@@ -11,7 +11,7 @@ import type { Queryable } from '../../../../store/database.ts';
 import { deleteSession, insertSignInCode, takeSignInCode } from '../../access/sessions-table.ts';
 import type { StoredToken } from '../../access/tokens-table.ts';
 import type { ApiContext, Router } from '../../context.ts';
-import { NO_CONTENT } from '../../page.ts';
+import { endpoints } from '../../endpoints.ts';
 import { hashToken, newSecret } from '../../../../runtime/token.ts';
 import { beginSession, setSession } from './begin.ts';
 import { isOverHttps, sessionCookie, sessionIdOf } from './cookie.ts';
@@ -19,39 +19,29 @@ import { oidcRoutes } from './oidc.ts';
 import { requireSameOrigin } from './same-origin.ts';
 import { findToken } from '../../access/auth.ts';
 
-const tags = ['session'];
 const CODE_MINUTES = 30;
 
 export function sessionRoutes(app: Router, context: ApiContext): void {
+  const api = endpoints(app, 'session');
   const { database, settings } = context;
   oidcRoutes(app, context);
 
-  app.get(
-    '/v1/session',
-    {
-      config: { scope: 'token' },
-      schema: {
-        summary: 'Show the caller and their permissions',
-        tags,
-        response: { 200: SessionResource },
-      },
-    },
-    ({ token, sessionEndsAt }) => showSession(requireKnown(token), sessionEndsAt, settings.network),
-  );
+  api.get('/v1/session', {
+    scope: 'token',
+    summary: 'Show the caller and their permissions',
+    response: { 200: SessionResource },
+    handler: ({ token, sessionEndsAt }) =>
+      showSession(requireKnown(token), sessionEndsAt, settings.network),
+  });
 
-  app.post(
-    '/v1/session',
-    {
-      config: { scope: 'public', isSignIn: true },
-      schema: {
-        operationId: 'signIn',
-        summary: 'Sign in: exchange a token for a session cookie',
-        tags,
-        body: SessionInput,
-        response: { 201: SessionResource },
-      },
-    },
-    async (request, reply) => {
+  api.post('/v1/session', {
+    scope: 'public',
+    config: { isSignIn: true },
+    operationId: 'signIn',
+    summary: 'Sign in: exchange a token for a session cookie',
+    body: SessionInput,
+    response: { 201: SessionResource },
+    handler: async (request, reply) => {
       requireSameOrigin(request);
       const { token, begun } = await database.transaction(async (tx) => {
         const token = await tokenOf(tx, request.body);
@@ -61,32 +51,24 @@ export function sessionRoutes(app: Router, context: ApiContext): void {
       setSession(reply.status(201), begun, context);
       return showSession(token, begun.endsAt, settings.network);
     },
-  );
+  });
 
-  app.delete(
-    '/v1/session',
-    {
-      config: { scope: 'token' },
-      schema: { operationId: 'signOut', summary: 'Sign out', tags, response: { 204: NO_CONTENT } },
-    },
-    async (request, reply) => {
+  api.delete('/v1/session', {
+    scope: 'token',
+    operationId: 'signOut',
+    summary: 'Sign out',
+    handler: async (request, reply) => {
       await end(context, request);
       const cookie = sessionCookie('', 0, isOverHttps(request, settings.publicUrl));
-      return reply.status(204).header('set-cookie', cookie).send(null);
+      reply.header('set-cookie', cookie);
     },
-  );
+  });
 
-  app.post(
-    '/v1/session/codes',
-    {
-      config: { scope: 'token' },
-      schema: {
-        summary: 'Create a one-time sign-in code with the permissions of the calling token',
-        tags,
-        response: { 201: SignInCode },
-      },
-    },
-    async ({ token, actor, sessionEndsAt }, reply) => {
+  api.post('/v1/session/codes', {
+    scope: 'token',
+    summary: 'Create a one-time sign-in code with the permissions of the calling token',
+    response: { 201: SignInCode },
+    handler: async ({ token, actor, sessionEndsAt }, reply) => {
       if (sessionEndsAt !== null) {
         throw new TrustMonitorError('auth.forbidden', 'a session cannot create sign-in codes', {
           hint: 'Send the token itself.',
@@ -94,7 +76,7 @@ export function sessionRoutes(app: Router, context: ApiContext): void {
       }
       return reply.status(201).send(await makeCode(context, requireKnown(token), actor));
     },
-  );
+  });
 }
 
 function requireKnown(token: StoredToken | null): StoredToken {

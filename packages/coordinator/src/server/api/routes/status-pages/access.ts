@@ -14,10 +14,9 @@ import type { StoredPage } from '../../../status-page/status-pages-table.ts';
 import { useSession } from '../../access/sessions-table.ts';
 import type { StoredToken } from '../../access/tokens-table.ts';
 import { isOverHttps, sessionIdOf } from '../session/cookie.ts';
-import type { PageContext } from './context.ts';
 import { formOf, homeOf, sendForm, type PagePath } from './visit.ts';
 import { PUBLIC_PAGE } from '../../browser.ts';
-import type { Router } from '../../context.ts';
+import { type PageContext, type Router } from '../../context.ts';
 import { bearerOf, findToken } from '../../access/auth.ts';
 
 /** Redirect only to the page's own documents. */

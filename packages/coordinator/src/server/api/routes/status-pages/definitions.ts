@@ -9,7 +9,8 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import type { Router } from '../../context.ts';
+import { type PageContext, type Router } from '../../context.ts';
+import { endpoints, type Endpoints } from '../../endpoints.ts';
 import { digestOfState } from '../../../../runtime/state-digest.ts';
 import { filesToExport } from '../../../status-page/export.ts';
 import { requirePresentable } from '../../../status-page/presentable.ts';
@@ -23,90 +24,63 @@ import {
   selectStatusPages,
 } from '../../../status-page/status-pages-table.ts';
 import { requireScope } from '../../access/auth.ts';
-import { NO_CONTENT, paginate, BY_SLUG } from '../../page.ts';
+import { paginate, BY_SLUG } from '../../page.ts';
 import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../preconditions.ts';
-import type { PageContext } from './context.ts';
 import { hostnameOf } from './domains.ts';
 import { requireSameId } from '../../../errors.ts';
 
-const tags = ['status pages'];
-const READ = { scope: 'pages:read' as const };
-const WRITE = { scope: 'pages:write' as const };
 const Path = Strict({ id: Slug });
 
 export function definitionRoutes(app: Router, context: PageContext): void {
-  readRoutes(app, context);
-  writeRoutes(app, context);
-}
-
-function readRoutes(app: Router, context: PageContext): void {
   const { database } = context;
+  const api = endpoints(app, 'status pages');
 
-  app.get(
-    '/v1/status-pages',
-    {
-      config: READ,
-      schema: {
-        summary: 'List status pages, by id',
-        tags,
-        querystring: PageQuery,
-        response: { 200: PageOf(StatusPage) },
-      },
-    },
-    ({ query }) =>
+  api.get('/v1/status-pages', {
+    scope: 'pages:read',
+    summary: 'List status pages, by id',
+    querystring: PageQuery,
+    response: { 200: PageOf(StatusPage) },
+    handler: ({ query }) =>
       paginate(query, BY_SLUG, (after, limit) => selectStatusPages(database, after ?? '', limit)),
-  );
+  });
 
-  app.get(
-    '/v1/status-pages/:id',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show the definition of a status page',
-        tags,
-        params: Path,
-        response: { 200: StatusPage },
-      },
-    },
-    async ({ params }, reply) => {
+  api.get('/v1/status-pages/:id', {
+    scope: 'pages:read',
+    summary: 'Show the definition of a status page',
+    params: Path,
+    response: { 200: StatusPage },
+    handler: async ({ params }, reply) => {
       const { page } = await requireStatusPage(database, params.id);
       reply.header('etag', etagOf(page));
       return page;
     },
-  );
+  });
 
-  app.get(
-    '/v1/status-pages/:id/files',
-    {
-      config: READ,
-      schema: {
-        summary: 'Export a status page as files for another host',
-        tags,
-        params: Path,
-        querystring: Strict({ base: StatusPageFiles.properties.base }),
-        response: { 200: StatusPageFiles },
-      },
-    },
-    async ({ params, query }) =>
+  api.get('/v1/status-pages/:id/files', {
+    scope: 'pages:read',
+    summary: 'Export a status page as files for another host',
+    params: Path,
+    querystring: Strict({ base: StatusPageFiles.properties.base }),
+    response: { 200: StatusPageFiles },
+    handler: async ({ params, query }) =>
       filesToExport((await requireStatusPage(database, params.id)).page, query.base, context),
-  );
+  });
+
+  writeRoutes(api, context);
 }
 
-function writeRoutes(app: Router, { database, directory, secretBox, settings }: PageContext): void {
-  app.put(
-    '/v1/status-pages/:id',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Create or replace a status page',
-        tags,
-        params: Path,
-        headers: PreconditionHeaders,
-        body: StatusPage,
-        response: { 200: StatusPage },
-      },
-    },
-    async (request, reply) => {
+function writeRoutes(
+  api: Endpoints,
+  { database, directory, secretBox, settings }: PageContext,
+): void {
+  api.put('/v1/status-pages/:id', {
+    scope: 'pages:write',
+    summary: 'Create or replace a status page',
+    params: Path,
+    headers: PreconditionHeaders,
+    body: StatusPage,
+    response: { 200: StatusPage },
+    handler: async (request, reply) => {
       const { body, actor, headers } = request;
       const { id } = request.params;
       requireSameId(body.id, id);
@@ -124,21 +98,14 @@ function writeRoutes(app: Router, { database, directory, secretBox, settings }: 
       reply.header('etag', etagOf(page));
       return page;
     },
-  );
+  });
 
-  app.delete(
-    '/v1/status-pages/:id',
-    {
-      config: WRITE,
-      schema: {
-        summary: 'Delete a status page',
-        tags,
-        params: Path,
-        headers: PreconditionHeaders,
-        response: { 204: NO_CONTENT },
-      },
-    },
-    async ({ params: { id }, actor, headers }, reply) => {
+  api.delete('/v1/status-pages/:id', {
+    scope: 'pages:write',
+    summary: 'Delete a status page',
+    params: Path,
+    headers: PreconditionHeaders,
+    handler: async ({ params: { id }, actor, headers }) => {
       await database.transaction(async (tx) => {
         await lockById(tx, 'statusPage', id);
         const { page: stored } = await requireStatusPage(tx, id);
@@ -148,9 +115,8 @@ function writeRoutes(app: Router, { database, directory, secretBox, settings }: 
         await insertAudit(tx, { actor, action: 'status_page.deleted', subject: id, before });
       });
       await directory.refresh();
-      return reply.status(204).send(null);
     },
-  );
+  });
 }
 
 /** A custom domain hides the console and API on that host, so only admins may assign one. */

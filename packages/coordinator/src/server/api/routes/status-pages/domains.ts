@@ -1,8 +1,7 @@
 /** Custom domains: every path on such a host maps into its page, which hides console and API. */
 import type { IncomingMessage } from 'node:http';
 import { STALE_MS } from '../../../status-page/directory.ts';
-import type { PageContext } from './context.ts';
-import type { Router } from '../../context.ts';
+import { type PageContext, type Router } from '../../context.ts';
 
 export const hostnameOf = ({ headers }: Pick<IncomingMessage, 'headers'>): string =>
   (headers.host ?? '').toLowerCase().replace(/\.?(?::\d*)?$/, '');

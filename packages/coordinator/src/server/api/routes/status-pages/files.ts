@@ -4,10 +4,9 @@ import { listPage } from '../../../status-page/list.ts';
 import { selectListedPages } from '../../../status-page/status-pages-table.ts';
 import { isPrivate } from '../../../status-page/passwords.ts';
 import { admit } from './access.ts';
-import type { PageContext } from './context.ts';
 import { notFound } from '../../../errors.ts';
 import { PUBLIC_PAGE, secured } from '../../browser.ts';
-import type { Router } from '../../context.ts';
+import { type PageContext, type Router } from '../../context.ts';
 
 /** The most pages that `/status` lists. */
 const MAX_LISTED = 200;

@@ -22,10 +22,9 @@ import {
 } from '../../../status-page/subscribers/subscribers-table.ts';
 import { confirmationMessage } from '../../../status-page/subscribers/texts.ts';
 import { admit } from './access.ts';
-import type { PageContext } from './context.ts';
 import { formOf, sendForm, type PagePath } from './visit.ts';
 import { PUBLIC_PAGE } from '../../browser.ts';
-import type { Router } from '../../context.ts';
+import { type PageContext, type Router } from '../../context.ts';
 
 /** Validation rejects text that PostgreSQL cannot take. */
 const SecretPath = Strict({ id: Type.String(), secret: Type.String() });
