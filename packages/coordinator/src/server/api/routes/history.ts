@@ -20,62 +20,44 @@ import { selectMonitor, type StoredMonitor } from '../../../store/monitors.ts';
 import { selectOpenings } from '../../../store/rounds.ts';
 import type { Queryable } from '../../../store/database.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 
-const READ = { scope: 'monitors:read' as const };
-const tags = ['history'];
 const params = Strict({ id: Slug });
 
 export function historyRoutes(app: Router, { database, reader, clock }: ApiContext): void {
+  const api = endpoints(app, 'history');
   const subjectOf = async (id: string) => found(id, await selectHistorySubject(database, id));
   const monitorOf = async (id: string) => found(id, await selectMonitor(database, id));
 
-  app.get(
-    '/v1/monitors/:id/history',
-    {
-      config: READ,
-      schema: {
-        summary: 'Verdicts, results and latencies in aligned buckets, the last day by default',
-        tags,
-        params,
-        querystring: HistoryQuery,
-        response: { 200: History },
-      },
-    },
-    async ({ params, query }) => {
+  api.get('/v1/monitors/:id/history', {
+    scope: 'monitors:read',
+    summary: 'Verdicts, results and latencies in aligned buckets, the last day by default',
+    params,
+    querystring: HistoryQuery,
+    response: { 200: History },
+    handler: async ({ params, query }) => {
       const times = { fromMs: timeOf(query.from, '/from'), toMs: timeOf(query.to, '/to') };
       return historyOf(reader, await subjectOf(params.id), { ...query, ...times }, clock());
     },
-  );
+  });
 
-  app.get(
-    '/v1/monitors/:id/uptime',
-    {
-      config: READ,
-      schema: {
-        summary: 'Uptime over a window, with how much of it was measured',
-        tags,
-        params,
-        querystring: Strict({ window: UptimeWindow }),
-        response: { 200: Uptime },
-      },
-    },
-    async ({ params, query }) =>
+  api.get('/v1/monitors/:id/uptime', {
+    scope: 'monitors:read',
+    summary: 'Uptime over a window, with how much of it was measured',
+    params,
+    querystring: Strict({ window: UptimeWindow }),
+    response: { 200: Uptime },
+    handler: async ({ params, query }) =>
       uptimeOf(reader, await subjectOf(params.id), query.window, clock()),
-  );
+  });
 
-  app.get(
-    '/v1/monitors/:id/schedule',
-    {
-      config: READ,
-      schema: {
-        summary: 'Show the punctuality of a monitor: lateness and missed rounds',
-        tags,
-        params,
-        response: { 200: MonitorSchedule },
-      },
-    },
-    async ({ params }) => scheduleOf(database, await monitorOf(params.id), clock()),
-  );
+  api.get('/v1/monitors/:id/schedule', {
+    scope: 'monitors:read',
+    summary: 'Show the punctuality of a monitor: lateness and missed rounds',
+    params,
+    response: { 200: MonitorSchedule },
+    handler: async ({ params }) => scheduleOf(database, await monitorOf(params.id), clock()),
+  });
 }
 
 function found<T>(id: string, monitor: T | null): T {

@@ -15,6 +15,7 @@ import { selectVerdictSums, timeOf, type VerdictSums } from '../../../slo/slo-su
 import { excludedTimes } from '../../../evidence/uptime/excluded-times.ts';
 import { selectMonitorRows, type MonitorRow } from '../../../store/monitor-lists.ts';
 import type { ApiContext, Router } from '../context.ts';
+import { endpoints } from '../endpoints.ts';
 import { MonitorSelection, filterOf } from '../monitor-selection.ts';
 import { Instant, instantOf } from '../page.ts';
 
@@ -28,19 +29,13 @@ const Query = Strict({
 });
 
 export function uptimeRoutes(app: Router, { database, reader, clock, settings }: ApiContext): void {
-  app.get(
-    '/v1/uptime',
-    {
-      config: { scope: 'monitors:read' },
-      schema: {
-        operationId: 'getUptimeOverview',
-        summary: 'Show uptime, state and last latency of all monitors, over any retained period',
-        tags: ['history'],
-        querystring: Query,
-        response: { 200: UptimeOverview },
-      },
-    },
-    async ({ query }): Promise<UptimeOverview> => {
+  endpoints(app, 'history').get('/v1/uptime', {
+    scope: 'monitors:read',
+    operationId: 'getUptimeOverview',
+    summary: 'Show uptime, state and last latency of all monitors, over any retained period',
+    querystring: Query,
+    response: { 200: UptimeOverview },
+    handler: async ({ query }): Promise<UptimeOverview> => {
       const settledMs = clock() - ROLLING_MS;
       const toMs = Math.min(instantOf(query.to, '/to')?.getTime() ?? settledMs, settledMs);
       const fromMs = instantOf(query.from, '/from')?.getTime() ?? toMs - DAY_MS;
@@ -65,7 +60,7 @@ export function uptimeRoutes(app: Router, { database, reader, clock, settings }:
         data: rows.map((row) => show(row, byMonitor.get(row.id))),
       };
     },
-  );
+  });
 }
 
 /**
