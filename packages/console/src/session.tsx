@@ -31,9 +31,8 @@ const FAILED = /^#sign-in-failed=([a-z._]{1,40})$/;
 /** Keyed by the codes of docs/errors.md. A URL can be forged, so no text is taken from it. */
 const FAILURES: Readonly<Record<string, string>> = {
   'oidc.unavailable':
-    'The identity provider does not answer, or is not set up as this server expects. Sign in with a token, or try again later.',
-  'oidc.expired':
-    'The sign-in took too long, or began in another browser. Begin again: it has to end within ten minutes.',
+    'The identity provider is unreachable or misconfigured. Sign in with a token, or try again later.',
+  'oidc.expired': 'The sign-in took over ten minutes, or started in another browser. Try again.',
   'oidc.refused': 'The identity provider refused the sign-in. Try again.',
   'oidc.unlisted':
     'You signed in with the identity provider, but have no access here. Ask this server’s operator to add your verified email address or one of your groups.',
@@ -44,7 +43,8 @@ export function takeFailure(): Error | null {
   const code = FAILED.exec(window.location.hash)?.[1];
   if (code === undefined) return null;
   window.history.replaceState(null, '', window.location.pathname);
-  return new Error(FAILURES[code] ?? 'The sign-in did not succeed. Try again.');
+  const known = Object.hasOwn(FAILURES, code) ? FAILURES[code] : undefined;
+  return new Error(known ?? 'The sign-in did not succeed. Try again.');
 }
 
 export const signIn = (by: { token: string } | { code: string }): Promise<SessionResource> =>

@@ -70,8 +70,7 @@ function ByProvider() {
         </a>
       ) : (
         <p className="warn" role="status">
-          {name} cannot be used now: it does not answer, or is not set up as this server expects. A
-          token still works.
+          {name} is unreachable or misconfigured. You can still sign in with a token.
         </p>
       )}
       <p className="or">

@@ -70,7 +70,7 @@ function Group(props: GroupProps) {
   };
   return (
     <section
-      className={isOver ? 'page-group over' : 'page-group'}
+      className={isOver ? 'page-group drop-target' : 'page-group'}
       aria-label={name}
       onDragOver={allow}
       onDragLeave={() => setOver(false)}
