@@ -203,7 +203,7 @@ describe('every output treats it as plain text', () => {
     await put('/v1/digest', { channel: 'mail', to: [READER] });
     // The incident is still open in a later week.
     const sender = new DigestSender({ ...parts, clock: () => Date.now() + 15 * 86_400_000 });
-    const digest = await mailWith('xfdp', () => sender.sendDue());
+    const digest = await mailWith('xfdp', () => sender.run());
     expect(withoutIsolates(digest.plain)).toContain(`\n${KEPT}: `);
     expect(digest.plain).toContain('\u2068עגלה سلة');
     expect(digest.html).toContain(`<bdi>${escaped(KEPT)}</bdi>`);

@@ -34,8 +34,7 @@ import {
   type Environment,
 } from './runtime/environment.ts';
 import { invalid } from './runtime/setting-problem.ts';
-import { MONITOR_PLACEHOLDER } from './alerts/links.ts';
-import { TRACE_ID_PLACEHOLDER } from './alerts/trace-url.ts';
+import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerts/links.ts';
 
 export interface CoordinatorConfig extends TrustSettings {
   readonly databaseUrl: string;

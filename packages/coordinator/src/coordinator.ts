@@ -32,7 +32,7 @@ import { Roller } from './history/rollup/roller.ts';
 import { RoundTracer } from './metrics/traces/round-tracer.ts';
 import { TrustKeeper } from './fleet/trust/keeper.ts';
 import { COORDINATOR_VERSION } from './runtime/version.ts';
-import { whyIdle, type DecidingParts } from './loop/whether-deciding.ts';
+import { whyIdle } from './loop/whether-deciding.ts';
 import { DeadMan } from './self-monitoring/dead-man.ts';
 import { NoticeWatch, type NoticeWatchParts } from './self-monitoring/notices/watch.ts';
 import { SloWatch } from './slo/watch.ts';
@@ -101,6 +101,7 @@ async function start(
 
   // Which agents are online or drained.
   const drains = await launch(new DrainKeeper(common), closing);
+  await drains.look();
   const statuses = await selectAgentStatuses(database);
   const roster = await launch(new AgentRoster(statuses, { ...common, drains }), closing);
 
@@ -161,7 +162,10 @@ async function start(
   await loop.start();
 
   // An external service alerts if this coordinator stops deciding.
-  await startDeadMan(config.deadMan, { loop, bus, database }, log, closing);
+  if (config.deadMan !== null) {
+    const idle = () => whyIdle({ loop, bus, database });
+    await launch(new DeadMan({ ...config.deadMan, whyIdle: idle, log }), closing);
+  }
 
   // The API starts last, when everything that it serves is ready.
   return serve({ ...common, courier, roster, drains, newest, remoteWrite }, loop, config, closing);
@@ -235,17 +239,6 @@ async function openTracer(
   const tracing = await openTracing({ url, ...service, attributes, log });
   closing.add(() => tracing.close());
   return new RoundTracer(tracing);
-}
-
-/** Does nothing unless the dead man's switch is configured. */
-async function startDeadMan(
-  settings: CoordinatorConfig['deadMan'],
-  parts: DecidingParts,
-  log: Logger,
-  closing: Closing,
-): Promise<void> {
-  if (settings === null) return;
-  await launch(new DeadMan({ ...settings, whyIdle: () => whyIdle(parts), log }), closing);
 }
 
 /** Null without a push key. Every coordinator accepts pings, so each tracks its availability. */

@@ -50,7 +50,7 @@ test('each recipient gets each week once, with its figures; a refused one is ret
       log,
       clock: () => Date.parse(time),
       publicUrl: 'https://monitor.example',
-    }).sendDue();
+    }).run();
     return smtp.mails.splice(0);
   };
 

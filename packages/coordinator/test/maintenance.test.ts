@@ -17,7 +17,7 @@ import type {
 import { readFile } from 'node:fs/promises';
 import pino from 'pino';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { MaintenancePlanner, announcing } from '../src/maintenance/planner.ts';
+import { MaintenancePlanner } from '../src/maintenance/planner.ts';
 import {
   applyWindows,
   endWindow,
@@ -221,9 +221,7 @@ describe('in the log', () => {
     },
   };
   const change = (nowMs: number, work: (tx: Queryable, change: Change) => Promise<void>) =>
-    announcing(database, parts, (announcer) =>
-      database.transaction((tx) => work(tx, { actor: SYSTEM, nowMs, announcer })),
-    );
+    database.transaction((tx) => work(tx, { actor: SYSTEM, nowMs, announcer: { ...parts, ring } }));
   const planAt = (nowMs: number) => new MaintenancePlanner({ ...parts, clock: () => nowMs }).run();
   const day = (n: number) => Date.UTC(2026, 2, 27 + n);
 

@@ -18,7 +18,7 @@ import { randomBytes } from 'node:crypto';
 import { beforeEach, expect, test } from 'vitest';
 import { AlertRouter } from '../src/alerts/router.ts';
 import { BanDesk } from '../src/traffic/bans/desk.ts';
-import { notifyOfBans } from '../src/traffic/bans/notify.ts';
+import { notifyOfBans } from '../src/traffic/alerts.ts';
 import { SYSTEM, insertAudit } from '../src/store/audit.ts';
 import { insertReport } from '../src/traffic/traffic-table.ts';
 import { usersFindings } from '../src/traffic/users.ts';

@@ -52,13 +52,13 @@ export class Causes {
     isMeant: (id: string) => boolean,
   ): string | null {
     for (const dependency of dependsOn) {
-      const found = this.#fitting(dependency, of).find(isMeant);
+      const found = this.#matching(dependency, of).find(isMeant);
       if (found !== undefined) return found;
     }
     return null;
   }
 
-  #fitting(dependency: Dependency, of: 'down' | 'recovered'): readonly string[] {
+  #matching(dependency: Dependency, of: 'down' | 'recovered'): readonly string[] {
     const among = of === 'down' ? this.#down : this.#recoveredAtMs;
     if (typeof dependency === 'string') return among.has(dependency) ? [dependency] : [];
     const key = `${of} ${JSON.stringify(dependency)}`;
@@ -76,7 +76,7 @@ export class Causes {
     const seen = new Set([from]);
     for (const id of seen) {
       for (const dependency of this.#down.get(id)?.dependsOn ?? []) {
-        for (const next of this.#fitting(dependency, 'down')) seen.add(next);
+        for (const next of this.#matching(dependency, 'down')) seen.add(next);
       }
     }
     return from !== to && seen.has(to);

@@ -1,11 +1,69 @@
 /**
- * Updates an alert that has changed: who is notified from now on, and whether it is still
- * acknowledged.
+ * Updates an open alert's channels after its settings or severity change:
+ *
+ *     newly routed ----------------------- notified as if the alert had just opened
+ *     still routed ----------------------- continues
+ *     renamed ---------------------------- continues under the new name
+ *     routed for another severity only --- continues, if it was notified
+ *     no longer routed ------------------- notified of the end only, if it was notified
+ *     deleted ---------------------------- dropped
  */
-import { isWorse } from '../severity.ts';
-import { tracksNow } from './merge.ts';
-import { NOT_NOTIFIED } from './tracks.ts';
-import type { Acknowledged, AlertFacts, AlertState, RoutingConfig, Track } from './types.ts';
+import { SEVERITIES, isWorse } from '../severity.ts';
+import { channelNow } from './groups.ts';
+import { tracksOf, NOT_NOTIFIED } from './tracks.ts';
+import type { AlertFacts, RoutingConfig, Track, Acknowledged, AlertState } from './types.ts';
+
+export function tracksNow(
+  before: readonly Track[],
+  facts: AlertFacts,
+  config: RoutingConfig,
+  atMs: number,
+): Track[] {
+  const now = tracksOf(facts, config);
+  const isNamed = ({ channel }: Track): boolean => now.some((track) => track.channel === channel);
+  const newSinceMs = Math.min(atMs, ...firstNotifiedTimes(before, now));
+  const renamed = new Set<Track>();
+  const merged = now.map((track): Track => {
+    const known =
+      before.find(({ channel }) => channel === track.channel) ??
+      before.find((one) => isSameReceiver(one, track) && !isNamed(one) && !renamed.has(one));
+    if (known === undefined) return { ...track, namedAtMs: newSinceMs };
+    if (known.channel !== track.channel) renamed.add(known);
+    const { knows, told, firstToldAtMs, toldAtMs, knowsAck, namedAtMs } = known;
+    const named = namedAtMs === undefined ? {} : { namedAtMs };
+    return { ...track, knows, told, firstToldAtMs, toldAtMs, knowsAck, ...named };
+  });
+  const others = before.flatMap((track) => {
+    const channel = channelNow(track, config);
+    const isPending = track.knows === 'open' && !isNamed(track) && !renamed.has(track);
+    return isPending && channel !== null ? [{ ...track, channel }] : [];
+  });
+  return [...merged, ...others.map((track) => withoutSettings(track, facts, config))];
+}
+
+const isSameReceiver = (one: Track, other: Track): boolean =>
+  one.receiver !== undefined && one.receiver === other.receiver;
+
+/** For a channel that the alert is no longer routed to. */
+function withoutSettings(track: Track, facts: AlertFacts, config: RoutingConfig): Track {
+  const isNamedElse = SEVERITIES.some((severity) =>
+    tracksOf({ ...facts, severity }, config).some(({ channel }) => channel === track.channel),
+  );
+  return isNamedElse ? track : { ...track, isLeft: true };
+}
+
+/**
+ * When the immediate channels were notified under the current rule. The escalation delay counts from
+ * then, even if the alert was less severe and had no escalation in between.
+ */
+function firstNotifiedTimes(before: readonly Track[], now: readonly Track[]): number[] {
+  return before.flatMap(({ channel, group, firstToldAtMs }) => {
+    const isNamed = now.some(
+      (one) => one.afterMs === 0 && one.channel === channel && one.group === group,
+    );
+    return isNamed && firstToldAtMs !== null ? [firstToldAtMs] : [];
+  });
+}
 
 /** An acknowledgement of the alert at its current severity. */
 export function ackOf({ facts }: AlertState, id: number, atMs: number): Acknowledged {

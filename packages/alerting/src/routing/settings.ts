@@ -1,5 +1,5 @@
 /** Open alerts follow the current settings, not those at their start. */
-import { tracksNow } from './merge.ts';
+import { tracksNow } from './reroute.ts';
 import type { AlertFacts, AlertState, RoutingConfig, Subject } from './types.ts';
 
 function subjectOf(

@@ -118,11 +118,8 @@ export function stepBurnAlert(before: BurnAlertState, rates: readonly BurnRates[
 }
 
 /** Ends the alert of an SLO that was deleted or is no longer monitored. */
-export function endBurnAlert({ told: notified }: BurnAlertState): BurnStep {
-  return {
-    state: NOT_BURNING,
-    news: notified === null ? null : { type: 'recovered', pair: notified },
-  };
+export function endBurnAlert({ told: pair }: BurnAlertState): BurnStep {
+  return { state: NOT_BURNING, news: pair === null ? null : { type: 'recovered', pair } };
 }
 
 function whileSilent(
@@ -140,13 +137,11 @@ function startAlert(firing: BurnPairName[], pair: BurnPairName): BurnStep {
   return { state: { firing, told: pair, known: null }, news: { type: 'burning', pair } };
 }
 
-function fires(
-  { pair, long, short, isConfirmed: isSure }: BurnRates,
-  before: BurnAlertState,
-): boolean {
+function fires(rates: BurnRates, before: BurnAlertState): boolean {
+  const { pair, long, short } = rates;
   if (before.firing.includes(pair.name)) return short === null || short >= pair.factor;
   if (long === null || short === null) return false;
-  return long > pair.factor && short > pair.factor && isSure;
+  return long > pair.factor && short > pair.factor && rates.isConfirmed;
 }
 
 const rankOf = (name: BurnPairName): number => BURN_PAIRS.findIndex((pair) => pair.name === name);

@@ -35,10 +35,7 @@ export function rateWords(rate: number): string {
 }
 
 /** `216 minutes`, `43.2 minutes`, `0.4 minutes` */
-function minutesWords(ms: number): string {
-  const text = shortNumber(ms / MINUTE_MS);
-  return `${text} ${text === '1' ? 'minute' : 'minutes'}`;
-}
+const minutesWords = (ms: number): string => amountOf(ms / MINUTE_MS, 'minute');
 
 /** The possessive form: `this month's`, `this week's`, `these 14 days'`. */
 function windowWords(windowMs: number): string {
@@ -51,13 +48,12 @@ function windowWords(windowMs: number): string {
 
 /** In the unit that a person would choose: `40 minutes`, `15 hours`, `10 days`. */
 function durationWords(ms: number): string {
-  const [width, unit] =
-    ms < 100 * MINUTE_MS
-      ? [MINUTE_MS, 'minute']
-      : ms < 100 * HOUR_MS
-        ? [HOUR_MS, 'hour']
-        : [DAY_MS, 'day'];
-  const text = shortNumber(ms / width);
+  if (ms < 100 * MINUTE_MS) return minutesWords(ms);
+  return ms < 100 * HOUR_MS ? amountOf(ms / HOUR_MS, 'hour') : amountOf(ms / DAY_MS, 'day');
+}
+
+function amountOf(count: number, unit: string): string {
+  const text = shortNumber(count);
   return `${text} ${unit}${text === '1' ? '' : 's'}`;
 }
 

@@ -63,7 +63,9 @@ export async function selectAlertEvents(tx: Queryable, limit: number): Promise<N
   return rows.map(({ id, step, facts }) => ({ id: Number(id), step, facts }));
 }
 
-export async function markRouted(tx: Queryable, ids: readonly number[]): Promise<void> {
+export async function markRouted(tx: Queryable, news: readonly News[]): Promise<void> {
+  if (news.length === 0) return;
+  const ids = news.map(({ id }) => id);
   await tx.query('update alert_event set routed_at = now() where id = any($1::bigint[])', [ids]);
 }
 

@@ -12,17 +12,14 @@ import {
 import type { IncidentMessage } from './incident-message.ts';
 import type { FlappingMessage, GroupMessage } from './message.ts';
 import type { About, IncidentEffect } from '../loop/decide.ts';
-import { NO_INSIGHT, insightOf, mostFrequent } from './insight.ts';
-import { dashboardUrlOf, pagesOf, type LinkSettings } from './links.ts';
+import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './insight.ts';
+import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
 import type { AnomalyMessage } from '../anomalies/message.ts';
 import type { MonitoringMessage, NoticeMessage } from '../self-monitoring/notices/message.ts';
-import { reasonIn } from './reason.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
 import type { SloMessage } from '../slo/message.ts';
 import type { IncidentNote } from './incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../store/incidents.ts';
-import { usersSentence } from './users-sentence.ts';
-import { traceUrlOf } from './trace-url.ts';
 import type { FlagMessage } from '../fleet/trust/message.ts';
 import type { StoredResult } from '../store/results.ts';
 
@@ -50,8 +47,6 @@ const TYPES = {
   resolve: 'incident.resolved',
 } as const;
 
-const NO_REASON = 'no reason reported';
-
 /**
  * Summarises the step's last round for lists and messages. `good`: the regions' results from when
  * the monitor was last up.
@@ -75,14 +70,6 @@ export function summarise(
   };
 }
 
-/** The failure that most regions report in that round. */
-function reasonOf(results: readonly StoredResult[], round: Uuid7 | undefined): string {
-  const reasons = results
-    .filter(({ result, counted }) => counted && result.round === round)
-    .flatMap(({ result }) => reasonIn(result) ?? []);
-  return mostFrequent(reasons) ?? NO_REASON;
-}
-
 /** `summary` describes this step's round, `opened` the round that opened the incident. */
 export function announcementOf(
   { watched, effect }: About<IncidentEffect>,
@@ -94,6 +81,7 @@ export function announcementOf(
   const isOver = effect.step === 'resolve';
   const { failureClass, dissent, changes } = (isOver ? opened : summary).insight ?? NO_INSIGHT;
   const last = effect.rounds.at(-1);
+  const dashboard = dashboardUrlOf(definition.id, dashboardUrlTemplate);
   return {
     type: TYPES[effect.step],
     at: formatTimestamp(effect.at),
@@ -112,20 +100,13 @@ export function announcementOf(
     regionsDown: summary.regionsDown,
     regions: summary.regions,
     runbook: definition.runbook,
-    trace: last === undefined ? null : traceOf(last.id, traceUrlTemplate),
-    ...incidentLinks(effect.incident.id, effect.verdict, {
-      apiUrl,
-      dashboard: dashboardUrlOf(definition.id, dashboardUrlTemplate),
-    }),
+    trace: last ? { id: traceIdOf(last.id), url: traceUrlOf(last.id, traceUrlTemplate) } : null,
+    ...incidentLinks(effect.incident.id, effect.verdict, apiUrl, dashboard),
   };
 }
 
 const usersIn = ({ explanation }: IncidentSummary): string | null =>
   usersSentence(explanation?.findings ?? []);
-
-function traceOf(round: Uuid7, template: string | null): IncidentMessage['trace'] {
-  return { id: traceIdOf(round), url: traceUrlOf(round, template) };
-}
 
 function sentenceOf(name: string, effect: IncidentEffect, summary: IncidentSummary): string {
   const total = summary.regions.length;
@@ -202,14 +183,15 @@ function storedMessageOf(
     failureClass: summary.insight?.failureClass ?? null,
     dissent: [],
     changes: [],
-    ...incidentLinks(id, verdict, { apiUrl, dashboard: null }),
+    ...incidentLinks(id, verdict, apiUrl, null),
   };
 }
 
 function incidentLinks(
   incident: Uuid7,
   verdict: Verdict,
-  { apiUrl, dashboard }: { readonly apiUrl: string; readonly dashboard: string | null },
+  apiUrl: string,
+  dashboard: string | null,
 ): Pick<IncidentMessage, 'links' | 'verify'> {
   const pages = pagesOf(apiUrl);
   const resource = `${apiUrl}/v1/incidents/${incident}`;

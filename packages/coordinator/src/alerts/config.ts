@@ -10,6 +10,7 @@ import { selectDrains } from '../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../fleet/quarantine/quarantine-table.ts';
 import { selectOpenSilences } from './silences-table.ts';
 import { selectSubjects } from './subjects-table.ts';
+import { quarantinedIn } from '../fleet/quarantine/plan.ts';
 
 /** The most alerts in one message. */
 const MAX_ITEMS = 100;
@@ -32,7 +33,7 @@ export async function readRoutingConfig(
   const channels = await selectReceivers(db);
   const tree = (await selectRouting(db)) ?? {};
   const windows = await runningWindows(db, atMs);
-  const quarantine = [...(await selectQuarantine(db)).values()];
+  const quarantined = quarantinedIn(await selectQuarantine(db));
   const { region: drained } = await selectDrains(db);
   return {
     tree,
@@ -54,9 +55,7 @@ export async function readRoutingConfig(
       }),
     ),
     regionsOut: new Map([
-      ...quarantine
-        .filter(({ sinceMs }) => sinceMs !== null)
-        .map(({ region, reason }): [string, string] => [region, REASONS[reason]]),
+      ...quarantined.map(({ region, reason }): [string, string] => [region, REASONS[reason]]),
       ...[...drained.keys()].map((region): [string, string] => [region, 'it is drained']),
     ]),
     mutesOf: (monitor, at) => {

@@ -14,18 +14,19 @@ export interface IncidentNote {
   readonly isPublic: boolean;
 }
 
+const COLUMNS = 'id, incident, kind, actor, at, note, is_public as "isPublic"';
+
 /** Null for a second acknowledgement: the first one wins. */
 export async function insertIncidentNote(
   tx: Queryable,
   { incident, kind, actor, note, isPublic }: Omit<IncidentNote, 'id' | 'at'>,
 ): Promise<IncidentNote | null> {
-  const { rows } = await tx.query<{ id: Uuid7; at: Date }>(
+  const { rows } = await tx.query<IncidentNote>(
     `insert into incident_note (incident, kind, actor, note, is_public) values ($1, $2, $3, $4, $5)
-     on conflict (incident) where kind = 'ack' do nothing returning id, at`,
+     on conflict (incident) where kind = 'ack' do nothing returning ${COLUMNS}`,
     [incident, kind, actor, note, isPublic],
   );
-  const row = rows[0];
-  return row === undefined ? null : { ...row, incident, kind, actor, note, isPublic };
+  return rows[0] ?? null;
 }
 
 /** The notes of these incidents, oldest first. */
@@ -34,8 +35,7 @@ export async function selectIncidentNotes(
   incidents: readonly Uuid7[],
 ): Promise<IncidentNote[]> {
   const { rows } = await db.query<IncidentNote>(
-    `select id, incident, kind, actor, at, note, is_public as "isPublic" from incident_note
-      where incident = any($1::uuid[]) order by id`,
+    `select ${COLUMNS} from incident_note where incident = any($1::uuid[]) order by id`,
     [incidents],
   );
   return rows;
@@ -47,8 +47,7 @@ export async function selectAcks(
   incidents: readonly Uuid7[],
 ): Promise<Map<Uuid7, IncidentNote>> {
   const { rows } = await db.query<IncidentNote>(
-    `select id, incident, kind, actor, at, note, is_public as "isPublic" from incident_note
-      where incident = any($1::uuid[]) and kind = 'ack'`,
+    `select ${COLUMNS} from incident_note where incident = any($1::uuid[]) and kind = 'ack'`,
     [incidents],
   );
   return new Map(rows.map((row) => [row.incident, row]));

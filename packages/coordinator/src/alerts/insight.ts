@@ -1,7 +1,7 @@
-/** Details of a round: dissenting regions, the failure class, and what changed. */
+/** Details of an incident: its reason, dissenting regions, what changed, and the effect on users. */
 import { changesSince, type Seen } from '@trustmonitor/alerting';
 import { failureSeen, type Result, type Uuid7 } from '@trustmonitor/protocol';
-import type { Insight } from '../store/incidents.ts';
+import type { Insight, Explanation } from '../store/incidents.ts';
 import type { StoredResult } from '../store/results.ts';
 import { reasonIn } from './reason.ts';
 
@@ -19,9 +19,7 @@ export function insightOf(
   results: readonly StoredResult[],
   good: readonly Result[],
 ): Insight {
-  const own = results
-    .filter(({ result, counted }) => counted && result.round === round.id)
-    .map(({ result }) => result);
+  const own = votesIn(results, round.id);
   const down = new Set(
     round.votes.filter(({ vote }) => vote === 'down').map(({ region }) => region),
   );
@@ -41,7 +39,22 @@ export function insightOf(
   };
 }
 
-export function mostFrequent(values: readonly string[]): string | null {
+/** The failure that most regions report in that round. */
+export function reasonOf(results: readonly StoredResult[], round: Uuid7 | undefined): string {
+  const reasons = votesIn(results, round).flatMap((result) => reasonIn(result) ?? []);
+  return mostFrequent(reasons) ?? 'no reason reported';
+}
+
+const votesIn = (results: readonly StoredResult[], round: Uuid7 | undefined): Result[] =>
+  results.flatMap(({ result, counted }) => (counted && result.round === round ? result : []));
+
+function mostFrequent(values: readonly string[]): string | null {
   const count = (one: string): number => values.filter((other) => other === one).length;
   return [...new Set(values)].toSorted((a, b) => count(b) - count(a))[0] ?? null;
+}
+
+/** Joins the findings about users' requests; null if there are none. */
+export function usersSentence(findings: Explanation['findings']): string | null {
+  const relevant = findings.filter(({ code }) => code.startsWith('users_'));
+  return relevant.length === 0 ? null : relevant.map(({ detail }) => detail).join('. ');
 }

@@ -1,4 +1,5 @@
 /** Where links in messages lead. */
+import { traceIdOf, type Uuid7 } from '@trustmonitor/protocol';
 export interface LinkSettings {
   /** The base URL of links. */
   readonly apiUrl: string;
@@ -33,3 +34,10 @@ export const pagesOf = (publicUrl: string) => ({
   monitor: (id: string): string => `${publicUrl}/monitors/${encodeURIComponent(id)}`,
   slo: (id: string): string => `${publicUrl}/slos/${encodeURIComponent(id)}`,
 });
+
+/** The required placeholder in TM_TRACE_URL_TEMPLATE. */
+export const TRACE_ID_PLACEHOLDER = '{traceId}';
+
+export function traceUrlOf(round: Uuid7, template: string | null): string | null {
+  return template === null ? null : template.replaceAll(TRACE_ID_PLACEHOLDER, traceIdOf(round));
+}

@@ -9,8 +9,10 @@ import {
   NO_ALERTS,
   route,
   type News,
-  type Routed,
   type RoutingState,
+  type Item,
+  type Routed,
+  type RoutingConfig,
 } from '@trustmonitor/alerting';
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
 import type { Duty } from '../lease/duties.ts';
@@ -22,13 +24,17 @@ import {
   selectAlertEvents,
   selectRoutingState,
   writeChanges,
+  selectAlertMessages,
 } from './alerts-table.ts';
 import type { Queryable } from '../store/database.ts';
 import { insertEvents } from '../store/events.ts';
 import { Repeater } from '../runtime/repeater.ts';
 import { readRoutingConfig } from './config.ts';
-import { writeMessages } from './messages.ts';
 import type { TaskParts } from '../lease/periodic-task.ts';
+import { selectCauses } from '../causes/around-table.ts';
+import { enqueue } from './channels/enqueue.ts';
+import { selectOpenMonitors } from '../store/incidents.ts';
+import { isIncident, messageOf, groupMessages, type AlertMessage } from './message.ts';
 
 /** Polled this often, even without a wake-up. */
 const POLL_EVERY_MS = 1_000;
@@ -118,17 +124,16 @@ export class AlertRouter implements Duty {
     const routed = route(before, { atMs, news }, config);
     const messages = await writeMessages(tx, routed, { ...this.#parts, before, config, atMs });
     const isChanged = await writeChanges(tx, before, routed);
-    if (news.length > 0) {
-      const ids = news.map(({ id }) => id);
-      await markRouted(tx, ids);
-    }
+    await markRouted(tx, news);
     if (isChanged) await raiseAlertTurn(tx);
     await insertEvents(tx, flappingEvents(before, routed.state, atMs));
-    return {
-      known: knownAfter(routed, isChanged ? version + 1 : version),
-      messages,
-      isMore: news.length === MAX_EVENTS_PER_TURN,
+    const { state, nextAtMs } = routed;
+    const known = {
+      version: isChanged ? version + 1 : version,
+      state,
+      nextAtMs: nextAtMs ?? Infinity,
     };
+    return { known, messages, isMore: news.length === MAX_EVENTS_PER_TURN };
   }
 }
 
@@ -157,6 +162,61 @@ function flappingEvents(before: RoutingState, after: RoutingState, atMs: number)
   });
 }
 
-function knownAfter({ state, nextAtMs }: Routed, version: number): Known {
-  return { version, state, nextAtMs: nextAtMs ?? Infinity };
+/** The router's inputs in this turn. */
+interface Turn extends AlertRouterParts {
+  readonly before: RoutingState;
+  readonly config: RoutingConfig;
+  readonly atMs: number;
+}
+
+/**
+ * Queues the router's output in the outbox, and returns the number of messages. Items whose events
+ * were pruned are skipped, or they would block all others.
+ */
+async function writeMessages(
+  tx: Queryable,
+  { sends, state }: Routed,
+  { before, config, atMs, apiUrl, log }: Turn,
+): Promise<number> {
+  if (sends.length === 0) return 0;
+  const items = sends.flatMap((send) => send.items);
+  const stored = await selectAlertMessages(tx, [...new Set(items.map(({ news }) => news))]);
+  const pruned = new Set(items.filter(({ news }) => !stored.has(news)).map(({ alert }) => alert));
+  if (pruned.size > 0) {
+    log.error({ alerts: [...pruned] }, 'skipped alerts whose messages were pruned');
+  }
+  const incidents = [...stored.values()].filter(isIncident);
+  const down = await selectOpenMonitors(
+    tx,
+    incidents.map(({ monitor }) => monitor.id),
+  );
+  // Causes found since the messages were written.
+  const causes = await selectCauses(
+    tx,
+    incidents.map(({ incident }) => incident),
+  );
+  const render = (item: Item): AlertMessage[] => {
+    const message = stored.get(item.news);
+    if (message === undefined) return [];
+    const alert = state.alerts.get(item.alert) ?? before.alerts.get(item.alert);
+    const sinceMs = alert?.openedAtMs ?? atMs;
+    const isDown = isIncident(message) && down.has(message.monitor.id);
+    const life = isIncident(message) ? config.subjects.get(message.monitor.id)?.life : undefined;
+    const context = { atMs, sinceMs, isDown, life: life ?? 'watched', apiUrl };
+    return [messageOf(item, withCause(message, causes), context)];
+  };
+  let written = 0;
+  for (const { channel, items: some } of sends) {
+    const messages = some.flatMap(render);
+    if (messages.length === 0) continue;
+    await enqueue(tx, [channel], groupMessages(messages, atMs));
+    written += 1;
+  }
+  return written;
+}
+
+function withCause(message: AlertMessage, causes: ReadonlyMap<string, string>): AlertMessage {
+  if (!isIncident(message)) return message;
+  const cause = causes.get(message.incident);
+  return cause === undefined ? message : { ...message, cause };
 }

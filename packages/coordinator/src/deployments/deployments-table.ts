@@ -1,5 +1,6 @@
 /** Recorded deployments, and the inputs of the DORA metrics. */
 import type { DeploymentOutcome, ServiceName, Uuid7 } from '@trustmonitor/protocol';
+import type { Outage } from '@trustmonitor/alerting';
 import type { Queryable } from '../store/database.ts';
 import { epochMs } from '../store/sql-time.ts';
 
@@ -99,12 +100,6 @@ export async function selectLabelled(
   return rows.map(({ id }) => id);
 }
 
-export interface OpenedIncident {
-  readonly id: Uuid7;
-  readonly openedAtMs: number;
-  readonly resolvedAtMs: number | null;
-}
-
 /** Incidents of these monitors that opened in [`from`, `to`), oldest first. */
 export async function selectIncidentsOpened(
   db: Queryable,
@@ -112,8 +107,8 @@ export async function selectIncidentsOpened(
   from: Date,
   to: Date,
   limit: number,
-): Promise<OpenedIncident[]> {
-  const { rows } = await db.query<OpenedIncident>(
+): Promise<Outage[]> {
+  const { rows } = await db.query<Outage>(
     `select id, ${epochMs('opened_at')} as "openedAtMs", ${epochMs('resolved_at')} as "resolvedAtMs"
        from incident
       where monitor = any($1::text[]) and opened_at >= $2 and opened_at < $3

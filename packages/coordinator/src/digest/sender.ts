@@ -16,11 +16,7 @@ export class DigestSender extends PeriodicTask<DigestParts> {
   protected readonly schedule = { everyMs: 60_000, firstInMs: 60_000 };
   protected readonly failure = 'cannot send the weekly digest';
 
-  run(): Promise<void> {
-    return this.sendDue();
-  }
-
-  async sendDue(): Promise<void> {
+  async run(): Promise<void> {
     const { database, clock, publicUrl } = this.parts;
     const until = new Date(dueWeekEndMs(clock()));
     let week: Week | null = null;

@@ -1,9 +1,9 @@
 /** The figures of one week, Monday to Sunday in UTC, counted as everywhere else. */
 import { measuredOf } from '@trustmonitor/evidence';
+import { DAY_MS } from '@trustmonitor/protocol';
 import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
 import { selectVerdictSums, timeOf } from '../slo/slo-sums-table.ts';
 import type { Queryable } from '../store/database.ts';
-import { DAY_MS } from '../store/partitions.ts';
 import { selectDigestMonitors, type DigestMonitor } from './digest-table.ts';
 
 export const WEEK_MS = 7 * DAY_MS;

@@ -33,8 +33,8 @@ import {
 } from '../store/incidents.ts';
 import { deleteState } from '../store/monitor-states.ts';
 import { selectMonitor } from '../store/monitors.ts';
-import { appendToLog } from './log/append.ts';
 import type { RingReference } from './record.ts';
+import { logSigned } from './signing.ts';
 
 export interface ClosingParts {
   readonly ring: RingReference;
@@ -52,12 +52,6 @@ const REASONS: Readonly<Record<Closing, string>> = {
 };
 
 const reasonOf = (why: CloseReason): string => (why.by === 'hand' ? why.reason : REASONS[why.by]);
-
-interface Closed {
-  readonly incident: StoredIncident;
-  /** Null where it could not be signed. */
-  readonly record: StoredRecord | null;
-}
 
 interface Locked {
   readonly incident: StoredIncident;
@@ -107,31 +101,24 @@ export class Closings {
     if (this.#locked.length === 0) return;
     const tx = this.#tx;
     const { isLogged, signer, ring } = this.#parts;
-    const closed: StoredIncident[] = [];
-    const records: StoredRecord[] = [];
-    for (const locked of this.#locked) {
-      const { incident, record } = await this.#close(locked);
-      closed.push(incident);
-      if (record !== null) records.push(record);
-    }
+    const closed = [];
+    for (const locked of this.#locked) closed.push(await this.#close(locked));
     if (isLogged && signer !== null) {
-      const publicKeys = [signer.publicKey];
-      await appendToLog(
-        tx,
-        records.map(({ digest, envelope }) => ({ kind: 'record', digest, envelope, publicKeys })),
-      );
+      const records = closed.flatMap(({ record }) => record ?? []);
+      await logSigned(tx, 'record', records, signer);
       await requireNewestRing(tx, ring);
     }
     await insertEvents(
       tx,
-      closed.map(({ id: incident, monitor, verdict, openedAtMs, resolvedAtMs }) => {
-        const at = formatTimestamp(resolvedAtMs ?? openedAtMs);
+      closed.map(({ id: incident, monitor, verdict, resolvedAtMs }) => {
+        const at = formatTimestamp(resolvedAtMs);
         return { type: 'incident.resolved', at, incident, monitor, verdict };
       }),
     );
   }
 
-  async #close({ incident, why }: Locked): Promise<Closed> {
+  /** Returns the resolved incident, with its record if one could be signed. */
+  async #close({ incident, why }: Locked) {
     const tx = this.#tx;
     const records = await selectRecords(tx, incident.id);
     const reason = reasonOf(why);
@@ -149,7 +136,7 @@ export class Closings {
       before: records.at(-1)?.digest ?? null,
       after: digestOfState({ reason, record: record?.digest ?? null }),
     });
-    return { incident: closed, record };
+    return { ...closed, record };
   }
 
   async #announce(incident: StoredIncident, why: CloseReason): Promise<void> {

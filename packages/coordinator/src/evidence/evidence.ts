@@ -165,22 +165,17 @@ async function placesIn(
   { ring, tlogProof }: { ring: TrustedKeyRing; tlogProof: string },
 ): Promise<LogPlace[]> {
   // Only the digests matter here; the verifier checks the keys.
-  const placed = ({ digest, envelope }: Pick<StoredRecord, 'digest' | 'envelope'>) => ({
-    digest,
-    envelope,
-    publicKey: new Uint8Array(),
-  });
+  const publicKey = new Uint8Array();
+  const records = earlier.map(({ digest, envelope }) => ({ digest, envelope, publicKey }));
   const batches = votes.map(({ batch }) => ({
-    ...placed({ digest: digestOf(payloadOf(batch, PAYLOAD_TYPES.batch)), envelope: batch }),
-    isRevoked: isRevoked(ring, batch.signatures[0]?.keyid ?? ''),
+    digest: digestOf(payloadOf(batch, PAYLOAD_TYPES.batch)),
+    envelope: batch,
+    publicKey,
+    isRevoked: (ring.find(batch.signatures[0]?.keyid ?? '')?.revokedAtLogSize ?? null) !== null,
   }));
-  const digests = placesNeeded(earlier.map(placed), batches).map(({ digest }) => digest);
+  const digests = placesNeeded(records, batches).map(({ digest }) => digest);
   const { size } = parseCheckpoint(parseNote(parseTlogProof(tlogProof).checkpoint).text);
   return placesOf(db, digests, size);
-}
-
-function isRevoked(ring: TrustedKeyRing, kid: string): boolean {
-  return (ring.find(kid)?.revokedAtLogSize ?? null) !== null;
 }
 
 /** The evidence in third-party formats. */
@@ -207,9 +202,7 @@ export async function foreignEvidenceOf(
   const records = await selectRecords(db, incident);
   const newest = records.at(-1);
   if (newest === undefined) return null;
-  if (transparency === null) {
-    throw new TrustMonitorError('not_found', 'this network keeps no log to prove it from');
-  }
+  if (transparency === null) throw noLog();
   const { keyring } = predicateOf(newest.envelope);
   const tlogProof = await proofOf(db, newest.digest, keyRings.ring.at(keyring.version));
   const { logKey } = transparency.identity;
@@ -230,6 +223,9 @@ export async function proofOf(
   if (proof !== null) return proof;
   throw pending();
 }
+
+export const noLog = (): TrustMonitorError =>
+  new TrustMonitorError('not_found', 'this network keeps no log to prove it from');
 
 export function pending(): TrustMonitorError {
   return new TrustMonitorError('evidence.pending', 'the witnesses have not cosigned it yet', {

@@ -5,10 +5,7 @@
 import { rename, writeFile } from 'node:fs/promises';
 import type { ReportKey } from '../evidence/report-key.ts';
 import type { KeyRings } from './keyrings.ts';
-import type { TaskParts } from '../lease/periodic-task.ts';
-
-/** Bounds how long other coordinators keep counting a revoked agent's votes. */
-const EVERY_MS = 1_000;
+import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
 
 interface KeyRingKeeperParts extends TaskParts {
   readonly keyRings: KeyRings;
@@ -16,66 +13,50 @@ interface KeyRingKeeperParts extends TaskParts {
   readonly reportKey: Pick<ReportKey, 'refresh' | 'state'>;
 }
 
-export class KeyRingKeeper {
-  readonly #parts: KeyRingKeeperParts;
-  #timer: NodeJS.Timeout | null = null;
+export class KeyRingKeeper extends PeriodicTask<KeyRingKeeperParts> {
+  /** Bounds how long other coordinators keep counting a revoked agent's votes. */
+  protected readonly schedule = { everyMs: 1_000, firstInMs: 1_000 };
+  protected readonly failure = 'new key ring versions cannot be read';
   /** The version that the file holds, as far as we know. */
   #written = 0;
   /** The last logged state of the report key. */
   #reported = '';
 
-  constructor(parts: KeyRingKeeperParts) {
-    this.#parts = parts;
-  }
-
-  start(): void {
-    this.#timer = setInterval(() => void this.#poll(), EVERY_MS);
-  }
-
-  stop(): void {
-    if (this.#timer !== null) clearInterval(this.#timer);
-  }
-
-  async #poll(): Promise<void> {
+  async run(): Promise<void> {
+    const { keyRings, database, log } = this.parts;
     this.#reloadReportKey();
-    try {
-      await this.#parts.keyRings.refresh(this.#parts.database);
-      const { ring, envelopes } = this.#parts.keyRings.current;
-      if (ring.version === this.#written) return;
-      this.#written = ring.version;
-      this.#parts.log.info({ version: ring.version }, 'key ring in force');
-      await this.#write(JSON.stringify(envelopes));
-    } catch (error) {
-      this.#parts.log.warn({ err: error }, 'new key ring versions cannot be read');
-    }
+    await keyRings.refresh(database);
+    const { ring, envelopes } = keyRings.current;
+    if (ring.version === this.#written) return;
+    this.#written = ring.version;
+    log.info({ version: ring.version }, 'key ring in force');
+    await this.#write(JSON.stringify(envelopes));
   }
 
   #reloadReportKey(): void {
+    const { reportKey, log } = this.parts;
     try {
-      this.#parts.reportKey.refresh();
+      reportKey.refresh();
     } catch (error) {
-      this.#parts.log.warn({ err: error }, 'the new report key cannot be read');
+      log.warn({ err: error }, 'the new report key cannot be read');
     }
-    const state = this.#parts.reportKey.state();
+    const state = reportKey.state();
     const reported = JSON.stringify(state);
     if (reported === this.#reported) return;
     this.#reported = reported;
-    if (state.kid === null)
-      this.#parts.log.error(state, 'no report key is in force: records go unsigned');
-    else this.#parts.log.info(state, 'report key in use');
+    if (state.kid === null) log.error(state, 'no report key is in force: records go unsigned');
+    else log.info(state, 'report key in use');
   }
 
   /** A read-only folder is fine: the database also has all versions. */
   async #write(text: string): Promise<void> {
-    const draft = `${this.#parts.file}.${process.pid}.tmp`;
+    const { file, log } = this.parts;
+    const draft = `${file}.${process.pid}.tmp`;
     try {
       await writeFile(draft, `${text}\n`, { mode: 0o644 });
-      await rename(draft, this.#parts.file);
+      await rename(draft, file);
     } catch (error) {
-      this.#parts.log.warn(
-        { err: error, file: this.#parts.file },
-        'cannot update the key ring file',
-      );
+      log.warn({ err: error, file }, 'cannot update the key ring file');
     }
   }
 }

@@ -1,19 +1,22 @@
 /** The gate's facts: a snapshot of everything known about a service. */
-import { interpolatedQuantile, boundsOf } from '@trustmonitor/alerting';
+import { interpolatedQuantile, boundsOf, trafficFacts } from '@trustmonitor/alerting';
 import {
   MAX_GATE_MONITORS,
   SERVICE_LABEL,
   formatTimestamp,
+  TRAFFIC_STEP_MS,
   type GateFacts,
   type GateLatency,
   type GateMonitor,
+  type GateTraffic,
 } from '@trustmonitor/protocol';
 import { selectHeldFleets } from '../fleet/brake/brake-table.ts';
 import type { Queryable } from '../store/database.ts';
 import { selectGateView, selectLatencyDelta, type GateViewMonitor } from './gate-table.ts';
 import { objectivesOf, type Fleet } from './objectives.ts';
-import { stageTraffic, type StageQuestion } from './stage-traffic.ts';
 import { tooLarge } from '../runtime/errors.ts';
+import { hasTraffic, selectTraffic } from '../traffic/traffic-table.ts';
+import { sumTraffic, reportedUntilMs } from '../traffic/figures.ts';
 
 /** A monitor without a verdict for this many intervals counts as unknown. */
 const STALE_INTERVALS = 3;
@@ -35,7 +38,11 @@ export interface FactsParts {
   readonly fleet: Fleet;
 }
 
-export type GateQuestion = StageQuestion & { readonly version: string | null };
+export interface GateQuestion extends Pick<GateFacts, 'service' | 'stage' | 'version'> {
+  /** Null if the caller does not require traffic, which then counts only if there is any. */
+  readonly windowMs: number | null;
+  readonly maxP99Us: number | null;
+}
 
 /** Throws `input.too_large` if the service has too many monitors. */
 export async function collectFacts(
@@ -118,4 +125,30 @@ async function latencyOf(
     if (samples >= ENOUGH_SAMPLES && isWhole) break;
   }
   return latency;
+}
+
+const DEFAULT_WINDOW_MS = 30_000;
+/** A stage that had reports within this time and has none now counts as unknown. */
+const REMEMBERED_MS = 86_400_000;
+
+/**
+ * Compares a stage's requests with the service's other stages, over the latest complete steps. Null if
+ * no agent reads this stage's requests and they are not required.
+ */
+async function stageTraffic(
+  db: Queryable,
+  { service, stage, windowMs: asked, maxP99Us }: GateQuestion,
+  nowMs: number,
+): Promise<GateTraffic | null> {
+  const since = new Date(nowMs - REMEMBERED_MS);
+  if (asked === null && !(await hasTraffic(db, { service, stage, since }))) return null;
+  const stepMs = TRAFFIC_STEP_MS;
+  const windowMs = Math.ceil((asked ?? DEFAULT_WINDOW_MS) / stepMs) * stepMs;
+  const toMs = reportedUntilMs(nowMs);
+  const rows = await selectTraffic(db, { service, fromMs: toMs - windowMs, toMs, stepMs });
+  return trafficFacts(
+    sumTraffic(rows.filter((row) => row.stage === stage)),
+    sumTraffic(rows.filter((row) => row.stage !== stage)),
+    { windowMs, maxP99Us },
+  );
 }

@@ -2,7 +2,7 @@
  * The gate: collects the facts, evaluates the policy, and records the decision before returning it. A
  * decision that cannot be signed, stored and logged is not returned.
  */
-import { signGate, type Signer } from '@trustmonitor/evidence';
+import { signGate } from '@trustmonitor/evidence';
 import {
   TrustMonitorError,
   formatTimestamp,
@@ -13,18 +13,17 @@ import {
 } from '@trustmonitor/protocol';
 import { DEFAULT_STAGE } from '@trustmonitor/alerting';
 import { randomBytes } from 'node:crypto';
-import type { Clock } from '../runtime/clock.ts';
-import { underNewestRing, requireNewestRing } from '../fleet/keyrings.ts';
-import { appendToLog } from '../evidence/log/append.ts';
+import { requireNewestRing } from '../fleet/keyrings.ts';
 import type { RingReference } from '../evidence/record.ts';
 import { insertAudit, type Actor } from '../store/audit.ts';
-import type { Database, Queryable } from '../store/database.ts';
+import type { Queryable } from '../store/database.ts';
 import { insertDecision, type StoredDecision } from './gate-table.ts';
 import { collectFacts, type GateQuestion } from './facts.ts';
 import type { Fleet } from './objectives.ts';
 import type { OpaSettings } from './opa.ts';
 import { judgeFacts, type Judgement } from './policy.ts';
 import type { GateStats } from './stats.ts';
+import { logSigned, signing, type SigningParts } from '../evidence/signing.ts';
 
 export interface GateSettings {
   /** The thresholds of each stage. */
@@ -33,16 +32,7 @@ export interface GateSettings {
   readonly opa: OpaSettings | null;
 }
 
-export interface GateParts {
-  readonly database: Database;
-  readonly keyRings: {
-    readonly current: { readonly ring: RingReference };
-    refresh(database: Queryable): Promise<boolean>;
-  };
-  readonly signer: Signer;
-  readonly clock: Clock;
-  readonly network: string;
-  readonly isLogged: boolean;
+export interface GateParts extends SigningParts {
   readonly gate: GateSettings;
   readonly fleet: Fleet;
   readonly stats: GateStats;
@@ -67,9 +57,7 @@ export async function askGate(
   const facts = await collectFacts(question, parts.clock(), parts);
   const { judgement, fault } = await judgeFacts(facts, thresholds, opa);
   const decided = { facts, thresholds, ...judgement };
-  const decision = await underNewestRing(parts.database, parts.keyRings, () =>
-    parts.database.transaction((tx) => write(tx, decided, actor, parts)),
-  );
+  const decision = await signing(parts, (tx, ring) => write(tx, ring, decided, actor, parts));
   parts.stats.count(decision.outcome, fault);
   return decision;
 }
@@ -88,14 +76,14 @@ type Decided = Judgement & Pick<GatePredicate, 'facts' | 'thresholds'>;
 
 async function write(
   tx: Queryable,
+  ring: RingReference,
   decided: Decided,
   actor: Actor,
-  { clock, network, keyRings, signer, isLogged }: GateParts,
+  { clock, network, signer, isLogged }: GateParts,
 ): Promise<StoredDecision> {
   const { facts, outcome, reasons, policy } = decided;
   const nowMs = clock();
   const id = makeUuid7(nowMs, randomBytes(10));
-  const { ring } = keyRings.current;
   const { envelope, digest } = signGate(
     {
       network,
@@ -117,10 +105,7 @@ async function write(
     detail: { decision: id, stage, outcome, reasons, policy: policy.kind },
     after: digest,
   });
-  if (isLogged) {
-    const publicKeys = [signer.publicKey];
-    await appendToLog(tx, [{ kind: 'decision', digest, envelope, publicKeys }]);
-  }
+  if (isLogged) await logSigned(tx, 'decision', [decision], signer);
   await requireNewestRing(tx, ring);
   return decision;
 }

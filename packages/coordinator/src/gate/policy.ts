@@ -1,6 +1,6 @@
 /** Evaluates the policy: the built-in rules, or Open Policy Agent if configured. */
 import { conclude, judge } from '@trustmonitor/alerting';
-import type { GateFacts, GatePredicate, GateThresholds } from '@trustmonitor/protocol';
+import type { GateFacts, GatePredicate, GateThresholds, GateOutcome } from '@trustmonitor/protocol';
 import { askOpa, type OpaFault, type OpaSettings } from './opa.ts';
 
 export type Judgement = Pick<GatePredicate, 'policy' | 'outcome' | 'reasons' | 'rules'>;
@@ -25,26 +25,18 @@ export async function judgeFacts(
     return { judgement: { policy: BUILT_IN, rules, ...conclude(rules) }, fault: null };
   }
   const answer = await askOpa(opa, { ...facts, thresholds });
-  const policy = { kind: 'opa', url: shownUrl(opa.url) } as const;
-  if (!answer.decided) {
-    const { reason, fault } = answer;
-    const outcome = 'indeterminate' as const;
-    return {
-      judgement: { policy: { ...policy, decisionId: null }, outcome, reasons: [reason], rules: [] },
-      fault,
-    };
-  }
-  const { allow, decisionId } = answer;
-  const reasons = answer.reasons.length > 0 ? [...answer.reasons] : ['the policy gave no reason'];
-  return {
-    judgement: {
-      policy: { ...policy, decisionId },
-      outcome: allow ? 'allowed' : 'refused',
-      reasons: allow ? [] : reasons,
-      rules: [],
-    },
-    fault: null,
-  };
+  const decisionId = answer.decided ? answer.decisionId : null;
+  const policy = { kind: 'opa', url: shownUrl(opa.url), decisionId } as const;
+  const judged = (outcome: GateOutcome, reasons: readonly string[]): Judged => ({
+    judgement: { policy, outcome, reasons: [...reasons], rules: [] },
+    fault: answer.decided ? null : answer.fault,
+  });
+  if (!answer.decided) return judged('indeterminate', [answer.reason]);
+  if (answer.allow) return judged('allowed', []);
+  return judged(
+    'refused',
+    answer.reasons.length > 0 ? answer.reasons : ['the policy gave no reason'],
+  );
 }
 
 /** Omits parts that may be secret. */

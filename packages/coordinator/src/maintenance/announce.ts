@@ -24,7 +24,6 @@ import {
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
 import { requireNewestRing } from '../fleet/keyrings.ts';
-import { appendToLog, type Loggable } from '../evidence/log/append.ts';
 import type { RingReference } from '../evidence/record.ts';
 import type { Queryable } from '../store/database.ts';
 import { lockLogTree } from '../store/log.ts';
@@ -40,6 +39,7 @@ import {
   type StoredStatement,
 } from './occurrences-table.ts';
 import { tooLarge } from '../runtime/errors.ts';
+import { logSigned } from '../evidence/signing.ts';
 
 export interface Announcer {
   readonly network: string;
@@ -119,16 +119,12 @@ async function signAndLog(
   await lockLogTree(tx);
   await requireNewestRing(tx, announcer.ring);
   const stored = await selectStatements(tx, occurrences);
-  const logged: Loggable[] = [];
-  for (const occurrence of occurrences) {
+  const statements = occurrences.map((occurrence) => {
     const plan = stored.find((statement) => statement.occurrence === occurrence.id) ?? null;
-    const statement = signStep(step, occurrence, plan, nowMs, announcer);
-    await insertStatement(tx, statement);
-    const { digest, envelope } = statement;
-    const publicKeys = [announcer.signer.publicKey];
-    logged.push({ kind: 'maintenance', digest, envelope, publicKeys });
-  }
-  if (announcer.isLogged) await appendToLog(tx, logged);
+    return signStep(step, occurrence, plan, nowMs, announcer);
+  });
+  for (const statement of statements) await insertStatement(tx, statement);
+  if (announcer.isLogged) await logSigned(tx, 'maintenance', statements, announcer.signer);
 }
 
 function signStep(
@@ -156,10 +152,5 @@ function signStep(
     recordedAt: formatTimestamp(recordedAtMs),
     keyring: { version: ring.version, digest: ring.digest },
   };
-  return {
-    ...signMaintenance(predicate, signer),
-    occurrence: occurrence.id,
-    step,
-    recordedAtMs,
-  };
+  return { ...signMaintenance(predicate, signer), occurrence: occurrence.id, step, recordedAtMs };
 }

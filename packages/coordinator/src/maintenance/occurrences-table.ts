@@ -125,7 +125,7 @@ export async function selectOccurrencesWithin(
   return selectWhere(db, clauses, [monitor, new Date(fromMs), new Date(toMs), limit]);
 }
 
-export interface MaintenanceTime extends Span {
+export interface ExcludedTime extends Span {
   readonly monitor: string;
 }
 
@@ -137,8 +137,8 @@ export async function selectExcludedTimes(
   db: Queryable,
   monitors: readonly string[],
   { fromMs, toMs }: Span,
-): Promise<MaintenanceTime[]> {
-  const { rows } = await db.query<MaintenanceTime>(
+): Promise<ExcludedTime[]> {
+  const { rows } = await db.query<ExcludedTime>(
     `select monitor, ${epochMs('lower(span)')} as "fromMs", ${epochMs('upper(span)')} as "toMs"
        from (select m.monitor,
                     unnest(range_agg(tstzrange(

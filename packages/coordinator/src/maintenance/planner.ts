@@ -3,34 +3,17 @@
  * two overlap, the window's lock serialises them.
  */
 import type { ReportKey } from '../evidence/report-key.ts';
-import { underNewestRing, type KeyRings } from '../fleet/keyrings.ts';
 import { lockById } from '../store/advisory-locks.ts';
-import type { Database } from '../store/database.ts';
 import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
-import { ANNOUNCE_AHEAD_MS, announceDue, type Announcer } from './announce.ts';
+import { ANNOUNCE_AHEAD_MS, announceDue } from './announce.ts';
 import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
+import { signing, type SigningParts } from '../evidence/signing.ts';
 
 /** Plan again once the horizon has advanced this far. */
 const STEP_MS = 600_000;
 
-export interface AnnouncingParts extends Omit<Announcer, 'ring'> {
-  readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
-}
-
-export interface PlannerParts extends Omit<AnnouncingParts, 'signer'>, TaskParts {
+interface PlannerParts extends Omit<SigningParts, 'signer'>, TaskParts {
   readonly reportKey: Pick<ReportKey, 'inForce'>;
-}
-
-/** Tries again with a newer key ring when there is one. */
-export async function announcing<T>(
-  database: Database,
-  parts: AnnouncingParts,
-  work: (announcer: Announcer) => Promise<T>,
-): Promise<T> {
-  const { keyRings, signer, network, isLogged } = parts;
-  return underNewestRing(database, keyRings, () =>
-    work({ network, signer, ring: keyRings.current.ring, isLogged }),
-  );
 }
 
 export class MaintenancePlanner extends PeriodicTask<PlannerParts> {
@@ -43,17 +26,17 @@ export class MaintenancePlanner extends PeriodicTask<PlannerParts> {
     const reachMs = clock() + ANNOUNCE_AHEAD_MS - STEP_MS;
     for (const id of await selectWindowsToPlan(database, reachMs)) {
       try {
-        const parts = { ...this.parts, signer: this.parts.reportKey.inForce() };
-        await announcing(database, parts, (announcer) => this.#announce(id, announcer));
+        await this.#announce(id);
       } catch (error) {
         log.error({ err: error, window: id }, 'a window of maintenance cannot be announced');
       }
     }
   }
 
-  #announce(id: string, announcer: Announcer): Promise<void> {
-    const { database, clock } = this.parts;
-    return database.transaction(async (tx) => {
+  #announce(id: string): Promise<void> {
+    const { clock, network, isLogged, reportKey } = this.parts;
+    const signer = reportKey.inForce();
+    return signing(this.parts, async (tx, ring) => {
       await lockById(tx, 'window', id);
       const window = await selectWindow(tx, id);
       if (window?.definition.schedule.type !== 'cron') return;
@@ -61,7 +44,7 @@ export class MaintenancePlanner extends PeriodicTask<PlannerParts> {
       const nowMs = clock();
       // Catch up on occurrences that were due while no planner ran.
       const fromMs = Math.max(plannedUntilMs, nowMs - window.definition.schedule.durationMs);
-      await announceDue(tx, definition, fromMs, nowMs, announcer);
+      await announceDue(tx, definition, fromMs, nowMs, { network, signer, ring, isLogged });
     });
   }
 }

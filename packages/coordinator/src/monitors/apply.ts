@@ -6,27 +6,26 @@ import {
   type DependencyChange,
 } from '../alerts/dependencies.ts';
 import type { PreparedMonitor } from './monitor-secrets.ts';
-import { changeOf, removeMonitors, writeLocked, type Writer, type Writing } from './monitors.ts';
+import {
+  changeOf,
+  removeMonitors,
+  writeLocked,
+  storedOf,
+  type Writer,
+  type Writing,
+} from './monitors.ts';
 import type { SecretBox } from '../runtime/secret-box.ts';
 import { lockById } from '../store/advisory-locks.ts';
 import { insertAudits, type AuditEntry } from '../store/audit.ts';
 import type { Queryable } from '../store/database.ts';
-import { lockMonitors, selectMonitors, type StoredMonitor } from '../store/monitors.ts';
+import { lockMonitors, selectMonitors } from '../store/monitors.ts';
 import { selectOwnedBeside, selectOwners, updateOwners } from './ownership-table.ts';
 import { prunes, requireWritable, type Ownership } from './ownership.ts';
+import { partsOf } from './parts.ts';
 
 export interface PreparedPlan extends Ownership {
   /** In file order, with unique ids. */
   readonly monitors: readonly PreparedMonitor[];
-}
-
-/** The stored versions of these monitors, by id. */
-export async function storedOf(
-  db: Queryable,
-  monitors: readonly PreparedMonitor[],
-): Promise<Map<string, StoredMonitor>> {
-  const stored = await selectMonitors(db, monitors.map(idOf));
-  return new Map(stored.map((monitor) => [monitor.definition.id, monitor]));
 }
 
 /** A dry run, which throws the same errors. For `box`, see `changeOf`. */
@@ -80,14 +79,6 @@ export async function applyChanges(
   return [...monitors.keys(), ...pruned].flatMap((id) => changes.get(id) ?? []);
 }
 
-/** Monitors per statement: few enough not to block the process. */
-const PART = 500;
-
-export function partsOf<T>(all: readonly T[]): T[][] {
-  const count = Math.ceil(all.length / PART);
-  return Array.from({ length: count }, (_, i) => all.slice(i * PART, (i + 1) * PART));
-}
-
 async function writePart(
   tx: Queryable,
   monitors: readonly PreparedMonitor[],
@@ -128,10 +119,7 @@ async function prune(
 }
 
 function dependencyChange({ monitors }: PreparedPlan, pruned: readonly string[]): DependencyChange {
-  return {
-    written: monitors.map(({ definition }) => definition),
-    removed: pruned,
-  };
+  return { written: monitors.map(({ definition }) => definition), removed: pruned };
 }
 
 /** The current owners of the plan's monitors, and the ids that it would prune. */

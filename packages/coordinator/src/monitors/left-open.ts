@@ -2,10 +2,11 @@
 import { DAY_MS } from '@trustmonitor/protocol';
 import { Closings } from '../evidence/close-incidents.ts';
 import type { ReportKey } from '../evidence/report-key.ts';
-import { underNewestRing, type KeyRings } from '../fleet/keyrings.ts';
+import type { KeyRings } from '../fleet/keyrings.ts';
 import { SYSTEM } from '../store/audit.ts';
 import { selectPausedIncidents } from '../store/incidents.ts';
 import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
+import { signing } from '../evidence/signing.ts';
 
 interface LeftOpenParts extends TaskParts {
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
@@ -19,17 +20,17 @@ export class LeftOpen extends PeriodicTask<LeftOpenParts> {
   protected readonly failure = 'cannot close the incidents of paused monitors';
 
   async run(): Promise<void> {
-    const { database, keyRings, reportKey, isLogged, apiUrl, clock } = this.parts;
+    const { database, reportKey } = this.parts;
     for (const id of await selectPausedIncidents(database)) {
-      await underNewestRing(database, keyRings, () =>
-        database.transaction(async (tx) => {
-          const { ring } = keyRings.current;
-          const parts = { ring, signer: reportKey.current, isLogged, apiUrl, clock };
-          const closings = new Closings(tx, SYSTEM, parts);
-          await closings.add(id, { by: 'paused' });
-          await closings.write();
-        }),
-      );
+      await signing(this.parts, async (tx, ring) => {
+        const closings = new Closings(tx, SYSTEM, {
+          ...this.parts,
+          ring,
+          signer: reportKey.current,
+        });
+        await closings.add(id, { by: 'paused' });
+        await closings.write();
+      });
     }
   }
 }

@@ -169,15 +169,22 @@ export interface Writing extends Writer {
   readonly box: SecretBox;
 }
 
+/** The stored versions of these monitors, by id. */
+export async function storedOf(
+  db: Queryable,
+  monitors: readonly PreparedMonitor[],
+): Promise<Map<string, StoredMonitor>> {
+  const ids = monitors.map(({ definition }) => definition.id);
+  return new Map((await selectMonitors(db, ids)).map((stored) => [stored.definition.id, stored]));
+}
+
 /** Writes a revision of each changed monitor. All must be locked, with unique ids. */
 export async function writeLocked(
   tx: Queryable,
   monitors: readonly PreparedMonitor[],
   { locked, box, actor, closings }: Writing,
 ): Promise<Map<string, Change>> {
-  const ids = monitors.map(({ definition }) => definition.id);
-  const found = await selectMonitors(tx, ids);
-  const stored = new Map(found.map((monitor) => [monitor.definition.id, monitor]));
+  const stored = await storedOf(tx, monitors);
   const changes = new Map<string, Change>();
   const revisions: NewRevision[] = [];
   for (const prepared of monitors) {

@@ -4,6 +4,7 @@
  */
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
+import { Repeater } from '../runtime/repeater.ts';
 
 /** The timeout for the health check, and for the ping. */
 const LIMIT_MS = 10_000;
@@ -24,8 +25,11 @@ export interface DeadManParts extends DeadManSettings {
 export class DeadMan {
   readonly #parts: DeadManParts;
   readonly #stopped = new AbortController();
-  #timer: NodeJS.Timeout | null = null;
-  #sending: Promise<void> | null = null;
+  readonly #repeater = new Repeater(async () => {
+    const nextAtMs = performance.now() + this.#parts.intervalMs;
+    await this.#beat();
+    return nextAtMs - performance.now();
+  });
 
   constructor(parts: DeadManParts) {
     this.#parts = parts;
@@ -33,19 +37,12 @@ export class DeadMan {
 
   /** Pings at once, so that a wrong URL shows at startup. */
   start(): void {
-    const beat = (): void => {
-      this.#sending ??= this.#beat().finally(() => {
-        this.#sending = null;
-      });
-    };
-    beat();
-    this.#timer = setInterval(beat, this.#parts.intervalMs);
+    this.#repeater.start();
   }
 
-  async stop(): Promise<void> {
-    if (this.#timer !== null) clearInterval(this.#timer);
+  stop(): Promise<void> {
     this.#stopped.abort();
-    await this.#sending;
+    return this.#repeater.stop();
   }
 
   async #beat(): Promise<void> {

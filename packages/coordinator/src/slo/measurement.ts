@@ -19,7 +19,6 @@ import {
   timeOf,
   type AnswerSums,
   type Counted,
-  type ExcludedTime,
   type LatencyLimit,
   type VerdictSums,
 } from './slo-sums-table.ts';
@@ -27,6 +26,8 @@ import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
 import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
+import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
+import { partsOf } from '../monitors/parts.ts';
 
 /** The approximate delay before a minute is rolled up. */
 const ROLLING_MS = 60_000;
@@ -143,43 +144,38 @@ export interface Measurable {
   readonly slis: readonly Sli[];
 }
 
-/** The batch size of a query, which reads a few hundred rows per monitor. */
-const MONITORS_AT_ONCE = 500;
-
 /** Excluded maintenance counts as neither good nor bad. */
 export async function measure(
   db: Queryable,
   all: readonly Measurable[],
   { nowMs, withBudgets }: MeasureOptions,
 ): Promise<Measurement> {
-  const of = (sli: Sli): Objective[] =>
-    all.flatMap(({ objective, slis }) => (slis.includes(sli) ? [objective] : []));
-  const budgets = withBudgets ? all.map(({ objective }) => objective.level.windowMs) : [];
+  const objectives = all.map(({ objective }) => objective);
+  const limits = all.flatMap((one) =>
+    one.slis.includes('latency') ? limitsOf(one.objective) : [],
+  );
+  const budgets = withBudgets ? objectives.map(({ level }) => level.windowMs) : [];
   const grid = gridOf(settledMs(nowMs), [...BURN_WINDOWS_MS, ...budgets]);
   // Latency SLOs need verdicts too, to know how much of a window was measured.
-  const monitors = monitorsOf(all.map(({ objective }) => objective));
+  const monitors = [...new Set(objectives.flatMap(({ members }) => members.map(({ id }) => id)))];
   const excluded = await excludedTimes(db, monitors, {
     fromMs: grid.startsMs[0] ?? grid.toMs,
     toMs: grid.toMs,
   });
   const verdicts: VerdictSums[] = [];
-  for (const some of chunks(monitors)) {
+  for (const some of partsOf(monitors)) {
     verdicts.push(...(await selectVerdictSums(db, some, { grid, excluded })));
   }
   const answers: AnswerSums[] = [];
-  for (const some of chunks(of('latency').flatMap(limitsOf))) {
+  for (const some of partsOf(limits)) {
     answers.push(...(await selectAnswerSums(db, some, { grid, excluded })));
   }
   const requests = new Map<string, RequestSlice[]>();
-  for (const objective of all.map((one) => one.objective).filter(countsRequests)) {
+  for (const objective of objectives.filter(countsRequests)) {
     const bucket = limitOf(objective.level);
     requests.set(objective.id, await readRequests(db, objective, bucket, { grid, excluded }));
   }
   return new Measurement(grid, excluded, verdicts, answers, requests);
-}
-
-function monitorsOf(objectives: readonly Objective[]): string[] {
-  return [...new Set(objectives.flatMap(({ members }) => members.map(({ id }) => id)))];
 }
 
 export function limitsOf({ level, members }: Objective): LatencyLimit[] {
@@ -213,10 +209,3 @@ function availabilityOf(sums: VerdictSums, level: ServiceLevel): Measured {
 }
 
 const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);
-
-function chunks<T>(all: readonly T[]): T[][] {
-  const count = Math.ceil(all.length / MONITORS_AT_ONCE);
-  return Array.from({ length: count }, (_, i) =>
-    all.slice(i * MONITORS_AT_ONCE, (i + 1) * MONITORS_AT_ONCE),
-  );
-}

@@ -1,5 +1,11 @@
 /** The notifications for the start and end of a burn rate alert. */
-import { budgetWords, burnPairOf, burningWords, type BurnNews } from '@trustmonitor/alerting';
+import {
+  budgetWords,
+  burnPairOf,
+  burningWords,
+  type BurnNews,
+  type Budget,
+} from '@trustmonitor/alerting';
 import {
   formatDuration,
   formatTimestamp,
@@ -38,11 +44,7 @@ export interface SloMessage {
     readonly shortRate: number | null;
   };
   /** Null if the SLO was deleted. */
-  readonly budget: {
-    readonly totalMs: number;
-    readonly spentMs: number;
-    readonly leftMs: number;
-  } | null;
+  readonly budget: Omit<Budget, 'leftRatio'> | null;
   readonly links: { readonly slo: string; readonly runbook: string };
 }
 

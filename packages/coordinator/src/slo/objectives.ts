@@ -38,8 +38,6 @@ export interface SloSelection {
 
 const OWN = 'monitor:';
 
-const ownSloId = (monitor: string): SloId => OWN + monitor;
-
 /** In order of id. */
 export async function loadObjectives(db: Queryable, selection: SloSelection): Promise<Objective[]> {
   const { id, monitor } = selection;
@@ -86,7 +84,7 @@ function ownObjectives(monitors: readonly LevelledMonitor[]): Objective[] {
   return monitors.flatMap((monitor) => {
     const { id, name, level, alerts, owner } = monitor;
     if (level === null) return [];
-    const own = { id: ownSloId(id), name, monitor: id, selector: null, level, alerts, owner };
+    const own = { id: OWN + id, name, monitor: id, selector: null, level, alerts, owner };
     return [{ ...own, members: [monitor] }];
   });
 }

@@ -2,6 +2,7 @@
 import type { BurnAlertState } from '@trustmonitor/alerting';
 import type { SliStatus } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
+import { dateOf } from '../store/sql-time.ts';
 
 export interface StoredBurn {
   readonly slo: string;
@@ -48,7 +49,7 @@ export async function replaceBurns(tx: Queryable, burns: readonly StoredBurn[]):
       kept.map(({ state }) => state.firing.join(',')),
       kept.map(({ state }) => state.told),
       kept.map(({ state }) => state.known),
-      kept.map(({ sinceMs }) => (sinceMs === null ? null : new Date(sinceMs))),
+      kept.map(({ sinceMs }) => dateOf(sinceMs)),
     ],
   );
 }

@@ -7,20 +7,14 @@
  */
 import type { Grid, BadSlice } from '@trustmonitor/alerting';
 import type { MeasuredTime } from '@trustmonitor/evidence';
-import { HOUR_MS, MINUTE_MS, type Verdict } from '@trustmonitor/protocol';
+import { HOUR_MS, MINUTE_MS, DAY_MS, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
-import { DAY_MS } from '../store/partitions.ts';
 import { epochMs } from '../store/sql-time.ts';
-
-/** Whole minutes that count as neither good nor bad. */
-export interface ExcludedTime {
-  readonly monitor: string;
-  readonly fromMs: number;
-  readonly toMs: number;
-}
+import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
 
 export interface SumsOf {
   readonly grid: Grid;
+  /** Whole minutes that count as neither good nor bad. */
   readonly excluded: readonly ExcludedTime[];
 }
 

@@ -1,11 +1,20 @@
 /** Raises monitors' alerts for traffic problems. */
-import { targetOf, formatTimestamp, type Monitor } from '@trustmonitor/protocol';
+import {
+  targetOf,
+  formatTimestamp,
+  SERVICE_LABEL,
+  formatDuration,
+  type Monitor,
+  type TrafficBanResource,
+} from '@trustmonitor/protocol';
 import type { AnomalyMessage } from '../anomalies/message.ts';
 import { insertAlertEvents, isAlertOpen, type NewAlertEvent } from '../alerts/alerts-table.ts';
 import { anomalyFacts, anomalyKey } from '../alerts/facts.ts';
 import { pagesOf } from '../alerts/links.ts';
 import { runbookUrl } from '../alerts/runbooks.ts';
 import type { Database } from '../store/database.ts';
+import { selectAlerting } from './traffic-table.ts';
+import { markNotified, selectNotifiedBans } from './bans/bans-table.ts';
 
 /** `traffic`: an assertion is broken. `flood`: far more requests than usual. `ban`: new bans. */
 export type TrafficAlertKind = 'traffic' | 'flood' | 'ban';
@@ -17,7 +26,7 @@ export interface TrafficNews {
   readonly problem: string | null;
 }
 
-export interface NotifyParts {
+interface NotifyParts {
   readonly database: Database;
   readonly apiUrl: string;
   readonly nowMs: number;
@@ -33,7 +42,7 @@ export function notifyOfTraffic(news: TrafficNews, parts: NotifyParts): Promise<
   });
 }
 
-export function trafficEvent(
+function trafficEvent(
   { kind, monitor, problem }: TrafficNews,
   isOpen: boolean,
   { apiUrl, nowMs }: NotifyParts,
@@ -78,3 +87,41 @@ const wordsOf = (name: string) => ({
     why: 'no client was banned for 15 minutes; earlier bans may still be in effect',
   },
 });
+
+const QUIET_MS = 15 * 60_000;
+const MAX_NAMED = 10;
+
+/** One alert per service with new bans: updated by each further ban, and resolved when they stop. */
+export function notifyOfBans(parts: NotifyParts): Promise<void> {
+  const { database, nowMs } = parts;
+  return database.transaction(async (tx) => {
+    const changed = await markNotified(tx, new Date(nowMs));
+    const recent = await selectNotifiedBans(tx, new Date(nowMs - QUIET_MS));
+    for (const monitor of await selectAlerting(tx, 'ban', SERVICE_LABEL, [...changed])) {
+      const service = monitor.labels[SERVICE_LABEL] ?? '';
+      const problem = describeBans(recent.filter((ban) => ban.service === service));
+      const isOpen = await isAlertOpen(tx, anomalyKey('ban', monitor.id));
+      const isNews = problem === null ? isOpen : changed.has(service);
+      if (!isNews) continue;
+      await insertAlertEvents(tx, [trafficEvent({ kind: 'ban', monitor, problem }, isOpen, parts)]);
+    }
+  });
+}
+
+/** All recent bans, since the router may merge updates; the reason is that of the newest. */
+function describeBans(bans: readonly TrafficBanResource[]): string | null {
+  const [newest] = bans;
+  if (newest === undefined) return null;
+  const more = bans.length > MAX_NAMED ? [`and ${bans.length - MAX_NAMED} more`] : [];
+  return `${[...bans.slice(0, MAX_NAMED).map(banWords), ...more].join('; ')}. ${newest.reason}`;
+}
+
+function banWords({ client, dryRun, error, startedAt, until }: TrafficBanResource): string {
+  const who = client ?? 'a client';
+  if (error !== null) return `Failed to ban ${who}: ${error}`;
+  const length =
+    until === null
+      ? 'permanently'
+      : `for ${formatDuration(Date.parse(until) - Date.parse(startedAt))}`;
+  return `${dryRun ? 'Dry run: would ban' : 'Banned'} ${who} ${length}`;
+}

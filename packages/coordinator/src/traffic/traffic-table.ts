@@ -1,5 +1,10 @@
 /** Sums of users' requests: written as they come, rolled up by hour, read in steps of any width. */
-import { HOUR_MS, type Monitor, type TrafficReport } from '@trustmonitor/protocol';
+import {
+  HOUR_MS,
+  type Monitor,
+  type TrafficReport,
+  type TrafficSource,
+} from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
 /** Idempotent. Skips sums from before `since`, whose partition is gone. */
@@ -143,12 +148,7 @@ export async function selectTraffic(
 
 /** Services with reports since that time, and the latest report of each stage. */
 export async function selectTrafficStages(db: Queryable, since: Date) {
-  const { rows } = await db.query<{
-    service: string;
-    stage: string;
-    agents: string[];
-    lastAt: Date;
-  }>(
+  const { rows } = await db.query<Omit<TrafficSource, 'lastAt' | 'recent'> & { lastAt: Date }>(
     `select service, stage, array_agg(distinct agent order by agent) as agents, max(at) as "lastAt"
        from traffic_step where at >= $1 group by 1, 2 order by 1, 2`,
     [since],

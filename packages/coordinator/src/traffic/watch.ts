@@ -2,8 +2,7 @@
 import { brokenWords } from '@trustmonitor/alerting';
 import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
-import { notifyOfTraffic, type TrafficNews } from './alerts.ts';
-import { notifyOfBans } from './bans/notify.ts';
+import { notifyOfTraffic, notifyOfBans, type TrafficNews } from './alerts.ts';
 import {
   selectAlerting,
   selectTrafficMonitors,

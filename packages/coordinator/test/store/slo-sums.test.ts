@@ -12,7 +12,7 @@ import { insertRevisions } from '../../src/store/revisions.ts';
 import { ensurePartitionsBetween } from '../../src/store/partitions.ts';
 import { insertResults } from '../../src/store/results.ts';
 import { insertRounds } from '../../src/store/rounds.ts';
-import type { ExcludedTime } from '../../src/slo/slo-sums-table.ts';
+import type { ExcludedTime } from '../../src/maintenance/occurrences-table.ts';
 import { selectLevelledMonitors } from '../../src/slo/slos-table.ts';
 import { testStore } from '../support/database.ts';
 import { monitorOf } from '../support/watched.ts';

@@ -1,5 +1,5 @@
 /** A gateway responds and reports that its upstream does not (RFC 9110 sections 15.6.3 and 15.6.5). */
-import { majorityRule, type ClaimOf } from '../rule.ts';
+import { majorityRule, type ClaimOf, type Rule } from '../rule.ts';
 import { findingOf } from '../scene.ts';
 
 /** 521 to 523 are Cloudflare's: no connection to the server behind it. */
@@ -27,7 +27,7 @@ const quoted: ClaimOf = (scene, witness) => {
 };
 
 /** The fallback: quote the response without assigning blame. */
-export const quoteAnswer = (scene: Parameters<typeof quoted>[0]) => {
+export const quoteAnswer: Rule = (scene) => {
   const blamed = majorityRule(quoted, true)(scene);
   return blamed === null ? null : { ...blamed, subject: null };
 };

@@ -3,7 +3,7 @@ import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import type { Story } from './facts.ts';
-import { post, under } from './post.ts';
+import { post, under, basicAuth } from './post.ts';
 import { storiesOf } from './story.ts';
 import { linesOf, oneLine, plainUrl } from './text.ts';
 
@@ -77,6 +77,5 @@ function credentials(channel: OpenedChannel<'alertmanager'>): Record<string, str
   const { username, password, token } = channel;
   if (token !== undefined) return { authorization: `Bearer ${token}` };
   if (username === undefined || password === undefined) return {};
-  const basic = Buffer.from(`${username}:${password}`).toString('base64');
-  return { authorization: `Basic ${basic}` };
+  return { authorization: basicAuth(username, password) };
 }

@@ -3,18 +3,16 @@
  * README ("API Response Codes") and in `apprise_api/api/views.py`.
  */
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver, Delivery } from './channel.ts';
 import { sendToEach } from './each.ts';
 import type { Story } from './facts.ts';
 import { post, under, type Answer, type Judgement } from './post.ts';
-import { storyOf } from './story.ts';
 import { cut, linesOf, oneLine } from './text.ts';
 
 const MAX = { title: 250, body: 10_000 };
 
 export const deliverApprise: Deliver<'apprise'> = (channel, message, signal) => {
-  const body = payloadOf(message.payload, channel);
+  const body = payloadOf(message.story, channel);
   const send = (path: string, target: object): Promise<Delivery> =>
     post({ url: under(channel.url, path), body: { ...body, ...target }, headers, judge }, signal);
   if (channel.urls === undefined) return send(`/notify/${channel.key ?? ''}`, {});
@@ -39,8 +37,7 @@ function judge({ status, text }: Answer): Judgement {
   return null;
 }
 
-function payloadOf(payload: Payload, { tag }: OpenedChannel<'apprise'>): object {
-  const story = storyOf(payload);
+function payloadOf(story: Story, { tag }: OpenedChannel<'apprise'>): object {
   return {
     ...(tag === undefined ? {} : { tag }),
     title: cut(oneLine(story.title), MAX.title),

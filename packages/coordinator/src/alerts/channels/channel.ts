@@ -2,6 +2,7 @@
 import type { ChannelType, OpenedChannel } from '@trustmonitor/protocol';
 import type { Message as Payload } from '../announce.ts';
 import type { VapidKeys } from './vapid.ts';
+import type { Story } from './facts.ts';
 
 export interface Message {
   /** Stable over all attempts: the receiver's idempotency key. */
@@ -37,10 +38,15 @@ export function failedDelivery(retry: FailedDelivery['retry'], error: string): F
   return { ok: false, retry, retryAfterSeconds: null, error };
 }
 
+/** A message with its story, which most channel types render. */
+export interface Outgoing extends Message {
+  readonly story: Story;
+}
+
 /** Delivers one message before `signal` aborts. Receiver failures are returned, not thrown. */
 export type Deliver<T extends ChannelType> = (
   channel: OpenedChannel<T>,
-  message: Message,
+  message: Outgoing,
   signal: AbortSignal,
   /** Identifies this network to push services. */
   vapid: VapidKeys,

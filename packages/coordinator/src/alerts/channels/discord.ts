@@ -1,9 +1,7 @@
 /** Discord: one embed, sent to a channel webhook. */
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf, type Story } from './facts.ts';
 import { post } from './post.ts';
-import { storyOf } from './story.ts';
 import { cut, oneLine, plainUrl } from './text.ts';
 
 /** https://discord.com/developers/docs/resources/message#embed-object; 6000 in all. */
@@ -11,11 +9,10 @@ const MAX = { title: 256, description: 2_000, name: 256, value: 300, fields: 10 
 const COLOURS = { critical: 0xd92d20, error: 0xf79009, warning: 0xfdb022, info: 0x2e90fa };
 const GREEN = 0x12b76a;
 
-export const deliverDiscord: Deliver<'discord'> = async (channel, { payload }, signal) =>
-  post({ url: channel.url, body: payloadOf(payload) }, signal);
+export const deliverDiscord: Deliver<'discord'> = async (channel, { story }, signal) =>
+  post({ url: channel.url, body: payloadOf(story) }, signal);
 
-function payloadOf(payload: Payload): object {
-  const story = storyOf(payload);
+function payloadOf(story: Story): object {
   return {
     username: 'TrustMonitor',
     // Disable mentions, whatever the text contains.

@@ -2,8 +2,13 @@
 import { domainToASCII } from 'node:url';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import { createTransport } from 'nodemailer';
-import { failedDelivery, type Deliver, type Delivery, type Message } from './channel.ts';
-import { storyOf } from './story.ts';
+import {
+  failedDelivery,
+  type Deliver,
+  type Delivery,
+  type Message,
+  type Outgoing,
+} from './channel.ts';
 import { cut, linesOf, oneLine } from './text.ts';
 import { errorText } from '../../runtime/errors.ts';
 
@@ -97,8 +102,7 @@ export function transportOf(channel: OpenedChannel<'email'>) {
  * them as one conversation only with both
  * (https://workspaceupdates.googleblog.com/2019/03/threading-changes-in-gmail-conversation-view.html).
  */
-function mailOf({ id, payload, createdAt }: Message, { from, to }: OpenedChannel<'email'>) {
-  const story = storyOf(payload);
+function mailOf({ id, payload, story, createdAt }: Outgoing, { from, to }: OpenedChannel<'email'>) {
   const domain = from.slice(from.indexOf('@') + 1);
   const thread = `<${encodeURIComponent(story.keys[0] ?? id)}.trustmonitor@${domain}>`;
   const title = oneLine(story.title);

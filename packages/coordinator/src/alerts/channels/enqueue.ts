@@ -5,6 +5,7 @@ import type { Message } from '../announce.ts';
 import type { Queryable } from '../../store/database.ts';
 import { insertOutbox } from './outbox-table.ts';
 import { storyOf } from './story.ts';
+import { selectChannels } from '../../store/channels.ts';
 
 /**
  * Queues the message for each channel, in the transaction of its event. It waits only for earlier
@@ -18,6 +19,12 @@ export async function enqueue(
   const { keys } = storyOf(message);
   const payload = withPlainTexts(message);
   await insertOutbox(tx, { channels, incidents: incidentsOf(message), keys, payload });
+}
+
+/** For messages about the monitoring itself, which are not routed. */
+export async function enqueueForAll(tx: Queryable, message: Message): Promise<void> {
+  const channels = (await selectChannels(tx)).map(({ id }) => id);
+  await enqueue(tx, channels, message);
 }
 
 /** Also sanitises text stored by earlier releases, and text from targets and jobs. */

@@ -66,6 +66,12 @@ export function fact(label: string, value: string): Fact {
   return { label, value };
 }
 
+export const factIf = (label: string, value: string | null = null): Fact[] =>
+  value === null ? [] : [fact(label, value)];
+
+export const listFact = (label: string, values: readonly string[] = [], by = ', '): Fact[] =>
+  values.length === 0 ? [] : [fact(label, values.join(by))];
+
 /** `2026-01-31 12:00:00 UTC` */
 export function formatUtc(at: Timestamp): string {
   return `${at.slice(0, 10)} ${at.slice(11, 19)} UTC`;
@@ -76,9 +82,9 @@ export function timeFacts({ since, at }: Pick<Story, 'since' | 'at'>, isOver: bo
   return isOver ? [start, fact('Lasted', formatSpan(Date.parse(at) - Date.parse(since)))] : [start];
 }
 
-/** Messages from older coordinators have no runbook. */
-export function withRunbook(link: Link, { runbook }: { readonly runbook?: string }): Link[] {
-  return [link, { label: 'Runbook', url: runbook ?? '' }].filter(({ url }) => isHttp(url));
+/** By label. Skips addresses that are missing, as in messages from older coordinators, or not HTTP. */
+export function linksTo(urls: Readonly<Record<string, string | null | undefined>>): Link[] {
+  return Object.entries(urls).flatMap(([label, url]) => (url && isHttp(url) ? { label, url } : []));
 }
 
 /** The URL of the monitor's runbook, or else of the built-in one; empty if there is none. */
@@ -94,6 +100,6 @@ export function runbookFacts(runbook: string | null): Fact[] {
   return runbook === null || isHttp(runbook) ? [] : [fact('Runbook', runbook)];
 }
 
-export function isHttp(url: string): boolean {
+function isHttp(url: string): boolean {
   return /^https?:\/\/[^\s]+$/.test(url) && URL.canParse(url);
 }

@@ -1,25 +1,22 @@
 /** Google Chat: one card per message, and one thread per alert. */
 import { createHash } from 'node:crypto';
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf, type Story } from './facts.ts';
 import { post } from './post.ts';
-import { storyOf } from './story.ts';
 import { cut, oneLine, plainUrl, escapeHtml } from './text.ts';
 
 /** 32,000 bytes in all (https://developers.google.com/workspace/chat/api/reference/rest/v1/spaces.messages/create). */
 const MAX = { title: 300, value: 300, facts: 12, links: 5 };
 
-export const deliverGoogleChat: Deliver<'googlechat'> = (channel, { id, payload }, signal) => {
+export const deliverGoogleChat: Deliver<'googlechat'> = (channel, { id, story }, signal) => {
   const url = new URL(channel.url);
   url.searchParams.set('messageReplyOption', 'REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD');
   // Repeating a request id returns the original message.
   url.searchParams.set('requestId', id);
-  return post({ url: url.href, body: messageOf(payload) }, signal);
+  return post({ url: url.href, body: messageOf(story) }, signal);
 };
 
-function messageOf(payload: Payload): object {
-  const story = storyOf(payload);
+function messageOf(story: Story): object {
   const title = `${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`;
   const key = createHash('sha256').update(story.keys.join('\n')).digest('hex').slice(0, 32);
   return {

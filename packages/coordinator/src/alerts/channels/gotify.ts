@@ -1,15 +1,13 @@
 /** Gotify: https://gotify.net/api-docs. */
 import type { Deliver } from './channel.ts';
 import { post, under } from './post.ts';
-import { storyOf } from './story.ts';
 import { cut, linesOf, oneLine, plainUrl } from './text.ts';
 
 const MAX = { title: 250, message: 10_000 };
 /** Android plays a sound from priority 4, and shows a pop-up from 8. */
 const PRIORITY = { critical: 10, error: 8, warning: 5, info: 5 } as const;
 
-export const deliverGotify: Deliver<'gotify'> = (channel, { payload }, signal) => {
-  const story = storyOf(payload);
+export const deliverGotify: Deliver<'gotify'> = (channel, { story }, signal) => {
   const [first] = story.links;
   const body = {
     title: cut(oneLine(story.title), MAX.title),

@@ -1,25 +1,22 @@
 /** Matrix: a message in a room, as text and as HTML. */
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf } from './facts.ts';
+import { factsWithin, markOf, type Story } from './facts.ts';
 import { post, under } from './post.ts';
-import { storyOf } from './story.ts';
 import { cut, linesOf, oneLine, plainUrl, escapeHtml } from './text.ts';
 
 /** An event has 65,536 bytes at most (https://spec.matrix.org/latest/client-server-api/#size-limits). */
 const MAX = { title: 600, value: 500, facts: 20, text: 12_000 };
 
-export const deliverMatrix: Deliver<'matrix'> = (channel, { id, payload }, signal) => {
+export const deliverMatrix: Deliver<'matrix'> = (channel, { id, story }, signal) => {
   const room = encodeURIComponent(channel.roomId);
   // The transaction id makes retries idempotent.
   const path = `/_matrix/client/v3/rooms/${room}/send/m.room.message/${encodeURIComponent(id)}`;
   const headers = { authorization: `Bearer ${channel.accessToken}` };
   const url = under(channel.url, path);
-  return post({ method: 'PUT', url, body: contentOf(payload), headers }, signal);
+  return post({ method: 'PUT', url, body: contentOf(story), headers }, signal);
 };
 
-function contentOf(payload: Payload): object {
-  const story = storyOf(payload);
+function contentOf(story: Story): object {
   const title = `${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`;
   const facts = factsWithin(story, MAX.facts).map(
     ({ label, value }) => `<li>${escapeHtml(`${label}: ${cut(oneLine(value), MAX.value)}`)}</li>`,

@@ -1,7 +1,6 @@
 /** ntfy: published as JSON, so that no text has to pass through a header. */
 import type { Deliver } from './channel.ts';
 import { post } from './post.ts';
-import { storyOf } from './story.ts';
 import { cutBytes, linesOf, oneLine, plainUrl } from './text.ts';
 
 const SERVER = 'https://ntfy.sh';
@@ -9,10 +8,9 @@ const SERVER = 'https://ntfy.sh';
 const MAX_BYTES = { title: 250, message: 4_096 };
 const PRIORITY = { critical: 5, error: 4, warning: 3, info: 3 } as const;
 
-export const deliverNtfy: Deliver<'ntfy'> = async (channel, { payload }, signal) => {
+export const deliverNtfy: Deliver<'ntfy'> = async (channel, { story }, signal) => {
   const { token } = channel;
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const story = storyOf(payload);
   const isOver = story.alert === 'close';
   const [first] = story.links;
   const body = {

@@ -31,6 +31,9 @@ export function formOf(fields: Readonly<Record<string, string>>): string {
   return new URLSearchParams(fields).toString();
 }
 
+export const basicAuth = (user: string, password: string): string =>
+  `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
+
 /** Appends to the base URL's own path, which proxies and compatible services may have. */
 export function under(base: string, path: string): string {
   return base.replace(/\/+$/, '') + path;
@@ -82,7 +85,7 @@ export async function postAll(posts: readonly Post[], signal: AbortSignal): Prom
   return { ok: true };
 }
 
-function retryAfterStatus(status: number): FailedDelivery['retry'] {
+function retryOfStatus(status: number): FailedDelivery['retry'] {
   if (status === GONE) return 'never';
   return status >= 400 && status < 500 && !TEMPORARY_STATUSES.includes(status) ? 'slowly' : 'soon';
 }
@@ -108,7 +111,7 @@ async function startOf(body: AsyncIterable<Uint8Array> | null): Promise<string> 
 function refusalOf({ status, text }: Answer, headers: Headers): FailedDelivery {
   return {
     ok: false,
-    retry: retryAfterStatus(status),
+    retry: retryOfStatus(status),
     retryAfterSeconds: retryAfter(headers.get('retry-after')) ?? retryAfterIn(text),
     error: sentenceOf(status, text),
   };

@@ -4,7 +4,6 @@ import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver } from './channel.ts';
 import type { Story } from './facts.ts';
 import { FORM, formOf, postAll, under, type Post } from './post.ts';
-import { storyOf } from './story.ts';
 import { cut, linesOf, oneLine, plainUrl } from './text.ts';
 
 const API = 'https://api.pushover.net';
@@ -12,8 +11,7 @@ const MAX = { title: 250, message: 1_024, url: 512 };
 /** An emergency repeats every minute until it is confirmed, for at most three hours. */
 const EMERGENCY = { priority: '2', retry: '60', expire: '10800' };
 
-export const deliverPushover: Deliver<'pushover'> = (channel, { payload }, signal) => {
-  const story = storyOf(payload);
+export const deliverPushover: Deliver<'pushover'> = (channel, { story }, signal) => {
   const api = channel.apiUrl ?? API;
   const message = {
     url: under(api, '/1/messages.json'),

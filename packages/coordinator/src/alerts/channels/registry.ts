@@ -22,6 +22,7 @@ import { deliverTwilio } from './twilio.ts';
 import type { VapidKeys } from './vapid.ts';
 import { deliverWebPush } from './web-push.ts';
 import { deliverWebhook } from './webhook.ts';
+import { storyOf } from './story.ts';
 
 const MAX_ERROR = 400;
 
@@ -54,9 +55,16 @@ export async function deliver(
   signal: AbortSignal,
   vapid: VapidKeys,
 ): Promise<Delivery> {
-  const send = DELIVER[channel.type] as (...args: Parameters<typeof deliver>) => Promise<Delivery>;
+  const send = DELIVER[channel.type] as Deliver<ChannelType>;
+  const outgoing = {
+    ...message,
+    // Lazy: webhooks pass on any payload, including those of other releases.
+    get story() {
+      return storyOf(message.payload);
+    },
+  };
   try {
-    const delivery = await send(channel, message, signal, vapid);
+    const delivery = await send(channel, outgoing, signal, vapid);
     if (delivery.ok) return delivery;
     // Truncate after redacting: a partial secret would not be recognised.
     return { ...delivery, error: cut(withoutSecrets(delivery.error, channel), MAX_ERROR) };

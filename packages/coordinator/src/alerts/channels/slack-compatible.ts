@@ -2,9 +2,7 @@
  * Mattermost and Rocket.Chat accept Slack's webhooks but ignore Block Kit, and read `text` as Markdown with
  * mentions (https://developers.mattermost.com/integrate/slash-commands/slack).
  */
-import type { Message as Payload } from '../announce.ts';
-import { factsWithin, markOf } from './facts.ts';
-import { storyOf } from './story.ts';
+import { factsWithin, markOf, type Story } from './facts.ts';
 import { cut, oneLine, plainUrl } from './text.ts';
 
 /** Rocket.Chat refuses more than 5,000 characters by default. */
@@ -14,8 +12,7 @@ const MAX = { title: 500, value: 200, facts: 10, url: 300 };
 export const isSlackCompatible = (url: string): boolean =>
   new URL(url).pathname.includes('/hooks/');
 
-export function markdownPayloadOf(payload: Payload): object {
-  const story = storyOf(payload);
+export function markdownPayloadOf(story: Story): object {
   const links = story.links
     .filter(({ url }) => plainUrl(url).length <= MAX.url)
     .map(({ label, url }) => `[${label}](${plainUrl(url)})`);

@@ -1,23 +1,20 @@
 /** Slack: Block Kit, sent to an incoming webhook. */
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf } from './facts.ts';
+import { factsWithin, markOf, type Story } from './facts.ts';
 import { post } from './post.ts';
 import { isSlackCompatible, markdownPayloadOf } from './slack-compatible.ts';
-import { storyOf } from './story.ts';
 import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
 
 /** https://docs.slack.dev/reference/block-kit/blocks */
 const MAX = { header: 150, text: 3_000, field: 2_000, fields: 10 };
 
-export const deliverSlack: Deliver<'slack'> = async ({ url }, { payload }, signal) => {
-  const body = isSlackCompatible(url) ? markdownPayloadOf(payload) : payloadOf(payload);
+export const deliverSlack: Deliver<'slack'> = async ({ url }, { story }, signal) => {
+  const body = isSlackCompatible(url) ? markdownPayloadOf(story) : payloadOf(story);
   return post({ url, body }, signal);
 };
 
 /** Untrusted text goes into `plain_text`, which supports neither markup nor mentions. */
-function payloadOf(payload: Payload): object {
-  const story = storyOf(payload);
+function payloadOf(story: Story): object {
   const title = `${markOf(story)} ${oneLine(story.title)}`;
   const links = story.links.map(({ label, url }) => `<${plainUrl(url)}|${label}>`).join('  ·  ');
   const fields = factsWithin(story, MAX.fields).map(({ label, value }) =>

@@ -17,11 +17,12 @@ import {
   timeFacts,
   fact,
   formatUtc,
-  isHttp,
   markOf,
   runbookFacts,
   runbookOf,
-  withRunbook,
+  factIf,
+  linksTo,
+  listFact,
   type Fact,
   type Link,
   type Story,
@@ -77,19 +78,19 @@ function ofIncident(message: IncidentMessage): Story {
       ...(isOver ? [] : agreement(message)),
       fact(isOver ? 'Original reason' : 'Reason', reason),
       // Missing in messages from older coordinators.
-      ...((message.cause ?? null) === null ? [] : [fact('Cause', message.cause ?? '')]),
-      ...((message.users ?? null) === null ? [] : [fact('Users', message.users ?? '')]),
-      ...changed(message),
+      ...factIf('Cause', message.cause),
+      ...factIf('Users', message.users),
+      ...listFact('Changed', message.changes, '; '),
       ...timeFacts(message, isOver),
       ...runbookFacts(runbook),
     ],
-    links: [
-      { label: 'Incident', url: links.incident },
-      { label: 'Proof', url: links.evidence },
-      { label: 'Runbook', url: runbookOf(message) },
-      { label: 'Dashboard', url: links.dashboard ?? '' },
-      { label: 'Trace', url: trace?.url ?? '' },
-    ].filter(({ url }) => isHttp(url)),
+    links: linksTo({
+      Incident: links.incident,
+      Proof: links.evidence,
+      Runbook: runbookOf(message),
+      Dashboard: links.dashboard,
+      Trace: trace?.url,
+    }),
     command: message.verify,
     severity: severityOf(verdict),
     alert: isOver ? 'close' : type === 'incident.acknowledged' ? 'acknowledge' : 'open',
@@ -114,10 +115,7 @@ function ofFlapping(message: OlderFlapping): Story {
       fact('Since', formatUtc(since)),
       ...runbookFacts(runbook),
     ],
-    links: [
-      { label: 'Incident', url: links.incident },
-      { label: 'Runbook', url: runbookOf({ runbook, links }) },
-    ].filter(({ url }) => isHttp(url)),
+    links: linksTo({ Incident: links.incident, Runbook: runbookOf({ runbook, links }) }),
     severity: severityOf(verdict),
     keys: [`flapping/${monitor.id}`],
     thread: `Flapping: ${monitor.name}`,
@@ -171,23 +169,17 @@ function agreement({ regions, regionsDown, ...message }: IncidentMessage): Fact[
   ];
 }
 
-function changed({ changes = [] }: Partial<IncidentMessage>): Fact[] {
-  return changes.length === 0 ? [] : [fact('Changed', changes.join('; '))];
-}
-
 function ofUnknown(message: MonitoringMessage): Story {
   const { unknown, monitors, silentRegions } = message;
-  const unnamed = unknown - monitors.length;
+  const more = unknown > monitors.length ? ` and ${unknown - monitors.length} more` : '';
   return {
     ...commonOf(message, message.type === 'monitoring.restored'),
     facts: [
-      ...(monitors.length === 0
-        ? []
-        : [fact('Monitors', monitors.join(', ') + (unnamed > 0 ? ` and ${unnamed} more` : ''))]),
-      ...(silentRegions.length === 0 ? [] : [fact('No answer from', silentRegions.join(', '))]),
+      ...(monitors.length === 0 ? [] : [fact('Monitors', monitors.join(', ') + more)]),
+      ...listFact('No answer from', silentRegions),
       fact('Since', formatUtc(message.since)),
     ],
-    links: withRunbook({ label: 'Agents', url: message.links.agents }, message.links),
+    links: linksTo({ Agents: message.links.agents, Runbook: message.links.runbook }),
     severity: 'error',
     keys: ['monitoring.unknown'],
     thread: 'Monitoring: results missing',
@@ -201,10 +193,10 @@ function ofNotice(message: NoticeMessage): Story {
     ...commonOf(message, message.type === 'monitoring.recovered'),
     facts: [
       fact('Topic', topic),
-      ...(subjects.length === 0 ? [] : [fact('About', subjects.join(', '))]),
+      ...listFact('About', subjects),
       fact('Since', formatUtc(message.since)),
     ],
-    links: withRunbook({ label: 'Notices', url: message.links.notices }, message.links),
+    links: linksTo({ Notices: message.links.notices, Runbook: message.links.runbook }),
     severity: 'error',
     // Notified together, but resolved individually.
     keys: subjects.length === 0 ? [topic] : subjects.map((subject) => `${topic}/${subject}`),
@@ -222,13 +214,11 @@ function ofSlo(message: SloMessage): Story {
     ...commonOf(message, isOver),
     facts: [
       fact('Objective', name),
-      ...(objective === null
-        ? []
-        : [fact('Target', `${objective.target} % ${sli} in ${objective.window}`)]),
-      ...(objective === null ? [] : [fact('Burn rate', rates)]),
+      ...factIf('Target', objective && `${objective.target} % ${sli} in ${objective.window}`),
+      ...factIf('Burn rate', objective && rates),
       ...timeFacts(message, isOver),
     ],
-    links: withRunbook({ label: 'Objective', url: message.links.slo }, message.links),
+    links: linksTo({ Objective: message.links.slo, Runbook: message.links.runbook }),
     severity,
     keys: [burnKey(slo, sli)],
     thread: `Error budget: ${name}`,
@@ -244,7 +234,7 @@ function ofFlags(message: FlagMessage): Story {
       const where = monitors.length === 0 ? '' : `; least about ${monitors.join(', ')}`;
       return fact(agent, agrees + where);
     }),
-    links: withRunbook({ label: 'Agents', url: message.links.agents }, message.links),
+    links: linksTo({ Agents: message.links.agents, Runbook: message.links.runbook }),
     severity: 'warning',
     // No recovery is sent when an agent is trusted again.
     alert: 'pulse',
@@ -263,14 +253,11 @@ function ofAnomaly(message: AnomalyMessage): Story {
       fact('Monitor', monitor.name),
       fact('Target', monitor.target),
       fact(isOver ? 'Ended because' : 'Seen', reason),
-      ...(regions.length === 0 ? [] : [fact('Regions', regions.join(', '))]),
+      ...listFact('Regions', regions),
       ...timeFacts(message, isOver),
       ...runbookFacts(runbook),
     ],
-    links: [
-      { label: 'Baseline', url: links.baseline },
-      { label: 'Runbook', url: runbookOf(message) },
-    ].filter(({ url }) => isHttp(url)),
+    links: linksTo({ Baseline: links.baseline, Runbook: runbookOf(message) }),
     severity: 'warning',
     keys: [anomalyKey(kind, monitor.id)],
     thread: `Anomaly: ${monitor.name}`,

@@ -1,19 +1,16 @@
 /** Microsoft Teams: an Adaptive Card, sent to a workflow webhook. */
-import type { Message as Payload } from '../announce.ts';
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf } from './facts.ts';
+import { factsWithin, markOf, type Story } from './facts.ts';
 import { post } from './post.ts';
-import { storyOf } from './story.ts';
 import { cut, oneLine, plainUrl } from './text.ts';
 
 /** A card has 28 KB at most. */
 const MAX = { title: 600, value: 500, facts: 12, actions: 6 };
 
-export const deliverTeams: Deliver<'teams'> = async (channel, { payload }, signal) =>
-  post({ url: channel.url, body: payloadOf(payload) }, signal);
+export const deliverTeams: Deliver<'teams'> = async (channel, { story }, signal) =>
+  post({ url: channel.url, body: payloadOf(story) }, signal);
 
-function payloadOf(payload: Payload): object {
-  const story = storyOf(payload);
+function payloadOf(story: Story): object {
   const colour = { critical: 'attention', error: 'warning', warning: 'warning', info: 'accent' };
   const title = {
     ...run(`${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`),

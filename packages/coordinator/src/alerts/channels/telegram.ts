@@ -2,15 +2,13 @@
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf } from './facts.ts';
 import { post, under } from './post.ts';
-import { storyOf } from './story.ts';
 import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
 
 const API = 'https://api.telegram.org';
 /** A message holds at most 4096 characters, not counting escapes. */
 const MAX = { title: 600, value: 300, facts: 9 };
 
-export const deliverTelegram: Deliver<'telegram'> = async (channel, { payload }, signal) => {
-  const story = storyOf(payload);
+export const deliverTelegram: Deliver<'telegram'> = async (channel, { story }, signal) => {
   const facts = factsWithin(story, MAX.facts).map(
     ({ label, value }) => `${escape(label)}: ${escape(cut(oneLine(value), MAX.value))}`,
   );

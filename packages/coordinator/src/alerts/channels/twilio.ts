@@ -3,8 +3,7 @@ import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver } from './channel.ts';
 import { sendToEach } from './each.ts';
 import type { Story } from './facts.ts';
-import { FORM, formOf, post, under, type Answer, type Judgement } from './post.ts';
-import { storyOf } from './story.ts';
+import { FORM, formOf, post, under, basicAuth, type Answer, type Judgement } from './post.ts';
 import { cut, oneLine, plainUrl, escapeHtml } from './text.ts';
 
 const API = 'https://api.twilio.com';
@@ -17,19 +16,14 @@ const MAX = { text: 300, spoken: 500, url: 150 };
  */
 const UNREACHABLE: readonly number[] = [21_211, 21_214, 21_215, 21_408, 21_610, 21_614];
 
-export const deliverTwilio: Deliver<'twilio'> = async (
-  channel,
-  { payload, recipients },
-  signal,
-) => {
-  const story = storyOf(payload);
+export const deliverTwilio: Deliver<'twilio'> = async (channel, message, signal) => {
+  const { story, recipients } = message;
   const isCall = channel.by === 'call';
   if (isCall && (story.alert === 'close' || story.alert === 'acknowledge')) return { ok: true };
   const { accountSid, apiKeySid = accountSid, authToken, apiUrl = API } = channel;
   const resource = isCall ? 'Calls' : 'Messages';
   const url = under(apiUrl, `/2010-04-01/Accounts/${accountSid}/${resource}.json`);
-  const login = Buffer.from(`${apiKeySid}:${authToken}`).toString('base64');
-  const headers = { ...FORM, authorization: `Basic ${login}` };
+  const headers = { ...FORM, authorization: basicAuth(apiKeySid, authToken) };
   const content = isCall ? { Twiml: spoken(story) } : { Body: written(story) };
   return sendToEach(
     channel.to.map((name) => ({ name })),

@@ -1,11 +1,9 @@
 /** Web Push: encrypted for one browser (RFC 8291), and shown by the console's service worker. */
 import { createHash } from 'node:crypto';
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { Message as Payload } from '../announce.ts';
-import type { Deliver } from './channel.ts';
+import type { Deliver, Outgoing } from './channel.ts';
 import { markOf, type Story } from './facts.ts';
-import { post, type Judgement } from './post.ts';
-import { storyOf } from './story.ts';
+import { post, type Judgement, type Answer } from './post.ts';
 import { cutBytes, linesOf, oneLine, plainUrl } from './text.ts';
 
 /** A push service takes 4096 bytes, encrypted (RFC 8030 section 7.2). */
@@ -13,13 +11,13 @@ const MAX_BYTES = { title: 400, body: 1_800, url: 1_000 };
 /** A device that is offline for longer misses the notification. */
 const KEPT_SECONDS = 86_400;
 
-export const deliverWebPush: Deliver<'webpush'> = async (channel, { payload }, signal, vapid) => {
+export const deliverWebPush: Deliver<'webpush'> = async (channel, message, signal, vapid) => {
   const { url: endpoint, p256dh, auth } = channel;
+  const { story } = message;
   const { generateRequestDetails } = await import('web-push');
-  const story = storyOf(payload);
   const request = generateRequestDetails(
     { endpoint, keys: { p256dh, auth } },
-    JSON.stringify(notificationOf(story, payload)),
+    JSON.stringify(notificationOf(message)),
     {
       vapidDetails: { subject: contactOf(channel), ...vapid },
       contentEncoding: 'aes128gcm',
@@ -33,15 +31,14 @@ export const deliverWebPush: Deliver<'webpush'> = async (channel, { payload }, s
   const headers = Object.fromEntries(
     Object.entries(request.headers).map(([name, value]) => [name.toLowerCase(), value]),
   );
-  const sent = { url: endpoint, body: request.body, headers };
-  return post({ ...sent, judge: ({ status }) => judge(status) }, signal);
+  return post({ url: endpoint, body: request.body, headers, judge }, signal);
 };
 
 /** What the service worker reads: `packages/console/src/push-worker.ts`. */
-function notificationOf(story: Story, { type }: Payload): object {
+function notificationOf({ story, payload }: Outgoing): object {
   const url = story.links.map((link) => plainUrl(link.url)).find(isShort);
   return {
-    type,
+    type: payload.type,
     title: cutBytes(`${markOf(story)} ${oneLine(story.title)}`, MAX_BYTES.title),
     body: cutBytes(linesOf({ ...story, links: [], command: null }).join('\n'), MAX_BYTES.body),
     tag: tagOf(story),
@@ -63,7 +60,7 @@ function contactOf({ site }: OpenedChannel<'webpush'>): string {
 }
 
 /** Some services answer 404 where others answer 410: the subscription has ended (RFC 8030 section 7.3). */
-function judge(status: number): Judgement {
+function judge({ status }: Answer): Judgement {
   const error = 'the browser has ended its subscription: subscribe in the console again';
   return status === 404 || status === 410 ? { retry: 'never', error } : null;
 }

@@ -28,10 +28,9 @@ import {
   updateRefused,
 } from '../../store/log.ts';
 import { Repeater } from '../../runtime/repeater.ts';
-import { batchProofsFor, proofsOfBatches } from './batch-proofs.ts';
 import { HttpWitnesses } from './http-witnesses.ts';
 import { isCheckpointDue } from './pace.ts';
-import { consistencyPath } from './proofs.ts';
+import { consistencyPath, batchProofsFor, proofsOfBatches } from './proofs.ts';
 import type { Transparency } from './transparency.ts';
 import { isEnough, nameOfKey, signerOf, type Council, type Witness } from './witnesses.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
@@ -144,7 +143,7 @@ export class Checkpointer {
     const root = headOf(tree, nodeVerifier.sha256);
     const note = signCheckpoint({ origin: council.origin, size: tree.size, root }, signer);
     await insertCheckpoint(database, { size: tree.size, root, note });
-    this.#pending = {
+    const head: PendingHead = {
       council,
       size: tree.size,
       note,
@@ -154,7 +153,7 @@ export class Checkpointer {
       shown: new Set(),
       enoughAtMs: isEnough(council, new Set()) ? clock() : null,
     };
-    const head = this.#pending;
+    this.#pending = head;
     this.#askPublic(head);
     for (const witness of council.witnesses) await this.#ask(head, witness);
   }

@@ -118,12 +118,7 @@ export class HttpWitnesses {
   }
 
   #stateOf({ name }: HttpWitness): WitnessState {
-    const state = this.#states.get(name) ?? {
-      size: 0,
-      busy: false,
-      notBeforeMs: 0,
-      pauseMs: 0,
-    };
+    const state = this.#states.get(name) ?? { size: 0, busy: false, notBeforeMs: 0, pauseMs: 0 };
     this.#states.set(name, state);
     return state;
   }

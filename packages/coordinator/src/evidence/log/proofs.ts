@@ -6,13 +6,18 @@ import {
   planInclusion,
   signedUnder,
   tilePath,
+  encodeBase64,
   type ProofPlan,
   type WitnessPolicy,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
-import { TrustMonitorError, type LogPlace } from '@trustmonitor/protocol';
+import { TrustMonitorError, type LogPlace, type WitnessRequest } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
-import { selectCosignedPlaces, selectLogIndexes } from '../../store/log.ts';
+import {
+  selectCosignedPlaces,
+  selectLogIndexes,
+  selectAgentBatchIndexes,
+} from '../../store/log.ts';
 import { loadTiles } from './tile-cache.ts';
 
 const { sha256 } = nodeVerifier;
@@ -83,4 +88,42 @@ export async function tlogProofOf(
   const { cosigned } = checkpoint;
   const note = policy === null ? cosigned : signedUnder(cosigned, policy);
   return formatTlogProof({ index, path, checkpoint: note });
+}
+
+/** The limit per message. The witness asks for any that are missing. */
+const MAX_PROOFS = 1_024;
+
+/** Inclusion proofs of an agent's own batches, which it requires before it cosigns. */
+export async function batchProofsFor(
+  db: Queryable,
+  agent: string,
+  { from, size }: { readonly from: number; readonly size: number },
+): Promise<WitnessRequest['batches']> {
+  return prove(db, await selectAgentBatchIndexes(db, agent, from, size, MAX_PROOFS), size);
+}
+
+/** Skips batches that are not in the tree of `size` leaves. */
+export async function proofsOfBatches(
+  db: Queryable,
+  digests: readonly string[],
+  size: number,
+): Promise<WitnessRequest['batches']> {
+  if (digests.length === 0) return [];
+  const indexes = [...(await selectLogIndexes(db, digests))].filter(([, index]) => index < size);
+  const batches = indexes.map(([digest, index]) => ({ digest, index }));
+  return prove(db, batches, size);
+}
+
+async function prove(
+  db: Queryable,
+  batches: readonly { readonly digest: string; readonly index: number }[],
+  size: number,
+): Promise<WitnessRequest['batches']> {
+  const indexes = batches.map(({ index }) => index);
+  const paths = await inclusionPaths(db, indexes, size);
+  return batches.map(({ digest, index }, i) => ({
+    batch: digest,
+    index,
+    path: (paths[i] ?? []).map((hash) => encodeBase64(hash)),
+  }));
 }

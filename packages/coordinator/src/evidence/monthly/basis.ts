@@ -1,8 +1,7 @@
 /** The inputs of a report. An SLA's current month always uses its saved days and credits. */
 import type { Span } from '@trustmonitor/evidence';
-import { PPM, type UptimeSla } from '@trustmonitor/protocol';
+import { PPM, DAY_MS, type UptimeSla } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
-import { DAY_MS } from '../../store/partitions.ts';
 import { measureRounds, type MeasuredRounds } from '../uptime/reports-table.ts';
 import { selectDays, selectSla } from './sla-table.ts';
 

@@ -8,10 +8,10 @@
  * Each step is stored before the next, and is idempotent across coordinators.
  */
 import type { Logger } from 'pino';
+import { DAY_MS } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { SYSTEM } from '../../store/audit.ts';
-import { DAY_MS } from '../../store/partitions.ts';
 import type { ReportKey } from '../report-key.ts';
 import { makeReport, type ReportingParts } from '../uptime/make-report.ts';
 import { measureRounds } from '../uptime/reports-table.ts';

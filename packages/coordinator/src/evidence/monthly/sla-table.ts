@@ -3,7 +3,7 @@ import type { Span } from '@trustmonitor/evidence';
 import type { Sla } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import type { MeasuredRounds } from '../uptime/reports-table.ts';
-import { restOfMonth } from './months.ts';
+import { restOfMonth } from '../uptime/period.ts';
 
 export interface StoredSla {
   readonly monitor: string;

@@ -15,7 +15,6 @@ import {
 import { formatTimestamp, PAYLOAD_TYPES } from '@trustmonitor/protocol';
 import { underNewestRing, requireNewestRing, type KeyRings } from '../../fleet/keyrings.ts';
 import { selectCosignedPlaces } from '../../store/log.ts';
-import { appendToLog } from '../log/append.ts';
 import type { ReportKey } from '../report-key.ts';
 import { insertMarkers, selectUnmarked } from './markers-table.ts';
 import {
@@ -25,6 +24,7 @@ import {
   type UnloggedRevision,
 } from './rules-table.ts';
 import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
+import { logSigned } from '../signing.ts';
 
 /** Decisions wait while the log is locked. */
 const AT_ONCE = 200;
@@ -67,14 +67,11 @@ export class Registrar extends PeriodicTask<RegistrarParts> {
       const envelope = signEnvelope(PAYLOAD_TYPES.marker, payload, signer);
       return { ...marked, digest: digestOf(payload), envelope };
     });
-    const publicKeys = [signer.publicKey];
     await database.transaction(async (tx) => {
       await insertRules(tx, rules);
       await insertMarkers(tx, markers);
-      await appendToLog(tx, [
-        ...rules.map((rule) => ({ ...rule, kind: 'rule' as const, publicKeys })),
-        ...markers.map((marker) => ({ ...marker, kind: 'marker' as const, publicKeys })),
-      ]);
+      await logSigned(tx, 'rule', rules, signer);
+      await logSigned(tx, 'marker', markers, signer);
       await requireNewestRing(tx, ring);
     });
     return rules.length + markers.length;

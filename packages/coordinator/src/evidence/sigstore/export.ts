@@ -5,11 +5,11 @@
 import { verifySoleSignature } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { SigstoreInstance } from '@trustmonitor/evidence/sigstore';
-import { PAYLOAD_TYPES, TrustMonitorError, type Envelope } from '@trustmonitor/protocol';
+import { PAYLOAD_TYPES, type Envelope } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Database } from '../../store/database.ts';
-import { proofOf } from '../evidence.ts';
+import { proofOf, noLog } from '../evidence.ts';
 import type { Transparency } from '../log/transparency.ts';
 import { insertEntry, lockEntries, selectExported, selectLeafHashes } from './entries-table.ts';
 
@@ -23,7 +23,7 @@ interface ExportParts {
 /** Throws `not_found` without a log. */
 export function sigstoreOf({ transparency }: ExportParts): Promise<SigstoreInstance> {
   if (transparency !== null) return transparency.sigstore();
-  throw new TrustMonitorError('not_found', 'this network keeps no log to prove it from');
+  throw noLog();
 }
 
 /** The bundle's JSON. Throws `evidence.pending` until the witnesses have cosigned the original. */

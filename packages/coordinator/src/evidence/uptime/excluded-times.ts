@@ -9,8 +9,7 @@
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Span } from '@trustmonitor/evidence';
 import type { Queryable } from '../../store/database.ts';
-import { selectExcludedTimes } from '../../maintenance/occurrences-table.ts';
-import type { ExcludedTime } from '../../slo/slo-sums-table.ts';
+import { selectExcludedTimes, type ExcludedTime } from '../../maintenance/occurrences-table.ts';
 
 /** Clipped to the span, with overlaps merged. */
 export async function excludedTimes(

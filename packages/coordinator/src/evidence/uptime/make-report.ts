@@ -14,7 +14,6 @@ import {
   signUptime,
   standingsOf,
   type IncidentSteps,
-  type Signer,
   type Span,
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
@@ -29,13 +28,11 @@ import {
   type UptimeStatement,
   type UptimeTime,
 } from '@trustmonitor/protocol';
-import type { Clock } from '../../runtime/clock.ts';
 import { predicateOf, storedCheck } from '../evidence.ts';
-import { underNewestRing, requireNewestRing } from '../../fleet/keyrings.ts';
-import { appendToLog } from '../log/append.ts';
+import { requireNewestRing } from '../../fleet/keyrings.ts';
 import { basisOf, type Basis } from '../monthly/basis.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
-import type { Database, Queryable } from '../../store/database.ts';
+import type { Queryable } from '../../store/database.ts';
 import { selectRecords } from '../../store/incidents.ts';
 import { lockLogTree } from '../../store/log.ts';
 import {
@@ -46,21 +43,12 @@ import {
 } from './reports-table.ts';
 import { excludedSpans, maintenanceOfPeriod } from './maintenance.ts';
 import { tooLarge } from '../../runtime/errors.ts';
+import { logSigned, signing, type SigningParts } from '../signing.ts';
 
 /** The limit of the statement's schema. */
 const MAX_INCIDENTS = 256;
 
-export interface ReportingParts {
-  readonly database: Database;
-  readonly keyRings: {
-    readonly current: { readonly ring: TrustedKeyRing };
-    refresh(database: Queryable): Promise<boolean>;
-  };
-  readonly signer: Signer;
-  readonly clock: Clock;
-  readonly network: string;
-  readonly isLogged: boolean;
-}
+export type ReportingParts = SigningParts<TrustedKeyRing>;
 
 export interface ReportRequest {
   readonly monitor: string;
@@ -75,14 +63,12 @@ export async function makeReport(
   request: ReportRequest,
   parts: ReportingParts,
 ): Promise<StoredReport> {
-  const { database, keyRings } = parts;
+  const { database } = parts;
   const { monitor, period } = request;
   // This data is final, so read it before taking the log's lock, which blocks all decisions.
   const basis = await basisOf(database, monitor, period);
   const measured = { ...basis, subject: await subjectsOf(database, request, basis.revisions) };
-  return underNewestRing(database, keyRings, () =>
-    database.transaction((tx) => writeReport(tx, request, measured, parts)),
-  );
+  return signing(parts, (tx, ring) => writeReport(tx, ring, request, measured, parts));
 }
 
 interface Measured extends Basis {
@@ -91,6 +77,7 @@ interface Measured extends Basis {
 
 async function writeReport(
   tx: Queryable,
+  ring: TrustedKeyRing,
   request: ReportRequest,
   measured: Measured,
   parts: ReportingParts,
@@ -99,7 +86,6 @@ async function writeReport(
   await lockLogTree(tx);
   const earlier = await selectReport(tx, monitor, period);
   if (earlier !== null) return earlier;
-  const { ring } = parts.keyRings.current;
   await requireNewestRing(tx, ring);
   const incidents = await incidentsOf(tx, monitor, period);
   const steps = incidents.map((incident) => incident.steps);
@@ -127,10 +113,7 @@ async function writeReport(
     detail: { from: statement.predicate.from, to: statement.predicate.to },
     after: digest,
   });
-  if (parts.isLogged) {
-    const publicKeys = [parts.signer.publicKey];
-    await appendToLog(tx, [{ kind: 'report', digest, envelope, publicKeys }]);
-  }
+  if (parts.isLogged) await logSigned(tx, 'report', [report], parts.signer);
   return report;
 }
 

@@ -6,14 +6,12 @@
  * reloaded or been cut off gets it too.
  */
 import { connectionLister, type Bus, type Revoker } from '@trustmonitor/bus';
-import { Repeater } from '../../runtime/repeater.ts';
 import type { KeyRings } from '../keyrings.ts';
 import { EXPOSED_MS, Revocations } from '../revocations.ts';
 import { BrokerConnections } from './connections.ts';
 import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
-import type { TaskParts } from '../../lease/periodic-task.ts';
+import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
 
-const EVERY_MS = 1_000;
 /** The interval without recent revocations. */
 const IDLE_EVERY_MS = 60_000;
 const NO_KEYS =
@@ -28,12 +26,12 @@ interface Parts extends TaskParts {
   readonly keyRings: Pick<KeyRings, 'ring' | 'refresh'>;
 }
 
-export class BrokerAccess {
+export class BrokerAccess extends PeriodicTask<Parts> {
+  protected readonly schedule = { everyMs: 1_000 };
+  protected readonly failure = 'revoked agents cannot be disconnected from the broker';
   readonly connections = new BrokerConnections();
-  readonly #parts: Parts;
   readonly #revocations: Revocations;
   readonly #askServers: () => void;
-  readonly #repeater = new Repeater(() => this.#tick());
   #revoked: ReadonlyMap<string, number> = new Map();
   #isListAtBroker = false;
   #loaded = { version: 0, atMs: 0 };
@@ -41,39 +39,32 @@ export class BrokerAccess {
   #problem: string | null = null;
 
   constructor(parts: Parts) {
-    this.#parts = parts;
+    super(parts);
     this.#revocations = new Revocations(parts);
     this.#askServers = connectionLister(parts.bus, parts.client, (listed) =>
       this.connections.note(listed),
     );
   }
 
-  start(): void {
-    this.#repeater.start();
+  override async stop(): Promise<void> {
+    await super.stop();
+    await this.parts.revoker?.close();
   }
 
-  async stop(): Promise<void> {
-    await this.#repeater.stop();
-    await this.#parts.revoker?.close();
-  }
-
-  async #tick(): Promise<number> {
-    const { clock, log } = this.#parts;
-    if (!this.#isDue()) return EVERY_MS;
+  async run(): Promise<void> {
+    const { clock, log } = this.parts;
+    if (!this.#isDue()) return;
     this.connections.beginListing(clock());
     this.#askServers();
     // If the database is down, keep the previous list.
     await this.#load().catch((err: unknown) => log.debug({ err }, 'revocations cannot be read'));
     const problem = await this.#publish().catch((error: unknown) => String(error));
-    if (problem !== null && problem !== this.#problem) {
-      log.warn({ reason: problem }, 'revoked agents cannot be disconnected from the broker');
-    }
+    if (problem !== null && problem !== this.#problem) log.warn({ reason: problem }, this.failure);
     this.#problem = problem;
-    return EVERY_MS;
   }
 
   #isDue(): boolean {
-    const { keyRings, clock } = this.#parts;
+    const { keyRings, clock } = this.parts;
     return (
       this.#revoked.size > 0 ||
       this.#revocations.isAnyExposed() ||
@@ -83,7 +74,7 @@ export class BrokerAccess {
   }
 
   async #load(): Promise<void> {
-    const { keyRings, database, clock } = this.#parts;
+    const { keyRings, database, clock } = this.parts;
     // Read connections first, so that the key ring includes any of them that has just joined.
     const { agents } = this.connections;
     await keyRings.refresh(database);
@@ -97,7 +88,7 @@ export class BrokerAccess {
 
   /** Returns the reason for a failure, or null. */
   async #publish(): Promise<string | null> {
-    const { revoker } = this.#parts;
+    const { revoker } = this.parts;
     if (this.#revoked.size === 0 && !this.#isListAtBroker) return null;
     if (revoker === null) return NO_KEYS;
     await revoker.publish(this.#revoked);

@@ -18,7 +18,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { KeyRings } from '../keyrings.ts';
 import { NO_VOTE_AFTER_MS } from '../lost.ts';
-import type { RegionRecord } from '../quarantine/plan.ts';
+import { quarantinedIn, type RegionRecord } from '../quarantine/plan.ts';
 import { findLostRegions } from '../quarantine/lost-regions.ts';
 import { selectAliveAgents } from '../../store/agents.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
@@ -123,12 +123,8 @@ async function requireQuorums(
   { drains, quarantine, nowMs }: FleetState,
 ): Promise<void> {
   const lost = await findLostRegions(tx, keyRings, NO_VOTE_AFTER_MS, nowMs);
-  const quarantined = [...quarantine.values()].filter(({ sinceMs }) => sinceMs !== null);
-  const silent = new Set([
-    ...drains.region.keys(),
-    ...quarantined.map((record) => record.region),
-    ...lost,
-  ]);
+  const quarantined = quarantinedIn(quarantine).map((record) => record.region);
+  const silent = new Set([...drains.region.keys(), ...quarantined, ...lost]);
   const undecided = undecidedWithout(region, await selectJuries(tx), keyRings.members, silent);
   if (undecided.length === 0) return;
   const count = undecided.reduce((sum, { monitors }) => sum + monitors, 0);

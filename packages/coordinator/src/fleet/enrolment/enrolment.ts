@@ -8,6 +8,7 @@ import {
   openJoin,
   revokeAgent,
   signKeyRing,
+  verifyNextKeyRing,
   type Signer,
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
@@ -21,7 +22,7 @@ import {
   type JoinStatement,
 } from '@trustmonitor/protocol';
 import type { Clock } from '../../runtime/clock.ts';
-import { type KeyRings } from '../keyrings.ts';
+import { rowOf, type KeyRings } from '../keyrings.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
 import type { Database, Queryable } from '../../store/database.ts';
 import { deleteDrain } from '../drains/drains-table.ts';
@@ -33,9 +34,12 @@ import {
   useJoinToken,
   type JoinGrant,
 } from './enrolment-table.ts';
-import { lockKeyRings, storeNextRing } from './next-ring.ts';
 import type { ReportKey } from '../../evidence/report-key.ts';
 import { joinTokenHash } from './token.ts';
+import { appendToLog } from '../../evidence/log/append.ts';
+import { loggableRing } from '../../evidence/log/transparency.ts';
+import { insertKeyRings } from '../../store/keyrings.ts';
+import { lockLogTree } from '../../store/log.ts';
 
 export interface EnrolmentParts {
   readonly database: Database;
@@ -221,4 +225,30 @@ export function isBadRequest(error: unknown): boolean {
     'message.malformed',
   ] as const;
   return codes.some((code) => isTrustMonitorError(error, code));
+}
+
+/** The newest version and the log's size. The log's lock keeps both unchanged until `tx` ends. */
+async function lockKeyRings(
+  tx: Queryable,
+  keyRings: KeyRings,
+): Promise<{ ring: TrustedKeyRing; logSize: number }> {
+  const { size } = await lockLogTree(tx);
+  await keyRings.refresh(tx);
+  return { ring: keyRings.ring, logSize: size };
+}
+
+/**
+ * Stores and logs the successor of `previous`. Call after `lockKeyRings` in the same transaction.
+ * Throws verification errors such as `keyring.invalid`.
+ */
+async function storeNextRing(
+  tx: Queryable,
+  envelope: Envelope,
+  previous: TrustedKeyRing,
+  { root }: Pick<KeyRings, 'root'>,
+): Promise<TrustedKeyRing> {
+  const next = verifyNextKeyRing(envelope, root, previous, nodeVerifier);
+  await insertKeyRings(tx, [rowOf(envelope, next.version - 1)]);
+  if (next.ring.policy.witness !== null) await appendToLog(tx, [loggableRing(envelope, next)]);
+  return next;
 }

@@ -24,13 +24,19 @@ import { insertEvents } from '../../store/events.ts';
 import { lockQuarantine, selectQuarantine, upsertQuarantine } from './quarantine-table.ts';
 import type { ResultRow } from '../../store/results.ts';
 import { selectFlagged } from '../trust/trust-table.ts';
-import { resetTrust } from '../trust/reset.ts';
+import { resetTrust } from '../trust/flags.ts';
 import type { Observation } from '../trust/judge.ts';
 import type { WatchList } from '../../loop/watch-list.ts';
 import { Repeater } from '../../runtime/repeater.ts';
 import { NO_VOTE_AFTER_MS } from '../lost.ts';
 import { findLostRegions } from './lost-regions.ts';
-import { changedRecords, settled, type Candidate, type RegionRecord } from './plan.ts';
+import {
+  changedRecords,
+  settled,
+  quarantinedIn,
+  type Candidate,
+  type RegionRecord,
+} from './plan.ts';
 import { ASK_EVERY_MS, Probation, type ProbationAnswer } from './probation.ts';
 import { CanaryWatch, candidatesOf } from './symptoms.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
@@ -230,7 +236,7 @@ export class QuarantineKeeper {
   }
 
   #adopt(records: ReadonlyMap<string, RegionRecord>): void {
-    const out = [...records.values()].filter(({ sinceMs }) => sinceMs !== null);
+    const out = quarantinedIn(records);
     this.#regions = new Set(out.map(({ region }) => region));
     if (out.length === 0) this.#probation.forget();
   }

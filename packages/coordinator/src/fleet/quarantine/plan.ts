@@ -35,6 +35,9 @@ export interface RegionRecord {
   readonly withheldAtMs: number | null;
 }
 
+export const quarantinedIn = (records: ReadonlyMap<string, RegionRecord>): RegionRecord[] =>
+  [...records.values()].filter(({ sinceMs }) => sinceMs !== null);
+
 export interface Candidate {
   readonly region: string;
   readonly reason: QuarantineReason;

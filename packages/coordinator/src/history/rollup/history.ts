@@ -9,14 +9,11 @@ import {
 } from '@trustmonitor/protocol';
 import type { Database } from '../../store/database.ts';
 import { excludedTimes } from '../../evidence/uptime/excluded-times.ts';
-import {
-  selectVerdictSums,
-  type ExcludedTime,
-  type VerdictSums,
-} from '../../slo/slo-sums-table.ts';
+import { selectVerdictSums, type VerdictSums } from '../../slo/slo-sums-table.ts';
 import type { HistoryRows, HistorySubject, Level, RegionRow } from './history-table.ts';
 import { WIDTH_MS, readRows, type Stretch } from './read.ts';
 import { grouped, quorumHistory, regionHistory } from './summary.ts';
+import type { ExcludedTime } from '../../maintenance/occurrences-table.ts';
 
 const LEVELS = { '1m': 'minute', '1h': 'hour', '1d': 'day' } as const satisfies Record<
   History['step'],

@@ -21,24 +21,15 @@ export async function expectReports(
     tx,
     others.map(({ id }) => id),
   );
-  for (const definition of definitions) {
-    await expectReport(tx, definition, stored.get(definition.id) ?? null);
+  for (const { id, check, enabled } of definitions) {
+    if (check.type !== 'heartbeat') continue;
+    const { definition: before, openIncident } = stored.get(id) ?? {};
+    if (before?.check.type !== 'heartbeat') {
+      await startHeartbeat(tx, id, check.heartbeat);
+      continue;
+    }
+    const isSame = isDeepStrictEqual(before.check.heartbeat, check.heartbeat);
+    const isRestarted = !isSame || (enabled && !before.enabled);
+    if (isRestarted && openIncident === null) await renewHeartbeat(tx, id, check.heartbeat);
   }
-}
-
-async function expectReport(
-  tx: Queryable,
-  { id, check, enabled }: Monitor,
-  stored: StoredMonitor | null,
-): Promise<void> {
-  if (check.type !== 'heartbeat') return;
-  const expected = check.heartbeat;
-  const before = stored?.definition;
-  if (before?.check.type !== 'heartbeat') {
-    await startHeartbeat(tx, id, expected);
-    return;
-  }
-  const isSame = isDeepStrictEqual(before.check.heartbeat, expected);
-  const isRestarted = !isSame || (enabled && !before.enabled);
-  if (isRestarted && stored?.openIncident === null) await renewHeartbeat(tx, id, expected);
 }

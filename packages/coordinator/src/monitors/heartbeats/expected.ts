@@ -2,7 +2,7 @@
 import { nextRun, requireRuns } from '@trustmonitor/alerting';
 import type { HeartbeatCheck } from '@trustmonitor/protocol';
 
-type Expected = HeartbeatCheck['heartbeat'];
+export type Expected = HeartbeatCheck['heartbeat'];
 
 /** Allows for clock skew: a ping this early counts for the upcoming run. */
 const AHEAD_MS = 5_000;

@@ -1,10 +1,7 @@
 /** Stored pings and deadlines of heartbeat monitors. */
-import type { HeartbeatCheck } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
-import { dueAfter } from './expected.ts';
+import { dueAfter, type Expected } from './expected.ts';
 import { epochMs } from '../../store/sql-time.ts';
-
-type Expected = HeartbeatCheck['heartbeat'];
 
 /** `start` does not count as a success. */
 export type PingKind = 'ok' | 'fail' | 'start';

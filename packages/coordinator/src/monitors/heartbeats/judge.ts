@@ -6,7 +6,7 @@
  *     missed   a ping is overdue or a run takes too long, until the next ok
  */
 import { formatDuration, formatTimestamp, type FailureV1, type Vote } from '@trustmonitor/protocol';
-import type { HeartbeatCheck } from '@trustmonitor/protocol';
+import type { Expected } from './expected.ts';
 import type { StoredHeartbeat } from './heartbeats-table.ts';
 
 export interface Judgement {
@@ -14,11 +14,7 @@ export interface Judgement {
   readonly failure: FailureV1 | null;
 }
 
-export function judge(
-  expected: HeartbeatCheck['heartbeat'],
-  heartbeat: StoredHeartbeat,
-  nowMs: number,
-): Judgement {
+export function judge(expected: Expected, heartbeat: StoredHeartbeat, nowMs: number): Judgement {
   if (heartbeat.failing) return down('heartbeat_failed', failedDetail(heartbeat));
   if (heartbeat.runDueAtMs !== null && nowMs > heartbeat.runDueAtMs) {
     return down('heartbeat_missed', overrunDetail(heartbeat, expected.maxRunMs ?? 0));
@@ -29,7 +25,7 @@ export function judge(
   return down('heartbeat_missed', detail);
 }
 
-function expectation(expected: HeartbeatCheck['heartbeat']): string {
+function expectation(expected: Expected): string {
   const when =
     'cron' in expected
       ? `at "${expected.cron}" in ${expected.timezone}`

@@ -11,10 +11,12 @@ import { selectQuarantine } from '../../fleet/quarantine/quarantine-table.ts';
 import { countOverdue, selectGivenUp, selectStuckChannels, type GivenUp } from './notices-table.ts';
 import { selectHeldFleets, type HeldFleet } from '../../fleet/brake/brake-table.ts';
 import { findLostRegions } from '../../fleet/quarantine/lost-regions.ts';
-import type { RegionRecord } from '../../fleet/quarantine/plan.ts';
+import { quarantinedIn, type RegionRecord } from '../../fleet/quarantine/plan.ts';
 import { stepsPassed, type Ending } from '../expiry/endings.ts';
-import { findEvidenceTroubles } from './evidence-troubles.ts';
-import type { Failing, Trouble } from './notices.ts';
+import { isSame, type Failing, type Trouble } from './notices.ts';
+import { selectUnreportedMonitors } from '../../evidence/monthly/deliveries-table.ts';
+import { selectFailingAuthorities } from '../../evidence/timestamps/timestamps-table.ts';
+import { listSome } from '../../alerts/channels/text.ts';
 
 /** A message that waits this long was tried several times. */
 const STUCK_AFTER_MS = 300_000;
@@ -51,15 +53,15 @@ export async function findTroubles(
   const isNews = ({ topic, subject }: Trouble): boolean =>
     !ABOUT_REGIONS.includes(topic) ||
     !drained.has(subject) ||
-    known.some((one) => one.topic === topic && one.subject === subject);
-  const quarantine = [...(await selectQuarantine(database)).values()];
+    known.some((one) => isSame(one, { topic, subject }));
+  const quarantine = await selectQuarantine(database);
   const held = await selectHeldFleets(database, new Date(nowMs - HELD_FOR_MS));
   const stuck = await selectStuckChannels(database, new Date(nowMs - STUCK_AFTER_MS));
   const givenUp = await selectGivenUp(database, new Date(nowMs - GIVEN_UP_FOR_MS));
   return [
     ...(await brokerTroubles(parts, known, lost, drained)).filter(isNews),
-    ...withheldRegions(quarantine, nowMs),
-    ...quarantinedRegions(quarantine).filter(isNews),
+    ...withheldRegions([...quarantine.values()], nowMs),
+    ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
     ...heldFleet(held),
     ...endingSoon(parts.endings?.known ?? [], nowMs),
     ...refusedLog(await selectRefused(database, new Date(nowMs - REFUSED_FOR_MS))),
@@ -129,17 +131,17 @@ const REASONS: Readonly<Record<QuarantineReason, string>> = {
 };
 
 /** A lost region is notified as `region.lost` instead. */
-function quarantinedRegions(records: readonly RegionRecord[]): Trouble[] {
-  return records
-    .filter(({ sinceMs }) => sinceMs !== null)
-    .map(({ region: subject, reason }) => ({
-      topic: 'region.quarantined',
-      subject,
-      detail: `${subject} is in quarantine and has no vote: ${REASONS[reason]}`,
-      blinds: false,
-      isConfirmed: true,
-      isQuiet: reason === 'lost',
-    }));
+function quarantinedRegion({ region: subject, reason }: RegionRecord): Trouble {
+  const detail = `${subject} is in quarantine and has no vote: ${REASONS[reason]}`;
+  const isQuiet = reason === 'lost';
+  return {
+    topic: 'region.quarantined',
+    subject,
+    detail,
+    blinds: false,
+    isConfirmed: true,
+    isQuiet,
+  };
 }
 
 function withheldRegions(records: readonly RegionRecord[], nowMs: number): Trouble[] {
@@ -189,4 +191,35 @@ function overdueRounds(overdue: number): Trouble {
   const what = overdue === 1 ? '1 monitor was' : `${overdue} monitors were`;
   const detail = `${what} not checked for two intervals`;
   return { topic: 'rounds.overdue', subject: '', detail, blinds: false };
+}
+
+/** Both are about 15 minutes of retries. */
+const TIMESTAMP_ATTEMPTS = 15;
+const EMAIL_ATTEMPTS = 3;
+
+/** Failing time-stamps and monthly reports, which would otherwise go unnoticed until a dispute. */
+export async function findEvidenceTroubles(
+  database: Queryable,
+  timestampUrls: readonly string[] = [],
+): Promise<Trouble[]> {
+  const failing = await selectFailingAuthorities(database, timestampUrls, TIMESTAMP_ATTEMPTS);
+  // By host: the rest of a URL may hold an access key.
+  const errors = new Map(failing.map(({ authority, error }) => [new URL(authority).host, error]));
+  return [
+    ...[...errors].map(([subject, error]): Trouble => {
+      const detail = `The time-stamping authority ${subject} keeps failing: ${error}`;
+      return { topic: 'timestamp.failing', subject, detail, blinds: false };
+    }),
+    ...failingReports(await selectUnreportedMonitors(database, EMAIL_ATTEMPTS)),
+  ];
+}
+
+/** One notice for all: a mail server fails for every monitor at once. */
+function failingReports(monitors: readonly string[]): Trouble[] {
+  const [first] = monitors;
+  if (first === undefined) return [];
+  const detail =
+    `The monthly report of ${listSome(monitors)} cannot be signed or emailed. ` +
+    `For the reason, run: trustmonitor sla show ${first}`;
+  return [{ topic: 'report.failing', subject: '', detail, blinds: false }];
 }

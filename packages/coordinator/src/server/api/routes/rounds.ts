@@ -17,7 +17,7 @@ import { firstKeptMs } from '../../../history/retention.ts';
 import { selectFirstMonitorAt } from '../../../store/monitors.ts';
 import { selectResults, selectWarnings, type StoredWarnings } from '../../../store/results.ts';
 import { selectRound, selectRoundPage, type StoredRound } from '../../../store/rounds.ts';
-import { traceUrlOf } from '../../../alerts/trace-url.ts';
+import { traceUrlOf } from '../../../alerts/links.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { endpoints } from '../endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../page.ts';

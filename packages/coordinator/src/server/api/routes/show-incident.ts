@@ -21,7 +21,7 @@ import type { Queryable } from '../../../store/database.ts';
 import { selectAlert } from '../../../alerts/alerts-table.ts';
 import { roundsOf } from '../../../evidence/evidence.ts';
 import { selectMonitor } from '../../../store/monitors.ts';
-import { usersSentence } from '../../../alerts/users-sentence.ts';
+import { usersSentence } from '../../../alerts/insight.ts';
 import { usersFindings } from '../../../traffic/users.ts';
 
 export function showIncident(

@@ -8,7 +8,7 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { selectReportDeliveries } from '../../../evidence/monthly/deliveries-table.ts';
-import { firstReportFromMs } from '../../../evidence/monthly/months.ts';
+import { firstReportFromMs } from '../../../evidence/uptime/period.ts';
 import {
   deleteSla,
   selectSla,

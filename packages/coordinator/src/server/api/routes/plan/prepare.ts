@@ -16,9 +16,9 @@ import { sealChannel } from '../../../../alerts/channels/channels.ts';
 import { faultyDependencies } from '../../../../alerts/dependencies.ts';
 import { exists, prepareWindow } from '../../../../maintenance/windows.ts';
 import { ownerOf } from '../../../../monitors/ownership.ts';
-import { partsOf, storedOf, type PreparedPlan } from '../../../../monitors/apply.ts';
+import type { PreparedPlan } from '../../../../monitors/apply.ts';
 import { requireKept, type PreparedMonitor } from '../../../../monitors/monitor-secrets.ts';
-import { prepareMonitor, requireChannels } from '../../../../monitors/monitors.ts';
+import { prepareMonitor, requireChannels, storedOf } from '../../../../monitors/monitors.ts';
 import { selectOwnedBeside } from '../../../../monitors/ownership-table.ts';
 import { requireSloChannels } from '../../../../slo/write.ts';
 import { selectChannel, selectChannels, type StoredChannel } from '../../../../store/channels.ts';
@@ -27,6 +27,7 @@ import type { ApiContext } from '../../context.ts';
 import { requireNamedChannels } from '../routing.ts';
 import { requireWithin } from './body.ts';
 import { invalidInput } from '../../../errors.ts';
+import { partsOf } from '../../../../monitors/parts.ts';
 
 /** Completes maintenance windows. Throws one `input.invalid` with the errors of all. */
 export function prepareWindows(

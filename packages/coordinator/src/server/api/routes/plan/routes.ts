@@ -12,7 +12,8 @@ import {
 import type { FastifyRequest } from 'fastify';
 import { writeChannel } from '../../../../alerts/channels/channels.ts';
 import { applyWindows, touchesWindows } from '../../../../maintenance/windows.ts';
-import { applyChanges, planChanges, partsOf } from '../../../../monitors/apply.ts';
+import { applyChanges, planChanges } from '../../../../monitors/apply.ts';
+import { partsOf } from '../../../../monitors/parts.ts';
 import { withEarlierIds } from '../../../../monitors/earlier-ids.ts';
 import { requireChannels } from '../../../../monitors/monitors.ts';
 import type { SecretBox } from '../../../../runtime/secret-box.ts';
