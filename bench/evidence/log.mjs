@@ -20,7 +20,7 @@ import { startPostgres } from '@trustmonitor/servers';
 import { appendToLog } from '../../packages/coordinator/dist/evidence/log/append.js';
 import {
   consistencyPath,
-  inclusionPath,
+  inclusionPaths,
   tlogProofOf,
 } from '../../packages/coordinator/dist/evidence/log/proofs.js';
 import { openDatabase } from '../../packages/coordinator/dist/store/database.js';
@@ -123,9 +123,9 @@ async function printFromDatabase(database, { tree, levels }) {
   const digests = await fill(database, tree, levels);
   const next = placesIn(tree.size);
   const rows = [
-    ['inclusion', () => inclusionPath(database, next(), tree.size)],
+    ['inclusion', () => inclusionPaths(database, [next()], tree.size)],
     ['consistency', () => consistencyPath(database, next() + 1, tree.size)],
-    ['tlog-proof of a digest', () => tlogProofOf(database, digests[next() % digests.length])],
+    ['tlog-proof of a digest', () => tlogProofOf(database, digests[next() % digests.length], null)],
   ];
   const times = [];
   for (const [what, prove] of rows) {
@@ -191,7 +191,12 @@ async function fill(database, tree, levels) {
     root: headOf(tree, sha256),
     note: 'bench',
   });
-  await updateCosigned(database, tree.size, 'bench\n1\nroot\n\n', 'ab'.repeat(32));
+  await updateCosigned(database, {
+    size: tree.size,
+    cosigned: 'bench\n1\nroot\n\n',
+    noteDigest: 'ab'.repeat(32),
+    cosignedAtMs: Date.now(),
+  });
   await database.query('analyze log_entry, log_tile, checkpoint');
   const { rows } = await database.query(
     `select encode(digest, 'hex') as digest from log_entry where idx % 997 = 0`,
