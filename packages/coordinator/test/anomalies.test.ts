@@ -138,7 +138,7 @@ function round(watched: Watched, tracker: AnomalyTracker, us: number, response: 
 
 const show = (id: string) => network.api.get<MonitorResource>(`/v1/monitors/${id}`);
 /** Waits for `count` notifications about the monitor, and returns their types and summaries. */
-const told = (id: string, count: number) =>
+const notified = (id: string, count: number) =>
   until(`${count} messages about ${id}`, async () => {
     const rows = await network.sql.rows<{ type: string; summary: string }>(
       `select payload ->> 'type' as type, payload ->> 'summary' as summary from outbox
@@ -192,9 +192,9 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
   );
   const { monitors } = await network.api.get<StatusResource>('/v1/status');
   expect(monitors.anomalous).toBe(1);
-  expect(await told(id, 0)).toEqual([]);
+  expect(await notified(id, 0)).toEqual([]);
   await network.api.call('DELETE', `/v1/silences/${silence.body.id}`);
-  expect(await told(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
+  expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
 
   // After a takeover the anomaly continues without a second notification, then ends.
   const next = coordinatorOf(watched);
@@ -206,7 +206,7 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
   for (let i = 0; i < 8; i += 1) round(watched, next.tracker, 100_000);
   await next.keeper.look();
   expect((await show(id)).openAnomalies).toEqual([]);
-  expect(await told(id, 2)).toMatchObject([
+  expect(await notified(id, 2)).toMatchObject([
     { type: 'monitor.anomalous', summary: 'slow is slower than usual, seen from ap, eu, us' },
     { type: 'monitor.normal', summary: 'slow answers as usual again' },
   ]);
@@ -264,10 +264,12 @@ test('a shape anomaly notifies if enabled, and survives a restart', async () => 
   expect((await show(id)).openAnomalies).toMatchObject([
     {
       ...{ kind: 'shape', regions: REGIONS, z: null },
-      summary: expect.stringMatching(/^it leads to https:.*login, led nowhere; .* \(ap, eu, us\)$/),
+      summary: expect.stringMatching(
+        /^it redirects to https:.*login, was none; .* \(ap, eu, us\)$/,
+      ),
     },
   ]);
-  expect(await told(id, 1)).toMatchObject([
+  expect(await notified(id, 1)).toMatchObject([
     { summary: 'form answers in another form than usual, seen from ap, eu, us' },
   ]);
   const last = coordinatorOf(watched);
@@ -278,7 +280,7 @@ test('a shape anomaly notifies if enabled, and survives a restart', async () => 
   expect(last.tracker.shapeOf(id)?.isAnomalous).toBe(true);
   round(watched, last.tracker, 100_000);
   await last.keeper.look();
-  expect((await told(id, 2))[1]).toEqual({
+  expect((await notified(id, 2))[1]).toEqual({
     ...{ type: 'monitor.normal', summary: 'form answers as usual again' },
   });
   expect((await show(id)).openAnomalies).toEqual([]);
@@ -295,12 +297,12 @@ test('an accepted shape is stored, so a takeover does not notify again', async (
   nowMs = NOW + 3_700_000;
   await see(first, 130);
   await see(first, 5, LOGIN);
-  expect(await told(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
+  expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
   // Skip fifty minutes of rounds; the anomaly still lasts an hour.
   rounds += 100;
   await see(first, 30, LOGIN);
   const accepted = `The anomaly of ${id} ended because what was new has lasted for an hour, and is usual now`;
-  expect((await told(id, 2))[1]).toEqual({ type: 'monitor.normal', summary: accepted });
+  expect((await notified(id, 2))[1]).toEqual({ type: 'monitor.normal', summary: accepted });
 
   const next = coordinatorOf(watched);
   await see(next, 1, LOGIN);
@@ -319,7 +321,7 @@ test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled 
   const { id, watched, list, tracker, keeper } = await slowed('half', {
     ...{ mode: 'alert', shape: 'show' },
   });
-  expect(await told(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
+  expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
   const forms = tracker.formsOf(watched);
   const turn = async (changes: Partial<ReturnType<typeof anomalyPolicyOf>>) => {
     const anomalies = { ...anomalyPolicyOf(watched.definition), ...changes };
@@ -330,7 +332,7 @@ test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled 
   };
   await turn({ mode: 'off' });
   expect([tracker.latencyOf(id), tracker.shapeOf(id)?.isAnomalous]).toEqual([null, false]);
-  expect(await told(id, 2)).toMatchObject([{}, { type: 'monitor.normal' }]);
+  expect(await notified(id, 2)).toMatchObject([{}, { type: 'monitor.normal' }]);
   expect((await show(id)).openAnomalies).toEqual([]);
   const { regions } = await keeper.usualOf(list.get(id)!.definition);
   expect(regions.size).toBe(0);
@@ -356,12 +358,12 @@ test('anomalies of unwatched monitors end even after a takeover', async () => {
   };
   for (const [id, way] of Object.entries(ways)) {
     const { watched } = await slowed(id);
-    expect(await told(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
+    expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
     await way(id);
     // This keeper has never tracked the monitor.
     await coordinatorOf(watched).keeper.look();
     const over = `The anomaly of ${id} ended because the monitor is no longer watched`;
-    expect((await told(id, 2))[1]).toEqual({ type: 'monitor.normal', summary: over });
+    expect((await notified(id, 2))[1]).toEqual({ type: 'monitor.normal', summary: over });
   }
   expect(await network.sql.count('monitor_anomaly')).toBe(0);
 });
@@ -376,7 +378,7 @@ test('a changed check ends its anomaly, and nothing is written for shards that a
   expect((await show(id)).openAnomalies).toEqual([]);
 
   await database.query(insert, stored.with(2, watched.checkDigest));
-  const lost = coordinatorOf(watched, 'nobody');
+  const lost = coordinatorOf(watched, 'not-the-owner');
   lost.tracker.end(watched, 'latency', NOW, 'usual');
   await lost.keeper.look();
   expect(lost.tracker.takeChanges()).toEqual([]);

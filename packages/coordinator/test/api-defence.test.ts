@@ -80,7 +80,7 @@ test('an unstored ban lasts until it expires; one with a lost commit reply can b
   const ban = { offence: 1, until: nowMs + 30_000, reason: 'too much' };
   proxy.cut();
   await expect(bans.start('address:192.0.2.1', ban)).rejects.toThrow();
-  proxy.mend();
+  proxy.restore();
   proxy.loseCommitAnswerAfter('insert into ban');
   await expect(bans.start('address:192.0.2.2', ban)).rejects.toThrow();
   for (let i = 0; i < 3; i += 1) expect(await bans.refresh()).toEqual([]);

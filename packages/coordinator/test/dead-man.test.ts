@@ -48,13 +48,13 @@ test('pings are sent only while decisions can be made', async () => {
   expect([...users]).toEqual(['Basic dTpw']);
 
   proxy.cut();
-  const isSilent = ({ msg }: { msg: string }) => msg.startsWith('no heartbeat is sent outside');
+  const isSilent = ({ msg }: { msg: string }) => msg.includes('switch not pinged');
   const silences = (): number => network.logs.filter(isSilent).length;
   await until('it is left out', () => silences() > 0);
   const [sent, silent] = [beats.length, silences()];
   await until('it is left out again', () => silences() >= silent + 3);
   expect(beats).toHaveLength(sent);
-  proxy.mend();
+  proxy.restore();
   await nextBeats(2);
 
   await network.stop();

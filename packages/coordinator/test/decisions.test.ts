@@ -124,8 +124,8 @@ describe('membership', () => {
       all.map((one) => one.region),
     );
     expect(new Set(members.map((regions) => regions.join()))).toEqual(new Set(['ap,us']));
-    await api.create('nobody', { ...check, regions: ['eu'] });
-    expect((await api.monitor('nobody')).unable).toContain('No region has the plugin snmp');
+    await api.create('unable', { ...check, regions: ['eu'] });
+    expect((await api.monitor('unable')).unable).toContain('No region has the plugin snmp');
   });
 
   test('a region whose agents are too old for the check type is no member and gets no job', async () => {
@@ -187,7 +187,7 @@ describe.concurrent('a job', () => {
 });
 
 describe.concurrent('a vote that does not count is still stored', () => {
-  /** `eu` answers by hand, the others by themselves. */
+  /** The test answers for `eu`; the others answer automatically. */
   async function byHand(id: string, settings: { timeout?: string } = {}): Promise<Job> {
     for (const name of ['ap-1', 'us-1']) network.agent(name).behave(id, () => 'up');
     await api.create(id, { ...THREE, ...settings });

@@ -140,8 +140,12 @@ test('DORA metrics use the deployments, and the incidents of labelled monitors',
   expect(wide.changeFailureRate).toMatchObject({ value: 0.75, n: 4 });
   expect(wide.changeFailureRate.definition).toContain('within 3h');
 
-  const nobody = await api.get<DoraMetrics>('/v1/dora?service=nobody');
-  expect(nobody.changeFailureRate).toMatchObject({ value: null, n: 0, reason: expect.any(String) });
+  const unknown = await api.get<DoraMetrics>('/v1/dora?service=unknown');
+  expect(unknown.changeFailureRate).toMatchObject({
+    value: null,
+    n: 0,
+    reason: expect.any(String),
+  });
   for (const query of [
     'window=1s',
     'window=x',

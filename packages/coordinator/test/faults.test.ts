@@ -1,4 +1,4 @@
-/** The database breaks, at each place where it can: nothing is lost, and nothing happens twice. */
+/** Database faults at every step: nothing is lost or duplicated. */
 import type { CreatedToken } from '@trustmonitor/protocol';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { testNetwork } from './support/network.ts';
@@ -23,12 +23,12 @@ afterAll(async () => {
 await network.start({}, { statementTimeoutMs: 4_000 });
 const { api, sql } = network;
 beforeEach(() => network.showLogsOnFailure());
-afterEach(() => proxy.mend());
+afterEach(() => proxy.restore());
 
 const ops = { id: 'ops', type: 'webhook', url: receiver.url };
 expect((await api.call('PUT', '/v1/channels/ops', { body: ops })).status).toBe(200);
 
-/** What an incident of the monitor must be, whatever happened meanwhile. */
+/** The invariants of the monitor's incident, whatever faults occurred. */
 async function expectOneIncident(monitor: string): Promise<string> {
   const incident = await api.incidentOf(monitor, 'open');
   expect((await api.incidents(monitor)).data).toHaveLength(1);
@@ -57,7 +57,7 @@ async function upOnce(id: string): Promise<void> {
   await api.verdict(id, 'up');
 }
 
-describe('the answer to a COMMIT is lost', () => {
+describe('the response to a COMMIT is lost', () => {
   test.each([
     ['the first vote', 'insert into result'],
     ['a round', 'insert into round'],
@@ -70,13 +70,13 @@ describe('the answer to a COMMIT is lost', () => {
     proxy.loseCommitAnswerAfter(text);
     await until('the answer to be lost', () => proxy.swallowed > swallowed);
     const incident = await expectOneIncident(id);
-    const told = () => receiver.messages.filter(({ body }) => body['incident'] === incident);
-    await until('its message', () => told().length > 0);
-    // What is in memory afterwards is what was committed.
+    const notified = () => receiver.messages.filter(({ body }) => body['incident'] === incident);
+    await until('its message', () => notified().length > 0);
+    // The in-memory state matches what was committed.
     network.voteAll(id, 'up');
     expect((await api.incidentOf(id, 'resolved')).id).toBe(incident);
-    await until('the second message', () => told().length > 1);
-    expect(told().map(({ body }) => body['type'])).toEqual([
+    await until('the second message', () => notified().length > 1);
+    expect(notified().map(({ body }) => body['type'])).toEqual([
       'incident.opened',
       'incident.resolved',
     ]);
@@ -92,7 +92,7 @@ test('repeatedly killed connections lose and duplicate nothing', async () => {
   const killed = new Set<number>();
   for (let i = 0; i < 10; i++) {
     for (const pid of await sql.terminateOthers()) killed.add(pid);
-    // Between two kills something is tried, on a connection that was not killed yet.
+    // Between two kills, work is attempted on a new connection.
     await until('another connection', async () =>
       (await sql.others()).some((pid) => !killed.has(pid)),
     );
@@ -115,7 +115,7 @@ test('a database outage is reported, and pauses decisions and receipts until it 
   await upOnce('away');
   const [scraper, revoked] = [await scrapeToken(), await scrapeToken()];
   for (const { token } of [scraper, revoked]) expect((await scrape(token)).status).toBe(200);
-  // Of a token that it has not seen, nothing is known.
+  // A token that it has not seen cannot be checked.
   const unseen = await scrapeToken();
   proxy.cut();
   network.voteAll('away', 'down');
@@ -143,7 +143,7 @@ test('a database outage is reported, and pauses decisions and receipts until it 
   // Another replica reaches the database, and revokes it there.
   await sql.rows('update token set revoked_at = now() where uid = $1', [revoked.id]);
 
-  proxy.mend();
+  proxy.restore();
   await until('readiness', async () => (await health()).status === 200);
   expect((await scrape(revoked.token)).status).toBe(401);
   expect((await scrape(scraper.token)).status).toBe(200);
@@ -153,7 +153,7 @@ test('a database outage is reported, and pauses decisions and receipts until it 
 
 test('connections that a firewall silently drops time out and are reopened', async () => {
   await upOnce('forgotten');
-  // The cycle, the leases and who else there is: each finds out by itself that nobody answers.
+  // The cycle, the leases and the coordinator list each time out independently.
   proxy.forget();
   network.voteAll('forgotten', 'down');
   await expectOneIncident('forgotten');
@@ -186,7 +186,7 @@ describe('input that the database refuses', () => {
           "select monitor, counted from result where batch = decode($1, 'hex') order by monitor",
           [sealed.digest],
         );
-        // What would vote is refused, so it is kept without a vote.
+        // The vote is refused, so the result is stored without one.
         expect(rows.find(({ monitor }) => monitor === 'poison')).toMatchObject({ counted: false });
         expect(rows.map(({ monitor }) => monitor)).toEqual(['beside', 'poison']);
       }),
@@ -223,7 +223,7 @@ describe('input that the database refuses', () => {
     await sql.rows('alter table round drop constraint no_poison');
     network.voteAll('cursed', 'up');
     await api.verdict('cursed', 'up');
-    // It was not tried in a loop: one try a round, one round a second.
+    // No busy loop: one attempt per round, one round per second.
     const tries = network.logs.filter(({ monitor }) => monitor === 'cursed').length;
     expect(tries).toBeLessThan(20);
   });

@@ -21,7 +21,7 @@ afterAll(async () => {
 await network.start();
 const { sql } = network;
 beforeEach(() => network.showLogsOnFailure());
-afterEach(() => proxy.mend());
+afterEach(() => proxy.restore());
 
 /** Silence is noticed after two seconds, and confirmed at once. */
 const QUICK = {
@@ -350,7 +350,7 @@ test('a ping that cannot be stored is answered 503, and the address is not logge
   const secret = path.split('/').at(-1)!;
   expect(network.logs.some((line) => line.msg === 'request failed')).toBe(true);
   expect(network.logs.filter((line) => JSON.stringify(line).includes(secret))).toEqual([]);
-  proxy.mend();
+  proxy.restore();
   await until('a ping to be stored', async () => (await ping(path)) === 200);
   expect((await network.api.rounds('away')).data).toHaveLength(rounds);
 });

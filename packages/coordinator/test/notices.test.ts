@@ -330,7 +330,7 @@ test('a database outage is sent directly to the channels once, followed by its r
   );
   expect(messages[0]?.body['summary']).toContain('here:8080 cannot reach the database');
   expect(new Set(messages.map(({ id }) => id)).size).toBe(1);
-  proxy.mend();
+  proxy.restore();
   expect(await runChecks(by, 10, ...ALL)).toEqual(['monitoring.recovered database.away here:8080']);
   const [notice] = await selectNoticePage(database, { state: 'ended', before: null }, 1);
   expect(notice).toMatchObject({ topic: 'database.away', told: true });
@@ -343,7 +343,7 @@ test('a database outage is sent directly to the channels once, followed by its r
   }
   expect(messages).toHaveLength(3);
   await by.stop();
-  proxy.mend();
+  proxy.restore();
   const end = await until('the recovery', async () => {
     const sent = await notified();
     return sent.length > 0 ? sent : null;

@@ -57,7 +57,7 @@ export interface Failure {
 export interface Dora {
   /** Deployments per day that went live. */
   readonly deploymentFrequency: Figure;
-  /** Median milliseconds from commit to service. */
+  /** Median milliseconds from commit to going live. */
   readonly leadTime: Figure;
   /** 0 to 1. */
   readonly changeFailureRate: Figure;
@@ -128,10 +128,10 @@ function belongingTo({ deployments, incidents, windowMs }: DoraInput): Map<strin
   return belonging;
 }
 
-const cameIntoService = ({ outcome }: Deployed): boolean => outcome !== 'failed';
+const wentLive = ({ outcome }: Deployed): boolean => outcome !== 'failed';
 
 function frequencyOf(inPeriod: readonly Deployed[], { fromMs, toMs }: DoraInput): Figure {
-  const n = inPeriod.filter(cameIntoService).length;
+  const n = inPeriod.filter(wentLive).length;
   if (toMs - fromMs < DAY_MS) return missing(n, 'the period is shorter than a day');
   // None were reported, which does not mean that there were none.
   if (n === 0) return missing(0, 'no deployment of the period is known');
@@ -140,7 +140,7 @@ function frequencyOf(inPeriod: readonly Deployed[], { fromMs, toMs }: DoraInput)
 
 function leadTimeOf(inPeriod: readonly Deployed[]): Figure {
   const leadsMs = inPeriod
-    .filter(cameIntoService)
+    .filter(wentLive)
     .flatMap(({ deployedAtMs, committedAtMs }) =>
       committedAtMs === null ? [] : [deployedAtMs - committedAtMs],
     );

@@ -11,7 +11,7 @@ export interface Occurrence {
 /** Each occurrence is a leaf of the log; a month of the most frequent fits into one report. */
 const LEAST_GAP_MS = 3_600_000;
 /** Covers more than a day of an hourly schedule. */
-const GAPS_LOOKED_AT = 48;
+const GAPS_CHECKED = 48;
 
 /** Occurrences that begin at `fromMs` or later and before `toMs`, in order. */
 export function occurrencesFrom(
@@ -44,7 +44,7 @@ export function nextOccurrence(
 /** Throws `input.invalid` for a schedule that is malformed, never fires, or fires too often. */
 export function requireSchedule(schedule: MaintenanceSchedule, nowMs: number): void {
   if (schedule.type === 'once') return;
-  const runs = requireRuns(schedule, nowMs, { count: GAPS_LOOKED_AT });
+  const runs = requireRuns(schedule, nowMs, { count: GAPS_CHECKED });
   for (const [i, run] of runs.slice(1).entries()) {
     if (run - (runs[i] ?? run) >= LEAST_GAP_MS) continue;
     throw refused('/cron', `"${schedule.cron}" fires more than once an hour`, CRON_HINT);

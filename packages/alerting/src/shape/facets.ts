@@ -19,23 +19,23 @@ import { FACETS, type Facet, type FacetValue, type Form } from './form.ts';
 export interface KnownFacet {
   /** The newest last. */
   readonly values: readonly FacetValue[];
-  /** Odd ones that came and went, or are here to stay, and might be usual. */
+  /** Odd values that recur or persist, and may become usual. */
   readonly strange: readonly StrangeValue[];
-  /** When a value was learnt last. */
+  /** When a value was last learnt. */
   readonly sinceMs: number;
   /** Answers since then, counted up to twenty. */
   readonly answers: number;
-  /** Changes that are remembered, as they weighed at `sinceMs`. */
+  /** The decaying count of changes, as of `sinceMs`. */
   readonly changes: number;
 }
 
 interface StrangeValue {
   readonly value: FacetValue;
-  /** How often it came. */
+  /** How often it appeared. */
   readonly times: number;
-  /** When it came last; earlier releases did not note it. */
+  /** When it last appeared. Earlier releases did not store it. */
   readonly sinceMs?: number;
-  /** When it was seen last. */
+  /** When it was last seen. */
   readonly lastMs: number;
 }
 
@@ -62,7 +62,7 @@ export interface ReadForm {
   readonly isJudged: boolean;
 }
 
-/** Learns what facets that are not steady say, and finds what is odd about the others. */
+/** Learns the values of unsteady facets, and finds odd values of steady ones. */
 export function readForm(before: Facets, form: Form, atMs: number): ReadForm {
   let facets = before;
   const odd: { [facet in Facet]?: FacetValue } = {};
@@ -77,13 +77,13 @@ export function readForm(before: Facets, form: Form, atMs: number): ReadForm {
       odd[facet] = value;
       continue;
     }
-    const now = heard(facet, known, value, atMs);
+    const now = observed(facet, known, value, atMs);
     if (now !== known) facets = { ...facets, [facet]: now };
   }
   return { facets, odd, isJudged };
 }
 
-/** Takes these values as usual from now on. */
+/** Adds these values to the baseline. */
 export function learnForm(before: Facets, form: Form, atMs: number): Facets {
   let facets = before;
   for (const facet of FACETS) {
@@ -94,7 +94,7 @@ export function learnForm(before: Facets, form: Form, atMs: number): Facets {
   return facets;
 }
 
-/** Odd values that too few regions see: one that came often enough, or lasts for long enough, is learnt. */
+/** Tracks odd values that too few regions see, and learns those that recur or persist. */
 export function noteStrange(before: Facets, form: Form, atMs: number): Facets {
   let facets = before;
   for (const facet of FACETS) {
@@ -114,7 +114,7 @@ export function noteStrange(before: Facets, form: Form, atMs: number): Facets {
   return facets;
 }
 
-/** Without an absence before it, it has come no second time. */
+/** A value counts as recurring only after a gap. */
 function seenAgain({ value, times, sinceMs, lastMs }: StrangeValue, atMs: number): StrangeValue {
   return atMs - lastMs < APART_MS
     ? { value, times, sinceMs: sinceMs ?? lastMs, lastMs: atMs }
@@ -143,7 +143,7 @@ function knows(facet: Facet, { values }: KnownFacet, value: FacetValue): boolean
   return facet === 'size' && values.some((known) => Math.abs(Number(known) - Number(value)) <= 1);
 }
 
-function heard(
+function observed(
   facet: Facet,
   known: KnownFacet | undefined,
   value: FacetValue,
@@ -151,7 +151,7 @@ function heard(
 ): KnownFacet {
   if (known === undefined || !knows(facet, known, value)) return learnt(facet, known, value, atMs);
   const answers = Math.min(MIN_ANSWERS, known.answers + 1);
-  // Sizes that grow slowly are followed, and are no change.
+  // Slowly growing sizes are tracked, and do not count as a change.
   const isNeighbour = !known.values.includes(value);
   if (answers === known.answers && !isNeighbour) return known;
   return { ...known, answers, values: isNeighbour ? withValue(known, value) : known.values };
@@ -166,7 +166,7 @@ function learnt(
   if (known === undefined) {
     return { values: [value], strange: [], sinceMs: atMs, answers: 1, changes: 0 };
   }
-  // Several regions bring what is new, and a first hour may have more than one value: one change.
+  // Values from several regions, or from the first hour, count as one change.
   const isChange = atMs - known.sinceMs >= leastMs(facet);
   return {
     values: withValue(known, value),

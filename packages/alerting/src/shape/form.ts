@@ -20,7 +20,7 @@ export const NONE = '';
 const MAX_TEXT = 120;
 const DIGEST_DIGITS = 12;
 
-/** Null where there was no HTTP answer. */
+/** Null without an HTTP response. */
 export function formOf(response: Observation | null): Form | null {
   if (response === null || response.status === null) return null;
   const { status, headers, redirects, shape, bodyBytes, bodySha256 } = response;
@@ -45,16 +45,16 @@ const numberOf = (hex: string): number => Number.parseInt(hex.slice(0, DIGEST_DI
 function jsonOf({ shape, bodyBytes, bodySha256 }: Observation): FacetValue | null {
   if (shape === undefined) return null;
   if (shape.json !== null) return numberOf(shape.json);
-  const isLookedAt = bodySha256 !== null && (bodyBytes ?? Infinity) <= MAX_SHAPED_BYTES;
-  return isLookedAt ? NONE : null;
+  const isInspected = bodySha256 !== null && (bodyBytes ?? Infinity) <= MAX_SHAPED_BYTES;
+  return isInspected ? NONE : null;
 }
 
-/** Each is twice the one before: 0, 1, 2 to 3 bytes, ... */
+/** Each class is twice as large as the previous one: 0, 1, 2 to 3 bytes, ... */
 function sizeClassOf(bytes: number): number {
   return Math.round(Math.log2(bytes + 1));
 }
 
-/** Bytes, about. */
+/** The approximate size in bytes. */
 export function bytesOfClass(sizeClass: number): number {
   return Math.round(2 ** sizeClass) - 1;
 }

@@ -1,8 +1,8 @@
 /**
- * When the form of a monitor's answers is an anomaly: it has been the same for long, and most regions
- * see another one, for several rounds. What is usual is kept for the monitor and not for each region:
- * regions may see different forms (a CDN adds its headers), and all of those are usual. When regions agree:
- * `agreement.ts`.
+ * Detects anomalies in the shape of a monitor's responses: the shape has long been stable, and most
+ * regions see a different one for several rounds. The baseline is per monitor, not per region: regions
+ * may see different shapes (a CDN adds its headers), and all of those are usual. `agreement.ts` decides
+ * when regions agree.
  *
  *     odd   -- the regions do not agree that it lasts -----> strange   (learnt when it came three times
  *                                                                     with ten minutes without it
@@ -39,9 +39,9 @@ export interface ShapeState extends Agreement {
 }
 
 interface SeenForm {
-  /** Whether anything was steady by which it was judged. */
+  /** Whether any facet was steady enough to judge it. */
   readonly isJudged: boolean;
-  /** Null where it was not judged; and after a restart, until it is heard. */
+  /** Null if it was not judged, or has not reported since a restart. */
   readonly level: Level | null;
   readonly odd: Form;
   readonly lastRound: number;
@@ -74,15 +74,15 @@ export function restoredShape(
   if (open === null) return { ...UNKNOWN_SHAPE, facets };
   const { beganAtMs, regions } = open;
   const { rounds } = UNKNOWN_SHAPE;
-  const unheard: SeenForm = { isJudged: true, level: null, odd: USUAL, lastRound: rounds };
+  const unreported: SeenForm = { isJudged: true, level: null, odd: USUAL, lastRound: rounds };
   return {
     ...{ ...UNKNOWN_SHAPE, facets, beganMs: beganAtMs, isAnomalous: true },
-    regions: new Map([...regions].map((region) => [region, unheard])),
+    regions: new Map([...regions].map((region) => [region, unreported])),
     run: reopenedRun(beganAtMs, rounds, regions.size, rules),
   };
 }
 
-/** Rounds come in order of time. Those without an answer change nothing. */
+/** Rounds must be in time order. Those without a response change nothing. */
 export function observeForms(
   before: ShapeState,
   atMs: number,
@@ -102,8 +102,8 @@ export function observeForms(
     const level = isOdd ? 'outlier' : isJudged ? 'usual' : null;
     regions.set(region, { isJudged, level, odd, lastRound: rounds });
   }
-  const heard = { ...before, facets, suspect, regions, rounds };
-  const { state, change } = agree(heard, [...regions.values()].map(voterOf), atMs, rules);
+  const observed = { ...before, facets, suspect, regions, rounds };
+  const { state, change } = agree(observed, [...regions.values()].map(voterOf), atMs, rules);
   if (change === 'began') return { state: { ...state, beganMs: atMs }, change };
   if (change === 'ended') {
     const over = { ...state, beganMs: null, suspect: USUAL };

@@ -4,11 +4,11 @@ import { FACETS, bytesOfClass, type Facet, type FacetValue } from './form.ts';
 
 export interface FacetSummary {
   readonly facet: Facet;
-  /** Whether another value would be odd; otherwise it is still learnt what is usual. */
+  /** Whether another value would be anomalous; otherwise it is still learning. */
   readonly isSteady: boolean;
-  /** What is usual, the newest last: text, bytes (`size`), or a digest that only says same or other. */
+  /** The usual values, newest last: text, bytes (`size`), or an opaque digest. */
   readonly values: readonly string[];
-  /** When a value was learnt last. */
+  /** When a value was last learnt. */
   readonly sinceMs: number;
 }
 

@@ -7,21 +7,21 @@ type Words = (is: FacetValue, was: FacetValue) => string;
 const WORDS: Readonly<Record<Facet, Words>> = {
   status: (is, was) => `the status is ${is}, was ${was}`,
   redirect: (is, was) =>
-    is === NONE ? `it leads nowhere, led to ${was}` : `it leads to ${is}, led ${whither(was)}`,
+    is === NONE ? `it no longer redirects to ${was}` : `it redirects to ${is}, was ${named(was)}`,
   type: (is, was) => `the content type is ${named(is)}, was ${named(was)}`,
   json: (is, was) => {
     if (is === NONE) return 'the content is no longer JSON';
-    return was === NONE ? 'the content is JSON' : 'the JSON has other keys or types';
+    return was === NONE ? 'the content is JSON' : 'the JSON keys or types changed';
   },
   size: (is, was) =>
     `the content has about ${bytesOfClass(Number(is))} bytes, had ${bytesOfClass(Number(was))}`,
-  headers: () => 'the headers have other names',
-  body: () => 'the content is another one',
+  headers: () => 'the header names changed',
+  body: () => 'the content changed',
 };
 
 /**
- * `the content type is text/html, was application/json; the content is no JSON any more (eu, us)`, as the
- * first of the regions sees it; empty of nothing.
+ * `the content type is text/html, was application/json; the content is no longer JSON (eu, us)`, as the
+ * first of the regions sees it; empty without regions.
  */
 export function shapeWords(
   seen: readonly { readonly region: string; readonly odd: Form }[],
@@ -38,5 +38,4 @@ export function shapeWords(
   return `${sentences.join('; ')} (${regions.join(', ')})`;
 }
 
-const whither = (was: FacetValue): string => (was === NONE ? 'nowhere' : `to ${was}`);
-const named = (type: FacetValue): FacetValue => (type === NONE ? 'none' : type);
+const named = (value: FacetValue): FacetValue => (value === NONE ? 'none' : value);

@@ -17,7 +17,7 @@ export const HOUR = 60 * MINUTE;
 /** A Wednesday, 12:00 UTC. */
 export const T0 = Date.parse('2026-01-07T12:00:00Z');
 
-export interface Heard {
+export interface Delivered {
   readonly atMs: number;
   readonly channel: string;
   readonly alert: string;
@@ -34,7 +34,7 @@ export class Bench {
   atMs = T0;
   nextAtMs: number | null = null;
   config: RoutingConfig;
-  readonly heard: Heard[] = [];
+  readonly delivered: Delivered[] = [];
   readonly ended: AlertState[] = [];
   #news = 0;
   #messages = 0;
@@ -91,8 +91,8 @@ export class Bench {
 
   /** The notifications since the last call, such as `ops opened a`. */
   takeSent(): string[] {
-    const words = this.heard.map(({ channel, step, alert }) => `${channel} ${step} ${alert}`);
-    this.heard.length = 0;
+    const words = this.delivered.map(({ channel, step, alert }) => `${channel} ${step} ${alert}`);
+    this.delivered.length = 0;
     return words;
   }
 
@@ -120,7 +120,7 @@ export class Bench {
     for (const { channel, items } of routed.sends) {
       this.#messages += 1;
       const message = this.#messages;
-      this.heard.push(...items.map((item) => ({ ...item, atMs, channel, message })));
+      this.delivered.push(...items.map((item) => ({ ...item, atMs, channel, message })));
     }
     return routed.nextAtMs ?? Infinity;
   }

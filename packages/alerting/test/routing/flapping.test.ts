@@ -5,7 +5,7 @@ import { Bench, HOUR, MINUTE, SECOND, T0 } from './bench.ts';
 describe('a monitor that flaps', () => {
   const alone = () => new Bench({ channels: new Map([['ops', { maxItems: 9 }]]) });
   const heardOf = (bench: Bench) =>
-    bench.heard.map(({ atMs, step, alert }) => [(atMs - T0) / MINUTE, `${step} ${alert}`]);
+    bench.delivered.map(({ atMs, step, alert }) => [(atMs - T0) / MINUTE, `${step} ${alert}`]);
 
   test('every 45 s notifies of the first outage, the flapping and the final state', () => {
     const bench = alone();
@@ -31,7 +31,7 @@ describe('a monitor that flaps', () => {
     expect(bench.takeSent()).toEqual(['ops opened m#40']);
     bench.wait(60 * MINUTE);
     // Uses the message of the latest event, not the first.
-    expect(bench.heard).toMatchObject([
+    expect(bench.delivered).toMatchObject([
       { alert: 'flapping/m', step: 'resolved', news: 81, atMs: T0 + 130 * MINUTE },
     ]);
     bench.takeSent();

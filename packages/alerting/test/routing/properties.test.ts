@@ -3,7 +3,7 @@ import { completeRouting } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Silence } from '../../src/index.ts';
-import { Bench, HOUR, MINUTE, SECOND, T0, type Heard } from './bench.ts';
+import { Bench, HOUR, MINUTE, SECOND, T0, type Delivered } from './bench.ts';
 
 const MONITORS = ['db', 'api', 'web'] as const;
 
@@ -131,16 +131,16 @@ function simulate(tree: ReturnType<typeof completeRouting>, actions: readonly Ac
   return story;
 }
 
-function byTrack(heard: readonly Heard[]): Heard[][] {
-  const tracks = new Map<string, Heard[]>();
-  for (const one of heard) {
+function byTrack(delivered: readonly Delivered[]): Delivered[][] {
+  const tracks = new Map<string, Delivered[]>();
+  for (const one of delivered) {
     const name = `${one.channel} ${one.alert}`;
     tracks.set(name, [...(tracks.get(name) ?? []), one]);
   }
   return [...tracks.values()];
 }
 
-const isFirst = ({ step }: Heard): boolean => step === 'opened' || step === 'escalated';
+const isFirst = ({ step }: Delivered): boolean => step === 'opened' || step === 'escalated';
 
 describe('in every sequence,', () => {
   test('a channel gets the alert first and the recovery last, each once', () => {
@@ -148,7 +148,7 @@ describe('in every sequence,', () => {
       fc.property(...stories, (tree, actions) => {
         const story = simulate(tree, actions);
         story.end();
-        for (const track of byTrack(story.bench.heard)) {
+        for (const track of byTrack(story.bench.delivered)) {
           const isIncident = !track[0]!.alert.startsWith('flapping/');
           if (!isIncident) continue;
           expect(track.map(isFirst).indexOf(true)).toBe(0);
@@ -172,8 +172,9 @@ describe('in every sequence,', () => {
           const tracks = bench.state.alerts.get(key)!.tracks;
           expect(tracks.length).toBeGreaterThan(0);
           for (const { channel, knows, held } of tracks) {
-            const isNotified = bench.heard.some(
-              (heard) => heard.channel === channel && heard.alert === key && isFirst(heard),
+            const isNotified = bench.delivered.some(
+              (delivered) =>
+                delivered.channel === channel && delivered.alert === key && isFirst(delivered),
             );
             const isPending = pending.some((item) => item.alert === key);
             if (knows === 'nothing') expect(held).not.toBeNull();
@@ -225,25 +226,25 @@ describe('in every sequence,', () => {
   );
   const gaps = fc.array(gap, { maxLength: 60 });
   /** Notifications at the same moment count once. */
-  const moments = (heard: readonly Heard[]): number[] => [
-    ...new Set(heard.map(({ atMs }) => atMs)),
+  const moments = (delivered: readonly Delivered[]): number[] => [
+    ...new Set(delivered.map(({ atMs }) => atMs)),
   ];
-  const withinHourOf = (since: number, heard: readonly Heard[]): number =>
-    moments(heard).filter((atMs) => atMs >= since && atMs < since + HOUR).length;
-  const isOfFlapping = ({ alert }: Heard): boolean => alert === 'flapping/m';
+  const withinHourOf = (since: number, delivered: readonly Delivered[]): number =>
+    moments(delivered).filter((atMs) => atMs >= since && atMs < since + HOUR).length;
+  const isOfFlapping = ({ alert }: Delivered): boolean => alert === 'flapping/m';
 
   test('a monitor notifies at most five times an hour, and twice once it flaps', () => {
     fc.assert(
       fc.property(gaps, (some) => {
         const bench = heardBy(some);
         bench.wait(10 * HOUR);
-        const { heard } = bench;
-        for (const since of moments(heard)) {
-          expect(withinHourOf(since, heard)).toBeLessThanOrEqual(5);
-          const flaps = heard.some((one) => one.atMs === since && isOfFlapping(one));
-          if (flaps) expect(withinHourOf(since, heard)).toBeLessThanOrEqual(2);
+        const { delivered } = bench;
+        for (const since of moments(delivered)) {
+          expect(withinHourOf(since, delivered)).toBeLessThanOrEqual(5);
+          const flaps = delivered.some((one) => one.atMs === since && isOfFlapping(one));
+          if (flaps) expect(withinHourOf(since, delivered)).toBeLessThanOrEqual(2);
         }
-        const notices = heard.filter(isOfFlapping);
+        const notices = delivered.filter(isOfFlapping);
         expect(notices.map(({ step }) => step)).toEqual(
           notices.map((_notice, i) => (i % 2 === 0 ? 'opened' : 'resolved')),
         );
@@ -273,11 +274,11 @@ describe('in every sequence,', () => {
             bench.wait(gap);
           }
           bench.wait(10 * HOUR);
-          const { heard } = bench;
-          for (const since of moments(heard)) {
-            expect(withinHourOf(since, heard)).toBeLessThanOrEqual(7);
-            const flaps = heard.some((one) => one.atMs === since && isOfFlapping(one));
-            if (flaps) expect(withinHourOf(since, heard)).toBeLessThanOrEqual(2);
+          const { delivered } = bench;
+          for (const since of moments(delivered)) {
+            expect(withinHourOf(since, delivered)).toBeLessThanOrEqual(7);
+            const flaps = delivered.some((one) => one.atMs === since && isOfFlapping(one));
+            if (flaps) expect(withinHourOf(since, delivered)).toBeLessThanOrEqual(2);
           }
         },
       ),
@@ -317,10 +318,10 @@ describe('in every sequence,', () => {
         const bench = new Bench();
         bench.emit(...order.map((i) => ['opened', `m${i}`] as const));
         bench.emit(...order.toReversed().map((i) => ['resolved', `m${i}`] as const));
-        for (const track of byTrack(bench.heard)) {
+        for (const track of byTrack(bench.delivered)) {
           expect(track.map(({ step }) => step)).toEqual(['opened', 'resolved']);
         }
-        expect(byTrack(bench.heard)).toHaveLength(16);
+        expect(byTrack(bench.delivered)).toHaveLength(16);
       }),
       { numRuns: 30 },
     );

@@ -74,7 +74,7 @@ describe("a monitor's own alerts", () => {
     });
     bench.wait(22 * MINUTE);
     expect(
-      bench.heard.map(({ atMs, channel, step }) => [(atMs - T0) / MINUTE, channel, step]),
+      bench.delivered.map(({ atMs, channel, step }) => [(atMs - T0) / MINUTE, channel, step]),
     ).toEqual([
       [0, 'ops', 'opened'],
       [10, 'ops', 'reminder'],
@@ -180,9 +180,9 @@ describe('grouping', () => {
       bench.open(`m${i}`);
     }
     bench.wait(MINUTE);
-    expect(bench.heard).toHaveLength(30);
+    expect(bench.delivered).toHaveLength(30);
     expect(bench.messages).toBe(1 + 6);
-    expect(bench.heard.at(-1)!.atMs - T0).toBeLessThanOrEqual(10 * SECOND + 33);
+    expect(bench.delivered.at(-1)!.atMs - T0).toBeLessThanOrEqual(10 * SECOND + 33);
   });
 
   test('is by equal values, per channel', () => {

@@ -32,7 +32,7 @@ describe('an acknowledged alert that gets worse', () => {
     expect(bench.takeSent()).toEqual([
       ...['pager opened a', 'chat updated a', 'boss escalated a', 'pager reminder a'],
     ]);
-    expect(bench.heard).toEqual([]);
+    expect(bench.delivered).toEqual([]);
     bench.emit(['acknowledged', 'a']);
     bench.wait(2 * HOUR);
     expect(bench.takeSent().toSorted()).toEqual([

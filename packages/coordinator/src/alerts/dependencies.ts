@@ -79,7 +79,7 @@ function refuseNeeded({ written, removed }: DependencyChange, all: Dependents): 
   });
   if (needed.length === 0) return;
   throw new TrustMonitorError('monitor.needed', listSome(needed), {
-    hint: 'Take it out of the dependsOn of those monitors first, or delete them with it.',
+    hint: 'Remove it from the dependsOn of those monitors first, or delete them with it.',
   });
 }
 

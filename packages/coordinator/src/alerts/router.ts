@@ -88,7 +88,7 @@ export class AlertRouter implements Duty {
       return isMore ? 0 : this.#waitMs();
     } catch (error) {
       this.#known = UNREAD;
-      this.#parts.log.warn({ err: error }, 'alerts cannot be routed now');
+      this.#parts.log.warn({ err: error }, 'cannot route alerts');
       return POLL_EVERY_MS;
     }
   }

@@ -78,7 +78,7 @@ export class CauseKeeper {
       if (later.length === 0) this.#due.delete(monitor);
       else this.#due.set(monitor, { incident, times: later });
       await this.#explain(incident).catch((error: unknown) =>
-        log.warn({ err: error, incident }, 'an incident cannot be explained now'),
+        log.warn({ err: error, incident }, 'cannot update the likely cause of an incident'),
       );
     }
     const next = Math.min(...[...this.#due.values()].map(({ times: [atMs = 0] }) => atMs));

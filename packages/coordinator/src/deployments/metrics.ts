@@ -45,7 +45,7 @@ export async function doraMetricsOf(
     throw tooLarge(
       '/from',
       `the period has more than ${MAX_ROWS} deployments or incidents`,
-      'Ask for shorter periods.',
+      'Request a shorter period.',
     );
   }
   const dora = doraOf({ ...request, nowMs, deployments: deployments.map(asDeployed), incidents });

@@ -89,7 +89,7 @@ export class Closings {
     const { resolvedAtMs } = incident;
     if (resolvedAtMs !== null) {
       if (why.by !== 'hand') return;
-      throw new TrustMonitorError('incident.resolved', `incident ${id} is resolved already`, {
+      throw new TrustMonitorError('incident.resolved', `incident ${id} is already resolved`, {
         hint: `It was resolved at ${formatTimestamp(resolvedAtMs)}. There is nothing to do.`,
       });
     }

@@ -225,7 +225,7 @@ export async function proofOf(
 }
 
 export const noLog = (): TrustMonitorError =>
-  new TrustMonitorError('not_found', 'this network keeps no log to prove it from');
+  new TrustMonitorError('not_found', 'this network has no transparency log');
 
 export function pending(): TrustMonitorError {
   return new TrustMonitorError('evidence.pending', 'the witnesses have not cosigned it yet', {

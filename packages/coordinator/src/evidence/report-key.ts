@@ -57,7 +57,7 @@ export class ReportKey {
     const wanted = missing.length === 0 ? '' : ` It names ${missing.join(', ')}.`;
     throw new TrustMonitorError(
       'key.invalid',
-      `no key in ${this.#file} is in force by the key ring: nothing can be signed`,
+      `no key in ${this.#file} is valid in the key ring: nothing can be signed`,
       {
         where: this.#file,
         hint: `Copy the current coordinator-report key there; it is used within seconds.${wanted}`,

@@ -163,12 +163,12 @@ function requireSameHistory(
   if (other === undefined) return;
   throw new TrustMonitorError(
     'keyring.invalid',
-    `${file} has another version ${other.version} than the one in force`,
+    `${file} differs from the stored key ring at version ${other.version}`,
     {
       where: file,
       hint:
-        'Take the versions in force from /.well-known/trustmonitor/keyring.json (table keyring), ' +
-        'and sign the change again as the version after them.',
+        'Get the current versions from /.well-known/trustmonitor/keyring.json (table keyring), ' +
+        'and sign the change again as the next version.',
     },
   );
 }

@@ -76,7 +76,7 @@ export async function askOpa(
       await response.body?.cancel();
       return undecided('status', `OPA answered with status ${response.status}`);
     }
-    const body = await boundedBody(response, MAX_ANSWER_BYTES, 'the answer of OPA');
+    const body = await boundedBody(response, MAX_ANSWER_BYTES, "OPA's response");
     return read(body.toString('utf8'));
   } catch (error) {
     if (signal.aborted)
@@ -90,10 +90,10 @@ export async function askOpa(
 }
 
 function read(text: string): OpaAnswer {
-  const answer = answerParser.parseJson(text, 'the answer of OPA');
+  const answer = answerParser.parseJson(text, "OPA's response");
   const { result, decision_id: decisionId = null } = answer;
   if (result === undefined) {
-    return undecided('undefined', 'OPA knows no such policy, or it left the decision undefined');
+    return undecided('undefined', 'OPA has no such policy, or it left the decision undefined');
   }
   const reasons = (result.reasons ?? []).slice(0, MAX_REASONS).map(printable);
   if (result.allow && reasons.length > 0) {

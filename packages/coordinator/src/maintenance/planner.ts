@@ -28,7 +28,7 @@ export class MaintenancePlanner extends PeriodicTask<PlannerParts> {
       try {
         await this.#announce(id);
       } catch (error) {
-        log.error({ err: error, window: id }, 'a window of maintenance cannot be announced');
+        log.error({ err: error, window: id }, 'cannot announce a maintenance window');
       }
     }
   }

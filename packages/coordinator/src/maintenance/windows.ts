@@ -117,7 +117,7 @@ export async function endWindow(
   const which = { running: true, announced: schedule.type === 'once' };
   const ended = await endUnfinished(tx, id, which, nowMs, announcer);
   if (ended === 0) {
-    throw new TrustMonitorError('maintenance.idle', `no occurrence of ${id} runs now`, {
+    throw new TrustMonitorError('maintenance.idle', `no occurrence of ${id} is running`, {
       hint: `To stop future occurrences, delete the window: DELETE /v1/maintenance/${id}.`,
     });
   }
@@ -185,7 +185,7 @@ export async function applyWindows(
 
 export function exists(id: string, where: string, owner: OwnerName | null): TrustMonitorError {
   const whose = owner === null ? '' : `, applied by "${owner}"`;
-  const detail = `there is a window ${id} already${whose}`;
+  const detail = `window ${id} already exists${whose}`;
   return new TrustMonitorError('maintenance.exists', detail, {
     where,
     fields: [{ pointer: where, detail }],
@@ -194,7 +194,7 @@ export function exists(id: string, where: string, owner: OwnerName | null): Trus
 }
 
 function begun(id: string): TrustMonitorError {
-  return new TrustMonitorError('maintenance.begun', `${id} has begun, and stays as announced`, {
-    hint: `End it early with POST /v1/maintenance/${id}/end, or write a window of another id.`,
+  return new TrustMonitorError('maintenance.begun', `${id} has started and cannot be changed`, {
+    hint: `End it early with POST /v1/maintenance/${id}/end, or create a window with another id.`,
   });
 }

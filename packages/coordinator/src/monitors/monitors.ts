@@ -86,10 +86,14 @@ export function requireChannels(
 /** Only the coordinator sees pings, and it needs a key to vote. */
 function requirePushKey({ check }: Monitor, enrolled: readonly Member[]): void {
   if (check.type !== 'heartbeat' || enrolled.some(isPush)) return;
-  throw new TrustMonitorError('input.invalid', 'this server takes no heartbeat monitors', {
-    where: '/type',
-    hint: 'Give the coordinator a vote key: TM_PUSH_KEY_FILE in docs/configuration.md.',
-  });
+  throw new TrustMonitorError(
+    'input.invalid',
+    'heartbeat monitors are not enabled on this server',
+    {
+      where: '/type',
+      hint: 'Give the coordinator a vote key: TM_PUSH_KEY_FILE in docs/configuration.md.',
+    },
+  );
 }
 
 function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): void {
@@ -101,7 +105,7 @@ function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): 
       `no enrolled region matches ${monitor.regions.join(', ')}`,
       {
         where: '/regions',
-        hint: `Enrolled are: ${probing.map(({ region }) => region).join(', ') || 'none'}.`,
+        hint: `Enrolled regions: ${probing.map(({ region }) => region).join(', ') || 'none'}.`,
       },
     );
   }

@@ -40,7 +40,7 @@ export function requireWritable(
   pointerOf: (index: number) => string,
 ): void {
   const fields = owners.flatMap((owner, i) => {
-    const detail = `belongs to the owner "${owner ?? ''}", who has applied it`;
+    const detail = `belongs to the owner "${owner ?? ''}"`;
     return mayWrite(plan, owner) ? [] : [{ pointer: pointerOf(i), detail }];
   });
   const [first] = fields;

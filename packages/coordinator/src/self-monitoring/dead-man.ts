@@ -50,7 +50,7 @@ export class DeadMan {
     const idle = await whyIdle();
     if (this.#stopped.signal.aborted) return;
     if (idle === null) await this.#send();
-    else log.warn({ why: idle }, 'no heartbeat is sent outside: this coordinator does not decide');
+    else log.warn({ why: idle }, "dead man's switch not pinged: this coordinator is not deciding");
   }
 
   /** The URL may contain a secret, so neither it nor error messages are logged. */
@@ -61,10 +61,11 @@ export class DeadMan {
       const headers = { ...(authorization !== null && { authorization }) };
       const response = await fetch(url, { method: 'POST', headers, signal });
       await response.body?.cancel();
-      if (!response.ok) log.warn({ status: response.status }, 'the heartbeat outside was refused');
+      if (!response.ok)
+        log.warn({ status: response.status }, "the dead man's switch refused the ping");
     } catch (error) {
       if (this.#stopped.signal.aborted) return;
-      log.warn(reasonOf(error), 'the heartbeat outside was not taken; see TM_DEADMAN_URL');
+      log.warn(reasonOf(error), "cannot ping the dead man's switch; see TM_DEADMAN_URL");
     }
   }
 }

@@ -91,7 +91,7 @@ function ringOf(
   // Agents' clocks may be some minutes behind when they sign their first batch.
   const start = formatTimestamp(Date.now() - 3_600_000);
   const common = { operator: 'test', validFor: { start, end: null }, revokedAtLogSize: null };
-  const nobody = { agent: null, region: null, group: null };
+  const noAgent = { agent: null, region: null, group: null };
   return {
     _type: KEYRING_TYPE,
     network: NETWORK,
@@ -101,7 +101,7 @@ function ringOf(
     expires: formatTimestamp(Date.now() + YEAR_MS),
     root: { threshold: 1, keys: [jwkOf(root.publicKey)] },
     keys: [
-      { ...jwkOf(report.publicKey), ...common, ...nobody, role: 'coordinator-report' as const },
+      { ...jwkOf(report.publicKey), ...common, ...noAgent, role: 'coordinator-report' as const },
       { ...jwkOf(push.publicKey), ...common, ...PUSH, role: 'agent-vote' as const },
       ...agents
         .filter(({ enrolled }) => enrolled !== false)

@@ -22,9 +22,9 @@ export interface PostgresProxy {
    * connections work.
    */
   forget(): void;
-  /** Blocks all connections until `mend`. */
+  /** Blocks all connections until `restore`. */
   cut(): void;
-  mend(): void;
+  restore(): void;
   close(): Promise<void>;
 }
 
@@ -93,7 +93,7 @@ export async function startPostgresProxy(target: string): Promise<PostgresProxy>
       isCut = true;
       for (const socket of sockets) socket.destroy();
     },
-    mend: () => (isCut = false),
+    restore: () => (isCut = false),
     async close() {
       isCut = true;
       isClosing = true;

@@ -29,7 +29,7 @@ const SENT = /"Sent [^"]*notification/i;
 
 function judge({ status, text }: Answer): Judgement {
   if (status === 204) {
-    const error = 'Apprise has no configuration under this key, so nobody was notified (HTTP 204)';
+    const error = 'Apprise has no configuration under this key, so nothing was sent (HTTP 204)';
     return { retry: 'slowly', error };
   }
   // A partial delivery, and Apprise cannot retry only the failed targets.

@@ -32,5 +32,5 @@ export function render(template: string, values: Readonly<Record<string, unknown
     engine.parseAndRenderSync(template, { ...values }, { templateLimit: MAX_STEPS }),
   );
   if (text.length <= MAX_CHARS) return text;
-  throw new Error(`the template makes more than ${MAX_CHARS} characters`);
+  throw new Error(`the template renders more than ${MAX_CHARS} characters`);
 }

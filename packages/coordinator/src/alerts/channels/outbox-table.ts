@@ -84,7 +84,7 @@ export async function markDelivered(db: Queryable, id: string): Promise<void> {
 
 export interface Failure {
   readonly error: string;
-  /** Null: given up. */
+  /** Null to give up. */
   readonly retryInSeconds: number | null;
   /** The recipients that failed in a partial delivery; null if unchanged. */
   readonly refusedFor: readonly string[] | null;

@@ -230,8 +230,8 @@ function ofFlags(message: FlagMessage): Story {
   return {
     ...commonOf({ ...message, since: message.at }, false),
     facts: message.agents.map(({ agent, agreement: share, monitors }) => {
-      const agrees = share === null ? 'forged what it sent' : `agrees ${Math.round(share * 100)} %`;
-      const where = monitors.length === 0 ? '' : `; least about ${monitors.join(', ')}`;
+      const agrees = share === null ? 'sent forged results' : `agrees ${Math.round(share * 100)} %`;
+      const where = monitors.length === 0 ? '' : `; disagrees most on ${monitors.join(', ')}`;
       return fact(agent, agrees + where);
     }),
     links: linksTo({ Agents: message.links.agents, Runbook: message.links.runbook }),

@@ -90,7 +90,7 @@ export class Checkpointer {
     this.#subscription = onWitnessReply(
       bus,
       (reply) => this.#take(reply),
-      (subject, error) => log.warn({ subject, err: error }, 'malformed answer of a witness'),
+      (subject, error) => log.warn({ subject, err: error }, 'malformed reply from a witness'),
     );
     const note = newest?.cosigned ?? null;
     if (note !== null) sendSeen(bus, { v: 1, note });

@@ -96,7 +96,7 @@ export async function openTransparency(
   if (logKeyFile === null) {
     throw new TrustMonitorError(
       'config.invalid',
-      'the key ring names a log, and its key is not given',
+      'the key ring names a log, but no log key is configured',
       {
         where: 'TM_LOG_KEY_FILE',
         hint: 'Name the file of the private key with the role `log`.',

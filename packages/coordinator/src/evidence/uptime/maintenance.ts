@@ -42,8 +42,8 @@ export async function maintenanceOfPeriod(
 ): Promise<UptimeMaintenance[]> {
   const found = await selectOccurrencesWithin(db, monitor, period, MAX_MAINTENANCE + 1);
   if (found.length > MAX_MAINTENANCE) {
-    const message = `the period has more than ${MAX_MAINTENANCE} windows of maintenance`;
-    throw tooLarge('/to', message, 'Ask for reports of shorter periods.');
+    const message = `the period has more than ${MAX_MAINTENANCE} maintenance windows`;
+    throw tooLarge('/to', message, 'Request a report for a shorter period.');
   }
   const statements = await selectStatements(db, found);
   const stated: UptimeMaintenance[] = [];

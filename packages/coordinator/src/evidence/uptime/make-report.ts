@@ -168,7 +168,7 @@ async function incidentsOf(
   const ids = await selectIncidentsWithin(tx, monitor, period, MAX_INCIDENTS + 1);
   if (ids.length > MAX_INCIDENTS) {
     const message = `the period has more than ${MAX_INCIDENTS} incidents`;
-    throw tooLarge('/to', message, 'Ask for reports of shorter periods.');
+    throw tooLarge('/to', message, 'Request a report for a shorter period.');
   }
   const incidents: ReportedIncident[] = [];
   for (const id of ids) {

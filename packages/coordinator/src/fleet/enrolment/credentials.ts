@@ -28,7 +28,7 @@ export interface CredentialParts {
 
 export class Credentials {
   readonly #parts: CredentialParts;
-  /** Made for the agent's next heartbeat, by agent. */
+  /** Issued for the agent's next keepalive, by agent. */
   readonly #ready = new Map<string, { readonly nkey: string; readonly text: string }>();
 
   constructor(parts: CredentialParts) {

@@ -204,14 +204,14 @@ function requireName(agent: string, grant: JoinGrant, ring: TrustedKeyRing): voi
   if (!isTaken && !elsewhere && !RESERVED_NAMES.includes(agent)) return;
   throw new TrustMonitorError('agent.exists', `the name ${agent} is taken`, {
     hint:
-      'Choose another name. To put a new machine in the place of an old one of the same region, ' +
-      'ask for a token that names it.',
+      'Choose another name. To replace a machine in the same region, ' +
+      'request a token for that name.',
   });
 }
 
 function refused(why: string): TrustMonitorError {
   return new TrustMonitorError('join.refused', why, {
-    hint: 'Make a new one with "trustmonitor agents invite --region REGION"; it is good for an hour.',
+    hint: 'Create a new one with "trustmonitor agents invite --region REGION"; it is valid for an hour.',
   });
 }
 

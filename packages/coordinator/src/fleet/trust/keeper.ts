@@ -37,7 +37,7 @@ interface Change {
 
 export class TrustKeeper extends PeriodicTask<TrustKeeperParts> {
   protected readonly schedule = { everyMs: 5_000, firstInMs: 5_000 };
-  protected readonly failure = 'scores of agents are not written yet';
+  protected readonly failure = "cannot store the agents' trust scores";
   #waiting: Observation[] = [];
 
   /** Flushes the buffer if it can. */

@@ -100,7 +100,7 @@ export class PushVoter {
       try {
         await this.#answer(asks.filter((ask) => this.#isInTime(ask)));
       } catch (error) {
-        this.#parts.log.warn({ err: error }, 'heartbeat monitors cannot be judged now');
+        this.#parts.log.warn({ err: error }, 'cannot evaluate heartbeat monitors');
       }
     }
     this.#running = null;
