@@ -62,8 +62,9 @@ test('offences count across restarts and replicas, and lifting a ban resets them
   expect(await offences()).toEqual([1, 2]);
 
   await database.query('update ban set lifted_at = now() where subject = $1', [subject]);
+  // Both first: otherwise the second may read the ban that the first has just started.
+  for (const replica of [restarted, other]) await replica.refresh();
   for (const replica of [restarted, other]) {
-    await replica.refresh();
     expect(replica.bannedFor(subject)).toBeNull();
     overdo(replica);
     expect(replica.bannedFor(subject)).toBeLessThanOrEqual(30);
