@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import process from 'node:process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { lastingPort } from '@trustmonitor/testkit/targets';
+import { freePort } from '@trustmonitor/testkit/targets';
 import { buildProgram, PROGRAM } from '../../scripts/build-program.mjs';
 
 const IDLE_MS = 100_000;
@@ -29,7 +29,7 @@ const megabytes = (status, field) =>
 
 await buildProgram();
 chmodSync(folder, 0o755);
-const [api, tls, nats, postgres] = await Promise.all(Array.from({ length: 4 }, lastingPort));
+const [api, tls, nats, postgres] = await Promise.all(Array.from({ length: 4 }, freePort));
 const lines = server(
   [
     ...[

@@ -11,7 +11,7 @@ import {
   type RunningPostgres,
 } from '@trustmonitor/servers';
 import { testNatsBinary } from '@trustmonitor/testkit';
-import { lastingPort } from '@trustmonitor/testkit/targets';
+import { freePort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
 import { expect, onTestFinished, test } from 'vitest';
 import { openDatabase } from '../../packages/coordinator/src/store/database.ts';
@@ -45,7 +45,7 @@ async function startPooler(folder: string) {
   const { certificate, key } = makeCertificate({ commonName: 'db', names: ['localhost'], issuer });
   await writeFile(at('ca.pem'), issuer.certificate);
   await writeFile(at('pooler.pem'), certificate + key);
-  const port = await lastingPort();
+  const port = await freePort();
   let child: ChildProcess | undefined;
   onTestFinished(() => void child?.kill('SIGKILL'));
   const leadTo = async (server: RunningPostgres): Promise<void> => {
@@ -96,7 +96,7 @@ test('an incident opens before a failover and resolves after it, with the log in
 
   const env = {
     TM_DATA_DIR: join(folder, 'stack'),
-    TM_HTTP_ADDR: `127.0.0.1:${await lastingPort()}`,
+    TM_HTTP_ADDR: `127.0.0.1:${await freePort()}`,
     TM_NATS_SERVER: await testNatsBinary(),
     DATABASE_URL: `${pooler.url}?sslmode=require`,
   };

@@ -22,7 +22,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { testNatsBinary } from '@trustmonitor/testkit';
-import { lastingPort } from '@trustmonitor/testkit/targets';
+import { freePort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { TestProcess } from '../support/process.ts';
@@ -35,7 +35,7 @@ const AGENT_FILE = 'packages/agent/dist/main.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'tm-server-'));
 const at = (...names: readonly string[]) => join(folder, ...names);
-const [api, tls, nats, postgres] = await Promise.all(Array.from({ length: 4 }, lastingPort));
+const [api, tls, nats, postgres] = await Promise.all(Array.from({ length: 4 }, freePort));
 const SERVER = ['--root', at('server')];
 let installer: TestProcess;
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createNkeySeed, publicNkey } from '@trustmonitor/bus';
 import { agentPermissions, coordinatorPermissions, type Member } from '@trustmonitor/protocol';
 import type { NatsConfig } from '@trustmonitor/servers';
-import { lastingPort } from '@trustmonitor/testkit/targets';
+import { freePort } from '@trustmonitor/testkit/targets';
 import { ApiClient } from './api-client.ts';
 import { NETWORK, enrol, writeKeys, type Enrolled } from './network-keys.ts';
 import { TestProcess } from './process.ts';
@@ -90,7 +90,7 @@ export async function launchNetwork(
     await rm(folder, { recursive: true, force: true });
   });
   const files = await writeKeys(folder, enrolled, seed);
-  const port = await lastingPort();
+  const port = await freePort();
   const url = urlAt(port);
 
   const start = (name: string, script: string, usual: Environment): TestProcess => {
@@ -156,7 +156,7 @@ export async function launchNetwork(
     },
     startCoordinator,
     async startReplica(script) {
-      const at = await lastingPort();
+      const at = await freePort();
       return {
         process: await launch(`coordinator-${at}`, at, script),
         api: new ApiClient(urlAt(at), token),

@@ -2,7 +2,7 @@
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { lastingPort } from '@trustmonitor/testkit/targets';
+import { freePort } from '@trustmonitor/testkit/targets';
 import { TestProcess } from './process.ts';
 import { CLI } from './program.ts';
 import { until } from './until.ts';
@@ -28,7 +28,7 @@ export async function startStack(name: string, command = CLI, settings = {}): Pr
     ...settings,
     TM_DATA_DIR: join(folder, 'stack'),
     TM_CACHE_DIR: join(ROOT, '.cache'),
-    TM_HTTP_ADDR: `127.0.0.1:${await lastingPort()}`,
+    TM_HTTP_ADDR: `127.0.0.1:${await freePort()}`,
   };
   const stack = new TestProcess('up', command, env, ['up']);
   const end = async (): Promise<void> => {

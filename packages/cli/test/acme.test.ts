@@ -7,7 +7,7 @@ import { Agent } from 'node:https';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { identityOf, makeCertificate } from '@trustmonitor/servers';
-import { lastingPort } from '@trustmonitor/testkit/targets';
+import { freePort } from '@trustmonitor/testkit/targets';
 import acme from 'acme-client';
 import { expect, onTestFinished, test } from 'vitest';
 import { examineServer } from '../src/commands/doctor/machine.ts';
@@ -44,7 +44,7 @@ async function server() {
 }
 
 async function startPebble(folder: string, files: CertificateFiles) {
-  const [own, port] = [await lastingPort(), await lastingPort()];
+  const [own, port] = [await freePort(), await freePort()];
   const pebble = {
     listenAddress: `127.0.0.1:${own}`,
     certificate: files.certificate,
@@ -82,7 +82,7 @@ test('is ordered once port 80 is open, kept, and renewed with a third of its tim
   const { folder, files, served } = one;
   const authority = await startPebble(folder, files);
 
-  const closed = { ...authority, port: await lastingPort() };
+  const closed = { ...authority, port: await freePort() };
   expect(await ensureApiCertificate(files, HOST, closed)).toContain('/.well-known/acme-challenge/');
   expect((await served()).issuer).toContain('TrustMonitor');
   expect(await examineServer(pathsOf(folder))).toMatchObject([{ name: 'ACME' }]);
@@ -110,7 +110,7 @@ test.each([
   async (daysLeft, issuer) => {
     const one = await server();
     await one.age(daysLeft);
-    const away = { directoryUrl: `https://127.0.0.1:${await lastingPort()}/dir`, port: 0 };
+    const away = { directoryUrl: `https://127.0.0.1:${await freePort()}/dir`, port: 0 };
     expect(await ensureApiCertificate(one.files, HOST, away)).toContain('ECONNREFUSED');
     expect((await one.served()).issuer).toContain(issuer);
   },

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
-import { lastingPort } from '@trustmonitor/testkit/targets';
+import { freePort } from '@trustmonitor/testkit/targets';
 import { expect, onTestFinished, test } from 'vitest';
 import { removeCommand, writeCommand } from '../src/server/command-file.ts';
 import { databaseUrlOf } from '../src/server/database-url.ts';
@@ -40,7 +40,7 @@ test.each([
   ['--no-wait', 'needs regions'],
   ['--region eu=a', 'is in use'],
 ])('%s is refused before anything is written', async (options, reason) => {
-  const [root, port] = [await scratchFolder(), await lastingPort()];
+  const [root, port] = [await scratchFolder(), await freePort()];
   const taken = createServer().listen(port);
   await once(taken, 'listening');
   onTestFinished(() => void taken.close());

@@ -13,7 +13,7 @@ export {
   startTlsTarget,
   type Behaviour,
 } from './raw-target.ts';
-export { closedPort, freePort, listen, LOOPBACK, type Target } from './target.ts';
+export { closedPort, listen, LOOPBACK, type Target } from './target.ts';
 export { hostileResponses, type HostileResponse } from './hostile-responses.ts';
 export { startOtlpCollector, type CollectedSpan, type OtlpCollector } from './otlp-collector.ts';
-export { lastingPort } from './lasting-port.ts';
+export { freePort } from './free-port.ts';

@@ -44,13 +44,6 @@ export async function listen(server: Server, host = LOOPBACK): Promise<Target> {
   };
 }
 
-/** A loopback port for a server that is about to start. */
-export async function freePort(): Promise<number> {
-  const target = await listen(createServer());
-  await target.close();
-  return target.port;
-}
-
 let closed: Promise<number> | undefined;
 
 /**
