@@ -19,6 +19,11 @@ test.each([
   expect(headers.get('allow')?.split(', ').toSorted()).toEqual(allowed.split(', ').toSorted());
 });
 
+test('a path with an empty id is not found', async () => {
+  const { status, body } = await api.call('POST', '/v1/monitors/');
+  expect([status, body.code]).toEqual([404, 'not_found']);
+});
+
 test('a content type without a body is ignored', async () => {
   await api.create('typed', { enabled: false });
   const headers = { 'content-type': 'application/json' };

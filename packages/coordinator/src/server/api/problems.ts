@@ -29,6 +29,16 @@ function tooLarge({ routeOptions }: FastifyRequest, limits: ApiLimits): TrustMon
   return limitExceeded(isApply ? 'apply-bytes' : 'body-bytes', limits, 'input.too_large');
 }
 
+/** The router also matches an empty parameter, as in `/v1/monitors/`, which names no resource. */
+function hasRoute(app: FastifyInstance, method: string, url: string): boolean {
+  // Fastify's type omits the null for no match.
+  const route = app.findRoute({ method, url }) as { params: Record<string, string> } | null;
+  return (
+    route !== null &&
+    Object.entries(route.params).every(([name, value]) => name === '*' || value !== '')
+  );
+}
+
 export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLimits): void {
   app.setErrorHandler((error, request, reply) => {
     const problem = isTooLarge(error) ? tooLarge(request, limits) : asKnown(error);
@@ -45,10 +55,8 @@ export function installProblems(app: FastifyInstance, log: Logger, limits: ApiLi
     if (config?.scope === 'public') schema.security = [];
   });
   app.setNotFoundHandler(({ method, url }, reply) => {
-    // RFC 9110 section 15.5.6. Fastify's type omits the null for no match.
-    const allowed = METHODS.filter(
-      (one) => (app.findRoute({ method: one, url }) as unknown) !== null,
-    );
+    // RFC 9110 section 15.5.6.
+    const allowed = METHODS.filter((one) => hasRoute(app, one, url));
     if (allowed.length > 0) reply.header('allow', allowed.join(', '));
     const problem =
       allowed.length === 0
