@@ -2,10 +2,14 @@
  * Polls for new key ring versions in the database, and for a new report key on disk. Keeps the key
  * ring file current if it is writable.
  */
+import { finishesWithin } from '@trustmonitor/timeouts';
 import { rename, writeFile } from 'node:fs/promises';
 import type { ReportKey } from '../evidence/report-key.ts';
 import type { KeyRings } from './keyrings.ts';
 import { PeriodicTask, type TaskParts } from '../lease/periodic-task.ts';
+
+/** A connection that fails silently hangs for half a minute. The next poll then uses another. */
+const POLL_LIMIT_MS = 1_000;
 
 interface KeyRingKeeperParts extends TaskParts {
   readonly keyRings: KeyRings;
@@ -25,7 +29,7 @@ export class KeyRingKeeper extends PeriodicTask<KeyRingKeeperParts> {
   async run(): Promise<void> {
     const { keyRings, database, log } = this.parts;
     this.#reloadReportKey();
-    await keyRings.refresh(database);
+    await finishesWithin(POLL_LIMIT_MS, keyRings.refresh(database));
     const { ring, envelopes } = keyRings.current;
     if (ring.version === this.#written) return;
     this.#written = ring.version;
