@@ -47,17 +47,26 @@ export async function ensurePartitionsBetween(
   let waiting = 0;
   for (const partitioned of Object.values(PARTITIONED)) {
     const { days } = partitioned;
+    let isBusy = false;
     for (let day = firstDay - (firstDay % days); day <= lastDay; day += days) {
       if (await isThere(db, partitionName(partitioned, day))) continue;
-      try {
-        await db.transaction((tx) => makePartition(tx, partitioned, day));
-      } catch (error) {
-        if (!isLocked(error)) throw error;
-        waiting += 1;
-      }
+      // Writers queue behind each attempt, so a locked table gets only one.
+      isBusy ||= !(await tryPartition(db, partitioned, day));
+      if (isBusy) waiting += 1;
     }
   }
   return waiting;
+}
+
+/** False if the table is locked. */
+async function tryPartition(db: Database, partitioned: Partitioned, day: number): Promise<boolean> {
+  try {
+    await db.transaction((tx) => makePartition(tx, partitioned, day));
+    return true;
+  } catch (error) {
+    if (!isLocked(error)) throw error;
+    return false;
+  }
 }
 
 /**

@@ -8,7 +8,7 @@ import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { asLibpqReads } from '../../../cli/src/server/database-url.ts';
 import { driverUrl } from '../../src/store/connection.ts';
-import { openDatabase } from '../../src/store/database.ts';
+import { openDatabase, type Database } from '../../src/store/database.ts';
 import { ensurePartitions } from '../../src/store/partitions.ts';
 import { Sql, testStore } from '../support/database.ts';
 import { until } from '../support/until.ts';
@@ -95,7 +95,18 @@ test('behind PgBouncer in transaction mode, limits are set per transaction', asy
 test('a backup’s locks delay only the creation of partitions', async () => {
   const inAMonth = Date.now() + 30 * 86_400_000;
   const release = await sql.lock('result_default', 'access share');
-  expect(await ensurePartitions(store.database, inAMonth)).toBeGreaterThan(0);
+  let failed = 0;
+  const counting: Database = {
+    ...store.database,
+    transaction: (work) =>
+      store.database.transaction(work).catch((error: unknown) => {
+        failed += 1;
+        throw error;
+      }),
+  };
+  expect(await ensurePartitions(counting, inAMonth)).toBe(9);
+  // Writers wait behind each attempt.
+  expect(failed).toBe(1);
   await release();
   expect(await ensurePartitions(store.database, inAMonth)).toBe(0);
 });
