@@ -66,7 +66,11 @@ class Hours {
     const at = (q) => values[Math.min(values.length - 1, Math.ceil(q * values.length) - 1)];
     const meanUs = values.reduce((sum, value) => sum + value, 0) / values.length;
     const day = {
-      ...{ medianUs: at(0.5), p84Us: at(0.84), p95Us: at(0.95), meanUs, samples: values.length },
+      medianUs: at(0.5),
+      p84Us: at(0.84),
+      p95Us: at(0.95),
+      meanUs,
+      samples: values.length,
     };
     hours[this.hour % 24] = [...(hours[this.hour % 24] ?? []).slice(1 - DAYS), day];
   }

@@ -24,7 +24,10 @@ const QUIET = {
   static: () => ({ ...BASE, body: 1 }),
   dynamic: (random) => ({
     ...BASE,
-    ...{ type: 'text/html', json: '', body: random(), size: random() < 0.2 ? 13 : 12 },
+    type: 'text/html',
+    json: '',
+    body: random(),
+    size: random() < 0.2 ? 13 : 12,
   }),
   cached: (random) => ({ ...BASE, body: 1, headers: random() < 0.3 ? 2 : 1 }),
   variants: (random) => {
@@ -37,11 +40,15 @@ const QUIET = {
   },
   'a map of ids': (random, atMs) => ({ ...BASE, body: random(), json: Math.floor(atMs / 90_000) }),
   feed: (_random, atMs) => ({
-    ...{ ...BASE, type: 'application/xml', json: '' },
+    ...BASE,
+    type: 'application/xml',
+    json: '',
     body: Math.floor(atMs / (20 * MINUTE_MS)),
   }),
   'page edited daily': (_random, atMs) => ({
-    ...{ ...BASE, type: 'text/html', json: '' },
+    ...BASE,
+    type: 'text/html',
+    json: '',
     body: Math.floor(atMs / DAY_MS),
   }),
   'regions differ': (_random, _atMs, region) => ({ ...BASE, body: 1, headers: region.length }),
@@ -50,15 +57,18 @@ const QUIET = {
     json: region === 'us' && Math.floor(atMs / DAY_MS) % 10 === 9 ? 2 : 1,
   }),
   'other keys weekly': (random, atMs) => ({
-    ...{ ...BASE, body: random() },
+    ...BASE,
+    body: random(),
     json: Math.floor(atMs / (7 * DAY_MS)),
   }),
   'other keys monthly': (random, atMs) => ({
-    ...{ ...BASE, body: random() },
+    ...BASE,
+    body: random(),
     json: Math.floor(atMs / (30 * DAY_MS)),
   }),
   'another form 20 minutes a night': (random, atMs) => ({
-    ...{ ...BASE, body: random() },
+    ...BASE,
+    body: random(),
     json: (atMs + 21 * HOUR_MS) % DAY_MS < 20 * MINUTE_MS ? 2 : 1,
   }),
 };

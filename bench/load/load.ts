@@ -128,8 +128,12 @@ async function watchAll(): Promise<void> {
       truth.set(id, UP);
       const url = truth.urlOf(id) + (ANSWERED && from + i >= OUTAGES ? '?answered' : '');
       return {
-        ...{ id, name: id, url, interval: `${INTERVAL_MS / 1_000}s` },
-        ...{ timeout: '5s', confirm: { rounds: 2, after: '5s' } },
+        id,
+        name: id,
+        url,
+        interval: `${INTERVAL_MS / 1_000}s`,
+        timeout: '5s',
+        confirm: { rounds: 2, after: '5s' },
       };
     });
     expect((await network.api.call('POST', '/v1/apply', { monitors })).status).toBe(200);

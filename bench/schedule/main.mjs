@@ -35,7 +35,12 @@ const newRoundId = (atMs) => makeUuid7(atMs, globalThis.crypto.getRandomValues(n
 
 function definitionOf(id) {
   return {
-    ...{ id, name: id, enabled: true, intervalMs, mode: 'rotate', regions: ['*'] },
+    id,
+    name: id,
+    enabled: true,
+    intervalMs,
+    mode: 'rotate',
+    regions: ['*'],
     check: { type: 'http', url: 'http://127.0.0.1/', timeoutMs: 5_000 },
     policy: {
       quorum: { type: 'majority' },
@@ -52,7 +57,11 @@ function storedOf(id, lastRoundAtMs) {
   const config = engineConfigOf(definition);
   const state = { ...initialState(1, config), verdict: 'up', standing: 'up' };
   return {
-    ...{ definition, revision: 1, shard: shardOf(id), checkDigest: '', sealedSecrets: {} },
+    definition,
+    revision: 1,
+    shard: shardOf(id),
+    checkDigest: '',
+    sealedSecrets: {},
     state: lastRoundAtMs === null ? null : state,
     lastRoundAt: lastRoundAtMs === null ? null : new Date(lastRoundAtMs),
   };

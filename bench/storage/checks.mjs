@@ -22,13 +22,34 @@ export function targetOf(i) {
   };
 }
 
+function responseOf({ body, address, certificates }, isChanging) {
+  return {
+    address,
+    addresses: [address],
+    family: 4,
+    httpVersion: '1.1',
+    status: 200,
+    headers: {
+      'content-type': 'text/html; charset=utf-8',
+      server: 'nginx',
+      ...(isChanging ? { 'x-request-id': hex(16) } : {}),
+    },
+    bodyBytes: 14_021,
+    bodySha256: isChanging ? hex(32) : body,
+    redirects: [],
+    certificates,
+    tlsVersion: 'TLSv1.3',
+    tlsCipher: 'TLS_AES_256_GCM_SHA384',
+    tlsVerified: true,
+    dns: null,
+    icmp: null,
+    failedAssertions: [],
+  };
+}
+
 /** As an https check reports it. `isChanging`: a page that differs each time, with an id for each request. */
-export function check(
-  { id: monitor, check: digest, body, address, certificates, baseUs },
-  atMs,
-  agent,
-  isChanging,
-) {
+export function check(target, atMs, agent, isChanging) {
+  const { id: monitor, check: digest, baseUs } = target;
   const id = makeUuid7(atMs, randomBytes(10));
   const [resolveUs, connectUs, tlsUs, transferUs] = [
     some(200, 900),
@@ -39,41 +60,24 @@ export function check(
   const processingUs = Math.floor(baseUs * (1 + Math.random() / 4));
   const totalUs = resolveUs + connectUs + tlsUs + processingUs + transferUs;
   const result = {
-    ...{
-      v: 2,
-      network: 'bench',
-      agent: agent.name,
-      region: agent.region,
-      monitor,
-      check: digest,
-      round: id,
-    },
-    ...{
-      attempt: 1,
-      final: true,
-      outcome: 'up',
-      startedAt: new Date(atMs + some(2, 9)).toISOString(),
-    },
+    v: 2,
+    network: 'bench',
+    agent: agent.name,
+    region: agent.region,
+    monitor,
+    check: digest,
+    round: id,
+    attempt: 1,
+    final: true,
+    outcome: 'up',
+    startedAt: new Date(atMs + some(2, 9)).toISOString(),
     durationMs: Math.floor(totalUs / 1_000),
     phases: { resolveUs, connectUs, tlsUs, processingUs, transferUs, totalUs },
-    response: {
-      ...{ address, addresses: [address], family: 4, httpVersion: '1.1', status: 200 },
-      headers: {
-        'content-type': 'text/html; charset=utf-8',
-        server: 'nginx',
-        ...(isChanging ? { 'x-request-id': hex(16) } : {}),
-      },
-      ...{
-        bodyBytes: 14_021,
-        bodySha256: isChanging ? hex(32) : body,
-        redirects: [],
-        certificates,
-      },
-      ...{ tlsVersion: 'TLSv1.3', tlsCipher: 'TLS_AES_256_GCM_SHA384', tlsVerified: true },
-      ...{ dns: null, icmp: null, failedAssertions: [] },
-    },
+    response: responseOf(target, isChanging),
     selfCheck: { canaries: 'ok', loopDelayUs: some(900, 1_400), queued: 0 },
-    ...{ failure: null, warnings: [], timeoutMs: 10_000 },
+    failure: null,
+    warnings: [],
+    timeoutMs: 10_000,
   };
   const closedAtMs = atMs + Math.floor(totalUs / 1_000) + some(20, 4_800);
   const votes = [{ region: agent.region, agent: agent.name, vote: 'up', slow: false }];

@@ -55,13 +55,14 @@ function combined(i) {
 function json(i) {
   const { address, at, path, status, seconds } = partsOf(i);
   return JSON.stringify({
-    ...{ time_iso8601: at.toISOString(), remote_addr: address, request_uri: path, status },
-    ...{
-      request_time: seconds,
-      body_bytes_sent: 5_120,
-      http_user_agent: AGENT,
-      upstream_addr: 'a:80',
-    },
+    time_iso8601: at.toISOString(),
+    remote_addr: address,
+    request_uri: path,
+    status,
+    request_time: seconds,
+    body_bytes_sent: 5_120,
+    http_user_agent: AGENT,
+    upstream_addr: 'a:80',
   });
 }
 

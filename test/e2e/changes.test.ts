@@ -33,8 +33,14 @@ const to = (notify: string) => ({ alerts: [{ notify, remindEvery: '1m' }] });
 
 async function write(id: string, settings: Record<string, unknown> = {}): Promise<void> {
   await ok('PUT', `/v1/monitors/${id}`, {
-    ...{ id, name: id, url: `${target.url}${id}`, interval: '3s', timeout: '1s' },
-    ...{ confirm: { rounds: 2, after: '1s' }, ...to('ops'), ...settings },
+    id,
+    name: id,
+    url: `${target.url}${id}`,
+    interval: '3s',
+    timeout: '1s',
+    confirm: { rounds: 2, after: '1s' },
+    ...to('ops'),
+    ...settings,
   });
 }
 
@@ -59,8 +65,11 @@ const CHANGES: Readonly<Record<ChangeName, () => Promise<void>>> = {
     ok('POST', '/v1/silences', { match: only('silence'), until: soon(HOUR), reason: 'we know' }),
   maintenance: () =>
     ok('POST', '/v1/maintenance', {
-      ...{ id: 'disks', selector: only('maintenance'), reason: 'new disks' },
-      ...{ from: soon(1_000), until: soon(HOUR) },
+      id: 'disks',
+      selector: only('maintenance'),
+      reason: 'new disks',
+      from: soon(1_000),
+      until: soon(HOUR),
     }),
   'drain-region': () => ok('PUT', '/v1/regions/us-east/drain', { reason: 'new switches' }),
 };

@@ -17,22 +17,52 @@ const MINUTE = 60_000;
 const RELEASED = { type: 'region.released', region: 'eu', at: new Date().toISOString() };
 
 const monitorOf = (id: string, isPending = false) => ({
-  ...{ id, name: id.toUpperCase(), group: null, labels: {}, enabled: true, revision: 1 },
-  ...{ check: { type: 'http', url: 'https://shop.example/' }, checkDigest: 'a'.repeat(64) },
-  ...{ verdict: 'up', shown: { state: isPending ? null : 'up', reason: 'verdict' } },
-  ...{ openAnomalies: [], unconfirmed: false, openIncident: null, flapping: null, owner: null },
-  ...{ inMaintenance: null, lastRoundAt: null, runbook: null, regions: ['*'], mode: 'all' },
-  ...{ policy: { quorum: 'majority', confirmRounds: 2, confirmAfterMs: 1_000 }, intervalMs: 1_000 },
+  id,
+  name: id.toUpperCase(),
+  group: null,
+  labels: {},
+  enabled: true,
+  revision: 1,
+  check: { type: 'http', url: 'https://shop.example/' },
+  checkDigest: 'a'.repeat(64),
+  verdict: 'up',
+  shown: { state: isPending ? null : 'up', reason: 'verdict' },
+  openAnomalies: [],
+  unconfirmed: false,
+  openIncident: null,
+  flapping: null,
+  owner: null,
+  inMaintenance: null,
+  lastRoundAt: null,
+  runbook: null,
+  regions: ['*'],
+  mode: 'all',
+  policy: { quorum: 'majority', confirmRounds: 2, confirmAfterMs: 1_000 },
+  intervalMs: 1_000,
 });
 
 const listedOf = (id: string, isPending: boolean) => ({
-  ...{ monitor: id, name: id.toUpperCase(), group: null, labels: {}, measuredMs: 0, downMs: 0 },
-  ...{ state: isPending ? 'pending' : 'up', uptime: null, latencyUs: null, lastRoundAt: null },
+  monitor: id,
+  name: id.toUpperCase(),
+  group: null,
+  labels: {},
+  measuredMs: 0,
+  downMs: 0,
+  state: isPending ? 'pending' : 'up',
+  uptime: null,
+  latencyUs: null,
+  lastRoundAt: null,
 });
 
 const regionOf = (region: string) => ({
-  ...{ region, group: region, agents: 1, alive: 1, flagged: 0, agreement: 1 },
-  ...{ quarantine: null, location: null },
+  region,
+  group: region,
+  agents: 1,
+  alive: 1,
+  flagged: 0,
+  agreement: 1,
+  quarantine: null,
+  location: null,
 });
 
 /** Half an hour of minutes in which one region saw it up. */
@@ -41,7 +71,8 @@ function historyOf(monitor: string, query: URLSearchParams) {
   const regions = { eu: { up: 2, down: 0, abstain: 0, slow: 0, latency: null } };
   const buckets = Array.from({ length: 30 }, (_, i) => ({
     at: new Date(fromMs + i * MINUTE).toISOString(),
-    ...{ quorum: null, regions },
+    quorum: null,
+    regions,
   }));
   return { monitor, step: query.get('step'), regions: ['eu'], buckets };
 }
@@ -176,8 +207,14 @@ describe('the console', async () => {
 
   test('reconnects automatically after a server outage', async () => {
     const vote = {
-      ...{ type: 'vote.cast', monitor: 'm10', round: 'r', region: 'eu', agent: 'a' },
-      ...{ vote: 'down', latencyUs: 1, at: new Date().toISOString() },
+      type: 'vote.cast',
+      monitor: 'm10',
+      round: 'r',
+      region: 'eu',
+      agent: 'a',
+      vote: 'down',
+      latencyUs: 1,
+      at: new Date().toISOString(),
     };
     await page.getByText('Live', { exact: true }).waitFor();
     server.endStreams(502);

@@ -115,7 +115,8 @@ describe('a form', () => {
     await page.getByRole('button', { name: 'Save changes' }).click();
     await page.waitForURL('**/monitors/saved');
     expect(last()).toMatchObject({
-      ...{ ifMatch: '"2"', method: 'PUT' },
+      ifMatch: '"2"',
+      method: 'PUT',
       body: { url: 'https://two.example', group: 'Web' },
     });
   });
@@ -178,7 +179,10 @@ describe('a form', () => {
     await section.getByRole('button', { name: 'Save', exact: true }).click();
     await section.getByLabel('URL').waitFor({ state: 'detached' });
     expect(last()).toEqual({
-      ...{ method: 'PUT', path: '/v1/channels/ops', ifMatch: '"seen"', body: stored },
+      method: 'PUT',
+      path: '/v1/channels/ops',
+      ifMatch: '"seen"',
+      body: stored,
     });
   });
 
@@ -196,8 +200,12 @@ describe('a form', () => {
     await form.getByLabel('From').waitFor();
     expect(await form.getByLabel('Name').inputValue()).toBe('');
     expect(last().body).toEqual({
-      ...{ id: 'nightly', reason: 'backups', uptime: 'excluded' },
-      ...{ cron: '0 3 * * *', duration: '1h', timezone: 'Europe/Berlin' },
+      id: 'nightly',
+      reason: 'backups',
+      uptime: 'excluded',
+      cron: '0 3 * * *',
+      duration: '1h',
+      timezone: 'Europe/Berlin',
       selector: { labels: { team: 'data' } },
     });
   });
@@ -217,8 +225,11 @@ describe('a form', () => {
 
 const SESSION = { name: 'admin', scopes: ['admin'], network: 'test', expiresAt: null };
 const ENTRY = {
-  ...{ at: '2026-11-21T12:00:00.000Z', actor: 'admin', address: null },
-  ...{ action: 'monitor.updated', subject: 'shop' },
+  at: '2026-11-21T12:00:00.000Z',
+  actor: 'admin',
+  address: null,
+  action: 'monitor.updated',
+  subject: 'shop',
 };
 const TYPES: Readonly<Record<string, string>> = {
   '.js': 'text/javascript',

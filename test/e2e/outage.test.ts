@@ -107,7 +107,8 @@ describe('a target that is down for one region only', () => {
 
   test('opens an incident if the monitor is configured to', async () => {
     await using target = await outages.watch('one-region-paged', {
-      ...{ mode: 'all', partial: 'incident' },
+      mode: 'all',
+      partial: 'incident',
     });
     await outages.verdictOf('one-region-paged', 'up');
     target.fail(['us-east']);

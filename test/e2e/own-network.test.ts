@@ -29,9 +29,15 @@ beforeEach(() => showLogsOnFailure(network, REGIONS));
 describe('a plugin', () => {
   test('runs in the regions that list it, and its exit status sets the verdict', async () => {
     const input = {
-      ...{ id: 'said', name: 'said', type: 'plugin', plugin: 'said', arguments: { port: 5432 } },
+      id: 'said',
+      name: 'said',
+      type: 'plugin',
+      plugin: 'said',
+      arguments: { port: 5432 },
       // On a busy machine programs take long to start.
-      ...{ interval: '4s', timeout: '4s', confirm: { rounds: 2, after: '1s' } },
+      interval: '4s',
+      timeout: '4s',
+      confirm: { rounds: 2, after: '1s' },
     };
     await plugin.say(0, "SAID OK - 12 clients|clients=12;90;95;0;100 'cache size'=3MB");
     expect((await api.call('POST', '/v1/monitors', input)).status).toBe(201);

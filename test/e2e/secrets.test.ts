@@ -4,31 +4,21 @@
  * CLI.
  */
 import { execFile } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
-import { readFile, readdir, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { CreatedToken } from '@trustmonitor/protocol';
 import { listen, startOtlpCollector } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
+import { leakSearch } from '../support/leak-search.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { until } from '../support/until.ts';
 
 const REGIONS = ['eu-west', 'us-east'];
 
-/** Planted secrets by location. */
-const planted = new Map<string, string>();
-function plant(where: string): string {
-  const secret = `planted${randomBytes(9).toString('hex')}`;
-  planted.set(where, secret);
-  return secret;
-}
-
-/** All captured output by source. */
-const said = new Map<string, string>();
-const say = (who: string, text: string): void => void said.set(who, (said.get(who) ?? '') + text);
+const { planted, plant, plantKeys, said, say, leaks } = leakSearch();
 
 const collector = await startOtlpCollector();
 const inbox = await listen(
@@ -122,18 +112,31 @@ const MONITOR = {
 };
 const BEARER = {
   ...MONITOR,
-  ...{ id: 'bearer', name: 'bearer', url: `http://${at(echo)}/bearer` },
+  id: 'bearer',
+  name: 'bearer',
+  url: `http://${at(echo)}/bearer`,
   http: { auth: { bearer: plant('bearer token') } },
 };
 const TCP = {
-  ...{ id: 'tcp', name: 'tcp', type: 'tcp', host: '127.0.0.1', port: tcpEcho.port },
-  ...{ interval: '4s', timeout: '1s', confirm: { rounds: 2, after: '0s' } },
+  id: 'tcp',
+  name: 'tcp',
+  type: 'tcp',
+  host: '127.0.0.1',
+  port: tcpEcho.port,
+  interval: '4s',
+  timeout: '1s',
+  confirm: { rounds: 2, after: '0s' },
   tcp: { script: [{ send: { secret: plant('script') } }, { expect: 'never' }] },
 };
 /** Its secrets are echoed, saved and sent again. */
 const JOURNEY = {
-  ...{ id: 'journey', name: 'journey', type: 'journey', evidence: { captureBody: 'excerpt' } },
-  ...{ interval: '4s', timeout: '2s', confirm: { rounds: 2, after: '0s' } },
+  id: 'journey',
+  name: 'journey',
+  type: 'journey',
+  evidence: { captureBody: 'excerpt' },
+  interval: '4s',
+  timeout: '2s',
+  confirm: { rounds: 2, after: '0s' },
   steps: [
     {
       name: 'sign in',
@@ -274,33 +277,6 @@ async function joinTwice(): Promise<void> {
   const wrong = { token, envelope: { payload: 'x' }, nkeySignature: 'x' };
   await ask('joiner', '', 'POST', '/v1/agents/join', wrong);
 }
-
-/** Adds the private keys and seeds on disk to the planted secrets. */
-async function plantKeys(folder: string): Promise<void> {
-  for (const file of await readdir(folder, { recursive: true, withFileTypes: true })) {
-    if (!file.isFile() || !/\.(?:key|pem|nk|seed|token)$/.test(file.name)) continue;
-    const text = await readFile(join(file.parentPath, file.name), 'utf8');
-    const longest = text.split(/\s+/).toSorted((a, b) => b.length - a.length)[0] ?? '';
-    if (longest.length >= 32) planted.set(`file ${file.name}`, longest);
-  }
-}
-
-/** The secret as plain text and in Base64 at each alignment. */
-const formsOf = (secret: string): string[] => [
-  secret,
-  ...[0, 1, 2].map((offset) => {
-    const text = Buffer.from('-'.repeat(offset) + secret).toString('base64');
-    return text.slice(offset === 0 ? 0 : 4, -4);
-  }),
-];
-
-const leaks = (): string[] =>
-  [...planted].flatMap(([where, secret]) => {
-    const forms = formsOf(secret);
-    return [...said].flatMap(([who, text]) =>
-      forms.some((form) => text.includes(form)) ? [`${where} in ${who}`] : [],
-    );
-  });
 
 /** Callers with write access may see a channel's URL or a monitor's ping URL. */
 const FOR_OWNERS = [

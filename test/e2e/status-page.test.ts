@@ -21,31 +21,50 @@ const NAMES = ['Checkout', 'Catalogue', 'Search', 'Accounts & <sign-in>'];
 
 function viewOf(verdict: 'up' | 'down') {
   const monitors = NAMES.map((name, i) => ({
-    ...{ id: `m${i}`, name, group: null, labels: {}, verdict: i === 0 ? verdict : 'up' },
+    id: `m${i}`,
+    name,
+    group: null,
+    labels: {},
+    verdict: i === 0 ? verdict : 'up',
     createdAt: new Date(TODAY - 60 * DAY_MS),
   }));
   const days = monitors.flatMap(({ id: monitor }, i) =>
     Array.from({ length: 60 - 10 * i }, (_, ago) => ({
-      ...{ monitor, day: new Date(TODAY - ago * DAY_MS), degraded: 0, partial: 0, unknown: 0 },
-      ...{ up: DAY_MS, down: (ago + i) % 17 === 3 ? 900_000 : 0 },
+      monitor,
+      day: new Date(TODAY - ago * DAY_MS),
+      degraded: 0,
+      partial: 0,
+      unknown: 0,
+      up: DAY_MS,
+      down: (ago + i) % 17 === 3 ? 900_000 : 0,
     })),
   );
   const incident = {
-    ...{ id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17', monitor: 'm0', kind: 'down' as const },
-    ...{ openedAt: new Date(NOW - 600_000), regionsDown: 3, regions: 3 },
+    id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
+    monitor: 'm0',
+    kind: 'down' as const,
+    openedAt: new Date(NOW - 600_000),
+    regionsDown: 3,
+    regions: 3,
     resolvedAt: verdict === 'up' ? new Date(NOW) : null,
     steps: [
       {
-        ...{ at: new Date(NOW - 590_000).toISOString(), step: 'open' as const },
-        ...{ verdict: 'down' as const, digest: 'ab'.repeat(32) },
+        at: new Date(NOW - 590_000).toISOString(),
+        step: 'open' as const,
+        verdict: 'down' as const,
+        digest: 'ab'.repeat(32),
       },
     ],
     notes: [],
   };
   const window = {
-    ...{ id: 'w', fromMs: NOW + DAY_MS, untilMs: NOW + DAY_MS + 3_600_000 },
-    ...{ reason: 'New disks', selector: { monitors: ['m1'] } },
-    ...{ announcedAtMs: NOW - DAY_MS, monitors: ['m1'] },
+    id: 'w',
+    fromMs: NOW + DAY_MS,
+    untilMs: NOW + DAY_MS + 3_600_000,
+    reason: 'New disks',
+    selector: { monitors: ['m1'] },
+    announcedAtMs: NOW - DAY_MS,
+    monitors: ['m1'],
   };
   const page = { id: 'shop', title: 'The shop', groups: [{ name: 'Services', select: {} }] };
   return pageView(
@@ -103,7 +122,9 @@ describe.skipIf(executablePath === null)('the public page', () => {
     await become('down');
     for (const colorScheme of ['light', 'dark'] as const) {
       const page = await browser.newPage({
-        ...{ javaScriptEnabled: false, colorScheme, viewport: { width: 360, height: 800 } },
+        javaScriptEnabled: false,
+        colorScheme,
+        viewport: { width: 360, height: 800 },
       });
       await page.goto(url);
       expect(await page.locator('[role=status]').textContent()).toContain('Some systems are down');

@@ -77,7 +77,10 @@ describe('a browser', () => {
     await expect
       .poll(() => made)
       .toMatchObject({
-        ...{ type: 'webpush', site: origin, url: ENDPOINT, ...KEYS },
+        type: 'webpush',
+        site: origin,
+        url: ENDPOINT,
+        ...KEYS,
       });
     expect(await page.title()).toBe(PUBLIC_KEY);
 

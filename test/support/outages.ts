@@ -26,8 +26,13 @@ export class Outages {
   ): Promise<Target & AsyncDisposable> {
     const target = await startTarget();
     const input = {
-      ...{ id, name: id, url: target.url, interval: '1s', timeout: '1s' },
-      ...{ confirm: { rounds: 2, after: '1s' }, ...settings },
+      id,
+      name: id,
+      url: target.url,
+      interval: '1s',
+      timeout: '1s',
+      confirm: { rounds: 2, after: '1s' },
+      ...settings,
     };
     expect((await this.#network.api.call('POST', '/v1/monitors', input)).status).toBe(201);
     const dispose = async (): Promise<void> => {

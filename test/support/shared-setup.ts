@@ -73,7 +73,11 @@ const logsOf = ({ running }: Network): string =>
   [...running.values()].map(({ log }) => log).join('\n');
 
 const addressOf = ({ api, rootFile, adminTokenFile, databaseUrl }: Network): SharedAddress => ({
-  ...{ url: api.url, token: api.token, rootFile, adminTokenFile, databaseUrl },
+  url: api.url,
+  token: api.token,
+  rootFile,
+  adminTokenFile,
+  databaseUrl,
 });
 
 interface Server {

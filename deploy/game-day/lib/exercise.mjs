@@ -116,7 +116,12 @@ function exerciseOf(network, options, { undo, unlessStopping }) {
 
   return {
     ...network,
-    ...{ options, say, see, holds, incidents, noticesOpen },
+    options,
+    say,
+    see,
+    holds,
+    incidents,
+    noticesOpen,
     /** Breaks something; the returned function restores it, and so does the end of the exercise. */
     async breaks(fault) {
       await unlessStopping();

@@ -8,15 +8,27 @@ const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 
 const deployed = (id: string, atMs: number, changes: Partial<Deployed> = {}): Deployed => ({
-  ...{ id, version: id, deployedAtMs: atMs, committedAtMs: null, outcome: 'succeeded', ...changes },
+  id,
+  version: id,
+  deployedAtMs: atMs,
+  committedAtMs: null,
+  outcome: 'succeeded',
+  ...changes,
 });
 const outage = (id: string, fromMs: number, toMs: number | null): Outage => ({
-  ...{ id, openedAtMs: fromMs, resolvedAtMs: toMs },
+  id,
+  openedAtMs: fromMs,
+  resolvedAtMs: toMs,
 });
 const dora = (changes: Partial<DoraInput>) =>
   doraOf({
-    ...{ fromMs: 0, toMs: 10 * DAY, windowMs: HOUR, nowMs: 30 * DAY },
-    ...{ deployments: [], incidents: [], ...changes },
+    fromMs: 0,
+    toMs: 10 * DAY,
+    windowMs: HOUR,
+    nowMs: 30 * DAY,
+    deployments: [],
+    incidents: [],
+    ...changes,
   });
 
 describe('the metrics', () => {
@@ -97,7 +109,9 @@ describe('the metrics', () => {
       'no incident opened in the period',
     ]);
     expect(dora({ toMs: DAY - 1, deployments: [deployed('a', 5)] }).deploymentFrequency).toEqual({
-      ...{ value: null, n: 1, reason: 'the period is shorter than a day' },
+      value: null,
+      n: 1,
+      reason: 'the period is shorter than a day',
     });
     expect(dora({ incidents: [outage('open', 5, null)] }).timeToRestore.reason).toMatch(
       /still open/,
@@ -113,7 +127,8 @@ describe('the metrics', () => {
     const incidents = [outage('at once', 2 * DAY + 1, null)];
     expect(at(2 * DAY + 2, { incidents })).toMatchObject({ value: 0.5, n: 2 });
     expect(at(DAY + 1, { deployments: [deployed('only', DAY)] })).toMatchObject({
-      ...{ value: null, reason: expect.stringContaining('too recent') },
+      value: null,
+      reason: expect.stringContaining('too recent'),
     });
   });
 

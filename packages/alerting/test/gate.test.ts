@@ -14,10 +14,15 @@ const PRODUCTION = DEFAULT_STAGES['production']!;
 const CANARY = DEFAULT_STAGES['canary']!;
 
 const GOOD: GateFacts = {
-  ...{ service: 'checkout', stage: 'production', version: null, logSize: 7 },
+  service: 'checkout',
+  stage: 'production',
+  version: null,
+  logSize: 7,
   at: '2026-01-31T12:00:00.000Z',
   monitors: [{ monitor: 'shop', verdict: 'up', decidedMsAgo: 1_000, staleAfterMs: 90_000 }],
-  ...{ disabledMonitors: [], incidents: [], incidentsHeld: false },
+  disabledMonitors: [],
+  incidents: [],
+  incidentsHeld: false,
   latency: { p99Us: 180_000, samples: 40, windowMs: 30_000, widened: false },
   objectives: [
     {
@@ -32,7 +37,9 @@ const GOOD: GateFacts = {
 const [WATCHED] = GOOD.monitors;
 const [OBJECTIVE] = GOOD.objectives;
 const INCIDENT: GateFacts['incidents'][number] = {
-  ...{ incident: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17', monitor: 'shop', kind: 'down' },
+  incident: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
+  monitor: 'shop',
+  kind: 'down',
   openedAt: '2026-01-31T11:00:00.000Z',
 };
 
@@ -207,8 +214,10 @@ describe('the rules', () => {
           return conclude(judge(facts, PRODUCTION)).outcome === 'allowed';
         };
         const worst = {
-          ...{ down: a.down || b.down, blind: a.blind || b.blind },
-          ...{ left: Math.min(a.left, b.left), burn: Math.max(a.burn, b.burn) },
+          down: a.down || b.down,
+          blind: a.blind || b.blind,
+          left: Math.min(a.left, b.left),
+          burn: Math.max(a.burn, b.burn),
           p99: Math.max(a.p99, b.p99),
         };
         expect(allowed(worst) && !(allowed(a) && allowed(b))).toBe(false);

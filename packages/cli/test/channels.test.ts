@@ -5,9 +5,15 @@ import { fakeApi } from './fake-api.ts';
 import { tm } from './harness.ts';
 
 const delivery = (lastError: string | null) => ({
-  ...{ id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17', channel: 'ops', incident: null },
-  ...{ type: 'channel.test', state: lastError === null ? 'delivered' : 'given_up', attempts: 1 },
-  ...{ createdAt: '2026-01-31T12:00:00.000Z', lastError, nextAttemptAt: null },
+  id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
+  channel: 'ops',
+  incident: null,
+  type: 'channel.test',
+  state: lastError === null ? 'delivered' : 'given_up',
+  attempts: 1,
+  createdAt: '2026-01-31T12:00:00.000Z',
+  lastError,
+  nextAttemptAt: null,
   endedAt: '2026-01-31T12:00:01.000Z',
 });
 const REFUSED = 'HTTP 404 Not Found: no_service';

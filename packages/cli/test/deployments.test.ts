@@ -6,17 +6,28 @@ import { tm } from './harness.ts';
 
 const ID = '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17';
 const DEPLOYMENT = {
-  ...{ id: ID, service: 'checkout', version: 'v2', outcome: 'rolled_back', createdBy: 'ci' },
-  ...{ committedAt: '2026-01-31T09:00:00.000Z', deployedAt: '2026-01-31T12:00:00.000Z' },
+  id: ID,
+  service: 'checkout',
+  version: 'v2',
+  outcome: 'rolled_back',
+  createdBy: 'ci',
+  committedAt: '2026-01-31T09:00:00.000Z',
+  deployedAt: '2026-01-31T12:00:00.000Z',
   createdAt: '2026-01-31T12:00:01.000Z',
 };
 const measure = (unit: string, value: number | null, n: number) => ({
-  ...{ value, unit, n, definition: `what ${unit} is` },
+  value,
+  unit,
+  n,
+  definition: `what ${unit} is`,
   reason: value === null ? 'nothing is known' : null,
 });
 const DORA = {
-  ...{ service: 'checkout', from: '2026-01-01T00:00:00.000Z', to: '2026-01-31T00:00:00.000Z' },
-  ...{ windowMs: 3_600_000, monitors: ['shop'] },
+  service: 'checkout',
+  from: '2026-01-01T00:00:00.000Z',
+  to: '2026-01-31T00:00:00.000Z',
+  windowMs: 3_600_000,
+  monitors: ['shop'],
   deploymentFrequency: measure('per_day', 1.25, 37),
   leadTime: measure('ms', 95_400_000, 30),
   changeFailureRate: measure('ratio', 0.0541, 37),
@@ -73,7 +84,9 @@ test('deployments are recorded, listed and counted', async () => {
     'GET /v1/dora?service=checkout&window=2h',
   ]);
   expect(asked[0]?.body).toEqual({
-    ...{ service: 'checkout', version: 'v2', outcome: 'rolled_back' },
+    service: 'checkout',
+    version: 'v2',
+    outcome: 'rolled_back',
     committedAt: '2026-01-31T10:00:00+01:00',
   });
 });

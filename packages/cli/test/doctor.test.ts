@@ -62,7 +62,9 @@ const agent = (name: string, changes: Partial<AgentResource> = {}): AgentResourc
   flaggedAt: null,
   flagged: false,
   doubtfulMonitors: [],
-  ...{ quarantined: false, drain: null, regionDrained: false },
+  quarantined: false,
+  drain: null,
+  regionDrained: false,
   ...changes,
 });
 const AGENTS = [agent('eu-1'), agent('eu-2'), agent('us-1')];

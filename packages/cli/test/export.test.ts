@@ -20,7 +20,10 @@ import { scratchFolder, tm } from './harness.ts';
 
 const WRITTEN: readonly MonitorInput[] = [
   {
-    ...{ id: 'shop', name: 'Shop: "a" # b', url: 'https://shop.example/?q=${X}', interval: '45s' },
+    id: 'shop',
+    name: 'Shop: "a" # b',
+    url: 'https://shop.example/?q=${X}',
+    interval: '45s',
     group: 'yes',
     labels: { raw: '$${Y}', number: '12', empty: '' },
     http: {
@@ -34,7 +37,11 @@ const WRITTEN: readonly MonitorInput[] = [
     slo: { target: '99.95%', window: '7d', latency: { threshold: 0.5, target: 99 } },
   },
   {
-    ...{ id: '1st', name: 'First', type: 'tcp', host: 'db.example', port: 5432 },
+    id: '1st',
+    name: 'First',
+    type: 'tcp',
+    host: 'db.example',
+    port: 5432,
     tcp: { script: [{ send: { secret: 'AUTH\r\n' } }, { expect: '\\+OK' }] },
   },
   {
@@ -81,8 +88,13 @@ function reversed(_key: string, value: unknown): unknown {
 }
 
 const SLO = completeSlo({
-  ...{ id: 'front', name: 'The front', selector: { groups: ['web'] }, target: 99.95 },
-  ...{ window: '28d', partial: 'bad', latency: { threshold: '500ms', target: 95 } },
+  id: 'front',
+  name: 'The front',
+  selector: { groups: ['web'] },
+  target: 99.95,
+  window: '28d',
+  partial: 'bad',
+  latency: { threshold: '500ms', target: 95 },
   alerts: [{ notify: 'ops', onResolve: false }],
 });
 /** One SLO that spans monitors, and one that is exported with its monitor. */

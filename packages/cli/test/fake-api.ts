@@ -62,25 +62,36 @@ const AT = '2026-01-31T12:00:00.000Z';
 export const monitor = (id: string, changes: Partial<MonitorResource> = {}): MonitorResource => ({
   ...completeMonitor({ id, name: id, url: 'https://shop.example/' }),
   spec: { id, name: id, url: 'https://shop.example/' },
-  ...{
-    revision: 1,
-    checkDigest: 'ab'.repeat(32),
-    verdict: 'up',
-    unconfirmed: false,
-    shown: { state: 'up', reason: 'verdict' },
-    openAnomalies: [],
-    pingUrl: null,
-  },
-  ...{ openIncident: null, flapping: null, inMaintenance: null, lastRoundAt: AT },
-  ...{ createdAt: AT, updatedAt: AT, owner: null },
+  revision: 1,
+  checkDigest: 'ab'.repeat(32),
+  verdict: 'up',
+  unconfirmed: false,
+  shown: { state: 'up', reason: 'verdict' },
+  openAnomalies: [],
+  pingUrl: null,
+  openIncident: null,
+  flapping: null,
+  inMaintenance: null,
+  lastRoundAt: AT,
+  createdAt: AT,
+  updatedAt: AT,
+  owner: null,
   ...changes,
 });
 
 export const LOST_REGION = {
-  ...{ id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17', topic: 'region.lost', subject: 'eu' },
-  ...{ detail: 'No agent in eu is connected', state: 'open', told: true },
-  ...{ beganAt: '2026-01-31T12:00:00.000Z', endedAt: null },
+  id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
+  topic: 'region.lost',
+  subject: 'eu',
+  detail: 'No agent in eu is connected',
+  state: 'open',
+  told: true,
+  beganAt: '2026-01-31T12:00:00.000Z',
+  endedAt: null,
 };
+
+/** The only page of a list. */
+export const page = (...data: object[]): FakeResponse => ({ body: { data, nextCursor: null } });
 
 export function problem(status: number, code: string, more: object = {}): FakeResponse {
   return {

@@ -13,11 +13,18 @@ const OTHER = '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d18';
 const signer = generateSigner();
 
 const PREDICATE: GatePredicate = {
-  ...{ network: 'local', decision: ID, recordedAt: '2026-01-31T12:00:00.000Z' },
+  network: 'local',
+  decision: ID,
+  recordedAt: '2026-01-31T12:00:00.000Z',
   keyring: { version: 1, digest: '00'.repeat(32) },
   facts: {
-    ...{ service: 'checkout', stage: 'canary', version: 'v2|`x`', at: '2026-01-31T12:00:00.000Z' },
-    ...{ logSize: 40, disabledMonitors: ['asleep'], incidentsHeld: false },
+    service: 'checkout',
+    stage: 'canary',
+    version: 'v2|`x`',
+    at: '2026-01-31T12:00:00.000Z',
+    logSize: 40,
+    disabledMonitors: ['asleep'],
+    incidentsHeld: false,
     monitors: [{ monitor: 'shop', verdict: 'down', decidedMsAgo: 9, staleAfterMs: 60_000 }],
     incidents: [
       { incident: OTHER, monitor: 'shop', kind: 'down', openedAt: '2026-01-31T11:00:00.000Z' },
@@ -25,17 +32,23 @@ const PREDICATE: GatePredicate = {
     latency: { p99Us: 112_400, samples: 27, windowMs: 120_000, widened: true },
     objectives: [
       {
-        ...{ objective: 'paid', sli: 'availability', budgetLeftPpm: -25_000 },
-        ...{ burnRateMilli: 14_400, burnWindowMs: 3_600_000 },
+        objective: 'paid',
+        sli: 'availability',
+        budgetLeftPpm: -25_000,
+        burnRateMilli: 14_400,
+        burnWindowMs: 3_600_000,
       },
     ],
   },
   thresholds: {
-    ...{ maxOpenIncidents: 0, minBudgetLeftPpm: 100_000 },
-    ...{ maxBurnRateMilli: 2_000, maxP99Us: 1_000_000 },
+    maxOpenIncidents: 0,
+    minBudgetLeftPpm: 100_000,
+    maxBurnRateMilli: 2_000,
+    maxP99Us: 1_000_000,
   },
   policy: { kind: 'built-in', version: 1 },
-  ...{ outcome: 'refused', reasons: ['incidents.open: 1 incident open <b>'] },
+  outcome: 'refused',
+  reasons: ['incidents.open: 1 incident open <b>'],
   rules: [{ rule: 'incidents.open', result: 'failed', detail: '1 incident open' }],
 };
 
@@ -43,8 +56,16 @@ function decisionOf(changes: Partial<GatePredicate> = {}, by: Signer = signer): 
   const predicate = { ...PREDICATE, ...changes };
   const { facts, outcome, reasons, policy, thresholds, rules, recordedAt } = predicate;
   return {
-    ...{ id: predicate.decision, service: facts.service, stage: facts.stage, outcome, reasons },
-    ...{ policy, facts, thresholds, rules, decidedAt: recordedAt },
+    id: predicate.decision,
+    service: facts.service,
+    stage: facts.stage,
+    outcome,
+    reasons,
+    policy,
+    facts,
+    thresholds,
+    rules,
+    decidedAt: recordedAt,
     ...signGate(predicate, by),
   };
 }
@@ -113,8 +134,16 @@ test('exports signed decisions as Markdown, with their requesters', async () => 
   expect(ran.code).toBe(EXIT.failed);
   expect(ran.stderr).toContain('requesters are omitted');
   const entry = {
-    ...{ id: ID, at: PREDICATE.recordedAt, actor: 'ci*', action: 'gate.decided', requestId: 'r-1' },
-    ...{ subject: 'checkout', detail: { decision: ID }, address: null, before: null, after: null },
+    id: ID,
+    at: PREDICATE.recordedAt,
+    actor: 'ci*',
+    action: 'gate.decided',
+    requestId: 'r-1',
+    subject: 'checkout',
+    detail: { decision: ID },
+    address: null,
+    before: null,
+    after: null,
   };
   const reported = await tmWith(args, ({ url }) => ({
     body: { data: [url.startsWith('/v1/audit') ? entry : decisionOf()], nextCursor: null },
@@ -125,8 +154,10 @@ test('exports signed decisions as Markdown, with their requesters', async () => 
   expect([decisions!.pathname, entries!.pathname]).toEqual(['/v1/gate/decisions', '/v1/audit']);
   // Only the requested period is read.
   expect(Object.fromEntries(entries!.searchParams)).toMatchObject({
-    ...{ subject: 'checkout', action: 'gate.decided' },
-    ...{ from: '2025-12-31T23:50:00.000Z', to: '2026-02-01T00:10:00.000Z' },
+    subject: 'checkout',
+    action: 'gate.decided',
+    from: '2025-12-31T23:50:00.000Z',
+    to: '2026-02-01T00:10:00.000Z',
   });
 });
 
@@ -136,7 +167,9 @@ test('the audit detects a decision with an outdated log size or time', () => {
     const decisions = new GateDecisions(findings);
     const record = (index: number, minute: string) =>
       decisions.noteRecord(index, {
-        ...{ incident: `i${index}`, monitor: 'elsewhere', resolvedAt: null },
+        incident: `i${index}`,
+        monitor: 'elsewhere',
+        resolvedAt: null,
         recordedAt: `2026-01-31T12:${minute}:00.000Z`,
       } as IncidentPredicate);
     record(10, '00');

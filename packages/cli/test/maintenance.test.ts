@@ -12,13 +12,22 @@ import { join } from 'node:path';
 const CLOSED_PORT = await closedPort();
 
 const WINDOW = {
-  ...{ id: 'db', selector: { groups: ['shop'] }, reason: 'upgrade', uptime: 'excluded' },
+  id: 'db',
+  selector: { groups: ['shop'] },
+  reason: 'upgrade',
+  uptime: 'excluded',
   schedule: { type: 'once', from: '2026-12-01T01:00:00.000Z', until: '2026-12-01T03:00:00.000Z' },
-  ...{ owner: null, state: 'planned', occurrences: [], nextAt: '2026-12-01T01:00:00.000Z' },
+  owner: null,
+  state: 'planned',
+  occurrences: [],
+  nextAt: '2026-12-01T01:00:00.000Z',
   createdAt: '2026-01-31T12:00:00.000Z',
   spec: {
-    ...{ id: 'db', selector: { groups: ['shop'] }, reason: 'upgrade' },
-    ...{ from: '2026-12-01T01:00:00.000Z', until: '2026-12-01T03:00:00.000Z' },
+    id: 'db',
+    selector: { groups: ['shop'] },
+    reason: 'upgrade',
+    from: '2026-12-01T01:00:00.000Z',
+    until: '2026-12-01T03:00:00.000Z',
   },
 };
 
@@ -49,7 +58,10 @@ test('windows are listed, added, ended and removed', async () => {
     { ...about, from: '2026-12-01T01:00:00Z', until: '2026-12-01T03:00:00.000Z' },
     {
       ...about,
-      ...{ cron: '0 3 * * 0', duration: '1h', timezone: 'Europe/Berlin', uptime: 'counted' },
+      cron: '0 3 * * 0',
+      duration: '1h',
+      timezone: 'Europe/Berlin',
+      uptime: 'counted',
     },
   ]);
 });

@@ -14,7 +14,10 @@ const ROUND = {
   members: [{ region: 'eu-west', group: 'a' }],
   votes: [
     {
-      ...{ region: 'eu-west', agent: 'eu-west-1', vote: 'up', slow: false },
+      region: 'eu-west',
+      agent: 'eu-west-1',
+      vote: 'up',
+      slow: false,
       warnings: [{ code: 'address_failed', detail: '192.0.2.9: refused' }],
     },
   ],

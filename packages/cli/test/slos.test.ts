@@ -9,11 +9,18 @@ const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 
 const availability: SliStatus = {
-  ...{ sli: 'availability', target: 99.5, ratio: 0.9976, answers: null },
-  ...{ from: '2026-01-01T00:00:00.000Z', to: '2026-01-31T12:00:00.000Z' },
-  ...{ measuredMs: 700 * HOUR, unknownMs: 20.5 * HOUR },
+  sli: 'availability',
+  target: 99.5,
+  ratio: 0.9976,
+  answers: null,
+  from: '2026-01-01T00:00:00.000Z',
+  to: '2026-01-31T12:00:00.000Z',
+  measuredMs: 700 * HOUR,
+  unknownMs: 20.5 * HOUR,
   budget: {
-    ...{ totalMs: 216 * MINUTE, spentMs: 151.2 * MINUTE, leftMs: 64.8 * MINUTE },
+    totalMs: 216 * MINUTE,
+    spentMs: 151.2 * MINUTE,
+    leftMs: 64.8 * MINUTE,
     leftRatio: 0.3,
   },
   burn: [
@@ -35,23 +42,37 @@ const availability: SliStatus = {
     },
   ],
   alert: {
-    ...{ state: 'burning', pair: '14.4x', severity: 'critical' },
+    state: 'burning',
+    pair: '14.4x',
+    severity: 'critical',
     since: '2026-01-31T11:50:00.000Z',
   },
 };
 
 const slo: SloDetail = {
-  ...{ id: 'monitor:checkout', name: 'Checkout', monitor: 'checkout', selector: null },
+  id: 'monitor:checkout',
+  name: 'Checkout',
+  monitor: 'checkout',
+  selector: null,
   level: {
-    ...{ target: 99.5, windowMs: 720 * HOUR, degraded: 'good', partial: 'good' },
+    target: 99.5,
+    windowMs: 720 * HOUR,
+    degraded: 'good',
+    partial: 'good',
     latency: { thresholdMs: 500, target: 99 },
   },
-  ...{ alerts: null, owner: 'acme/shop', monitors: 1, spec: null },
+  alerts: null,
+  owner: 'acme/shop',
+  monitors: 1,
+  spec: null,
   indicators: [
     availability,
     {
       ...availability,
-      ...{ sli: 'latency', target: 99, ratio: 0.98765, answers: { all: 81_000, slow: 1_000 } },
+      sli: 'latency',
+      target: 99,
+      ratio: 0.98765,
+      answers: { all: 81_000, slow: 1_000 },
       budget: { totalMs: MINUTE, spentMs: 2 * MINUTE, leftMs: -MINUTE, leftRatio: -1 },
       alert: { state: 'quiet', pair: null, severity: null, since: null },
     },
@@ -59,9 +80,13 @@ const slo: SloDetail = {
   spending: {
     incidents: [
       {
-        ...{ incident: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17', monitor: 'checkout' },
-        ...{ reason: 'connection refused', from: '2026-01-30T12:00:00.000Z' },
-        ...{ resolvedAt: null, spentMs: 150 * MINUTE, spentRatio: 0.694 },
+        incident: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
+        monitor: 'checkout',
+        reason: 'connection refused',
+        from: '2026-01-30T12:00:00.000Z',
+        resolvedAt: null,
+        spentMs: 150 * MINUTE,
+        spentRatio: 0.694,
       },
     ],
     besideMs: 1.2 * MINUTE,

@@ -33,15 +33,30 @@ const vote = (
 ): LiveEvent => {
   const agent = `${region}-1`;
   return {
-    ...{ type: 'vote.cast', at: AT, monitor: name, round: roundId(round), region, agent },
-    ...{ vote: cast, latencyUs },
+    type: 'vote.cast',
+    at: AT,
+    monitor: name,
+    round: roundId(round),
+    region,
+    agent,
+    vote: cast,
+    latencyUs,
   };
 };
 const verdict = (name: string, to: 'up' | 'down'): LiveEvent => ({
-  ...{ type: 'verdict.changed', at: AT, monitor: name, round: roundId(2), from: 'up', to },
+  type: 'verdict.changed',
+  at: AT,
+  monitor: name,
+  round: roundId(2),
+  from: 'up',
+  to,
 });
 const incident = (step: 'opened' | 'resolved', name: string): LiveEvent => ({
-  ...{ type: `incident.${step}`, at: AT, incident: INCIDENT, monitor: name, verdict: 'down' },
+  type: `incident.${step}`,
+  at: AT,
+  incident: INCIDENT,
+  monitor: name,
+  verdict: 'down',
 });
 
 const after = (board: Board, ...events: LiveEvent[]) => events.reduce(withEvent, board);
@@ -105,7 +120,11 @@ test('a lasting silence is reported, with its reason if known', () => {
 
 test('each event is a line', () => {
   const lost: LiveEvent = {
-    ...{ type: 'agent.lost', at: AT, agent: 'eu-1', region: 'eu', lastSeenAt: AT },
+    type: 'agent.lost',
+    at: AT,
+    agent: 'eu-1',
+    region: 'eu',
+    lastSeenAt: AT,
   };
   const lines = [vote('shop', 1, 'eu', 'down'), verdict('shop', 'down'), lost];
   expect(lines.map((event) => eventLine(event, plain))).toEqual([
@@ -129,8 +148,13 @@ async function liveApi(monitors: () => MonitorResource[]) {
     }
     const regions = MEMBERS.map((member) => ({
       ...member,
-      ...{ agents: 1, alive: 1, flagged: 0, agreement: null },
-      ...{ quarantine: null, drain: null, location: null },
+      agents: 1,
+      alive: 1,
+      flagged: 0,
+      agreement: null,
+      quarantine: null,
+      drain: null,
+      location: null,
     }));
     const data = url.startsWith('/v1/monitors') ? monitors() : regions;
     response.writeHead(200, { 'content-type': 'application/json' });

@@ -31,8 +31,14 @@ test('creates a monitor, waits for a verdict, acknowledges, and resumes events',
   network.voteAll('shop', 'up');
   const { data: made, error } = await client.POST('/v1/monitors', {
     body: {
-      ...{ id: 'shop', name: 'Shop', url: 'https://shop.example/', interval: '1s', timeout: '1s' },
-      ...{ mode: 'all', retries: 0, confirm: { rounds: 1, after: '0s' } },
+      id: 'shop',
+      name: 'Shop',
+      url: 'https://shop.example/',
+      interval: '1s',
+      timeout: '1s',
+      mode: 'all',
+      retries: 0,
+      confirm: { rounds: 1, after: '0s' },
     },
   });
   expect([made?.spec.name, error]).toEqual(['Shop', undefined]);

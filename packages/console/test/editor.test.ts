@@ -34,9 +34,15 @@ const validated = (written: unknown) => completeMonitor(monitorInputParser.parse
 
 describe('the editor', () => {
   const written = {
-    ...{ id: 'shop', name: 'Shop', url: 'https://shop.example/', interval: '10s' },
-    ...{ regions: ['eu-*'], assertions: ['status == 200'], slo: { target: 99.9, window: '7d' } },
-    ...{ http: { method: 'HEAD' }, confirm: { rounds: 3 } },
+    id: 'shop',
+    name: 'Shop',
+    url: 'https://shop.example/',
+    interval: '10s',
+    regions: ['eu-*'],
+    assertions: ['status == 200'],
+    slo: { target: 99.9, window: '7d' },
+    http: { method: 'HEAD' },
+    confirm: { rounds: 3 },
   };
 
   test('preserves fields that the form lacks and omits defaults', () => {
@@ -159,14 +165,20 @@ test('a one-off check supports every type and the given regions', () => {
   expect(ONE_OFF_KINDS.map(([kind]) => kind).toSorted()).toEqual([...kinds].toSorted());
   const smtp = { ...EMPTY, type: 'smtp', target: 'mx.example', regions: 'eu-*, us-east' };
   expect(checkOfDraft({ ...smtp, assertions: 'latency < 1s' })).toEqual({
-    ...{ type: 'smtp', host: 'mx.example', regions: ['eu-*', 'us-east'] },
+    type: 'smtp',
+    host: 'mx.example',
+    regions: ['eu-*', 'us-east'],
     assertions: ['latency < 1s'],
   });
 });
 
 describe('a status page that is edited in place', () => {
   const member = (monitor: string) => ({
-    ...{ monitor, name: monitor, group: null, labels: {}, state: 'up' as const },
+    monitor,
+    name: monitor,
+    group: null,
+    labels: {},
+    state: 'up' as const,
   });
   const all = ['a', 'b', 'c'].map(member);
   const groups = [
@@ -210,7 +222,8 @@ test('steps of a journey are moved, and keep their JSON, values and unknown fiel
 test('the step chart has a column per check, including steps not reached', () => {
   const phases = { totalUs: 5 };
   const round = (id: string, ...names: string[]) => ({
-    ...{ id, closedAt: id },
+    id,
+    closedAt: id,
     results: [{ result: { v: 2, final: true, steps: names.map((name) => ({ name, phases })) } }],
   });
   const { rows, longestUs } = stepTimes([round('2', 'a'), round('1', 'a', 'b')] as never);

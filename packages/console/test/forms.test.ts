@@ -25,13 +25,13 @@ describe('a channel', () => {
     discord: { url: 'https://discord.example/x' },
     teams: { url: 'https://teams.example/x' },
     email: {
-      ...{ host: 'mx.example', port: '2525', security: 'starttls' },
-      ...{
-        from: 'tm@x.example',
-        to: 'a@x.example, b@x.example',
-        username: 'ursula',
-        password: 'hunter2',
-      },
+      host: 'mx.example',
+      port: '2525',
+      security: 'starttls',
+      from: 'tm@x.example',
+      to: 'a@x.example, b@x.example',
+      username: 'ursula',
+      password: 'hunter2',
     },
     pagerduty: { routingKey: key },
     telegram: { botToken: `1:${key}`, chatId: '-100', threadId: '7' },
@@ -44,13 +44,19 @@ describe('a channel', () => {
     gotify: { url: 'https://gotify.example', token: 'A1' },
     pushover: { token: 'a'.repeat(30), user: 'u'.repeat(30), critical: 'emergency' },
     twilio: {
-      ...{ accountSid: `AC${'0'.repeat(32)}`, authToken: key, from: '+4930123456', by: 'call' },
+      accountSid: `AC${'0'.repeat(32)}`,
+      authToken: key,
+      from: '+4930123456',
+      by: 'call',
       to: '+4930987654, +4930987655',
     },
     jsm: { apiKey: key, tags: 'a, b' },
     webpush: {
-      ...{ url: 'https://push.example/1', site: 'https://tm.example', device: 'Chrome on Linux' },
-      ...{ p256dh: 'B'.repeat(87), auth: 'C'.repeat(22) },
+      url: 'https://push.example/1',
+      site: 'https://tm.example',
+      device: 'Chrome on Linux',
+      p256dh: 'B'.repeat(87),
+      auth: 'C'.repeat(22),
     },
     template: {
       url: 'https://any.example',
@@ -78,12 +84,18 @@ describe('a channel', () => {
 
   test('replaces or clears secrets, and derives field labels', () => {
     const channel = {
-      ...{ id: 'ops', type: 'ntfy', url: 'https://ntfy.example' },
-      ...{ topic: { secretRef: 'topic' }, token: { secretRef: 'token' } },
+      id: 'ops',
+      type: 'ntfy',
+      url: 'https://ntfy.example',
+      topic: { secretRef: 'topic' },
+      token: { secretRef: 'token' },
     } as Channel;
     const text = { ...textOfChannel(channel), topic: 'other' };
     expect(channelOf('ntfy', 'ops', text, { channel, forgotten: new Set(['token']) })).toEqual({
-      ...{ id: 'ops', type: 'ntfy', url: 'https://ntfy.example', topic: 'other' },
+      id: 'ops',
+      type: 'ntfy',
+      url: 'https://ntfy.example',
+      topic: 'other',
     });
     const labels = Object.fromEntries(fieldsOf('email').map(({ name, label }) => [name, label]));
     expect(labels).toMatchObject({ ca: 'CA (PEM)', from: 'From' });
@@ -96,7 +108,9 @@ test('a selector is parsed and formatted, and a malformed label is rejected', ()
   const text = { monitors: 'shop, api-*,', groups: 'Web', labels: 'team = pay,tier=1=2' };
   const selector = selectorOf(text);
   expect(selector).toEqual({
-    ...{ monitors: ['shop', 'api-*'], groups: ['Web'], labels: { team: 'pay', tier: '1=2' } },
+    monitors: ['shop', 'api-*'],
+    groups: ['Web'],
+    labels: { team: 'pay', tier: '1=2' },
   });
   expect(namesOf(selector)).toBe('shop, api-*, group Web, team=pay, tier=1=2');
   expect(namesOf({})).toBe('all monitors');
@@ -110,7 +124,8 @@ describe('a maintenance window', () => {
   test('is one-off or recurring, and sets how it counts for uptime', () => {
     const once = { ...text, from: '2026-11-21T10:00', until: '2026-11-21T12:00', groups: 'Web' };
     expect(validated(windowOf({ ...once, cron: 'left over' }))).toMatchObject({
-      ...{ selector: { groups: ['Web'] }, uptime: 'excluded' },
+      selector: { groups: ['Web'] },
+      uptime: 'excluded',
       schedule: { from: new Date(2026, 10, 21, 10).toISOString() },
     });
     const cron = { ...text, schedule: 'cron', cron: '0 3 * * 0', duration: '2h' } as const;
@@ -122,8 +137,12 @@ describe('a maintenance window', () => {
 
 test('an SLO round-trips to its input', () => {
   const given = {
-    ...{ id: 'checkout', name: 'Checkout', selector: { groups: ['Web'] }, target: 99.9 },
-    ...{ window: '7d', alerts: [{ notify: 'ops' }] },
+    id: 'checkout',
+    name: 'Checkout',
+    selector: { groups: ['Web'] },
+    target: 99.9,
+    window: '7d',
+    alerts: [{ notify: 'ops' }],
   };
   const slo = completeSlo(sloInputParser.parse(given)) as unknown as SloResource;
   expect(writtenSloOf(slo)).toEqual(given);

@@ -21,7 +21,9 @@ const stored = envelopes.map((envelope, i) => {
   };
   const { step, recordedAt } = predicate;
   const log = {
-    ...{ index: 17 + i, size: 40 + i, witnesses: ['net/eu-1', 'net/us-1'] },
+    index: 17 + i,
+    size: 40 + i,
+    witnesses: ['net/eu-1', 'net/us-1'],
     cosignedAt: new Date(Date.parse(recordedAt) + 1_500).toISOString(),
   };
   return { digest: 'ab'.repeat(32), step, recordedAt, envelope, log };
@@ -54,7 +56,8 @@ describe('the timeline', () => {
   const round = open!.predicate.rounds[0]!;
   const at = (ms: number) => new Date(Date.parse(round.openedAt) + ms).toISOString();
   const result = (region: string, outcome: string, ms: number) => ({
-    ...{ counted: true, receivedAt: at(ms) },
+    counted: true,
+    receivedAt: at(ms),
     result: { region, outcome, failure: outcome === 'down' ? { detail: 'refused' } : null },
   });
   const results = [result('us', 'down', 90), result('eu', 'down', 40), result('ap', 'up', 10)];
@@ -63,8 +66,13 @@ describe('the timeline', () => {
       { at: at(3_600_000), type: 'noted', actor: 'ada', note: 'looked', public: false },
       { at: at(3_700_000), type: 'noted', actor: 'ada', note: 'fixed', public: true },
       {
-        ...{ at: at(9_000_000), type: 'notified', channel: 'ops', message: 'incident.opened' },
-        ...{ state: 'delivered', attempts: 2, lastError: 'refused' },
+        at: at(9_000_000),
+        type: 'notified',
+        channel: 'ops',
+        message: 'incident.opened',
+        state: 'delivered',
+        attempts: 2,
+        lastError: 'refused',
       },
     ],
   } as unknown as IncidentDetail;
@@ -117,7 +125,8 @@ describe('the timeline', () => {
     const [entry] = incident.timeline.slice(-1);
     const failed = { ...entry, state: 'given_up' } as IncidentDetail['timeline'][number];
     const shown = timelineOf({
-      ...{ records, rounds },
+      records,
+      rounds,
       incident: { ...incident, timeline: [failed] },
     });
     expect(shown.at(-1)).toMatchObject({ kind: 'waiting', tone: 'down' });
@@ -143,7 +152,9 @@ describe('the incident chart', () => {
 
   test('adds margins but never extends into the future', () => {
     expect(spanOf(100 * minute, null, 110 * minute)).toEqual({
-      ...{ fromMs: 88 * minute, toMs: 110 * minute, step: '1m' },
+      fromMs: 88 * minute,
+      toMs: 110 * minute,
+      step: '1m',
     });
     const { fromMs, toMs, step } = spanOf(0, 1_000 * minute, 9_000 * minute);
     expect([fromMs, toMs, step]).toEqual([-360 * minute, 1_360 * minute, '1h']);
@@ -167,7 +178,10 @@ describe('the incident chart', () => {
 test('changes are shown for one region, and only the differences', () => {
   const vote = (region: string, outcome: string, status: number) => ({
     result: {
-      ...{ region, outcome, final: true, phases: { totalUs: 5_000 } },
+      region,
+      outcome,
+      final: true,
+      phases: { totalUs: 5_000 },
       response: { status, headers: { server: 'nginx' }, redirects: [], certificates: [] },
     },
   });
@@ -175,7 +189,8 @@ test('changes are shown for one region, and only the differences', () => {
   const good = round(vote('us', 'up', 200));
   const bad = round(vote('eu', 'down', 502), vote('us', 'down', 500));
   expect(whatChanged(good, bad)).toMatchObject({
-    ...{ region: 'us', changes: [{ name: 'Status', before: '200', after: '500' }] },
+    region: 'us',
+    changes: [{ name: 'Status', before: '200', after: '500' }],
   });
   expect(whatChanged(null, bad)).toMatchObject({ region: 'eu', changes: [] });
   expect(whatChanged(good, good)).toBeNull();
@@ -187,7 +202,9 @@ describe('the vote matrix', () => {
     const listed = Array.from({ length: 40 }, (_, i) => ({
       id: `other-${i}`,
       openedAt: new Date(Date.parse(rounds[0]!.openedAt) + 60_000 * (i + 1)).toISOString(),
-      ...{ verdict: 'down', votes: [], members: [members[0]!] },
+      verdict: 'down',
+      votes: [],
+      members: [members[0]!],
     })) as unknown as RoundResource[];
     const { rounds: shown, rows } = matrixOf(records, listed, 10);
     expect(shown.filter(({ isRecorded }) => isRecorded).length).toBeGreaterThanOrEqual(
@@ -211,7 +228,9 @@ test('cosignatures are read from a checkpoint, and none from invalid text', () =
   const signature = btoa(String.fromCodePoint(...raw));
   const note = `net/log\n18\nroot=\n\n— net/log AAAA\n— net/eu-1 ${signature}\n`;
   expect(readCheckpoint(note)).toEqual({
-    ...{ origin: 'net/log', size: 18, root: 'root=' },
+    origin: 'net/log',
+    size: 18,
+    root: 'root=',
     cosignatures: [{ witness: 'net/eu-1', atMs: seconds * 1_000 }],
   });
   expect(() => readCheckpoint('')).toThrow('line 2');
@@ -258,7 +277,8 @@ describe('the rounds of an incident', () => {
   test('start at the first failure, even if no record names it', () => {
     const of = (pattern: string) =>
       Array.from(pattern, (letter, i) => ({
-        ...{ id: `${i}`, openedAt: new Date(Date.parse(opening) - (99 - i) * 1_000).toISOString() },
+        id: `${i}`,
+        openedAt: new Date(Date.parse(opening) - (99 - i) * 1_000).toISOString(),
         verdict: letter === 'u' || letter === 'v' ? 'up' : letter === 'd' ? 'down' : 'partial',
         votes: [{ region: 'eu', vote: letter === 'u' ? 'up' : 'down' }],
       })) as unknown as RoundResource[];

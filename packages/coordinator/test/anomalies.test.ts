@@ -1,5 +1,4 @@
 /** Anomalies: learning baselines from history, display, notification and recovery. */
-import { histogramOf } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import {
   anomalyPolicyOf,
@@ -18,18 +17,13 @@ import { AnomalyTracker } from '../src/anomalies/tracker.ts';
 import { openDatabase, type Database } from '../src/store/database.ts';
 import { selectMonitor } from '../src/store/monitors.ts';
 import type { Watched } from '../src/loop/watch-list.ts';
+import { HOUR, MINUTE, NOW, REGIONS, quietHalfHour, rolledUp } from './support/latency-history.ts';
 import { testNetwork, THREE } from './support/network.ts';
 import { until } from './support/until.ts';
 import { roundOf, watchedOf } from './support/watched.ts';
 import { resultOf } from './store/rows.ts';
 
 const CLOSED_PORT = await closedPort();
-
-const MINUTE = 60_000;
-const HOUR = 60 * MINUTE;
-const REGIONS = THREE.map(({ region }) => region);
-/** Mid-hour and in the past, so that no real round interferes. */
-const NOW = Math.floor((Date.now() - 3 * HOUR) / HOUR) * HOUR + 30 * MINUTE;
 
 /** The shard of all monitors here. The test holds it, so that no real loop watches them. */
 const SHARD = 1;
@@ -55,36 +49,15 @@ beforeEach(() => {
   nowMs = NOW;
 });
 
-/** Inserts a minute or hour rollup with these latencies for every region. */
-async function rolledUp(
-  level: 'minute' | 'hour',
-  monitor: string,
-  at: number,
-  latenciesUs: readonly number[],
-): Promise<void> {
-  const { buckets, counts } = histogramOf(latenciesUs);
-  const totalUs = latenciesUs.reduce((sum, us) => sum + us, 0);
-  await database.query(
-    `insert into rollup_${level} (monitor, region, at, up, down, abstain, slow, total_us, buckets, counts)
-     select $1, region, $3, $4, 0, 0, 0, $5, $6, $7 from unnest($2::text[]) as region`,
-    [monitor, REGIONS, new Date(at), latenciesUs.length, totalUs, buckets, counts],
-  );
-}
-
-/** Half an hour around 100 ms. */
-async function quietHalfHour(monitor: string): Promise<void> {
-  for (let i = 31; i > 0; i -= 1) {
-    await rolledUp('minute', monitor, Math.floor(NOW / MINUTE) * MINUTE - i * MINUTE, [
-      95_000 + ((i * 7) % 11) * 1_000,
-    ]);
-  }
-}
-
 /** Stores a monitor that only the test's tracker follows. */
 async function followed(id: string, anomalies: unknown = 'alert') {
   const labels = { team: id };
   await network.api.create(id, {
-    ...{ enabled: false, interval: '30s', timeout: '1s', anomalies, labels },
+    enabled: false,
+    interval: '30s',
+    timeout: '1s',
+    anomalies,
+    labels,
   });
   await network.sql.rows('update monitor set shard = $2 where id = $1', [id, SHARD]);
   await network.sql.rows(
@@ -104,11 +77,15 @@ function coordinatorOf(watched: Watched, id = OWNER) {
   const list = new Map([[watched.definition.id, watched]]);
   const tracker = new AnomalyTracker(list);
   const parts = {
-    ...{ watchList: list, database, keyRings: { members: THREE }, me: { id } },
+    watchList: list,
+    database,
+    keyRings: { members: THREE },
+    me: { id },
     tenancy: { held: new Map([[SHARD, EPOCH]]) },
     clock: () => nowMs,
     lagMs: () => 0,
-    ...{ links: { apiUrl: 'https://tm.example' }, log: network.log() },
+    links: { apiUrl: 'https://tm.example' },
+    log: network.log(),
   };
   return { list, tracker, keeper: new AnomalyKeeper(parts, tracker) };
 }
@@ -164,7 +141,7 @@ const alertOf = (id: string) =>
 /** Half an hour of normal latency, then four rounds that are eight times slower. */
 async function slowed(id: string, anomalies?: object) {
   const known = await followed(id, anomalies);
-  await quietHalfHour(id);
+  await quietHalfHour(database, id);
   round(known.watched, known.tracker, 100_000);
   await known.keeper.look();
   for (let i = 0; i < 4; i += 1) round(known.watched, known.tracker, 820_000);
@@ -176,7 +153,9 @@ async function slowed(id: string, anomalies?: object) {
 test('a latency anomaly is shown and notified, survives a restart, and resolves', async () => {
   const silence = await network.api.call<SilenceResource>('POST', '/v1/silences', {
     body: {
-      ...{ match: {}, all: true, until: '2999-01-01T00:00:00.000Z' },
+      match: {},
+      all: true,
+      until: '2999-01-01T00:00:00.000Z',
       reason: 'we know',
     },
   });
@@ -220,10 +199,10 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
 test('a nightly slowdown is not an anomaly, and restored baselines are accurate', async () => {
   const { id, watched, tracker, keeper } = await followed('calm', { z: 4 });
   expect(anomalyPolicyOf(watched.definition)).toMatchObject({ mode: 'show', z: 4, times: 5 });
-  await quietHalfHour(id);
+  await quietHalfHour(database, id);
   const nightly = [...Array<number>(30).fill(100_000), ...Array<number>(15).fill(800_000)];
   for (let day = 1; day <= 7; day += 1) {
-    await rolledUp('hour', id, NOW - 30 * MINUTE - day * 24 * HOUR, nightly);
+    await rolledUp(database, 'hour', id, NOW - 30 * MINUTE - day * 24 * HOUR, nightly);
   }
   round(watched, tracker, 100_000);
   await keeper.look();
@@ -258,12 +237,16 @@ test('a shape anomaly notifies if enabled, and survives a restart', async () => 
   // The API's coordinator does not track this monitor, so it reads the database.
   const { form } = await network.api.get<BaselineResource>(`/v1/monitors/${id}/baseline`);
   expect(form).toContainEqual({
-    ...{ facet: 'status', steady: true, values: ['200'] },
+    facet: 'status',
+    steady: true,
+    values: ['200'],
     since: new Date(NOW + 30_000).toISOString(),
   });
   expect((await show(id)).openAnomalies).toMatchObject([
     {
-      ...{ kind: 'shape', regions: REGIONS, z: null },
+      kind: 'shape',
+      regions: REGIONS,
+      z: null,
       summary: expect.stringMatching(
         /^it redirects to https:.*login, was none; .* \(ap, eu, us\)$/,
       ),
@@ -281,7 +264,8 @@ test('a shape anomaly notifies if enabled, and survives a restart', async () => 
   round(watched, last.tracker, 100_000);
   await last.keeper.look();
   expect((await notified(id, 2))[1]).toEqual({
-    ...{ type: 'monitor.normal', summary: 'form answers as usual again' },
+    type: 'monitor.normal',
+    summary: 'form answers as usual again',
   });
   expect((await show(id)).openAnomalies).toEqual([]);
 });
@@ -319,7 +303,8 @@ const setTo = (path: string, value: string) => (id: string) =>
 
 test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled again', async () => {
   const { id, watched, list, tracker, keeper } = await slowed('half', {
-    ...{ mode: 'alert', shape: 'show' },
+    mode: 'alert',
+    shape: 'show',
   });
   expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
   const forms = tracker.formsOf(watched);

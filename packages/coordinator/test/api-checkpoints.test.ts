@@ -54,7 +54,8 @@ test("an incident shows each record's position in the log once it is cosigned", 
   expect([...newest.data, ...rest.data].map(({ size }) => size)).toEqual([8, 7, 5]);
   expect([rest.nextCursor, rest.data.map(({ note }) => note)]).toEqual([null, [first, small]]);
   expect(rest.data[0]).toMatchObject({
-    ...{ signedAt: '2026-01-31T12:00:00.000Z', cosignedAt: measured },
+    signedAt: '2026-01-31T12:00:00.000Z',
+    cosignedAt: measured,
     cosignatures: [
       { witness: 'test/eu-1', at: '2027-01-15T08:00:09.000Z' },
       { witness: 'test/eu-2', at: '2027-01-15T08:00:04.000Z' },

@@ -94,7 +94,10 @@ describe('monitors in bulk', () => {
     const before = await sql.count('audit');
     const { body } = await bulk({ match: shop, action: 'pause', dryRun: true });
     expect(body).toEqual({
-      ...{ dryRun: true, matched: 2, changed: 2, silence: null },
+      dryRun: true,
+      matched: 2,
+      changed: 2,
+      silence: null,
       monitors: [
         { id: 'cart', change: 'update' },
         { id: 'search', change: 'update' },

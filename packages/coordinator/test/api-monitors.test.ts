@@ -310,7 +310,10 @@ describe('a secret', () => {
     };
     const [writer, reader] = [await made(['monitors:write']), await made(['monitors:read'])];
     const bound = (value: object, url = 'https://a.example/') => ({
-      ...{ id: 'bound', name: 'Bound', url, enabled: false },
+      id: 'bound',
+      name: 'Bound',
+      url,
+      enabled: false,
       http: { headers: { 'x-custom': value } },
     });
     const secret = `${PLANTED}-4`;

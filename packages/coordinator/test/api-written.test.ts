@@ -20,8 +20,13 @@ const { api, sql } = network;
 beforeEach(() => network.showLogsOnFailure());
 
 const SHOP = {
-  ...{ name: 'Shop', url: 'https://shop.example/', enabled: false, interval: '1m' },
-  ...{ group: 'Shop', labels: { team: 'pay' }, runbook: 'https://wiki.example/shop' },
+  name: 'Shop',
+  url: 'https://shop.example/',
+  enabled: false,
+  interval: '1m',
+  group: 'Shop',
+  labels: { team: 'pay' },
+  runbook: 'https://wiki.example/shop',
   http: { headers: { authorization: { secret: 'Bearer s3cret' } }, method: 'POST' },
   assertions: ['status == 200', 'latency < 300ms'],
   alerts: [{ notify: 'ops', after: '5m' }],
@@ -157,7 +162,11 @@ describe('PATCH', () => {
 
 test('`spec` is the shortest input form', async () => {
   expect((await api.get<SloResource>('/v1/slos/all')).spec).toEqual({
-    ...{ id: 'all', name: 'All', selector: { groups: ['Shop'] }, target: 99.5, window: '7d' },
+    id: 'all',
+    name: 'All',
+    selector: { groups: ['Shop'] },
+    target: 99.5,
+    window: '7d',
     alerts: [],
   });
   expect((await api.get<RoutingResource>('/v1/routing')).spec).toEqual(routing);

@@ -266,7 +266,11 @@ describe.concurrent('a vote that does not count is still stored', () => {
       return status === 200 ? body : null;
     });
     expect(round.votes).toContainEqual({
-      ...{ region: 'eu', agent: 'eu-1', vote: 'up', slow: false, warnings: [] },
+      region: 'eu',
+      agent: 'eu-1',
+      vote: 'up',
+      slow: false,
+      warnings: [],
     });
     const mine = round.results.filter(({ result }) => result.agent === 'eu-1');
     expect(mine.map(({ result, counted }) => [result.attempt, counted])).toEqual([

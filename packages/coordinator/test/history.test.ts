@@ -95,7 +95,9 @@ test('an SLO reports measured time, remaining budget and the incidents that used
   const slo = await network.api.get<SloDetail>('/v1/slos/monitor:shop');
   const [availability, latency] = slo.indicators;
   expect(availability).toMatchObject({
-    ...{ sli: 'availability', target: 99.5, answers: null },
+    sli: 'availability',
+    target: 99.5,
+    answers: null,
     budget: { totalMs: 216 * MINUTE, spentMs: 15 * MINUTE, leftMs: 201 * MINUTE },
   });
   expect(availability!.measuredMs + availability!.unknownMs).toBe(
@@ -107,8 +109,12 @@ test('an SLO reports measured time, remaining budget and the incidents that used
   expect(slo.spending).toEqual({
     incidents: [
       {
-        ...{ incident, monitor: 'shop', reason: 'refused', spentMs: 14 * MINUTE },
-        ...{ from: opened.toISOString(), resolvedAt: iso(BASE + 1.5 * HOUR) },
+        incident,
+        monitor: 'shop',
+        reason: 'refused',
+        spentMs: 14 * MINUTE,
+        from: opened.toISOString(),
+        resolvedAt: iso(BASE + 1.5 * HOUR),
         spentRatio: 14 / 216,
       },
     ],

@@ -77,7 +77,10 @@ describe('a page', () => {
       database,
       subscriberNetworks: [],
       secretBox: await openSecretBox(network.config.secretKeyFile),
-      ...{ clock: Date.now, log: pino({ level: 'silent' }), publicUrl: api.url, settleMs: 0 },
+      clock: Date.now,
+      log: pino({ level: 'silent' }),
+      publicUrl: api.url,
+      settleMs: 0,
     });
     const postNote = async (note: string) => {
       const body = { note, public: true };

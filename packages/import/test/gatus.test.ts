@@ -49,7 +49,9 @@ test('merges the files of a folder as Gatus does', () => {
   ]);
   expect(monitors).toMatchObject([
     {
-      ...{ name: '1.10', enabled: false, interval: '1m' },
+      name: '1.10',
+      enabled: false,
+      interval: '1m',
       url: 'https://a.example/$${X}?p=${PAGE}',
       http: {
         headers: { 'x-version': '1.10', 'x-code': '0042', 'x-price': '5$' },

@@ -166,7 +166,11 @@ export const KUMA_VERDICTS: readonly Case[] = [
 type DnsCase = readonly [name: string, type: string, conditions: readonly object[], up: string];
 
 const record = (operator: string, value: string, andOr = 'and') => ({
-  ...{ type: 'expression', variable: 'record', operator, value, andOr },
+  type: 'expression',
+  variable: 'record',
+  operator,
+  value,
+  andOr,
 });
 
 /** By server/monitor-types/dns.js and server/monitor-conditions. */

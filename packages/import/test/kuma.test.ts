@@ -5,11 +5,20 @@ import { importKuma, type KumaSource } from '../src/index.ts';
 const NOW = Date.parse('2027-01-01T00:00:00Z');
 
 const monitor = (id: number, fields: object = {}) => ({
-  ...{ id, type: 'port', name: `Port ${id}`, hostname: 'a.example', port: id, active: 1 },
+  id,
+  type: 'port',
+  name: `Port ${id}`,
+  hostname: 'a.example',
+  port: id,
+  active: 1,
   ...fields,
 });
 const window = (id: number, fields: object) => ({
-  ...{ id, title: `Window ${id}`, active: 1, monitors: [3], timezone: 'Europe/Berlin' },
+  id,
+  title: `Window ${id}`,
+  active: 1,
+  monitors: [3],
+  timezone: 'Europe/Berlin',
   ...fields,
 });
 const nightly = {
@@ -63,7 +72,9 @@ test("a group's pause, maintenance and status page apply to its members", () => 
     { id: 'port-3', group: 'Shop', confirm: { rounds: 4, after: '60s' } },
     { id: 'port-4', group: 'Shop / Paused', enabled: false },
     {
-      ...{ id: 'port-5', url: 'https://b.example/?a=1', timeout: '48000ms' },
+      id: 'port-5',
+      url: 'https://b.example/?a=1',
+      timeout: '48000ms',
       http: {
         auth: { basic: { username: 'me', password: { secretRef: 'http.auth.password' } } },
         query: { token: { secretRef: 'http.query.token' } },
@@ -75,14 +86,19 @@ test("a group's pause, maintenance and status page apply to its members", () => 
   expect(maintenance).toMatchObject([
     { from: '2027-07-01T08:00:00Z', until: '2027-07-01T10:00:00Z', reason: 'Window 1' },
     {
-      ...{ id: 'maintenance-3', selector: { monitors: ['port-3', 'port-4'] } },
-      ...{ cron: '30 23 * * *', ...night, timezone: 'Asia/Tokyo' },
+      id: 'maintenance-3',
+      selector: { monitors: ['port-3', 'port-4'] },
+      cron: '30 23 * * *',
+      ...night,
+      timezone: 'Asia/Tokyo',
     },
     { id: 'maintenance-4', cron: '30 23 1,L * *', ...night },
   ]);
   expect(statusPages).toEqual([
     {
-      ...{ id: 'public', title: 'Our services', listed: false },
+      id: 'public',
+      title: 'Our services',
+      listed: false,
       groups: [{ name: 'All', select: { monitors: ['port-3', 'port-4', 'port-5'] } }],
     },
   ]);

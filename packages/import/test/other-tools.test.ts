@@ -51,8 +51,12 @@ scrape_configs:
   ]);
   expect(imported.monitors).toMatchObject([
     {
-      ...{ name: 'shop.example/health', url: 'http://shop.example/health', group: 'shop' },
-      ...{ interval: 30, timeout: 5, labels: { team: 'pay' } },
+      name: 'shop.example/health',
+      url: 'http://shop.example/health',
+      group: 'shop',
+      interval: 30,
+      timeout: 5,
+      labels: { team: 'pay' },
       http: { method: 'POST', followRedirects: false, auth: { basic: { username: 'me' } } },
       assertions: [
         'status in 200, 204',
@@ -63,11 +67,15 @@ scrape_configs:
       ],
     },
     {
-      ...{ type: 'tcp', host: 'bastion.example', port: 22 },
+      type: 'tcp',
+      host: 'bastion.example',
+      port: 22,
       tcp: { script: [{ expect: '(?m)^SSH-2.0-' }, { send: 'SSH-2.0-check\n' }] },
     },
     {
-      ...{ type: 'dns', host: 'shop.example', dns: { server: '192.0.2.53', recordType: 'MX' } },
+      type: 'dns',
+      host: 'shop.example',
+      dns: { server: '192.0.2.53', recordType: 'MX' },
       assertions: ['dns.rcode == NOERROR'],
     },
   ]);
@@ -82,7 +90,9 @@ test('blackbox_exporter: targets are relabelled, and read from their files', () 
     { source_labels: ['__address__'], regex: '(.*);.*', target_label: '__param_target' },
     { source_labels: ['__address__'], regex: '([^;]*);(.*)', target_label: '__param_target' },
     {
-      ...{ source_labels: ['__address__'], regex: '[^;]*;(.*)', target_label: '__param_module' },
+      source_labels: ['__address__'],
+      regex: '[^;]*;(.*)',
+      target_label: '__param_module',
     },
     { source_labels: ['__param_target'], target_label: 'instance' },
     { target_label: '__address__', replacement: '127.0.0.1:9115' },
@@ -107,8 +117,12 @@ test('blackbox_exporter: targets are relabelled, and read from their files', () 
   );
   expect(imported.monitors).toMatchObject([
     {
-      ...{ name: 'https://a.example', url: 'https://a.example', labels: { env: 'live' } },
-      ...{ interval: 86_400, timeout: 9.5, http: { proxy: 'http://p:1' } },
+      name: 'https://a.example',
+      url: 'https://a.example',
+      labels: { env: 'live' },
+      interval: 86_400,
+      timeout: 9.5,
+      http: { proxy: 'http://p:1' },
     },
   ]);
   expect(notesOf(imported)).toMatch(
@@ -127,8 +141,14 @@ test('UptimeRobot: the keyword type sets the alert condition', () => {
       status: 2,
     },
     ...[1, 2].map((keyword_type) => ({
-      ...{ id: 1 + keyword_type, friendly_name: `Word ${keyword_type}`, url: 'https://a.example' },
-      ...{ type: 2, keyword_type, keyword_value: 'error', interval: 60, status: 0 },
+      id: 1 + keyword_type,
+      friendly_name: `Word ${keyword_type}`,
+      url: 'https://a.example',
+      type: 2,
+      keyword_type,
+      keyword_value: 'error',
+      interval: 60,
+      status: 0,
     })),
     {
       id: 4,
@@ -158,13 +178,14 @@ test('Better Stack: monitors and heartbeats, from several pages', () => {
     {
       data: [
         monitor('1', {
-          ...{
-            pronounceable_name: 'Shop',
-            url: 'https://shop.example',
-            monitor_type: 'expected_status_code',
-          },
-          ...{ expected_status_codes: [200, 301], check_frequency: 30, confirmation_period: 60 },
-          ...{ request_headers: [{ name: 'X-Key', value: 'planted' }], verify_ssl: false },
+          pronounceable_name: 'Shop',
+          url: 'https://shop.example',
+          monitor_type: 'expected_status_code',
+          expected_status_codes: [200, 301],
+          check_frequency: 30,
+          confirmation_period: 60,
+          request_headers: [{ name: 'X-Key', value: 'planted' }],
+          verify_ssl: false,
         }),
         monitor('2', { pronounceable_name: 'Dns', url: 'a.example', monitor_type: 'playwright' }),
       ],
@@ -176,7 +197,10 @@ test('Better Stack: monitors and heartbeats, from several pages', () => {
   const imported = importBetterStack(of(JSON.stringify(pages), 'answer.json'));
   expect(imported.monitors).toMatchObject([
     {
-      ...{ interval: 30, timeout: 30, confirm: { after: 60 }, assertions: ['status in 200, 301'] },
+      interval: 30,
+      timeout: 30,
+      confirm: { after: 60 },
+      assertions: ['status in 200, 301'],
       http: { headers: { 'x-key': { secretRef: 'http.headers.x-key' } }, tls: { verify: false } },
     },
     { type: 'heartbeat', heartbeat: { period: 3600, grace: 300 } },
@@ -200,17 +224,23 @@ test("Better Stack: a port's keyword is text, not a pattern", () => {
 
 test('Checkly: its assertions, by source and comparison', () => {
   const assertion = (source: string, comparison: string, target: string, property = '') => ({
-    ...{ source, comparison, target, property },
+    source,
+    comparison,
+    target,
+    property,
   });
   const check = {
-    ...{ id: 'a', name: 'Api', checkType: 'API', frequency: 5, activated: true },
-    ...{ maxResponseTime: 20_000, degradedResponseTime: 5_000 },
+    id: 'a',
+    name: 'Api',
+    checkType: 'API',
+    frequency: 5,
+    activated: true,
+    maxResponseTime: 20_000,
+    degradedResponseTime: 5_000,
     request: {
-      ...{
-        method: 'GET',
-        url: 'https://api.example/x',
-        queryParameters: [{ key: 'a', value: 'b c' }],
-      },
+      method: 'GET',
+      url: 'https://api.example/x',
+      queryParameters: [{ key: 'a', value: 'b c' }],
       assertions: [
         assertion('STATUS_CODE', 'EQUALS', '200'),
         assertion('JSON_BODY', 'GREATER_THAN', '3', '$.items[0].left'),
@@ -224,7 +254,10 @@ test('Checkly: its assertions, by source and comparison', () => {
   const imported = importCheckly(of(JSON.stringify([check, browser]), 'checks.json'));
   expect(imported.monitors).toMatchObject([
     {
-      ...{ url: 'https://api.example/x?a=b%20c', interval: 300, timeout: 20, degradedAfter: 5 },
+      url: 'https://api.example/x?a=b%20c',
+      interval: 300,
+      timeout: 20,
+      degradedAfter: 5,
       assertions: [
         'status < 400',
         'status == 200',

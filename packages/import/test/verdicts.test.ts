@@ -85,8 +85,10 @@ test('Gatus', LIMIT, async () => {
   const tcp = await judgedConcurrently(GATUS_TCP_VERDICTS, ([scheme, body, condition]) =>
     gatus(
       speakers.addresses.map((address) => ({
-        ...{ url: `${scheme}://${address}`, body },
-        ...{ conditions: [condition], client: { timeout: '1s' } },
+        url: `${scheme}://${address}`,
+        body,
+        conditions: [condition],
+        client: { timeout: '1s' },
       })),
     ),
   );

@@ -187,7 +187,10 @@ describe('steps', () => {
     ];
     const written = writtenMonitor(complete(steps, { evidence: { captureBody: 'none' } }).monitor);
     expect(written).toEqual({
-      ...{ id: 'x', name: 'X', type: 'journey', steps },
+      id: 'x',
+      name: 'X',
+      type: 'journey',
+      steps,
       evidence: { captureBody: 'none' },
     });
   });

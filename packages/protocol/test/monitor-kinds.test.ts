@@ -24,7 +24,8 @@ const KINDS: readonly [Written, target: string][] = [
   [{ type: 'smtp', host: 'mail.test', smtp: { security: 'starttls' } }, 'smtp://mail.test:587'],
   [
     {
-      ...{ type: 'plugin', plugin: 'mysql' },
+      type: 'plugin',
+      plugin: 'mysql',
       arguments: { user: 'a b', host: 'db.test', password: 'x', port: 3306, slow: { secret: 'y' } },
     },
     'plugin:mysql?host=db.test&port=3306&user=a b',

@@ -13,7 +13,8 @@ import {
 
 const DAY = 86_400_000;
 const shop = (slo?: MonitorInput['slo']): MonitorInput => ({
-  ...{ name: 'Shop', url: 'https://shop.example/' },
+  name: 'Shop',
+  url: 'https://shop.example/',
   ...(slo === undefined ? {} : { slo }),
 });
 
@@ -24,7 +25,8 @@ test('a target is enough, and there is no SLO by default', () => {
   const defaults = { slo: { target: 99, latency: { threshold: '1s', target: '95 %' } } };
   expect(completeMonitor(shop(null), defaults)).not.toHaveProperty('slo');
   expect(completeMonitor(shop(), defaults).slo).toMatchObject({
-    ...{ target: 99, latency: { thresholdMs: 1_000, target: 95 } },
+    target: 99,
+    latency: { thresholdMs: 1_000, target: 95 },
   });
   const job: MonitorInput = { name: 'Job', type: 'heartbeat', heartbeat: { period: '1h' } };
   expect(completeMonitor(job, defaults).slo).toMatchObject({ target: 99, latency: null });
@@ -53,7 +55,9 @@ test('the input form round-trips and omits defaults', () => {
   const input = { name: 'The shop', selector: { groups: ['shop*'] }, target: 99.95 };
   expect(writtenSlo(completeSlo(input))).toEqual({ id: 'the-shop', ...input });
   const whole: SloInput = {
-    ...{ ...input, id: 'a', window: '7d' },
+    ...input,
+    id: 'a',
+    window: '7d',
     degraded: 'bad',
     partial: 'bad',
     latency: { threshold: '250ms', target: 90 },

@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { completeMonitor, writtenMonitor, type MonitorInput } from '../src/index.ts';
 
 const input = (assertions: string[], rest: Partial<MonitorInput> = {}): MonitorInput => ({
-  ...{ name: 'Shop', url: 'https://shop.example/', labels: { service: 'shop' }, assertions },
+  name: 'Shop',
+  url: 'https://shop.example/',
+  labels: { service: 'shop' },
+  assertions,
   ...rest,
 });
 

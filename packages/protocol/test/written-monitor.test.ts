@@ -11,7 +11,11 @@ const key = { secretRef: 'tcp.tls.client.key' };
 const SHORTEST: readonly MonitorInput[] = [
   { id: 'a', name: 'A', url: 'https://a.test/' },
   {
-    ...{ id: 'b', name: 'Another', group: 'Shop', labels: { team: 'pay' }, enabled: false },
+    id: 'b',
+    name: 'Another',
+    group: 'Shop',
+    labels: { team: 'pay' },
+    enabled: false,
     url: 'http://b.test/?q=${X}',
     http: {
       method: 'POST',
@@ -47,7 +51,12 @@ const SHORTEST: readonly MonitorInput[] = [
     http: { auth: { bearer: { secretRef: 'x' } }, query: { t: { secretRef: 'y' } } },
   },
   {
-    ...{ id: 'd', name: 'D', type: 'tcp', host: 'd.test', port: 25, interval: '5s' },
+    id: 'd',
+    name: 'D',
+    type: 'tcp',
+    host: 'd.test',
+    port: 25,
+    interval: '5s',
     tcp: {
       script: [{ expect: '^220' }, { send: 'EHLO x\r\n' }, { startTls: true }],
       tls: { client: { certificate: CERTIFICATE, key } },
@@ -55,19 +64,28 @@ const SHORTEST: readonly MonitorInput[] = [
   },
   { id: 'e', name: 'E', type: 'tls', host: 'e.test', tls: { alpn: ['h2'], ipFamily: 'ipv6' } },
   {
-    ...{ id: 'f', name: 'F', type: 'dns', host: 'f.test' },
+    id: 'f',
+    name: 'F',
+    type: 'dns',
+    host: 'f.test',
     dns: { server: '9.9.9.9', recordType: 'MX', transport: 'tcp' },
     assertions: ['dns.rcode == NOERROR', 'dns.count >= 1'],
   },
   { id: 'g', name: 'G', type: 'icmp', host: 'g.test', icmp: { count: 5 }, alerts: [] },
   { id: 'h', name: 'H', type: 'grpc', host: 'h.test', port: 1, grpc: { service: 's', tls: false } },
   {
-    ...{ id: 'i', name: 'I', type: 'websocket', url: 'wss://i.test/' },
+    id: 'i',
+    name: 'I',
+    type: 'websocket',
+    url: 'wss://i.test/',
     websocket: { subprotocols: ['chat'], send: 'ping', expect: 'pong' },
   },
   { id: 'j', name: 'J', type: 'smtp', host: 'j.test', smtp: { security: 'starttls' } },
   {
-    ...{ id: 'l', name: 'L', type: 'plugin', plugin: 'mysql' },
+    id: 'l',
+    name: 'L',
+    type: 'plugin',
+    plugin: 'mysql',
     arguments: { host: 'l.test', port: 3306, ssl: true, version: '010' },
   },
   { id: 'k', name: 'K', type: 'heartbeat', heartbeat: { period: '1d', grace: '5m' } },

@@ -153,7 +153,10 @@ export class Coordinator extends Party {
     return {
       watchList,
       holding: new Holding({
-        ...{ sim, party: this, watchList, clock },
+        sim,
+        party: this,
+        watchList,
+        clock,
         reachesBroker: () => ports.reachesBroker(this),
         stepLeases: (broker, reply) => ports.stepLeases(this, broker, reply),
         loadShards: (shards, reply) => ports.loadShards(this, shards, reply),

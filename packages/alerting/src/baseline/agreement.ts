@@ -174,7 +174,11 @@ function ending<S extends Agreement>(
     return { state: { ...state, run: null }, change: null };
   }
   const run = state.run ?? {
-    ...{ sinceMs: atMs, sinceRound: state.rounds, hits: 0, misses: 0, needed: rules.rounds },
+    sinceMs: atMs,
+    sinceRound: state.rounds,
+    hits: 0,
+    misses: 0,
+    needed: rules.rounds,
   };
   const longer = { ...run, hits: run.hits + 1 };
   if (longer.hits < longer.needed || atMs - longer.sinceMs < HELD_MS) {

@@ -52,7 +52,8 @@ function reopened(
     // Resume as if after the second outlier: the baseline is frozen until a normal response arrives.
     const held = { estimate, estimatedAt: since, outliers: 2, outlierSince: since };
     regions.set(region, {
-      ...{ lastRound: state.rounds, reading: null },
+      lastRound: state.rounds,
+      reading: null,
       baseline: { ...known.baseline, ...held },
     });
   }

@@ -39,7 +39,8 @@ export function summariesOf(state: LatencyState, nowMs: number): BaselineSummary
             ? null
             : {
                 ...inMicros(estimate),
-                ...{ meanUs: estimate.meanUs, samples: estimate.samples },
+                meanUs: estimate.meanUs,
+                samples: estimate.samples,
                 hourly: hourly === null ? null : inMicros(hourly),
               },
         sinceMs: since === null ? null : since * MINUTE_MS,

@@ -56,7 +56,11 @@ export interface ShapeStep {
 const USUAL: Form = {};
 
 export const UNKNOWN_SHAPE: ShapeState = {
-  ...{ ...NO_AGREEMENT, facets: {}, regions: new Map(), suspect: USUAL, beganMs: null },
+  ...NO_AGREEMENT,
+  facets: {},
+  regions: new Map(),
+  suspect: USUAL,
+  beganMs: null,
 };
 
 /** An anomaly that has begun and not ended, and the regions that are asked. */
@@ -76,7 +80,10 @@ export function restoredShape(
   const { rounds } = UNKNOWN_SHAPE;
   const unreported: SeenForm = { isJudged: true, level: null, odd: USUAL, lastRound: rounds };
   return {
-    ...{ ...UNKNOWN_SHAPE, facets, beganMs: beganAtMs, isAnomalous: true },
+    ...UNKNOWN_SHAPE,
+    facets,
+    beganMs: beganAtMs,
+    isAnomalous: true,
     regions: new Map([...regions].map((region) => [region, unreported])),
     run: reopenedRun(beganAtMs, rounds, regions.size, rules),
   };

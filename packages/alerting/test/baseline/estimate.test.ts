@@ -21,7 +21,10 @@ test('a second way of answering is within the deviation', () => {
 });
 
 const day = (medianUs: number): HourOfDay => ({
-  ...{ medianUs, p84Us: medianUs * 1.2, p95Us: medianUs * 1.35, meanUs: medianUs * 1.02 },
+  medianUs,
+  p84Us: medianUs * 1.2,
+  p95Us: medianUs * 1.35,
+  meanUs: medianUs * 1.02,
   samples: 40,
 });
 

@@ -51,7 +51,10 @@ describe('latency anomalies', () => {
 
   test('an anomaly ends when most regions are clearly back to normal', () => {
     const course = (later: number): Course => ({
-      ...{ regions: THREE, mode: 'all', seed: 6, sigma: 0.02 },
+      regions: THREE,
+      mode: 'all',
+      seed: 6,
+      sigma: 0.02,
       // Beyond twice the deviation, below three times: e^0.25 and a floor of ten percent.
       factor: (round) => (round < LEARNT ? 1 : round < LEARNT + 10 ? 3 : later),
     });

@@ -10,16 +10,23 @@ export const OLD = { sha256: 'a'.repeat(64), notAfter: '2027-03-01T00:00:00.000Z
 
 export function response(seen: Partial<Observation> = {}): Observation {
   return {
-    ...{
-      address: '203.0.113.8',
-      addresses: ['203.0.113.8'],
-      family: 4,
-      httpVersion: null,
-      status: null,
-    },
-    ...{ headers: {}, bodyBytes: null, bodySha256: null, redirects: [], certificates: [OLD] },
-    ...{ tlsVersion: null, tlsCipher: null, tlsVerified: null, dns: null, icmp: null },
-    ...{ failedAssertions: [], ...seen },
+    address: '203.0.113.8',
+    addresses: ['203.0.113.8'],
+    family: 4,
+    httpVersion: null,
+    status: null,
+    headers: {},
+    bodyBytes: null,
+    bodySha256: null,
+    redirects: [],
+    certificates: [OLD],
+    tlsVersion: null,
+    tlsCipher: null,
+    tlsVerified: null,
+    dns: null,
+    icmp: null,
+    failedAssertions: [],
+    ...seen,
   };
 }
 
@@ -31,7 +38,10 @@ export const fails = (
   reason: string,
   seen: Partial<Observation> = {},
 ): Fails => ({
-  ...{ vote: 'down', failureClass, reason, response: response(seen) },
+  vote: 'down',
+  failureClass,
+  reason,
+  response: response(seen),
 });
 export const http = (status: number, words: string, seen: Partial<Observation> = {}): Fails =>
   fails(status < 500 ? 'client_error' : 'server_error', `HTTP ${status} ${words}`, {

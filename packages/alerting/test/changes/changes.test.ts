@@ -3,14 +3,30 @@ import { expect, test } from 'vitest';
 
 const CERTIFICATE = { sha256: 'ab'.repeat(32), notAfter: '2026-05-01T12:00:00.000Z' };
 const RESPONSE: NonNullable<Seen['response']> = {
-  ...{ address: '192.0.2.10', addresses: ['192.0.2.10', '192.0.2.11'], family: 4 },
-  ...{ httpVersion: '1.1', status: 200, headers: {}, bodyBytes: 512, redirects: [] },
-  ...{ bodySha256: 'cd'.repeat(32), certificates: [CERTIFICATE], tlsVersion: 'TLSv1.3' },
-  ...{ tlsCipher: null, tlsVerified: true, dns: null, icmp: null, failedAssertions: [] },
+  address: '192.0.2.10',
+  addresses: ['192.0.2.10', '192.0.2.11'],
+  family: 4,
+  httpVersion: '1.1',
+  status: 200,
+  headers: {},
+  bodyBytes: 512,
+  redirects: [],
+  bodySha256: 'cd'.repeat(32),
+  certificates: [CERTIFICATE],
+  tlsVersion: 'TLSv1.3',
+  tlsCipher: null,
+  tlsVerified: true,
+  dns: null,
+  icmp: null,
+  failedAssertions: [],
 };
 const PHASES: Seen['phases'] = {
-  ...{ resolveUs: 1_000, connectUs: 10_000, tlsUs: 50_000, processingUs: 40_000 },
-  ...{ transferUs: null, totalUs: 101_000 },
+  resolveUs: 1_000,
+  connectUs: 10_000,
+  tlsUs: 50_000,
+  processingUs: 40_000,
+  transferUs: null,
+  totalUs: 101_000,
 };
 const seen = (
   region: string,

@@ -83,7 +83,11 @@ test.each([
 test('a monitor is in the active matching window that ends last', () => {
   const shop = { id: 'shop', group: 'web', labels: {} };
   const window = (id: string, fromMs: number, untilMs: number, monitors = ['*']) => ({
-    ...{ id, fromMs, untilMs, reason: `because of ${id}`, selector: { monitors } },
+    id,
+    fromMs,
+    untilMs,
+    reason: `because of ${id}`,
+    selector: { monitors },
   });
   const windows = [
     window('long', 10, 30),

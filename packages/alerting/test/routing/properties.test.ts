@@ -208,8 +208,11 @@ describe('in every sequence,', () => {
     const bench = new Bench({
       channels: new Map([['ops', { maxItems: 9 }]]),
       silences: silenced.map((from, i) => ({
-        ...{ id: String(i), match: {}, reason: 'x' },
-        ...{ fromMs: T0 + from, untilMs: T0 + from + 40 * MINUTE },
+        id: String(i),
+        match: {},
+        reason: 'x',
+        fromMs: T0 + from,
+        untilMs: T0 + from + 40 * MINUTE,
       })),
     });
     for (const [i, gap] of gaps.entries()) {

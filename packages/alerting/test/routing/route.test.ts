@@ -7,8 +7,11 @@ import { Bench, HOUR, MINUTE, SECOND, T0 } from './bench.ts';
 const treeOf = (input: RoutingInput) => completeRouting({ groupInterval: 0, ...input });
 
 const silence = (changes: Partial<Silence> = {}): Silence => ({
-  ...{ id: 's1', match: {}, reason: 'we know' },
-  ...{ fromMs: T0 - MINUTE, untilMs: T0 + 10 * MINUTE },
+  id: 's1',
+  match: {},
+  reason: 'we know',
+  fromMs: T0 - MINUTE,
+  untilMs: T0 + 10 * MINUTE,
   ...changes,
 });
 
@@ -70,7 +73,8 @@ describe("a monitor's own alerts", () => {
     ] as never;
     bench.open('a', { alerts });
     expect(bench.holdOf('a', 'team')).toMatchObject({
-      ...{ kind: 'escalation', untilMs: T0 + 15 * MINUTE },
+      kind: 'escalation',
+      untilMs: T0 + 15 * MINUTE,
     });
     bench.wait(22 * MINUTE);
     expect(
@@ -202,7 +206,10 @@ describe('is held, and notified when the reason ends:', () => {
     bench.emit(['opened', 'a1'], ['opened', 'b']);
     expect(bench.takeSent()).toEqual(['ops opened b', 'team opened b']);
     expect(bench.holdOf('a1')).toEqual({
-      ...{ kind: 'silence', by: 's1', why: 'we know', untilMs: T0 + 10 * MINUTE },
+      kind: 'silence',
+      by: 's1',
+      why: 'we know',
+      untilMs: T0 + 10 * MINUTE,
     });
     bench.wait(11 * MINUTE);
     expect(bench.takeSent()).toEqual(['ops opened a1', 'team opened a1']);

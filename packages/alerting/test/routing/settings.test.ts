@@ -9,21 +9,27 @@ const subject = (id: string, changes: Partial<Subject> = {}): Subject => ({
   revision: String((revisions += 1)),
   life: 'watched',
   monitor: { id, group: null, labels: {} },
-  ...{ dependsOn: [], settleMs: 65 * SECOND, alerts: null },
+  dependsOn: [],
+  settleMs: 65 * SECOND,
+  alerts: null,
   ...changes,
 });
 const subjects = (...all: Subject[]) => ({
   subjects: new Map(all.map((one) => [one.monitor?.id ?? '', one])),
 });
 const to = (notify: string, changes: Partial<OwnRoute> = {}): OwnRoute => ({
-  ...{ notify, afterMs: 0, remindEveryMs: null, onResolve: true },
+  notify,
+  afterMs: 0,
+  remindEveryMs: null,
+  onResolve: true,
   ...changes,
 });
 const channels = (...all: [string, string | null][]) => ({
   channels: new Map(all.map(([id, receiver]) => [id, { maxItems: 9, receiver }])),
 });
 const tree = (input: RoutingInput, version = 'b') => ({
-  ...{ tree: completeRouting({ groupInterval: 0, ...input }), version },
+  tree: completeRouting({ groupInterval: 0, ...input }),
+  version,
 });
 
 describe('a channel', () => {
@@ -72,7 +78,8 @@ describe('a channel', () => {
     const renamed = [to('hook', { remindEveryMs: MINUTE })];
     bench.set({
       ...subjects(subject('a', { alerts: renamed })),
-      ...{ ...channels(['hook', 'https://hook']), version: '2' },
+      ...channels(['hook', 'https://hook']),
+      version: '2',
     });
     bench.wait(MINUTE);
     bench.resolve('a');
@@ -177,13 +184,20 @@ describe('a dependency by labels', () => {
 
 describe('an SLO of several monitors', () => {
   const burning = {
-    ...{ kind: 'slo', verdict: null, subject: 'slo/all', about: ['web', 'api'] },
-    ...{ monitor: { id: 'slo/all' }, settleMs: 8 * MINUTE },
+    kind: 'slo',
+    verdict: null,
+    subject: 'slo/all',
+    about: ['web', 'api'],
+    monitor: { id: 'slo/all' },
+    settleMs: 8 * MINUTE,
   } as const;
   const members = [subject('web'), subject('api', { dependsOn: ['db'] }), subject('db')];
   const silence = (id: string) => ({
-    ...{ id, match: { monitors: [id] }, reason: 'x' },
-    ...{ fromMs: T0, untilMs: T0 + HOUR },
+    id,
+    match: { monitors: [id] },
+    reason: 'x',
+    fromMs: T0,
+    untilMs: T0 + HOUR,
   });
 
   test('is held if every monitor that spends its budget is held', () => {

@@ -58,10 +58,12 @@ describe('an acknowledged alert that gets worse', () => {
     bench.emit(['updated', 'a']);
     expect(bench.takeSent()).toEqual(['chat opened a', 'pager opened a', 'chat updated a']);
     expect(bench.holdOf('a', 'boss')).toMatchObject({
-      ...{ kind: 'escalation', untilMs: T0 + 75 * MINUTE },
+      kind: 'escalation',
+      untilMs: T0 + 75 * MINUTE,
     });
     const mine = [own, { ...own, afterMs: 15 * MINUTE }].map((one, i) => ({
-      ...{ ...one, notify: i === 0 ? 'chat' : 'boss' },
+      ...one,
+      notify: i === 0 ? 'chat' : 'boss',
     })) as never;
     bench.open('b', { ...less, alerts: mine });
     bench.wait(14 * MINUTE);

@@ -167,8 +167,11 @@ test('a restart ends no ongoing anomaly, whichever regions are asked first', () 
 
 test('results of older agents have a shape, and non-HTTP results have none', () => {
   const response = {
-    ...{ status: 200, headers: { 'content-type': 'Text/HTML; charset=utf-8' }, redirects: [] },
-    ...{ bodyBytes: 5_000, bodySha256: null },
+    status: 200,
+    headers: { 'content-type': 'Text/HTML; charset=utf-8' },
+    redirects: [],
+    bodyBytes: 5_000,
+    bodySha256: null,
   } as unknown as NonNullable<Parameters<typeof formOf>[0]>;
   expect(formOf(response)).toEqual({ status: 200, redirect: '', type: 'text/html', size: 12 });
   expect(formOf({ ...response, status: null })).toBeNull();

@@ -66,7 +66,9 @@ function watch(
     const step = stepBurnAlert(
       state,
       burnRatesOf({
-        ...{ targetPercent, windowMs, slowestIntervalMs: intervalMs },
+        targetPercent,
+        windowMs,
+        slowestIntervalMs: intervalMs,
         measured: (spanMs) => bruteForce(rounds, intervalMs, now - spanMs, now),
       }),
     );
@@ -159,7 +161,8 @@ describe('an outage', () => {
 
   test('pages until soon after it ends, without a follow-up warning', () => {
     const { notified, states } = watch(outage(1_100, 120, 160), {
-      ...{ intervalMs: 30_000, targetPercent: 99.9 },
+      intervalMs: 30_000,
+      targetPercent: 99.9,
     });
     expect(notified.map(({ type, pair }) => [type, pair])).toEqual([
       ['burning', '14.4x'],
@@ -176,7 +179,9 @@ describe('an outage', () => {
 
   test('of a monitor checked once a day is notified at the second bad round', () => {
     const { notified } = watch(outage(12, 4, 7, DAY), {
-      ...{ intervalMs: DAY, targetPercent: 99, everyMs: 60 * MINUTE },
+      intervalMs: DAY,
+      targetPercent: 99,
+      everyMs: 60 * MINUTE,
     });
     expect(notified.map(({ type, pair }) => [type, pair])[0]).toEqual(['burning', '1x']);
     expect(notified[0]!.atMs / DAY).toBeCloseTo(5, 1);
@@ -190,7 +195,8 @@ describe('an outage', () => {
       return i >= 1_400 || (i > 300 && i % 20 === 0) ? 'bad' : 'good';
     };
     const { notified } = watch(regular(2_000, 30_000, kindOf), {
-      ...{ intervalMs: 30_000, targetPercent: 99 },
+      intervalMs: 30_000,
+      targetPercent: 99,
     });
     expect(notified.map(({ type, pair }) => [type, pair])).toEqual([
       ['burning', '1x'],
@@ -204,7 +210,10 @@ describe('an outage', () => {
 test('pairs that look back further than the objective are left out', () => {
   const measured = (): Measured => ({ good: 0, bad: 1, badRounds: 9 });
   const rates = burnRatesOf({
-    ...{ targetPercent: 99.9, windowMs: DAY, slowestIntervalMs: 1_000, measured },
+    targetPercent: 99.9,
+    windowMs: DAY,
+    slowestIntervalMs: 1_000,
+    measured,
   });
   expect(rates.map(({ pair }) => pair.name)).toEqual(['14.4x', '6x', '3x']);
   expect(BURN_WINDOWS_MS.map((ms) => ms / MINUTE)).toEqual([5, 30, 60, 120, 360, 1_440, 4_320]);
@@ -213,7 +222,9 @@ test('pairs that look back further than the objective are left out', () => {
 test('a monitor that is a minute old and failed for 9 s does not page', () => {
   const MINUTE_OLD = { good: 51_000, bad: 9_000, badRounds: 3 };
   const rates = burnRatesOf({
-    ...{ targetPercent: 99.5, windowMs: 30 * DAY, slowestIntervalMs: 3_000 },
+    targetPercent: 99.5,
+    windowMs: 30 * DAY,
+    slowestIntervalMs: 3_000,
     measured: () => MINUTE_OLD,
     covered: (spanMs) => MINUTE / spanMs,
   });

@@ -27,7 +27,10 @@ describe('a budget', () => {
 
   test('is the share of the window that may be bad, to the millisecond', () => {
     expect(of(99.9, 0)).toEqual({
-      ...{ totalMs: 43.2 * MINUTE, spentMs: 0, leftMs: 43.2 * MINUTE, leftRatio: 1 },
+      totalMs: 43.2 * MINUTE,
+      spentMs: 0,
+      leftMs: 43.2 * MINUTE,
+      leftRatio: 1,
     });
     expect(of(99.5, 216)).toMatchObject({ leftMs: 0, leftRatio: 0 });
     expect(of(99.99, 0, 7 * DAY, 10).totalMs).toBe(10.08 * 10 * 6_000);
@@ -133,7 +136,10 @@ test('spending inside and outside of incidents adds up to the total', () => {
     fc.property(fc.array(slice), fc.array(incident, { maxLength: 8 }), (some, those) => {
       const slices = some.map((one) => ({ ...one, toMs: one.fromMs + MINUTE }));
       const incidents = those.map(({ monitor, fromMs, lastsMs }, i) => ({
-        ...{ id: `i${i}`, monitor, fromMs, toMs: fromMs + lastsMs },
+        id: `i${i}`,
+        monitor,
+        fromMs,
+        toMs: fromMs + lastsMs,
       }));
       const { byIncident, besideMs } = spendingOf(slices, incidents);
       const all = [...byIncident.values()].reduce((a, b) => a + b, besideMs);

@@ -135,8 +135,11 @@ function stepsFor({ steps }: Fields, { target }: Draft): unknown {
 function targetFields(draft: Draft, written: Fields): Fields {
   const { type, target, port } = draft;
   const noTarget = {
-    ...{ url: undefined, host: undefined, port: undefined },
-    ...{ plugin: undefined, arguments: undefined },
+    url: undefined,
+    host: undefined,
+    port: undefined,
+    plugin: undefined,
+    arguments: undefined,
   };
   if (isPlugin(type)) {
     return { ...noTarget, plugin: target, arguments: argumentsOf(draft.arguments, written) };
@@ -150,7 +153,9 @@ function targetFields(draft: Draft, written: Fields): Fields {
 /** Omits the fields that the server rejects for heartbeats. */
 function heartbeatFields({ heartbeat }: Fields, { period, grace }: Draft): Fields {
   return {
-    ...{ quorum: undefined, regions: undefined, assertions: undefined },
+    quorum: undefined,
+    regions: undefined,
+    assertions: undefined,
     heartbeat: omitUndefined({
       ...asFields(heartbeat),
       period: optional(period),

@@ -71,7 +71,11 @@ function fromList({ id, openedAt, verdict, members, votes }: RoundResource): Kno
 
 function fromRecord({ predicate }: ReadRecord): Known[] {
   return predicate.rounds.map(({ round, openedAt, verdict }) => ({
-    ...{ id: round, openedAt, verdict, members: predicate.members, isRecorded: true },
+    id: round,
+    openedAt,
+    verdict,
+    members: predicate.members,
+    isRecorded: true,
     votes: new Map(
       predicate.votes
         .filter((vote) => vote.round === round)

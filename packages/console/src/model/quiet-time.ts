@@ -18,8 +18,15 @@ export interface WindowText extends SelectorText {
 
 export const noWindow = (timezone: string): WindowText => ({
   ...ALL_MONITORS,
-  ...{ id: '', reason: '', uptime: 'excluded', schedule: 'once' },
-  ...{ from: '', until: '', cron: '', duration: '', timezone },
+  id: '',
+  reason: '',
+  uptime: 'excluded',
+  schedule: 'once',
+  from: '',
+  until: '',
+  cron: '',
+  duration: '',
+  timezone,
 });
 
 export function windowOf(text: WindowText): MaintenanceInput {

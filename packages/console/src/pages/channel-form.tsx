@@ -83,17 +83,24 @@ function ChannelInput({ field, value, onValue, ...secret }: InputProps) {
   switch (shape) {
     case 'secret':
     case 'secrets':
-      return <SecretInput {...{ field, label, value, onValue, ...secret }} />;
+      return (
+        <SecretInput field={field} label={label} value={value} onValue={onValue} {...secret} />
+      );
     case 'choice': {
       const choices = [['', 'Default'], ...options.map((one) => [one, one] as const)] as const;
-      return <Select<string> {...{ label, value }} options={choices} onValue={onValue} />;
+      return <Select<string> label={label} value={value} options={choices} onValue={onValue} />;
     }
     case 'long':
-      return <TextArea {...{ label, value, onValue, hint }} required={isRequired} />;
+      return (
+        <TextArea label={label} value={value} onValue={onValue} hint={hint} required={isRequired} />
+      );
     default:
       return (
         <Field
-          {...{ label, value, onValue, hint }}
+          label={label}
+          value={value}
+          onValue={onValue}
+          hint={hint}
           required={isRequired}
           inputMode={shape === 'number' ? 'numeric' : 'text'}
           {...(field.name.toLowerCase().endsWith('url')
@@ -117,7 +124,10 @@ function SecretInput({
   return (
     <div>
       <Field
-        {...{ label, value, onValue, hint }}
+        label={label}
+        value={value}
+        onValue={onValue}
+        hint={hint}
         type="password"
         autoComplete="new-password"
         required={isRequired && !isStored}

@@ -23,9 +23,9 @@ export function CheckPage() {
       />
       <Section title="Check">
         <form className="form-row" onSubmit={submit}>
-          <Target {...{ draft, onChange }} />
-          <Regions {...{ draft, onChange }} />
-          <Assertions {...{ draft, onChange }} rows={2} />
+          <Target draft={draft} onChange={onChange} />
+          <Regions draft={draft} onChange={onChange} />
+          <Assertions draft={draft} onChange={onChange} rows={2} />
           <button type="submit" className="primary" disabled={checking.isRunning}>
             {checking.isRunning ? 'Running…' : words}
           </button>

@@ -74,7 +74,10 @@ function RegionForm({ at, reload }: FormProps) {
   return (
     <form className="form-row" onSubmit={submit}>
       <Field
-        {...{ label: 'Reason', value: reason, onValue: setReason, maxLength: 300 }}
+        label="Reason"
+        value={reason}
+        onValue={setReason}
+        maxLength={300}
         hint="It runs no checks until you undrain it, and is not reported as lost"
       />
       <button type="submit" disabled={act.isBusy}>

@@ -230,7 +230,7 @@ export function Target({ draft, onChange }: PartProps) {
         options={ONE_OFF_KINDS.map(([kind, words]) => [kind, words] as const)}
         onValue={(kind) => onChange(ofKind(draft, kind))}
       />
-      <TargetFields {...{ draft, onChange }} />
+      <TargetFields draft={draft} onChange={onChange} />
     </>
   );
 }

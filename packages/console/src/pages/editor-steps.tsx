@@ -110,7 +110,7 @@ function StepFields({ step, number, onChange, errorAt }: StepProps) {
           fault={errorAt('/request/url')}
         />
       </div>
-      <StepChecks {...{ step, onChange, errorAt }} />
+      <StepChecks step={step} onChange={onChange} errorAt={errorAt} />
       <details open={request['json'] !== undefined || request['headers'] !== undefined}>
         <summary>Headers and body</summary>
         <Headers written={request} onWrite={send} errorAt={(at) => errorAt(`/request${at}`)} />

@@ -157,7 +157,8 @@ function Editor({ id, initial: given, format }: EditorProps) {
           <YamlEditor label="Monitor (YAML)" text={yaml} onValue={byYaml} />
         ) : (
           <EditorForm
-            {...{ draft, written }}
+            draft={draft}
+            written={written}
             onChange={write.writeForm}
             onWrite={(changes) => write.writeFields(withFields(written, changes))}
             errorAt={(pointer) => faults.find((one) => isAt(one.pointer, pointer))?.detail ?? null}

@@ -50,10 +50,12 @@ export function IncidentHead({ incident, onDone }: HeadProps) {
           </h1>
           <Summary incident={incident} />
         </div>
-        {mayWrite && <Actions {...{ incident, action, setAction, onDone }} />}
+        {mayWrite && (
+          <Actions incident={incident} action={action} setAction={setAction} onDone={onDone} />
+        )}
       </header>
       {incident.proofLink !== undefined && incident.proofLink !== null && (
-        <SharedProof {...{ incident, onDone }} link={incident.proofLink} />
+        <SharedProof incident={incident} onDone={onDone} link={incident.proofLink} />
       )}
       {action === 'publish' && <PostUpdate incident={incident.id} onDone={done} />}
       {(action === 'note' || action === 'resolve') && (
@@ -128,7 +130,7 @@ function Actions({ incident, action, setAction, onDone }: ActionsProps) {
       <button type="button" aria-expanded={action === 'note'} onClick={toggle('note')}>
         Add note
       </button>
-      {incident.proofLink === null && <ShareProof {...{ incident, onDone }} />}
+      {incident.proofLink === null && <ShareProof incident={incident} onDone={onDone} />}
       {isOpen && (
         <button type="button" aria-expanded={action === 'resolve'} onClick={toggle('resolve')}>
           Resolve

@@ -70,7 +70,7 @@ export function IncidentPicture({ incident, events }: PictureProps) {
               title={`${monitor} incident ${openedAt.slice(0, 10)}`}
               csv={() => lanesCsv(lanes)}
             >
-              <Drawing {...{ lanes, span, width, incident, flags }} />
+              <Drawing lanes={lanes} span={span} width={width} incident={incident} flags={flags} />
             </Downloadable>
           )
         )}

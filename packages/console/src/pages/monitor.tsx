@@ -80,7 +80,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
       <Head monitor={monitor} reload={reload} />
       {monitor.check.type === 'heartbeat' && <HeartbeatSection monitor={monitor} />}
       {monitor.check.type !== 'heartbeat' && (
-        <MonitorNow id={monitor.id} {...{ asked, round, recent }} />
+        <MonitorNow id={monitor.id} asked={asked} round={round} recent={recent} />
       )}
       <Section title="History" aside={<RangeChoice label="Time shown" range={range} />}>
         <MonitorLanes id={monitor.id} shown={past} />

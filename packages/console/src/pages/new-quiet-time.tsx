@@ -35,7 +35,7 @@ export function NewMaintenance({ onCreated }: FormProps) {
         <Field label="Name" {...field('id')} required placeholder="db-upgrade" />
         <Which whenEmpty="all monitors" field={field} text={values} />
         <Select label="Repeats" {...field('schedule')} options={SCHEDULES} />
-        {values.schedule === 'once' ? <Once {...{ field }} /> : <Recurring {...{ field }} />}
+        {values.schedule === 'once' ? <Once field={field} /> : <Recurring field={field} />}
         <Field
           label="Public description"
           {...field('reason')}

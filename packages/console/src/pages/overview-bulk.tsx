@@ -45,7 +45,9 @@ export function BulkActions({ subject, onChange, onClear }: BulkProps) {
         <button type="button" className="quiet" onClick={onClear}>
           Clear selection
         </button>
-        {isLabelling && <LabelForm {...{ subject, onChange }} onDone={() => setLabelling(false)} />}
+        {isLabelling && (
+          <LabelForm subject={subject} onChange={onChange} onDone={() => setLabelling(false)} />
+        )}
       </div>
     </div>
   );

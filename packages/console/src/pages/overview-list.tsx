@@ -59,11 +59,14 @@ export function MonitorList({ monitors, range, incidents, quiet, onChange }: Lis
           if (item === undefined) return null;
           const at = { index: index + 2, top: start - rows.options.scrollMargin };
           return item.is === 'group' ? (
-            <GroupRow key={key} {...{ item, at }} onFold={() => fold(item.name)} />
+            <GroupRow key={key} item={item} at={at} onFold={() => fold(item.name)} />
           ) : (
             <MonitorRow
               key={key}
-              {...{ at, grid, quiet, onChange }}
+              at={at}
+              grid={grid}
+              quiet={quiet}
+              onChange={onChange}
               monitor={item.monitor}
               incident={incidents.get(item.monitor.monitor) ?? null}
               isPicked={picked.ids.has(item.monitor.monitor)}

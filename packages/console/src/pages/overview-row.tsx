@@ -84,7 +84,7 @@ export function MonitorRow(props: RowProps) {
         <Link to={paths.monitor(id)} className="name">
           <bdi>{name}</bdi>
         </Link>
-        <Reason {...{ monitor, incident, quiet }} />
+        <Reason monitor={monitor} incident={incident} quiet={quiet} />
       </div>
       <div role="cell" className="uptime">
         {percent(uptime)}

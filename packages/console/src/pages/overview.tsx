@@ -64,7 +64,7 @@ function Shown({ monitors, regions, reload }: ShownProps) {
   };
   return (
     <>
-      <Head {...{ counts, regions }} total={monitors.length} open={open.length} />
+      <Head counts={counts} regions={regions} total={monitors.length} open={open.length} />
       <Outages
         incidents={open}
         silenceOf={(id) => {
@@ -84,7 +84,8 @@ function Shown({ monitors, regions, reload }: ShownProps) {
           monitors={shown}
           range={filters.range}
           incidents={byMonitor}
-          {...{ quiet, onChange }}
+          quiet={quiet}
+          onChange={onChange}
         />
       )}
     </>

@@ -45,12 +45,20 @@ function PlaceForm({ region: { region, location }, reload }: RegionProps) {
     <ActionForm className="form-row" work={submit}>
       <Field
         {...number}
-        {...{ label: 'Latitude', min: -90, max: 90, value: latitude, onValue: setLatitude }}
+        label="Latitude"
+        min={-90}
+        max={90}
+        value={latitude}
+        onValue={setLatitude}
         hint="North is positive"
       />
       <Field
         {...number}
-        {...{ label: 'Longitude', min: -180, max: 180, value: longitude, onValue: setLongitude }}
+        label="Longitude"
+        min={-180}
+        max={180}
+        value={longitude}
+        onValue={setLongitude}
         hint="East is positive"
       />
       <Submit className="">Set location</Submit>

@@ -16,7 +16,7 @@ export function Tokens({ mayWrite }: { readonly mayWrite: boolean }) {
       <LoadState of={tokens} />
       <ul className="rows">
         {tokens.data?.map((token) => (
-          <Token key={token.id} {...{ token, mayWrite }} reload={tokens.reload} />
+          <Token key={token.id} token={token} mayWrite={mayWrite} reload={tokens.reload} />
         ))}
       </ul>
       {mayWrite && <NewToken onCreated={tokens.reload} />}

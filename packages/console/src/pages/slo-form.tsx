@@ -73,7 +73,7 @@ export function ChangeSlo({ slo, reload }: Props) {
         </ActionButton>
       }
     >
-      <ChangeForm {...{ slo, reload }} />
+      <ChangeForm slo={slo} reload={reload} />
     </Section>
   );
 }

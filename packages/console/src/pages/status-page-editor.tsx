@@ -105,7 +105,9 @@ function Editor({ initial: given }: { readonly initial: Read }) {
         />
       </div>
       <PageOptions
-        {...{ page, accent, change }}
+        page={page}
+        accent={accent}
+        change={change}
         stored={initial.etag === null ? null : initial.page}
       />
       <ErrorMessage error={act.error} />

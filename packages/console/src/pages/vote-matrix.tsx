@@ -41,7 +41,9 @@ export function VoteMatrix({ matrix }: { readonly matrix: Matrix }) {
                 {matrix.rounds.map((round, i) => (
                   <VoteCell
                     key={round.id}
-                    {...{ region, round, vote: votes[i] }}
+                    region={region}
+                    round={round}
+                    vote={votes[i]}
                     isOpen={opened?.round === round.id && opened.region === region}
                     onOpen={setOpened}
                   />

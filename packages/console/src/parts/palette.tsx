@@ -43,7 +43,9 @@ export function Palette({ onClose }: { readonly onClose: () => void }) {
   const monitors = useMemo(
     () =>
       inOrder(data ?? []).map(({ monitor, name, state, group }): Command => ({
-        ...{ words: name, to: paths.monitor(monitor), tone: state },
+        words: name,
+        to: paths.monitor(monitor),
+        tone: state,
         ...(group === null ? {} : { aside: group }),
       })),
     [data],

@@ -53,7 +53,10 @@ export function SilenceButton(props: SilenceProps) {
       {isOpen && (
         <SilencePanel
           anchor={button.current}
-          {...{ subject, silence, incident, onChange }}
+          subject={subject}
+          silence={silence}
+          incident={incident}
+          onChange={onChange}
           onClose={() => setOpen(false)}
         />
       )}

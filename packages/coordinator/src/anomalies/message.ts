@@ -61,7 +61,10 @@ export function anomalyMessageOf(news: AnomalyNews, apiUrl: string): AnomalyMess
   const { end, kind, definition, reason, regions } = news;
   const { id, name, runbook } = definition;
   return {
-    ...{ kind, reason, regions, runbook },
+    kind,
+    reason,
+    regions,
+    runbook,
     type: end === null ? 'monitor.anomalous' : 'monitor.normal',
     at: formatTimestamp(news.atMs),
     since: formatTimestamp(news.sinceMs),

@@ -314,7 +314,11 @@ export class AnomalyTracker {
     if (change !== 'began') return;
     const seen = outliersOf(state);
     this.#note({
-      ...{ end: null, kind: 'latency', watched, atMs, reason: latencyWords(seen) },
+      end: null,
+      kind: 'latency',
+      watched,
+      atMs,
+      reason: latencyWords(seen),
       z: middleOf(seen)?.z ?? null,
       regions: Object.fromEntries(seen.map(({ region, reading }) => [region, reading.usual])),
     });
@@ -329,8 +333,13 @@ export class AnomalyTracker {
     if (change !== 'began') return;
     const seen = oddFormsOf(state);
     this.#note({
-      ...{ end: null, kind: 'shape', watched, atMs, reason: shapeWords(seen, state.facets) },
-      ...{ z: null, regions: Object.fromEntries(seen.map(({ region }) => [region, null])) },
+      end: null,
+      kind: 'shape',
+      watched,
+      atMs,
+      reason: shapeWords(seen, state.facets),
+      z: null,
+      regions: Object.fromEntries(seen.map(({ region }) => [region, null])),
     });
   }
 

@@ -68,7 +68,12 @@ export function openDecisionLoop(
   const stats = emptyStats();
   const watchList = new WatchList(foundations.secretBox);
   const tenancy = new Tenancy({
-    ...{ watchList, database, duties, clock, stats, log },
+    watchList,
+    database,
+    duties,
+    clock,
+    stats,
+    log,
     subscribe: (shard) =>
       onBatch(bus, shard, (agent, message) =>
         cycle.offer({ agent, shard, message, arrivedAtMs: clock() }),
@@ -82,7 +87,11 @@ export function openDecisionLoop(
   const lagMs = (): number => cycle.lagMs;
   const anomalies = new AnomalyKeeper({ ...judging, tenancy, lagMs });
   const cycle = new Cycle({
-    ...{ ...judging, tenancy, stats, quarantine, brake },
+    ...judging,
+    tenancy,
+    stats,
+    quarantine,
+    brake,
     jobs: new JobSender({ ...judging, sender, tenancy, brake }),
     onCommitted: (written) => {
       anomalies.observe(written);
@@ -96,28 +105,14 @@ export function openDecisionLoop(
   };
   const on = { lease, alert: parts.onAlert };
   const news = newsFor({ database, ...parts }, { watchList, tenancy }, on);
+  const components = { keeper, tenancy, watchList, quarantine, brake, anomalies, cycle, news };
   return {
     cycle,
     anomalies,
     quarantine,
     brake,
     monitors: watchList,
-    async start() {
-      closing.add(() => keeper.stop());
-      closing.add(() => duties.stop());
-      closing.add(() => tenancy.close());
-      // Load the excluded regions before the first round opens.
-      await quarantine.start();
-      closing.add(() => quarantine.stop());
-      begin(new BrakeKeeper({ brake, database, clock, me, log }), closing);
-      begin(anomalies, closing);
-      begin(cycle, closing);
-      await news.start();
-      closing.add(() => news.stop());
-      await keeper.start();
-      begin(shardSplitter(database, parts.shards, log), closing);
-      log.info({ shards: tenancy.held.size, monitors: watchList.size }, 'monitors loaded');
-    },
+    start: () => startLoop(foundations, parts, components, closing),
     get isFresh() {
       return keeper.isFresh;
     },
@@ -128,6 +123,39 @@ export function openDecisionLoop(
       return tenancy.held.size;
     },
   };
+}
+
+interface Components {
+  readonly keeper: LeaseKeeper;
+  readonly tenancy: Tenancy;
+  readonly watchList: WatchList;
+  readonly quarantine: QuarantineKeeper;
+  readonly brake: FleetBrake;
+  readonly anomalies: AnomalyKeeper;
+  readonly cycle: Cycle;
+  readonly news: News;
+}
+
+async function startLoop(
+  { database, me }: Foundations,
+  { clock, duties, log, shards }: LoopParts,
+  { keeper, tenancy, watchList, quarantine, brake, anomalies, cycle, news }: Components,
+  closing: Closing,
+): Promise<void> {
+  closing.add(() => keeper.stop());
+  closing.add(() => duties.stop());
+  closing.add(() => tenancy.close());
+  // Load the excluded regions before the first round opens.
+  await quarantine.start();
+  closing.add(() => quarantine.stop());
+  begin(new BrakeKeeper({ brake, database, clock, me, log }), closing);
+  begin(anomalies, closing);
+  begin(cycle, closing);
+  await news.start();
+  closing.add(() => news.stop());
+  await keeper.start();
+  begin(shardSplitter(database, shards, log), closing);
+  log.info({ shards: tenancy.held.size, monitors: watchList.size }, 'monitors loaded');
 }
 
 function keeperFor(
@@ -158,7 +186,9 @@ function newsFor(
 ): News {
   const { database, databaseUrl, log } = parts;
   return new News({
-    ...{ database, databaseUrl, log },
+    database,
+    databaseUrl,
+    log,
     held: () => tenancy.held,
     revisionOf: (monitor) => watchList.get(monitor)?.revision,
     on: {

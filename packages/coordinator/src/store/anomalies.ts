@@ -82,7 +82,8 @@ export async function selectOrphanedAnomalies(db: Queryable): Promise<OrphanedAn
       where changed or unwatched order by monitor, kind`,
   );
   return rows.map(({ kind, unwatched, definition, check_digest: checkDigest, shard }) => ({
-    ...{ kind, isChanged: !unwatched },
+    kind,
+    isChanged: !unwatched,
     watched: { definition, checkDigest, shard },
   }));
 }

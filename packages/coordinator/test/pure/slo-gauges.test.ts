@@ -14,8 +14,16 @@ test('gauges outlast a database failure by a few minutes, and retries back off',
   const { id, name, group, labels, intervalMs, enabled, alerts } = monitorOf('shop');
   const level = { target: 99, windowMs: 30 * 1_440 * MINUTE, degraded: 'good', partial: 'good' };
   const monitor = {
-    ...{ id, name, group, labels, intervalMs, enabled, alerts, owner: null },
-    ...{ level: { ...level, latency: null }, created_at: new Date(nowMs) },
+    id,
+    name,
+    group,
+    labels,
+    intervalMs,
+    enabled,
+    alerts,
+    owner: null,
+    level: { ...level, latency: null },
+    created_at: new Date(nowMs),
   };
   const database = {
     query: (text: string) => {

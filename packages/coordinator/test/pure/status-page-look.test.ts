@@ -19,7 +19,9 @@ describe('the appearance of a page', () => {
     const site = siteOf(pageView(page, { ...NOTHING, incidents: [INCIDENT] }, NOW), SITE);
     const files = await filesOf(site);
     expect(files.find(({ path }) => path === 'logo.png')).toEqual({
-      ...{ path: 'logo.png', type: 'image/png', encoding: 'base64' },
+      path: 'logo.png',
+      type: 'image/png',
+      encoding: 'base64',
       text: PNG.toString('base64'),
     });
     const index = files.find(({ path }) => path === 'index.html')?.text;

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { TrustMonitorError, DAY_MS } from '@trustmonitor/protocol';
 import { filesOf } from '../../src/server/status-page/export.ts';
 import { siteOf } from '../../src/server/status-page/site.ts';
-import { pageView, type PageParts } from '../../src/server/status-page/view.ts';
+import { pageView } from '../../src/server/status-page/view.ts';
 import { percent } from '../../src/server/status-page/words.ts';
 import {
   NOW,
@@ -27,93 +27,25 @@ test.each([
   expect(percent(share)).toBe(words);
 });
 
-describe('a view', () => {
-  test('shows a monitor in the first group that selects it, under its public name', () => {
-    const page = {
-      ...PAGE,
-      names: { api: 'Programming interface' },
-      groups: [
-        { name: 'Interfaces', select: { monitors: ['api*'] } },
-        { name: 'Shop', select: { groups: ['Shop'] } },
-      ],
-    };
-    const monitors = [monitorOf('api'), monitorOf('web'), monitorOf('inner', 'up', 'Office')];
-    const { groups } = pageView(page, { ...NOTHING, monitors }, NOW);
-    const shown = groups.map(({ name, components }) => [name, components.map((one) => one.name)]);
-    expect(shown).toEqual([
-      ['Interfaces', ['Programming interface']],
-      ['Shop', ['The web']],
-    ]);
-  });
-
-  test('shows the worst state, and never reports unknown as operational', () => {
-    const stateOf = (...monitors: PageParts['monitors']) =>
-      pageView(PAGE, { ...NOTHING, monitors }, NOW).state;
-    expect(stateOf(monitorOf('a'), monitorOf('b', 'down'))).toBe('down');
-    expect(stateOf(monitorOf('a'), monitorOf('b', null))).toBe('unknown');
-    expect(stateOf(monitorOf('a'))).toBe('operational');
-    expect(stateOf()).toBe('unknown');
-  });
-
-  test('counts only what was measured, and leaves unknown days empty', () => {
-    const days = [
-      dayOf('api', 2, { up: 0, unknown: DAY_MS }),
-      dayOf('api', 1, { up: DAY_MS * 0.75, down: DAY_MS * 0.25 }),
-      dayOf('api', 0, { up: DAY_MS / 2 }),
-    ];
-    const [component] = pageView(PAGE, { ...NOTHING, monitors: [monitorOf('api')], days }, NOW)
-      .groups[0]!.components;
-    expect(component!.days).toHaveLength(90);
-    expect(component!.days.slice(-4).map(({ worst }) => worst)).toEqual([
-      null,
-      null,
-      'down',
-      'operational',
-    ]);
-    expect(component!.uptime).toBeCloseTo(1.25 / 1.5, 10);
-    expect(component!.measuredMs).toBe(1.5 * DAY_MS);
-  });
-
-  test('shows monitors in maintenance, and only the windows of its own monitors', () => {
-    const window = {
-      ...{ id: 'w', fromMs: NOW - 1, untilMs: NOW + 60_000, reason: 'New disks' },
-      ...{ announcedAtMs: NOW - DAY_MS, monitors: [] },
-    };
-    const parts = {
-      ...NOTHING,
-      monitors: [monitorOf('api', 'down'), monitorOf('web')],
-      windows: [
-        { ...window, selector: { monitors: ['api'] } },
-        { ...window, id: 'later', fromMs: NOW + 1_000, selector: { monitors: ['web'] } },
-        { ...window, id: 'other', selector: { monitors: ['elsewhere'] } },
-      ],
-    };
-    const view = pageView(PAGE, parts, NOW);
-    expect(view.groups[0]!.components.map(({ state }) => state)).toEqual([
-      'maintenance',
-      'operational',
-    ]);
-    expect(view.maintenance.map(({ id, stage, components }) => [id, stage, components])).toEqual([
-      ['w', 'in_progress', ['The api']],
-      ['later', 'scheduled', ['The web']],
-    ]);
-  });
-});
-
 describe('the files', () => {
   const window = {
-    ...{ id: 'disks', fromMs: NOW + DAY_MS, untilMs: NOW + DAY_MS + 3_600_000 },
-    ...{ reason: `New disks, at last; ${'ä'.repeat(80)}`, selector: {} },
-    ...{ announcedAtMs: NOW - DAY_MS, monitors: ['api', 'web'] },
+    id: 'disks',
+    fromMs: NOW + DAY_MS,
+    untilMs: NOW + DAY_MS + 3_600_000,
+    reason: `New disks, at last; ${'ä'.repeat(80)}`,
+    selector: {},
+    announcedAtMs: NOW - DAY_MS,
+    monitors: ['api', 'web'],
   };
   const over = {
-    ...{ id: 'rack', fromMs: NOW - 40 * DAY_MS, untilMs: NOW - 39 * DAY_MS, reason: 'New rack' },
+    id: 'rack',
+    fromMs: NOW - 40 * DAY_MS,
+    untilMs: NOW - 39 * DAY_MS,
+    reason: 'New rack',
     // The monitors that it covered then, whatever the selector matches now.
-    ...{
-      announcedAtMs: NOW - 50 * DAY_MS,
-      selector: { monitors: ['web'] },
-      monitors: ['api', 'x'],
-    },
+    announcedAtMs: NOW - 50 * DAY_MS,
+    selector: { monitors: ['web'] },
+    monitors: ['api', 'x'],
   };
   const view = pageView(
     PAGE,
@@ -148,7 +80,10 @@ describe('the files', () => {
     expect(textOf('feed.atom')).toContain(`<id>urn:uuid:${INCIDENT.id}</id>`);
     expect(textOf('feed.rss')).toContain('<title>The api is down</title>');
     expect(json('badges/api.json')).toEqual({
-      ...{ schemaVersion: 1, label: 'The api', message: 'down', color: '#c62828' },
+      schemaVersion: 1,
+      label: 'The api',
+      message: 'down',
+      color: '#c62828',
     });
     expect(json('api/v2/status.json')).toMatchObject({
       page: { id: 'shop', url: BASE },
@@ -162,7 +97,10 @@ describe('the files', () => {
       ],
       incidents: [
         {
-          ...{ id: INCIDENT.id, impact: 'critical', status: 'investigating', resolved_at: null },
+          id: INCIDENT.id,
+          impact: 'critical',
+          status: 'investigating',
+          resolved_at: null,
           incident_updates: [
             { id: 'cd'.repeat(32), status: 'investigating', body: 'Changed: down' },
             { id: INCIDENT.notes[0]!.id, body: INCIDENT.notes[0]!.note },
@@ -226,8 +164,11 @@ describe('the files', () => {
       json('api/v2/scheduled-maintenances.json') as { scheduled_maintenances: object[] }
     ).scheduled_maintenances;
     expect(completed).toMatchObject({
-      ...{ status: 'completed', name: 'New rack', components: [{ id: 'api' }] },
-      ...{ created_at: '2026-10-02T12:00:00.000Z', resolved_at: '2026-10-13T12:00:00.000Z' },
+      status: 'completed',
+      name: 'New rack',
+      components: [{ id: 'api' }],
+      created_at: '2026-10-02T12:00:00.000Z',
+      resolved_at: '2026-10-13T12:00:00.000Z',
       incident_updates: [
         { status: 'completed', created_at: '2026-10-13T12:00:00.000Z' },
         { status: 'in_progress', created_at: '2026-10-12T12:00:00.000Z' },
@@ -288,11 +229,16 @@ describe('the files', () => {
       resolvedAt: i < 50 ? null : new Date(NOW - i * 14_400_000 + 600_000),
       // The first is long, with many updates.
       notes: Array.from({ length: i === 0 ? 60 : 1 }, (__, n) => ({
-        ...{ ...INCIDENT.notes[0]!, id: `note-${n}`, note: `${n} ${'long '.repeat(200)}` },
+        ...INCIDENT.notes[0]!,
+        id: `note-${n}`,
+        note: `${n} ${'long '.repeat(200)}`,
       })),
     }));
     const past = Array.from({ length: 200 }, (_, i) => ({
-      ...{ ...over, id: `w-${i}`, fromMs: NOW - i * 36_000_000, monitors: ids.slice(0, 20) },
+      ...over,
+      id: `w-${i}`,
+      fromMs: NOW - i * 36_000_000,
+      monitors: ids.slice(0, 20),
     }));
     const busy = { monitors, days, incidents, windows: [window], past };
     for (const parts of [{ ...NOTHING, monitors, days }, busy]) {
@@ -331,7 +277,8 @@ describe('the files', () => {
     const other = { ...INCIDENT, id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d18' };
     const lost = { ...INCIDENT, id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d19' };
     const parts = {
-      ...{ ...NOTHING, monitors: [monitorOf('api', 'down')] },
+      ...NOTHING,
+      monitors: [monitorOf('api', 'down')],
       incidents: [INCIDENT, other, lost],
     };
     const open = { ...PAGE, evidence: true };

@@ -56,8 +56,16 @@ function close(ids: readonly string[], isDecided: boolean): void {
 
 const { phase, ...closed } = roundOf({});
 const openRound = {
-  ...{ id: closed.id, openedAt: T0, members: closed.members, required: 2, phase },
-  ...{ unasked: [], asked: [], votes: [], resendAt: null, deadlineAt: T0 + 1_000 },
+  id: closed.id,
+  openedAt: T0,
+  members: closed.members,
+  required: 2,
+  phase,
+  unasked: [],
+  asked: [],
+  votes: [],
+  resendAt: null,
+  deadlineAt: T0 + 1_000,
 };
 
 test('limits concurrent rounds, and releases waiting monitors in FIFO order', () => {

@@ -45,12 +45,15 @@ afterAll(() => sql.close());
 const ODD = [
   {},
   {
-    ...{ v: 2, timeoutMs: 5_000 },
+    v: 2,
+    timeoutMs: 5_000,
     warnings: [{ code: 'address_silent', detail: '"q\\": [{\n\u0001 # +5 é 😀' }],
   },
   { attempt: 2 },
   {
-    ...{ v: 2, timeoutMs: 5_000, warnings: [] },
+    v: 2,
+    timeoutMs: 5_000,
+    warnings: [],
     findings: [{ code: 'route', detail: 'lost', values: { hops: ['a', 'b'] } }],
   },
   { outcome: 'down', failure: { class: 'read_timeout', attribution: 'target', detail: '{"a":1}' } },
@@ -257,7 +260,9 @@ async function goOn(db: Database, from: Sql, atMs: number): Promise<void> {
   ).map(({ batch }) => batch);
   await insertBatches(db, batches);
   const leaves = batches.map(({ digest, envelope }) => ({
-    ...{ kind: 'batch' as const, digest, envelope: JSON.parse(envelope) as Envelope },
+    kind: 'batch' as const,
+    digest,
+    envelope: JSON.parse(envelope) as Envelope,
     publicKeys: [new Uint8Array(32)],
   }));
   await db.transaction((tx) => appendToLog(tx, leaves));

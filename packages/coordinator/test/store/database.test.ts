@@ -46,7 +46,10 @@ test('an interrupted statement fails with a retryable error', async () => {
 test('an unresponsive server times out, and the transaction can be retried safely', async () => {
   const proxy = await startPostgresProxy(store.url);
   const patient = await store.open({
-    ...{ url: proxy.url, poolSize: 2, statementTimeoutMs: 800, idleInTransactionMs: 300 },
+    url: proxy.url,
+    poolSize: 2,
+    statementTimeoutMs: 800,
+    idleInTransactionMs: 300,
   });
   const write = (turn: number): Promise<boolean> =>
     patient.transaction(async (tx) => {

@@ -62,7 +62,9 @@ async function writeAll(database: Database): Promise<void> {
     await insertResults(tx, rows);
     await insertRounds(tx, [roundRow()]);
     await insertOutbox(tx, {
-      ...{ channels: ['ops'], incidents: [], keys: ['thing'] },
+      channels: ['ops'],
+      incidents: [],
+      keys: ['thing'],
       payload: { any: 'thing' },
     });
   });

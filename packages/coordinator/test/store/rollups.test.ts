@@ -95,7 +95,10 @@ const store = async (results: readonly Result[]) => {
   await insertResults(
     database,
     results.map((result) => ({
-      ...{ result, batch: 'ab', index: 0, counted: true },
+      result,
+      batch: 'ab',
+      index: 0,
+      counted: true,
       leaf: JSON.stringify({ ...result, measurements: measured(result) }),
     })),
   );

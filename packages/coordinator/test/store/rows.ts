@@ -154,7 +154,10 @@ export async function insertMaintenance(
   const window = `w-${id}`;
   const [from, until] = [formatTimestamp(fromMs), formatTimestamp(toMs)];
   const definition: MaintenanceWindow = {
-    ...{ id: window, selector: { monitors: [...monitors] }, reason: 'a test', uptime },
+    id: window,
+    selector: { monitors: [...monitors] },
+    reason: 'a test',
+    uptime,
     schedule: { type: 'once', from, until },
   };
   await upsertWindow(db, definition, null, toMs);

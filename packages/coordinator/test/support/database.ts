@@ -45,7 +45,9 @@ export class Sql {
 
   constructor(url: string) {
     this.#pool = new pg.Pool({
-      ...{ connectionString: url, max: 3, application_name: 'test' },
+      connectionString: url,
+      max: 3,
+      application_name: 'test',
       // Opening a connection costs the server more than most statements.
       idleTimeoutMillis: 60_000,
     });

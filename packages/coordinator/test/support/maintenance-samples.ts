@@ -1,7 +1,10 @@
 /** One call for each route of maintenance, in this order, about the monitor `shown`. */
 const maintenance = {
-  ...{ id: 'sample', selector: { monitors: ['shown'] }, reason: 'upgrade' },
-  ...{ from: new Date().toISOString(), until: new Date(Date.now() + 3_600_000).toISOString() },
+  id: 'sample',
+  selector: { monitors: ['shown'] },
+  reason: 'upgrade',
+  from: new Date().toISOString(),
+  until: new Date(Date.now() + 3_600_000).toISOString(),
 };
 
 export const MAINTENANCE_SAMPLES = {

@@ -61,7 +61,9 @@ const flapping = {
 };
 
 export const GROUP: GroupMessage = {
-  ...{ type: 'alerts.grouped', at: later, summary: '3 alerts: 2 opened, 1 resolved (Checkout)' },
+  type: 'alerts.grouped',
+  at: later,
+  summary: '3 alerts: 2 opened, 1 resolved (Checkout)',
   alerts: [
     incidentMessage({ type: 'incident.resolved', at: later, regionsDown: [] }),
     ...['8', '9'].map((digit) =>
@@ -76,7 +78,10 @@ export const GROUP: GroupMessage = {
 /** A message that flags `count` agents, for testing truncation. */
 export function flagsOf(count: number): Payload {
   return {
-    ...{ type: 'monitoring.agents_flagged', at, summary: 'Look at them', links: agents },
+    type: 'monitoring.agents_flagged',
+    at,
+    summary: 'Look at them',
+    links: agents,
     agents: Array.from({ length: count }, (_, i) => {
       return { agent: `probe${10 + i}`, agreement: 0.41, monitors: ['checkout'] };
     }),
@@ -114,35 +119,66 @@ export const PAYLOADS: readonly Payload[] = [
     runbook: `https://wiki.example/${'b'.repeat(1_900)}`,
   }),
   {
-    ...{ type: 'monitoring.unknown', at, since: at, summary: '2 monitors are unknown' },
-    ...{ unknown: 2, monitors: ['a', 'b'], silentRegions: ['eu'], links: agents },
+    type: 'monitoring.unknown',
+    at,
+    since: at,
+    summary: '2 monitors are unknown',
+    unknown: 2,
+    monitors: ['a', 'b'],
+    silentRegions: ['eu'],
+    links: agents,
   },
   {
-    ...{ type: 'monitoring.restored', at, since: at, summary: 'Every monitor can be judged again' },
-    ...{ unknown: 0, monitors: [], silentRegions: [], links: agents },
+    type: 'monitoring.restored',
+    at,
+    since: at,
+    summary: 'Every monitor can be judged again',
+    unknown: 0,
+    monitors: [],
+    silentRegions: [],
+    links: agents,
   },
   {
-    ...{ ...notice, type: 'monitoring.failing', topic: 'region.lost', subjects: ['eu', 'us'] },
+    ...notice,
+    type: 'monitoring.failing',
+    topic: 'region.lost',
+    subjects: ['eu', 'us'],
     summary: 'No agent in eu is connected; No agent in us is connected',
   },
   {
-    ...{ ...notice, type: 'monitoring.recovered', topic: 'region.lost', subjects: ['eu'] },
+    ...notice,
+    type: 'monitoring.recovered',
+    topic: 'region.lost',
+    subjects: ['eu'],
     summary: 'Agents are connected again: eu',
   },
   flagsOf(1),
   {
-    ...{ type: 'slo.burning', at, since: at, slo: 'shop', name: HOSTILE, sli: 'availability' },
-    ...{ monitor: 'checkout', severity: 'critical', summary: `${HOSTILE} burns its budget` },
+    type: 'slo.burning',
+    at,
+    since: at,
+    slo: 'shop',
+    name: HOSTILE,
+    sli: 'availability',
+    monitor: 'checkout',
+    severity: 'critical',
+    summary: `${HOSTILE} burns its budget`,
     objective: { target: 99.9, window: '30d' },
     burn: { pair: 'fast', long: '1h', short: '5m', longRate: 20, shortRate: null },
-    ...{ budget: null, links: { slo: 'https://tm.example/slos/shop', runbook } },
+    budget: null,
+    links: { slo: 'https://tm.example/slos/shop', runbook },
   },
   ...BY_ROUTING,
   ...([null, 'usual', 'unwatched'] as const).map((end) =>
     anomalyMessageOf(
       {
-        ...{ end, kind: 'latency', definition: monitorOf('checkout'), regions: ['eu', 'us'] },
-        ...{ atMs: Date.parse(at), sinceMs: Date.parse(at), reason: '820 ms in eu, us' },
+        end,
+        kind: 'latency',
+        definition: monitorOf('checkout'),
+        regions: ['eu', 'us'],
+        atMs: Date.parse(at),
+        sinceMs: Date.parse(at),
+        reason: '820 ms in eu, us',
       },
       'https://tm.example',
     ),

@@ -180,8 +180,13 @@ export const PROVIDERS: { readonly [T in Exclude<ChannelType, 'email' | 'webpush
     },
     twilio: {
       channel: (url) => ({
-        ...{ id: 'c', type: 'twilio', apiUrl: url, accountSid: `AC${'0a'.repeat(16)}` },
-        ...{ from: '+4930123456', to: ['+4930987654'], authToken: PLANTED },
+        id: 'c',
+        type: 'twilio',
+        apiUrl: url,
+        accountSid: `AC${'0a'.repeat(16)}`,
+        from: '+4930123456',
+        to: ['+4930987654'],
+        authToken: PLANTED,
       }),
       secrets: [PLANTED],
       path: /^\/2010-04-01\/Accounts\/AC(?:0a){16}\/Messages\.json$/,
@@ -205,7 +210,10 @@ export const PROVIDERS: { readonly [T in Exclude<ChannelType, 'email' | 'webpush
     },
     template: {
       channel: (url) => ({
-        ...{ id: 'c', type: 'template', url: `${url}/any/${PLANTED}`, token: `token-${PLANTED}` },
+        id: 'c',
+        type: 'template',
+        url: `${url}/any/${PLANTED}`,
+        token: `token-${PLANTED}`,
         headers: { Authorization: 'Token {{ token }}' },
         body: '{"say": {{ title | json }}, "more": {{ text | json }}, "state": {{ status | json }}}',
       }),

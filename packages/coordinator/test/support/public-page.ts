@@ -9,23 +9,39 @@ export const HOSTILE = `"><script>alert(1)</script>&'`;
 export const DAY = { up: DAY_MS, degraded: 0, partial: 0, down: 0, unknown: 0 };
 
 export const monitorOf = (id: string, verdict: 'up' | 'down' | null = 'up', group = 'Shop') => ({
-  ...{ id, name: `The ${id}`, group, labels: { tier: '1' }, verdict },
+  id,
+  name: `The ${id}`,
+  group,
+  labels: { tier: '1' },
+  verdict,
   createdAt: new Date(TODAY - 10 * DAY_MS),
 });
 export const dayOf = (monitor: string, ago: number, times: Partial<typeof DAY> = {}) => ({
-  ...{ monitor, day: new Date(TODAY - ago * DAY_MS), ...DAY, ...times },
+  monitor,
+  day: new Date(TODAY - ago * DAY_MS),
+  ...DAY,
+  ...times,
 });
 export const INCIDENT = {
-  ...{ id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17', monitor: 'api', kind: 'down' as const },
-  ...{ openedAt: new Date(NOW - 3_600_000), resolvedAt: null, regionsDown: 4, regions: 5 },
+  id: '01980f5e-2b7c-7d3a-9c41-5f0e8a6b2d17',
+  monitor: 'api',
+  kind: 'down' as const,
+  openedAt: new Date(NOW - 3_600_000),
+  resolvedAt: null,
+  regionsDown: 4,
+  regions: 5,
   steps: [
     {
-      ...{ at: new Date(NOW - 3_590_000).toISOString(), step: 'open' as const },
-      ...{ verdict: 'partial' as const, digest: 'ab'.repeat(32) },
+      at: new Date(NOW - 3_590_000).toISOString(),
+      step: 'open' as const,
+      verdict: 'partial' as const,
+      digest: 'ab'.repeat(32),
     },
     {
-      ...{ at: new Date(NOW - 1_800_000).toISOString(), step: 'update' as const },
-      ...{ verdict: 'down' as const, digest: 'cd'.repeat(32) },
+      at: new Date(NOW - 1_800_000).toISOString(),
+      step: 'update' as const,
+      verdict: 'down' as const,
+      digest: 'cd'.repeat(32),
     },
   ],
   notes: [

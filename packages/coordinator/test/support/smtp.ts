@@ -57,10 +57,15 @@ export async function startSmtp(options: SMTPServerOptions = {}) {
     await closed;
   };
   const channel: OpenedChannel<'email'> = {
-    ...{ id: 'mail', type: 'email', host: '127.0.0.1', ca: authority.certificate },
+    id: 'mail',
+    type: 'email',
+    host: '127.0.0.1',
+    ca: authority.certificate,
     port: (server.server.address() as AddressInfo).port,
-    ...{ username: 'tm', password: PASSWORD },
-    ...{ from: 'tm@example.com', to: ['a@example.com', 'b@example.com'] },
+    username: 'tm',
+    password: PASSWORD,
+    from: 'tm@example.com',
+    to: ['a@example.com', 'b@example.com'],
   };
   return { channel, mails, close };
 }

@@ -33,7 +33,8 @@ const alerts = fc.uniqueArray(
 );
 const minutes = fc.integer({ min: 1, max: 15 });
 const simple = (weight: number, name: 'fail' | 'recover' | 'pause' | 'resume' | 'delete') => ({
-  ...{ weight, arbitrary: fc.record({ do: fc.constant(name) }) },
+  weight,
+  arbitrary: fc.record({ do: fc.constant(name) }),
 });
 const deed: fc.Arbitrary<Deed> = fc.oneof(
   ...[simple(6, 'fail'), simple(3, 'recover'), simple(2, 'pause'), simple(3, 'resume')],

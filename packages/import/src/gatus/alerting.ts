@@ -44,16 +44,21 @@ const CHANNELS: Readonly<Record<string, ChannelOf>> = {
   gotify: (provider) => ({ type: 'gotify', url: provider['server-url'], token: provider['token'] }),
   pushover: (provider) => ({
     type: 'pushover',
-    ...{ token: provider['application-token'], user: provider['user-key'] },
+    token: provider['application-token'],
+    user: provider['user-key'],
   }),
   matrix: (provider) => ({
     type: 'matrix',
     url: provider['server-url'] ?? 'https://matrix-client.matrix.org',
-    ...{ roomId: provider['internal-room-id'], accessToken: provider['access-token'] },
+    roomId: provider['internal-room-id'],
+    accessToken: provider['access-token'],
   }),
   twilio: ({ sid, token, from, to }) => ({
     type: 'twilio',
-    ...{ accountSid: sid, authToken: token, from, to: [to] },
+    accountSid: sid,
+    authToken: token,
+    from,
+    to: [to],
   }),
   email: ({ host, port, from, to, username, password }) => ({
     type: 'email',

@@ -27,7 +27,11 @@ export function readKumaBackup(source: SourceText): KumaSource {
     }),
     notifications: rowsIn(backup['notificationList']),
     // A backup has none of these.
-    ...{ maintenance: [], pages: [], groups: [], members: [], timezone: null },
+    maintenance: [],
+    pages: [],
+    groups: [],
+    members: [],
+    timezone: null,
   };
 }
 

@@ -40,7 +40,8 @@ const CHANNELS: Readonly<Record<string, (config: Fields) => Fields>> = {
   pushover: () => ({ type: 'pushover', token: secret('token'), user: secret('user') }),
   matrix: (config) => ({
     type: 'matrix',
-    ...{ url: config['homeserverUrl'], roomId: config['internalRoomId'] },
+    url: config['homeserverUrl'],
+    roomId: config['internalRoomId'],
     accessToken: secret('accessToken'),
   }),
   ntfy: (config) => ({

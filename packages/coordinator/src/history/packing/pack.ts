@@ -72,7 +72,9 @@ async function packSome(tx: Queryable, nowMs: number): Promise<number> {
     const ownResults = resultsOf.get(place) ?? [];
     const [monitor = '', hour] = place.split(' ');
     blocks.push({
-      ...{ monitor, hour: new Date(Number(hour)), ids: own.map(({ id }) => id) },
+      monitor,
+      hour: new Date(Number(hour)),
+      ids: own.map(({ id }) => id),
       warned: ownResults.some(({ leaf }) => leaf.includes('"warnings":[{')),
       ...(await packHour(own, ownResults)),
     });

@@ -140,7 +140,13 @@ function resultRow(stored: Unpacked['results'][number]): object {
   const result = JSON.parse(stored.leaf) as Result;
   const { agent, attempt, final, monitor, region, outcome } = result;
   return {
-    ...{ round: stored.round, agent, attempt, final, monitor, region, outcome },
+    round: stored.round,
+    agent,
+    attempt,
+    final,
+    monitor,
+    region,
+    outcome,
     failure: result.failure?.class ?? null,
     duration_ms: result.durationMs,
     total_us: result.phases.totalUs,

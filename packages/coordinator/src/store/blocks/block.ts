@@ -152,8 +152,12 @@ export async function unpackResults(
     const round = ids[i] ?? '';
     if (typeof batch === 'number') before += batch;
     return {
-      ...{ round, leaf: leaves[i] ?? '', batch: typeof batch === 'number' ? before : batch, index },
-      ...{ counted: counted === 1, receivedAtMs: uuid7Time(round) + after },
+      round,
+      leaf: leaves[i] ?? '',
+      batch: typeof batch === 'number' ? before : batch,
+      index,
+      counted: counted === 1,
+      receivedAtMs: uuid7Time(round) + after,
     };
   });
 }

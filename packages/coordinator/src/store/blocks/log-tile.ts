@@ -94,7 +94,11 @@ export async function unpackBatches(
     heads.map(([place], i) => said.inEnvelope(place, payloads[i] ?? '')),
   );
   return heads.map(([place, agent, seq, receivedAtMs, leafHashes], i) => ({
-    ...{ place, agent, seq, receivedAtMs, leafHashes },
+    place,
+    agent,
+    seq,
+    receivedAtMs,
+    leafHashes,
     digest: said.digests[place] ?? '',
     envelope: envelopes[i] ?? '',
   }));

@@ -93,7 +93,13 @@ function show(row: MonitorRow, sums: VerdictSums | undefined): UptimeOverview['d
   const measured = sums === undefined ? NOTHING : measuredOf(timeOf(sums));
   const { measuredMs, badMs: downMs } = measured;
   return {
-    ...{ monitor: id, name, group, labels: { ...labels }, state, measuredMs, downMs },
+    monitor: id,
+    name,
+    group,
+    labels: { ...labels },
+    state,
+    measuredMs,
+    downMs,
     uptime: uptimeOf(measured),
     latencyUs: latencyUs === null ? null : Math.round(latencyUs),
     lastRoundAt: lastRoundAt?.toISOString() ?? null,

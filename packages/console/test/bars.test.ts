@@ -1,0 +1,130 @@
+/** The uptime bars, and the votes and latencies that are shown with them. */
+import type { History, RoundDetail, Uptime } from '@trustmonitor/protocol';
+import { describe, expect, test } from 'vitest';
+import { barsOf, gridOf, readingOf, spoken } from '../src/model/bars.ts';
+import { latencyTable } from '../src/model/latency.ts';
+import { seenNow } from '../src/model/seen-now.ts';
+
+const NOW = Date.UTC(2026, 10, 21, 12, 30, 20);
+const minute = (ago: number) => new Date(Date.UTC(2026, 10, 21, 12, 30 - ago)).toISOString();
+const none = { up: 0, degraded: 0, partial: 0, down: 0, unknown: 0 };
+const quorum = (timeMs: object) => ({
+  rounds: none,
+  timeMs: { ...none, ...timeMs },
+  measuredMs: 60_000,
+});
+const region = (counts: object) => ({ up: 0, down: 0, abstain: 0, slow: 0, ...counts });
+const history = {
+  regions: ['eu', 'us'],
+  buckets: [
+    {
+      at: minute(3),
+      quorum: quorum({ up: 59_000, down: 1_000 }),
+      regions: { eu: region({ up: 2, down: 1 }) },
+    },
+    { at: minute(2), quorum: null, regions: { eu: null, us: region({ abstain: 1 }) } },
+    {
+      at: minute(1),
+      quorum: quorum({ up: 60_000 }),
+      regions: { eu: region({ up: 3, slow: 1 }), us: region({ down: 3 }) },
+    },
+  ],
+} as unknown as History;
+
+describe('bars', () => {
+  const grid = gridOf('1h', NOW);
+  const states = (cells: readonly { state: string | null }[]) =>
+    cells.slice(-4).map(({ state }) => state);
+
+  test('line up, show the worst state of each cell, and leave unknown cells empty', () => {
+    const { quorum: all, regions, measuredMs } = barsOf(history, grid);
+    expect(all.length).toBe(60);
+    expect(grid.toMs - grid.fromMs).toBe(3_600_000);
+    expect(states(all)).toEqual(['down', null, 'up', null]);
+    expect(regions.map(({ region: name, cells }) => [name, states(cells)])).toEqual([
+      ['eu', ['partial', null, 'degraded', null]],
+      ['us', [null, 'unknown', 'down', null]],
+    ]);
+    expect(measuredMs).toBe(120_000);
+    expect(all.at(-4)?.words).toBe('down 1 s, up 59 s');
+    expect(spoken(all)).toBe('no data in 58, down in 1, up in 1');
+  });
+
+  test('include live votes, each in its own minute', () => {
+    const live = [
+      { atMs: NOW, region: 'eu', vote: 'down' as const },
+      { atMs: NOW - 3_600_000, region: 'eu', vote: 'up' as const },
+    ];
+    const now = { verdict: 'down' as const, lastRoundMs: NOW - 1_000 };
+    const { quorum: all, regions } = barsOf(history, grid, live, now, ['ap']);
+    expect(all.at(-1)).toMatchObject({ state: 'down', words: 'down now' });
+    expect(regions.map(({ region: name, cells }) => [name, cells.at(-1)?.state])).toEqual([
+      ['ap', null],
+      ['eu', 'down'],
+      ['us', null],
+    ]);
+    // The latest minutes are not rolled up yet: they repeat the previous state, unless it changed.
+    const known = { ...history, to: minute(1) };
+    const [, , last] = history.buckets;
+    const steady = {
+      ...known,
+      buckets: [...history.buckets.slice(0, 2), { ...last!, at: minute(2) }],
+    };
+    const standing = { verdict: 'up' as const, lastRoundMs: NOW };
+    expect(states(barsOf(steady, grid, [], standing).quorum)).toEqual(['down', 'up', 'up', 'up']);
+    expect(states(barsOf(steady, grid, [], now).quorum)).toEqual(['down', 'up', null, 'down']);
+    const stale = barsOf(null, grid, [], { verdict: 'up', lastRoundMs: NOW - 300_000 });
+    expect(states(stale.quorum)).toEqual([null, null, null, null]);
+  });
+
+  test('are read at one time, falling back to the latest cell', () => {
+    const bars = barsOf(history, grid);
+    const { atMs = 0 } = bars.quorum.at(-4) ?? {};
+    expect(readingOf(bars, atMs)).toEqual({
+      index: 56,
+      atMs,
+      lines: [
+        { name: 'quorum', state: 'down', words: 'down 1 s, up 59 s' },
+        { name: 'eu', state: 'partial', words: '1 down, 2 up' },
+        { name: 'us', state: null, words: 'no data' },
+      ],
+    });
+    for (const gone of [null, grid.fromMs - 60_000]) {
+      expect(readingOf(bars, gone)).toMatchObject({ index: 59, atMs: grid.toMs - 60_000 });
+    }
+  });
+
+  test("show a region's latest vote and flag details from an earlier round", () => {
+    const at = (second: number) => new Date(NOW + second * 1_000).toISOString();
+    const result = (region: string, receivedAt: string) => ({
+      receivedAt,
+      result: { region, final: true, outcome: 'up', phases: { totalUs: 5 } },
+    });
+    const round = { id: 'b', results: [result('eu', at(10)), result('us', at(10))] };
+    const seen = (cast: { round: string; at: string } | null, region = 'eu') =>
+      seenNow(
+        round as unknown as RoundDetail,
+        region,
+        cast && { ...cast, vote: 'down', latencyUs: 7 },
+      );
+    const fields = ({ vote, at: when, latencyUs, isEarlier }: ReturnType<typeof seenNow>) => [
+      vote,
+      when,
+      latencyUs,
+      isEarlier,
+    ];
+    expect(fields(seen(null))).toEqual(['up', at(10), 5, false]);
+    // The feed was disconnected meanwhile, so its last vote is stale.
+    expect(fields(seen({ round: 'a', at: at(5) }))).toEqual(['up', at(10), 5, false]);
+    expect(fields(seen({ round: 'b', at: at(9) }))).toEqual(['down', at(9), 7, false]);
+    expect(fields(seen({ round: 'c', at: at(15) }))).toEqual(['down', at(15), 7, true]);
+    expect(fields(seen({ round: 'c', at: at(15) }, 'ap'))).toEqual(['down', at(15), 7, false]);
+    expect(fields(seen(null, 'ap'))).toEqual([null, null, null, false]);
+  });
+
+  test('list latency only for regions that responded', () => {
+    const summary = { count: 3, meanUs: 2, p50Us: 1, p95Us: 2, p99Us: 9 };
+    const uptime = { regions: { eu: { latency: summary }, us: { latency: null } } };
+    expect(latencyTable(uptime as unknown as Uptime)).toEqual([{ region: 'eu', ...summary }]);
+  });
+});
