@@ -6,19 +6,20 @@ import { checkLines } from '../../../output/table.ts';
 
 /** Every check, in the order in which it is printed; `docs/log.md` lists the same. */
 export const AUDIT_CHECKS = {
-  'keyring.chain': 'The served key rings are signed, from the pinned root on, without gaps',
+  'keyring.chain': 'The served key rings form an unbroken signed chain from the pinned root',
   'log.signature': 'The log signed its newest checkpoint',
   'witness.policy': 'Enough witnesses cosigned it',
   'log.entries': 'Every leaf up to the checkpoint is served',
-  'log.root': 'The leaves make the root of the checkpoint',
-  'log.tiles': 'Every stored tile is what the leaves make',
+  'log.root': "The leaves hash to the checkpoint's root",
+  'log.tiles': 'Every stored tile matches the leaves',
   'log.leaves': 'Every leaf has the form of a logged document',
-  'log.documents': 'Every logged document is served, and is the one that its leaf names',
+  'log.documents': 'Every logged document is served and matches its leaf',
   'log.signers': 'Every document is signed by a key of the key rings, in its role, not revoked',
-  'keyring.logged': 'The key ring versions are logged, all and in order',
-  'batch.chain': "Each agent's batches follow each other, none missing, none twice",
-  'incident.chain': "Each incident's records follow each other, step by step, none missing",
-  'maintenance.chain': 'Each window of maintenance is announced once, and at most ended early',
+  'keyring.logged': 'All key ring versions are logged in order',
+  'batch.chain': "Each agent's batches form a chain without gaps or duplicates",
+  'incident.chain': "Each incident's records form a chain without gaps",
+  'maintenance.chain':
+    'Each maintenance window is announced once, and changed only by ending early',
   'report.complete':
     'Each uptime report names every logged incident of its monitor and period, and maintenance as announced',
   'decision.complete':
