@@ -4,6 +4,8 @@ import { driverUrl } from '../store/connection.ts';
 import { asFault } from '../store/faults.ts';
 import { CHANNELS, type Channel } from '../store/notifications.ts';
 
+const TIMEOUT_MS = 5_000;
+
 export interface Listener {
   close(): Promise<void>;
 }
@@ -18,7 +20,8 @@ export interface ListenerHandlers {
 export async function openListener(url: string, handlers: ListenerHandlers): Promise<Listener> {
   const client = new pg.Client({
     connectionString: driverUrl(url),
-    connectionTimeoutMillis: 5_000,
+    connectionTimeoutMillis: TIMEOUT_MS,
+    query_timeout: TIMEOUT_MS,
     // Otherwise an idle connection never detects that it is dead.
     keepAlive: true,
     keepAliveInitialDelayMillis: 5_000,

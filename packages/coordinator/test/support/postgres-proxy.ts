@@ -22,6 +22,8 @@ export interface PostgresProxy {
    * connections work.
    */
   forget(): void;
+  /** Black-holes the next connection that sends `text`, from that statement on. */
+  forgetAt(text: string): void;
   /** Blocks all connections until `restore`. */
   cut(): void;
   restore(): void;
@@ -33,6 +35,7 @@ export async function startPostgresProxy(target: string): Promise<PostgresProxy>
   const sockets = new Set<Socket>();
   const forgotten = new Set<Socket>();
   let suspect: { readonly text: string; readonly isSilent: boolean } | null = null;
+  let fatal: string | null = null;
   let swallowed = 0;
   let isCut = false;
   let isClosing = false;
@@ -55,6 +58,10 @@ export async function startPostgresProxy(target: string): Promise<PostgresProxy>
       });
     }
     client.on('data', (data) => {
+      if (fatal !== null && data.includes(fatal)) {
+        fatal = null;
+        forgotten.add(client);
+      }
       if (forgotten.has(client)) return;
       if (suspect !== null && data.includes(suspect.text)) {
         suspected = suspect;
@@ -89,6 +96,7 @@ export async function startPostgresProxy(target: string): Promise<PostgresProxy>
     forget() {
       for (const socket of sockets) forgotten.add(socket);
     },
+    forgetAt: (text) => (fatal = text),
     cut() {
       isCut = true;
       for (const socket of sockets) socket.destroy();
