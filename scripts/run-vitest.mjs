@@ -4,14 +4,15 @@ import { TestSummary } from './test-summary.mjs';
 
 /**
  * @param {readonly string[]} args further arguments for vitest
+ * @param {readonly import('vitest/node').Reporter[]} [observers] further reporters
  * @returns {Promise<TestSummary>}
  */
-export async function runVitest(args) {
+export async function runVitest(args, observers = []) {
   // Imported lazily, because `npm ci` may only just have installed it.
   const { parseCLI, startVitest } = await import('vitest/node');
   const { filter, options } = parseCLI(['vitest', 'run', ...args]);
   const summary = new TestSummary();
-  const reporters = [...(options.reporters ?? ['default']), summary];
+  const reporters = [...(options.reporters ?? ['default']), summary, ...observers];
   const vitest = await startVitest('test', filter, { ...options, root: ROOT, reporters });
   await vitest.close();
   return summary;

@@ -12,6 +12,14 @@ await runMain(async () => {
   const given = process.argv.slice(2);
   // Files that are named run even if they are not in the sample.
   if (given.length === 0) process.env.TM_TEST_LEFT_OUT = (await leftOut()).join(',');
-  const [tests, gates] = await Promise.all([runVitest(given), runGates(GATES, runBesideTests)]);
-  return conclude(tests, gates);
+  // End-to-end tests come first and fill the machine. Unit tests often wait, which leaves room for the gates.
+  let gates;
+  const startGates = () => (gates ??= runGates(GATES, runBesideTests));
+  const trigger = {
+    onTestModuleStart({ project }) {
+      if (project.name === 'unit') startGates();
+    },
+  };
+  const tests = await runVitest(given, [trigger]);
+  return conclude(tests, await startGates());
 });

@@ -1,10 +1,19 @@
 /** The program as it was released, built from this repository's history. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import {
+  copyFile,
+  mkdir,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { transform } from 'esbuild';
+import { build as bundle, transform } from 'esbuild';
 
 /** The released commit. Its data, agents and commands must keep working. */
 const RELEASE = '9439c5b';
@@ -59,14 +68,33 @@ async function linkModules(folder: string): Promise<void> {
   const modules = join(folder, 'node_modules');
   await mkdir(join(modules, '@trustmonitor'), { recursive: true });
   for (const name of await readdir(join(ROOT, 'node_modules'))) {
-    if (name.startsWith('.') || name === '@trustmonitor') continue;
+    if (name.startsWith('.') || name === '@trustmonitor' || name === 'typebox') continue;
     await symlink(join(ROOT, 'node_modules', name), join(modules, name));
   }
+  await bundleTypebox(join(modules, 'typebox'));
   for (const name of await readdir(join(folder, 'packages'))) {
     await symlink(join('../../packages', name), join(modules, '@trustmonitor', name));
     const own = join(ROOT, 'packages', name, 'node_modules');
     if (existsSync(own)) await symlink(own, join(folder, 'packages', name, 'node_modules'));
   }
+}
+
+/** Loading its 700 files takes half the CPU time of a released command. */
+async function bundleTypebox(outdir: string): Promise<void> {
+  const outbase = join(ROOT, 'node_modules/typebox');
+  const entryPoints = (await readdir(outbase, { recursive: true }))
+    .filter((name) => /^build\/(\w+\/)?index\.mjs$/.test(name))
+    .map((name) => join(outbase, name));
+  await bundle({
+    entryPoints,
+    outbase,
+    outdir,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    outExtension: { '.js': '.mjs' },
+  });
+  await copyFile(join(outbase, 'package.json'), join(outdir, 'package.json'));
 }
 
 /** Writes these paths of the release into the folder. */

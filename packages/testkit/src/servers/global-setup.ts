@@ -1,4 +1,4 @@
-import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { chmod, mkdtemp, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startPostgres } from '@trustmonitor/servers';
@@ -31,8 +31,18 @@ function using(url: string): Server {
   return { url, stop: () => Promise.resolve() };
 }
 
+const IN_MEMORY = '/dev/shm';
+/** Far more than a run needs. Containers often have only 64 MB there. */
+const ENOUGH_BYTES = 4e9;
+
+/** A run creates and drops over a hundred databases, each of hundreds of files. */
+async function quickFolder(): Promise<string> {
+  const space = await statfs(IN_MEMORY).catch(() => null);
+  return space !== null && space.bavail * space.bsize >= ENOUGH_BYTES ? IN_MEMORY : tmpdir();
+}
+
 async function startOwn(): Promise<Server> {
-  const folder = await mkdtemp(join(tmpdir(), 'tm-test-postgres-'));
+  const folder = await mkdtemp(join(await quickFolder(), 'tm-test-postgres-'));
   await chmod(folder, 0o711); // Under root, the server runs as another user and must traverse it.
   const server = await startPostgres({
     dataDirectory: join(folder, 'server'),
