@@ -9,7 +9,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { createTestDatabase } from '@trustmonitor/testkit';
-import { freePort } from '@trustmonitor/testkit/targets';
+import { freePort, isFree } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
@@ -21,6 +21,8 @@ import { releasedProgram } from './program.ts';
 const run = promisify(execFile);
 const DATA = join(import.meta.dirname, 'data');
 const BUNDLE = join(DATA, 'incident.bundle.json');
+/** The recorded monitors check this port. If it is taken, `up` moves the demo and edits its monitor. */
+const DEMO_PORT = 44_497;
 /** Fields that keep changing or depend on the stack's address. */
 const LIVE = new Set(['indicators', 'lastRoundAt', 'lastUsedAt', 'pingUrl', 'verdict']);
 const answers = JSON.parse(
@@ -43,6 +45,7 @@ let api: ApiClient;
 
 beforeAll(async () => {
   await restore();
+  await until('the port of the demo target', async () => (await isFree(DEMO_PORT)) || null);
   stack = new TestProcess('up', CLI, env, ['up']);
   await until('the stack to start', () => {
     if (!stack.isRunning) throw new Error(stack.log);

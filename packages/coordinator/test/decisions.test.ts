@@ -177,9 +177,12 @@ describe.concurrent('a job', () => {
     const us = network.agent('us-1');
     for (const name of ['ap-1', 'us-1']) network.agent(name).behave('resent', () => 'up');
     await api.create('resent', { ...THREE, interval: '2s', timeout: '2s' });
-    const first = await eu.nextJob('resent');
-    const again = await eu.nextJob('resent');
-    expect(again.round).toBe(first.round);
+    // A coordinator that stalls past the deadline closes that round without sending it again.
+    const [first, again] = await until('two jobs of one round', () => {
+      const jobs = eu.jobs.filter(({ monitor }) => monitor === 'resent');
+      const at = jobs.findIndex(({ round }, i) => jobs[i + 1]?.round === round);
+      return at < 0 ? null : ([jobs[at]!, jobs[at + 1]!] as const);
+    });
     expect(again.expiresInMs).toBeLessThan(first.expiresInMs);
     expect(us.jobs.some(({ monitor }) => monitor === 'resent')).toBe(false);
     eu.behave('resent', () => 'up');

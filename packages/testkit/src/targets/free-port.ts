@@ -21,10 +21,14 @@ export async function freePort(): Promise<number> {
     const port = first + randomInt(PORTS_PER_WORKER);
     if (given.has(port)) continue;
     given.add(port);
-    const server = createServer().listen(port);
-    if ((await once(server, 'listening').catch(() => null)) === null) continue;
-    await once(server.close(), 'close');
-    return port;
+    if (await isFree(port)) return port;
   }
   throw new Error(`all ${PORTS_PER_WORKER} ports from ${first} on are taken`);
+}
+
+export async function isFree(port: number): Promise<boolean> {
+  const server = createServer().listen(port);
+  if ((await once(server, 'listening').catch(() => null)) === null) return false;
+  await once(server.close(), 'close');
+  return true;
 }

@@ -16,4 +16,4 @@ export {
 export { closedPort, listen, LOOPBACK, type Target } from './target.ts';
 export { hostileResponses, type HostileResponse } from './hostile-responses.ts';
 export { startOtlpCollector, type CollectedSpan, type OtlpCollector } from './otlp-collector.ts';
-export { freePort } from './free-port.ts';
+export { freePort, isFree } from './free-port.ts';
