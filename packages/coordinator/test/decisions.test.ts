@@ -191,12 +191,14 @@ describe.concurrent('a job', () => {
 
 describe.concurrent('a vote that does not count is still stored', () => {
   /** The test answers for `eu`; the others answer automatically. */
-  async function byHand(id: string, settings: { timeout?: string } = {}): Promise<Job> {
+  async function byHand(id: string, settings = {}): Promise<Job> {
     for (const name of ['ap-1', 'us-1']) network.agent(name).behave(id, () => 'up');
     await api.create(id, { ...THREE, ...settings });
     return network.agent('eu-1').nextJob(id);
   }
   const eu = network.agent('eu-1');
+  /** The round stays open until `eu` votes. A majority would close it within 400 ms. */
+  const WAITING = { quorum: 'all', interval: '2m', timeout: '1m' };
 
   test('because its round is over', async () => {
     const job = await byHand('late');
@@ -214,8 +216,7 @@ describe.concurrent('a vote that does not count is still stored', () => {
   });
 
   test('because there is no such round, monitor or check', async () => {
-    // The round is still to be open when all of this is stored.
-    const job = await byHand('foreign', { timeout: '1s' });
+    const job = await byHand('foreign', WAITING);
     const made = (changes: Partial<ReturnType<typeof eu.resultOf>>) =>
       eu.resultOf(job, { outcome: 'down', ...changes });
     const now = Date.now();
@@ -256,7 +257,7 @@ describe.concurrent('a vote that does not count is still stored', () => {
   });
 
   test('because it is not the final attempt', async () => {
-    const job = await byHand('retries');
+    const job = await byHand('retries', WAITING);
     const attempt = (n: number, final: boolean, outcome: 'up' | 'down') =>
       eu.resultOf(job, { attempt: n, final, outcome });
     eu.send(attempt(1, false, 'down'), attempt(2, false, 'down'));
@@ -284,7 +285,7 @@ describe.concurrent('a vote that does not count is still stored', () => {
   });
 
   test('because its region has voted: the first vote stands', async () => {
-    const job = await byHand('twice');
+    const job = await byHand('twice', WAITING);
     eu.send(eu.resultOf(job, { outcome: 'up' }), eu.resultOf(job, { outcome: 'down', attempt: 2 }));
     const rows = await until('both to be stored', async () => {
       const found = await sql.rows<{ attempt: number; counted: boolean }>(
