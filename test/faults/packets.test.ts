@@ -92,14 +92,17 @@ test.skipIf(there === null)(
     await watchThere('lossy', { mode: 'all', interval: '5s', timeout: '5s' });
     for (const region of REGIONS) internet.lose(region, region === 'eu-west' ? 20 : 5);
     await pause(scaled('fault 11, of packets', LOSS) * 1_000);
-    const lost = REGIONS.map((region) => internet.lostBy(region));
+    // In a short run, a region with 5 % often loses none of its few packets.
+    const lost = await until('every region to lose a packet', () => {
+      const counts = REGIONS.map((region) => internet.lostBy(region));
+      return counts.includes(0) ? null : counts;
+    });
     const probes = await world.sql.count('result', "monitor = 'lossy'");
     const failed = await world.sql.count('result', "monitor = 'lossy' and outcome = 'down'");
     say(
       'fault 11, of packets',
       `${lost.join(', ')} packets lost, ${failed} of ${probes} probes failed by it`,
     );
-    expect(Math.min(...lost)).toBeGreaterThan(0);
     expect(probes).toBeGreaterThan(0);
     for (const region of REGIONS) internet.heal(region);
     expect(await world.sql.count('incident')).toBe(incidents);
