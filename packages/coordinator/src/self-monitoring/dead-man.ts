@@ -65,7 +65,8 @@ export class DeadMan {
         log.warn({ status: response.status }, "the dead man's switch refused the ping");
     } catch (error) {
       if (this.#stopped.signal.aborted) return;
-      log.warn(reasonOf(error), "cannot ping the dead man's switch; see TM_DEADMAN_URL");
+      // The text of 0.1.0, which its tests and operators' log alerts match.
+      log.warn(reasonOf(error), 'the heartbeat outside was not taken; see TM_DEADMAN_URL');
     }
   }
 }
