@@ -59,12 +59,41 @@ export const MonitorChange = Strict({
 });
 export type MonitorChange = Static<typeof MonitorChange>;
 
+const FieldChange = Strict({
+  field: Type.String(),
+  before: Type.Optional(Type.Unknown()),
+  after: Type.Optional(Type.Unknown()),
+  hidden: Type.Optional(
+    Type.Boolean({ description: 'The values may be secret, and are left out.' }),
+  ),
+});
+export type FieldChange = Static<typeof FieldChange>;
+
+const ResourceChange = Strict({
+  kind: Type.String({ examples: ['channel', 'routing', 'maintenance'] }),
+  id: Type.String(),
+  action: SloChange.properties.action,
+  fields: Type.Array(FieldChange),
+});
+export type ResourceChange = Static<typeof ResourceChange>;
+
+/** Released clients refuse unknown fields, so `resources` is sent only on request. */
+export const PlanQuery = Strict({
+  include: Type.Optional(
+    Type.Enum(['resources'], {
+      description: 'Also list channels, routing and maintenance windows, field by field.',
+    }),
+  ),
+});
+export type PlanQuery = Static<typeof PlanQuery>;
+
 /** Changes are in file order, followed by deletions by id. */
 export const PlanResult = Strict({
   owner: OwnerName,
   changes: Type.Array(MonitorChange),
   /** Absent if the input has no `slos`. */
   slos: Type.Optional(Type.Array(SloChange)),
+  resources: Type.Optional(Type.Array(ResourceChange)),
 });
 export type PlanResult = Static<typeof PlanResult>;
 
@@ -81,6 +110,7 @@ export const ApplyEvent = Type.Union([
     type: Type.Literal('apply.done'),
     owner: OwnerName,
     slos: Type.Optional(Type.Array(SloChange)),
+    resources: Type.Optional(Type.Array(ResourceChange)),
   }),
   /** Nothing was changed. */
   Strict({ type: Type.Literal('apply.failed'), problem: Problem }),

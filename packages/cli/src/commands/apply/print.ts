@@ -1,5 +1,11 @@
 /** Renders the changes of `plan` and `apply`. */
-import type { MonitorChange, PlanResult, SloChange } from '@trustmonitor/protocol';
+import type {
+  FieldChange,
+  MonitorChange,
+  PlanResult,
+  ResourceChange,
+  SloChange,
+} from '@trustmonitor/protocol';
 import type { Colour, Paint } from '../../output/paint.ts';
 import { renderTable, type Column } from '../../output/table.ts';
 
@@ -13,6 +19,29 @@ const MARKS: Readonly<Record<Action, { mark: string; colour: Colour }>> = {
 };
 
 export function renderChanges(result: PlanResult, paint: Paint): string {
+  const changed = (result.resources ?? []).filter(({ action }) => action !== 'unchanged');
+  const tables = renderTables(result, paint);
+  return changed.length === 0 ? tables : `${tables}\n\n${renderResources(changed, paint)}`;
+}
+
+function renderResources(changes: readonly ResourceChange[], paint: Paint): string {
+  const rows = changes.flatMap(({ kind, id, action, fields }) => {
+    const row = { id: kind === id ? id : `${kind} ${id}`, action };
+    const lines = fields.length === 0 ? [''] : fields.map(describeField);
+    return lines.map((line) => ({ ...row, line }));
+  });
+  type Row = (typeof rows)[number];
+  const field = { title: 'FIELD', cell: ({ line }: Row) => line };
+  return renderTable(rows, [...columnsFor<Row>('RESOURCE'), field], paint);
+}
+
+function describeField({ field, before, after, hidden }: FieldChange): string {
+  if (hidden === true) return `${field}: (not shown)`;
+  const now = after === undefined ? '(removed)' : JSON.stringify(after);
+  return `${field}: ${before === undefined ? '' : `${JSON.stringify(before)} -> `}${now}`;
+}
+
+function renderTables(result: PlanResult, paint: Paint): string {
   const { slos = [] } = result;
   const monitors = renderMonitors(result, paint);
   if (slos.length === 0) return monitors;
@@ -49,8 +78,10 @@ function takenFrom({ action, previousOwner }: MonitorChange, owner: string): str
 }
 
 /** `2 to create, 1 unchanged`, or `2 created, 1 unchanged` once it is done. */
-export function summarise({ changes, slos = [] }: PlanResult, isDone: boolean): string {
-  const count = (action: Action) => [...changes, ...slos].filter((c) => c.action === action).length;
+export function summarise(result: PlanResult, isDone: boolean): string {
+  const { changes, slos = [], resources = [] } = result;
+  const all = [...changes, ...slos, ...resources.filter(({ action }) => action !== 'unchanged')];
+  const count = (action: Action) => all.filter((c) => c.action === action).length;
   const parts = [
     [count('create'), isDone ? 'created' : 'to create'],
     [count('update'), isDone ? 'updated' : 'to update'],

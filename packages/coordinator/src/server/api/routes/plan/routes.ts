@@ -2,6 +2,7 @@
 import {
   ApplyEvent,
   PlanInput,
+  PlanQuery,
   PlanResult,
   TrustMonitorError,
   completeRouting,
@@ -16,6 +17,7 @@ import { applyChanges, planChanges } from '../../../../monitors/apply.ts';
 import { partsOf } from '../../../../monitors/parts.ts';
 import { withEarlierIds } from '../../../../monitors/earlier-ids.ts';
 import { requireChannels } from '../../../../monitors/monitors.ts';
+import { planResources, type Planning } from '../../../../resources/index.ts';
 import type { SecretBox } from '../../../../runtime/secret-box.ts';
 import { lockSlos } from '../../../../slo/slos-table.ts';
 import { applySlos, planSlos, requireSloChannels } from '../../../../slo/write.ts';
@@ -50,18 +52,20 @@ export function planRoutes(app: Router, context: ApiContext): void {
     description:
       'For a token without `monitors:write`, a monitor with a secret value is always ' +
       `an \`update\`: whether the value is the stored one is not revealed. ${AS_LINES}`,
+    querystring: PlanQuery,
     body: PlanInput,
     response: { 200: PlanResult },
     bodyLimit,
-    handler: async ({ body: written, token }) => {
-      const body = await withEarlierIds(database, written);
+    handler: async (request) => {
+      const body = await withEarlierIds(database, request.body);
       const { slos, ...plan } = await preparePlan(body, context);
-      prepareWindows(body.maintenance ?? [], context.clock());
-      const mayWrite = covers(token?.scopes ?? [], 'monitors:write');
+      const windows = prepareWindows(body.maintenance ?? [], context.clock());
+      const mayWrite = covers(request.token?.scopes ?? [], 'monitors:write');
       return {
         owner: plan.owner,
         changes: await planChanges(database, plan, mayWrite ? secretBox : null),
         ...(slos === null ? {} : { slos: await planSlos(database, { ...plan, slos }) }),
+        ...(await resourcesOf(database, request, { ...plan, body, windows }, context)),
       };
     },
   });
@@ -72,6 +76,7 @@ export function planRoutes(app: Router, context: ApiContext): void {
     description:
       `${AS_LINES} With \`Accept: application/x-ndjson\` the response streams progress: ` +
       '`apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.',
+    querystring: PlanQuery,
     body: PlanInput,
     response: {
       200: {
@@ -109,8 +114,8 @@ async function streamProgress(
       send({ type: 'apply.changes', changes });
       await stream.caughtUp();
     }
-    const { owner, slos } = result;
-    send({ type: 'apply.done', owner, ...(slos === undefined ? {} : { slos }) });
+    const { changes: _sent, ...rest } = result;
+    send({ type: 'apply.done', ...rest });
   } catch (error) {
     send({ type: 'apply.failed', problem: problemOfError(error, log) });
   }
@@ -119,7 +124,22 @@ async function streamProgress(
 
 const writesChannels = ({ channels = [], routing }: PlanInput): boolean =>
   channels.length > 0 || routing !== undefined;
-type PlanRequest = Pick<FastifyRequest, 'actor' | 'token' | 'permission'> & { body: PlanInput };
+type PlanRequest = Pick<FastifyRequest, 'actor' | 'token' | 'permission'> & {
+  body: PlanInput;
+  query: PlanQuery;
+};
+
+async function resourcesOf(
+  db: Queryable,
+  { query, token }: PlanRequest,
+  plan: Omit<Planning, 'box' | 'nowMs' | 'may'>,
+  context: ApiContext,
+): Promise<Pick<PlanResult, 'resources'>> {
+  if (query.include === undefined) return {};
+  const may: Planning['may'] = (scope) => covers(token?.scopes ?? [], scope);
+  const planning = { ...plan, box: context.secretBox, nowMs: context.clock(), may };
+  return { resources: await planResources(db, planning) };
+}
 
 /** `onProgress`: how many monitors were checked or written so far. */
 async function applyPlan(
@@ -136,6 +156,7 @@ async function applyPlan(
   const windows = prepareWindows(body.maintenance ?? [], context.clock());
   const { changes, ...others } = await changeSigned(context, actor, async (tx, change) => {
     await (body.routing === undefined ? shareLock : lock)(tx, 'telling');
+    const resources = await resourcesOf(tx, request, { ...plan, body, windows }, context);
     await applyChannels(tx, body.channels ?? [], secretBox, actor);
     // A channel may have been deleted since the plan was prepared; the lock now prevents that.
     const channels = await selectChannels(tx);
@@ -155,7 +176,7 @@ async function applyPlan(
     if (slos !== null) await lockSlos(tx);
     const written = slos === null ? {} : { slos: await applySlos(tx, { ...plan, slos }, actor) };
     await request.permission?.confirm();
-    return { changes, ...written };
+    return { changes, ...written, ...resources };
   });
   const written = changes.filter(({ action }) => action !== 'unchanged');
   context.cycle.monitorsChanged(written.map(({ id }) => id));

@@ -1,0 +1,2 @@
+/** The sections of a monitors file, compared with what is stored. */
+export { planResources, type Planning } from './sections.ts';
