@@ -1,6 +1,7 @@
 /** The OpenAPI 3.1 document, generated from the validation schemas. */
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import type { FastifyInstance } from 'fastify';
+import { COORDINATOR_VERSION } from '../../../runtime/version.ts';
 import { scopeOf } from '../access/auth.ts';
 import { exampleOf } from './example-of.ts';
 import { HEADERS, headersOf } from './headers.ts';
@@ -23,7 +24,7 @@ lost updates. \`RateLimit-Limit\`, \`-Remaining\` and \`-Reset\` report the rate
 export const SWAGGER: FastifyDynamicSwaggerOptions = {
   openapi: {
     openapi: '3.1.0',
-    info: { title: 'TrustMonitor', version: '0.1.0', description: DESCRIPTION },
+    info: { title: 'TrustMonitor', version: COORDINATOR_VERSION, description: DESCRIPTION },
     components: { securitySchemes: { token: { type: 'http', scheme: 'bearer' } } },
     security: [{ token: [] }],
   },
