@@ -1,6 +1,8 @@
 /** A plan names what an apply changes in channels, routing and maintenance windows. */
 import type { CreatedToken, PlanResult } from '@trustmonitor/protocol';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 
 const network = await testNetwork();
@@ -66,4 +68,40 @@ test('a reader cannot confirm a guess of what is stored', async () => {
 test('a client that does not ask gets only the fields that it knows', async () => {
   const answer = await api.call<PlanResult>('POST', '/v1/plan', { body: file('a', 'ops', []) });
   expect(answer.body).toEqual({ owner: 'shop', changes: [] });
+});
+
+/** What the API shows of the three sections, by kind and id. */
+async function shown(): Promise<Map<string, string>> {
+  const routing = await api.call<unknown>('GET', '/v1/routing');
+  const all = new Map([['routing routing', routing.text]]);
+  for (const [kind, path] of Object.entries({ channel: 'channels', maintenance: 'maintenance' })) {
+    const { body } = await api.call<List<{ id: string }>>('GET', `/v1/${path}`);
+    for (const item of body.data) all.set(`${kind} ${item.id}`, JSON.stringify(item));
+  }
+  return all;
+}
+
+test('any plan names exactly what its apply changes, and is empty afterwards', async () => {
+  const window = fc.record({
+    reason: fc.constantFrom('work', 'backup'),
+    duration: fc.constantFrom('1h', '60m', '2h'),
+  });
+  const files = fc
+    .tuple(
+      fc.constantFrom('a', 'b'),
+      fc.constantFrom('ops', 'spare'),
+      fc.option(window, { freq: 3 }),
+    )
+    .map(([path, notify, own]) => file(path, notify, own === null ? [] : [{ ...NIGHTS, ...own }]));
+  const holds = fc.asyncProperty(files, async (body) => {
+    const before = await shown();
+    const planned = (await changed('plan', body))?.map(({ kind, id }) => `${kind} ${id}`);
+    await changed('apply', body);
+    const after = await shown();
+    const names = [...new Set([...before.keys(), ...after.keys()])];
+    const differing = names.filter((name) => before.get(name) !== after.get(name));
+    expect(planned?.toSorted()).toEqual(differing.toSorted());
+    expect(await changed('plan', body)).toEqual([]);
+  });
+  await fc.assert(holds, { numRuns: 25 });
 });
