@@ -39,6 +39,7 @@ import { SloWatch } from './slo/watch.ts';
 import { takeTraffic } from './traffic/intake.ts';
 import { TrafficRoller } from './traffic/roller.ts';
 import { TrafficWatch } from './traffic/watch.ts';
+import { WarningReview } from './warnings/review.ts';
 import { selectAgentStatuses } from './store/agents.ts';
 import { openReader } from './store/read-replica.ts';
 import { listenTls } from './server/listen-tls.ts';
@@ -226,7 +227,13 @@ function notifyingDuties(
   closing.add(() => notices.close());
   const sending = { ...parts, subscriberNetworks, publicUrl: parts.apiUrl };
   const senders = [new PageUpdates(sending), new DigestSender(sending)];
-  return [notices, new SloWatch(parts), new TrafficWatch(parts), ...senders];
+  return [
+    notices,
+    new SloWatch(parts),
+    new TrafficWatch(parts),
+    new WarningReview(parts),
+    ...senders,
+  ];
 }
 
 async function openTracer(

@@ -12,6 +12,7 @@ import { banSamples } from './support/ban-samples.ts';
 import { pageSamples } from './support/page-samples.ts';
 import { REPORT_SAMPLES } from './support/report-samples.ts';
 import { sessionSamples } from './support/session-samples.ts';
+import { warningSamples } from './support/warning-samples.ts';
 import { testNetwork } from './support/network.ts';
 import { readDocument } from './support/openapi-document.ts';
 import { expectKept } from './support/replayed.ts';
@@ -157,6 +158,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'GET /v1/silences/{id}': () => ({ path: `/v1/silences/${silence}`, status: 200 }),
   'DELETE /v1/silences/{id}': () => ({ path: `/v1/silences/${silence}`, status: 204 }),
   ...MAINTENANCE_SAMPLES,
+  ...(await warningSamples(network.sql)),
   'GET /v1/tokens': () => ({ path: '/v1/tokens', status: 200 }),
   'POST /v1/tokens': at('/v1/tokens', 201, { name: 'sample', scopes: ['read'] }),
   'GET /v1/tokens/{id}': () => ({ path: `/v1/tokens/${token}`, status: 200 }),

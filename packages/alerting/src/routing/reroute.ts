@@ -83,7 +83,9 @@ export function rerouted(
   const tracks = tracksNow(alert.tracks.map(resetTrack), facts, config, atMs);
   const { acknowledged } = alert;
   const known = acknowledged?.severity ?? alert.facts.severity;
-  if (acknowledged === null || !isWorse(facts.severity, known)) return { ...alert, tracks };
+  // A warning is updated only when it gets worse.
+  const isWorseNow = facts.kind === 'warning' || isWorse(facts.severity, known);
+  if (acknowledged === null || !isWorseNow) return { ...alert, tracks };
   return {
     ...alert,
     acknowledged: null,

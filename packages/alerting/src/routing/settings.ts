@@ -14,10 +14,10 @@ function subjectOf(
 export function factsNow(facts: AlertFacts, config: RoutingConfig): AlertFacts {
   const subject = subjectOf(facts, config);
   if (subject === undefined) return facts;
-  const { dependsOn, alerts } = subject;
+  const { dependsOn, alerts, about } = subject;
   const monitor = subject.monitor ?? facts.monitor;
   const settleMs = subject.settleMs ?? facts.settleMs;
-  return { ...facts, monitor, dependsOn, settleMs, alerts };
+  return { ...facts, monitor, dependsOn, settleMs, alerts, ...(about && { about }) };
 }
 
 /** A version that changes whenever the alert's tracks must be rebuilt. */

@@ -36,30 +36,67 @@ function noticeTracks(tracks: readonly Track[]): Track[] {
 
 /** One track per existing channel; the earliest wins if it is routed more than once. */
 function namedTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
-  const all = facts.alerts === null ? treeTracks(facts, config) : ownTracks(facts, config);
+  const all = eachMonitor(facts, config).flatMap((one) => routedTracks(one, config));
   const existing = all.filter(({ channel }) => config.channels.has(channel));
-  const earliest = existing.toSorted((a, b) => a.afterMs - b.afterMs);
-  return earliest.filter(
-    ({ channel }, i) => earliest.findIndex((other) => other.channel === channel) === i,
+  const earliest = new Map<string, Track>();
+  for (const track of existing.toSorted((a, b) => a.afterMs - b.afterMs)) {
+    if (!earliest.has(track.channel)) earliest.set(track.channel, track);
+  }
+  return [...earliest.values()];
+}
+
+/** A warning that monitors share goes to the channels of each. */
+function eachMonitor(facts: AlertFacts, { subjects }: RoutingConfig): AlertFacts[] {
+  if (facts.kind !== 'warning') return [facts];
+  const each = (facts.about ?? []).flatMap((id) => {
+    const subject = subjects.get(id);
+    return subject ? [{ ...facts, monitor: subject.monitor, alerts: subject.alerts }] : [];
+  });
+  return each.length === 0 ? [facts] : each;
+}
+
+/**
+ * A warning whose routes only page would reach nobody, so it takes the next wider ones: the tree
+ * instead of the monitor's own, and then every channel that does not page.
+ */
+function routedTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
+  const routed = facts.alerts === null ? treeTracks(facts, config) : ownTracks(facts, config);
+  const allowed = routed.flatMap(({ track, mayPage }) =>
+    mayPage || config.channels.get(track.channel)?.isPaging !== true ? [track] : [],
   );
+  if (allowed.length > 0 || routed.length === 0) return allowed;
+  if (facts.alerts !== null) return routedTracks({ ...facts, alerts: null }, config);
+  return config.tree === NO_ROUTES ? [] : routedTracks(facts, { ...config, tree: NO_ROUTES });
+}
+
+const NO_ROUTES: Routing = {};
+
+interface Candidate {
+  readonly track: Track;
+  readonly mayPage: boolean;
 }
 
 /** Monitors' own routes share one group per channel. */
-function ownTracks({ alerts }: AlertFacts, { tree }: RoutingConfig): Track[] {
+function ownTracks({ alerts, pagesBy }: AlertFacts, { tree }: RoutingConfig): Candidate[] {
   const { groupWaitMs, groupIntervalMs } = { ...DEFAULT_GROUP, ...tree };
   const rules = { quietHours: null, groupWaitMs, groupIntervalMs };
   return (alerts ?? []).map(({ notify, ...own }) => ({
-    ...NOT_NOTIFIED,
-    ...rules,
-    ...own,
-    channel: notify,
-    group: groupKey('own', [], notify),
+    track: {
+      ...NOT_NOTIFIED,
+      ...rules,
+      ...own,
+      channel: notify,
+      group: groupKey('own', [], notify),
+    },
+    mayPage: pagesBy !== 'warning-route',
   }));
 }
 
-function treeTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
+function treeTracks(facts: AlertFacts, config: RoutingConfig): Candidate[] {
   const allChannels = [...config.channels.keys()];
-  return leavesFor(facts, config.tree, '').flatMap(({ route, path }) => {
+  const root = { route: config.tree, path: '', forWarnings: [] };
+  return leavesFor(facts, root).flatMap((found) => {
+    const { route, path } = found;
     const notify = route.notify ?? allChannels;
     const values = (route.groupBy ?? []).map((field) => fieldOf(facts, field));
     const trackTo = (channel: string, afterMs: number): Track => ({
@@ -78,25 +115,35 @@ function treeTracks(facts: AlertFacts, config: RoutingConfig): Track[] {
       ...(route.escalate ?? []).flatMap((step) =>
         step.notify.map((channel) => trackTo(channel, step.afterMs)),
       ),
-    ];
+    ].map((track) => ({ track, mayPage: isPagedBy(found, track, facts) }));
   });
+}
+
+function isPagedBy({ route, forWarnings }: Found, track: Track, { pagesBy }: AlertFacts): boolean {
+  if (pagesBy === 'warning-route') return forWarnings.includes(track.channel);
+  return pagesBy === undefined || route.notify !== undefined || track.afterMs > 0;
 }
 
 interface Found {
   readonly route: Routing;
   readonly path: string;
+  /** The channels named by the nodes that select by severity, and by those below them. */
+  readonly forWarnings: readonly string[];
 }
 
 /** The deepest matching nodes, with inherited fields. */
-function leavesFor(facts: AlertFacts, route: Routing, path: string): Found[] {
+function leavesFor(facts: AlertFacts, parent: Found): Found[] {
+  const { route, path } = parent;
   const found: Found[] = [];
   for (const [i, child] of (route.routes ?? []).entries()) {
     if (!fits(facts, child)) continue;
     const node = { ...route, ...child, routes: child.routes ?? [] };
-    found.push(...leavesFor(facts, node, `${path}/routes/${i}`));
+    const named = [child, ...(child.escalate ?? [])].flatMap(({ notify = [] }) => notify);
+    const forWarnings = node.severity === undefined ? [] : [...parent.forWarnings, ...named];
+    found.push(...leavesFor(facts, { route: node, path: `${path}/routes/${i}`, forWarnings }));
     if (child.continue !== true) break;
   }
-  return found.length > 0 ? found : [{ route, path }];
+  return found.length > 0 ? found : [parent];
 }
 
 function fits({ monitor, severity }: AlertFacts, route: Routing): boolean {

@@ -31,6 +31,8 @@ export interface Subject {
   readonly settleMs: number | null;
   /** Null: use the routing tree. */
   readonly alerts: readonly OwnRoute[] | null;
+  /** For a warning that monitors share: those that see it now. */
+  readonly about?: readonly string[];
 }
 
 /**
@@ -51,10 +53,15 @@ export interface AlertFacts {
   readonly dependsOn: readonly Dependency[];
   readonly settleMs: number;
   readonly alerts: readonly OwnRoute[] | null;
-  /** For an SLO: the key of its settings in `subjects`; absent: the monitor's id. */
+  /** For an SLO or a shared warning: the key of its settings in `subjects`; absent: the monitor's id. */
   readonly subject?: string;
-  /** For an SLO: the monitors that spend its budget. It is held if all of them are. */
+  /** The monitors that spend an SLO's budget, or share a warning. It is held if all of them are. */
   readonly about?: readonly string[];
+  /**
+   * Which routes may page with it: those that ask for warnings and name the channel, or any that
+   * names the channel. Absent: all, as for an outage.
+   */
+  readonly pagesBy?: 'warning-route' | 'any-route';
 }
 
 /** An event of an alert. `id` is increasing and identifies the event's message. */
@@ -226,6 +233,8 @@ export interface ChannelFacts {
   readonly maxItems: number;
   /** Equal for channels with the same destination; absent or null if unknown. */
   readonly receiver?: string | null;
+  /** Whether it wakes people up. */
+  readonly isPaging?: boolean;
 }
 
 /** The router's configuration at one moment. */

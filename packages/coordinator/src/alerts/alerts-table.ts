@@ -38,6 +38,19 @@ export async function insertAlertEvents(
   );
 }
 
+/** Changes the words of the alert's latest news, without notifying. */
+export async function rewordAlert(
+  tx: Queryable,
+  key: string,
+  words: { summary: string; reason: string; regions: readonly string[] },
+): Promise<void> {
+  await tx.query(
+    `update alert_event set message = message || $2::jsonb
+      where id = (select max(id) from alert_event where key = $1 and step in ('opened', 'updated'))`,
+    [key, JSON.stringify(words)],
+  );
+}
+
 /** Whether the alert's latest event leaves it open. */
 export async function isAlertOpen(tx: Queryable, key: string): Promise<boolean> {
   const { rows } = await tx.query<{ step: News['step'] }>(

@@ -21,6 +21,7 @@ import type { SloMessage } from '../slo/message.ts';
 import type { IncidentNote } from './incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../store/incidents.ts';
 import type { FlagMessage } from '../fleet/trust/message.ts';
+import type { WarningMessage } from '../warnings/message.ts';
 import type { StoredResult } from '../store/results.ts';
 
 /** The body of a notification. Each channel renders it in its own format. */
@@ -33,6 +34,7 @@ export type Message =
   | FlagMessage
   | SloMessage
   | AnomalyMessage
+  | WarningMessage
   | TestMessage;
 
 export interface TestMessage {

@@ -17,6 +17,8 @@ const MAX_ITEMS = 100;
 /** These need one request per alert, and all requests must finish within 10 s. */
 const ONE_REQUEST_PER_ALERT: readonly ChannelType[] = ['pagerduty', 'opsgenie', 'jsm'];
 const MAX_REQUESTS = 20;
+/** These wake people up, so warnings reach them only by a route. */
+const PAGING: readonly ChannelType[] = ['pagerduty', 'opsgenie', 'jsm', 'twilio', 'pushover'];
 
 const REASONS: Readonly<Record<QuarantineReason, string>> = {
   canaries: 'its canaries fail',
@@ -41,7 +43,11 @@ export async function readRoutingConfig(
     channels: new Map(
       channels.map(({ id, type, receiver }) => [
         id,
-        { maxItems: ONE_REQUEST_PER_ALERT.includes(type) ? MAX_REQUESTS : MAX_ITEMS, receiver },
+        {
+          maxItems: ONE_REQUEST_PER_ALERT.includes(type) ? MAX_REQUESTS : MAX_ITEMS,
+          receiver,
+          isPaging: PAGING.includes(type),
+        },
       ]),
     ),
     subjects: await selectSubjects(db, keys),

@@ -1,4 +1,4 @@
-/** Builds the router's facts for an incident, an anomaly or a burning budget. */
+/** Builds the router's facts for an incident, a warning or a burning budget. */
 import { severityOf, type AlertFacts, type OwnRoute, type Severity } from '@trustmonitor/alerting';
 import type { AnomalyKind, Monitor, Selectable, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { StoredIncident } from '../store/incidents.ts';
@@ -29,15 +29,23 @@ type Unusual = AnomalyKind | 'traffic' | 'flood' | 'ban';
 
 export const anomalyKey = (kind: Unusual, monitor: string): string => `anomaly/${kind}/${monitor}`;
 
-/** Inhibited like an incident, including by dependencies, which may cause the slowness. */
-export function anomalyFacts(monitor: Monitor, kind: Unusual): AlertFacts {
+/** Held like an incident, including by dependencies, which may be its cause. */
+export function warningFacts(
+  monitor: Monitor,
+  warning: { readonly alertKey: string; readonly severity: Severity; readonly isShared: boolean },
+): AlertFacts {
+  const { alertKey: key, severity, isShared } = warning;
+  // Anomalies notify only on request, and routes that were written for them name their channels.
+  const pagesBy = key.startsWith('anomaly/') ? 'any-route' : 'warning-route';
   return {
-    key: anomalyKey(kind, monitor.id),
-    kind: 'anomaly',
-    severity: 'warning',
+    key,
+    kind: 'warning',
+    severity,
     verdict: null,
     regionsDown: [],
     ...factsOfMonitor(monitor),
+    ...(isShared && { subject: key, about: [monitor.id] }),
+    ...(severity === 'warning' && { pagesBy }),
   };
 }
 

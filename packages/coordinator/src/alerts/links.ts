@@ -32,6 +32,7 @@ export const pagesOf = (publicUrl: string) => ({
   incident: (id: string): string => `${publicUrl}/incidents/${id}`,
   proof: (id: string): string => `${publicUrl}/incidents/${id}/evidence`,
   monitor: (id: string): string => `${publicUrl}/monitors/${encodeURIComponent(id)}`,
+  warning: (id: string): string => `${publicUrl}/warnings/${id}`,
   slo: (id: string): string => `${publicUrl}/slos/${encodeURIComponent(id)}`,
 });
 

@@ -5,10 +5,16 @@ import type { AnomalyMessage } from '../anomalies/message.ts';
 import { runbookUrl } from './runbooks.ts';
 import type { SloMessage } from '../slo/message.ts';
 import type { IncidentMessage } from './incident-message.ts';
+import type { WarningMessage } from '../warnings/message.ts';
 import { listSome } from './channels/text.ts';
 
 /** A message about one alert. Add new alert types here. */
-export type AlertMessage = IncidentMessage | FlappingMessage | AnomalyMessage | SloMessage;
+export type AlertMessage =
+  | IncidentMessage
+  | FlappingMessage
+  | AnomalyMessage
+  | WarningMessage
+  | SloMessage;
 
 /** Several alerts, in the order in which they happened. */
 export interface GroupMessage {
@@ -50,6 +56,9 @@ export interface ItemContext {
 }
 
 export function messageOf(item: Item, message: AlertMessage, context: ItemContext): AlertMessage {
+  if (isWarning(message)) {
+    return { ...message, type: `warning.${item.step}`, ...repeated(item, message, context) };
+  }
   if (!isIncident(message)) return { ...message, ...repeated(item, message, context) };
   if (item.alert !== message.incident) return flappingMessage(item, message, context);
   const type = `incident.${item.step}` as const;
@@ -119,6 +128,12 @@ const WORDS: Readonly<Record<AlertMessage['type'], string>> = {
   'monitor.settled': 'no longer flapping',
   'monitor.anomalous': 'anomalous',
   'monitor.normal': 'back to normal',
+  'warning.opened': 'warned',
+  'warning.escalated': 'not acknowledged',
+  'warning.updated': 'changed',
+  'warning.acknowledged': 'acknowledged',
+  'warning.reminder': 'still open',
+  'warning.resolved': 'resolved',
   'slo.burning': 'burning',
   'slo.recovered': 'no longer burning',
 };
@@ -138,4 +153,8 @@ function nameOf(message: AlertMessage): string {
 
 export function isIncident(message: object): message is IncidentMessage {
   return 'incident' in message;
+}
+
+export function isWarning(message: { readonly type: string }): message is WarningMessage {
+  return message.type.startsWith('warning.');
 }

@@ -22,12 +22,13 @@ interface SloRow {
   readonly alerts: readonly Pick<OwnRoute, 'notify' | 'onResolve'>[] | null;
 }
 
-/** `keys` are monitor ids, or `slo/ID`. Unknown keys are omitted. */
+/** `keys` are monitor ids, `slo/ID` or `warning/ID`. Unknown keys are omitted. */
 export async function selectSubjects(
   db: Queryable,
   keys: readonly string[],
 ): Promise<Map<string, Subject>> {
   if (keys.length === 0) return new Map();
+  const shared = await selectSharedWarnings(db, keys);
   const { rows: monitors } = await db.query<MonitorRow>(
     `select m.id, m.revision, m.deleted_at is not null as is_deleted,
             r.definition ->> 'name' as name, r.definition ->> 'group' as "group",
@@ -37,7 +38,7 @@ export async function selectSubjects(
             (r.definition -> 'policy' ->> 'recoverRounds')::int as recover_rounds
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.id = any($1::text[])`,
-    [keys],
+    [[...keys, ...shared.flatMap(({ about }) => about)]],
   );
   // A monitor's SLO is routed like the monitor.
   const { rows: slos } = await db.query<SloRow>(
@@ -56,7 +57,33 @@ export async function selectSubjects(
   return new Map([
     ...monitors.map((row): [string, Subject] => [row.id, subjectOfMonitor(row)]),
     ...slos.map((row): [string, Subject] => [row.id, subjectOfSlo(row)]),
+    ...shared.map(({ id, ...row }): [string, Subject] => [id, { ...NO_SETTINGS, ...row }]),
   ]);
+}
+
+const NO_SETTINGS = {
+  life: 'watched',
+  monitor: null,
+  dependsOn: [],
+  settleMs: null,
+  alerts: null,
+} as const;
+
+/** The monitors that see each warning. Its revision changes with any of them. */
+async function selectSharedWarnings(
+  db: Queryable,
+  keys: readonly string[],
+): Promise<{ id: string; revision: string; about: string[] }[]> {
+  const ids = keys.flatMap((key) => /^warning\/(.+)$/.exec(key)?.[1] ?? []);
+  if (ids.length === 0) return [];
+  const { rows } = await db.query<{ id: string; revision: string; about: string[] }>(
+    `select 'warning/' || s.warning as id, array_agg(m.id order by m.id) as about,
+            sum(hashtextextended(m.id, m.revision))::text as revision
+       from warning_monitor s join monitor m on m.id = s.monitor
+      where s.warning = any($1::uuid[]) and s.is_seen group by s.warning`,
+    [ids],
+  );
+  return rows;
 }
 
 function subjectOfMonitor(row: MonitorRow): Subject {
@@ -73,12 +100,5 @@ function subjectOfMonitor(row: MonitorRow): Subject {
 }
 
 function subjectOfSlo({ revision, monitor, alerts }: SloRow): Subject {
-  return {
-    revision,
-    life: 'watched',
-    monitor,
-    dependsOn: [],
-    settleMs: null,
-    alerts: ownRoutes(alerts),
-  };
+  return { ...NO_SETTINGS, revision, monitor, alerts: ownRoutes(alerts) };
 }

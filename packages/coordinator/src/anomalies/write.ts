@@ -1,11 +1,10 @@
-/** Stores the start or end of an anomaly, with its live event and alert event. */
+/** Stores the start or end of an anomaly, with its live event and its warning. */
 import { anomalyModeOf, formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
-import { anomalyFacts, anomalyKey } from '../alerts/facts.ts';
 import type { LinkSettings } from '../alerts/links.ts';
-import { insertAlertEvents, isAlertOpen, type NewAlertEvent } from '../alerts/alerts-table.ts';
 import { deleteAnomaly, insertAnomaly } from '../store/anomalies.ts';
 import type { Queryable } from '../store/database.ts';
 import { insertEvents } from '../store/events.ts';
+import { reportAnomaly } from '../warnings/index.ts';
 import { anomalyMessageOf, type AnomalyMessage } from './message.ts';
 import type { AnomalyChange } from './tracker.ts';
 
@@ -15,15 +14,16 @@ export async function writeChanges(
   { apiUrl }: Pick<LinkSettings, 'apiUrl'>,
 ): Promise<void> {
   const events: LiveEvent[] = [];
-  const alerts: NewAlertEvent[] = [];
   for (const change of changes) {
     const sinceMs = await writeChange(tx, change);
     if (sinceMs === null) continue;
     const message = messageOf(change, sinceMs, apiUrl);
     events.push(eventOf(change, message));
-    alerts.push(...(await alertOf(tx, change, message)));
+    const { definition } = change.watched;
+    if (change.end !== null || anomalyModeOf(definition, change.kind) === 'alert') {
+      await reportAnomaly(tx, definition, message, apiUrl);
+    }
   }
-  await insertAlertEvents(tx, alerts);
   await insertEvents(tx, events);
 }
 
@@ -51,19 +51,4 @@ function eventOf(
 ): LiveEvent {
   const at = formatTimestamp(atMs);
   return { type, at, monitor: watched.definition.id, kind, summary: reason };
-}
-
-/** A start alerts only in `alert` mode, and an end only if its alert is open. */
-async function alertOf(
-  tx: Queryable,
-  { end, kind, watched: { definition } }: AnomalyChange,
-  message: AnomalyMessage,
-): Promise<NewAlertEvent[]> {
-  const isBeginning = end === null;
-  const isTold = isBeginning
-    ? anomalyModeOf(definition, kind) === 'alert'
-    : await isAlertOpen(tx, anomalyKey(kind, definition.id));
-  if (!isTold) return [];
-  const step = isBeginning ? 'opened' : 'resolved';
-  return [{ step, facts: anomalyFacts(definition, kind), message }];
 }

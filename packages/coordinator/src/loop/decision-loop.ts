@@ -18,6 +18,7 @@ import { QuarantineKeeper, type QuarantineParts } from '../fleet/quarantine/keep
 import { JobSender, type JobSenderParts } from './job-sender.ts';
 import { newRoundId } from './round-id.ts';
 import { notify } from '../store/notifications.ts';
+import { WarningKeeper } from '../warnings/keeper.ts';
 import { WatchList } from './watch-list.ts';
 
 export interface LoopParts extends Pick<
@@ -86,6 +87,7 @@ export function openDecisionLoop(
   const brake = new FleetBrake({ watchList, clock, log });
   const lagMs = (): number => cycle.lagMs;
   const anomalies = new AnomalyKeeper({ ...judging, tenancy, lagMs });
+  const warnings = new WarningKeeper({ ...judging, tenancy });
   const cycle = new Cycle({
     ...judging,
     tenancy,
@@ -95,6 +97,7 @@ export function openDecisionLoop(
     jobs: new JobSender({ ...judging, sender, tenancy, brake }),
     onCommitted: (written) => {
       anomalies.observe(written);
+      warnings.observe(written);
       parts.onCommitted(written);
     },
     commit: commitContext(foundations, parts),
@@ -105,14 +108,15 @@ export function openDecisionLoop(
   };
   const on = { lease, alert: parts.onAlert };
   const news = newsFor({ database, ...parts }, { watchList, tenancy }, on);
-  const components = { keeper, tenancy, watchList, quarantine, brake, anomalies, cycle, news };
+  const components = { keeper, tenancy, watchList, quarantine, brake, cycle, news };
   return {
     cycle,
     anomalies,
     quarantine,
     brake,
     monitors: watchList,
-    start: () => startLoop(foundations, parts, components, closing),
+    start: () =>
+      startLoop(foundations, parts, { ...components, observers: [anomalies, warnings] }, closing),
     get isFresh() {
       return keeper.isFresh;
     },
@@ -131,7 +135,8 @@ interface Components {
   readonly watchList: WatchList;
   readonly quarantine: QuarantineKeeper;
   readonly brake: FleetBrake;
-  readonly anomalies: AnomalyKeeper;
+  /** They follow committed rounds. */
+  readonly observers: readonly (AnomalyKeeper | WarningKeeper)[];
   readonly cycle: Cycle;
   readonly news: News;
 }
@@ -139,7 +144,7 @@ interface Components {
 async function startLoop(
   { database, me }: Foundations,
   { clock, duties, log, shards }: LoopParts,
-  { keeper, tenancy, watchList, quarantine, brake, anomalies, cycle, news }: Components,
+  { keeper, tenancy, watchList, quarantine, brake, observers, cycle, news }: Components,
   closing: Closing,
 ): Promise<void> {
   closing.add(() => keeper.stop());
@@ -149,7 +154,7 @@ async function startLoop(
   await quarantine.start();
   closing.add(() => quarantine.stop());
   begin(new BrakeKeeper({ brake, database, clock, me, log }), closing);
-  begin(anomalies, closing);
+  for (const observer of observers) begin(observer, closing);
   begin(cycle, closing);
   await news.start();
   closing.add(() => news.stop());

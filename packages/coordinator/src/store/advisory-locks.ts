@@ -5,7 +5,7 @@
  * synchronise on it.
  *
  * Lock order: telling, channel, owner, dependencies, monitors, monitor, window; or quarantine,
- * trust; and events last. Locks of the same kind are taken in id order.
+ * trust; or warnings; and events last. Locks of the same kind are taken in id order.
  */
 import type { Queryable } from './database.ts';
 
@@ -23,6 +23,8 @@ const LOCKS = {
   trust: 7_070_011,
   /** Concurrent additions could quarantine too many regions. */
   quarantine: 7_070_014,
+  /** Monitors of different coordinators can share a warning. */
+  warnings: 7_070_059,
   /** Makes event rows visible in sequence order. */
   events: 7_070_004,
 } as const;

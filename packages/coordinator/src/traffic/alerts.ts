@@ -8,11 +8,12 @@ import {
   type TrafficBanResource,
 } from '@trustmonitor/protocol';
 import type { AnomalyMessage } from '../anomalies/message.ts';
-import { insertAlertEvents, isAlertOpen, type NewAlertEvent } from '../alerts/alerts-table.ts';
-import { anomalyFacts, anomalyKey } from '../alerts/facts.ts';
+import { isAlertOpen } from '../alerts/alerts-table.ts';
+import { anomalyKey } from '../alerts/facts.ts';
 import { pagesOf } from '../alerts/links.ts';
 import { runbookUrl } from '../alerts/runbooks.ts';
-import type { Database } from '../store/database.ts';
+import type { Database, Queryable } from '../store/database.ts';
+import { reportAnomaly } from '../warnings/index.ts';
 import { selectAlerting } from './traffic-table.ts';
 import { markNotified, selectNotifiedBans } from './bans/bans-table.ts';
 
@@ -37,16 +38,16 @@ export function notifyOfTraffic(news: TrafficNews, parts: NotifyParts): Promise<
   return parts.database.transaction(async (tx) => {
     const isOpen = await isAlertOpen(tx, anomalyKey(news.kind, news.monitor.id));
     if (isOpen === (news.problem !== null)) return false;
-    await insertAlertEvents(tx, [trafficEvent(news, isOpen, parts)]);
+    await report(tx, news, parts);
     return true;
   });
 }
 
-function trafficEvent(
+function report(
+  tx: Queryable,
   { kind, monitor, problem }: TrafficNews,
-  isOpen: boolean,
   { apiUrl, nowMs }: NotifyParts,
-): NewAlertEvent {
+): Promise<void> {
   const { id, name, runbook, check } = monitor;
   const at = formatTimestamp(nowMs);
   const isOver = problem === null;
@@ -66,8 +67,7 @@ function trafficEvent(
       runbook: runbookUrl(apiUrl, kind === 'traffic' ? 'monitor.anomalous' : 'traffic.flood'),
     },
   };
-  const step = isOver ? 'resolved' : isOpen ? 'updated' : 'opened';
-  return { step, facts: anomalyFacts(monitor, kind), message };
+  return reportAnomaly(tx, monitor, message, apiUrl);
 }
 
 const wordsOf = (name: string) => ({
@@ -103,7 +103,7 @@ export function notifyOfBans(parts: NotifyParts): Promise<void> {
       const isOpen = await isAlertOpen(tx, anomalyKey('ban', monitor.id));
       const isNews = problem === null ? isOpen : changed.has(service);
       if (!isNews) continue;
-      await insertAlertEvents(tx, [trafficEvent({ kind: 'ban', monitor, problem }, isOpen, parts)]);
+      await report(tx, { kind: 'ban', monitor, problem }, parts);
     }
   });
 }

@@ -183,6 +183,27 @@ export const PAYLOADS: readonly Payload[] = [
       'https://tm.example',
     ),
   ),
+  ...(['opened', 'updated', 'escalated', 'reminder', 'acknowledged', 'resolved'] as const).map(
+    (step): Payload => ({
+      type: `warning.${step}`,
+      at,
+      since: at,
+      warning: '01980f5e-0000-7000-8000-5f0e8a6b2d18',
+      key: 'warning/01980f5e-0000-7000-8000-5f0e8a6b2d18',
+      kind: 'slow',
+      severity: 'warning',
+      monitor: { id: 'checkout', name: HOSTILE, target: 'https://shop.example/' },
+      summary: `${HOSTILE} is slow`,
+      reason: 'Answers take longer than 2s: eu 2810 ms',
+      advice: null,
+      regions: ['eu'],
+      runbook: null,
+      links: {
+        warning: 'https://tm.example/warnings/01980f5e-0000-7000-8000-5f0e8a6b2d18',
+        runbook,
+      },
+    }),
+  ),
   TEST,
 ];
 

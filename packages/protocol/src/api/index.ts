@@ -33,3 +33,4 @@ export * from './tokens.ts';
 export * from './traffic.ts';
 export { PingResource } from './pings.ts';
 export * from './uptime.ts';
+export * from './warnings.ts';

@@ -7,7 +7,8 @@ import type { Timestamp } from '@trustmonitor/protocol';
 import { anomalyKey, burnKey } from '../facts.ts';
 import type { AnomalyMessage } from '../../anomalies/message.ts';
 import type { IncidentMessage } from '../incident-message.ts';
-import type { FlappingMessage, GroupMessage } from '../message.ts';
+import { isWarning, type FlappingMessage, type GroupMessage } from '../message.ts';
+import type { WarningMessage } from '../../warnings/message.ts';
 import type { Message } from '../announce.ts';
 import type { MonitoringMessage, NoticeMessage } from '../../self-monitoring/notices/message.ts';
 import type { SloMessage } from '../../slo/message.ts';
@@ -34,6 +35,7 @@ export function storiesOf(message: Message): Story[] {
 }
 
 export function storyOf(message: Message): Story {
+  if (isWarning(message)) return ofWarning(message);
   switch (message.type) {
     case 'incident.opened':
     case 'incident.escalated':
@@ -241,6 +243,29 @@ function ofFlags(message: FlagMessage): Story {
     keys: message.agents.map(({ agent }) => `agent/${agent}`),
     thread: message.summary,
     subject: 'monitoring',
+  };
+}
+
+function ofWarning(message: WarningMessage): Story {
+  const { type, monitor, reason, advice, regions, runbook, links } = message;
+  const isOver = type === 'warning.resolved';
+  return {
+    ...commonOf(message, isOver),
+    ...(type === 'warning.acknowledged' && { alert: 'acknowledge' }),
+    facts: [
+      fact('Monitor', monitor.name),
+      fact('Target', monitor.target),
+      fact(isOver ? 'Original reason' : 'Reason', reason),
+      ...listFact('Regions', regions),
+      ...factIf('What to do', isOver ? null : advice),
+      ...timeFacts(message, isOver),
+      ...runbookFacts(runbook),
+    ],
+    links: linksTo({ Warning: links.warning, Runbook: runbookOf(message) }),
+    severity: message.severity,
+    keys: [message.key],
+    thread: `Warning (${message.kind}): ${monitor.name}`,
+    subject: monitor.id,
   };
 }
 

@@ -1,5 +1,6 @@
 /** Deletes the API's expired data. Idempotent, so every replica runs it. */
 import type { FastifyInstance } from 'fastify';
+import { pruneWarnings } from '../../warnings/warnings-table.ts';
 import { pruneAlerts } from '../../alerts/alerts-table.ts';
 import { pruneTrafficBans } from '../../traffic/bans/bans-table.ts';
 import { pruneBans } from './routes/bans-table.ts';
@@ -34,6 +35,7 @@ export function startHousekeeping(
     attempt(pruneTrafficBans(database, RETENTION_DAYS));
     attempt(pruneNotices(database, RETENTION_DAYS));
     attempt(pruneAlerts(database, RETENTION_DAYS));
+    attempt(pruneWarnings(database, RETENTION_DAYS));
     attempt(pruneSessions(database));
     attempt(pruneSignInCodes(database));
   }, PRUNE_EVERY_MS);

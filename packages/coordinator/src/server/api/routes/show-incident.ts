@@ -106,7 +106,7 @@ function uniqueWarnings(stored: readonly StoredWarnings[]): (Warning & { region:
   return [...found.values()];
 }
 
-function showTrack({ channel, firstToldAtMs, toldAtMs, held }: Track): IncidentAlert {
+export function showTrack({ channel, firstToldAtMs, toldAtMs, held }: Track): IncidentAlert {
   const at = (ms: number | null) => (ms === null ? null : formatTimestamp(ms));
   return {
     channel,

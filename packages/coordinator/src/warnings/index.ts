@@ -1,0 +1,3 @@
+/** What other features may use of warnings. */
+export { reportProblems } from './report.ts';
+export { reportAnomaly } from './anomaly.ts';

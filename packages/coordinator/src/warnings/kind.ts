@@ -1,0 +1,53 @@
+/** The description of a kind of warning. To add one, add a file to `kinds/` and a line to its index. */
+import type { Monitor, Result, WarningName } from '@trustmonitor/protocol';
+import type { ClosedRound, MonitorState } from '@trustmonitor/quorum';
+
+/** What is wrong with a monitor, in the words of its warning. */
+export interface Problem {
+  /** One sentence that stands alone: `Shop is slow`. */
+  readonly summary: string;
+  /** What was seen. */
+  readonly reason: string;
+  /** What to do about it. */
+  readonly advice?: string | undefined;
+  readonly regions?: readonly string[];
+  /** Monitors with the same subject share one warning. Default: the monitor has its own. */
+  readonly subject?: string | undefined;
+  /** A higher stage is notified again. Default: 0. */
+  readonly stage?: number;
+}
+
+/** One committed round of one monitor. */
+export interface SeenRound {
+  readonly monitor: Monitor;
+  /** The engine's state after the round. */
+  readonly state: MonitorState;
+  readonly round: ClosedRound;
+  /** The round's attempts; those that are `final` voted. */
+  readonly results: readonly Result[];
+  /** This kind's open problems, also from before a restart. */
+  readonly open: readonly Problem[];
+  /** The monitor's setting for this kind. */
+  readonly limitMs: number;
+}
+
+export interface Judgement<Memory> {
+  /** Passed to the next round. Keep none for a healthy monitor: there may be 50,000. */
+  readonly memory?: Memory | undefined;
+  /** All of the kind's problems now, so an empty list resolves. Absent: the round tells nothing. */
+  readonly problems?: readonly Problem[] | undefined;
+}
+
+export interface WarningKind<Memory = unknown> {
+  readonly name: WarningName;
+  /** `outage`: routed like an incident that is down, so it pages. */
+  readonly route?: 'outage';
+  /** The memory is JSON, is written whenever it is a new object, and lasts until the check changes. */
+  readonly isStored?: true;
+  /** Default: every monitor. */
+  appliesTo?(monitor: Monitor): boolean;
+  /** Pure, and runs for every round. A kind without it calls `reportProblems` from its own task. */
+  judge?(seen: SeenRound, memory: Memory | undefined): Judgement<Memory>;
+}
+
+export const warningKind = <Memory = never>(kind: WarningKind<Memory>): WarningKind<Memory> => kind;

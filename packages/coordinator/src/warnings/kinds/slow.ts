@@ -1,0 +1,29 @@
+/** The monitor stays degraded: most regions need longer than `degradedAfter`, or a plugin warns. */
+import { formatDuration, warningsOf, type Result } from '@trustmonitor/protocol';
+import type { Problem, SeenRound } from '../kind.ts';
+import { lasting } from '../lasting.ts';
+
+export const SLOW = lasting({
+  name: 'slow',
+  look: (seen) => {
+    const { verdict } = seen.round;
+    if (verdict === 'degraded') return [problemOf(seen)];
+    if (verdict === 'up') return [];
+    // An outage interrupts the three minutes, but does not show that the monitor is fast again.
+    return seen.open.length === 0 && verdict === 'down' ? [] : undefined;
+  },
+});
+
+function problemOf({ monitor, round, results }: SeenRound): Problem {
+  const regions = round.votes.filter(({ slow }) => slow).map(({ region }) => region);
+  const slow = results.filter(({ final, region }) => final && regions.includes(region));
+  const plugin = slow.flatMap(warningsOf).find(({ code }) => code === 'plugin_warning');
+  if (plugin !== undefined) {
+    return { summary: `${monitor.name} is degraded`, reason: plugin.detail, regions };
+  }
+  const limit = formatDuration(monitor.check.degradedAfterMs ?? 0);
+  const reason = `Answers take longer than ${limit}: ${slow.map(timeOf).toSorted().join(', ')}`;
+  return { summary: `${monitor.name} is slow`, reason, regions };
+}
+
+const timeOf = ({ region, durationMs }: Result): string => `${region} ${durationMs} ms`;

@@ -1,0 +1,106 @@
+/**
+ * Turns what single rounds show into problems that last.
+ *
+ *     none      -- a round shows it --------------------------> suspected
+ *     suspected -- its regions answer without it -------------> none
+ *     suspected -- shown by enough rounds, for long enough ---> open
+ *     open      -- its regions answer without it, repeatedly -> none
+ *
+ * Steady rounds ask one region in turn, so a round of another region says little about a problem.
+ */
+import type { Judgement, Problem, SeenRound, WarningKind } from './kind.ts';
+
+interface Suspect {
+  readonly problem: Problem;
+  readonly sinceMs: number;
+  readonly shownRounds: number;
+  readonly isOpen: boolean;
+  /** Rounds since it was last shown, and those of them in which one of its regions answered. */
+  readonly unseenRounds: number;
+  readonly clearRounds: number;
+}
+
+export type Suspects = readonly Suspect[];
+
+export interface Patience {
+  /** Default: 2. */
+  readonly opensAfterRounds?: number;
+  /** Default: the monitor's setting. */
+  readonly opensAfterMs?: number;
+  /** Default: 2. */
+  readonly endsAfterRounds?: number;
+}
+
+interface Lasting extends Pick<WarningKind, 'name' | 'route' | 'appliesTo'>, Patience {
+  /** What this round shows; undefined if it tells nothing. */
+  readonly look: (seen: SeenRound) => readonly Problem[] | undefined;
+}
+
+export function lasting({ look, ...kind }: Lasting): WarningKind<Suspects> {
+  return { ...kind, judge: (seen, memory) => judgeLasting(seen, memory, look(seen), kind) };
+}
+
+export function judgeLasting(
+  seen: SeenRound,
+  memory: Suspects | undefined,
+  shown: readonly Problem[] | undefined,
+  patience: Patience,
+): Judgement<Suspects> {
+  if (shown === undefined) return { memory };
+  if (memory === undefined && shown.length + seen.open.length === 0) return {};
+  const before = memory ?? seen.open.map((problem) => ({ ...begun(problem, seen), isOpen: true }));
+  const suspects = [
+    ...shown.map((problem) => {
+      const known = before.find((one) => one.problem.subject === problem.subject);
+      return shownAgain(known ?? begun(problem, seen), problem, seen, patience);
+    }),
+    ...before
+      .filter(({ problem }) => !shown.some(({ subject }) => subject === problem.subject))
+      .flatMap((suspect) => notShown(suspect, seen, patience)),
+  ];
+  return {
+    memory: suspects.length === 0 ? undefined : suspects,
+    problems: suspects.filter(({ isOpen }) => isOpen).map(({ problem }) => problem),
+  };
+}
+
+function begun(problem: Problem, { round }: SeenRound): Suspect {
+  const counts = { shownRounds: 0, unseenRounds: 0, clearRounds: 0 };
+  return { ...counts, problem, sinceMs: round.openedAt, isOpen: false };
+}
+
+function shownAgain(
+  known: Suspect,
+  problem: Problem,
+  { round, limitMs }: SeenRound,
+  { opensAfterRounds = 2, opensAfterMs = limitMs }: Patience,
+): Suspect {
+  const shownRounds = known.shownRounds + 1;
+  const hasLasted = round.closedAt - known.sinceMs >= opensAfterMs;
+  const regions = new Set([...(known.problem.regions ?? []), ...(problem.regions ?? [])]);
+  return {
+    problem: { ...problem, regions: [...regions].toSorted() },
+    sinceMs: known.sinceMs,
+    shownRounds,
+    isOpen: known.isOpen || (hasLasted && shownRounds >= opensAfterRounds),
+    unseenRounds: 0,
+    clearRounds: 0,
+  };
+}
+
+function notShown(
+  suspect: Suspect,
+  { round }: SeenRound,
+  { endsAfterRounds = 2 }: Patience,
+): Suspect[] {
+  const { regions = [] } = suspect.problem;
+  const hasAnswered =
+    regions.length === 0 ||
+    round.votes.some(({ region, vote }) => vote !== 'abstain' && regions.includes(region));
+  const clearRounds = suspect.clearRounds + Number(hasAnswered);
+  const unseenRounds = suspect.unseenRounds + 1;
+  const needed = suspect.isOpen ? endsAfterRounds : 1;
+  // Its regions may have been drained or removed.
+  const isOver = clearRounds >= needed || unseenRounds > needed * round.members.length;
+  return isOver ? [] : [{ ...suspect, clearRounds, unseenRounds }];
+}

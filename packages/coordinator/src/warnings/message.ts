@@ -1,0 +1,67 @@
+/** The notification about a warning; also the webhook payload. */
+import type { Item, Severity } from '@trustmonitor/alerting';
+import {
+  formatTimestamp,
+  targetOf,
+  type Monitor,
+  type Timestamp,
+  type Uuid7,
+} from '@trustmonitor/protocol';
+import { pagesOf } from '../alerts/links.ts';
+import { runbookUrl } from '../alerts/runbooks.ts';
+import type { StoredWarning } from './warnings-table.ts';
+
+export interface WarningMessage {
+  readonly type: `warning.${Item['step']}`;
+  readonly at: Timestamp;
+  readonly since: Timestamp;
+  readonly warning: Uuid7;
+  /** The alert's name at receivers that track alerts. */
+  readonly key: string;
+  readonly kind: string;
+  readonly severity: Severity;
+  /** One of the monitors that see it. */
+  readonly monitor: { readonly id: string; readonly name: string; readonly target: string };
+  readonly summary: string;
+  readonly reason: string;
+  readonly advice: string | null;
+  readonly regions: readonly string[];
+  readonly runbook: string | null;
+  readonly links: {
+    readonly warning: string;
+    /** The built-in runbook, for monitors without one. */
+    readonly runbook: string;
+  };
+}
+
+export function warningMessage(
+  step: Item['step'],
+  warning: StoredWarning,
+  { monitor, atMs, apiUrl }: { monitor: Monitor; atMs: number; apiUrl: string },
+): WarningMessage {
+  const { id, alertKey, kind, severity, reason, advice, regions } = warning;
+  return {
+    type: `warning.${step}`,
+    at: formatTimestamp(atMs),
+    since: formatTimestamp(warning.openedAt.getTime()),
+    warning: id,
+    key: alertKey,
+    kind,
+    severity,
+    monitor: { id: monitor.id, name: monitor.name, target: targetOf(monitor.check) },
+    summary: summaryOf(step, warning),
+    reason,
+    advice,
+    regions,
+    runbook: monitor.runbook,
+    links: { warning: pagesOf(apiUrl).warning(id), runbook: runbookUrl(apiUrl, 'warning') },
+  };
+}
+
+function summaryOf(step: Item['step'], warning: StoredWarning): string {
+  const { summary, resolution, acknowledged } = warning;
+  if (step === 'resolved') return `Resolved: ${summary} (${resolution ?? ''})`;
+  if (step !== 'acknowledged' || acknowledged === null) return summary;
+  const { by, note } = acknowledged;
+  return `${by} acknowledged: ${summary}${note === null ? '' : ` (${note})`}`;
+}

@@ -1,0 +1,35 @@
+import Type, { type Static } from 'typebox';
+import { AlertSeverity } from '../routing.ts';
+import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { IncidentAlert } from './incidents.ts';
+
+/** A problem that is not an outage. It costs no uptime and is not signed. */
+export const WarningResource = Strict({
+  id: Uuid7,
+  kind: Type.String({ examples: ['certificate'], description: 'See docs/warnings.md.' }),
+  severity: AlertSeverity,
+  state: Type.Enum(['open', 'resolved']),
+  summary: Type.String(),
+  reason: Type.String(),
+  /** What to do about it. */
+  advice: Nullable(Type.String()),
+  /** The first 100 monitors that see it; once it is resolved, that saw it. */
+  monitors: Type.Array(Slug),
+  monitorCount: Type.Integer({ minimum: 0 }),
+  regions: Type.Array(Type.String()),
+  openedAt: Timestamp,
+  resolvedAt: Nullable(Timestamp),
+  /** Why it was resolved. */
+  resolution: Nullable(Type.String()),
+  acknowledged: Nullable(
+    Strict({ by: Type.String(), at: Timestamp, note: Nullable(Type.String()) }),
+  ),
+});
+export type WarningResource = Static<typeof WarningResource>;
+
+export const WarningDetail = Strict({
+  ...WarningResource.properties,
+  /** The channels that it is routed to, and what holds their notifications back. */
+  alerts: Type.Array(IncidentAlert),
+});
+export type WarningDetail = Static<typeof WarningDetail>;
