@@ -2,6 +2,7 @@
 import type { CheckDefinition, Failure } from '@trustmonitor/protocol';
 import { judge } from './assertions/judge.ts';
 import { toFailure } from './failure.ts';
+import { unlessTurnedAway } from './http/turned-away.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { Run } from './run.ts';
 import { cluesIn } from './why/answer.ts';
@@ -24,7 +25,7 @@ export async function attempt(
   } finally {
     run.close();
   }
-  const report = run.report(failure);
+  const report = run.report(unlessTurnedAway(failure, run.answer, check.assertions));
   if (context.investigate !== true || report.outcome !== 'down') return report;
   const clues = cluesIn(run, check);
   return clues.length === 0 ? report : { ...report, clues };

@@ -12,7 +12,9 @@ import { resolveTarget } from './net/resolve.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { Run } from './run.ts';
 
-const LOCAL_FAILURES: ReadonlySet<string> = new Set([
+const UNMEASURED: ReadonlySet<string> = new Set([
+  'blocked',
+  'rate_limited',
   'job_late',
   'job_expired',
   'agent_overloaded',
@@ -59,10 +61,8 @@ function combine(parts: readonly Part[], lookup: Attempt, resolveUs: number | nu
       .filter(({ attempt }) => attempt.outcome === outcome)
       .toSorted((a, b) => b.attempt.durationMs - a.attempt.durationMs);
   const [up, down, abstaining] = [by('up'), by('down'), by('abstain')];
-  // An address that this agent had no time or resources for may be the one that serves users.
-  const unjudged = abstaining.find(({ attempt }) =>
-    LOCAL_FAILURES.has(attempt.failure?.class ?? ''),
-  );
+  // An address that this agent could not measure may be the one that serves users.
+  const unjudged = abstaining.find(({ attempt }) => UNMEASURED.has(attempt.failure?.class ?? ''));
   const main = up[0] ?? unjudged ?? down[0] ?? abstaining[0];
   if (main === undefined) return lookup;
   const { attempt } = main;

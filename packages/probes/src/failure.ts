@@ -123,10 +123,9 @@ const CONNECT_CLASSES: Readonly<Record<string, FailureClass>> = {
   ECONNABORTED: 'connect_reset',
 };
 
-/** This machine has run out of something: descriptors, memory, processes. `EFILE` is c-ares'. */
+/** This machine has run out of something: descriptors, memory, processes. */
 const EXHAUSTED: ReadonlySet<string> = new Set([
   'EAGAIN',
-  'EFILE',
   'EMFILE',
   'ENFILE',
   'ENOBUFS',

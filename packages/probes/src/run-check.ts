@@ -1,6 +1,11 @@
 /** Runs a check with its retry policy, under one deadline. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { failureClassV1, type CheckDefinition, type FailureClassV1 } from '@trustmonitor/protocol';
+import {
+  failureClassV1,
+  retryAfterMs,
+  type CheckDefinition,
+  type FailureClassV1,
+} from '@trustmonitor/protocol';
 import { checkEachAddress } from './each-address.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { probeOf } from './registry.ts';
@@ -19,7 +24,7 @@ const ERROR_RESPONSES: ReadonlySet<FailureClassV1> = new Set(['server_error', 'c
  * Runs the check until it is up, or out of retries or time. The last attempt is final.
  *
  * Only the policy's failure classes are retried, never internal errors. Backoff is exponential with
- * full jitter, except after an error response (429, 5xx): then it is the full backoff, or
+ * full jitter, except after an error response (4xx, 5xx): then it is the full backoff, or
  * `Retry-After` if that is longer. The check's timeout covers all attempts.
  */
 export async function runCheck(
@@ -75,14 +80,5 @@ function waitBeforeRetry(
   if (last.outcome === 'abstain' || !classes.includes(failure)) return null;
   const fullMs = backoffMs * 2 ** (attempts.length - 1);
   if (!ERROR_RESPONSES.has(failure)) return Math.round(random() * fullMs);
-  return Math.max(fullMs, retryAfterMs(last));
-}
-
-/** `Retry-After` of a 429 or 503 (RFC 9110 section 10.2.3): seconds, or a date. */
-function retryAfterMs({ response }: Attempt): number {
-  const value = response?.headers['retry-after'];
-  if (value === undefined || (response?.status !== 429 && response?.status !== 503)) return 0;
-  if (/^\d{1,9}$/.test(value)) return Number(value) * 1_000;
-  const at = Date.parse(value);
-  return Number.isNaN(at) ? 0 : Math.max(0, at - Date.now());
+  return Math.max(fullMs, last.response === null ? 0 : retryAfterMs(last.response, Date.now()));
 }

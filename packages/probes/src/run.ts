@@ -95,9 +95,9 @@ export class Run {
 
   /**
    * Runs one asynchronous step under the deadline. `begin` must register its cleanup with
-   * `onClose`. On a read timeout, `atDeadline` may return a partial result instead.
+   * `onClose`.
    */
-  step<T>(stage: Stage, begin: Begin<T>, atDeadline?: () => T | null): Promise<T> {
+  step<T>(stage: Stage, begin: Begin<T>): Promise<T> {
     this.stage = stage;
     this.handOver();
     return new Promise<T>((resolve, reject) => {
@@ -105,15 +105,7 @@ export class Run {
         reject(this.stopped);
         return;
       }
-      this.waiting.push(
-        atDeadline === undefined
-          ? reject
-          : (failure) => {
-              const partial = failure.failureClass === 'read_timeout' ? atDeadline() : null;
-              if (partial === null) reject(failure);
-              else resolve(partial);
-            },
-      );
+      this.waiting.push(reject);
       begin(resolve, reject);
     });
   }

@@ -325,15 +325,16 @@ const CASES: readonly Case[] = [
   },
 ];
 
-/** Raised by the agent, the coordinator or plugins, and tested there. */
+/** Raised by the agent, the coordinator or plugins, and tested there; or in `turned-away.test.ts`. */
 const TESTED_ELSEWHERE: readonly FailureClass[] = [
   'agent_offline',
   'agent_overloaded',
-  'job_late',
   'heartbeat_missed',
   'heartbeat_failed',
   'plugin_critical',
   'plugin_unknown',
+  'blocked',
+  'rate_limited',
 ];
 
 describe('failure classes', () => {

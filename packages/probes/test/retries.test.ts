@@ -52,7 +52,7 @@ describe('retries', () => {
     const target = await using(
       startHttpTarget((_request, response) => {
         times.push(performance.now());
-        if (times.length === 1) response.writeHead(429, { 'retry-after': '1' }).end();
+        if (times.length === 1) response.writeHead(503, { 'retry-after': '1' }).end();
         else response.end();
       }),
     );
@@ -62,7 +62,7 @@ describe('retries', () => {
       retries: { ...check.retries, classes: ['client_error', 'server_error'] as FailureClassV1[] },
     };
     const attempts = await runCheck(asked, contextOf({ secrets }), () => 0);
-    expect(attempts.map(wordFor)).toEqual(['client_error', 'up']);
+    expect(attempts.map(wordFor)).toEqual(['server_error', 'up']);
     expect(times[1]! - times[0]!).toBeGreaterThanOrEqual(990);
 
     target.handler = (_request, response) => response.writeHead(503, { 'retry-after': '60' }).end();

@@ -4,7 +4,7 @@ import { Code, Strict } from './schema.ts';
 
 /**
  * `transport`: no response exists. `application`: a valid response that is wrong. `own`: the
- * agent's fault, never the target's. `policy`: we refused to probe.
+ * agent's fault, never the target's. `policy`: we refused to probe, or were refused.
  */
 export type FailureKind = 'transport' | 'application' | 'own' | 'policy';
 
@@ -27,6 +27,7 @@ const transport = factsOf('transport', 'target');
 const application = factsOf('application', 'target');
 const own = factsOf('own', 'self');
 const policy = factsOf('policy', 'self');
+const turnedAway = factsOf('policy', 'network');
 
 /**
  * The classes of format 1 of signed results. Closed: its readers, and agents that take a retry
@@ -103,11 +104,16 @@ const SINCE_FORMAT_2 = {
     ...transport('the server does not send its intermediate certificate'),
     countsAs: 'tls_cert_untrusted',
   },
+  /** A browser would pass the challenge, so the answer says nothing about what users get. */
+  blocked: { ...turnedAway('a bot challenge blocks the check'), countsAs: 'blocked_target' },
+  rate_limited: { ...turnedAway('the check is rate limited'), countsAs: 'blocked_target' },
 } as const satisfies Record<string, ClassFacts & { readonly countsAs: FailureClassV1 }>;
 
 /** Every class that this release produces. Newer agents may send others. */
 export const FAILURE_CLASSES = { ...FORMAT_1, ...SINCE_FORMAT_2 };
 export type FailureClass = keyof typeof FAILURE_CLASSES;
+/** Schema of the classes that this release produces. */
+export const FailureClass = Type.Enum(Object.keys(FAILURE_CLASSES) as FailureClass[]);
 
 /** Maps a class to its format 1 equivalent. */
 export function failureClassV1(name: string): FailureClassV1 {
@@ -123,6 +129,11 @@ export function failureWords(name: string): string {
   return Object.hasOwn(FAILURE_CLASSES, name)
     ? FAILURE_CLASSES[name as FailureClass].words
     : name.replaceAll('_', ' ');
+}
+
+/** Whether the target answered, but would not be measured. Neither it nor the agent is at fault. */
+export function isTurnedAway(name: string | undefined): name is 'blocked' | 'rate_limited' {
+  return name === 'blocked' || name === 'rate_limited';
 }
 
 /** Whose fault: only failures attributed to `target` or `resolver` count as `down`. */

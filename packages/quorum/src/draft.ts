@@ -28,6 +28,7 @@ function copyOf(state: MonitorState): Required<MonitorState> {
     unknown: state.unknown,
     rotation: state.rotation,
     wantsRoundAt: state.wantsRoundAt,
+    pausedUntil: state.pausedUntil ?? 0,
     pastRounds: state.pastRounds,
   };
 }

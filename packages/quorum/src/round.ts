@@ -5,6 +5,7 @@
  *     none     -- due, otherwise ----------------------> verify    ask every region
  *     primary  -- a plain up --------------------------> closed    `up`
  *     primary  -- the votes so far decide -------------> closed    there is no other region
+ *     primary  -- a rate limit (`turned-away.ts`) -----> closed    `unknown`
  *     primary  -- the first of them abstains ----------> primary   ask the next one in turn
  *     primary  -- any other vote, or the deadline -----> verify    ask all others; votes stay
  *     verify   -- half time, some silent --------------> verify    ask those again
@@ -21,6 +22,7 @@ import type { Member, Uuid7, Verdict } from '@trustmonitor/protocol';
 import { change, emit, type Draft } from './draft.ts';
 import { settle } from './settle.ts';
 import { decideRound, requiredOf } from './tally.ts';
+import { holdsBack, isRateLimited, pauseAfter } from './turned-away.ts';
 import type {
   CountedVote,
   EngineEvent,
@@ -43,6 +45,7 @@ export function openRound(draft: Draft, due: RoundDue): void {
     emit(draft, { type: 'round.skipped', round: due.round, open: state.round.id, at });
     return;
   }
+  if (holdsBack(draft)) return;
   const members = inOrder(due.members);
   const required = requiredOf(state.config.policy.quorum, due.members);
   const unasked = unaskedOf(members, due, required);
@@ -76,6 +79,7 @@ export function castVotes(draft: Draft, round: Uuid7, votes: readonly CountedVot
   const { round: open } = draft.state;
   if (open === null || counted.length === 0) return;
   if (open.phase === 'primary' && counted.some(isPlainUp)) close(draft, open, 'up');
+  else if (open.phase === 'primary' && isRateLimited(open)) close(draft, open, 'unknown');
   else if (!closeIfDecided(draft, open) && open.phase === 'primary') askMore(draft, open);
 }
 
@@ -147,9 +151,13 @@ function nextPrimary(
 }
 
 /** One region's vote is enough only while the monitor is fully healthy. */
-function rotates({ config, verdict, streak, unknown, grey }: MonitorState): boolean {
-  const steady = verdict === 'up' && streak === null && unknown === null && grey.score === 0;
-  return config.mode === 'rotate' && steady;
+function rotates({ config, verdict, standing, streak, unknown, grey }: MonitorState): boolean {
+  // A target that turns regions away must not get more requests than a healthy one.
+  const isWell =
+    unknown === null
+      ? verdict === 'up'
+      : unknown.turnedAway === true && (standing ?? 'up') === 'up';
+  return config.mode === 'rotate' && isWell && streak === null && grey.score === 0;
 }
 
 /** Starts a phase: `regions`, or all that were not asked yet, get a job. */
@@ -228,4 +236,5 @@ function close(draft: Draft, round: OpenRound, verdict: Verdict): void {
   change(draft, { round: null, pastRounds: withPastRound(draft.state, id) });
   emit(draft, { type: 'round.closed', round: closed });
   settle(draft, closed);
+  pauseAfter(draft, closed);
 }

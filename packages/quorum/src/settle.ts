@@ -8,8 +8,8 @@
  *                down, partial -- recovered --------------------> up       incident resolves
  *                partial, no incident -- no group upholds it ---> up       shown as degraded
  *
- *     visible    unknown    after two undecided rounds in a row, until a round agrees with the
- *                           standing or another standing is confirmed
+ *     visible    unknown    after two undecided rounds in a row, or one that the target turned away,
+ *                           until a round agrees with the standing or another standing is confirmed
  *                degraded   while the standing is up and failures are intermittent (`grey.ts`)
  *                otherwise  the standing
  *
@@ -29,6 +29,7 @@ import {
   roundsFor,
 } from './streak.ts';
 import { failingGroups, silentGroups } from './tally.ts';
+import { wasTurnedAway } from './turned-away.ts';
 import type { ClosedRound, MonitorState, Standing, Streak } from './types.ts';
 
 /** An alert about the monitoring itself waits for a second round, as any other does. */
@@ -39,7 +40,8 @@ const UNKNOWN_RETRY_MS = 1_000;
 
 export function settle(draft: Draft, round: ClosedRound): void {
   if (round.verdict === 'unknown') {
-    noteUndecided(draft, round);
+    if (wasTurnedAway(round)) noteTurnedAway(draft, round);
+    else noteUndecided(draft, round);
     return;
   }
   noteDecided(draft, round);
@@ -54,7 +56,9 @@ function standingOf({ standing }: MonitorState): Standing {
 }
 
 function noteUndecided(draft: Draft, round: ClosedRound): void {
-  const before = draft.state.unknown ?? { since: round.openedAt, rounds: 0, alerted: false };
+  const { unknown } = draft.state;
+  const isNew = unknown === null || unknown.turnedAway === true;
+  const before = isNew ? { since: round.openedAt, rounds: 0, alerted: false } : unknown;
   const rounds = before.rounds + 1;
   const alerts = rounds >= UNKNOWN_ROUNDS && !before.alerted;
   const at = round.closedAt;
@@ -64,6 +68,13 @@ function noteUndecided(draft: Draft, round: ClosedRound): void {
   });
   if (!alerts) return;
   emit(draft, { type: 'monitoring.unknown', since: before.since, at });
+  show(draft, 'unknown', round);
+}
+
+function noteTurnedAway(draft: Draft, round: ClosedRound): void {
+  noteDecided(draft, round);
+  const unknown = { since: round.openedAt, rounds: 0, alerted: false, turnedAway: true };
+  change(draft, { unknown, wantsRoundAt: null });
   show(draft, 'unknown', round);
 }
 

@@ -86,8 +86,17 @@ export function suspend(state: MonitorState): MonitorState {
 }
 
 /** Copies only the vote's own fields, to keep others out of the stored state. */
-function castOf({ agent, region, vote, slow, partly }: CountedVote): CountedVote {
-  return { agent, region, vote, slow, ...(partly === true && { partly }) };
+function castOf(cast: CountedVote): CountedVote {
+  const { agent, region, vote, slow, partly, turnedAway, retryAfterMs } = cast;
+  return {
+    agent,
+    region,
+    vote,
+    slow,
+    ...(partly === true && { partly }),
+    ...(turnedAway !== undefined && { turnedAway }),
+    ...(retryAfterMs !== undefined && { retryAfterMs }),
+  };
 }
 
 /** Discards the old revision's rounds, which say nothing about the new one. An open incident and its standing stay. */
@@ -104,5 +113,6 @@ function revise(draft: Draft, revision: number, config: EngineConfig): void {
     upheldBy: [],
     grey: NO_GREY,
     wantsRoundAt: clock,
+    pausedUntil: 0,
   });
 }

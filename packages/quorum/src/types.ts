@@ -28,6 +28,10 @@ export interface CountedVote {
   readonly slow: boolean;
   /** `up` at only some addresses. */
   readonly partly?: boolean;
+  /** Why the vote abstains, if the target refused to be measured: see `turned-away.ts`. */
+  readonly turnedAway?: 'blocked' | 'rate_limited';
+  /** How long a 429 asks all regions to wait. */
+  readonly retryAfterMs?: number;
 }
 
 /** `primary`: one region was asked. `verify`: all members were. */
@@ -101,6 +105,8 @@ export interface UnknownEpisode {
   readonly rounds: number;
   /** Whether `monitoring.unknown` was emitted. */
   readonly alerted: boolean;
+  /** Whether the target turned the latest round away. */
+  readonly turnedAway?: boolean;
 }
 
 /** One monitor's state, persisted as JSON after each step. */
@@ -124,6 +130,8 @@ export interface MonitorState {
   readonly rotation: number;
   /** Asks for a round sooner than the schedule; null when the schedule will do. */
   readonly wantsRoundAt: number | null;
+  /** No round opens before this, as the target asked. */
+  readonly pausedUntil?: number;
   /** Recent finished rounds, newest first, to distinguish late votes from foreign ones. */
   readonly pastRounds: readonly Uuid7[];
 }

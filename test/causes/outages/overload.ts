@@ -1,15 +1,23 @@
-import type { Outage } from '../support/stage.ts';
+import type { Outage, Stage } from '../support/stage.ts';
+
+function count429AsDown(stage: Stage): void {
+  stage.monitor = { ...stage.monitor, assertions: ['status < 400', 'status != 429'] };
+}
 
 export const OVERLOAD: readonly Outage[] = [
   {
     id: 'rate-limited',
     truth: /^a rate limit$/,
+    prepare: count429AsDown,
     begin: ({ site }) => site.configure('limit_req zone=all; limit_req_status 429;'),
   },
   {
     id: 'rate-limited-after-deploy',
     truth: /^a rate limit$/,
-    prepare: (stage) => stage.deploy(),
+    prepare: (stage) => {
+      count429AsDown(stage);
+      return stage.deploy();
+    },
     begin: ({ site }) => site.configure('limit_req zone=all; limit_req_status 429;'),
   },
   {

@@ -26,6 +26,7 @@ import { step, type Effect, type EngineEvent, type MonitorState } from '@trustmo
 import type { Loggable } from '../evidence/log/append.ts';
 import { missedTicks, nextTick } from './schedule.ts';
 import type { BatchRow, ResultRow } from '../store/results.ts';
+import { readRefusal } from './turned-away.ts';
 import { NONE_HEARD, membersOf, type Watched, type WatchList } from './watch-list.ts';
 
 export type Ask = Extract<Effect, { type: 'ask' }>;
@@ -263,6 +264,7 @@ export class Decisions {
       vote: result.outcome,
       slow: result.outcome === 'up' && isSlow(result, watched.definition.check),
       partly: isPartlyUp(result, watched.definition.check),
+      ...readRefusal(result),
     });
     return effects.some((effect) => effect.type === 'vote.counted');
   }

@@ -5,7 +5,8 @@ import type { GrpcCheck } from '@trustmonitor/protocol';
 import { attempt } from '../attempt.ts';
 import { closedFailure, codeOf, ProbeFailure, socketFailure } from '../failure.ts';
 import { percentDecoded } from '../http/charset.ts';
-import { MAX_SESSION_MB } from '../http/http2.ts';
+import { headOf, MAX_SESSION_MB } from '../http/http2.ts';
+import { recordHead } from '../http/record.ts';
 import { connectTo } from '../net/connect.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
@@ -58,6 +59,7 @@ function callHealth(run: Run, check: GrpcCheck, socket: Socket): Promise<Buffer>
     stream.on('response', (fields) => {
       run.mark('processingUs', startedAt);
       headers = fields;
+      if (fields[':status'] !== 200) recordHead(run, check.assertions, headOf(fields));
     });
     stream.on('trailers', (fields: IncomingHttpHeaders) => {
       headers = { ...headers, ...fields };

@@ -11,6 +11,7 @@ import { loginRefusal } from '../http/proxy.ts';
 import { recordContent, recordHead, recordShape } from '../http/record.ts';
 import { Redirects } from '../http/redirects.ts';
 import { isJsonType } from '../http/response-shape.ts';
+import { challengeIn } from '../http/turned-away.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
 
@@ -34,6 +35,8 @@ async function sendHop(run: Run, check: HttpCheck, redirects: Redirects): Promis
   const { content } = await exchange(run, socket, sent, (head) => {
     recordHead(run, check.assertions, head);
     if (head.status === 407 && proxy !== undefined) throw loginRefusal(proxy);
+    const challenge = challengeIn(head);
+    if (challenge !== null) throw challenge;
     isLast = !redirects.follow(head);
     if (!isLast) return null;
     recordShape(run, head);
@@ -57,12 +60,14 @@ function collectorFor(run: Run, check: HttpCheck, head: ResponseHead): ContentCo
   });
 }
 
-/** Endless responses: events, camera feeds, radio. */
+/** Endless responses: events, camera feeds, radio. Any other body must end in time. */
 function isStream({ headers }: ResponseHead): boolean {
   const type = headers.get('content-type') ?? '';
   if (/^\s*(?:text\/event-stream|multipart\/x-mixed-replace)\b/i.test(type)) return true;
-  return !headers.has('content-length') && /^\s*(?:audio|video)\//i.test(type);
+  return !headers.has('content-length') && STREAMED.test(type);
 }
+
+const STREAMED = /^\s*(?:audio\/|video\/|application\/(?:ogg|x-ndjson|json-seq|stream\+json)\b)/i;
 
 /** The whole body for assertions and excerpts; a limited amount of other JSON and of error pages. */
 function bytesToKeep(

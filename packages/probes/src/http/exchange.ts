@@ -84,15 +84,4 @@ export class Intake {
     if (this.response !== null) this.run.mark('transferUs', this.phaseAt);
     return this.response;
   }
-
-  /**
-   * If nothing inspects the body, a response whose body times out still counts, timed up to its
-   * headers. Otherwise null.
-   */
-  endUnread(): Response | null {
-    if (this.response?.content?.skip() !== true) return null;
-    this.run.endAt(this.phaseAt);
-    this.run.warn('http_content_unfinished', 'the content did not end before the deadline');
-    return this.response;
-  }
 }

@@ -20,30 +20,26 @@ export const exchangeHttp1: Exchange = (run, socket, request, contentOf) => {
     reader.end(isSecure) ||
     (reader.missingBytes > 0 && intake.content?.mayEndBefore(reader.missingBytes) === true);
 
-  return run.step(
-    'exchange',
-    (done, fail) => {
-      const take = (isComplete: () => boolean): void => {
-        try {
-          const response = isComplete() ? intake.end() : null;
-          if (response === null) return;
-          // A close is no longer a failure, and creating an unused error costs a stack trace.
-          socket.removeAllListeners('close').pause();
-          done(response);
-        } catch (error) {
-          socket.pause();
-          fail(error);
-        }
-      };
-      socket.once('data', () => intake.begin());
-      socket.on('data', (chunk: Buffer) => take(() => reader.feed(chunk)));
-      socket.once('end', () => take(isCompleteAtEnd));
-      socket.once('error', (error) => fail(socketFailure(error, 'exchange')));
-      socket.once('close', () => fail(closedFailure('exchange')));
-      socket.write(serialise(request));
-    },
-    () => (reader.missingBytes > 0 ? null : intake.endUnread()),
-  );
+  return run.step('exchange', (done, fail) => {
+    const take = (isComplete: () => boolean): void => {
+      try {
+        const response = isComplete() ? intake.end() : null;
+        if (response === null) return;
+        // A close is no longer a failure, and creating an unused error costs a stack trace.
+        socket.removeAllListeners('close').pause();
+        done(response);
+      } catch (error) {
+        socket.pause();
+        fail(error);
+      }
+    };
+    socket.once('data', () => intake.begin());
+    socket.on('data', (chunk: Buffer) => take(() => reader.feed(chunk)));
+    socket.once('end', () => take(isCompleteAtEnd));
+    socket.once('error', (error) => fail(socketFailure(error, 'exchange')));
+    socket.once('close', () => fail(closedFailure('exchange')));
+    socket.write(serialise(request));
+  });
 };
 
 function serialise(request: WireRequest): string {

@@ -23,45 +23,41 @@ const MAX_INTERIM_RESPONSES = 64;
  */
 export const exchangeHttp2: Exchange = (run, socket, request, contentOf) => {
   const intake = new Intake(run, contentOf);
-  return run.step(
-    'exchange',
-    (done, fail) => {
-      const session = connect(request.url.origin, {
-        createConnection: () => socket,
-        maxSessionMemory: MAX_SESSION_MB,
-        maxHeaderListPairs: MAX_HEADER_LINES,
-        settings: { enablePush: false, maxHeaderListSize: MAX_HEAD_BYTES },
-      });
-      run.onClose(() => session.destroy());
-      const stream = session.request(headersOf(request), { endStream: request.body === null });
-      const take = (isComplete: () => boolean): void => {
-        try {
-          const response = isComplete() ? intake.end() : null;
-          if (response === null) return;
-          stream.removeAllListeners('close').pause();
-          done(response);
-        } catch (error) {
-          fail(error);
-        }
-      };
-      let interim = 0;
-      session.on('error', (error: Error) => fail(http2Failure(error, stream)));
-      stream.on('error', (error: Error) => fail(http2Failure(error, stream)));
-      stream.on('close', () => fail(closedFailure('exchange')));
-      stream.on('headers', () => {
-        interim += 1;
-        if (interim > MAX_INTERIM_RESPONSES) fail(malformed('too many interim responses'));
-      });
-      stream.on('response', (fields) => {
-        intake.begin();
-        take(() => !intake.takeHead(headOf(fields)));
-      });
-      stream.on('data', (chunk: Buffer) => take(() => !intake.takeContent(chunk)));
-      stream.on('end', () => take(() => true));
-      if (request.body !== null) stream.end(request.body);
-    },
-    () => intake.endUnread(),
-  );
+  return run.step('exchange', (done, fail) => {
+    const session = connect(request.url.origin, {
+      createConnection: () => socket,
+      maxSessionMemory: MAX_SESSION_MB,
+      maxHeaderListPairs: MAX_HEADER_LINES,
+      settings: { enablePush: false, maxHeaderListSize: MAX_HEAD_BYTES },
+    });
+    run.onClose(() => session.destroy());
+    const stream = session.request(headersOf(request), { endStream: request.body === null });
+    const take = (isComplete: () => boolean): void => {
+      try {
+        const response = isComplete() ? intake.end() : null;
+        if (response === null) return;
+        stream.removeAllListeners('close').pause();
+        done(response);
+      } catch (error) {
+        fail(error);
+      }
+    };
+    let interim = 0;
+    session.on('error', (error: Error) => fail(http2Failure(error, stream)));
+    stream.on('error', (error: Error) => fail(http2Failure(error, stream)));
+    stream.on('close', () => fail(closedFailure('exchange')));
+    stream.on('headers', () => {
+      interim += 1;
+      if (interim > MAX_INTERIM_RESPONSES) fail(malformed('too many interim responses'));
+    });
+    stream.on('response', (fields) => {
+      intake.begin();
+      take(() => !intake.takeHead(headOf(fields)));
+    });
+    stream.on('data', (chunk: Buffer) => take(() => !intake.takeContent(chunk)));
+    stream.on('end', () => take(() => true));
+    if (request.body !== null) stream.end(request.body);
+  });
 };
 
 /** Not allowed in HTTP/2 (RFC 9113 section 8.2.2). */
@@ -87,7 +83,7 @@ function headersOf(request: WireRequest): OutgoingHttpHeaders {
   };
 }
 
-function headOf(fields: IncomingHttpHeaders & IncomingHttpStatusHeader): ResponseHead {
+export function headOf(fields: IncomingHttpHeaders & IncomingHttpStatusHeader): ResponseHead {
   const headers = new Map<string, string>();
   for (const [name, value] of Object.entries(fields)) {
     if (name.startsWith(':') || value === undefined) continue;

@@ -6,6 +6,7 @@ import { withoutSecrets } from '../secrets.ts';
 import type { Content, ContentCollector } from './content.ts';
 import type { ResponseHead } from './response-head.ts';
 import { headerNamesOf, isJsonType, jsonShapeOf } from './response-shape.ts';
+import { tellingHeaders } from './turned-away.ts';
 
 const MAX_HEADER_CHARS = 512;
 
@@ -33,6 +34,7 @@ export function recordHead(run: Run, assertions: readonly Assertion[], head: Res
   run.answer.headers = head.headers;
   run.seen.headers = {};
   for (const name of KEPT_HEADERS) keep(run, head, name);
+  for (const name of tellingHeaders(head)) keep(run, head, name);
   for (const assertion of assertions) {
     if (assertion.subject === 'header') keep(run, head, assertion.name);
   }

@@ -1,18 +1,20 @@
 /**
  * Names to addresses: the hosts file, then the name servers.
  *
- * Uses c-ares, since `getaddrinfo` blocks one of four threads. Each lookup gets a new resolver,
- * because c-ares caches answers per channel.
+ * `getaddrinfo` would block one of four threads, and may answer from a cache.
  */
-import { Resolver } from 'node:dns/promises';
+import { setMaxListeners } from 'node:events';
 import type { IpFamily } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
-import { codeOf, isExhausted, ProbeFailure } from '../failure.ts';
+import { ProbeFailure, toProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
-import { addressesFromHosts, candidateNames } from './system-names.ts';
+import { askResolvers } from './ask-resolvers.ts';
+import { addressesFromHosts, candidateNames, systemNameServers } from './system-names.ts';
 
 /** How long to wait for the second address family (RFC 8305 section 3). */
 const RESOLUTION_DELAY_MS = 50;
+
+const TYPES = { any: ['A', 'AAAA'], ipv4: ['A'], ipv6: ['AAAA'] } as const;
 
 export interface Answers {
   /** IPv4 before IPv6. */
@@ -30,13 +32,12 @@ export async function lookUp(run: Run, name: string, family: IpFamily): Promise<
 
   // With custom name servers, the search list is not applied.
   const names = settings?.servers === undefined ? await candidateNames(name) : [name];
+  const servers = settings?.servers ?? (await systemNameServers());
   let failure: unknown = null;
   for (const candidate of names) {
     try {
       return await run.step('resolve', (done, fail) => {
-        const resolver = makeResolver(run);
-        run.onClose(() => resolver.cancel());
-        resolveBoth(resolver, candidate, family).then(done, fail);
+        resolveBoth(run, servers, candidate, family).then(done, fail);
       });
     } catch (error) {
       // Only NXDOMAIN continues the search; an outage must not look like a missing name.
@@ -47,64 +48,48 @@ export async function lookUp(run: Run, name: string, family: IpFamily): Promise<
   throw failure;
 }
 
-function makeResolver(run: Run): Resolver {
-  // c-ares doubles the timeout with each try (1, 2, 4 s); allow enough tries to reach the deadline.
-  const remainingMs = Math.max(1, run.remainingMs());
-  const timeout = Math.max(50, Math.min(1_000, Math.ceil(remainingMs / 3)));
-  const tries = Math.max(3, Math.ceil(Math.log2(remainingMs / timeout + 1)));
-  const resolver = new Resolver({ timeout, tries });
-  const servers = run.context.resolver?.servers;
-  if (servers !== undefined) resolver.setServers(servers);
-  return resolver;
-}
-
-/** Waits for both families, but at most `RESOLUTION_DELAY_MS` after the first. */
-async function resolveBoth(resolver: Resolver, name: string, family: IpFamily): Promise<Answers> {
-  const found: { 4: readonly string[]; 6: readonly string[] } = { 4: [], 6: [] };
-  const codes: string[] = [];
-  const query = async (version: 4 | 6): Promise<void> => {
+/** Waits for both families, but at most `RESOLUTION_DELAY_MS` after the first address. */
+async function resolveBoth(
+  run: Run,
+  servers: readonly string[],
+  name: string,
+  family: IpFamily,
+): Promise<Answers> {
+  const closing = new AbortController();
+  setMaxListeners(0, closing.signal);
+  // A reason spares the stack trace of the default one.
+  run.onClose(() => closing.abort('closed'));
+  const found: Record<'A' | 'AAAA', readonly string[]> = { A: [], AAAA: [] };
+  const failures: ProbeFailure[] = [];
+  const queries = TYPES[family].map(async (type) => {
     try {
-      found[version] = await (version === 4 ? resolver.resolve4(name) : resolver.resolve6(name));
+      found[type] = await askResolvers(
+        servers,
+        { name: name.replace(/\.$/, ''), type },
+        closing.signal,
+      );
     } catch (error) {
-      codes.push(codeOf(error) || 'unknown');
-      throw error;
+      failures.push(toProbeFailure(error));
     }
-  };
-  const queries = [
-    ...(family === 'ipv6' ? [] : [query(4)]),
-    ...(family === 'ipv4' ? [] : [query(6)]),
-  ];
-  const all = Promise.allSettled(queries);
-  await Promise.any(queries).catch(() => {
-    throw worstOf(name, codes);
+    return found[type].length > 0;
   });
+  const all = Promise.all(queries);
+  if (!(await Promise.race(queries)) && !(await all).includes(true)) throw worstOf(name, failures);
   const isComplete = await finishesWithin(RESOLUTION_DELAY_MS, all);
-  const addresses = [...found[4], ...found[6]];
-  const later = all.then(() =>
-    [...found[4], ...found[6]].filter((one) => !addresses.includes(one)),
+  const addresses = [...found.A, ...found.AAAA];
+  if (isComplete) return { addresses, later: null };
+  const later = finishesWithin(Math.max(0, run.remainingMs()), all).then(() =>
+    [...found.A, ...found.AAAA].filter((one) => !addresses.includes(one)),
   );
-  return { addresses, later: isComplete ? null : later };
+  return { addresses, later };
 }
 
-/** NXDOMAIN from one name server outranks a timeout from another. */
-function worstOf(name: string, codes: readonly string[]): ProbeFailure {
-  const exhausted = codes.find(isExhausted);
-  if (exhausted !== undefined) {
-    return new ProbeFailure('agent_overloaded', `${name} could not be looked up: ${exhausted}`);
-  }
-  if (codes.includes('ENOTFOUND')) {
-    return new ProbeFailure('dns_nxdomain', `${name} does not exist`);
-  }
-  if (codes.includes('ETIMEOUT')) {
-    return new ProbeFailure('dns_timeout', `no name server answered about ${name}`);
-  }
-  if (codes.every((code) => code === 'ENODATA')) {
-    return new ProbeFailure('dns_failure', `${name} exists but has no address`);
-  }
-  // If the local resolver is down, that says nothing about the name.
-  if (codes.every((code) => code === 'ECONNREFUSED')) {
-    return new ProbeFailure('dns_failure', 'this agent cannot reach its name servers', 'network');
-  }
-  const code = codes.find((one) => one !== 'ENODATA') ?? 'unknown';
-  return new ProbeFailure('dns_failure', `the name server answered ${code} about ${name}`);
+/** The agent's own failure outranks NXDOMAIN, which outranks any other answer. */
+function worstOf(name: string, failures: readonly ProbeFailure[]): ProbeFailure {
+  return (
+    failures.find(({ attribution }) => attribution === 'self') ??
+    failures.find(({ failureClass }) => failureClass === 'dns_nxdomain') ??
+    failures[0] ??
+    new ProbeFailure('dns_failure', `${name} exists but has no address`)
+  );
 }

@@ -99,7 +99,8 @@ const queryUdp: Transport = (server, question, packet, signal, done, fail) => {
     else fail(notDns(data));
   });
   // A connected socket receives only from this server, and reports "port unreachable".
-  socket.connect(server.port, server.address, () => socket.send(message));
+  // A callback of `connect` would also get its errors, and hide them from the listener.
+  socket.once('connect', () => socket.send(message)).connect(server.port, server.address);
 };
 
 const queryTcp: Transport = (server, question, packet, signal, done, fail) => {

@@ -1,4 +1,5 @@
-/** Local name configuration: /etc/hosts and the search list. */
+/** Local name configuration: /etc/hosts, the name servers and the search list. */
+import { Resolver } from 'node:dns';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { codeOf, isExhausted, ProbeFailure } from '../failure.ts';
@@ -9,6 +10,11 @@ const CACHE_MS = 5_000;
 
 const hostsOf = cachedFile(parseHosts);
 const searchListOf = cachedFile(parseSearchList);
+const nameServersOf = cachedFile(parseNameServers);
+
+/** Each is `address` or `address:port`. */
+export const systemNameServers = (): Promise<readonly string[]> =>
+  nameServersOf('/etc/resolv.conf');
 
 /** `localhost` always gets both loopback addresses (RFC 6761). */
 export async function addressesFromHosts(name: string, path: string | null): Promise<string[]> {
@@ -51,6 +57,13 @@ function parseHosts(text: string): ReadonlyMap<string, readonly string[]> {
     }
   }
   return names;
+}
+
+/** The file keeps the zone of a link-local address. Systems without one are asked through Node. */
+function parseNameServers(text: string): readonly string[] {
+  const listed = [...text.matchAll(/^\s*nameserver\s+([^\s#;]+)/gm)].map(([, one = '']) => one);
+  const areAddresses = listed.length > 0 && listed.every((one) => isIP(one) !== 0);
+  return areAddresses ? listed : new Resolver().getServers();
 }
 
 function parseSearchList(text: string): readonly string[] {

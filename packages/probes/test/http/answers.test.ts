@@ -2,6 +2,7 @@
 import { deflateRawSync, gzipSync } from 'node:zlib';
 import { type Behaviour, replyOnce, startRawTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
+import { askCurl } from '../differential/curl.ts';
 import { type Monitored, type Options, probeAt, using, wordFor } from '../support/probing.ts';
 
 const PAGE = 'Welcome to the shop';
@@ -104,15 +105,24 @@ describe('a body without assertions', () => {
     expect(attempt.durationMs).toBeLessThan(15_000);
   });
 
-  it('may continue past the deadline; latency is then measured to the head', async () => {
-    const endless: Behaviour = (socket) =>
-      socket.once('data', () => socket.write(`${OK}content-type: text/html\r\n\r\n<html>`));
-    const attempt = await probeBytes(endless, {}, { withinMs: 600 });
-    expect(attempt.outcome).toBe('up');
-    expect(attempt.phases.totalUs).toBeLessThan(500_000);
-    expect(attempt.warnings.map(({ code }) => code)).toEqual(['http_content_unfinished']);
-    const judged = { assertions: ['body contains "never"'] };
-    expect(wordFor(await probeBytes(endless, judged, { withinMs: 300 }))).toBe('read_timeout');
+  it.each([
+    ['a page that never begins', 'content-type: text/html\r\ntransfer-encoding: chunked\r\n\r\n'],
+    [
+      'JSON that stops halfway',
+      'content-type: application/json\r\ntransfer-encoding: chunked\r\n\r\n1\r\n{\r\n',
+    ],
+    ['a page that is never closed', 'content-type: text/html\r\n\r\n<html>'],
+  ])('times out for %s, as in curl', async (_what, rest) => {
+    const target = await using(
+      startRawTarget((socket) => socket.once('data', () => socket.write(`${OK}${rest}`))),
+    );
+    const url = `http://127.0.0.1:${target.port}/`;
+    const [attempt, [curl]] = await Promise.all([
+      probeAt({ url }, { withinMs: 400 }),
+      askCurl([{ url, options: ['max-time = 0.4'] }]),
+    ]);
+    expect(curl?.exitCode).toBe(28);
+    expect([attempt.outcome, wordFor(attempt)]).toEqual(['down', 'read_timeout']);
   });
 
   it('must be complete if its length was declared', async () => {

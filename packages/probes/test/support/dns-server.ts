@@ -40,6 +40,7 @@ export interface DnsServer {
 /** `null` from the responder is silence. */
 export async function startDnsServer(respond: Responder): Promise<DnsServer> {
   const questions: Question[] = [];
+  const timers: NodeJS.Timeout[] = [];
   const answer = (
     message: Buffer,
     transport: 'udp' | 'tcp',
@@ -53,7 +54,7 @@ export async function startDnsServer(respond: Responder): Promise<DnsServer> {
     if (reply === null) return;
     const encoded = reply.raw ?? encodeReply(packet, question, reply);
     if (reply.afterMs === undefined) send(encoded);
-    else setTimeout(() => send(encoded), reply.afterMs);
+    else timers.push(setTimeout(() => send(encoded), reply.afterMs));
   };
   const encodeReply = (packet: DecodedPacket, question: Question, reply: Reply): Buffer => {
     const rcode = reply.rcode ?? 0;
@@ -87,6 +88,7 @@ export async function startDnsServer(respond: Responder): Promise<DnsServer> {
     questions,
     close: () =>
       new Promise((resolve) => {
+        for (const timer of timers) clearTimeout(timer);
         udp.close();
         tcp.close(() => resolve());
       }),

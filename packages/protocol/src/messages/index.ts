@@ -3,5 +3,6 @@ export * from './beat.ts';
 export * from './job.ts';
 export * from './receipt.ts';
 export * from './result.ts';
+export * from './retry-after.ts';
 export * from './traffic.ts';
 export * from './witness.ts';

@@ -2,7 +2,13 @@
  * Tests quarantined regions on monitors with a stable verdict. These are ordinary jobs in separate
  * rounds, whose results are stored but never counted.
  */
-import { isPush, type CheckDefinition, type Member, type Uuid7 } from '@trustmonitor/protocol';
+import {
+  isPush,
+  isTurnedAway,
+  type CheckDefinition,
+  type Member,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import type { About, Ask } from '../../loop/decide.ts';
 import { membersOf, type Watched, type WatchList } from '../../loop/watch-list.ts';
 import type { ResultRow } from '../../store/results.ts';
@@ -103,6 +109,8 @@ export class Probation {
       const watched = watchList.get(monitor);
       // The result proves nothing if the monitor's verdict has changed meanwhile.
       if (watched === undefined || stableVerdictOf(watched) !== expected) continue;
+      // Nor does it if the target turned the region away.
+      if (isTurnedAway(result.failure?.class)) continue;
       const isAnswer = result.monitor === monitor && result.check === watched.checkDigest;
       const { outcome, agent } = result;
       const stance = outcome === expected ? 'agrees' : 'disagrees';

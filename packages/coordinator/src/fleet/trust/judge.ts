@@ -53,7 +53,9 @@ export function refusalOf(
 export function judge(monitor: string, round: ClosedRound): Observation[] {
   const decided = decidedBy(round);
   return round.votes
-    .filter(({ vote }) => vote === 'abstain' || decided !== null)
+    .filter(({ vote, turnedAway }) =>
+      vote === 'abstain' ? turnedAway === undefined : decided !== null,
+    )
     .map(({ agent, vote }) => {
       const side = vote === decided ? 'agrees' : 'disagrees';
       const stance = vote === 'abstain' ? 'abstains' : side;

@@ -1,0 +1,63 @@
+/** Answers that refuse the check, and so say nothing about what users get. */
+import type { Assertion, Failure } from '@trustmonitor/protocol';
+import { ProbeFailure, toFailure } from '../failure.ts';
+import type { Answer } from '../observation.ts';
+
+/** Each service marks its challenges with a header. A plain denial may be for all users, and is judged. */
+const CHALLENGES = [
+  { service: 'Cloudflare', header: 'cf-mitigated', value: /\bchallenge\b/i, id: 'cf-ray' },
+  { service: 'Vercel', header: 'x-vercel-mitigated', value: /\bchallenge\b/i, id: 'x-vercel-id' },
+  {
+    service: 'AWS WAF',
+    header: 'x-amzn-waf-action',
+    value: /\b(?:challenge|captcha)\b/i,
+    id: 'x-amz-cf-id',
+  },
+  { service: 'SiteGround', header: 'sg-captcha', value: /\bchallenge\b/i, id: null },
+] as const;
+
+type Head = Pick<Answer, 'headers' | 'status'>;
+
+/** The headers that mark a challenge, and that find it in the service's log. */
+export function tellingHeaders({ headers }: Head): string[] {
+  return CHALLENGES.filter(({ header }) => headers.has(header)).flatMap(({ header, id }) =>
+    id === null ? [header] : [header, id],
+  );
+}
+
+/** Null unless the answer says that it is a challenge. */
+export function challengeIn({ headers, status }: Head): ProbeFailure | null {
+  const found = CHALLENGES.find(({ header, value }) => value.test(headers.get(header) ?? ''));
+  if (found === undefined) return null;
+  const mark = `${found.header}: ${found.value.exec(headers.get(found.header) ?? '')?.[0]}`;
+  return new ProbeFailure(
+    'blocked',
+    `${found.service} answered with a bot challenge (HTTP ${status}, ${mark}). ` +
+      "Let the agents' addresses skip it",
+  );
+}
+
+/** The failure to report in place of `judged`, if the answer measures nothing. */
+export function unlessTurnedAway(
+  judged: Failure | null,
+  answer: Head,
+  assertions: readonly Assertion[],
+): Failure | null {
+  if (answer.status === null) return judged;
+  const challenge = challengeIn(answer);
+  if (challenge !== null) return toFailure(challenge);
+  if (judged === null || answer.status !== 429 || assertions.some(names429)) return judged;
+  const detail =
+    'HTTP 429 Too Many Requests. Exempt the agents from the limit, or check less often. ' +
+    'To count it as down, add the assertion `status != 429` beside `status < 400`';
+  return toFailure(new ProbeFailure('rate_limited', detail));
+}
+
+/** A monitor that names the status itself has decided what it means. */
+function names429(assertion: Assertion): boolean {
+  if (assertion.subject !== 'status') return false;
+  const { value } = assertion;
+  return Array.isArray(value)
+    ? value.some(({ from, to }) => from === 429 && to === 429)
+    : value === 429 && (assertion.op === '==' || assertion.op === '!=');
+}

@@ -1,0 +1,93 @@
+/**
+ * One address query to the recursive name servers.
+ *
+ * The next server is asked when one fails or is silent for a second. Earlier queries stay open, so
+ * the answer of a slow server counts whenever it comes. Node's resolver drops such answers.
+ */
+import { randomInt } from 'node:crypto';
+import { isIP } from 'node:net';
+import { ProbeFailure, toProbeFailure } from '../failure.ts';
+import { rcodeOf } from './dns-answers.ts';
+import { askNameServer, type NameServer, type Question } from './name-server.ts';
+
+const NEXT_SERVER_AFTER_MS = 1_000;
+
+type AddressQuestion = Pick<Question, 'name'> & { readonly type: 'A' | 'AAAA' };
+
+/** Empty if the name has no such address. Rejects with a `ProbeFailure`, also on `signal`. */
+export function askResolvers(
+  servers: readonly string[],
+  question: AddressQuestion,
+  signal: AbortSignal,
+): Promise<string[]> {
+  let timer: NodeJS.Timeout | undefined;
+  const answered = new Promise<string[]>((done, fail) => {
+    const failures: ProbeFailure[] = [];
+    let asked = 0;
+    let isOver = false;
+    const end = (settle: () => void): void => {
+      isOver = true;
+      settle();
+    };
+    const onFailure = (error: unknown): void => {
+      const failure = toProbeFailure(error);
+      failures.push(failure);
+      if (failure.failureClass === 'dns_nxdomain') end(() => fail(failure));
+      else if (failures.length < servers.length) askNext();
+      else fail(failures.find(({ attribution }) => attribution === 'resolver') ?? failure);
+    };
+    const askNext = (): void => {
+      const server = servers[asked];
+      if (server === undefined || isOver || signal.aborted) return;
+      asked += 1;
+      clearTimeout(timer);
+      if (asked < servers.length) timer = setTimeout(askNext, NEXT_SERVER_AFTER_MS);
+      askOne(server, question, signal).then((found) => end(() => done(found)), onFailure);
+    };
+    signal.addEventListener('abort', () =>
+      fail(new ProbeFailure('dns_timeout', `no name server answered about ${question.name}`)),
+    );
+    if (servers.length === 0) fail(unreachable());
+    askNext();
+  });
+  return answered.finally(() => clearTimeout(timer));
+}
+
+async function askOne(
+  server: string,
+  { name, type }: AddressQuestion,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const question = { id: randomInt(65_536), name, type };
+  const { packet } = await askNameServer(parseServer(server), question, 'auto', signal).catch(
+    (error: unknown) => {
+      throw asLookupFailure(toProbeFailure(error), name);
+    },
+  );
+  const rcode = rcodeOf(packet);
+  if (rcode === 'NXDOMAIN') throw new ProbeFailure('dns_nxdomain', `${name} does not exist`);
+  if (rcode !== 'NOERROR') {
+    throw new ProbeFailure('dns_failure', `the name server answered ${rcode} about ${name}`);
+  }
+  // A recursive server has followed the aliases, and lists their addresses beside them.
+  return (packet.answers ?? []).flatMap((record) =>
+    record.type === type && isIP(record.data) !== 0 ? [record.data] : [],
+  );
+}
+
+function asLookupFailure(failure: ProbeFailure, name: string): ProbeFailure {
+  if (failure.attribution === 'self') return failure;
+  if (failure.failureClass !== 'protocol_error') return unreachable();
+  return new ProbeFailure('dns_failure', `the name server's answer about ${name} is malformed`);
+}
+
+/** If the local resolver is down, that says nothing about the name. */
+const unreachable = (): ProbeFailure =>
+  new ProbeFailure('dns_failure', 'this agent cannot reach its name servers', 'network');
+
+/** `192.0.2.1`, `192.0.2.1:53`, `2001:db8::1` or `[2001:db8::1]:53`. */
+function parseServer(text: string): NameServer {
+  if (isIP(text) !== 0) return { address: text, port: 53 };
+  const [, address = text, port = '53'] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(text) ?? [];
+  return { address, port: Number(port) };
+}

@@ -1,0 +1,38 @@
+/**
+ * Rounds in which the target turned a region away, with a bot challenge or a rate limit.
+ *
+ * Such a round shows `unknown` if it stays undecided, but the monitoring works, so it is no
+ * `monitoring.unknown`. It must not cause more requests either: the round is not repeated, a rate
+ * limit is not passed on to every region, and no round opens before `Retry-After` has passed.
+ */
+import { change, type Draft } from './draft.ts';
+import type { ClosedRound, CountedVote, OpenRound } from './types.ts';
+
+export function wasTurnedAway({ votes }: Pick<ClosedRound, 'votes'>): boolean {
+  return votes.some(({ turnedAway }) => turnedAway !== undefined);
+}
+
+/** Whether more regions would only add to the limit. One limit without a wait may be for one address. */
+export function isRateLimited({ votes }: OpenRound): boolean {
+  if (votes.some(({ vote }) => vote !== 'abstain')) return false;
+  const limited = votes.filter(({ turnedAway }) => turnedAway === 'rate_limited');
+  return limited.length > 1 || limited.some((vote) => waitOf(vote) > 0);
+}
+
+/** Starts the pause that a closed round's answers ask for, unless it would delay another outage. */
+export function pauseAfter(draft: Draft, { votes, verdict, closedAt }: ClosedRound): void {
+  const waitMs = Math.max(0, ...votes.map(waitOf));
+  if (waitMs === 0) return;
+  if (verdict === 'down' && votes.some((one) => one.vote === 'down' && waitOf(one) === 0)) return;
+  change(draft, { pausedUntil: closedAt + waitMs });
+}
+
+/** True during a pause. A round that the engine wants moves to its end. */
+export function holdsBack(draft: Draft): boolean {
+  const { pausedUntil = 0, clock, wantsRoundAt } = draft.state;
+  if (clock >= pausedUntil) return false;
+  if (wantsRoundAt !== null) change(draft, { wantsRoundAt: pausedUntil });
+  return true;
+}
+
+const waitOf = ({ retryAfterMs = 0 }: CountedVote): number => retryAfterMs;

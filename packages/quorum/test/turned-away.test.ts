@@ -1,0 +1,95 @@
+/** A target that refuses the checks gets no more of them, and is no fault of the monitoring. */
+import { expect, it } from 'vitest';
+import { initialState, step, type CountedVote, type Effect } from '../src/index.ts';
+
+type Answer = Pick<CountedVote, 'vote' | 'turnedAway' | 'retryAfterMs'>;
+
+const MEMBERS = ['ap', 'eu', 'us'].map((region) => ({ region, group: region }));
+const UP: Answer = { vote: 'up' };
+const limited = (retryAfterMs: number): Answer => ({
+  vote: 'abstain',
+  turnedAway: 'rate_limited',
+  retryAfterMs,
+});
+
+/** Checks every 15 s, and whenever the engine asks. `answer` is the target. */
+function watch(seconds: number, answer: (at: number, region: string) => Answer | null) {
+  let state = initialState(1, {
+    policy: {
+      quorum: 'majority',
+      confirmRounds: 2,
+      confirmAfterMs: 5_000,
+      recoverRounds: 2,
+      partialOpens: false,
+    },
+    mode: 'rotate',
+    jobMs: 2_000,
+    settleMs: 500,
+    lingerMs: 0,
+  });
+  const effects: Effect[] = [];
+  const requests: number[] = [];
+  const apply = (event: Parameters<typeof step>[1]): void => {
+    const stepped = step(state, event);
+    state = stepped.state;
+    effects.push(...stepped.effects);
+    for (const effect of stepped.effects) {
+      if (effect.type !== 'ask') continue;
+      const { at, round } = effect;
+      for (const region of effect.regions) {
+        requests.push(at / 1_000);
+        const cast = answer(at, region);
+        if (cast) apply({ type: 'vote', at, round, agent: region, region, slow: false, ...cast });
+      }
+    }
+  };
+  for (let at = 0; at < seconds * 1_000; at += 1_000) {
+    apply({ type: 'time', at });
+    const isDue = at % 15_000 === 0 || at >= (state.wantsRoundAt ?? Infinity);
+    if (isDue && state.round === null)
+      apply({ type: 'round.due', at, round: `r${at}`, members: MEMBERS });
+  }
+  const times = (type: Effect['type']): number[] =>
+    effects.flatMap((one) => (one.type === type && 'at' in one ? [one.at / 1_000] : []));
+  return { state, requests, times };
+}
+
+it('waits for Retry-After in every region, then asks one region', () => {
+  const { requests, state, times } = watch(100, (at) => (at === 15_000 ? limited(50_000) : UP));
+  expect(requests).toEqual([0, 0, 0, 15, 75, 90]);
+  expect(times('verdict.changed')).toEqual([0, 15, 75]);
+  expect(times('monitoring.unknown')).toEqual([]);
+  expect(state.verdict).toBe('up');
+});
+
+it('stays within a limit that others overdraw once', () => {
+  const used = [4];
+  const { requests, times } = watch(600, (at) => {
+    const minute = Math.floor(at / 60_000);
+    used[minute] = (used[minute] ?? 0) + 1;
+    return used[minute] > 6 ? limited(60_000 - (at % 60_000)) : UP;
+  });
+  expect(requests.filter((at) => at >= 60)).toHaveLength(4 * 9);
+  expect(times('incident')).toEqual([]);
+});
+
+it('asks one more region after a limit without a wait', () => {
+  const { requests } = watch(31, (at) => (at === 0 ? UP : limited(0)));
+  expect(requests).toEqual([0, 0, 0, 15, 15, 30, 30]);
+});
+
+it('shows a blocked monitor as unknown, and notifies only once the agents fall silent', () => {
+  const blocked: Answer = { vote: 'abstain', turnedAway: 'blocked' };
+  const { state, times } = watch(120, () => blocked);
+  expect([state.verdict, times('monitoring.unknown')]).toEqual(['unknown', []]);
+  expect(
+    watch(120, (at) => (at < 60_000 ? blocked : null)).times('monitoring.unknown'),
+  ).toHaveLength(1);
+});
+
+it('does not delay an outage for one region that is rate limited', () => {
+  const { times } = watch(30, (_at, region) =>
+    region === 'ap' ? limited(300_000) : { vote: 'down' },
+  );
+  expect(times('incident')).toEqual([5]);
+});
