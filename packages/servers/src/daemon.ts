@@ -1,7 +1,8 @@
 /** A child process in a separate session that logs to a file. */
 import { spawn, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
-import { finishesWithin } from '@trustmonitor/timeouts';
+import type { Readable } from 'node:stream';
+import { WATCHDOG_PIPE, finishesWithin, watchSigns } from '@trustmonitor/timeouts';
 import { LogFile } from './log-file.ts';
 import type { ServerExit } from './running-server.ts';
 
@@ -12,27 +13,38 @@ export interface StopSignal {
 
 export interface DaemonOptions extends Pick<SpawnOptions, 'cwd' | 'env' | 'uid' | 'gid'> {
   readonly logFile: string;
+  /** Kills a child whose watchdog (`startWatchdog`) falls silent for this long. */
+  readonly watchdog?: { readonly limitMs: number; readonly onHung: () => void };
   /** What to send if this process exits first, without waiting for the child. */
   readonly signalOnExit: (wasSignalled: boolean) => NodeJS.Signals | undefined;
 }
+
+const SIGNS_FD = 3;
 
 /** Does not wait until the process is ready. */
 export async function spawnDaemon(
   command: string,
   args: readonly string[],
-  { logFile, signalOnExit, ...options }: DaemonOptions,
+  { logFile, signalOnExit, watchdog, ...options }: DaemonOptions,
 ) {
   const log = new LogFile(logFile);
   const handle = await log.open();
   try {
     const child = spawn(command, args, {
       ...options,
+      ...(watchdog && { env: { ...options.env, [WATCHDOG_PIPE]: String(SIGNS_FD) } }),
       // A separate session, so that Ctrl-C reaches only us and we stop the children in order.
       detached: true,
       // A file, not a pipe, so that the child can still log if this process is killed.
-      stdio: ['ignore', handle.fd, handle.fd],
+      stdio: ['ignore', handle.fd, handle.fd, watchdog ? 'pipe' : 'ignore'],
     });
     await once(child, 'spawn');
+    if (watchdog) {
+      watchSigns(child.stdio[SIGNS_FD] as Readable, watchdog.limitMs, () => {
+        watchdog.onHung();
+        child.kill('SIGKILL');
+      });
+    }
     const killOnExit = () => child.kill(signalOnExit(child.killed));
     process.once('exit', killOnExit);
     const exited = new Promise<ServerExit>((resolve) => {

@@ -1,4 +1,5 @@
-/** Timeouts for promises and abort signals. */
+/** Timeouts for promises, abort signals and whole processes. */
+export { WATCHDOG_LIMIT_MS, WATCHDOG_PIPE, startWatchdog, watchSigns } from './watchdog.ts';
 
 /**
  * The result of `work`, or that of `onTimeout` (which may throw) after `limitMs`.

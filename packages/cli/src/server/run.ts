@@ -1,5 +1,6 @@
 /** `trustmonitor server run`: broker, database and coordinator of an installed server, as one service. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { startWatchdog } from '@trustmonitor/timeouts';
 import { readinessAt } from '../api/client.ts';
 import type { Context } from '../context.ts';
 import { placeReplicas, startCoordinators } from '../stack/coordinator.ts';
@@ -23,6 +24,7 @@ export async function runServer(context: Context): Promise<void> {
   const paths = pathsOf(settings.dataDirectory);
   const files = certificateFiles(paths.root);
   const postgresPort = Number(settings.environment['TM_POSTGRES_PORT'] ?? POSTGRES_PORT);
+  leaveToSystemd(settings.environment);
   await runStack(paths, context, async (runtime) => {
     const { step } = runtime;
     await step('data folder', () => openDataFolder(runtime));
@@ -63,6 +65,14 @@ async function waitUntilServing(apiUrl: string, signal: AbortSignal): Promise<vo
     where: apiUrl,
     hint: 'see logs/coordinator.log in the data folder',
   });
+}
+
+/** systemd watches this process, which watches its children: they must not report to systemd. */
+function leaveToSystemd(environment: NodeJS.ProcessEnv): void {
+  if (environment['NOTIFY_SOCKET'] === undefined) return;
+  startWatchdog({ env: environment });
+  delete environment['NOTIFY_SOCKET'];
+  delete environment['WATCHDOG_USEC'];
 }
 
 function publicUrlOf(url: string | null): URL {

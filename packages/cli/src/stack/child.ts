@@ -1,5 +1,6 @@
 /** Starts a child process that logs to a file, and stops it gracefully. */
 import { spawnDaemon, type ServerExit } from '@trustmonitor/servers';
+import { WATCHDOG_LIMIT_MS } from '@trustmonitor/timeouts';
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { writeAtomically } from './files.ts';
@@ -15,12 +16,16 @@ export interface ChildSpec {
   readonly logFile: string;
   /** Identifies the process, so that the next start can stop it after a crash. */
   readonly recordFile: string;
+  /** How long it may hang before it is killed. */
+  readonly hangMs?: number;
 }
 
 export interface Child {
   readonly pid: number;
   /** Never rejects. */
   readonly exited: Promise<ServerExit>;
+  /** Whether it was killed because it hung. */
+  hasHung(): boolean;
   /** Sends SIGTERM, then SIGKILL after `graceMs`. Resolves once the process has exited. */
   stop(graceMs: number): Promise<void>;
   /** The end of this run's log, for error messages. */
@@ -31,18 +36,26 @@ export interface Child {
 export async function startChild(spec: ChildSpec): Promise<Child> {
   await mkdir(dirname(spec.logFile), { recursive: true, mode: 0o700 });
   await mkdir(dirname(spec.recordFile), { recursive: true, mode: 0o700 });
+  let hasHung = false;
   const daemon = await spawnDaemon(process.execPath, [spec.script, ...spec.args], {
     env: spec.env,
     logFile: spec.logFile,
+    watchdog: { limitMs: spec.hangMs ?? WATCHDOG_LIMIT_MS, onHung: () => (hasHung = true) },
     // A child that was already asked to stop is not asked again.
     signalOnExit: (wasSignalled) => (wasSignalled ? 'SIGKILL' : 'SIGTERM'),
   });
   const identity = await identityOf(daemon.pid);
-  if (identity !== null) await writeAtomically(spec.recordFile, JSON.stringify(identity), 0o600);
-  const exited = daemon.exited.finally(() => rm(spec.recordFile, { force: true }));
+  // On a full or read-only disk, the process matters more than its record.
+  if (identity !== null) {
+    await writeAtomically(spec.recordFile, JSON.stringify(identity), 0o600).catch(() => undefined);
+  }
+  const exited = daemon.exited.finally(() =>
+    rm(spec.recordFile, { force: true }).catch(() => undefined),
+  );
   return {
     pid: daemon.pid,
     exited,
+    hasHung: () => hasHung,
     async stop(graceMs) {
       await daemon.stop([
         { signal: 'SIGTERM', graceMs },

@@ -10,13 +10,13 @@ export async function startPostgres(runtime: Runtime, port = 0): Promise<Outcome
   if (databaseUrl !== null) {
     return { value: databaseUrl, summary: `${withoutPassword(databaseUrl)} (DATABASE_URL)` };
   }
-  const server = await startLocal({
+  const options = {
     dataDirectory: runtime.paths.postgresFolder,
     program: environment['TM_POSTGRES_SERVER'],
-    port,
     log: runtime.note,
-  });
-  adoptServer('postgres', server, runtime);
+  };
+  const server = await startLocal({ ...options, port });
+  adoptServer('postgres', server, runtime, () => startLocal({ ...options, port: server.port }));
   return {
     value: server.url,
     summary: `on 127.0.0.1:${server.port}, data in ${runtime.paths.postgresFolder}`,

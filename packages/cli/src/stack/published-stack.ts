@@ -27,7 +27,9 @@ export class PublishedStack {
 
   /** Writes the current pids; does nothing before `publish`. */
   refresh(): Promise<void> {
-    this.#writing = this.#writing.then(async () => {
+    // A write that failed on a full disk must not stop later ones.
+    const earlier = this.#writing.catch(() => undefined);
+    this.#writing = earlier.then(async () => {
       if (this.#description === null) return;
       const pids = Object.fromEntries(this.#pids);
       const coordinators = this.#description.coordinators.map(({ name, url }) => ({

@@ -1,7 +1,9 @@
 /** The lifecycle and shared state of a running stack. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { RunningServer } from '@trustmonitor/servers';
+import { access, constants, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit.ts';
 import type { Terminal } from '../output/terminal.ts';
@@ -99,12 +101,33 @@ export function processGroup(groupName: string, runtime: Runtime) {
   return async (name: string, [script, ...args]: [string, ...string[]], env: NodeJS.ProcessEnv) => {
     const id = name.replace(' ', '-');
     const spec = { name, script, args, env, ...filesOf(id, runtime) };
-    const onPid = (pid: number): void => {
-      runtime.pids.set(id, pid);
-      void runtime.published.refresh();
-    };
-    started.push(await supervise(spec, { onExit: runtime.say, onGivenUp: runtime.fail, onPid }));
+    const supervised = await supervise(spec, {
+      onExit: runtime.say,
+      onGivenUp: runtime.fail,
+      onPid: (pid) => notePid(id, pid, runtime),
+      isExcused: () => isDiskUnusable(runtime.paths.root),
+    });
+    started.push(supervised);
   };
+}
+
+function notePid(id: string, pid: number, { pids, published }: Runtime): void {
+  pids.set(id, pid);
+  published.refresh().catch(() => undefined);
+}
+
+/** PostgreSQL needs room for two files of its write-ahead log to recover. */
+const NEEDED_BYTES = 32 * 1024 * 1024;
+const DISK_POLL_MS = 2_000;
+
+async function isDiskUnusable(folder: string): Promise<boolean> {
+  try {
+    const { bavail, bsize, files, ffree } = await statfs(folder);
+    await access(folder, constants.W_OK);
+    return bavail * bsize < NEEDED_BYTES || (files > 0 && ffree === 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EROFS';
+  }
 }
 
 const SERVERS = {
@@ -112,22 +135,45 @@ const SERVERS = {
   postgres: { name: 'PostgreSQL', program: 'PostgreSQL', data: 'committed data is kept' },
 };
 
-/** Stops the server with the stack, and fails the stack if the server exits first. */
+/**
+ * Stops the server with the stack, and fails the stack if the server exits first. If the disk made it
+ * exit, the coordinator must stay to notify people: `startAgain` is called once there is room.
+ */
 export function adoptServer(
   id: keyof typeof SERVERS,
-  server: RunningServer,
+  first: RunningServer,
   runtime: Runtime,
+  startAgain?: () => Promise<RunningServer>,
 ): void {
   const { name, program, data } = SERVERS[id];
-  runtime.cleanup.add({ name, stop: server.stop });
-  runtime.pids.set(id, server.pid);
-  void server.exited.then(({ code, signal }) => {
-    if (runtime.signal.aborted) return;
-    const how = signal ?? `exit code ${code ?? '?'}`;
+  const { paths, signal } = runtime;
+  let server = Promise.resolve(first);
+  runtime.cleanup.add({ name, stop: async () => (await server.catch(() => first)).stop() });
+  runtime.pids.set(id, first.pid);
+
+  async function keep(): Promise<void> {
+    for (;;) {
+      const exit = await (await server).exited;
+      if (signal.aborted) return;
+      if (startAgain === undefined || !(await isDiskUnusable(paths.root))) {
+        throw new Error(exit.signal ?? `exit code ${exit.code ?? '?'}`);
+      }
+      runtime.say(`${program} stopped on a full or read-only disk; it starts once there is room`);
+      do await pause(DISK_POLL_MS, undefined, { signal });
+      while (await isDiskUnusable(paths.root));
+      signal.throwIfAborted();
+      server = startAgain();
+      notePid(id, (await server).pid, runtime);
+    }
+  }
+
+  keep().catch((error: unknown) => {
+    if (signal.aborted) return;
+    const how = error instanceof Error ? error.message : String(error);
     runtime.fail(
       new TrustMonitorError(`${id}.unavailable`, `${program} exited unexpectedly (${how})`, {
-        where: server.logFile,
-        hint: `read its log, then start again: ${data}. ${server.logFile}`,
+        where: first.logFile,
+        hint: `read its log, then start again: ${data}. ${first.logFile}`,
       }),
     );
   });

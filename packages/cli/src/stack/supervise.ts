@@ -2,6 +2,7 @@
  * Keeps one process running.
  *
  *     running --exits--> waiting --back-off over--> running
+ *     running --hangs--> killed --> waiting
  *     running --exits too soon, too often--> given up
  *     running, waiting --stop()--> stopped
  *
@@ -19,6 +20,8 @@ export interface SupervisionOptions {
   readonly onGivenUp: (error: TrustMonitorError) => void;
   /** Called with each new pid. */
   readonly onPid: (pid: number) => void;
+  /** While this holds, exits are expected and restarts never run out. */
+  readonly isExcused?: () => Promise<boolean>;
   readonly policy?: RestartPolicy;
 }
 
@@ -56,16 +59,22 @@ export async function supervise(spec: ChildSpec, options: SupervisionOptions): P
       if (stopping.signal.aborted) return;
       earlyExits = performance.now() - startedAt < policy.stableAfterMs ? earlyExits + 1 : 1;
       const logTail = await child.logTail();
-      if (earlyExits >= policy.earlyExits) {
+      if (earlyExits >= policy.earlyExits && (await options.isExcused?.()) !== true) {
         options.onGivenUp(givenUp(spec, exit, logTail));
         return;
       }
       const delayMs = Math.min(policy.firstDelayMs * 2 ** (earlyExits - 1), policy.longestDelayMs);
-      const line = `${spec.name} ${describeExit(exit)}; it is started again in ${delayMs / 1_000}s`;
+      const what = child.hasHung() ? 'hung and was killed' : describeExit(exit);
+      const line = `${spec.name} ${what}; it is started again in ${delayMs / 1_000}s`;
       options.onExit(line, logTail);
       await pause(delayMs, undefined, { signal: stopping.signal }).catch(() => undefined);
       if (isStopping(stopping.signal)) return;
-      child = await startChild(spec);
+      try {
+        child = await startChild(spec);
+      } catch (error) {
+        if ((await options.isExcused?.()) === true) continue;
+        throw error;
+      }
       if (isStopping(stopping.signal)) return;
       options.onPid(child.pid);
     }

@@ -46,6 +46,9 @@ Restart=always
 RestartSec=2
 # Restarting does not fix invalid settings.
 RestartPreventExitStatus=2
+# The program arms the watchdog itself, and reports through systemd-notify.
+NotifyAccess=all
+WatchdogSignal=SIGKILL
 KillMode=mixed
 TimeoutStopSec=60
 ${places.scope === 'system' ? HARDENED : ''}UMask=0077

@@ -13,6 +13,9 @@ Restart=always
 RestartSec=2
 # Settings that are wrong, or an agent that has not joined yet.
 RestartPreventExitStatus=2
+# The program arms the watchdog itself, and reports through systemd-notify.
+NotifyAccess=all
+WatchdogSignal=SIGKILL
 KillMode=mixed
 TimeoutStopSec=20
 EnvironmentFile=@SETTINGS@/agent.env
