@@ -24,12 +24,15 @@ function run(options: string, then: string, env: NodeJS.ProcessEnv = {}) {
 test.each([
   ['spins', 'limitMs: 200', 'for (;;);'],
   ['runs but does no work', 'limitMs: 200, isWorking: () => false', ''],
-])('a process without a supervisor that %s is killed, and says why', async (_how, options, then) => {
-  const child = run(options, then);
-  const said = once(child.stdio[2] as Readable, 'data');
-  expect(await once(child, 'exit')).toEqual([null, 'SIGKILL']);
-  expect(String(await said)).toContain('its watchdog kills it');
-});
+])(
+  'a process without a supervisor that %s is killed, and says why',
+  async (_how, options, then) => {
+    const child = run(options, then);
+    const said = once(child.stdio[2] as Readable, 'data');
+    expect(await once(child, 'exit')).toEqual([null, 'SIGKILL']);
+    expect(String(await said)).toContain('its watchdog kills it');
+  },
+);
 
 test('a process that works outlives the limit', async () => {
   const child = run('limitMs: 1000', 'setTimeout(() => process.exit(7), 2000)');

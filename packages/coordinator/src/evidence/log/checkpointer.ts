@@ -41,6 +41,8 @@ const HEAD_EVERY_MS = 1_000;
 const LINGER_MS = 300;
 /** A head without a quorum is replaced after this time. */
 const COSIGN_TIMEOUT_MS = 5_000;
+/** What a witness answers if it cannot read the request or store its state, as on a full disk. */
+const WITNESS_FAILED = 400;
 
 export interface CheckpointerParts extends TaskParts {
   readonly bus: Bus;
@@ -244,12 +246,16 @@ export class Checkpointer {
     if (isEnough(council, new Set(head.lines.keys()))) head.enoughAtMs ??= clock();
   }
 
-  /** A refusal means data loss or tampering, and must never be ignored. */
+  /** A refusal can mean data loss or tampering. A witness that could not judge proves nothing. */
   async #alarm(
     witness: Witness,
     { status, reason, checkpoint, size }: WitnessReply,
   ): Promise<void> {
     const { database, log } = this.#parts;
+    if (status === WITNESS_FAILED && size <= checkpoint) {
+      log.warn({ witness: witness.name, reason }, 'a witness cannot cosign: see its log');
+      return;
+    }
     log.error(
       { witness: witness.name, status, reason, checkpoint, knows: size },
       'a witness refuses to cosign: the log may have been rolled back or forked',
