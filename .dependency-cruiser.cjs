@@ -14,12 +14,13 @@ const MAY_IMPORT = {
   import: ['protocol'],
   // 2: edge
   timeouts: [],
+  outbound: [],
   probes: ['protocol', 'timeouts'],
-  bus: ['protocol', 'timeouts'],
-  tracing: ['protocol', 'timeouts'],
-  servers: ['protocol', 'timeouts'],
+  bus: ['protocol', 'timeouts', 'outbound'],
+  tracing: ['protocol', 'timeouts', 'outbound'],
+  servers: ['protocol', 'timeouts', 'outbound'],
   // 3: apps. An agent sees neither the decision nor the store; apps do not see each other.
-  agent: ['protocol', 'evidence', 'alerting', 'probes', 'bus', 'tracing', 'timeouts'],
+  agent: ['protocol', 'evidence', 'alerting', 'probes', 'bus', 'tracing', 'timeouts', 'outbound'],
   coordinator: [
     'protocol',
     'quorum',
@@ -29,10 +30,11 @@ const MAY_IMPORT = {
     'bus',
     'tracing',
     'timeouts',
+    'outbound',
   ],
   cli: [
     ...['protocol', 'quorum', 'evidence', 'alerting', 'import', 'probes', 'bus', 'servers'],
-    ...['timeouts', 'agent', 'coordinator'],
+    ...['timeouts', 'outbound', 'agent', 'coordinator'],
   ],
   // 3: web
   client: [],
@@ -148,11 +150,11 @@ module.exports = {
     },
     {
       name: 'undici-where-allowed',
-      comment: 'HTTP to user-given addresses goes through the guarded places only',
+      comment: 'HTTP goes through a probe or through the outbound client',
       severity: 'error',
       from: {
         path: '^packages/[^/]+/src/',
-        pathNot: '^packages/(probes|cli)/src/|^packages/coordinator/src/alerts/channels/',
+        pathNot: '^packages/(probes|outbound)/src/',
       },
       to: { path: '(^|/)node_modules/undici/' },
     },

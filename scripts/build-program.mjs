@@ -43,7 +43,7 @@ const WITH_VERSION = ['packages/agent', 'packages/cli', 'packages/coordinator'];
 
 const SOURCES = [
   ...['agent', 'alerting', 'bus', 'cli', 'console', 'coordinator', 'evidence', 'probes', 'protocol']
-    .concat('quorum', 'servers', 'timeouts', 'tracing')
+    .concat('outbound', 'quorum', 'servers', 'timeouts', 'tracing')
     .map((name) => `packages/${name}/dist`),
   ...BESIDE,
   'package.json',

@@ -13,6 +13,7 @@ const PACKAGES = [
   'bus',
   'timeouts',
   'tracing',
+  'outbound',
   'servers',
   'agent',
   'coordinator',

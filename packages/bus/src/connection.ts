@@ -1,7 +1,6 @@
 /** One NATS connection. It reconnects indefinitely, and buffers nothing while disconnected. */
 import { TrustMonitorError, certificateProblem, inboxPrefix } from '@trustmonitor/protocol';
 import {
-  connect,
   jwtAuthenticator,
   nkeyAuthenticator,
   type Authenticator,
@@ -10,6 +9,7 @@ import {
 } from '@nats-io/transport-node';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { tlsOptionsFor } from './tls.ts';
+import { connect } from './transport.ts';
 
 export interface BusOptions {
   /** `nats://host:port`, comma-separated. `tls://` requires encryption, whatever the server offers. */

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { closedPort } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { DeadMan } from '../src/self-monitoring/dead-man.ts';
@@ -63,11 +64,8 @@ test('pings are sent only while decisions can be made', async () => {
   expect(beats).toHaveLength(atTheEnd);
 });
 
-test.each([
-  ['has a blocked port', 'http://127.0.0.1:9/planted', { error: 'TypeError' }],
-  // An unvalidated setting: fetch repeats it in its error.
-  ['fetch refuses', 'http://user:planted@127.0.0.1/', { error: 'TypeError', code: null }],
-])('an address that %s is logged without the address', async (_what, url, reason) => {
+test('a failed ping is logged with its cause, but without the secrets of its URL', async () => {
+  const url = `http://user:planted@127.0.0.1:${await closedPort()}/planted`;
   const lines: string[] = [];
   const log = pino({}, { write: (line: string) => void lines.push(line) });
   const whyNot = () => Promise.resolve(null);
@@ -81,7 +79,7 @@ test.each([
   deadMan.start();
   await until('the line', () => lines.length > 0);
   await deadMan.stop();
-  expect(JSON.parse(lines[0]!)).toMatchObject(reason);
+  expect(JSON.parse(lines[0]!)).toMatchObject({ code: 'ECONNREFUSED' });
   expect(lines.join()).not.toContain('planted');
 });
 

@@ -18,6 +18,7 @@ import {
   type ReadableSpan,
   type SpanExporter,
 } from '@opentelemetry/sdk-trace-base';
+import { outbound } from '@trustmonitor/outbound';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { TraceLog, Tracing, TracingOptions } from './options.ts';
 import type { Span } from './span.ts';
@@ -35,7 +36,8 @@ const KINDS = {
 export function openOtlp(options: TracingOptions & { readonly url: string }): Tracing {
   const { url, log } = options;
   const resource = resourceOf(options);
-  const exporter = withLogging(new OTLPTraceExporter({ url }), log);
+  const httpAgentOptions = (protocol: string) => outbound.nodeAgent(protocol);
+  const exporter = withLogging(new OTLPTraceExporter({ url, httpAgentOptions }), log);
   const processor = new BatchSpanProcessor(exporter);
   return {
     isOn: true,

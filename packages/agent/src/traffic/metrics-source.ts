@@ -1,7 +1,7 @@
 /** Scrapes a service's metrics, and counts the increase between scrapes. */
+import { outbound } from '@trustmonitor/outbound';
 import type { Logger } from 'pino';
 import { messageOf } from '../errors.ts';
-import { readBody } from '../http.ts';
 import type { MetricsSource } from './settings.ts';
 import type { Sums } from './sums.ts';
 import { grownBuckets, grownBy, spread } from './metrics/growth.ts';
@@ -105,11 +105,14 @@ export class MetricsReader {
 
 async function readMetrics(url: string): Promise<Series[]> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const response = await fetch(url, { headers: { accept: ACCEPT }, signal, redirect: 'error' });
-  if (!response.ok) throw new Error(`HTTP ${response.status}`);
-  const bytes = await readBody((response.body ?? []) as AsyncIterable<Uint8Array>, MAX_BYTES);
+  const response = await outbound.request(url, { headers: { accept: ACCEPT }, signal });
+  if (!response.ok) {
+    response.discard();
+    throw new Error(`HTTP ${response.status}`);
+  }
+  const bytes = await response.bytes(MAX_BYTES);
   if (bytes === null) throw new Error(`the response exceeds ${MAX_BYTES} bytes`);
-  const isProtobuf = response.headers.get('content-type')?.startsWith(PROTOBUF) === true;
+  const isProtobuf = response.header('content-type')?.startsWith(PROTOBUF) === true;
   return isProtobuf ? readProtobuf(bytes) : readText(bytes.toString('utf8'));
 }
 

@@ -13,6 +13,7 @@
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { connect } from 'node:net';
+import { racing } from '@trustmonitor/outbound';
 import { bare, type CanaryTarget } from '../config.ts';
 
 /** Null if the canary responded, otherwise the error. Never rejects. */
@@ -134,7 +135,7 @@ export function tcpCanary(host: string, port: number, refusalCounts = false): Ca
   const name = `tcp://${host}:${port}`;
   return (signal) =>
     new Promise((resolve) => {
-      const socket = connect({ host, port, signal });
+      const socket = connect({ host, port, signal, ...racing(port) });
       const end = (fault: string | null) => {
         socket.destroy();
         resolve(fault);
@@ -150,10 +151,11 @@ export function tcpCanary(host: string, port: number, refusalCounts = false): Ca
 /** Any HTTP response counts, whatever its status. */
 export function httpCanary(url: string): Canary {
   const get = url.startsWith('https:') ? httpsGet : httpGet;
+  const port = Number(new URL(url).port || (get === httpsGet ? 443 : 80));
   return (signal) =>
     new Promise((resolve) => {
       // No shared agent: a connection that was kept open proves little about now.
-      const request = get(url, { agent: false, signal }, (response) => {
+      const request = get(url, { agent: false, signal, ...racing(port) }, (response) => {
         response.destroy();
         resolve(null);
       });

@@ -1,6 +1,6 @@
 /** Finds the API and its token in the flags, the environment or the local stack's files. */
 import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
-import { request } from 'undici';
+import { outbound } from '@trustmonitor/outbound';
 import { readFile } from 'node:fs/promises';
 import type { Settings } from '../settings.ts';
 import { pathsOf, type StackPaths } from '../stack/paths.ts';
@@ -109,9 +109,9 @@ async function answeringUrl({ apiUrl, coordinators }: StackDescription): Promise
 async function isAlive(url: string): Promise<boolean> {
   try {
     const signal = AbortSignal.timeout(RESPONSE_TIMEOUT_MS);
-    const { statusCode, body } = await request(new URL('/healthz', url), { signal });
-    await body.dump();
-    return statusCode === 200;
+    const response = await outbound.request(new URL('/healthz', url), { signal });
+    response.discard();
+    return response.status === 200;
   } catch {
     return false;
   }

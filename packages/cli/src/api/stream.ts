@@ -1,7 +1,7 @@
 /** Reads streaming responses line by line. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { ApiLocation } from './locate.ts';
-import { asApiError, dispatcherWith, open, type ApiRequest } from './transport.ts';
+import { asApiError, createApiClient, open, type ApiRequest } from './transport.ts';
 
 /** The server sends a keepalive every 15 s. */
 const SILENCE_LIMIT_MS = 60_000;
@@ -14,7 +14,7 @@ export async function* streamLines(
   what: ApiRequest,
 ): AsyncGenerator<string> {
   try {
-    yield* linesOf(await open(location, what, dispatcherWith({ bodyTimeout: SILENCE_LIMIT_MS })));
+    yield* linesOf(await open(location, what, createApiClient({ bodyTimeout: SILENCE_LIMIT_MS })));
   } catch (error) {
     if (what.signal?.aborted !== true) throw asApiError(location.url, error);
   }

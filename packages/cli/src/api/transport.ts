@@ -7,7 +7,7 @@ import {
   type ErrorCode,
   type Problem,
 } from '@trustmonitor/protocol';
-import { Agent, request, type Dispatcher } from 'undici';
+import { OutboundClient, type ClientOptions, type Reply } from '@trustmonitor/outbound';
 import type { ApiLocation } from './locate.ts';
 
 const CONNECT_LIMIT_MS = 5_000;
@@ -35,13 +35,13 @@ export type Transport = (what: ApiRequest) => Promise<Uint8Array>;
 
 /** Throws the API's error, or `api.unreachable` if there is no response. */
 export function transportTo(location: ApiLocation): Transport {
-  const dispatcher = dispatcherWith({
+  const client = createApiClient({
     bodyTimeout: RESPONSE_TIMEOUT_MS,
     maxResponseSize: MAX_RESPONSE_BYTES,
   });
   return async (what) => {
     try {
-      const body = await open(location, what, dispatcher);
+      const body = await open(location, what, client);
       return await body.bytes();
     } catch (error) {
       throw asApiError(location.url, error);
@@ -49,11 +49,10 @@ export function transportTo(location: ApiLocation): Transport {
   };
 }
 
-export function dispatcherWith(limits: Agent.Options): Agent {
-  return new Agent({
-    connect: { timeout: CONNECT_LIMIT_MS },
-    headersTimeout: RESPONSE_TIMEOUT_MS,
-    ...limits,
+export function createApiClient(limits: ClientOptions['limits']): OutboundClient {
+  return new OutboundClient({
+    connectTimeoutMs: CONNECT_LIMIT_MS,
+    limits: { headersTimeout: RESPONSE_TIMEOUT_MS, ...limits },
   });
 }
 
@@ -61,21 +60,20 @@ export function dispatcherWith(limits: Agent.Options): Agent {
 export async function open(
   { url, token }: ApiLocation,
   what: ApiRequest,
-  dispatcher: Dispatcher,
-): Promise<Dispatcher.ResponseData['body']> {
+  client: OutboundClient,
+): Promise<Reply['body']> {
   const { method, path, query = {}, body, expect = [], accept = 'application/json' } = what;
   // Keep the path prefix of a reverse proxy.
   const target = new URL(url.pathname.replace(/\/$/, '') + path, url);
   for (const [name, value] of Object.entries(query)) {
     if (value !== undefined) target.searchParams.set(name, `${value}`);
   }
-  const response = await request(target, {
-    dispatcher,
+  const response = await client.request(target, {
     method,
     headers: {
       accept: `${accept}, application/problem+json`,
       // Without a user agent, the server responds with the fields of the oldest release.
-      'user-agent': 'trustmonitor',
+      'user-agent': 'trustmonitor-cli',
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(what.lastEventId === undefined ? {} : { 'last-event-id': what.lastEventId }),
@@ -83,7 +81,7 @@ export async function open(
     body: body === undefined ? null : JSON.stringify(body),
     signal: what.signal,
   });
-  const status = response.statusCode;
+  const { status } = response;
   if (status < 300 || expect.includes(status)) return response.body;
   throw errorOfResponse(status, await response.body.text(), target.origin + target.pathname);
 }
@@ -112,7 +110,7 @@ function reasonOf(cause: unknown): string {
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
       return 'the name cannot be resolved';
-    case 'UND_ERR_CONNECT_TIMEOUT':
+    case 'ETIMEDOUT':
       return `no connection within ${CONNECT_LIMIT_MS / 1_000}s`;
     case 'UND_ERR_HEADERS_TIMEOUT':
     case 'UND_ERR_BODY_TIMEOUT':
@@ -120,8 +118,7 @@ function reasonOf(cause: unknown): string {
     case 'UND_ERR_RES_EXCEEDED_MAX_SIZE':
       return `the answer is larger than ${MAX_RESPONSE_BYTES} bytes`;
     default:
-      // A name with several addresses fails with an AggregateError that has no message.
-      return cause.message || code || 'no connection';
+      return cause.message;
   }
 }
 

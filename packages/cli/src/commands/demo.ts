@@ -1,4 +1,5 @@
 /** `trustmonitor demo break|slow|wrong|restore|status` */
+import { outbound } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import type { Context } from '../context.ts';
@@ -58,19 +59,21 @@ async function run(mode: DemoMode | undefined, options: Options, context: Contex
 }
 
 async function exchange(url: string, secret: string, state: DemoState | null): Promise<DemoState> {
-  const answer = await fetch(new URL('/state', url), {
-    method: state === null ? 'GET' : 'PUT',
-    headers: { authorization: `Bearer ${secret}` },
-    body: state === null ? null : JSON.stringify(state),
-    signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
-  }).catch((cause: unknown) => {
-    throw new TrustMonitorError('api.unreachable', 'the demo target does not answer', {
-      where: url,
-      hint: 'is the stack still running? its log is in logs/demo-target.log of the data folder',
-      cause,
+  const answer = await outbound
+    .request(new URL('/state', url), {
+      method: state === null ? 'GET' : 'PUT',
+      headers: { authorization: `Bearer ${secret}` },
+      body: state === null ? null : JSON.stringify(state),
+      signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
+    })
+    .catch((cause: unknown) => {
+      throw new TrustMonitorError('api.unreachable', 'the demo target does not answer', {
+        where: url,
+        hint: 'is the stack still running? its log is in logs/demo-target.log of the data folder',
+        cause,
+      });
     });
-  });
-  const text = await answer.text();
+  const text = await answer.body.text();
   const now = answer.ok ? parseState(text) : null;
   if (now !== null) return now;
   throw new TrustMonitorError(

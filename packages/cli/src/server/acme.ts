@@ -1,4 +1,5 @@
 /** Orders a certificate by ACME (RFC 8555), with the http-01 challenge. */
+import { outbound } from '@trustmonitor/outbound';
 import acme from 'acme-client';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -25,6 +26,10 @@ export async function orderCertificate(order: Order): Promise<string> {
   acme.axios.interceptors.request.clear();
   acme.axios.interceptors.response.clear();
   acme.axios.defaults.timeout = REQUEST_LIMIT_MS;
+  // The agents choose the proxy.
+  acme.axios.defaults.proxy = false;
+  acme.axios.defaults.httpAgent ??= outbound.nodeAgent('http:');
+  acme.axios.defaults.httpsAgent ??= outbound.nodeAgent('https:');
   const answers = new Map<string, string>();
   const server = createServer(({ url = '' }, response) => {
     const answer = answers.get(url);

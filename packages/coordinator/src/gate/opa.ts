@@ -5,6 +5,7 @@
  *
  * Anything but a clear decision is `undecided`, which keeps the gate closed.
  */
+import { outbound } from '@trustmonitor/outbound';
 import Type from 'typebox';
 import {
   isTrustMonitorError,
@@ -14,7 +15,7 @@ import {
 } from '@trustmonitor/protocol';
 import { cut, oneLine } from '../alerts/channels/text.ts';
 import { boundedBody } from '../evidence/bounded-body.ts';
-import { fetchErrorText } from '../runtime/errors.ts';
+import { errorText } from '../runtime/errors.ts';
 
 export interface OpaSettings {
   /** The URL of the policy's document: http://127.0.0.1:8181/v1/data/trustmonitor/gate */
@@ -59,21 +60,18 @@ export async function askOpa(
 ): Promise<OpaAnswer> {
   const signal = AbortSignal.timeout(LIMIT_MS);
   try {
-    const response = await fetch(url, {
+    const response = await outbound.request(url, {
       method: 'POST',
-      // The operator chooses the policy server, so redirects are not followed.
-      redirect: 'manual',
       headers: {
         'content-type': 'application/json',
         accept: 'application/json',
-        'user-agent': 'TrustMonitor',
         ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       },
       body: JSON.stringify({ input }),
       signal,
     });
     if (response.status !== 200) {
-      await response.body?.cancel();
+      response.discard();
       return undecided('status', `OPA answered with status ${response.status}`);
     }
     const body = await boundedBody(response, MAX_ANSWER_BYTES, "OPA's response");
@@ -84,7 +82,7 @@ export async function askOpa(
     if (isTrustMonitorError(error)) return undecided('malformed', error.message);
     return undecided(
       'unreachable',
-      `OPA cannot be reached: ${withoutToken(fetchErrorText(error), token)}`,
+      `OPA cannot be reached: ${withoutToken(errorText(error), token)}`,
     );
   }
 }

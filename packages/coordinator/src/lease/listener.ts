@@ -1,4 +1,5 @@
 /** Receives what `notify` sends, on a dedicated connection. */
+import { RacingSocket } from '@trustmonitor/outbound';
 import pg from 'pg';
 import { driverUrl } from '../store/connection.ts';
 import { asFault } from '../store/faults.ts';
@@ -20,6 +21,7 @@ export interface ListenerHandlers {
 export async function openListener(url: string, handlers: ListenerHandlers): Promise<Listener> {
   const client = new pg.Client({
     connectionString: driverUrl(url),
+    stream: () => new RacingSocket(),
     connectionTimeoutMillis: TIMEOUT_MS,
     query_timeout: TIMEOUT_MS,
     // Otherwise an idle connection never detects that it is dead.

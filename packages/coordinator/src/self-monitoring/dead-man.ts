@@ -2,6 +2,7 @@
  * The dead man's switch: pings an external service while this coordinator is deciding. If the whole
  * system is dead, cut off or stuck, the pings stop and that service alerts.
  */
+import { outbound, OutboundError } from '@trustmonitor/outbound';
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { Repeater } from '../runtime/repeater.ts';
@@ -53,28 +54,32 @@ export class DeadMan {
     else log.warn({ why: idle }, "dead man's switch not pinged: this coordinator is not deciding");
   }
 
-  /** The URL may contain a secret, so neither it nor error messages are logged. */
+  /** The URL may contain a secret, so it is not logged. */
   async #send(): Promise<void> {
     const { url, authorization, log } = this.#parts;
     try {
       const signal = timeLimit(LIMIT_MS, this.#stopped.signal);
       const headers = { ...(authorization !== null && { authorization }) };
-      const response = await fetch(url, { method: 'POST', headers, signal });
-      await response.body?.cancel();
+      const response = await outbound.request(url, {
+        method: 'POST',
+        headers,
+        signal,
+        followRedirects: true,
+      });
+      response.discard();
       if (!response.ok)
         log.warn({ status: response.status }, "the dead man's switch refused the ping");
     } catch (error) {
       if (this.#stopped.signal.aborted) return;
       // The text of 0.1.0, which its tests and operators' log alerts match.
-      log.warn(reasonOf(error), 'the heartbeat outside was not taken; see TM_DEADMAN_URL');
+      log.warn(describeFailure(error), 'the heartbeat outside was not taken; see TM_DEADMAN_URL');
     }
   }
 }
 
-/** `ECONNREFUSED` and the like; the messages of errors can repeat the address. */
-function reasonOf(error: unknown): { error: string; code: unknown } {
-  if (!(error instanceof Error)) return { error: typeof error, code: null };
-  const { name, cause } = error;
-  const code = cause instanceof Error && 'code' in cause ? cause.code : null;
-  return { error: name, code };
+/** The client's errors name the host and the cause, never the rest of the URL. */
+function describeFailure(error: unknown): { error: string; code: string | null } {
+  return error instanceof OutboundError
+    ? { error: error.message, code: error.code }
+    : { error: 'internal error', code: null };
 }

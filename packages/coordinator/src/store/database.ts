@@ -1,4 +1,5 @@
 /** The connection pool, transactions, and the translation of driver errors. */
+import { RacingSocket } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import pg from 'pg';
 import {
@@ -87,6 +88,7 @@ async function connect(
 ): Promise<Database> {
   const pool = new pg.Pool({
     connectionString: driverUrl(options.url),
+    stream: () => new RacingSocket(),
     max: options.poolSize ?? 8,
     connectionTimeoutMillis: 5_000,
     query_timeout: limits.statementTimeoutMs * ANSWER_SHARE,

@@ -1,3 +1,4 @@
+import { outbound } from '@trustmonitor/outbound';
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -46,12 +47,12 @@ export async function fetchRelease(
 
 async function download(url: string): Promise<Buffer | { reason: string }> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) });
-    if (!response.ok) return { reason: `${url} answered ${response.status}` };
-    return Buffer.from(await response.arrayBuffer());
+    const signal = AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS);
+    const response = await outbound.request(url, { signal, followRedirects: true });
+    if (response.ok) return Buffer.from(await response.body.arrayBuffer());
+    response.discard();
+    return { reason: `${url} answered ${response.status}` };
   } catch (error) {
-    const { message, cause } = error as Error;
-    const detail = cause instanceof Error ? `${message}: ${cause.message}` : message;
-    return { reason: `${url} could not be downloaded (${detail})` };
+    return { reason: `${url} could not be downloaded (${(error as Error).message})` };
   }
 }

@@ -1,6 +1,7 @@
 /** Sends one HTTP request to a receiver, and interprets the response. */
 import { STATUS_CODES } from 'node:http';
-import { fetch, type Headers } from 'undici';
+import { outbound, type Reply } from '@trustmonitor/outbound';
+import { errorText } from '../../runtime/errors.ts';
 import { failedDelivery, type Delivery, type FailedDelivery } from './channel.ts';
 import { oneLine } from './text.ts';
 
@@ -51,28 +52,23 @@ const TEMPORARY_STATUSES: readonly number[] = [408, 421, 423, 425, 429];
 export async function post(request: Post, signal: AbortSignal): Promise<Delivery> {
   const { url, method = 'POST', body, judge } = request;
   try {
-    const response = await fetch(url, {
+    // No redirects: the operator decides where alerts go, not the server that responds.
+    const response = await outbound.request(url, {
       method,
-      // The operator decides where alerts go, not the server that responds.
-      redirect: 'manual',
-      headers: {
-        'content-type': 'application/json',
-        'user-agent': 'TrustMonitor',
-        ...request.headers,
-      },
+      headers: { 'content-type': 'application/json', ...request.headers },
       body: typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body),
       signal,
     });
     if (response.ok && judge === undefined) {
-      await response.body?.cancel();
+      response.discard();
       return { ok: true };
     }
-    const answer = { status: response.status, text: await startOf(response.body) };
+    const answer = { status: response.status, text: await startOf(response) };
     const judgement = judge?.(answer) ?? null;
     if (judgement === 'delivered' || (response.ok && judgement === null)) return { ok: true };
-    return { ...refusalOf(answer, response.headers), ...judgement };
+    return { ...refusalOf(answer, response), ...judgement };
   } catch (error) {
-    return failedDelivery('soon', describeError(error));
+    return failedDelivery('soon', errorText(error));
   }
 }
 
@@ -91,28 +87,14 @@ function retryOfStatus(status: number): FailedDelivery['retry'] {
 }
 
 /** The start of a response body. Read errors are ignored. */
-async function startOf(body: AsyncIterable<Uint8Array> | null): Promise<string> {
-  if (body === null) return '';
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  try {
-    for await (const chunk of body) {
-      chunks.push(chunk);
-      bytes += chunk.length;
-      // Leaving the loop cancels the rest.
-      if (bytes >= MAX_ANSWER_BYTES) break;
-    }
-  } catch {
-    return '';
-  }
-  return Buffer.concat(chunks).subarray(0, MAX_ANSWER_BYTES).toString('utf8');
-}
+const startOf = (response: Reply): Promise<string> =>
+  response.start(MAX_ANSWER_BYTES).then(String, () => '');
 
-function refusalOf({ status, text }: Answer, headers: Headers): FailedDelivery {
+function refusalOf({ status, text }: Answer, response: Reply): FailedDelivery {
   return {
     ok: false,
     retry: retryOfStatus(status),
-    retryAfterSeconds: retryAfter(headers.get('retry-after')) ?? retryAfterIn(text),
+    retryAfterSeconds: retryAfter(response.header('retry-after')) ?? retryAfterIn(text),
     error: sentenceOf(status, text),
   };
 }
@@ -141,9 +123,4 @@ function retryAfterIn(text: string): number | null {
   const found = /"retry_after(_ms)?"\s*:\s*(\d{1,9}(?:\.\d{1,6})?)/.exec(text);
   if (found === null) return null;
   return Math.ceil(Number(found[2]) / (found[1] === undefined ? 1 : 1_000));
-}
-
-function describeError(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message;
 }

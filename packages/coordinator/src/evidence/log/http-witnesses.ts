@@ -7,6 +7,7 @@
  *     no response, 5xx, 429 ---> exponential backoff
  *     any other refusal -------> logged as an error, then backoff
  */
+import { outbound } from '@trustmonitor/outbound';
 import { formatAddCheckpoint } from '@trustmonitor/evidence';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { boundedBody } from '../bounded-body.ts';
@@ -105,11 +106,9 @@ export class HttpWitnesses {
 
   async #post({ url }: HttpWitness, oldSize: number, { size, note }: Head): Promise<Reply> {
     const proof = await consistencyPath(this.#parts.database, oldSize, size);
-    const response = await fetch(`${url}/add-checkpoint`, {
+    const response = await outbound.request(`${url}/add-checkpoint`, {
       method: 'POST',
-      // The operator chooses the witnesses, so redirects are not followed.
-      redirect: 'manual',
-      headers: { 'content-type': 'text/plain; charset=utf-8', 'user-agent': 'TrustMonitor' },
+      headers: { 'content-type': 'text/plain; charset=utf-8' },
       body: formatAddCheckpoint({ oldSize, proof, note }),
       signal: timeLimit(TIMEOUT_MS, this.#stop.signal),
     });

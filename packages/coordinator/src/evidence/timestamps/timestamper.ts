@@ -2,6 +2,7 @@
  * Gets RFC 3161 time-stamps of the latest checkpoint from one authority: after each new record or
  * report, and otherwise hourly. The authority sees only a hash.
  */
+import { outbound } from '@trustmonitor/outbound';
 import { HOUR_MS } from '@trustmonitor/protocol';
 import { encodeUtf8, parseNote } from '@trustmonitor/evidence';
 import { openTimestamp, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
@@ -12,7 +13,7 @@ import { selectNewestCheckpoint } from '../../store/log.ts';
 import { boundedBody } from '../bounded-body.ts';
 import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-table.ts';
 import type { TaskParts } from '../../lease/periodic-task.ts';
-import { fetchErrorText } from '../../runtime/errors.ts';
+import { errorText } from '../../runtime/errors.ts';
 
 const POLL_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */
@@ -61,7 +62,7 @@ export class Timestamper implements Duty {
     if (!(await isTimestampDue(database, this.#url, size, clock() - HOUR_MS))) return false;
     const checkpoint = parseNote(note).text;
     const token = await this.#ask(encodeUtf8(checkpoint)).catch(async (error: unknown) => {
-      await countFailure(database, this.#url, fetchErrorText(error));
+      await countFailure(database, this.#url, errorText(error));
       throw error;
     });
     await insertTimestamp(database, this.#url, { size, checkpoint, token }, clock());
@@ -69,10 +70,9 @@ export class Timestamper implements Duty {
   }
 
   async #ask(data: Uint8Array): Promise<Uint8Array> {
-    const response = await fetch(this.#url, {
+    const response = await outbound.request(this.#url, {
       method: 'POST',
-      redirect: 'manual',
-      headers: { 'content-type': 'application/timestamp-query', 'user-agent': 'TrustMonitor' },
+      headers: { 'content-type': 'application/timestamp-query' },
       body: Buffer.from(timestampRequest(data)),
       signal: timeLimit(TIMEOUT_MS, this.#stopping.signal),
     });

@@ -1,4 +1,5 @@
 /** The remote write endpoint. */
+import { outbound } from '@trustmonitor/outbound';
 import type { Logger } from 'pino';
 import { timeLimit } from '@trustmonitor/timeouts';
 import { COORDINATOR_VERSION } from '../../runtime/version.ts';
@@ -61,11 +62,9 @@ export class Receiver {
 
   async #post(body: Uint8Array, stopping: AbortSignal): Promise<'accepted' | 'rejected'> {
     const { url, authorization, tenant } = this.#settings;
-    const response = await fetch(url, {
+    const response = await outbound.request(url, {
       method: 'POST',
       body,
-      // A redirect to a sign-in page must not count as success.
-      redirect: 'manual',
       signal: timeLimit(TIMEOUT_MS, stopping),
       headers: {
         'content-type': 'application/x-protobuf',
@@ -76,7 +75,7 @@ export class Receiver {
         ...(tenant !== null && { 'x-scope-orgid': tenant, 'thanos-tenant': tenant }),
       },
     });
-    const reason = `HTTP ${response.status}: ${(await response.text()).slice(0, MAX_REASON_CHARS).trim()}`;
+    const reason = `HTTP ${response.status}: ${(await response.start(MAX_REASON_CHARS)).toString().trim()}`;
     if (response.ok) return 'accepted';
     if (!FINAL_STATUSES.has(response.status)) throw new Error(reason);
     this.#log.error({ reason }, 'remote write: the receiver rejected samples, which are dropped');

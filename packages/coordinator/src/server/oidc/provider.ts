@@ -2,6 +2,7 @@
  * The client of the identity provider: authorization code with PKCE, state and nonce (OpenID Connect
  * Core 3.1, RFC 7636, RFC 9700). Its library is loaded at the first sign-in.
  */
+import { outbound, OutboundError } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type * as openid from 'openid-client';
 import type { Logger } from 'pino';
@@ -150,6 +151,7 @@ export class OidcProvider {
         this.#authentication(library, clientSecret),
         {
           timeout: TIMEOUT_SECONDS,
+          [library.customFetch]: outbound.fetch,
           // Verify the ID token's signature even over TLS.
           execute: [
             library.enableNonRepudiationChecks,
@@ -200,9 +202,9 @@ function isProviderError(error: unknown, library: Library): boolean {
   if (error instanceof library.ResponseBodyError) {
     return error.status >= 500 || error.error === 'unauthorized_client';
   }
-  const { code } = error as { code?: unknown };
-  // A network error from `fetch` has no library code.
-  return code === 'OAUTH_TIMEOUT' || (error instanceof TypeError && code === undefined);
+  // The library wraps the errors of its `fetch`.
+  const { code, cause } = error as { code?: unknown; cause?: unknown };
+  return code === 'OAUTH_TIMEOUT' || cause instanceof OutboundError;
 }
 
 /** Indicated by the error code, or only by a challenge (RFC 6749 section 5.2). */

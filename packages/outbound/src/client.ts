@@ -1,0 +1,192 @@
+/**
+ * The HTTP client for everything that is not a probe. Unlike `fetch`, it reaches every port, uses
+ * the environment's proxy, and follows redirects only on request.
+ */
+import { Agent as HttpAgent, type ClientRequestArgs } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
+import type { Socket } from 'node:net';
+import type { Agent, Dispatcher } from 'undici';
+import { Dialer, proxyRefusal, type DialOptions } from './dialer.ts';
+import { authority, failureAt, OutboundError } from './failure.ts';
+import { credentialsHeader } from './proxy.ts';
+import { Reply } from './reply.ts';
+
+const MAX_REDIRECTS = 10;
+const MAX_FETCH_BYTES = 4 * 1024 * 1024;
+
+export interface ClientOptions extends DialOptions {
+  readonly limits?: Pick<Agent.Options, 'headersTimeout' | 'bodyTimeout' | 'maxResponseSize'>;
+}
+
+export interface OutboundRequest {
+  readonly method?: string;
+  /** Names are in lower case. */
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | Uint8Array | null;
+  /** Ends the request, and the reading of its body. */
+  readonly signal?: AbortSignal | undefined;
+  readonly followRedirects?: boolean;
+}
+
+interface Pools {
+  readonly toOrigins: Agent;
+  readonly toProxies: Agent;
+}
+
+/** Keeps connections open for a few seconds; idle ones do not keep the process alive. */
+export class OutboundClient {
+  readonly #options: ClientOptions;
+  readonly #dialer: Dialer;
+  #pools: Promise<Pools> | undefined;
+
+  constructor(options: ClientOptions = {}) {
+    this.#options = options;
+    this.#dialer = new Dialer(options);
+  }
+
+  /** Returns the response, whatever its status. Throws `OutboundError` if there is none. */
+  async request(target: string | URL, request: OutboundRequest = {}): Promise<Reply> {
+    let [url, next] = [parseUrl(target), request];
+    for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+      const reply = await this.#send(url, next);
+      const location = REDIRECTS.has(reply.status) ? reply.header('location') : null;
+      if (request.followRedirects !== true || location === null) return reply;
+      reply.discard();
+      const to = parseUrl(location, url);
+      [url, next] = [to, redirected(next, reply.status, to.origin === url.origin)];
+    }
+    throw new OutboundError('EREDIRECTS', `${url.host}: more than ${MAX_REDIRECTS} redirects`);
+  }
+
+  /** For libraries that take a `fetch`. It reads the whole body, of at most 4 MiB. */
+  readonly fetch = async (url: string, options: object): Promise<Response> => {
+    const init: RequestInit = options;
+    const asked = new Request(url, init);
+    const reply = await this.request(url, {
+      method: asked.method,
+      headers: Object.fromEntries(asked.headers),
+      body: asked.body === null ? null : new Uint8Array(await asked.arrayBuffer()),
+      signal: init.signal ?? undefined,
+    });
+    const { host } = new URL(url);
+    const body = await reply.bytes(MAX_FETCH_BYTES).catch((error: unknown) => {
+      throw failureAt(host, error);
+    });
+    if (body === null) throw new OutboundError('EMSGSIZE', `${host}: the answer exceeds 4 MiB`);
+    const headers = Object.keys(reply.headers).map((name) => [name, reply.header(name) ?? '']);
+    return new Response(body.length === 0 ? null : body, { status: reply.status, headers });
+  };
+
+  /** For libraries that are built on `node:http`. */
+  nodeAgent(protocol: string): HttpAgent {
+    const agent = new (protocol === 'https:' ? HttpsAgent : HttpAgent)({ keepAlive: true });
+    const createConnection = ({ host, port }: ClientRequestArgs, done: Connected): void => {
+      const url = new URL(`${protocol}//${authority(host ?? '', Number(port))}`);
+      report(this.#dialer.open(url), done);
+    };
+    return Object.assign(agent, { createConnection });
+  }
+
+  /** Ends all connections and requests. */
+  async close(): Promise<void> {
+    const pools = await this.#pools;
+    await Promise.all([pools?.toOrigins.destroy(), pools?.toProxies.destroy()]);
+  }
+
+  async #send(url: URL, request: OutboundRequest): Promise<Reply> {
+    const { method = 'GET', body = null, signal } = request;
+    const headers = {
+      'user-agent': 'TrustMonitor',
+      ...credentialsHeader('authorization', url),
+      ...request.headers,
+    };
+    const path = url.pathname + url.search;
+    const common = { method, body, signal };
+    try {
+      const { toOrigins, toProxies } = await (this.#pools ??= this.#openPools());
+      // Proxies often allow tunnels only to port 443. A guard needs one, to pin the address.
+      const isForwarded = url.protocol === 'http:' && this.#options.guard === undefined;
+      const proxy = isForwarded ? this.#dialer.proxyFor(url) : null;
+      if (proxy === null) {
+        return await dispatch(toOrigins, { ...common, origin: url.origin, path, headers }, signal);
+      }
+      const forwarded = {
+        origin: proxy.origin,
+        path: url.origin + path,
+        headers: { ...headers, host: url.host, ...credentialsHeader('proxy-authorization', proxy) },
+      };
+      const reply = await dispatch(toProxies, { ...common, ...forwarded }, signal);
+      if (reply.status !== 407) return reply;
+      reply.discard();
+      throw proxyRefusal(proxy, url.host, reply.status);
+    } catch (error) {
+      throw failureAt(url.host, error);
+    }
+  }
+
+  /** undici is loaded at the first request: most agents never send one. */
+  async #openPools(): Promise<Pools> {
+    const { Agent } = await import('undici');
+    const pool = (open: (url: URL) => Promise<Socket>): Agent =>
+      new Agent({
+        ...this.#options.limits,
+        connect: ({ protocol, hostname, port }, done) => {
+          const host = hostname.includes(':') ? `[${hostname}]` : hostname;
+          report(open(new URL(`${protocol}//${host}:${port}`)), done);
+        },
+      });
+    return {
+      toOrigins: pool((url) => this.#dialer.open(url)),
+      toProxies: pool((url) => this.#dialer.openProxy(url)),
+    };
+  }
+}
+
+/** The client with the process's settings. */
+export const outbound = new OutboundClient();
+
+type Connected = (...result: [null, Socket] | [Error, null]) => void;
+
+function report(opening: Promise<Socket>, done: Connected): void {
+  opening.then(
+    (socket) => done(null, socket.setKeepAlive(true, 60_000)),
+    (error: unknown) => done(error as Error, null),
+  );
+}
+
+/** undici notices a signal only once it has a connection. */
+function dispatch(
+  pool: Agent,
+  options: Dispatcher.RequestOptions,
+  signal: AbortSignal | undefined,
+): Promise<Reply> {
+  signal?.throwIfAborted();
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal?.reason as Error);
+    signal?.addEventListener('abort', abort);
+    void pool
+      .request(options)
+      .then((response) => resolve(new Reply(response)), reject)
+      .finally(() => signal?.removeEventListener('abort', abort));
+  });
+}
+
+function parseUrl(target: string | URL, base?: URL): URL {
+  const url = URL.canParse(String(target), base?.href) ? new URL(target, base) : null;
+  if (url !== null && /^https?:$/.test(url.protocol)) return url;
+  throw new OutboundError('EINVAL', 'the address is not an http or https URL');
+}
+
+const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
+
+/** As browsers do: only 307 and 308 keep the method, and credentials stay with their origin. */
+function redirected(from: OutboundRequest, status: number, isSameOrigin: boolean): OutboundRequest {
+  const headers = Object.entries(from.headers ?? {}).filter(
+    ([name]) => isSameOrigin || name !== 'authorization',
+  );
+  return {
+    ...from,
+    headers: Object.fromEntries(headers),
+    ...(status < 307 && { method: 'GET', body: null }),
+  };
+}
