@@ -135,9 +135,14 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
     ['m.yaml:3:5 monitors[0]: must be a map of keys, not "https://x"'],
   ],
   [
-    'no name',
-    `${HEAD}monitors:\n  - url: https://x\n`,
-    ['m.yaml:3:5 monitors[0].name: is required'],
+    'neither a name nor an address',
+    `${HEAD}monitors:\n  - { type: plugin, plugin: x }\n`,
+    ['m.yaml:3:5 monitors[0].name: is required, unless there is a `url` or a `host`'],
+  ],
+  [
+    'two monitors that are named after one address',
+    `${HEAD}monitors:\n  - url: https://x\n  - endpoint: https://x/\n`,
+    ['m.yaml:4:5 monitors[1]: makes a second monitor "x"; the first is at m.yaml:3'],
   ],
   [
     'a misspelt name, which is not reported as missing too',

@@ -6,6 +6,7 @@ import {
   isTrustMonitorError,
   maintenanceInputParser,
   monitorInputParser,
+  monitorNameOf,
   slugOf,
   type ChannelInput,
   type FiledMonitor,
@@ -170,7 +171,7 @@ function settleOne(
   return {
     ...(isHttp ? merged(written, whole) : written),
     ...(texts.length === 0 ? {} : { assertions: texts }),
-  } as MonitorInput;
+  };
 }
 
 /** Other tools read bodies of any size; our default limit is 1 MiB. */
@@ -206,7 +207,8 @@ function withChannels(monitor: MonitorInput, known: ReadonlySet<string>): Monito
 
 /** Derives the id from the name. On a collision, prefixes the group, then adds a number. */
 function withUniqueId(monitor: MonitorInput, ids: Set<string>): MonitorInput {
-  const { name, group } = monitor;
+  const { group } = monitor;
+  const name = monitorNameOf(monitor);
   const plain = monitor.id ?? slugOf(name);
   const grouped = group === undefined ? plain : slugOf(`${group} ${name}`);
   return { id: claimId(ids.has(plain) ? grouped : plain, ids), ...monitor };

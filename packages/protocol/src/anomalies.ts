@@ -1,7 +1,6 @@
 /** A monitor's anomaly settings, for responses that are successful but unusual. */
 import Type, { type Static } from 'typebox';
 import type { AnomalyKind } from './api/anomalies.ts';
-import { badField } from './checks/input.ts';
 import { Strict } from './schema.ts';
 
 /** `off`: no baseline. `show`: visible in the API and metrics. `alert`: also notifies. */
@@ -69,11 +68,4 @@ export function completeAnomalies(input: AnomaliesInput | undefined): {
       ([name, value]) => others[name as keyof typeof others] === value,
     );
   return isDefault ? {} : { anomalies: complete };
-}
-
-/** A heartbeat monitor has no responses to measure. */
-export function refuseAnomalies(type: string | undefined, given: unknown): void {
-  if (type === 'heartbeat' && given !== undefined) {
-    throw badField('/anomalies', 'is not used by heartbeat');
-  }
 }

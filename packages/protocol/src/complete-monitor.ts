@@ -1,44 +1,27 @@
 /** Completes a monitor's input: fills in defaults, and checks what a schema cannot. */
-import { DAY_MS } from './duration.ts';
-import { completeAnomalies, refuseAnomalies } from './anomalies.ts';
-import type { Assertion } from './assertion.ts';
-import { subjectsOf } from './assertion-subjects.ts';
+import { completeAnomalies } from './anomalies.ts';
 import { parseAssertion } from './assertion-grammar.ts';
-import type { CheckDefinition } from './check.ts';
+import type { Assertion } from './assertion.ts';
+import { checkKindOf, type CheckDefinition } from './check.ts';
 import type { CheckCommon, Secrets } from './checks/common.ts';
-import { completeDns } from './checks/dns.ts';
-import { completeGrpc } from './checks/grpc.ts';
-import { completeHeartbeat } from './checks/heartbeat.ts';
-import { completeHttp } from './checks/http.ts';
-import { completeIcmp } from './checks/icmp.ts';
-import { completeJourney } from './checks/complete-journey.ts';
-import { durationAt, badField, SecretCollector, refuseFields } from './checks/input.ts';
-import { completePlugin } from './checks/plugin.ts';
-import { completeReach, withFamily } from './checks/reach.ts';
-import { completeSmtp } from './checks/smtp.ts';
-import { completeTcp } from './checks/tcp.ts';
-import { completeTlsCheck } from './checks/tls.ts';
-import { completeWebsocket } from './checks/websocket.ts';
+import { CHECK_KINDS } from './checks/index.ts';
+import { durationAt, badField, SecretCollector } from './checks/input.ts';
+import { DAY_MS, parseDuration } from './duration.ts';
 import { RETRIED_BY_DEFAULT } from './failure.ts';
-import { BLOCK_TYPES, type MonitorDefaults, type MonitorInput } from './monitor-input.ts';
+import { completeAlert } from './monitor-alerts.ts';
+import { FIELD_ROWS, MONITOR_FIELDS as FIELDS, usesField } from './monitor-fields.ts';
+import type { MonitorDefaults, MonitorInput } from './monitor-input.ts';
+import { monitorIdOf, monitorNameOf, readByFirstNames } from './monitor-names.ts';
 import type { Monitor } from './monitor.ts';
+import { pickBy } from './objects.ts';
 import { PUSH } from './push.ts';
 import { requiredVotes } from './quorum-rule.ts';
-import { delayAt, reminderAt } from './routing.ts';
 import { isEverything } from './selection.ts';
 import { completeMonitorLevel } from './service-level.ts';
-import { slugOf } from './slug.ts';
 import { completeTraffic, isTrafficAssertion } from './traffic-assertion.ts';
+import type { Fields } from './written-fields.ts';
 
-const DEFAULTS = {
-  intervalMs: 30_000,
-  timeoutMs: 10_000,
-  retries: 1,
-  backoffMs: 200,
-  confirmRounds: 2,
-  confirmAfterMs: 5_000,
-  recoverRounds: 2,
-} as const;
+const BACKOFF_MS = 200;
 
 /** A complete monitor, and the secrets that were taken out of its definition. */
 export interface CompletedMonitor {
@@ -67,55 +50,73 @@ export function completeMonitorWithSecrets(
   input: MonitorInput,
   defaults: MonitorDefaults = {},
 ): CompletedMonitor {
+  return readByFirstNames(input, (renamed) => complete(renamed, defaults));
+}
+
+function complete(input: MonitorInput, defaults: MonitorDefaults): CompletedMonitor {
+  const kind = checkKindOf(input);
+  refuseUnused(input);
   const secrets = new SecretCollector();
-  const settings = { ...defaults, ...input };
-  const intervalMs = durationAt(settings.interval, DEFAULTS.intervalMs, '/interval');
+  const settings = { ...pickBy(defaults, (_value, name) => usesField(kind, name)), ...input };
+  const intervalMs = parseDuration(settings.interval ?? FIELDS.interval.default, '/interval');
   if (intervalMs < 1_000) throw badField('/interval', 'must be at least 1s');
   if (intervalMs > DAY_MS) throw badField('/interval', 'must be at most 1d');
-  refuseAnomalies(input.type, input.anomalies);
   const monitor: Monitor = {
-    id: input.id ?? slugOf(input.name),
-    name: input.name,
+    id: monitorIdOf(input),
+    name: monitorNameOf(input),
     group: input.group ?? null,
     labels: input.labels ?? {},
-    enabled: input.enabled ?? true,
+    enabled: input.enabled ?? FIELDS.enabled.default,
     intervalMs,
-    mode: settings.mode ?? 'rotate',
+    mode: settings.mode ?? FIELDS.mode.default,
     ...completeVoters(input, settings),
-    check: completeCheck(input, settings, completeCommon(input, settings, intervalMs), secrets),
+    check: kind.complete(input, {
+      common: completeCommon(input, settings, intervalMs),
+      secrets,
+      evidence: settings.evidence,
+      ipFamily: settings.ipFamily ?? FIELDS.ipFamily.default,
+    }) as CheckDefinition,
     alerts: settings.alerts?.map(completeAlert) ?? null,
     ...completeDependencies(input),
     runbook: input.runbook ?? null,
     ...completeLevel(input, settings),
-    ...(input.type === 'heartbeat' ? {} : completeAnomalies(settings.anomalies)),
+    ...completeAnomalies(settings.anomalies),
     ...completeTraffic(settings.assertions, input),
   };
   return { monitor, secrets: secrets.values };
 }
 
+/** A field that the type does not use would be silently ignored. */
+function refuseUnused(input: MonitorInput): void {
+  const kind = checkKindOf(input);
+  const fields: Fields = input;
+  for (const other of CHECK_KINDS) {
+    const name = Object.keys(other.input).find((one) => fields[one] !== undefined);
+    if (name === undefined || other.type === kind.type) continue;
+    const advice = name === other.type ? '' : `: write type: ${other.type}`;
+    throw badField(`/${name}`, `is not used by a monitor of type ${kind.type}${advice}`);
+  }
+  if (input.expect === 'down' && !usesField(kind, 'expect')) {
+    throw badField(
+      '/expect',
+      `down is not for ${kind.type}: write type: tcp with a host and a port`,
+    );
+  }
+  for (const [name, field] of FIELD_ROWS) {
+    if (fields[name] === undefined || usesField(kind, name)) continue;
+    // `addresses: any` and the like ask for nothing.
+    if (field.only === 'listed' && fields[name] === field.default) continue;
+    throw badField(`/${name}`, `is not used by ${kind.type}`);
+  }
+}
+
 function completeLevel(input: MonitorInput, { slo }: MonitorDefaults): Pick<Monitor, 'slo'> {
   if (slo === undefined || slo === null) return {};
   const level = completeMonitorLevel(slo, input);
-  if (input.type !== 'heartbeat' || level.latency === null) return { slo: level };
-  // A heartbeat monitor has no latency.
-  if (input.slo?.latency !== undefined) throw badField('/slo/latency', 'is not used by heartbeat');
+  const { type, subjects } = checkKindOf(input);
+  if (subjects.includes('latency') || level.latency === null) return { slo: level };
+  if (input.slo?.latency !== undefined) throw badField('/slo/latency', `is not used by ${type}`);
   return { slo: { ...level, latency: null } };
-}
-
-/** Omits defaults, so that older monitors stay unchanged. */
-function completeAlert(
-  { notify, after, remindEvery, onResolve }: NonNullable<MonitorDefaults['alerts']>[number],
-  i: number,
-): NonNullable<Monitor['alerts']>[number] {
-  const afterMs = delayAt(after ?? 0, `/alerts/${i}/after`);
-  const remindEveryMs =
-    remindEvery === undefined ? null : reminderAt(remindEvery, `/alerts/${i}/remindEvery`);
-  return {
-    notify,
-    onResolve: onResolve ?? true,
-    ...(afterMs === 0 ? {} : { afterMs }),
-    ...(remindEveryMs === null ? {} : { remindEveryMs }),
-  };
 }
 
 function completeDependencies({ dependsOn = [] }: MonitorInput): Pick<Monitor, 'dependsOn'> {
@@ -134,79 +135,27 @@ function completeVoters(
   input: MonitorInput,
   settings: MonitorDefaults,
 ): Pick<Monitor, 'regions' | 'policy'> {
-  if (input.type !== 'heartbeat') {
-    return { regions: settings.regions ?? ['*'], policy: completePolicy(settings) };
+  if (checkKindOf(input).isPushed !== true) {
+    const regions = settings.regions ?? [...FIELDS.regions.default];
+    return { regions, policy: completePolicy(settings) };
   }
-  refuseFields(input, ['regions', 'quorum'], 'is not used by heartbeat');
   return { regions: [PUSH.region], policy: completePolicy({ ...settings, quorum: 'all' }) };
 }
 
 function completePolicy(settings: MonitorDefaults): Monitor['policy'] {
-  const quorum = String(settings.quorum ?? 'majority');
+  const quorum = String(settings.quorum ?? FIELDS.quorum.default);
   // Checks only the syntax; reachability depends on the regions.
   requiredVotes(quorum, Number.MAX_SAFE_INTEGER);
   return {
     quorum,
-    confirmRounds: settings.confirm?.rounds ?? DEFAULTS.confirmRounds,
-    confirmAfterMs: durationAt(settings.confirm?.after, DEFAULTS.confirmAfterMs, '/confirm/after'),
-    recoverRounds: settings.recover?.rounds ?? DEFAULTS.recoverRounds,
+    confirmRounds: settings.confirm?.rounds ?? FIELDS.confirm.default.rounds,
+    confirmAfterMs: parseDuration(
+      settings.confirm?.after ?? FIELDS.confirm.default.after,
+      '/confirm/after',
+    ),
+    recoverRounds: settings.recover?.rounds ?? FIELDS.recover.default.rounds,
     partialOpens: settings.partial === 'incident',
   };
-}
-
-function completeCheck(
-  written: MonitorInput,
-  { evidence, ipFamily }: MonitorDefaults,
-  common: CheckCommon,
-  secrets: SecretCollector,
-): CheckDefinition {
-  const type = written.type ?? 'http';
-  refuseForeignBlocks(written, type);
-  const input = withFamily(written, type, ipFamily);
-  if (type !== 'http' && type !== 'journey' && written.evidence !== undefined) {
-    throw badField('/evidence', `is not used by a monitor of type ${type}`);
-  }
-  switch (type) {
-    case 'http':
-      return completeHttp(input, input.http, common, secrets, evidence);
-    case 'tcp':
-      return completeTcp(input, input.tcp, common, secrets);
-    case 'tls':
-      return completeTlsCheck(input, input.tls, common, secrets);
-    case 'dns':
-      return completeDns(input, input.dns, common);
-    case 'icmp':
-      return completeIcmp(input, input.icmp, common);
-    case 'grpc':
-      return completeGrpc(input, input.grpc, common, secrets);
-    case 'websocket':
-      return completeWebsocket(input, input.websocket, common, secrets);
-    case 'smtp':
-      return completeSmtp(input, input.smtp, common, secrets);
-    case 'plugin':
-      return completePlugin(input, common, secrets);
-    case 'heartbeat':
-      return completeHeartbeat(input, input.heartbeat, common);
-    case 'journey':
-      return completeJourney(input, {
-        common,
-        secrets,
-        evidence,
-        ipFamily: written.ipFamily ?? ipFamily,
-      });
-  }
-}
-
-/** A block of another type would be silently ignored. */
-function refuseForeignBlocks(input: MonitorInput, type: CheckDefinition['type']): void {
-  const foreign = BLOCK_TYPES.filter((kind) => kind !== type);
-  refuseFields(input, foreign, `is not used by a monitor of type ${type}`);
-  if (type !== 'journey' && input.steps !== undefined) {
-    throw badField('/steps', `is not used by a monitor of type ${type}: write type: journey`);
-  }
-  if (type !== 'plugin' && input.arguments !== undefined) {
-    throw badField('/arguments', 'belongs to a monitor of type plugin');
-  }
 }
 
 function completeCommon(
@@ -217,7 +166,7 @@ function completeCommon(
   // A probe must not outlast its interval, so a short interval lowers the default.
   const timeoutMs = durationAt(
     settings.timeout,
-    Math.min(DEFAULTS.timeoutMs, intervalMs),
+    Math.min(parseDuration(FIELDS.timeout.default, '/timeout'), intervalMs),
     '/timeout',
   );
   if (timeoutMs < 50) throw badField('/timeout', 'must be at least 50ms');
@@ -237,12 +186,27 @@ function completeCommon(
         ? null
         : durationAt(settings.degradedAfter, 0, '/degradedAfter'),
     retries: {
-      count: settings.retries ?? DEFAULTS.retries,
-      backoffMs: DEFAULTS.backoffMs,
+      count: settings.retries ?? FIELDS.retries.default,
+      backoffMs: BACKOFF_MS,
       classes: RETRIED_BY_DEFAULT,
     },
     ...reach,
   };
+}
+
+/** Omits defaults, so that older definitions keep their digests. */
+function completeReach(
+  input: MonitorInput,
+  { addresses }: MonitorDefaults,
+): Pick<CheckCommon, 'expect' | 'addresses'> {
+  if (input.expect !== 'down') return addresses === 'all' ? { addresses } : {};
+  if ((input.assertions ?? []).length > 0) {
+    throw badField('/assertions', 'cannot be asked of a target that is expected down');
+  }
+  if (input.addresses !== undefined) {
+    throw badField('/addresses', 'is not used with expect: down, which looks at every address');
+  }
+  return { expect: 'down' };
 }
 
 /** Where each assertion of the complete monitor was written, as a pointer into the input. */
@@ -256,21 +220,20 @@ interface PlacedAssertion {
 }
 
 function placeAssertions(input: MonitorInput, settings: MonitorDefaults): PlacedAssertion[] {
-  const type = input.type ?? 'http';
+  const kind = checkKindOf(input);
   const written = (settings.assertions ?? []).flatMap((text, i): PlacedAssertion[] => {
     const pointer = `/assertions/${i}`;
     if (typeof text !== 'string') return [{ assertion: text, pointer }];
     return isTrafficAssertion(text) ? [] : [{ assertion: parseAssertion(text, pointer), pointer }];
   });
-  const isAsked = ({ assertion }: PlacedAssertion) => subjectsOf(type).has(assertion.subject);
+  const isAsked = ({ assertion }: PlacedAssertion) => kind.subjects.includes(assertion.subject);
   const assertions = written.filter(isAsked);
   const foreign = written.find((placed) => !isAsked(placed));
   // Inherited assertions that do not apply to this type are dropped.
   if (foreign !== undefined && input.assertions !== undefined) {
-    throw badField(foreign.pointer, `cannot be asked of a monitor of type ${type}`);
+    throw badField(foreign.pointer, `cannot be asked of a monitor of type ${kind.type}`);
   }
   if (input.expected_status !== undefined) {
-    if (type !== 'http') throw badField('/expected_status', `is not used by ${type}`);
     assertions.unshift({
       assertion: { subject: 'status', op: '==', value: input.expected_status },
       pointer: '/expected_status',
@@ -278,7 +241,7 @@ function placeAssertions(input: MonitorInput, settings: MonitorDefaults): Placed
   }
   const asksForStatus = assertions.some(({ assertion }) => assertion.subject === 'status');
   // Without a status assertion, any status below 400 passes.
-  return asksForStatus || type !== 'http'
+  return asksForStatus || !usesField(kind, 'expected_status')
     ? assertions
     : [
         { assertion: { subject: 'status', op: '<', value: 400 }, pointer: '/assertions' },

@@ -12,7 +12,10 @@ export * from './filed-monitor.ts';
 export * from './log-names.ts';
 export * from './maintenance.ts';
 export * from './complete-monitor.ts';
-export { MonitorDefaults, MonitorInput, monitorInputParser } from './monitor-input.ts';
+export { FIELD_ROWS, MONITOR_FIELDS, usesField, type MonitorField } from './monitor-fields.ts';
+export { MonitorDefaults, MonitorInput, MonitorSpec, monitorInputParser } from './monitor-input.ts';
+export * from './monitor-names.ts';
+export * from './test-run.ts';
 export * from './monitor.ts';
 export * from './nearest.ts';
 export * from './one-off.ts';
@@ -65,13 +68,16 @@ export {
   TlsSettings,
   TlsVersion,
 } from './checks/common.ts';
+export { ALSO_REACHED, type Destination } from './checks/destination.ts';
+export { CHECK_KINDS } from './checks/index.ts';
+export type { CheckFacts, CheckKind, Embedded } from './checks/kind.ts';
 export { DnsCheck, DnsInput } from './checks/dns.ts';
 export { GrpcCheck, GrpcInput } from './checks/grpc.ts';
 export { HeartbeatCheck } from './checks/heartbeat.ts';
 export { HttpAuth, HttpCheck, HttpInput } from './checks/http.ts';
 export { HttpProxy } from './checks/proxy.ts';
 export { IcmpCheck } from './checks/icmp.ts';
-export { JourneyCheck, type JourneyStep, StepInput } from './checks/journey.ts';
+export { JourneyCheck, type JourneyStep, StepInput, stepAt } from './checks/journey.ts';
 export { stepWrittenAt } from './checks/complete-journey.ts';
 export {
   fillIn,

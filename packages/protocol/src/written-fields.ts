@@ -1,7 +1,6 @@
 /** Converts parts of definitions back to input fields. */
 import { formatAssertion, parseAssertion } from './assertion-grammar.ts';
 import type { Assertion } from './assertion.ts';
-import type { HttpAuth, HttpCheck } from './checks/http.ts';
 import { isObject, mapValues, pickBy } from './objects.ts';
 
 export type Fields = Record<string, unknown>;
@@ -37,19 +36,10 @@ function sorted(value: unknown): string {
   );
 }
 
-export const given = (fields: Fields): Fields => pickBy(fields, (value) => value !== null);
+export const given = (fields: Fields): Fields =>
+  pickBy(fields, (value) => value !== null && value !== undefined);
 
 /** Definitions have `null` where inputs omit a field. */
 export function withoutNull(fields: Fields): Fields {
   return mapValues(given(fields), (value) => (isObject(value) ? withoutNull(value) : value));
-}
-
-/** Omits `captureBody`, which the input has under `evidence`. */
-export const writtenHttp = (http: HttpCheck['http']): Fields =>
-  withoutNull({ ...http, auth: writtenAuth(http.auth), captureBody: null });
-
-function writtenAuth(auth: HttpAuth | null): Fields | null {
-  if (auth === null) return null;
-  if (auth.scheme === 'bearer') return { bearer: auth.token };
-  return { [auth.scheme]: { username: auth.username, password: auth.password } };
 }

@@ -1,12 +1,12 @@
 /** Converts a journey's steps to their shortest equivalent input. */
-import { completeHttp } from './checks/http.ts';
+import { completeHttp, writtenHttp } from './checks/http.ts';
 import { defaultAlwaysMs } from './checks/complete-journey.ts';
 import { SecretCollector } from './checks/input.ts';
 import type { JourneyCheck, JourneyStep } from './checks/journey.ts';
 import { formatSaved } from './checks/saved-values.ts';
 import { writtenContent } from './checks/step-content.ts';
 import { formatDuration } from './duration.ts';
-import { difference, given, writtenAssertion, writtenHttp, type Fields } from './written-fields.ts';
+import { difference, given, writtenAssertion, type Fields } from './written-fields.ts';
 import { mapValues } from './objects.ts';
 
 export function writtenSteps(check: JourneyCheck): Fields[] {

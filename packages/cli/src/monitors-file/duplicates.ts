@@ -1,5 +1,5 @@
 /** Finds duplicate ids, within a file or across files. */
-import { slugOf } from '@trustmonitor/protocol';
+import { monitorNameOf, slugOf, type MonitorInput } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
 import type { Fault } from './fault.ts';
 import { at, type Path } from './pointer.ts';
@@ -25,7 +25,8 @@ export function duplicates(kind: keyof typeof KINDS, items: readonly Placed<unkn
   const firstOf = new Map<string, Placed<unknown>>();
   for (const placed of items) {
     const key = isNamed && typeof at(placed.item, ['id']) !== 'string' ? 'name' : 'id';
-    const value = at(placed.item, [key]);
+    const written = at(placed.item, [key]);
+    const value = written ?? (kind === 'monitors' ? defaultName(placed.item) : undefined);
     // Invalid ids and names are reported elsewhere.
     if (typeof value !== 'string') continue;
     const id = key === 'id' ? value : slugOf(value);
@@ -36,7 +37,18 @@ export function duplicates(kind: keyof typeof KINDS, items: readonly Placed<unkn
     }
     const { file, line } = first.source.placeOf(first.path);
     const what = `makes a second ${noun} "${id}"; the first is at ${file}:${line}`;
-    faults.push(placed.source.fault([...placed.path, key], what));
+    faults.push(
+      placed.source.fault(written === undefined ? placed.path : [...placed.path, key], what),
+    );
   }
   return faults;
+}
+
+/** The address of a monitor without a name; undefined if it has no valid one. */
+function defaultName(item: unknown): string | undefined {
+  try {
+    return monitorNameOf(item as MonitorInput);
+  } catch {
+    return undefined;
+  }
 }

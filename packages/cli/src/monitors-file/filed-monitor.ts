@@ -4,7 +4,7 @@ import {
   completeMaintenance,
   isTrustMonitorError,
   maintenanceInputParser,
-  slugOf,
+  monitorIdOf,
   TrustMonitorError,
   type FieldError,
   type FiledMonitor,
@@ -61,7 +61,7 @@ function faultsOfWindow(window: MonitorMaintenanceInput): readonly FieldError[] 
 export function windowsOf(monitors: readonly Placed<FiledMonitor>[]): Placed<MaintenanceInput>[] {
   return monitors.flatMap(({ source, path, item }) =>
     (item.maintenance ?? []).map((window, i) => {
-      const monitor = item.id ?? slugOf(item.name);
+      const monitor = monitorIdOf(item);
       const id = window.id ?? `${monitor.slice(0, 56)}-m${i + 1}`;
       const whole = { ...window, id, selector: { monitors: [monitor] } };
       return { source, path: [...path, 'maintenance', String(i)], item: whole };

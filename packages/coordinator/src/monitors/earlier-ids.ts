@@ -20,7 +20,8 @@ interface Written {
 export async function withEarlierIds<T extends Written>(db: Queryable, plan: T): Promise<T> {
   const earlier = new Map(
     plan.monitors.flatMap(({ id, name }) => {
-      const before = id === undefined ? earlierSlugOf(name) : null;
+      if (id !== undefined || name === undefined) return [];
+      const before = earlierSlugOf(name);
       return before === null ? [] : [[name, before] as const];
     }),
   );
@@ -33,7 +34,7 @@ export async function withEarlierIds<T extends Written>(db: Queryable, plan: T):
   return {
     ...plan,
     monitors: plan.monitors.map((input) => {
-      const id = input.id ?? idByName.get(input.name);
+      const id = input.id ?? idByName.get(input.name ?? '');
       return id === undefined ? input : { ...input, id };
     }),
     ...(plan.maintenance === undefined

@@ -4,18 +4,18 @@
  * Redirects do not matter, since agents never forward secrets to another host.
  */
 import {
+  ALSO_REACHED,
   TrustMonitorError,
+  checkKindOf,
   escapePointer,
   isTrustMonitorError,
   slugOf,
+  stepAt,
+  type Destination,
   type CheckDefinition,
   type FieldError,
-  type HttpCheck,
   type Monitor,
-  type PluginCheck,
   type Secrets,
-  type JourneyCheck,
-  type JourneyStep,
 } from '@trustmonitor/protocol';
 import { writtenAt } from '@trustmonitor/probes/validate';
 import type { SecretBox } from '../runtime/secret-box.ts';
@@ -117,106 +117,18 @@ function referencesIn(value: unknown, pointer = ''): Reference[] {
   );
 }
 
-const IN_STEP = /^\/journey\/steps\/(\d+)(.*)$/;
-
-function stepAt(check: CheckDefinition, pointer: string): JourneyStep | undefined {
-  const [, index] = IN_STEP.exec(pointer) ?? [];
-  return check.type === 'journey' ? check.journey.steps[Number(index)] : undefined;
-}
-
 /** Identifies a location by index and by name, so that a moved or renamed step keeps its secrets. */
 function namesOfPlace(check: CheckDefinition, pointer: string): string[] {
-  const step = stepAt(check, pointer);
-  const [, , rest = ''] = IN_STEP.exec(pointer) ?? [];
-  return step === undefined ? [pointer] : [pointer, `${slugOf(step.name)}${rest}`];
+  const found = 'journey' in check ? stepAt(check, pointer) : null;
+  return found === null ? [pointer] : [pointer, `${slugOf(found.step.name)}${found.rest}`];
 }
-
-/** The origins of all steps, each of which may receive data from any other. */
-function originsOf({ journey }: JourneyCheck): string[] {
-  const origins = journey.steps.flatMap(({ url }) => /^https?:\/\/[^/?#]+/.exec(url)?.[0] ?? []);
-  return origins.map(originOf);
-}
-
-/** All fields that determine who receives a request, or can read it. */
-type Destination = Readonly<Record<string, unknown>>;
 
 function destinationOf(check: CheckDefinition, pointer: string): Destination {
-  const { type } = check;
-  switch (check.type) {
-    case 'http':
-      return { type, ...destinationOfRequest(check) };
-    case 'journey': {
-      const step = stepAt(check, pointer);
-      const reached = originsOf(check).map((origin) => [`${REACHED}${origin}`, true]);
-      const own = step === undefined ? {} : destinationOfRequest(step);
-      return { type, ...own, ...(Object.fromEntries(reached) as Destination) };
-    }
-    case 'websocket': {
-      const { headers, tls } = check.websocket;
-      return { type, url: originOf(check.url), ...virtualHost(type, headers), ...proof(type, tls) };
-    }
-    case 'grpc':
-      return { ...endpointOf(check), ...proof(type, check.grpc.tls) };
-    case 'tls':
-      return { ...endpointOf(check), ...proof(type, check.tls, '') };
-    case 'smtp': {
-      const { security, tls } = check.smtp;
-      return { ...endpointOf(check), 'smtp/security': security, ...proof(type, tls) };
-    }
-    case 'tcp': {
-      const { implicitTls, script, tls } = check.tcp;
-      const startTlsAt = script.findIndex((step) => 'startTls' in step);
-      const secured = { 'tcp/implicitTls': implicitTls, 'tcp/script': startTlsAt };
-      return { ...endpointOf(check), ...secured, ...proof(type, tls) };
-    }
-    case 'plugin':
-      return pluginDestination(check);
-    case 'dns':
-    case 'icmp':
-    case 'heartbeat':
-      return { type };
-  }
+  return { type: check.type, ...checkKindOf(check).destinationOf(check, { pointer, originOf }) };
 }
-
-function destinationOfRequest({ url, http }: Pick<HttpCheck, 'url' | 'http'>): Destination {
-  const { headers, proxy, tls } = http;
-  const origin = { url: originOf(url), 'http/proxy': proxy?.url };
-  return { ...origin, ...virtualHost('http', headers), ...proof('http', tls) };
-}
-
-/** A step's response may hold data obtained with a secret, and can be sent to any other step. */
-const REACHED = 'steps that reach ';
-
-/** Any argument may determine where the plugin sends its secret. */
-function pluginDestination({ type, plugin }: PluginCheck): Destination {
-  const open = Object.entries(plugin.arguments).filter(([, value]) => typeof value === 'string');
-  const known = open.map(([name, value]) => [`arguments/${name}`, value] as const);
-  return { type, plugin: plugin.name, ...Object.fromEntries(known) };
-}
-
-const endpointOf = ({ type, host, port }: { type: string; host: string; port: number }) => ({
-  type,
-  host,
-  port,
-});
 
 function originOf(url: string): string {
   return URL.canParse(url) ? new URL(url).origin : url;
-}
-
-/** This header selects the recipient on a shared address. */
-function virtualHost(type: string, headers: Readonly<Record<string, unknown>>): Destination {
-  return { [`${type}/headers/host`]: headers['host'] };
-}
-
-type Tls = { verify: boolean; serverName: string | null; ca: string | null } | null;
-
-/** The settings that authenticate the server. */
-function proof(type: string, tls: Tls, block = '/tls'): Destination {
-  const at = `${type}${block}`;
-  if (tls === null) return { [at]: 'none' };
-  const { verify, serverName, ca } = tls;
-  return { [`${at}/verify`]: verify, [`${at}/serverName`]: serverName, [`${at}/ca`]: ca };
 }
 
 /** The first field that differs. Stricter settings do not count as a change. */
@@ -224,7 +136,7 @@ function movedBetween(before: Destination, now: Destination): string | null {
   const fields = [...new Set([...Object.keys(before), ...Object.keys(now)])];
   const isStricter = (field: string): boolean =>
     (field.endsWith('/verify') && now[field] === true) ||
-    (field.startsWith(REACHED) && now[field] === undefined);
+    (field.startsWith(ALSO_REACHED) && now[field] === undefined);
   const moved = fields.find((field) => before[field] !== now[field] && !isStricter(field));
   return moved === undefined ? null : `/${moved}`;
 }

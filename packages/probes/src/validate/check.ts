@@ -3,9 +3,9 @@ import { X509Certificate } from 'node:crypto';
 import {
   type Assertion,
   type CheckDefinition,
-  fillIn,
+  checkKindOf,
+  type Embedded,
   formatAssertion,
-  type JourneyStep,
   type TlsSettings,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
@@ -18,40 +18,22 @@ import { invalidInput } from '../failure.ts';
  */
 export function validateCheck(check: CheckDefinition): void {
   validateAssertions(check.assertions, '');
-  if ('url' in check) validateUrl(check.url, '/url');
-  if (check.type === 'journey') {
-    check.journey.steps.forEach((step, i) => validateStep(step, `/journey/steps/${i}`));
+  checkKindOf(check).embeddedIn?.(check).forEach(validateEmbedded);
+}
+
+function validateEmbedded(part: Embedded): void {
+  const { pointer } = part;
+  if ('assertions' in part) validateAssertions(part.assertions, pointer);
+  if ('url' in part) validateUrl(part.url, pointer);
+  if ('pattern' in part) validateRegex(part.pattern, pointer);
+  if ('tls' in part && part.tls !== null) validateTls(part.tls, pointer);
+  if ('jsonPath' in part) {
+    refuseUnless(() => compilePath(part.jsonPath), pointer, 'has no valid JSON path');
   }
-  if (check.type === 'tcp') {
-    check.tcp.script.forEach((step, i) => {
-      if ('expect' in step) validateRegex(step.expect, `/tcp/script/${i}/expect`);
-    });
-  }
-  if (check.type === 'websocket' && check.websocket.expect !== null) {
-    validateRegex(check.websocket.expect, '/websocket/expect');
-  }
-  const tls = tlsOf(check);
-  if (tls !== null) validateTls(tls, check.type === 'tls' ? '/tls' : `/${check.type}/tls`);
 }
 
 function validateAssertions(assertions: readonly Assertion[], at: string): void {
   assertions.forEach((assertion, i) => validateAssertion(assertion, `${at}/assertions/${i}`));
-}
-
-function validateStep({ assertions, url, http, save = {} }: JourneyStep, at: string): void {
-  validateAssertions(assertions, at);
-  validateUrl(
-    fillIn(url, (_name, place) => (place === 0 ? 'https://saved.invalid' : 'x')),
-    `${at}/url`,
-  );
-  validateTls(http.tls, `${at}/http/tls`);
-  for (const [name, value] of Object.entries(save)) {
-    const where = `${at}/save/${name}`;
-    if (value.from === 'json') {
-      refuseUnless(() => compilePath(value.path), where, 'has no valid JSON path');
-    }
-    if (value.matches !== undefined) validateRegex(value.matches, where);
-  }
 }
 
 function validateUrl(url: string, pointer: string): void {
@@ -64,29 +46,6 @@ function validateUrl(url: string, pointer: string): void {
       ? `has the port ${port}; the highest is 65535`
       : 'is not a URL such as https://shop.example/health';
   throw invalidInput(pointer, `"${url}" ${why}`);
-}
-
-function tlsOf(check: CheckDefinition): TlsSettings | null {
-  switch (check.type) {
-    case 'http':
-      return check.http.tls;
-    case 'tcp':
-      return check.tcp.tls;
-    case 'tls':
-      return check.tls;
-    case 'grpc':
-      return check.grpc.tls;
-    case 'websocket':
-      return check.websocket.tls;
-    case 'smtp':
-      return check.smtp.tls;
-    case 'dns':
-    case 'icmp':
-    case 'plugin':
-    case 'heartbeat':
-    case 'journey':
-      return null;
-  }
 }
 
 function validateTls({ ca, client }: TlsSettings, pointer: string): void {

@@ -5,6 +5,7 @@ import {
   completeMonitorWithSecrets,
   isTrustMonitorError,
   monitorParser,
+  readByFirstNames,
   type CompletedMonitor,
   type MonitorDefaults,
   type MonitorInput,
@@ -17,6 +18,10 @@ const MAX_DEFINITION_BYTES = 512 * 1024;
 
 /** Error pointers refer to the input, not to the completed monitor. */
 export function validateMonitor(input: MonitorInput, defaults: MonitorDefaults): CompletedMonitor {
+  return readByFirstNames(input, (renamed) => validate(renamed, defaults));
+}
+
+function validate(input: MonitorInput, defaults: MonitorDefaults): CompletedMonitor {
   const completed = completeMonitorWithSecrets(input, defaults);
   try {
     // Agents validate against this schema too.

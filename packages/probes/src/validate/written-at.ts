@@ -1,4 +1,4 @@
-import { type MonitorInput, stepWrittenAt } from '@trustmonitor/protocol';
+import { CHECK_KINDS, type MonitorInput, stepWrittenAt } from '@trustmonitor/protocol';
 
 /** Maps paths in a completed monitor to their paths in the input. */
 const WRITTEN_AT: readonly (readonly [complete: string, written: string])[] = [
@@ -6,10 +6,9 @@ const WRITTEN_AT: readonly (readonly [complete: string, written: string])[] = [
   ['/check/timeoutMs', '/timeout'],
   ['/policy/confirmAfterMs', '/confirm/after'],
   ['/check/degradedAfterMs', '/degradedAfter'],
-  ['/check/http/auth/token', '/http/auth/bearer'],
-  ['/check/http/auth/password', '/http/auth/basic/password'],
-  ['/check/plugin/arguments/', '/arguments/'],
-  ['/check/plugin/name', '/plugin'],
+  ...CHECK_KINDS.flatMap((kind) => Object.entries(kind.writtenAt ?? {})).map(
+    ([complete, written]) => [`/check${complete}`, written] as const,
+  ),
   ['/check/', '/'],
 ];
 

@@ -1,54 +1,23 @@
 import Type, { type Static } from 'typebox';
 import { Member } from '../evidence/record.ts';
 import { Result } from '../messages/result.ts';
-import { MonitorInput } from '../monitor-input.ts';
+import { CHECK_KINDS } from '../checks/index.ts';
+import type { MONITOR_FIELDS } from '../monitor-fields.ts';
+import { ownFields, sharedFields } from '../monitor-input.ts';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Verdict, Vote } from '../verdict.ts';
 
-const CHECK_FIELDS = [
-  'url',
-  'host',
-  'port',
-  'http',
-  'tcp',
-  'tls',
-  'dns',
-  'icmp',
-  'grpc',
-  'websocket',
-  'smtp',
-  'steps',
-  'plugin',
-  'arguments',
-  'expected_status',
-  'timeout',
-  'retries',
-  'degradedAfter',
-  'assertions',
-  'regions',
-  'quorum',
-] as const;
+const PROBED = CHECK_KINDS.filter(({ isPushed }) => isPushed !== true);
 
-/** A one-off check: a monitor without its scheduling fields. */
+/** A one-off check: the fields of a monitor that change a round's results or its verdict. */
 export const CheckInput = Strict({
-  type: Type.Optional(
-    Type.Enum([
-      'http',
-      'tcp',
-      'tls',
-      'dns',
-      'icmp',
-      'grpc',
-      'websocket',
-      'smtp',
-      'plugin',
-      'journey',
-    ]),
+  ...sharedFields<{ role: 'probe' | 'decide' }>(
+    ({ role }) => role === 'probe' || role === 'decide',
   ),
-  ...(Object.fromEntries(CHECK_FIELDS.map((name) => [name, MonitorInput.properties[name]])) as Pick<
-    typeof MonitorInput.properties,
-    (typeof CHECK_FIELDS)[number]
-  >),
+  type: Type.Optional(
+    Type.Enum(PROBED.map(({ type }) => type)) as typeof MONITOR_FIELDS.type.schema,
+  ),
+  ...ownFields(PROBED),
   secretsOf: Type.Optional(
     Type.String({
       ...Slug,

@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { MonitorInput } from '../monitor-input.ts';
+import { MonitorInput, MonitorSpec } from '../monitor-input.ts';
 import { Monitor } from '../monitor.ts';
 import { Nullable, Sha256Hex, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { AnomalyResource } from './anomalies.ts';
@@ -12,7 +12,7 @@ import { OwnerName } from './plan.ts';
 export const MonitorResource = Strict({
   ...Monitor.properties,
   /** The input form, for PUT and PATCH. */
-  spec: MonitorInput,
+  spec: MonitorSpec,
   revision: Type.Integer({ minimum: 1 }),
   checkDigest: Sha256Hex,
   /** Null before the first round has closed. */
@@ -54,6 +54,6 @@ export const MonitorRevisionResource = Strict({
   createdAt: Timestamp,
   definition: Monitor,
   /** The input form; PUT restores this revision. */
-  spec: MonitorInput,
+  spec: MonitorSpec,
 });
 export type MonitorRevisionResource = Static<typeof MonitorRevisionResource>;

@@ -1,38 +1,23 @@
 /** Completes a journey's input steps into its definition, and extracts its secrets. */
 import { parseAssertion } from '../assertion-grammar.ts';
-import { subjectsOf } from '../assertion-subjects.ts';
 import type { Assertion } from '../assertion.ts';
 import { isTrustMonitorError } from '../errors.ts';
 import { slugOf } from '../slug.ts';
-import type { CheckCommon, IpFamily } from './common.ts';
-import { completeHttp, type EvidenceInput } from './http.ts';
-import {
-  durationAt,
-  badField,
-  missing,
-  refuseFields,
-  type SecretCollector,
-  type TargetInput,
-} from './input.ts';
+import { completeHttp, HTTP } from './http.ts';
+import { durationAt, badField, missing, refuseFields, type TargetInput } from './input.ts';
 import type { JourneyCheck, JourneyStep, StepInput } from './journey.ts';
 import { contentOf } from './step-content.ts';
 import { requireSaved } from './step-references.ts';
 import { putAside } from './step-secrets.ts';
 import { parseSaved, type SavedValue } from './saved-values.ts';
 import { mapValues } from '../objects.ts';
+import type { Completion } from './kind.ts';
 
 export interface JourneyInput extends TargetInput {
   readonly steps?: readonly StepInput[] | undefined;
 }
 
-interface Shared {
-  readonly common: CheckCommon;
-  readonly secrets: SecretCollector;
-  readonly evidence: EvidenceInput | undefined;
-  readonly ipFamily: IpFamily | undefined;
-}
-
-export function completeJourney(input: JourneyInput, shared: Shared): JourneyCheck {
+export function completeJourney(input: JourneyInput, shared: Completion): JourneyCheck {
   refuseFields(
     input,
     ['url', 'host', 'port'],
@@ -113,12 +98,12 @@ function completeStep(
   step: StepInput,
   i: number,
   timeoutMs: number,
-  { common, secrets, evidence, ipFamily }: Shared,
+  { common, secrets, evidence, ipFamily }: Completion,
 ): JourneyStep {
   const own = secrets.within(`steps.${slugOf(step.name)}.`);
   const at = `/steps/${i}`;
   const { json, form, ...written } = step.request;
-  const request = ipFamily === undefined ? written : { ipFamily, ...written };
+  const request = { ipFamily, ...written };
   const { url, http, restore } = putAside(request, `${at}/request`);
   const content = contentOf({ json, form, body: request.body }, own, `${at}/request`);
   const made = placed(`${at}/request`, () => completeHttp({ url }, http, common, own, evidence));
@@ -152,7 +137,7 @@ function assertionsOf({ assertions = [] }: StepInput, at: string): Assertion[] {
   const complete = assertions.map((text, i) => {
     const pointer = `${at}/assertions/${i}`;
     const assertion = typeof text === 'string' ? parseAssertion(text, pointer) : text;
-    if (subjectsOf('http').has(assertion.subject)) return assertion;
+    if (HTTP.subjects.includes(assertion.subject)) return assertion;
     throw badField(pointer, 'does not apply to an HTTP response');
   });
   const asksForStatus = complete.some(({ subject }) => subject === 'status');

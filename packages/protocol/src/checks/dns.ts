@@ -2,6 +2,8 @@ import Type, { type Static } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
 import { CheckCommon, Host, IpFamily } from './common.ts';
 import { hostOf, IpFamilyInput, badField, type TargetInput } from './input.ts';
+import { checkKind, PROBE_SUBJECTS } from './kind.ts';
+import { withoutNull } from '../written-fields.ts';
 
 const RecordType = Type.Enum(['A', 'AAAA', 'CNAME', 'MX', 'TXT', 'NS', 'SOA', 'SRV', 'CAA', 'PTR']);
 /** `auto` asks over UDP, and again over TCP when the answer was truncated (RFC 7766). */
@@ -36,11 +38,7 @@ export const DnsInput = Strict({
 });
 export type DnsInput = Static<typeof DnsInput>;
 
-export function completeDns(
-  target: TargetInput,
-  input: DnsInput = {},
-  common: CheckCommon,
-): DnsCheck {
+function completeDns(target: TargetInput, input: DnsInput, common: CheckCommon): DnsCheck {
   if (target.port !== undefined) throw badField('/port', 'is not used by dns: see `dns.server`');
   const host = hostOf(target, 'dns');
   const { server = null, transport = 'auto', ipFamily = 'any' } = input;
@@ -57,3 +55,19 @@ export function completeDns(
 function isAddress(host: string): boolean {
   return host.includes(':') || /^(?:\d+\.){3}\d+$/.test(host);
 }
+
+export const DNS = checkKind('dns', {
+  label: 'DNS',
+  hint: 'records of a name',
+  since: '0.1.0',
+  target: { field: 'host' },
+  schemes: ['dns'],
+  input: { dns: DnsInput },
+  definition: DnsCheck,
+  subjects: [...PROBE_SUBJECTS, 'dns.answers', 'dns.count', 'dns.rcode'],
+  uses: ['ipFamily'],
+  complete: (input, { common, ipFamily }) => completeDns(input, { ipFamily, ...input.dns }, common),
+  written: ({ dns }) => ({ dns: withoutNull(dns) }),
+  describeTarget: ({ host, dns }) => `dns:${host}?type=${dns.recordType}`,
+  destinationOf: ({ host, dns }) => ({ host, 'dns/server': dns.server }),
+});

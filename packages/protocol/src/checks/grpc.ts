@@ -12,6 +12,11 @@ import {
   type TargetInput,
   TlsInput,
 } from './input.ts';
+import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
+import { checkKind, PROBE_SUBJECTS } from './kind.ts';
+import { withoutNull } from '../written-fields.ts';
+
+const TLS_PORT = 443;
 
 const Service = Type.String({ maxLength: 512 });
 
@@ -41,16 +46,16 @@ export const GrpcInput = Strict({
 });
 export type GrpcInput = Static<typeof GrpcInput>;
 
-export function completeGrpc(
+function completeGrpc(
   target: TargetInput,
-  input: GrpcInput = {},
+  input: GrpcInput,
   common: CheckCommon,
   secrets: SecretCollector,
 ): GrpcCheck {
   return {
     type: 'grpc',
     host: hostOf(target, 'grpc'),
-    port: portOf(target, 'grpc', input.tls === false ? undefined : 443),
+    port: portOf(target, 'grpc', input.tls === false ? undefined : TLS_PORT),
     ...common,
     grpc: {
       service: input.service ?? '',
@@ -60,3 +65,24 @@ export function completeGrpc(
     },
   };
 }
+
+export const GRPC = checkKind('grpc', {
+  label: 'gRPC',
+  hint: 'health service',
+  since: '0.1.0',
+  target: { field: 'host', port: TLS_PORT },
+  schemes: ['grpc'],
+  input: { grpc: GrpcInput },
+  definition: GrpcCheck,
+  subjects: [...PROBE_SUBJECTS, 'cert.daysLeft'],
+  uses: ['ipFamily', 'addresses', 'expect'],
+  complete: (input, { common, secrets, ipFamily }) =>
+    completeGrpc(input, { ipFamily, ...input.grpc }, common, secrets),
+  written: ({ grpc }) => ({ grpc: withoutNull({ ...grpc, tls: grpc.tls ?? false }) }),
+  describeTarget: describeEndpoint,
+  destinationOf: (check) => ({
+    ...endpointOf(check),
+    ...serverIdentity('grpc/tls', check.grpc.tls),
+  }),
+  embeddedIn: ({ grpc }) => [{ pointer: '/grpc/tls', tls: grpc.tls }],
+});

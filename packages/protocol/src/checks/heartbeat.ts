@@ -10,6 +10,9 @@ import {
   type TargetInput,
 } from './input.ts';
 import { CronOf, Timezone } from '../time.ts';
+import { checkKind } from './kind.ts';
+import { type Fields } from '../written-fields.ts';
+import { formatDuration } from '../duration.ts';
 
 const Cron = CronOf('*/15 9-17 * * 1-5');
 
@@ -46,7 +49,7 @@ export const HeartbeatInput = Strict({
 });
 export type HeartbeatInput = Static<typeof HeartbeatInput>;
 
-export function completeHeartbeat(
+function completeHeartbeat(
   target: TargetInput,
   input: HeartbeatInput | undefined,
   common: CheckCommon,
@@ -87,3 +90,36 @@ function atMost(ms: number, field: string): number {
   if (ms > MAX_MS) throw badField(`/heartbeat/${field}`, 'must be at most 400d');
   return ms;
 }
+
+function writtenHeartbeat(heartbeat: HeartbeatCheck['heartbeat']): Fields {
+  const { graceMs, maxRunMs } = heartbeat;
+  const when =
+    'cron' in heartbeat
+      ? { cron: heartbeat.cron, timezone: heartbeat.timezone }
+      : { period: formatDuration(heartbeat.periodMs) };
+  return {
+    ...when,
+    grace: formatDuration(graceMs),
+    ...(maxRunMs === undefined ? {} : { maxRuntime: formatDuration(maxRunMs) }),
+  };
+}
+
+export const HEARTBEAT = checkKind('heartbeat', {
+  label: 'Heartbeat',
+  hint: 'cron jobs, backups',
+  since: '0.1.0',
+  isPushed: true,
+  target: null,
+  schemes: [],
+  input: { heartbeat: HeartbeatInput },
+  definition: HeartbeatCheck,
+  subjects: [],
+  uses: [],
+  complete: (input, { common }) => completeHeartbeat(input, input.heartbeat, common),
+  written: ({ heartbeat }) => ({ heartbeat: writtenHeartbeat(heartbeat) }),
+  describeTarget: ({ heartbeat }) =>
+    'cron' in heartbeat
+      ? `heartbeat at ${heartbeat.cron} (${heartbeat.timezone})`
+      : `heartbeat every ${heartbeat.periodMs / 1_000}s`,
+  destinationOf: () => ({}),
+});

@@ -11,6 +11,7 @@ import {
   TextInput,
   TlsInput,
   refuseFields,
+  type EvidenceInput,
   type SecretCollector,
   type TargetInput,
 } from './input.ts';
@@ -18,6 +19,9 @@ import { completeProxy, HttpProxy, HttpProxyInput } from './proxy.ts';
 import { SecretQuery, SecretQueryInput, concealQuery } from './query.ts';
 import { splitCredentials } from './url-credentials.ts';
 import { HTTP_URL } from '../channels/common.ts';
+import { serverIdentity, virtualHost, type Destination, type SecretPlace } from './destination.ts';
+import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
+import { withoutNull, type Fields } from '../written-fields.ts';
 
 const Method = Type.Enum(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']);
 /** `auto` offers both and takes what the server prefers; over plain HTTP it is 1.1. */
@@ -70,18 +74,6 @@ export const HttpCheck = Strict({
   http: HttpSettings,
 });
 export type HttpCheck = Static<typeof HttpCheck>;
-
-/** A top-level field, because it must survive a change of the check type. */
-export const EvidenceInput = Strict({
-  captureBody: Type.Optional(
-    Type.Enum(['none', 'hash', 'excerpt'], {
-      description:
-        'What signed results keep of the body: nothing, its SHA-256, or also an excerpt ' +
-        'where the check failed.',
-    }),
-  ),
-});
-export type EvidenceInput = Static<typeof EvidenceInput>;
 
 const PasswordInput = Strict({ username: Type.String(), password: TextInput });
 
@@ -160,3 +152,53 @@ function completeAuth(input: AuthInput | undefined, secrets: SecretCollector): H
     'digest' in input ? (['digest', input.digest] as const) : (['basic', input.basic] as const);
   return { scheme, username, password: secrets.conceal(password, 'http.auth.password') };
 }
+
+/** Omits `captureBody`, which the input has under `evidence`. */
+export const writtenHttp = (http: HttpCheck['http']): Fields =>
+  withoutNull({ ...http, auth: writtenAuth(http.auth), captureBody: null });
+
+function writtenAuth(auth: HttpAuth | null): Fields | null {
+  if (auth === null) return null;
+  if (auth.scheme === 'bearer') return { bearer: auth.token };
+  return { [auth.scheme]: { username: auth.username, password: auth.password } };
+}
+
+export function requestDestination(
+  { url, http }: Pick<HttpCheck, 'url' | 'http'>,
+  { originOf }: SecretPlace,
+): Destination {
+  return {
+    url: originOf(url),
+    'http/proxy': http.proxy?.url,
+    ...virtualHost('http', http.headers),
+    ...serverIdentity('http/tls', http.tls),
+  };
+}
+
+export const HTTP = checkKind('http', {
+  label: 'Website',
+  hint: 'HTTP or HTTPS',
+  since: '0.1.0',
+  target: { field: 'url' },
+  schemes: ['http', 'https'],
+  input: { http: HttpInput },
+  definition: HttpCheck,
+  subjects: ['status', 'header', ...PROBE_SUBJECTS, ...CONTENT_SUBJECTS, ...TLS_SUBJECTS],
+  uses: ['ipFamily', 'addresses', 'evidence', 'expected_status'],
+  complete: (input, { common, secrets, evidence, ipFamily }) =>
+    completeHttp(input, { ipFamily, ...input.http }, common, secrets, evidence),
+  written: ({ http }) => ({
+    http: writtenHttp(http),
+    evidence: { captureBody: http.captureBody ?? 'hash' },
+  }),
+  writtenAt: {
+    '/http/auth/token': '/http/auth/bearer',
+    '/http/auth/password': '/http/auth/basic/password',
+  },
+  describeTarget: ({ url }) => url,
+  destinationOf: requestDestination,
+  embeddedIn: ({ url, http }) => [
+    { pointer: '/url', url },
+    { pointer: '/http/tls', tls: http.tls },
+  ],
+});

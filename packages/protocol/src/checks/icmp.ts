@@ -2,6 +2,8 @@ import Type, { type Static } from 'typebox';
 import { Strict } from '../schema.ts';
 import { CheckCommon, Host, IpFamily } from './common.ts';
 import { hostOf, IpFamilyInput, badField, type TargetInput } from './input.ts';
+import { checkKind, PROBE_SUBJECTS } from './kind.ts';
+import { withoutNull } from '../written-fields.ts';
 
 const PacketCount = Type.Integer({ minimum: 1, maximum: 20 });
 
@@ -20,11 +22,7 @@ export const IcmpInput = Strict({
 });
 export type IcmpInput = Static<typeof IcmpInput>;
 
-export function completeIcmp(
-  target: TargetInput,
-  input: IcmpInput = {},
-  common: CheckCommon,
-): IcmpCheck {
+function completeIcmp(target: TargetInput, input: IcmpInput, common: CheckCommon): IcmpCheck {
   if (target.port !== undefined) throw badField('/port', 'is not used by icmp');
   return {
     type: 'icmp',
@@ -33,3 +31,20 @@ export function completeIcmp(
     icmp: { count: input.count ?? 3, ipFamily: input.ipFamily ?? 'any' },
   };
 }
+
+export const ICMP = checkKind('icmp', {
+  label: 'Ping',
+  hint: 'ICMP',
+  since: '0.1.0',
+  target: { field: 'host' },
+  schemes: ['icmp'],
+  input: { icmp: IcmpInput },
+  definition: IcmpCheck,
+  subjects: [...PROBE_SUBJECTS, 'loss'],
+  uses: ['ipFamily', 'addresses', 'expect'],
+  complete: (input, { common, ipFamily }) =>
+    completeIcmp(input, { ipFamily, ...input.icmp }, common),
+  written: ({ icmp }) => ({ icmp: withoutNull(icmp) }),
+  describeTarget: ({ host }) => `icmp://${host}`,
+  destinationOf: ({ host }) => ({ host }),
+});

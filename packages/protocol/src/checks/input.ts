@@ -51,6 +51,18 @@ export const TlsInput = Strict({
 });
 export type TlsInput = Static<typeof TlsInput>;
 
+/** A top-level field, because it must survive a change of the check type. */
+export const EvidenceInput = Strict({
+  captureBody: Type.Optional(
+    Type.Enum(['none', 'hash', 'excerpt'], {
+      description:
+        'What signed results keep of the body: nothing, its SHA-256, or also an excerpt ' +
+        'where the check failed.',
+    }),
+  ),
+});
+export type EvidenceInput = Static<typeof EvidenceInput>;
+
 /** The monitor's top-level target fields. */
 export interface TargetInput {
   readonly url?: string | undefined;

@@ -4,9 +4,13 @@ import { Assertion, AssertionsInput } from '../assertion.ts';
 import { Strict } from '../schema.ts';
 import { writtenText } from '../text.ts';
 import { CheckCommon, SecretRef, SentText } from './common.ts';
-import { HttpInput, HttpSettings } from './http.ts';
+import { HttpInput, HttpSettings, requestDestination } from './http.ts';
 import { DurationInput, TextInput } from './input.ts';
-import { SAVED_NAME, SavedValue } from './saved-values.ts';
+import { fillIn, SAVED_NAME, SavedValue } from './saved-values.ts';
+import { ALSO_REACHED, type Destination, type SecretPlace } from './destination.ts';
+import { checkKind, PROBE_SUBJECTS, type Embedded } from './kind.ts';
+import { completeJourney } from './complete-journey.ts';
+import { writtenSteps } from '../written-steps.ts';
 
 const MAX_STEPS = 32;
 const StepName = Type.String({ minLength: 1, maxLength: 100 });
@@ -93,3 +97,61 @@ export const StepInput = Strict({
 export type StepInput = Static<typeof StepInput>;
 
 export const StepsInput = Type.Array(StepInput, { minItems: 1, maxItems: MAX_STEPS });
+
+/** The step that a pointer into the definition lies in, and the rest of the pointer. */
+export function stepAt(
+  { journey }: JourneyCheck,
+  pointer: string,
+): { step: JourneyStep; rest: string } | null {
+  const [, index, rest = ''] = /^\/journey\/steps\/(\d+)(.*)$/.exec(pointer) ?? [];
+  const step = journey.steps[Number(index)];
+  return step === undefined ? null : { step, rest };
+}
+
+/** A step's response may hold data obtained with a secret, and can be sent to any other step. */
+function journeyDestination(check: JourneyCheck, place: SecretPlace): Destination {
+  const found = stepAt(check, place.pointer);
+  const reached = check.journey.steps
+    .flatMap(({ url }) => /^https?:\/\/[^/?#]+/.exec(url)?.[0] ?? [])
+    .map((url) => [`${ALSO_REACHED}${place.originOf(url)}`, true] as const);
+  return { ...(found && requestDestination(found.step, place)), ...Object.fromEntries(reached) };
+}
+
+function embeddedInStep({ assertions, url, http, save = {} }: JourneyStep, i: number): Embedded[] {
+  const at = `/journey/steps/${i}`;
+  const filled = fillIn(url, (_name, place) => (place === 0 ? 'https://saved.invalid' : 'x'));
+  return [
+    { pointer: at, assertions },
+    { pointer: `${at}/url`, url: filled },
+    { pointer: `${at}/http/tls`, tls: http.tls },
+    ...Object.entries(save).flatMap(([name, value]) => {
+      const pointer = `${at}/save/${name}`;
+      return [
+        ...(value.from === 'json' ? [{ pointer, jsonPath: value.path }] : []),
+        ...(value.matches === undefined ? [] : [{ pointer, pattern: value.matches }]),
+      ];
+    }),
+  ];
+}
+
+export const JOURNEY = checkKind('journey', {
+  label: 'Journey',
+  hint: 'requests in a row, such as a login',
+  since: '0.2.0',
+  target: null,
+  schemes: [],
+  input: { steps: StepsInput },
+  definition: JourneyCheck,
+  // For the whole journey; steps have separate assertions.
+  subjects: PROBE_SUBJECTS,
+  uses: ['ipFamily', 'evidence'],
+  complete: completeJourney,
+  written: (check) => ({
+    steps: writtenSteps(check),
+    evidence: { captureBody: check.journey.steps[0]?.http.captureBody ?? 'hash' },
+  }),
+  describeTarget: ({ journey: { steps } }) =>
+    `${steps[0]?.url ?? ''} (${steps.length === 1 ? '1 step' : `${steps.length} steps`})`,
+  destinationOf: journeyDestination,
+  embeddedIn: ({ journey }) => journey.steps.flatMap(embeddedInStep),
+});

@@ -10,6 +10,7 @@ import {
   type TargetInput,
 } from './input.ts';
 import { mapValues } from '../objects.ts';
+import { checkKind, PROBE_SUBJECTS } from './kind.ts';
 
 const MAX_ARGUMENTS = 32;
 const NAME = '^[a-z][A-Za-z0-9_-]{0,62}$';
@@ -68,7 +69,7 @@ interface PluginTarget extends TargetInput {
   readonly arguments?: ArgumentsInput | undefined;
 }
 
-export function completePlugin(
+function completePlugin(
   input: PluginTarget,
   common: CheckCommon,
   secrets: SecretCollector,
@@ -92,7 +93,7 @@ export function completePlugin(
 }
 
 /** The input form, with numbers and booleans restored: `port: 5432`. */
-export function writtenArguments(check: PluginCheck): ArgumentsInput {
+function writtenArguments(check: PluginCheck): ArgumentsInput {
   return mapValues(check.plugin.arguments, written);
 }
 
@@ -106,7 +107,7 @@ function written(text: string | SecretRef): string | number | boolean | SecretRe
 const MAX_TARGET = 1_800;
 
 /** `plugin:postgresql?host=db.example&port=5432`, without secrets. */
-export function pluginTarget({ plugin }: PluginCheck): string {
+function pluginTarget({ plugin }: PluginCheck): string {
   let text = `plugin:${plugin.name}`;
   const entries = Object.entries(plugin.arguments).toSorted(([a], [b]) => (a < b ? -1 : 1));
   for (const [name, value] of entries) {
@@ -116,3 +117,26 @@ export function pluginTarget({ plugin }: PluginCheck): string {
   }
   return text;
 }
+
+export const PLUGIN = checkKind('plugin', {
+  label: 'Plugin',
+  hint: 'databases, SNMP and more',
+  since: '0.2.0',
+  target: { field: 'plugin' },
+  schemes: [],
+  input: { plugin: PluginInput, arguments: ArgumentsInput },
+  definition: PluginCheck,
+  // The body is the program's output; JSON paths apply to its performance data.
+  subjects: [...PROBE_SUBJECTS, 'body', 'json'],
+  uses: [],
+  complete: (input, { common, secrets }) => completePlugin(input, common, secrets),
+  written: (check) => ({ plugin: check.plugin.name, arguments: writtenArguments(check) }),
+  writtenAt: { '/plugin/arguments/': '/arguments/', '/plugin/name': '/plugin' },
+  describeTarget: pluginTarget,
+  // Any argument may determine where the plugin sends its secret.
+  destinationOf: ({ plugin }) => {
+    const open = Object.entries(plugin.arguments).filter(([, value]) => typeof value === 'string');
+    const known = open.map(([name, value]) => [`arguments/${name}`, value] as const);
+    return { plugin: plugin.name, ...Object.fromEntries(known) };
+  },
+});

@@ -10,6 +10,9 @@ import {
   type TargetInput,
   TlsInput,
 } from './input.ts';
+import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
+import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
+import { withoutNull } from '../written-fields.ts';
 
 /** `none`: plain. `starttls`: must be offered and must succeed. `implicit`: as on port 465. */
 const Security = Type.Enum(['none', 'starttls', 'implicit']);
@@ -43,9 +46,9 @@ export type SmtpInput = Static<typeof SmtpInput>;
 
 const DEFAULT_PORT = { none: 25, starttls: 587, implicit: 465 } as const;
 
-export function completeSmtp(
+function completeSmtp(
   target: TargetInput,
-  input: SmtpInput = {},
+  input: SmtpInput,
   common: CheckCommon,
   secrets: SecretCollector,
 ): SmtpCheck {
@@ -63,3 +66,25 @@ export function completeSmtp(
     },
   };
 }
+
+export const SMTP = checkKind('smtp', {
+  label: 'Mail server',
+  hint: 'SMTP',
+  since: '0.1.0',
+  target: { field: 'host', port: DEFAULT_PORT.none },
+  schemes: ['smtp'],
+  input: { smtp: SmtpInput },
+  definition: SmtpCheck,
+  subjects: [...PROBE_SUBJECTS, ...CONTENT_SUBJECTS, ...TLS_SUBJECTS],
+  uses: ['ipFamily', 'addresses', 'expect'],
+  complete: (input, { common, secrets, ipFamily }) =>
+    completeSmtp(input, { ipFamily, ...input.smtp }, common, secrets),
+  written: ({ smtp }) => ({ smtp: withoutNull(smtp) }),
+  describeTarget: describeEndpoint,
+  destinationOf: (check) => ({
+    ...endpointOf(check),
+    'smtp/security': check.smtp.security,
+    ...serverIdentity('smtp/tls', check.smtp.tls),
+  }),
+  embeddedIn: ({ smtp }) => [{ pointer: '/smtp/tls', tls: smtp.tls }],
+});

@@ -2,6 +2,7 @@ import Type, { type Static } from 'typebox';
 import { Nullable, Strict } from '../schema.ts';
 import { CheckCommon, Host, IpFamily, Port, SentText, TlsSettings } from './common.ts';
 import {
+  badField,
   completeTls,
   hostOf,
   IpFamilyInput,
@@ -11,6 +12,9 @@ import {
   TextInput,
   TlsInput,
 } from './input.ts';
+import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
+import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
+import { withoutNull } from '../written-fields.ts';
 
 /** A regular expression (RE2) that what was received since the last step must match. */
 const Expect = Strict({ expect: Type.String({ minLength: 1, maxLength: 1_000 }) });
@@ -48,12 +52,15 @@ export const TcpInput = Strict({
 });
 export type TcpInput = Static<typeof TcpInput>;
 
-export function completeTcp(
+function completeTcp(
   target: TargetInput,
-  input: TcpInput = {},
+  input: TcpInput,
   common: CheckCommon,
   secrets: SecretCollector,
 ): TcpCheck {
+  if (common.expect === 'down' && (input.script ?? []).length > 0) {
+    throw badField('/tcp/script', 'cannot be run on a target that is expected down');
+  }
   const script = (input.script ?? []).map((step, i) =>
     'send' in step ? { send: secrets.publish(step.send, `tcp.script.${i}.send`) } : step,
   );
@@ -72,3 +79,31 @@ export function completeTcp(
     },
   };
 }
+
+export const TCP = checkKind('tcp', {
+  label: 'Port',
+  hint: 'TCP',
+  since: '0.1.0',
+  target: { field: 'host', port: 'required' },
+  schemes: ['tcp'],
+  input: { tcp: TcpInput },
+  definition: TcpCheck,
+  subjects: [...PROBE_SUBJECTS, ...CONTENT_SUBJECTS, ...TLS_SUBJECTS],
+  uses: ['ipFamily', 'addresses', 'expect'],
+  complete: (input, { common, secrets, ipFamily }) =>
+    completeTcp(input, { ipFamily, ...input.tcp }, common, secrets),
+  written: ({ tcp }) => ({ tcp: withoutNull(tcp) }),
+  describeTarget: describeEndpoint,
+  destinationOf: (check) => ({
+    ...endpointOf(check),
+    'tcp/implicitTls': check.tcp.implicitTls,
+    'tcp/script': check.tcp.script.findIndex((step) => 'startTls' in step),
+    ...serverIdentity('tcp/tls', check.tcp.tls),
+  }),
+  embeddedIn: ({ tcp }) => [
+    ...tcp.script.flatMap((step, i) =>
+      'expect' in step ? [{ pointer: `/tcp/script/${i}/expect`, pattern: step.expect }] : [],
+    ),
+    { pointer: '/tcp/tls', tls: tcp.tls },
+  ],
+});

@@ -10,6 +10,11 @@ import {
   type TargetInput,
   TlsInput,
 } from './input.ts';
+import { describeEndpoint, endpointOf, serverIdentity } from './destination.ts';
+import { checkKind, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
+import { withoutNull } from '../written-fields.ts';
+
+const TLS_PORT = 443;
 
 const Alpn = Type.Array(Type.String({ pattern: '^[\\x21-\\x7e]{1,64}$', examples: ['h2'] }), {
   maxItems: 8,
@@ -37,16 +42,16 @@ export const TlsCheckInput = Strict({
 });
 export type TlsCheckInput = Static<typeof TlsCheckInput>;
 
-export function completeTlsCheck(
+function completeTlsCheck(
   target: TargetInput,
-  input: TlsCheckInput = {},
+  input: TlsCheckInput,
   common: CheckCommon,
   secrets: SecretCollector,
 ): TlsCheck {
   return {
     type: 'tls',
     host: hostOf(target, 'tls'),
-    port: portOf(target, 'tls', 443),
+    port: portOf(target, 'tls', TLS_PORT),
     ...common,
     tls: {
       ...completeTls(input, 'tls', secrets),
@@ -55,3 +60,21 @@ export function completeTlsCheck(
     },
   };
 }
+
+export const TLS = checkKind('tls', {
+  label: 'Certificate',
+  hint: 'TLS and its expiry',
+  since: '0.1.0',
+  target: { field: 'host', port: TLS_PORT },
+  schemes: ['tls'],
+  input: { tls: TlsCheckInput },
+  definition: TlsCheck,
+  subjects: [...PROBE_SUBJECTS, ...TLS_SUBJECTS],
+  uses: ['ipFamily', 'addresses', 'expect'],
+  complete: (input, { common, secrets, ipFamily }) =>
+    completeTlsCheck(input, { ipFamily, ...input.tls }, common, secrets),
+  written: ({ tls }) => ({ tls: withoutNull(tls) }),
+  describeTarget: describeEndpoint,
+  destinationOf: (check) => ({ ...endpointOf(check), ...serverIdentity('tls', check.tls) }),
+  embeddedIn: ({ tls }) => [{ pointer: '/tls', tls }],
+});

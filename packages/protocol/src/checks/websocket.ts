@@ -15,6 +15,9 @@ import {
   type TargetInput,
 } from './input.ts';
 import { credentialIn } from './query.ts';
+import { serverIdentity, virtualHost } from './destination.ts';
+import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
+import { withoutNull } from '../written-fields.ts';
 
 const Subprotocols = Type.Array(
   Type.String({ pattern: '^[A-Za-z0-9._-]{1,64}$', examples: ['graphql-ws'] }),
@@ -50,9 +53,9 @@ export const WebsocketInput = Strict({
 });
 export type WebsocketInput = Static<typeof WebsocketInput>;
 
-export function completeWebsocket(
+function completeWebsocket(
   target: TargetInput,
-  input: WebsocketInput = {},
+  input: WebsocketInput,
   common: CheckCommon,
   secrets: SecretCollector,
 ): WebsocketCheck {
@@ -86,3 +89,29 @@ function websocketUrlOf(target: TargetInput): string {
   }
   return target.url.replace(/^wss?/i, (scheme) => scheme.toLowerCase());
 }
+
+export const WEBSOCKET = checkKind('websocket', {
+  label: 'WebSocket',
+  hint: 'ws or wss',
+  since: '0.1.0',
+  target: { field: 'url' },
+  schemes: ['ws', 'wss'],
+  input: { websocket: WebsocketInput },
+  definition: WebsocketCheck,
+  subjects: ['status', 'header', ...PROBE_SUBJECTS, ...CONTENT_SUBJECTS, ...TLS_SUBJECTS],
+  uses: ['ipFamily', 'addresses'],
+  complete: (input, { common, secrets, ipFamily }) =>
+    completeWebsocket(input, { ipFamily, ...input.websocket }, common, secrets),
+  written: ({ websocket }) => ({ websocket: withoutNull(websocket) }),
+  describeTarget: ({ url }) => url,
+  destinationOf: ({ url, websocket }, { originOf }) => ({
+    url: originOf(url),
+    ...virtualHost('websocket', websocket.headers),
+    ...serverIdentity('websocket/tls', websocket.tls),
+  }),
+  embeddedIn: ({ url, websocket: { expect, tls } }) => [
+    { pointer: '/url', url },
+    ...(expect === null ? [] : [{ pointer: '/websocket/expect', pattern: expect }]),
+    { pointer: '/websocket/tls', tls },
+  ],
+});

@@ -1,5 +1,7 @@
 /** `trustmonitor check URL` */
 import {
+  CHECK_KINDS,
+  MONITOR_FIELDS,
   TrustMonitorError,
   type CheckEvent,
   type CheckInput,
@@ -46,7 +48,7 @@ Examples:
   trustmonitor check tcp://db.example:5432 --quorum all
   trustmonitor check --file monitors.yaml checkout            one monitor of a file, as it is written
 
-Targets: http, https, ws, wss, tcp, tls, dns, icmp, grpc and smtp; a bare name is https.
+Targets: ${CHECK_KINDS.flatMap(({ schemes }) => schemes).join(', ')}; a bare name is https.
 --from takes regions, patterns ('eu-*'), or the beginning of a name (eu means eu-*).
 With --json each step is one line of JSON as it happens.
 
@@ -59,7 +61,10 @@ export function command(context: Context): Command {
     .option('-f, --file <path>', 'check a monitor of a monitors file, without storing it')
     .option('--from <regions>', 'regions to check from, separated by commas', collect, [])
     .option('--timing', 'show how long each phase took')
-    .option('--timeout <duration>', 'how long each region may take (10s)')
+    .option(
+      '--timeout <duration>',
+      `how long each region may take (${MONITOR_FIELDS.timeout.default})`,
+    )
     .option(
       '--assert <assertion>',
       'assertion to evaluate (docs/assertions.md); repeatable',

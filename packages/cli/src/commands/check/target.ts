@@ -1,8 +1,11 @@
 /** Turns command-line arguments into the check to run. */
 import {
-  CheckInput,
-  completeMonitor,
+  CHECK_KINDS,
+  DEFAULT_CHECK_TYPE,
   matchRegions,
+  monitorIdOf,
+  testRunOf,
+  type CheckInput,
   TrustMonitorError,
   type Member,
 } from '@trustmonitor/protocol';
@@ -12,7 +15,7 @@ import { loadOrReport } from '../apply/send.ts';
 const EXAMPLES =
   'https://shop.example/, tcp://db.example:5432, tls://shop.example, dns://shop.example';
 
-type Target = Pick<CheckInput, 'type' | 'url' | 'host' | 'port' | 'smtp'>;
+type Target = Pick<CheckInput, 'type' | 'url' | 'host' | 'port'>;
 
 /** A bare host name means https. Throws `input.malformed`. */
 export function targetFrom(text: string): Target {
@@ -20,27 +23,11 @@ export function targetFrom(text: string): Target {
   const url = URL.canParse(full) ? new URL(full) : null;
   if (url === null || url.hostname === '') throw unreadable(text);
   const scheme = url.protocol.slice(0, -1);
-  switch (scheme) {
-    case 'http':
-    case 'https':
-      return { url: full };
-    case 'ws':
-    case 'wss':
-      return { type: 'websocket', url: text };
-    case 'tcp':
-    case 'tls':
-    case 'dns':
-    case 'icmp':
-    case 'grpc':
-    case 'smtp':
-      return {
-        type: scheme,
-        host: url.hostname,
-        ...(url.port === '' ? {} : { port: Number(url.port) }),
-      };
-    default:
-      throw unreadable(text);
-  }
+  const kind = CHECK_KINDS.find(({ schemes }) => schemes.includes(scheme));
+  if (kind === undefined) throw unreadable(text);
+  const type = kind.type === DEFAULT_CHECK_TYPE ? {} : { type: kind.type };
+  if (kind.target?.field === 'url') return { ...type, url: full };
+  return { ...type, host: url.hostname, ...(url.port === '' ? {} : { port: Number(url.port) }) };
 }
 
 export interface RegionFilter {
@@ -79,7 +66,7 @@ export async function checkFrom(
   context: Context,
 ): Promise<CheckInput> {
   const { monitors, defaults } = (await loadOrReport(path, context)).body;
-  const named = monitors.map((monitor) => ({ id: completeMonitor(monitor, defaults).id, monitor }));
+  const named = monitors.map((monitor) => ({ id: monitorIdOf(monitor), monitor }));
   const found = id === undefined ? named : named.filter((one) => one.id === id);
   const [first, second] = found;
   if (first === undefined || second !== undefined) {
@@ -90,10 +77,5 @@ export async function checkFrom(
       hint: `name one of them: ${named.map((one) => one.id).join(', ')}`,
     });
   }
-  // Scheduling fields do not apply to a one-off check.
-  const whole = { ...defaults, ...first.monitor };
-  const asked = Object.entries(whole).filter(([name]) =>
-    Object.hasOwn(CheckInput.properties, name),
-  );
-  return Object.fromEntries(asked) as CheckInput;
+  return testRunOf(first.monitor, defaults);
 }

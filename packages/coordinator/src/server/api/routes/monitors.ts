@@ -11,6 +11,7 @@ import {
   TotalQuery,
   TrustMonitorError,
   monitorInputParser,
+  withFirstNames,
   writtenMonitor,
   type Member,
 } from '@trustmonitor/protocol';
@@ -230,7 +231,7 @@ function patched(
   if (typeof enabled === 'boolean' && Object.keys(others).length === 0) {
     return { definition: { ...definition, enabled }, secrets: {} };
   }
-  const patch = { ...others, ...(enabled === undefined ? {} : { enabled }) };
+  const patch = withFirstNames({ ...others, ...(enabled === undefined ? {} : { enabled }) });
   const input = monitorInputParser.parse(merged(writtenMonitor(definition), patch), 'the monitor');
   requireSameId(input.id, id, FIXED_ID);
   return prepareMonitor({ ...input, id }, {}, enrolled);

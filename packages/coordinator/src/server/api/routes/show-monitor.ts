@@ -6,7 +6,7 @@ import {
   writtenMonitor,
   type AnomalyResource,
   type CheckDefinition,
-  type MonitorInput,
+  type MonitorSpec,
   type MonitorResource,
   type MonitorRevisionResource,
 } from '@trustmonitor/protocol';
@@ -21,11 +21,11 @@ import { found } from '../../errors.ts';
 
 /** A revision never changes, and finding its shortest form takes a fraction of a millisecond. */
 const MAX_SPECS = 20_000;
-const specsOf = new WeakMap<Queryable, Map<string, MonitorInput>>();
+const specsOf = new WeakMap<Queryable, Map<string, MonitorSpec>>();
 
 /** The monitor's shortest input form. */
 function specOf({ definition, revision }: StoredRevision | StoredMonitor, db: Queryable) {
-  const specs = specsOf.get(db) ?? new Map<string, MonitorInput>();
+  const specs = specsOf.get(db) ?? new Map<string, MonitorSpec>();
   specsOf.set(db, specs);
   const key = `${definition.id}/${revision}`;
   const known = specs.get(key);

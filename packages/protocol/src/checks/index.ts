@@ -1,0 +1,26 @@
+/** The check types, in display order. To add one, add a file and a line here, and its probe. */
+import { DNS } from './dns.ts';
+import { GRPC } from './grpc.ts';
+import { HEARTBEAT } from './heartbeat.ts';
+import { HTTP } from './http.ts';
+import { ICMP } from './icmp.ts';
+import { JOURNEY } from './journey.ts';
+import { PLUGIN } from './plugin.ts';
+import { SMTP } from './smtp.ts';
+import { TCP } from './tcp.ts';
+import { TLS } from './tls.ts';
+import { WEBSOCKET } from './websocket.ts';
+
+export const CHECK_KINDS = [
+  HTTP,
+  TCP,
+  TLS,
+  DNS,
+  ICMP,
+  GRPC,
+  WEBSOCKET,
+  SMTP,
+  PLUGIN,
+  HEARTBEAT,
+  JOURNEY,
+] as const;

@@ -1,0 +1,94 @@
+/** The description of a check type, from which schemas, test runs, the command line and the editor are derived. */
+import type { Static, TObject, TProperties, TSchema } from 'typebox';
+import type { Assertion } from '../assertion.ts';
+import type { Fields } from '../written-fields.ts';
+import type { CheckCommon, IpFamily, TlsSettings } from './common.ts';
+import type { Destination, SecretPlace } from './destination.ts';
+import type { EvidenceInput, SecretCollector, TargetInput } from './input.ts';
+
+export type Subject = Assertion['subject'];
+
+/** Assertion subjects that several types support. */
+export const PROBE_SUBJECTS: readonly Subject[] = ['latency', 'warnings'];
+export const CONTENT_SUBJECTS: readonly Subject[] = [
+  'body',
+  'json',
+  'jsonSchema',
+  'size',
+  'sha256',
+];
+export const TLS_SUBJECTS: readonly Subject[] = ['cert.daysLeft', 'tls.version', 'tls.cipher'];
+
+/** What a type gets from the shared fields to complete its definition. */
+export interface Completion {
+  readonly common: CheckCommon;
+  readonly secrets: SecretCollector;
+  readonly evidence: EvidenceInput | undefined;
+  readonly ipFamily: IpFamily;
+}
+
+/** A part of a definition in a syntax that no schema can check, with its JSON pointer. */
+export type Embedded = { readonly pointer: string } & (
+  | { readonly url: string }
+  | { readonly pattern: string }
+  | { readonly jsonPath: string }
+  | { readonly assertions: readonly Assertion[] }
+  | { readonly tls: TlsSettings | null }
+);
+
+/** The part of a description that is plain data. */
+export interface CheckFacts {
+  /** The title and subtitle of its tile in the editor. */
+  readonly label: string;
+  readonly hint: string;
+  /** The first release whose agents run it. */
+  readonly since: string;
+  /** The field that names the target, and the usual port. Null if no single field does. */
+  readonly target: {
+    readonly field: 'url' | 'host' | 'plugin';
+    readonly port?: number | 'required';
+  } | null;
+  /** The URL schemes by which `trustmonitor check` selects it. */
+  readonly schemes: readonly string[];
+  /** The subjects that its assertions may have. */
+  readonly subjects: readonly Subject[];
+  /** Those of the shared fields marked `only: 'listed'` that it supports. */
+  readonly uses: readonly string[];
+  /** The target reports to the coordinator, and no agent probes it. */
+  readonly isPushed?: boolean;
+}
+
+interface Behaviour<Input, Check> {
+  /** Fills in defaults. A changed byte in the result is a new revision of every such monitor. */
+  complete(input: TargetInput & Input, completion: Completion): Check;
+  /** The inverse of `complete`, for the type's own fields. */
+  written(check: Check): Fields;
+  /** For display, and for the subject of signed records. */
+  describeTarget(check: Check): string;
+  /** Decides where a stored secret may go, so it has no default. */
+  destinationOf(check: Check, place: SecretPlace): Destination;
+  embeddedIn?(check: Check): Embedded[];
+  /** Pointer prefixes that differ between the definition and the input. */
+  readonly writtenAt?: Readonly<Record<string, string>>;
+}
+
+export interface CheckDescription<F extends TProperties, D extends TSchema>
+  extends CheckFacts, Behaviour<Partial<Static<TObject<F>>>, Static<D>> {
+  /** Its own top-level fields of a monitor, usually one block named after the type. */
+  readonly input: F;
+  readonly definition: D;
+}
+
+/** Any type's description, for code that looks it up by a definition's or an input's `type`. */
+export interface CheckKind<T extends string = string>
+  extends CheckFacts, Behaviour<object, { readonly type: T }> {
+  readonly type: T;
+  readonly input: TProperties;
+}
+
+export function checkKind<const T extends string, F extends TProperties, D extends TSchema>(
+  type: T,
+  description: CheckDescription<F, D>,
+): CheckDescription<F, D> & { readonly type: T } {
+  return { type, ...description };
+}
