@@ -86,6 +86,7 @@ export {
   UPTIME_POLICY,
   accountTime,
   figureOf,
+  incidentTime,
   measuredIncident,
   measuredOf,
   uptimeOf,

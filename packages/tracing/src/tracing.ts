@@ -44,7 +44,12 @@ export function tracesUrlIn(env: Environment): string | null {
   const specific = given(TRACES_ENDPOINT);
   if (specific !== '') return httpUrl(TRACES_ENDPOINT, specific);
   const base = given(ENDPOINT);
-  return base === '' ? null : `${httpUrl(ENDPOINT, base).replace(/\/+$/, '')}/v1/traces`;
+  return base === '' ? null : tracesUrlOf(base);
+}
+
+/** The traces endpoint below a collector's base URL. Throws an `EndpointError`. */
+export function tracesUrlOf(endpoint: string): string {
+  return `${httpUrl(ENDPOINT, endpoint).replace(/\/+$/, '')}/v1/traces`;
 }
 
 const ENDPOINT = 'OTEL_EXPORTER_OTLP_ENDPOINT';
