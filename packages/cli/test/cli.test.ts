@@ -84,7 +84,7 @@ describe('the exit code', () => {
   });
 });
 
-test('silences match some monitors, or all if that is explicit', async () => {
+test('a script may silence all monitors, and is shown the server’s warning', async () => {
   const silence = {
     id: ID,
     match: {},
@@ -99,13 +99,15 @@ test('silences match some monitors, or all if that is explicit', async () => {
   };
   const add = (...options: string[]) =>
     tmWith(['silences', 'add', '--for', '2h', '--reason', 'x', ...options], () => ({
-      body: silence,
+      body: { ...silence, warnings: ['this silence matches every monitor'] },
     }));
-  for (const options of [[], ['--monitor', '*'], ['--all', '--monitor', 'shop']]) {
-    const refused = await add(...options);
-    expect([refused.code === 0, refused.asked]).toEqual([false, []]);
-    expect(refused.stderr).toContain('--all');
+  for (const options of [[], ['--monitor', '*']]) {
+    const made = await add(...options);
+    expect([made.code, made.asked.length]).toEqual([0, 1]);
+    expect(made.stderr).toContain('Warning: this silence matches every monitor');
   }
+  const refused = await add('--all', '--monitor', 'shop');
+  expect([refused.code, refused.asked]).toEqual([EXIT.usage, []]);
   expect((await add('--all')).asked[0]?.body).toMatchObject({ match: {}, all: true });
   const some = await add('--monitor', 'The shop', '--label', 'team=pay');
   const match = { monitors: ['The shop'], labels: { team: 'pay' } };

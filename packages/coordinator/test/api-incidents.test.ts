@@ -242,16 +242,16 @@ test('a silenced incident is shown as such, and notified when the silence ends',
   network.voteAll('quiet', 'up');
   await api.create('quiet');
   await api.verdict('quiet', 'up');
-  const unmatched = await silence({ match: { monitors: ['quite'] }, until: until_, reason: 'x' });
-  expect([unmatched.status, unmatched.body]).toMatchObject([
-    422,
-    {
-      errors: [
-        { pointer: '/match/monitors/0', detail: expect.stringContaining('"quiet"') as string },
-      ],
-    },
-  ]);
-  expect((await silence({ match: {}, until: until_, reason: 'x' })).status).toBe(422);
+  for (const [selected, warnings] of [
+    [{ match: { monitors: ['quite'] } }, ['"quite" matches no monitor; did you mean "quiet"?']],
+    [{ match: { monitors: ['*'] } }, ['this silence matches every monitor']],
+    [{ match: {} }, ['this silence matches every monitor']],
+    [{ match: {}, all: true }, undefined],
+  ] as const) {
+    const answer = await silence({ ...selected, until: until_, reason: 'x' });
+    expect([answer.status, answer.body.warnings]).toEqual([201, warnings]);
+    await api.call('DELETE', `/v1/silences/${answer.body.id}`);
+  }
   const past = await silence({
     match: {},
     all: true,

@@ -11,9 +11,11 @@ import {
 import { Command, InvalidArgumentError } from 'commander';
 import { connectApi, segment } from '../api/client.ts';
 import type { Context } from '../context.ts';
+import { isConfirmed } from '../input/confirm.ts';
 import { withApiData, type ApiDataOptions } from '../input/options.ts';
 import { selectorOf, withSelector, type SelectorOptions } from '../input/selector.ts';
 import type { Column } from '../output/table.ts';
+import type { Terminal } from '../output/terminal.ts';
 import { instant } from '../output/words.ts';
 
 interface AddOptions extends ApiDataOptions, SelectorOptions {
@@ -59,7 +61,7 @@ Example:
     )
     .action(async (options: AddOptions) => {
       const match = selectorOf(options);
-      requireExplicitAll(match, options.all === true);
+      await confirmScope(match, options.all === true, context.terminal);
       const api = await connectApi(options, context.settings);
       const silence = await api.post('/v1/silences', SilenceResource, {
         match,
@@ -68,6 +70,7 @@ Example:
         reason: options.reason,
       } satisfies SilenceInput);
       const { terminal } = context;
+      for (const warning of silence.warnings ?? []) terminal.say(`Warning: ${warning}`);
       if (options.json === true) terminal.json(silence);
       else terminal.print(`Silence ${silence.id} is active until ${silence.until}.`);
     });
@@ -83,13 +86,12 @@ function endCommand(context: Context): Command {
     });
 }
 
-function requireExplicitAll(match: Selector, all: boolean): void {
+async function confirmScope(match: Selector, all: boolean, terminal: Terminal): Promise<void> {
   if (isEverything(match) === all) return;
+  if (!all && (await isConfirmed(terminal, 'Silence all monitors?'))) return;
   throw new TrustMonitorError(
     'input.invalid',
-    all
-      ? '--all silences every monitor, and some are named too'
-      : 'this would silence every monitor',
+    all ? '--all silences every monitor, and some are named too' : 'nothing was silenced',
     { hint: 'Name monitors with --monitor, --group or --label, or silence every one with --all.' },
   );
 }

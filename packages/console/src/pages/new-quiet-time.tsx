@@ -1,4 +1,5 @@
 /** Forms for maintenance windows and silences. */
+import { isEverything, type SilenceResource } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { noWindow, windowOf, type WindowText } from '../model/quiet-time.ts';
 import { ALL_MONITORS, selectorOf, type SelectorText } from '../model/selector.ts';
@@ -6,6 +7,7 @@ import { Section } from '../parts/basics.tsx';
 import { Field, Select } from '../parts/field.tsx';
 import { ActionForm, Submit, useFields, type Bind } from '../parts/form.tsx';
 import { Matching } from '../parts/matching.tsx';
+import { showToast } from '../parts/notice.tsx';
 
 interface FormProps {
   readonly onCreated: () => void;
@@ -126,7 +128,12 @@ export function NewSilence({ onCreated }: FormProps) {
     const { scope, reason, minutes, ...which } = values;
     const until = new Date(Date.now() + Number(minutes) * 60_000).toISOString();
     const meant = scope === 'all' ? { match: {}, all: true } : { match: selectorOf(which) };
-    await write('POST', '/v1/silences', { ...meant, until, reason });
+    if (scope === 'some' && isEverything(meant.match)) {
+      throw new Error('This matches every monitor. Name some, or choose "All monitors".');
+    }
+    const body = { ...meant, until, reason };
+    const { warnings } = await write<SilenceResource>('POST', '/v1/silences', body);
+    if (warnings !== undefined) showToast(`Silence created, but ${warnings.join(', ')}`);
     onCreated();
     reset();
   };

@@ -6,7 +6,7 @@ import { writtenText } from '../text.ts';
 export const SilenceInput = Strict({
   match: Selector,
   all: Type.Optional(
-    Type.Boolean({ description: 'Required with an empty `match`, which silences every monitor.' }),
+    Type.Boolean({ description: 'Confirms an empty `match`, which silences every monitor.' }),
   ),
   from: Type.Optional(Type.Union([Timestamp], { description: 'Default: now.' })),
   until: Timestamp,
@@ -27,5 +27,11 @@ export const SilenceResource = Strict({
   /** Set if it was ended early. */
   endedAt: Nullable(Timestamp),
   endedBy: Nullable(Type.String()),
+  warnings: Type.Optional(
+    Type.Array(Type.String(), {
+      description:
+        'When it is created: says so if it matches no monitor, or every one without `all`.',
+    }),
+  ),
 });
 export type SilenceResource = Static<typeof SilenceResource>;

@@ -1,5 +1,5 @@
 /** `POST /v1/bulk`: changes all monitors that match a selector. */
-import { BulkInput, BulkResult, isEverything } from '@trustmonitor/protocol';
+import { BulkInput, BulkResult } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import {
   applyBulk,
@@ -57,8 +57,7 @@ async function silence(body: BulkInput, caller: Caller, context: ApiContext): Pr
   const changes = ids.map((id) => ({ id, change: 'silence' as const }));
   if (body.dryRun === true) return resultOf(body, changes, null);
   requireScope(caller, 'incidents:write');
-  const silenced = { match, until, reason, all: isEverything(match) };
-  const made = await createSilence(context, silenced, caller.actor);
+  const made = await createSilence(context, { match, until, reason }, caller.actor);
   return resultOf(body, changes, made.id);
 }
 

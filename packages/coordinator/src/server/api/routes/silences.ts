@@ -9,7 +9,7 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { requireMatch } from '../../../alerts/require-match.ts';
+import { silenceWarnings } from '../../../alerts/silence-warnings.ts';
 import { selectSelectable } from '../../../maintenance/selectable-table.ts';
 import { digestOfState } from '../../../runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../../../store/audit.ts';
@@ -59,13 +59,15 @@ export function silenceRoutes(app: Router, { database, clock }: ApiContext): voi
 
   api.post('/v1/silences', {
     scope: 'incidents:write',
-    summary: 'Silence matching monitors; if none matches, the error suggests similar ones',
+    summary: 'Silence matching monitors; if none matches, a warning suggests similar ones',
     body: SilenceInput,
     response: { 201: SilenceResource },
     handler: async ({ body, actor }, reply) => {
       const written = await createSilence({ database, clock }, body, actor);
       reply.status(201).header('location', `/v1/silences/${written.id}`);
-      return showSilence(written, clock());
+      const monitors = await selectSelectable(database);
+      const warnings = silenceWarnings(body.match, body.all ?? false, monitors);
+      return { ...showSilence(written, clock()), ...(warnings.length > 0 && { warnings }) };
     },
   });
 
@@ -87,10 +89,9 @@ export async function createSilence(
   body: SilenceInput,
   actor: Actor,
 ): Promise<StoredSilence> {
-  const { match, reason, all = false } = body;
+  const { match, reason } = body;
   const time = timeOf(body, clock());
   return database.transaction(async (tx) => {
-    requireMatch(match, all, await selectSelectable(tx));
     const stored = await insertSilence(tx, { match, reason, ...time, createdBy: actor.name });
     await insertAudit(tx, {
       actor,
