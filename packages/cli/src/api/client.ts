@@ -9,7 +9,6 @@ import {
   JoinTokenResource,
   MonitorResource,
   PageOf,
-  parserOf,
   PlanResult,
   RegionResource,
   RoundResource,
@@ -23,6 +22,7 @@ import {
 } from '@trustmonitor/protocol';
 import { LogClient } from '../log/client.ts';
 import type { Settings } from '../settings.ts';
+import { answerParser } from './answers.ts';
 import { locateApi, type ApiLocation, type ApiOptions } from './locate.ts';
 import { streamLines } from './stream.ts';
 import { transportTo, type ApiRequest, type Query, type Transport } from './transport.ts';
@@ -30,8 +30,8 @@ import { transportTo, type ApiRequest, type Query, type Transport } from './tran
 /** The API's largest page size. */
 const PAGE_SIZE = 200;
 
-type Schema = Parameters<typeof parserOf>[0];
-type Parsed<S extends Schema> = ReturnType<ReturnType<typeof parserOf<S>>['parse']>;
+type Schema = Parameters<typeof answerParser>[0];
+type Parsed<S extends Schema> = ReturnType<ReturnType<typeof answerParser<S>>['parse']>;
 
 /** A request body. Undefined fields are not sent. */
 export type RequestBody<T> = { [Field in keyof T]: T[Field] | undefined };
@@ -93,7 +93,7 @@ export class ApiClient {
 
   /** Runs a check once and streams its events. */
   async *check(body: CheckInput): AsyncGenerator<CheckEvent> {
-    const parser = parserOf(CheckEvent, 'message.malformed');
+    const parser = answerParser(CheckEvent);
     const accept = 'application/x-ndjson';
     const lines = streamLines(this.#location, { method: 'POST', path: '/v1/checks', body, accept });
     for await (const line of lines) yield parser.parseJson(line, 'a step of the check');
@@ -162,7 +162,7 @@ export class ApiClient {
     const { path } = request;
     const text = new TextDecoder().decode(await this.#send(request));
     try {
-      return parserOf(schema, 'message.malformed').parseJson(text, `the answer of ${path}`);
+      return answerParser(schema).parseJson(text, `the answer of ${path}`);
     } catch (cause) {
       if (!isTrustMonitorError(cause, 'message.malformed')) throw cause;
       const hint = 'The server may be older than this command: upgrade the coordinator first.';

@@ -9,10 +9,10 @@ import {
   isTrustMonitorError,
   LIVE_EVENT_TYPES,
   LiveEvent,
-  parserOf,
   type TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { setTimeout as pause } from 'node:timers/promises';
+import { answerParser } from '../../api/answers.ts';
 import type { ApiLocation } from '../../api/locate.ts';
 import { eventsOf, streamLines, type ServerSentEvent } from '../../api/stream.ts';
 
@@ -35,7 +35,7 @@ export interface Following {
 
 const RETRY_MS = 2_000;
 
-const eventParser = parserOf(LiveEvent, 'message.malformed');
+const eventParser = answerParser(LiveEvent);
 
 /** Ends when aborted. Throws if the first connection fails, or on a permanent error. */
 export async function* follow(following: Following): AsyncGenerator<Notice> {
