@@ -42,6 +42,9 @@ const patience = {
 // What tests import is loaded once a worker, not once a file: half of their time else.
 const shared = { isolate: false, setupFiles: ['test/support/property-seed.ts'] };
 
+/** Runs with the unit tests, so that `npm run check` fails when something released is gone. */
+const SURFACE = 'test/released/surface.test.ts';
+
 export default defineConfig({
   ...built,
   test: {
@@ -56,7 +59,7 @@ export default defineConfig({
         ...built,
         test: {
           name: 'unit',
-          include: ['packages/*/test/**/*.test.ts'],
+          include: ['packages/*/test/**/*.test.ts', SURFACE],
           server,
           ...patience,
           ...shared,
@@ -78,7 +81,7 @@ export default defineConfig({
           name: 'e2e',
           include: ['test/**/*.test.ts'],
           // What scripts/test.mjs leaves out: `--exclude` does not reach a project.
-          exclude: ['test/sim/**', ...(process.env['TM_TEST_LEFT_OUT']?.split(',') ?? [])],
+          exclude: ['test/sim/**', SURFACE, ...(process.env['TM_TEST_LEFT_OUT']?.split(',') ?? [])],
           globalSetup: ['test/support/program-setup.ts', 'test/support/shared-setup.ts'],
           server,
           ...patience,

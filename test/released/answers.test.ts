@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FastifyRequest } from 'fastify';
 import { expect, test } from 'vitest';
-import { asReleased } from '../../packages/coordinator/src/server/api/released.ts';
+import { asReleased } from '../../packages/coordinator/src/server/api/released/clients.ts';
 
 const file = join(import.meta.dirname, 'data/answers.json');
 const answers = Object.entries(JSON.parse(await readFile(file, 'utf8')) as Record<string, object>);
@@ -16,7 +16,7 @@ test.each(answers)('%s returns exactly the fields of the release', (path, answer
     routeOptions: { url },
   } as unknown as FastifyRequest;
   expect(asReleased(request, answer)).toEqual(answer);
-  const others = { ...request, headers: { ...request.headers, 'user-agent': 'trustmonitor' } };
+  const others = { ...request, headers: { ...request.headers, 'user-agent': 'trustmonitor-cli' } };
   expect(asReleased(others as FastifyRequest, { ...answer, later: 1 })).toHaveProperty('later');
   expect(asReleased(request, { ...answer, later: 1 })).not.toHaveProperty('later');
 });

@@ -15,11 +15,12 @@ import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { build as bundle, transform } from 'esbuild';
 
-/** The released commit. Its data, agents and commands must keep working. */
-const RELEASE = '9439c5b';
+/** The released commits. Their data, agents and commands must keep working. */
+export const RELEASES = { '0.1.0': '9439c5b', '0.2.0': '3bddea0' } as const;
+export type Version = keyof typeof RELEASES;
+export const VERSIONS = Object.keys(RELEASES) as Version[];
 
 const ROOT = resolve(import.meta.dirname, '../..');
-const BUILT = join(ROOT, '.cache', `release-${RELEASE}`);
 const RELATIVE_IMPORT = /((?:from |import[ (])"\.[^"]*)\.ts"/g;
 const run = promisify(execFile);
 
@@ -32,35 +33,32 @@ export interface Released {
 }
 
 /** Builds once, in a few seconds. Warns and returns null if the clone lacks the commit. */
-export async function releasedProgram(): Promise<Released | null> {
-  if (!existsSync(BUILT)) {
-    const known = await run('git', ['cat-file', '-e', `${RELEASE}^{commit}`], { cwd: ROOT }).then(
+export async function releasedProgram(version: Version = '0.1.0'): Promise<Released | null> {
+  const commit = RELEASES[version];
+  const folder = join(ROOT, '.cache', `release-${commit}`);
+  if (!existsSync(folder)) {
+    const known = await run('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).then(
       () => true,
       () => false,
     );
     if (!known) {
-      process.stderr.write(`skipped: ${RELEASE} is not in this clone (git fetch --unshallow)\n`);
+      process.stderr.write(`skipped: ${commit} is not in this clone (git fetch --unshallow)\n`);
       return null;
     }
-    await build();
+    await build(version, folder);
   }
-  const main = (name: string): string => join(BUILT, 'packages', name, 'dist/main.js');
-  return {
-    folder: BUILT,
-    cli: main('cli'),
-    agent: main('agent'),
-    coordinator: main('coordinator'),
-  };
+  const main = (name: string): string => join(folder, 'packages', name, 'dist/main.js');
+  return { folder, cli: main('cli'), agent: main('agent'), coordinator: main('coordinator') };
 }
 
-async function build(): Promise<void> {
-  const folder = `${BUILT}-${process.pid}`;
+async function build(version: Version, target: string): Promise<void> {
+  const folder = `${target}-${process.pid}`;
   await mkdir(folder, { recursive: true });
-  await extract(folder, ['packages', 'tsconfig*.json']);
+  await extract(folder, ['packages', 'docs', 'tsconfig*.json'], version);
   await compile(join(folder, 'packages'));
   await linkModules(folder);
   // Another run may have been quicker.
-  await rename(folder, BUILT).catch(() => rm(folder, { recursive: true }));
+  await rename(folder, target).catch(() => rm(folder, { recursive: true }));
 }
 
 /** Links the release's packages and this checkout's dependencies. */
@@ -98,9 +96,9 @@ async function bundleTypebox(outdir: string): Promise<void> {
 }
 
 /** Writes these paths of the release into the folder. */
-export async function extract(folder: string, paths: readonly string[]): Promise<void> {
+export async function extract(folder: string, paths: readonly string[], version: Version = '0.1.0'): Promise<void> {
   const archive = join(folder, 'source.tar');
-  await run('git', ['archive', '--output', archive, RELEASE, ...paths], { cwd: ROOT });
+  await run('git', ['archive', '--output', archive, RELEASES[version], ...paths], { cwd: ROOT });
   await run('tar', ['-xf', archive, '-C', folder]);
 }
 

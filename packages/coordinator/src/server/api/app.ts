@@ -14,7 +14,7 @@ import { startHousekeeping } from './housekeeping.ts';
 import { installIdempotency } from './idempotency.ts';
 import { SWAGGER, describeRoutes } from './openapi/document.ts';
 import { handleClientError, handleFrameworkError, installProblems } from './problems.ts';
-import { supportReleasedCli } from './released.ts';
+import { supportReleasedCli } from './released/clients.ts';
 import { ROUTES } from './routes/index.ts';
 import { validatorOf } from './validate.ts';
 

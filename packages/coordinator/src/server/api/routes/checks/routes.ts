@@ -9,7 +9,7 @@ import { membersOf } from '../../../../loop/watch-list.ts';
 import { requireScope } from '../../access/auth.ts';
 import type { ApiContext, Router } from '../../context.ts';
 import { endpoints } from '../../endpoints.ts';
-import { asReleased } from '../../released.ts';
+import { asReleased } from '../../released/clients.ts';
 import { limitExceeded, type ApiLimits } from '../../limits.ts';
 import { requireMonitor } from '../show-monitor.ts';
 import { OutStream, sseEvent } from '../../stream.ts';
@@ -46,10 +46,11 @@ export function checkRoutes(app: Router, context: ApiContext): void {
       stream.onClose(() => abort.abort());
       stream.endWith(request.permission);
       const isSse = headers.accept?.includes(SSE) === true;
-      const emit = (event: CheckEvent): boolean =>
-        stream.write(
-          isSse ? sseEvent(event.type, event) : `${JSON.stringify(asReleased(request, event))}\n`,
-        );
+      const emit = (event: CheckEvent): boolean => {
+        const known = asReleased(request, event);
+        if (known === undefined) return true;
+        return stream.write(isSse ? sseEvent(event.type, known) : `${JSON.stringify(known)}\n`);
+      };
       try {
         const { secretsOf } = body;
         const kept = secretsOf === undefined ? {} : { secretsOf };

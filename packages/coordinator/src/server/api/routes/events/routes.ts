@@ -4,6 +4,7 @@ import Type, { type Static } from 'typebox';
 import type { ApiContext, Router } from '../../context.ts';
 import { endpoints } from '../../endpoints.ts';
 import { limitExceeded } from '../../limits.ts';
+import { asReleased } from '../../released/clients.ts';
 import { OutStream, sseEvent } from '../../stream.ts';
 import { EventFeed, type NumberedEvent } from './feed.ts';
 
@@ -51,7 +52,8 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
         content: { 'text/event-stream': { schema: LiveEvent } },
       },
     },
-    handler: async ({ query, headers, permission }, reply) => {
+    handler: async (request, reply) => {
+      const { query, headers, permission } = request;
       if (streams.size >= limits['event-streams']) {
         throw limitExceeded('event-streams', limits, 'rate.limited');
       }
@@ -65,7 +67,9 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
         stream.readable.destroy();
         throw error;
       });
-      follow(stream, feed, start, wanted(query)).catch((error: unknown) => {
+      const isWanted = wanted(query);
+      const show: Show = (event) => (isWanted(event) ? asReleased(request, event) : undefined);
+      follow(stream, feed, start, show).catch((error: unknown) => {
         log.warn({ err: error }, 'missed events cannot be read');
         stream.end();
       });
@@ -75,9 +79,10 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
   });
 }
 
-type Wanted = (event: LiveEvent) => boolean;
+/** What the client is sent of an event; undefined for nothing. */
+type Show = (event: LiveEvent) => unknown;
 
-function wanted({ type, monitor }: Static<typeof Query>): Wanted {
+function wanted({ type, monitor }: Static<typeof Query>): (event: LiveEvent) => boolean {
   return (event) =>
     (type === undefined || type.includes(event.type)) &&
     (monitor === undefined || ('monitor' in event && event.monitor === monitor));
@@ -107,10 +112,12 @@ async function follow(
   stream: OutStream,
   feed: EventFeed,
   start: Start,
-  isWanted: Wanted,
+  show: Show,
 ): Promise<void> {
-  const write = ({ id, event }: NumberedEvent): boolean =>
-    !isWanted(event) || stream.write(sseEvent(event.type, event, id));
+  const write = ({ id, event }: NumberedEvent): boolean => {
+    const shown = show(event);
+    return shown === undefined || stream.write(sseEvent(event.type, shown, id));
+  };
   const isLater = ({ id }: NumberedEvent): boolean => {
     const [row = 0, index = 0] = id.split('-').map(Number);
     return row > start.row || index > start.index;

@@ -1,0 +1,27 @@
+/** The committed lists are those of the releases. Runs with `TM_TEST_RELEASE=full`; `-u` records them. */
+import { createTestDatabase } from '@trustmonitor/testkit';
+import { describe, expect, test } from 'vitest';
+import { startNetwork } from '../support/network.ts';
+import { releasedProgram, VERSIONS } from './program.ts';
+import { apiShapesOf, namesIn, type OpenApi } from './surface.ts';
+
+describe.each(VERSIONS)('release %s', async (version) => {
+  const released = process.env['TM_TEST_RELEASE'] === 'full' ? await releasedProgram(version) : null;
+  const network =
+    released &&
+    (await startNetwork({
+      members: [{ region: 'eu-west', group: 'provider' }],
+      databaseUrl: (await createTestDatabase()).url,
+      coordinatorScript: released.coordinator,
+    }));
+
+  test('offers what its lists say', async ({ skip }) => {
+    if (!network) return skip('runs in npm run test:long');
+    const { body } = await network.api.call<OpenApi>('GET', '/openapi.json');
+    await expect(`${JSON.stringify(apiShapesOf(body))}\n`).toMatchFileSnapshot(
+      `../../packages/coordinator/pages/api-${version}.json`,
+    );
+    const names = await namesIn(released.folder);
+    await expect(`${names.join('\n')}\n`).toMatchFileSnapshot(`surface/${version}.txt`);
+  });
+});
