@@ -4,6 +4,7 @@
  * `TM_DIFFERENTIAL=10000` sets the number of cases, and `TM_DIFFERENTIAL_SEED=7` the seed.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { because, LONG_ONLY } from '@trustmonitor/testkit';
 import { expect, test } from 'vitest';
 import { type Disagreement, DISAGREEMENTS } from './disagreements.ts';
 import type { Comparison } from './generator.ts';
@@ -14,10 +15,12 @@ const SEED = Number(process.env['TM_DIFFERENTIAL_SEED'] ?? 1);
 /** A long run takes longer than a test may by default. */
 const TIMEOUT_MS = 60_000 + COUNT * 100;
 
+const asked = new Set<string>();
 const needed = new Set<Disagreement>();
 
 test.each(GENERATORS)('$name', { timeout: TIMEOUT_MS }, async ({ compare, share }) => {
   const comparisons = await compare(SEED, Math.ceil(COUNT * share));
+  for (const client of comparisons.flatMap(({ theirs }) => Object.keys(theirs))) asked.add(client);
   const wrong = comparisons.flatMap((comparison) =>
     Object.keys(comparison.theirs)
       .filter((client) => !isDeepStrictEqual(comparison.ours, comparison.theirs[client]))
@@ -27,8 +30,8 @@ test.each(GENERATORS)('$name', { timeout: TIMEOUT_MS }, async ({ compare, share 
   expect(wrong.slice(0, 10), `${wrong.length} disagreements`).toEqual([]);
 });
 
-test.runIf(COUNT >= 1_000)('every known disagreement still occurs', () => {
-  expect(DISAGREEMENTS.filter((known) => !needed.has(known))).toEqual([]);
+test.skipIf(because(LONG_ONLY, COUNT < 1_000))('every known disagreement still occurs', () => {
+  expect(DISAGREEMENTS.filter((known) => asked.has(known.client) && !needed.has(known))).toEqual([]);
 });
 
 function isKnown(client: string, { oddities }: Comparison): boolean {

@@ -64,4 +64,9 @@ export const DISAGREEMENTS: readonly Disagreement[] = [
     oddities: ['gzip in several members'],
     why: 'RFC 1952 section 2.2: the content is all members; newer curl and Firefox read them',
   })),
+  ...['no EDNS', 'EDNS is not implemented'].map((oddity) => ({
+    client: 'dig' as const,
+    oddities: [oddity],
+    why: 'it shows the first answer; resolvers ask again without EDNS (RFC 6891 section 6.2.2)',
+  })),
 ];

@@ -9,6 +9,7 @@ import { type Comparison, type Generator, Random } from '../generator.ts';
 
 const TYPES = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'TXT'] as const;
 type Type = (typeof TYPES)[number];
+const DIG = '/usr/bin/dig';
 /** Each needs a process. */
 const MAX_BY_DIG = 30;
 const RCODES = { FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 } as const;
@@ -79,8 +80,9 @@ export const dnsZones: Generator = {
         answers: behaviour.answers,
       });
     });
-    const hasDig = await promisify(execFile)('dig', ['-v']).then(
-      () => true,
+    // Other builds fall back differently, so only the one that `npm test` installs is a judge.
+    const hasDig = await promisify(execFile)(DIG, ['-v']).then(
+      ({ stdout, stderr }) => /^DiG 9\.18\..*Debian/.test(stdout + stderr),
       () => false,
     );
     try {
@@ -150,8 +152,8 @@ function written(record: unknown): string {
 
 async function askDig(server: string, name: string, type: Type): Promise<object> {
   const [address = '', port = ''] = server.split(':');
-  const { stdout } = await promisify(execFile)('dig', [
-    ...[`@${address}`, '-p', port, '+noall', '+answer', '+comments', name, type],
+  const { stdout } = await promisify(execFile)(DIG, [
+    ...['-r', `@${address}`, '-p', port, '+noall', '+answer', '+comments', name, type],
   ]);
   const answers = stdout.split('\n').flatMap((line) => {
     const [, , , kind, ...data] = line.startsWith(';') ? [] : line.split(/\s+/);
