@@ -27,6 +27,7 @@ import pg from 'pg';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
+import { reapAtExit } from '../support/reaper.ts';
 import { until } from '../support/until.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -34,6 +35,7 @@ const REGIONS = ['eu-west', 'us-east', 'ap-south'];
 const AGENT_FILE = 'packages/agent/dist/main.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'tm-server-'));
+reapAtExit(folder);
 const at = (...names: readonly string[]) => join(folder, ...names);
 const [api, tls, nats, postgres] = await Promise.all(Array.from({ length: 4 }, freePort));
 const SERVER = ['--root', at('server')];
