@@ -18,11 +18,12 @@ export async function runVitest(args, observers = []) {
   return summary;
 }
 
-/** Prints the slowest files and then the totals. Returns the exit code. */
+/** Prints the slowest files, the reasons for skipped tests, and then the totals. Returns the exit code. */
 export function conclude(tests, gates = { passed: 0, failed: 0 }) {
   const failed = gates.failed + tests.failed;
   const skipped = tests.skipped === 0 ? '' : `, ${tests.skipped} skipped`;
   process.stdout.write(`\nThe slowest test files:\n${tests.slowest}`);
+  if (tests.skipped > 0) process.stdout.write(`\nSkipped:\n${tests.skippedByReason}`);
   process.stdout.write(`\n${gates.passed + tests.passed} passed, ${failed} failed${skipped}\n`);
   return failed === 0 ? 0 : 1;
 }

@@ -1,4 +1,4 @@
-// Summarises a vitest run: the totals and the slowest files.
+// Summarises a vitest run: the totals, the slowest files, and why tests were skipped.
 
 const SLOWEST = 10;
 
@@ -9,6 +9,8 @@ export class TestSummary {
   skipped = 0;
   /** @type {{ file: string, ms: number }[]} */
   files = [];
+  /** @type {Map<string, number>} */
+  #reasons = new Map();
 
   /**
    * Counts every kind of failure at least once, including files that fail to load, failed hooks and
@@ -25,12 +27,27 @@ export class TestSummary {
       this.passed += count('passed');
       this.failed += count('failed') + (isBroken ? 1 : 0);
       this.skipped += states.length - count('passed') - count('failed');
+      for (const test of module.children.allTests('skipped')) this.#countSkipped(test, module);
       const { collectDuration, setupDuration, duration } = module.diagnostic();
       const ms = collectDuration + setupDuration + duration;
       this.files.push({ file: module.relativeModuleId, ms });
     }
     const isBad = errors.length > 0 || reason !== 'passed' || this.passed === 0;
     if (this.failed === 0 && isBad) this.failed = 1;
+  }
+
+  /** A test gives its reason to `skip`, or its file does with testkit's `because`. */
+  #countSkipped(test, module) {
+    const ofFile = [...new Set(module.meta().skipReasons)].join(', or ');
+    const reason =
+      test.result().note ?? (ofFile || `no reason given in ${module.relativeModuleId}`);
+    this.#reasons.set(reason, (this.#reasons.get(reason) ?? 0) + 1);
+  }
+
+  /** How many tests were skipped for each reason, a line each. */
+  get skippedByReason() {
+    const sorted = [...this.#reasons].toSorted(([, a], [, b]) => b - a);
+    return sorted.map(([reason, count]) => `${String(count).padStart(9)}  ${reason}\n`).join('');
   }
 
   /** The files that took longest, a line each, the slowest first. */

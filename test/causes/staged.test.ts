@@ -4,7 +4,7 @@
  *
  * Takes minutes and needs root: `npm run test:long -- test/causes`.
  */
-import { createTestDatabase, testNats } from '@trustmonitor/testkit';
+import { because, LONG_ONLY, createTestDatabase, testNats } from '@trustmonitor/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { isFull, say } from '../faults/support/scale.ts';
 import { startNetwork } from '../support/network.ts';
@@ -71,15 +71,18 @@ async function causesOf({ api }: Environment, { id, isHidden }: Outage): Promise
   return [...causes];
 }
 
-test.skipIf(environment === null).concurrent.each(OUTAGES)('$id', async (outage) => {
-  const { id, truth, isPartial } = outage;
-  await using stage = new Stage(environment!, id, OUTAGES.indexOf(outage));
-  await outage.prepare?.(stage);
-  const everywhere = isPartial === true ? { mode: 'all', partial: 'incident' } : {};
-  await stage.watch(id, { ...stage.monitor, ...everywhere });
-  await outage.begin(stage);
-  const causes = await causesOf(environment!, outage);
-  say(id, causes.join(' -> ') || 'cause not known');
-  for (const cause of causes)
-    expect(/^(?:Likely|Possibly) (.+?): /.exec(cause)?.[1] ?? cause).toMatch(truth);
-});
+test.skipIf(because(LONG_ONLY, environment === null)).concurrent.each(OUTAGES)(
+  '$id',
+  async (outage) => {
+    const { id, truth, isPartial } = outage;
+    await using stage = new Stage(environment!, id, OUTAGES.indexOf(outage));
+    await outage.prepare?.(stage);
+    const everywhere = isPartial === true ? { mode: 'all', partial: 'incident' } : {};
+    await stage.watch(id, { ...stage.monitor, ...everywhere });
+    await outage.begin(stage);
+    const causes = await causesOf(environment!, outage);
+    say(id, causes.join(' -> ') || 'cause not known');
+    for (const cause of causes)
+      expect(/^(?:Likely|Possibly) (.+?): /.exec(cause)?.[1] ?? cause).toMatch(truth);
+  },
+);

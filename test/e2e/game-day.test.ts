@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { because } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest';
 import { startStack, type Stack } from '../support/stack.ts';
 import { until } from '../support/until.ts';
@@ -65,7 +66,7 @@ test('a target is slow for one region, then for all', async () => {
   expect(said).toMatch(/holds .* no round was down[^]*seen after .* an incident opens/);
 }, 400_000);
 
-test.skipIf(process.platform !== 'linux')(
+test.skipIf(because('needs Linux', process.platform !== 'linux'))(
   'an interrupted exercise restores what it broke',
   async () => {
     const { child, ended, said } = start('broker-loss');

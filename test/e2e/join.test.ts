@@ -4,6 +4,7 @@
  */
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
+import { because } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest';
 import type { SignInCode } from '@trustmonitor/protocol';
 import { ApiClient } from '../support/api-client.ts';
@@ -184,7 +185,7 @@ test('the same commands work after the root vouches for the agents', async () =>
   expect([after.code, after.err]).toEqual([0, expect.stringContaining('PASSED')]);
 }, 300_000);
 
-test.skipIf(executablePath === null)(
+test.skipIf(because('Chromium is not installed', executablePath === null))(
   'the console creates a join token, shows the agent online, and revokes it',
   async () => {
     showLogs();

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createTestDatabase } from '@trustmonitor/testkit';
+import { because, LONG_ONLY, createTestDatabase } from '@trustmonitor/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { isFull } from '../faults/support/scale.ts';
@@ -46,7 +46,7 @@ async function start() {
 
 const started = isFull && existsSync(PROGRAM) ? await start() : null;
 
-test.skipIf(started === null)(
+test.skipIf(because(LONG_ONLY, started === null))(
   'a database is down when a quorum cannot log in (test:long, with check_pgsql)',
   async () => {
     const { sql, server, api, outages } = started!;

@@ -20,7 +20,10 @@ test('a detached server ends when the test that installed it is gone', async () 
   const reaper = spawn(process.execPath, [join(import.meta.dirname, '../support/reap.mjs')], {
     env: { TM_REAP: folder },
   });
-  await once(connect(Number(String(port)), '127.0.0.1').on('error', () => undefined), 'connect');
+  await once(
+    connect(Number(String(port)), '127.0.0.1').on('error', () => undefined),
+    'connect',
+  );
 
   const ended = Promise.all([once(server, 'exit'), once(reaper, 'exit')]);
   // The system closes this pipe when a process ends, however it ends.

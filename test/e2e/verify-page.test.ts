@@ -15,6 +15,7 @@ import {
   tokenOfResponse,
 } from '@trustmonitor/evidence/node';
 import type { Browser, Page } from 'playwright-core';
+import { because } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { OPENED, RESOLVED } from '../../packages/evidence/test/fixture/attempts.ts';
 import {
@@ -52,268 +53,275 @@ const IMPROVED = asFile(
 );
 const RUBBISH = asFile('rubbish.json', Buffer.from('no bundle at all'));
 
-describe.skipIf(executablePath === null)('the verifier page', () => {
-  let browser: Browser;
-  let folder: string;
-  let file: string;
+describe.skipIf(because('Chromium is not installed', executablePath === null))(
+  'the verifier page',
+  () => {
+    let browser: Browser;
+    let folder: string;
+    let file: string;
 
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'tm-e2e-page-'));
-    file = join(folder, 'verify.html');
-    await writeFile(file, await readVerifyPage());
-    browser = await startChromium(executablePath ?? '');
-  });
-  afterAll(async () => {
-    await browser.close();
-    await rm(folder, { recursive: true });
-  });
+    beforeAll(async () => {
+      folder = await mkdtemp(join(tmpdir(), 'tm-e2e-page-'));
+      file = join(folder, 'verify.html');
+      await writeFile(file, await readVerifyPage());
+      browser = await startChromium(executablePath ?? '');
+    });
+    afterAll(async () => {
+      await browser.close();
+      await rm(folder, { recursive: true });
+    });
 
-  /** Opens the page, and fails if loading throws or makes any other request. */
-  async function open(url = pathToFileURL(file).href): Promise<Page> {
-    const page = await browser.newPage();
-    const asked: string[] = [];
-    page.on('request', (request) => asked.push(request.url()));
-    page.on('pageerror', (error) => asked.push(error.message));
-    await page.goto(url);
-    expect(asked).toEqual([url]);
-    return page;
-  }
+    /** Opens the page, and fails if loading throws or makes any other request. */
+    async function open(url = pathToFileURL(file).href): Promise<Page> {
+      const page = await browser.newPage();
+      const asked: string[] = [];
+      page.on('request', (request) => asked.push(request.url()));
+      page.on('pageerror', (error) => asked.push(error.message));
+      await page.goto(url);
+      expect(asked).toEqual([url]);
+      return page;
+    }
 
-  /** The page reads and verifies files asynchronously. */
-  const PATIENT = { timeout: 120_000, interval: 50 };
-  const titleOf = (page: Page) => page.locator('#verdict').textContent();
-  const failedIn = async (page: Page) =>
-    Promise.all(
-      (await page.locator('.checks .fail').all()).map((item) => item.getAttribute('data-code')),
-    );
+    /** The page reads and verifies files asynchronously. */
+    const PATIENT = { timeout: 120_000, interval: 50 };
+    const titleOf = (page: Page) => page.locator('#verdict').textContent();
+    const failedIn = async (page: Page) =>
+      Promise.all(
+        (await page.locator('.checks .fail').all()).map((item) => item.getAttribute('data-code')),
+      );
 
-  test('verifies a valid bundle and states the limits of the proof', async () => {
-    const page = await open();
-    expect(await page.locator('#result').isVisible()).toBe(false);
-    await page.setInputFiles('#root-file', ROOT);
-    await expect
-      .poll(() => page.locator('#root-state').textContent(), PATIENT)
-      .toContain('Network acme, 1 of 1');
-    await page.setInputFiles('#bundle-file', GOOD);
-    await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
-    expect(await page.locator('.checks .pass').count()).toBeGreaterThan(12);
-    // This network has no log, so those checks are shown as skipped.
-    expect(await page.locator('.checks .skip').count()).toBe(7);
-    expect(await failedIn(page)).toEqual([]);
-    const text = (await page.locator('#result').textContent()) ?? '';
-    expect(text).toMatch(/What it says.*Target.*https:\/\/shop\.example\/checkout/);
-    expect(text).toContain('that the agents told the truth');
-    expect(await page.evaluate('document.activeElement.id')).toBe('verdict');
-  });
+    test('verifies a valid bundle and states the limits of the proof', async () => {
+      const page = await open();
+      expect(await page.locator('#result').isVisible()).toBe(false);
+      await page.setInputFiles('#root-file', ROOT);
+      await expect
+        .poll(() => page.locator('#root-state').textContent(), PATIENT)
+        .toContain('Network acme, 1 of 1');
+      await page.setInputFiles('#bundle-file', GOOD);
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
+      expect(await page.locator('.checks .pass').count()).toBeGreaterThan(12);
+      // This network has no log, so those checks are shown as skipped.
+      expect(await page.locator('.checks .skip').count()).toBe(7);
+      expect(await failedIn(page)).toEqual([]);
+      const text = (await page.locator('#result').textContent()) ?? '';
+      expect(text).toMatch(/What it says.*Target.*https:\/\/shop\.example\/checkout/);
+      expect(text).toContain('that the agents told the truth');
+      expect(await page.evaluate('document.activeElement.id')).toBe('verdict');
+    });
 
-  test('verifies an uptime report, and rejects one with an inflated figure', async () => {
-    const page = await open();
-    await page.setInputFiles('#root-file', ROOT);
-    await page.setInputFiles('#bundle-file', REPORT);
-    await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
-    const text = (await page.locator('#result').textContent()) ?? '';
-    expect(text).toMatch(/Uptime\d+\.\d{4} % of the \d+\.\d{4} % of the time that was measured/);
-    expect(text).toContain('What this takes on trust');
-    await page.setInputFiles('#bundle-file', IMPROVED);
-    await expect.poll(() => titleOf(page), PATIENT).toBe('Not verified');
-    expect(await failedIn(page)).toEqual(['report.figure']);
-    expect(await page.locator('#result').textContent()).not.toContain('that was measured');
-  });
+    test('verifies an uptime report, and rejects one with an inflated figure', async () => {
+      const page = await open();
+      await page.setInputFiles('#root-file', ROOT);
+      await page.setInputFiles('#bundle-file', REPORT);
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
+      const text = (await page.locator('#result').textContent()) ?? '';
+      expect(text).toMatch(/Uptime\d+\.\d{4} % of the \d+\.\d{4} % of the time that was measured/);
+      expect(text).toContain('What this takes on trust');
+      await page.setInputFiles('#bundle-file', IMPROVED);
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Not verified');
+      expect(await failedIn(page)).toEqual(['report.figure']);
+      expect(await page.locator('#result').textContent()).not.toContain('that was measured');
+    });
 
-  test('names the check that a tampered bundle fails, and hides its contents', async () => {
-    const page = await open();
-    await page.setInputFiles('#bundle-file', TAMPERED);
-    await page.setInputFiles('#root-file', ROOT);
-    await expect.poll(() => titleOf(page), PATIENT).toBe('Not verified');
-    expect(await failedIn(page)).toEqual([expect.stringMatching(/^votes\./)]);
-    expect(await page.locator('.checks .skip').count()).toBeGreaterThan(0);
-    expect(await page.locator('#result').textContent()).not.toContain('What it says');
-    // A valid bundle then replaces the previous result.
-    await page.setInputFiles('#bundle-file', GOOD);
-    await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
-  });
+    test('names the check that a tampered bundle fails, and hides its contents', async () => {
+      const page = await open();
+      await page.setInputFiles('#bundle-file', TAMPERED);
+      await page.setInputFiles('#root-file', ROOT);
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Not verified');
+      expect(await failedIn(page)).toEqual([expect.stringMatching(/^votes\./)]);
+      expect(await page.locator('.checks .skip').count()).toBeGreaterThan(0);
+      expect(await page.locator('#result').textContent()).not.toContain('What it says');
+      // A valid bundle then replaces the previous result.
+      await page.setInputFiles('#bundle-file', GOOD);
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
+    });
 
-  test('rejects files that are not a bundle or a root file', async () => {
-    const page = await open();
-    await page.setInputFiles('#root-file', RUBBISH);
-    await expect
-      .poll(() => page.locator('#root-state').textContent(), PATIENT)
-      .toContain('Not a root file');
-    await page.setInputFiles('#bundle-file', GOOD);
-    expect(await page.locator('#result').isVisible()).toBe(false);
-    await page.setInputFiles('#root-file', ROOT);
-    await page.setInputFiles('#bundle-file', RUBBISH);
-    await expect.poll(() => titleOf(page), PATIENT).toBe('Not an evidence bundle');
-  });
+    test('rejects files that are not a bundle or a root file', async () => {
+      const page = await open();
+      await page.setInputFiles('#root-file', RUBBISH);
+      await expect
+        .poll(() => page.locator('#root-state').textContent(), PATIENT)
+        .toContain('Not a root file');
+      await page.setInputFiles('#bundle-file', GOOD);
+      expect(await page.locator('#result').isVisible()).toBe(false);
+      await page.setInputFiles('#root-file', ROOT);
+      await page.setInputFiles('#bundle-file', RUBBISH);
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Not an evidence bundle');
+    });
 
-  test('accepts a dropped bundle, and a root pasted with the keyboard', async () => {
-    const page = await open();
-    const dropped = await page.evaluateHandle(`(() => {
+    test('accepts a dropped bundle, and a root pasted with the keyboard', async () => {
+      const page = await open();
+      const dropped = await page.evaluateHandle(`(() => {
       const transfer = new DataTransfer();
       const text = ${JSON.stringify(bundle.toString('utf8'))};
       transfer.items.add(new File([text], 'dropped.json'));
       return transfer;
     })()`);
-    await page.dispatchEvent('#bundle-panel', 'drop', { dataTransfer: dropped });
-    expect(await page.locator('#bundle-state').textContent()).toContain('dropped.json');
-    await page.focus('#root-panel summary');
-    await page.keyboard.press('Enter');
-    await page.keyboard.press('Tab');
-    await page.keyboard.insertText(rootText);
-    await page.keyboard.press('Tab');
-    await page.keyboard.press('Enter');
-    await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
-  });
+      await page.dispatchEvent('#bundle-panel', 'drop', { dataTransfer: dropped });
+      expect(await page.locator('#bundle-state').textContent()).toContain('dropped.json');
+      await page.focus('#root-panel summary');
+      await page.keyboard.press('Enter');
+      await page.keyboard.press('Tab');
+      await page.keyboard.insertText(rootText);
+      await page.keyboard.press('Tab');
+      await page.keyboard.press('Enter');
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
+    });
 
-  test('fits a phone in light and dark mode', async () => {
-    const page = await open();
-    await page.setViewportSize({ width: 360, height: 740 });
-    await page.setInputFiles('#root-file', ROOT);
-    await page.setInputFiles('#bundle-file', GOOD);
-    const grounds: unknown[] = [];
-    for (const colorScheme of ['light', 'dark'] as const) {
-      await page.emulateMedia({ colorScheme });
-      expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(360);
-      grounds.push(await page.evaluate('getComputedStyle(document.body).backgroundColor'));
-    }
-    expect(grounds[0]).not.toBe(grounds[1]);
-  });
+    test('fits a phone in light and dark mode', async () => {
+      const page = await open();
+      await page.setViewportSize({ width: 360, height: 740 });
+      await page.setInputFiles('#root-file', ROOT);
+      await page.setInputFiles('#bundle-file', GOOD);
+      const grounds: unknown[] = [];
+      for (const colorScheme of ['light', 'dark'] as const) {
+        await page.emulateMedia({ colorScheme });
+        expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(
+          360,
+        );
+        grounds.push(await page.evaluate('getComputedStyle(document.body).backgroundColor'));
+      }
+      expect(grounds[0]).not.toBe(grounds[1]);
+    });
 
-  test('blocks injected scripts, eval and other hosts', async () => {
-    const page = await open();
-    const tried = await page.evaluate(`(async () => {
+    test('blocks injected scripts, eval and other hosts', async () => {
+      const page = await open();
+      const tried = await page.evaluate(`(async () => {
       const script = document.createElement('script');
       script.textContent = 'window.wasRun = true';
       document.body.append(script);
       const fetched = await fetch('https://example.com/').then(() => 'answered', () => 'refused');
       return { wasRun: 'wasRun' in window, fetched };
     })()`);
-    expect(tried).toEqual({ wasRun: false, fetched: 'refused' });
-    await page.setInputFiles('#root-file', ROOT);
-    await page.setInputFiles('#bundle-file', GOOD);
-    // Schema validation gives the same result without generated code.
-    await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
-  });
-
-  test('treats a root fetched from the server as unverified', async () => {
-    const html = await readVerifyPage();
-    const server = createServer((request, response) => {
-      if (request.url === '/v1/keys/root') response.end(rootText);
-      else response.setHeader('content-type', 'text/html; charset=utf-8').end(html);
+      expect(tried).toEqual({ wasRun: false, fetched: 'refused' });
+      await page.setInputFiles('#root-file', ROOT);
+      await page.setInputFiles('#bundle-file', GOOD);
+      // Schema validation gives the same result without generated code.
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
     });
-    server.listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const page = await open(`http://127.0.0.1:${(server.address() as AddressInfo).port}/verify`);
-    await page.click('#server-root summary');
-    await page.click('#root-server');
-    await page.setInputFiles('#bundle-file', GOOD);
-    await page.locator('#verdict').waitFor();
-    await expect
-      .poll(() => titleOf(page), PATIENT)
-      .toBe('Consistent, but nobody you trust vouches for it');
-    expect(await page.locator('.banner.pass').count()).toBe(0);
-    server.closeAllConnections();
-    server.close();
-  });
 
-  test('checks time-stamps, and exposes a backdated incident once the authority is pinned', async ({
-    skip,
-  }) => {
-    skip(!hasOpenssl, NEEDS_OPENSSL);
-    const authority = new Authority();
-    onTestFinished(() => authority.close());
-    const world = new World();
-    const stamp = (data: Uint8Array) => tokenOfResponse(authority.reply(timestampRequest(data)));
-    const stampedBy = (by: typeof stamp) => {
-      world.authorities = [by];
-      return Buffer.from(world.incident(AGENTS, OPENED, RESOLVED));
-    };
-    const answers: Record<string, string | Buffer> = {
-      proof: Buffer.from(await readProofPage()),
-      evidence: stampedBy((data) => stamp(data.subarray(1))),
-      root: JSON.stringify(world.root),
-    };
-    const page = await browser.newPage();
-    await page.route('**/*', (route) =>
-      route.fulfill({
-        contentType: 'text/html',
-        body: answers[route.request().url().split('/').at(-1)!] ?? '{}',
-      }),
-    );
-    await page.goto('http://localhost/proof');
-    expect(await page.locator('.stamp.fail').textContent(PATIENT)).toContain('another checkpoint');
-
-    answers['evidence'] = stampedBy(stamp);
-    await page.reload();
-    expect(await page.locator('.stamp.warn').textContent(PATIENT)).toContain(
-      'by “tsa”. The signature is valid',
-    );
-    await page.setInputFiles('#authority-file', RUBBISH);
-    await page.locator('#authority-state.fail').waitFor(PATIENT);
-    await page.setInputFiles('#authority-file', authority.path('root.pem'));
-    await expect
-      .poll(() => page.locator('#state').textContent(), PATIENT)
-      .toMatch(/^Not verified: .* by tsa, not within 2h/);
-
-    const saved = await open();
-    await saved.setInputFiles('#authority-file', authority.path('root.pem'));
-    await saved.setInputFiles('#root-file', ROOT);
-    await saved.setInputFiles('#bundle-file', GOOD);
-    await expect.poll(() => failedIn(saved), PATIENT).toEqual(['time.authority']);
-  });
-
-  test('shows a proof as a link: what happened, who saw it, and who vouches for the key', async () => {
-    const html = await readProofPage();
-    const answers: Record<string, string | Buffer> = {
-      '/proof/good': Buffer.from(html),
-      '/proof/good/evidence': bundle,
-      '/proof/good/root': rootText,
-      '/proof/good/places': JSON.stringify({ 'us-east': { latitude: 39, longitude: -77.5 } }),
-      '/proof/forged': Buffer.from(html),
-      '/proof/forged/evidence': TAMPERED.buffer,
-      '/proof/forged/root': rootText,
-    };
-    const server = createServer(({ url = '' }, response) => {
-      const answer = answers[url];
-      if (answer === undefined) response.writeHead(404);
-      else if (Buffer.isBuffer(answer) && answer !== bundle && answer !== TAMPERED.buffer) {
-        response.setHeader('content-type', 'text/html; charset=utf-8');
-      }
-      response.end(answer);
-    });
-    server.listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}/proof`;
-    const page = await browser.newPage();
-    await page.goto(`${base}/good`);
-    await page.locator('#headline').waitFor(PATIENT);
-    expect(await page.locator('#headline').textContent()).toBe(
-      'https://shop.example/checkout was down for 1 min on 31 January 2026, confirmed from 2 of 3 regions',
-    );
-    expect(await page.locator('table').textContent()).toContain(
-      'us-eastawsexpected status 200, got 503',
-    );
-    expect(await page.locator('.lanes .down').count()).toBe(4);
-    expect(await page.locator('.map .down').count()).toBe(1);
-
-    const state = page.locator('.vouching .state');
-    await page.fill('#fingerprint', rootFingerprint(net.root).toLowerCase().replaceAll('-', ' '));
-    expect(await state.textContent()).toContain('the key that you know');
-    await page.fill('#fingerprint', rootFingerprint({ ...net.root, network: 'other' }));
-    expect(await state.textContent()).toContain('another key');
-    if (process.env['TM_SCREENSHOTS'] !== undefined) {
-      await page.screenshot({
-        path: join(process.env['TM_SCREENSHOTS'], 'proof.png'),
-        fullPage: true,
+    test('treats a root fetched from the server as unverified', async () => {
+      const html = await readVerifyPage();
+      const server = createServer((request, response) => {
+        if (request.url === '/v1/keys/root') response.end(rootText);
+        else response.setHeader('content-type', 'text/html; charset=utf-8').end(html);
       });
-    }
+      server.listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      const page = await open(`http://127.0.0.1:${(server.address() as AddressInfo).port}/verify`);
+      await page.click('#server-root summary');
+      await page.click('#root-server');
+      await page.setInputFiles('#bundle-file', GOOD);
+      await page.locator('#verdict').waitFor();
+      await expect
+        .poll(() => titleOf(page), PATIENT)
+        .toBe('Consistent, but nobody you trust vouches for it');
+      expect(await page.locator('.banner.pass').count()).toBe(0);
+      server.closeAllConnections();
+      server.close();
+    });
 
-    await page.goto(`${base}/forged`);
-    await expect
-      .poll(() => page.locator('#state').textContent(), PATIENT)
-      .toContain('Not verified');
-    expect(await page.locator('#headline').count()).toBe(0);
-    server.closeAllConnections();
-    server.close();
-  });
-});
+    test('checks time-stamps, and exposes a backdated incident once the authority is pinned', async ({
+      skip,
+    }) => {
+      skip(!hasOpenssl, NEEDS_OPENSSL);
+      const authority = new Authority();
+      onTestFinished(() => authority.close());
+      const world = new World();
+      const stamp = (data: Uint8Array) => tokenOfResponse(authority.reply(timestampRequest(data)));
+      const stampedBy = (by: typeof stamp) => {
+        world.authorities = [by];
+        return Buffer.from(world.incident(AGENTS, OPENED, RESOLVED));
+      };
+      const answers: Record<string, string | Buffer> = {
+        proof: Buffer.from(await readProofPage()),
+        evidence: stampedBy((data) => stamp(data.subarray(1))),
+        root: JSON.stringify(world.root),
+      };
+      const page = await browser.newPage();
+      await page.route('**/*', (route) =>
+        route.fulfill({
+          contentType: 'text/html',
+          body: answers[route.request().url().split('/').at(-1)!] ?? '{}',
+        }),
+      );
+      await page.goto('http://localhost/proof');
+      expect(await page.locator('.stamp.fail').textContent(PATIENT)).toContain(
+        'another checkpoint',
+      );
+
+      answers['evidence'] = stampedBy(stamp);
+      await page.reload();
+      expect(await page.locator('.stamp.warn').textContent(PATIENT)).toContain(
+        'by “tsa”. The signature is valid',
+      );
+      await page.setInputFiles('#authority-file', RUBBISH);
+      await page.locator('#authority-state.fail').waitFor(PATIENT);
+      await page.setInputFiles('#authority-file', authority.path('root.pem'));
+      await expect
+        .poll(() => page.locator('#state').textContent(), PATIENT)
+        .toMatch(/^Not verified: .* by tsa, not within 2h/);
+
+      const saved = await open();
+      await saved.setInputFiles('#authority-file', authority.path('root.pem'));
+      await saved.setInputFiles('#root-file', ROOT);
+      await saved.setInputFiles('#bundle-file', GOOD);
+      await expect.poll(() => failedIn(saved), PATIENT).toEqual(['time.authority']);
+    });
+
+    test('shows a proof as a link: what happened, who saw it, and who vouches for the key', async () => {
+      const html = await readProofPage();
+      const answers: Record<string, string | Buffer> = {
+        '/proof/good': Buffer.from(html),
+        '/proof/good/evidence': bundle,
+        '/proof/good/root': rootText,
+        '/proof/good/places': JSON.stringify({ 'us-east': { latitude: 39, longitude: -77.5 } }),
+        '/proof/forged': Buffer.from(html),
+        '/proof/forged/evidence': TAMPERED.buffer,
+        '/proof/forged/root': rootText,
+      };
+      const server = createServer(({ url = '' }, response) => {
+        const answer = answers[url];
+        if (answer === undefined) response.writeHead(404);
+        else if (Buffer.isBuffer(answer) && answer !== bundle && answer !== TAMPERED.buffer) {
+          response.setHeader('content-type', 'text/html; charset=utf-8');
+        }
+        response.end(answer);
+      });
+      server.listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}/proof`;
+      const page = await browser.newPage();
+      await page.goto(`${base}/good`);
+      await page.locator('#headline').waitFor(PATIENT);
+      expect(await page.locator('#headline').textContent()).toBe(
+        'https://shop.example/checkout was down for 1 min on 31 January 2026, confirmed from 2 of 3 regions',
+      );
+      expect(await page.locator('table').textContent()).toContain(
+        'us-eastawsexpected status 200, got 503',
+      );
+      expect(await page.locator('.lanes .down').count()).toBe(4);
+      expect(await page.locator('.map .down').count()).toBe(1);
+
+      const state = page.locator('.vouching .state');
+      await page.fill('#fingerprint', rootFingerprint(net.root).toLowerCase().replaceAll('-', ' '));
+      expect(await state.textContent()).toContain('the key that you know');
+      await page.fill('#fingerprint', rootFingerprint({ ...net.root, network: 'other' }));
+      expect(await state.textContent()).toContain('another key');
+      if (process.env['TM_SCREENSHOTS'] !== undefined) {
+        await page.screenshot({
+          path: join(process.env['TM_SCREENSHOTS'], 'proof.png'),
+          fullPage: true,
+        });
+      }
+
+      await page.goto(`${base}/forged`);
+      await expect
+        .poll(() => page.locator('#state').textContent(), PATIENT)
+        .toContain('Not verified');
+      expect(await page.locator('#headline').count()).toBe(0);
+      server.closeAllConnections();
+      server.close();
+    });
+  },
+);

@@ -1,6 +1,7 @@
 /** Agents are killed, paused, or get broken DNS or clocks; regions lose packets. */
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { because } from '@trustmonitor/testkit';
 import { beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
 import { until } from '../support/until.ts';
@@ -132,32 +133,35 @@ test('fault 13: a clock is off by ten minutes, or jumps', async () => {
 });
 
 // Runs last, because a flagged agent stays quarantined for a while.
-test.skipIf(names === null)('fault 12: DNS is broken or poisoned for one agent', async () => {
-  const url = new URL(truth.urlOf('named'));
-  url.hostname = 'shop.example';
-  await watch(world, 'named', { url: url.href, mode: 'all' });
-  const flagged = async () =>
-    (await api.agents()).data.find(({ agent }) => agent === 'eu-west-1')?.flagged ?? false;
-  expect(await flagged()).toBe(false);
-  const since = Date.now();
-  for (const broken of isFull
-    ? ['servfail', 'silence', '127.0.0.66']
-    : ['servfail', '127.0.0.66']) {
-    names!.set('eu-west', broken);
-    const rounds = await sql.count('round', "monitor = 'named'");
-    await until('some rounds', async () =>
-      (await sql.count('round', "monitor = 'named'")) > rounds + 3 ? true : null,
+test.skipIf(because('needs namespaces and name servers', names === null))(
+  'fault 12: DNS is broken or poisoned for one agent',
+  async () => {
+    const url = new URL(truth.urlOf('named'));
+    url.hostname = 'shop.example';
+    await watch(world, 'named', { url: url.href, mode: 'all' });
+    const flagged = async () =>
+      (await api.agents()).data.find(({ agent }) => agent === 'eu-west-1')?.flagged ?? false;
+    expect(await flagged()).toBe(false);
+    const since = Date.now();
+    for (const broken of isFull
+      ? ['servfail', 'silence', '127.0.0.66']
+      : ['servfail', '127.0.0.66']) {
+      names!.set('eu-west', broken);
+      const rounds = await sql.count('round', "monitor = 'named'");
+      await until('some rounds', async () =>
+        (await sql.count('round', "monitor = 'named'")) > rounds + 3 ? true : null,
+      );
+    }
+    await until('it to be flagged', async () => ((await flagged()) ? true : null), 60_000);
+    say(
+      'fault 12',
+      `flagged after ${(await votesOf(world, 'named', 'eu-west', since)).length} votes`,
     );
-  }
-  await until('it to be flagged', async () => ((await flagged()) ? true : null), 60_000);
-  say(
-    'fault 12',
-    `flagged after ${(await votesOf(world, 'named', 'eu-west', since)).length} votes`,
-  );
-  expect(await sql.count('incident', "monitor = 'named'")).toBe(0);
-  names!.set('eu-west', '127.0.0.1');
-  await verdict(world, 'named', 'up', 60_000);
-  expect((await api.call('DELETE', '/v1/monitors/named')).status).toBe(204);
-  truth.forget('named');
-  await expectInvariants(world, 'fault 12', before);
-});
+    expect(await sql.count('incident', "monitor = 'named'")).toBe(0);
+    names!.set('eu-west', '127.0.0.1');
+    await verdict(world, 'named', 'up', 60_000);
+    expect((await api.call('DELETE', '/v1/monitors/named')).status).toBe(204);
+    truth.forget('named');
+    await expectInvariants(world, 'fault 12', before);
+  },
+);

@@ -1,6 +1,6 @@
 /** Kernel routers black-hole or randomly drop a region's packets. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { testNats } from '@trustmonitor/testkit';
+import { because, testNats } from '@trustmonitor/testkit';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
@@ -58,33 +58,36 @@ async function watchThere(id: string, settings: Record<string, unknown>): Promis
   await watch(world, id, { url, ...settings });
 }
 
-test.skipIf(there === null)('fault 7: the router of one region black-holes packets', async () => {
-  const { internet, world } = there!;
-  const { network, truth } = world;
-  await watchThere('steady', { mode: 'all' });
-  await watchThere('failing', {});
-  const since = Date.now();
-  internet.swallow('eu-west', 'target', 'canary');
-  await until('it to abstain', async () =>
-    (await votesOf(world, 'steady', 'eu-west', since)).includes('abstain') ? true : null,
-  );
-  expect((await network.api.monitor('steady')).verdict).toBe('up');
-  truth.set('failing', DOWN);
-  const incident = await incidentOf(world, 'failing', 'open');
-  expect(incident.regionsDown).toEqual(['ap-south', 'us-east']);
-  internet.heal('eu-west');
-  truth.set('failing', UP);
-  await verdict(world, 'failing', 'up');
-  expect(await votesOf(world, 'steady', 'eu-west', since)).not.toContain('down');
-  await expectInvariants(world, 'fault 7, of packets', before);
-  for (const id of ['steady', 'failing']) {
-    expect((await network.api.call('DELETE', `/v1/monitors/${id}`)).status).toBe(204);
-    truth.forget(id);
-  }
-});
+test.skipIf(because('needs namespaces and nftables', there === null))(
+  'fault 7: the router of one region black-holes packets',
+  async () => {
+    const { internet, world } = there!;
+    const { network, truth } = world;
+    await watchThere('steady', { mode: 'all' });
+    await watchThere('failing', {});
+    const since = Date.now();
+    internet.swallow('eu-west', 'target', 'canary');
+    await until('it to abstain', async () =>
+      (await votesOf(world, 'steady', 'eu-west', since)).includes('abstain') ? true : null,
+    );
+    expect((await network.api.monitor('steady')).verdict).toBe('up');
+    truth.set('failing', DOWN);
+    const incident = await incidentOf(world, 'failing', 'open');
+    expect(incident.regionsDown).toEqual(['ap-south', 'us-east']);
+    internet.heal('eu-west');
+    truth.set('failing', UP);
+    await verdict(world, 'failing', 'up');
+    expect(await votesOf(world, 'steady', 'eu-west', since)).not.toContain('down');
+    await expectInvariants(world, 'fault 7, of packets', before);
+    for (const id of ['steady', 'failing']) {
+      expect((await network.api.call('DELETE', `/v1/monitors/${id}`)).status).toBe(204);
+      truth.forget(id);
+    }
+  },
+);
 
 const LOSS = { full: 600, fast: 16, unit: 'seconds of loss' };
-test.skipIf(there === null)(
+test.skipIf(because('needs namespaces and nftables', there === null))(
   'fault 11: one region loses 20 % of its packets, and all of them 5 %',
   async () => {
     const { internet, world } = there!;

@@ -1,5 +1,6 @@
 /** Real requests through nginx and Caddy, real bans in the kernel and the proxies. Only the agent's clock is virtual. */
 import { pino } from 'pino';
+import { because } from '@trustmonitor/testkit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { sendBlocks } from '../../packages/agent/src/ban-helper/client.ts';
 import { Defence } from '../../packages/agent/src/traffic/defence.ts';
@@ -30,75 +31,82 @@ function ordinary(minute: number): Visit[] {
   return Math.floor(hour) === 3 ? [...visits, { from: '198.18.199.1', count: 100 }] : visits;
 }
 
-describe.skipIf(why !== null).each(['nginx', 'caddy'] as const)(`%s${why ?? ''}`, (proxy) => {
-  test(
-    'an ordinary day causes no ban, and each attack is banned',
-    { timeout: 1_200_000 },
-    async () => {
-      const site = await startSite(proxy, 'nftables');
-      const ban = { mode: 'enforce', helper: site.socket, maxClientsPercent: 25 };
-      const text = JSON.stringify([{ service: 'shop', log: site.log, addresses: 'shown', ban }]);
-      const sources = parseSources(text, 'f').logs as [LogSource];
-      let minute = 0;
-      const now = (): number => Date.UTC(2026, 0, 1) + minute * 60_000 + 9_000;
-      const common = { sources, clock: { now, at: now }, log: pino({ level: 'silent' }) };
-      const defence = await Defence.open({ ...common, folder: site.folder });
-      defence.bans.obey({ lift: [], protect: [] });
-      const sums = new Sums();
-      const reader = new LogReader({ ...common, positions: null, sums, floods: defence.watches });
-      onTestFinished(() => reader.close());
-      await reader.poll(() => false);
+describe.skipIf(because(why?.trim() ?? '', why !== null)).each(['nginx', 'caddy'] as const)(
+  `%s${why ?? ''}`,
+  (proxy) => {
+    test(
+      'an ordinary day causes no ban, and each attack is banned',
+      { timeout: 1_200_000 },
+      async () => {
+        const site = await startSite(proxy, 'nftables');
+        const ban = { mode: 'enforce', helper: site.socket, maxClientsPercent: 25 };
+        const text = JSON.stringify([{ service: 'shop', log: site.log, addresses: 'shown', ban }]);
+        const sources = parseSources(text, 'f').logs as [LogSource];
+        let minute = 0;
+        const now = (): number => Date.UTC(2026, 0, 1) + minute * 60_000 + 9_000;
+        const common = { sources, clock: { now, at: now }, log: pino({ level: 'silent' }) };
+        const defence = await Defence.open({ ...common, folder: site.folder });
+        defence.bans.obey({ lift: [], protect: [] });
+        const sums = new Sums();
+        const reader = new LogReader({ ...common, positions: null, sums, floods: defence.watches });
+        onTestFinished(() => reader.close());
+        await reader.poll(() => false);
 
-      /** Simulates one minute and returns the clients banned in it. */
-      async function pass(...attack: Visit[]) {
-        const visits = [...ordinary(minute), ...attack];
-        expect(await site.visit(visits)).not.toContain(0);
-        let unread = visits.reduce((sum, { count = 1 }) => sum + count, 0);
-        await until('the log', async () => {
-          await reader.poll(() => true);
-          for (const { requests } of sums.take()) unread -= requests;
-          return unread <= 0 || null;
-        });
-        await defence.look();
-        minute += 1;
-        return defence.bans.takeNews()!.changed.map(({ client, error }) => error ?? client);
-      }
+        /** Simulates one minute and returns the clients banned in it. */
+        async function pass(...attack: Visit[]) {
+          const visits = [...ordinary(minute), ...attack];
+          expect(await site.visit(visits)).not.toContain(0);
+          let unread = visits.reduce((sum, { count = 1 }) => sum + count, 0);
+          await until('the log', async () => {
+            await reader.poll(() => true);
+            for (const { requests } of sums.take()) unread -= requests;
+            return unread <= 0 || null;
+          });
+          await defence.look();
+          minute += 1;
+          return defence.bans.takeNews()!.changed.map(({ client, error }) => error ?? client);
+        }
 
-      while (minute < 24 * 60) expect(await pass()).toEqual([]);
-      expect(site.dropped()).toBe(0);
+        while (minute < 24 * 60) expect(await pass()).toEqual([]);
+        expect(site.dropped()).toBe(0);
 
-      expect(await pass({ from: BOT, count: 1_000 })).toEqual([BOT]);
-      expect(await pass({ from: '198.18.201.1', path: '/login', count: 180 })).toEqual([
-        '198.18.201.1',
-      ]);
-      expect(await pass(...many(40, (i) => ({ from: `198.18.202.${i + 1}`, count: 50 })))).toEqual([
-        '198.18.202.0/24',
-      ]);
-      const botnet = many(10, (i) => `198.18.${210 + i}.1`);
-      expect(new Set(await pass(...botnet.map((from) => ({ from, count: 700 }))))).toEqual(
-        new Set(botnet),
-      );
-      // Spread so thin that no address differs from a visitor: an alert, and no ban.
-      expect(await pass(...many(150, (i) => ({ from: `198.18.${i}.254`, count: 30 })))).toEqual([]);
-      expect([...defence.floods.values()]).toEqual([expect.stringMatching(/^15\d addresses made/)]);
+        expect(await pass({ from: BOT, count: 1_000 })).toEqual([BOT]);
+        expect(await pass({ from: '198.18.201.1', path: '/login', count: 180 })).toEqual([
+          '198.18.201.1',
+        ]);
+        expect(
+          await pass(...many(40, (i) => ({ from: `198.18.202.${i + 1}`, count: 50 }))),
+        ).toEqual(['198.18.202.0/24']);
+        const botnet = many(10, (i) => `198.18.${210 + i}.1`);
+        expect(new Set(await pass(...botnet.map((from) => ({ from, count: 700 }))))).toEqual(
+          new Set(botnet),
+        );
+        // Spread so thin that no address differs from a visitor: an alert, and no ban.
+        expect(await pass(...many(150, (i) => ({ from: `198.18.${i}.254`, count: 30 })))).toEqual(
+          [],
+        );
+        expect([...defence.floods.values()]).toEqual([
+          expect.stringMatching(/^15\d addresses made/),
+        ]);
 
-      const banned = [BOT, '198.18.201.1', '198.18.202.200', ...botnet];
-      expect(await site.statuses(NEIGHBOUR, ...banned)).toEqual([200, ...banned.map(() => 0)]);
-      expect(site.dropped()).toBeGreaterThanOrEqual(banned.length);
-    },
-  );
+        const banned = [BOT, '198.18.201.1', '198.18.202.200', ...botnet];
+        expect(await site.statuses(NEIGHBOUR, ...banned)).toEqual([200, ...banned.map(() => 0)]);
+        expect(site.dropped()).toBeGreaterThanOrEqual(banned.length);
+      },
+    );
 
-  test('a deny list rejects only the banned client', async () => {
-    const site = await startSite(proxy, 'deny-list');
-    const blocks = [BOT, '2001:db8:1::/48'].map((client) => ({ client, seconds: 600 }));
-    expect(await sendBlocks(site.socket, blocks), site.helper.log).toBeNull();
-    await expect.poll(() => site.statuses(BOT, NEIGHBOUR)).toEqual([403, 200]);
-    expect(await sendBlocks(site.socket, [])).toBeNull();
-    await expect.poll(() => site.statuses(BOT, NEIGHBOUR)).toEqual([200, 200]);
-  });
-});
+    test('a deny list rejects only the banned client', async () => {
+      const site = await startSite(proxy, 'deny-list');
+      const blocks = [BOT, '2001:db8:1::/48'].map((client) => ({ client, seconds: 600 }));
+      expect(await sendBlocks(site.socket, blocks), site.helper.log).toBeNull();
+      await expect.poll(() => site.statuses(BOT, NEIGHBOUR)).toEqual([403, 200]);
+      expect(await sendBlocks(site.socket, [])).toBeNull();
+      await expect.poll(() => site.statuses(BOT, NEIGHBOUR)).toEqual([200, 200]);
+    });
+  },
+);
 
-test.skipIf(why !== null)(
+test.skipIf(because(why?.trim() ?? '', why !== null))(
   'nftables: IPv6, other ports, a firewall reload, a full list, and expiry',
   async () => {
     const site = await startSite('nginx', 'nftables');

@@ -4,6 +4,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { TrafficBanResource } from '@trustmonitor/protocol';
+import { because } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { showLogsOnFailure, startNetwork, type Network } from '../support/network.ts';
@@ -39,7 +40,7 @@ async function restartAgent(network: Network, source: object): Promise<void> {
   );
 }
 
-test.skipIf(why !== null)(
+test.skipIf(because(why?.trim() ?? '', why !== null))(
   `a flood is banned, notified, listed and lifted${why ?? ''}`,
   async () => {
     const network = started!;

@@ -1,24 +1,26 @@
 /** Released agents with the current coordinator. */
-import { expect, test } from 'vitest';
-import { isFull } from '../faults/support/scale.ts';
+import { because } from '@trustmonitor/testkit';
+import { describe, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
-import { releasedProgram } from './program.ts';
+import { NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
 
-const released = isFull ? await releasedProgram() : null;
-const members = ['ap', 'eu', 'us'].map((region) => ({ region, group: region }));
-const network = released && (await startNetwork({ members, agentScript: released.agent }));
+describe.each(VERSIONS)('agents of %s', async (version) => {
+  const released = await releasedProgram(version);
+  const members = ['eu', 'us'].map((region) => ({ region, group: region }));
+  const network = released && (await startNetwork({ members, agentScript: released.agent }));
 
-test.skipIf(network === null)(
-  'released agents detect an outage and recovery, and the evidence verifies (test:long)',
-  async () => {
-    const outages = new Outages(network!);
-    await using target = await outages.watch('shop');
-    await outages.verdictOf('shop', 'up');
-    target.fail('all');
-    const { id } = await outages.incidentOf('shop', 'open');
-    target.fail([]);
-    await outages.incidentOf('shop', 'resolved');
-    expect(await outages.verify(await network!.api.evidence(id))).toMatchObject({ code: 0 });
-  },
-);
+  test.skipIf(because(NOT_IN_CLONE, network === null))(
+    'detect an outage and its recovery, and the evidence verifies',
+    async () => {
+      const outages = new Outages(network!);
+      await using target = await outages.watch('shop');
+      await outages.verdictOf('shop', 'up');
+      target.fail('all');
+      const { id } = await outages.incidentOf('shop', 'open');
+      target.fail([]);
+      await outages.incidentOf('shop', 'resolved');
+      expect(await outages.verify(await network!.api.evidence(id))).toMatchObject({ code: 0 });
+    },
+  );
+});

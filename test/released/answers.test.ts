@@ -5,7 +5,7 @@ import type { FastifyRequest } from 'fastify';
 import { expect, test } from 'vitest';
 import { asReleased } from '../../packages/coordinator/src/server/api/released/clients.ts';
 
-const file = join(import.meta.dirname, 'data/answers.json');
+const file = join(import.meta.dirname, 'data/0.1.0/answers.json');
 const answers = Object.entries(JSON.parse(await readFile(file, 'utf8')) as Record<string, object>);
 
 test.each(answers)('%s returns exactly the fields of the release', (path, answer) => {

@@ -19,7 +19,7 @@ import { until } from '../support/until.ts';
 import { releasedProgram } from './program.ts';
 
 const run = promisify(execFile);
-const DATA = join(import.meta.dirname, 'data');
+const DATA = join(import.meta.dirname, 'data/0.1.0');
 const BUNDLE = join(DATA, 'incident.bundle.json');
 /** The recorded monitors check this port. If it is taken, `up` moves the demo and edits its monitor. */
 const DEMO_PORT = 44_497;

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { because, LONG_ONLY } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COORDINATOR } from '../support/program.ts';
 import { extract, releasedProgram } from './program.ts';
@@ -41,43 +42,46 @@ const LEFT_OUT = {
   'the console': 'it is served by today’s coordinator, and has today’s tests',
 };
 
-describe.skipIf(released === null)('the end-to-end tests of the release', () => {
-  let folder = '';
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'tm-release-tests-'));
-    await chmod(folder, 0o755);
-    await cp(released!.folder, folder, { recursive: true, verbatimSymlinks: true });
-    await extract(folder, ['test', 'deploy', 'docs', 'package.json', 'vitest.config.ts']);
-    await symlink(dirname(released!.folder), join(folder, '.cache'));
-    const main = `import ${JSON.stringify(pathToFileURL(COORDINATOR))};\n`;
-    await writeFile(join(folder, 'packages/coordinator/dist/main.js'), main);
-  });
-  afterAll(() => rm(folder, { recursive: true }));
+describe.skipIf(because(LONG_ONLY, released === null))(
+  'the end-to-end tests of the release',
+  () => {
+    let folder = '';
+    beforeAll(async () => {
+      folder = await mkdtemp(join(tmpdir(), 'tm-release-tests-'));
+      await chmod(folder, 0o755);
+      await cp(released!.folder, folder, { recursive: true, verbatimSymlinks: true });
+      await extract(folder, ['test', 'deploy', 'docs', 'package.json', 'vitest.config.ts']);
+      await symlink(dirname(released!.folder), join(folder, '.cache'));
+      const main = `import ${JSON.stringify(pathToFileURL(COORDINATOR))};\n`;
+      await writeFile(join(folder, 'packages/coordinator/dist/main.js'), main);
+    });
+    afterAll(() => rm(folder, { recursive: true }));
 
-  test.for(Object.entries(LEFT_OUT))('%s', ([name, reason], { skip }) => {
-    process.stderr.write(`skipped "${name}": ${reason}\n`);
-    skip(reason);
-  });
+    test.for(Object.entries(LEFT_OUT))('%s', ([name, reason], { skip }) => {
+      process.stderr.write(`skipped "${name}": ${reason}\n`);
+      skip(reason);
+    });
 
-  test.each(Object.keys(FILES))('%s', { timeout: LIMIT_MS }, async (name) => {
-    const file = join(folder, `test/e2e/${name}.test.ts`);
-    let source = await readFile(file, 'utf8');
-    for (const [then, now] of FILES[name]!) {
-      expect(source).toContain(then);
-      source = source.replace(then, now);
-    }
-    await writeFile(file, source);
-    const pattern = `^(?!.*(?:${Object.keys(LEFT_OUT).join('|')}))`;
-    const only = ['--project=e2e', `--testNamePattern=${pattern}`, file];
-    const { stdout } = await run(
-      process.execPath,
-      ['node_modules/vitest/vitest.mjs', 'run', ...only],
-      {
-        cwd: folder,
-        env: { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1' },
-        maxBuffer: 64 * 1024 * 1024,
-      },
-    );
-    expect(stdout).toMatch(/Tests +\d+ passed/);
-  });
-});
+    test.each(Object.keys(FILES))('%s', { timeout: LIMIT_MS }, async (name) => {
+      const file = join(folder, `test/e2e/${name}.test.ts`);
+      let source = await readFile(file, 'utf8');
+      for (const [then, now] of FILES[name]!) {
+        expect(source).toContain(then);
+        source = source.replace(then, now);
+      }
+      await writeFile(file, source);
+      const pattern = `^(?!.*(?:${Object.keys(LEFT_OUT).join('|')}))`;
+      const only = ['--project=e2e', `--testNamePattern=${pattern}`, file];
+      const { stdout } = await run(
+        process.execPath,
+        ['node_modules/vitest/vitest.mjs', 'run', ...only],
+        {
+          cwd: folder,
+          env: { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1' },
+          maxBuffer: 64 * 1024 * 1024,
+        },
+      );
+      expect(stdout).toMatch(/Tests +\d+ passed/);
+    });
+  },
+);

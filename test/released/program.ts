@@ -20,6 +20,8 @@ export const RELEASES = { '0.1.0': '9439c5b', '0.2.0': '3bddea0' } as const;
 export type Version = keyof typeof RELEASES;
 export const VERSIONS = Object.keys(RELEASES) as Version[];
 
+export const NOT_IN_CLONE = 'the released commit is not in this clone (git fetch --unshallow)';
+
 const ROOT = resolve(import.meta.dirname, '../..');
 const RELATIVE_IMPORT = /((?:from |import[ (])"\.[^"]*)\.ts"/g;
 const run = promisify(execFile);
@@ -32,7 +34,7 @@ export interface Released {
   readonly coordinator: string;
 }
 
-/** Builds once, in a few seconds. Warns and returns null if the clone lacks the commit. */
+/** Builds once, in a few seconds. Returns null if the clone lacks the commit. */
 export async function releasedProgram(version: Version = '0.1.0'): Promise<Released | null> {
   const commit = RELEASES[version];
   const folder = join(ROOT, '.cache', `release-${commit}`);
@@ -41,10 +43,7 @@ export async function releasedProgram(version: Version = '0.1.0'): Promise<Relea
       () => true,
       () => false,
     );
-    if (!known) {
-      process.stderr.write(`skipped: ${commit} is not in this clone (git fetch --unshallow)\n`);
-      return null;
-    }
+    if (!known) return null;
     await build(version, folder);
   }
   const main = (name: string): string => join(folder, 'packages', name, 'dist/main.js');
@@ -96,7 +95,11 @@ async function bundleTypebox(outdir: string): Promise<void> {
 }
 
 /** Writes these paths of the release into the folder. */
-export async function extract(folder: string, paths: readonly string[], version: Version = '0.1.0'): Promise<void> {
+export async function extract(
+  folder: string,
+  paths: readonly string[],
+  version: Version = '0.1.0',
+): Promise<void> {
   const archive = join(folder, 'source.tar');
   await run('git', ['archive', '--output', archive, RELEASES[version], ...paths], { cwd: ROOT });
   await run('tar', ['-xf', archive, '-C', folder]);

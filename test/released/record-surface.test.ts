@@ -6,7 +6,8 @@ import { releasedProgram, VERSIONS } from './program.ts';
 import { apiShapesOf, namesIn, type OpenApi } from './surface.ts';
 
 describe.each(VERSIONS)('release %s', async (version) => {
-  const released = process.env['TM_TEST_RELEASE'] === 'full' ? await releasedProgram(version) : null;
+  const released =
+    process.env['TM_TEST_RELEASE'] === 'full' ? await releasedProgram(version) : null;
   const network =
     released &&
     (await startNetwork({

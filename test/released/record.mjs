@@ -1,12 +1,12 @@
 // Records a release's data, to test that later versions can read all of it:
 //
 //     git worktree add ../released REVISION     # install and build it there
-//     DATABASE_URL=postgres://... node test/released/record.mjs ../released
+//     DATABASE_URL=postgres://... node test/released/record.mjs ../released VERSION
 //
 // Use an empty database on the oldest PostgreSQL that must read the dump. Requires `pg_dump`.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -15,7 +15,8 @@ import { gzipSync } from 'node:zlib';
 const LIMIT_MS = 600_000;
 const databaseUrl = process.env.DATABASE_URL;
 const cli = resolve(process.argv[2], 'packages/cli/bin/trustmonitor.js');
-const out = join(import.meta.dirname, 'data');
+const out = join(import.meta.dirname, 'data', process.argv[3]);
+mkdirSync(out, { recursive: true });
 const folder = mkdtempSync(join(tmpdir(), 'tm-record-'));
 const data = join(folder, 'stack');
 const port = 18_443;
@@ -66,7 +67,7 @@ monitors:
   run('apply', join(out, 'monitors.yaml'));
   const far = '2999-01-01T00:00:00.000Z';
   await call('POST', '/v1/silences', {
-    match: { labels: { team: 'slow' } },
+    match: { monitors: ['nightly-backup'] },
     until: far,
     reason: 'known',
   });

@@ -20,7 +20,9 @@ const names = new Set(await namesIn(ROOT));
 
 describe.each(VERSIONS)('of release %s', (version) => {
   test('every route, field and value is still there', async () => {
-    const released = JSON.parse(await read(`packages/coordinator/pages/api-${version}.json`)) as ApiShapes;
+    const released = JSON.parse(
+      await read(`packages/coordinator/pages/api-${version}.json`),
+    ) as ApiShapes;
     expect(Object.keys(released.routes).length).toBeGreaterThan(50);
     expect(missingFromApi(released, api)).toEqual([]);
   });

@@ -39,7 +39,8 @@ export interface OpenApi {
 export function apiShapesOf({ paths, components }: OpenApi): ApiShapes {
   const indexes = new Map<string, Reference>();
   const refer = (schema: Schema): Reference => {
-    if (schema.$ref !== undefined) return refer(components.schemas![schema.$ref.split('/').at(-1)!]!);
+    if (schema.$ref !== undefined)
+      return refer(components.schemas![schema.$ref.split('/').at(-1)!]!);
     const text = JSON.stringify(shapeOf(schema, refer));
     if (!indexes.has(text)) indexes.set(text, indexes.size);
     return indexes.get(text)!;
@@ -64,7 +65,8 @@ export function apiShapesOf({ paths, components }: OpenApi): ApiShapes {
 }
 
 /** As the router writes it. 0.1.0 left its wildcard without a name. */
-const routeOf = (path: string): string => path.replace('{*}', '{path}').replaceAll(/\{(\w+)\}/g, ':$1');
+const routeOf = (path: string): string =>
+  path.replace('{*}', '{path}').replaceAll(/\{(\w+)\}/g, ':$1');
 
 function schemaOf(bodies: readonly Body[]): Schema | undefined {
   const all = bodies
@@ -78,13 +80,19 @@ function shapeOf(schema: Schema, refer: (schema: Schema) => Reference): Shape {
   const { type, anyOf, items, properties = {}, required = [], additionalProperties } = schema;
   if (schema.enum) return { enum: schema.enum };
   if (anyOf) return { anyOf: anyOf.map(refer) };
-  if (typeof type === 'object') return { anyOf: type.map((one) => refer({ ...schema, type: one })) };
+  if (typeof type === 'object')
+    return { anyOf: type.map((one) => refer({ ...schema, type: one })) };
   if (type === 'array') return { type, items: refer(items ?? {}) };
   if (type !== 'object') return type ? { type: type === 'integer' ? 'number' : type } : {};
   const fields = Object.entries(properties).map(([name, field]) => [name, refer(field)] as const);
   const others = typeof additionalProperties === 'object' ? additionalProperties : {};
   const isClosed = additionalProperties === false;
-  return { type, fields: Object.fromEntries(fields), required, ...(!isClosed && { others: refer(others) }) };
+  return {
+    type,
+    fields: Object.fromEntries(fields),
+    required,
+    ...(!isClosed && { others: refer(others) }),
+  };
 }
 
 /** Routes, fields and values of `released` that `current` lacks, such as `GET /v1/slos answer.data[].id`. */
@@ -93,7 +101,11 @@ export function missingFromApi(released: ApiShapes, current: ApiShapes): string[
     const shape = at === undefined ? undefined : api.shapes[at];
     return shape?.anyOf?.flatMap((one) => branches(api, one)) ?? (shape ? [shape] : []);
   };
-  const missing = (was: Reference | undefined, now: readonly (Reference | undefined)[], path: string): string[] => {
+  const missing = (
+    was: Reference | undefined,
+    now: readonly (Reference | undefined)[],
+    path: string,
+  ): string[] => {
     const shapes = now.flatMap((at) => branches(current, at));
     if (was === undefined || shapes.some((shape) => Object.keys(shape).length === 0)) return [];
     if (shapes.length === 0) return [path];
@@ -102,9 +114,17 @@ export function missingFromApi(released: ApiShapes, current: ApiShapes): string[
         .filter((value) => !shapes.some((s) => s.enum?.includes(value) ?? s.type === typeof value))
         .map((value) => `${path} = ${JSON.stringify(value)}`),
       ...Object.entries(fields).flatMap(([name, at]) =>
-        missing(at, shapes.map((shape) => shape.fields?.[name] ?? shape.others), `${path}.${name}`),
+        missing(
+          at,
+          shapes.map((shape) => shape.fields?.[name] ?? shape.others),
+          `${path}.${name}`,
+        ),
       ),
-      ...missing(items, shapes.map((shape) => shape.items), `${path}[]`),
+      ...missing(
+        items,
+        shapes.map((shape) => shape.items),
+        `${path}[]`,
+      ),
     ]);
   };
   const found = Object.entries(released.routes).flatMap(([route, was]) => {
@@ -132,7 +152,9 @@ export async function namesIn(folder: string): Promise<string[]> {
     }
   }
   // A test of the metrics holds this page against the source.
-  const metrics = (await readFile(join(folder, 'docs/metrics.md'), 'utf8')).matchAll(/^\| `([a-z_]+)` /gm);
+  const metrics = (await readFile(join(folder, 'docs/metrics.md'), 'utf8')).matchAll(
+    /^\| `([a-z_]+)` /gm,
+  );
   const names = [
     ...(JSON.parse(stdout) as string[]),
     ...settings.map((name) => `setting ${name}`),

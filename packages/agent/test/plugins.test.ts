@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createGuard, runCheck, type Attempt } from '@trustmonitor/probes';
 import { completeMonitorWithSecrets, type MonitorInput } from '@trustmonitor/protocol';
-import { testPostgres } from '@trustmonitor/testkit';
+import { because, testPostgres } from '@trustmonitor/testkit';
 import { closedPort, freePort } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -87,7 +87,12 @@ const becomesUp = (plugin: string, args: Arguments) =>
   expect.poll(() => summaryOf(plugin, args), { interval: 200 }).toBe('up');
 
 const needs = (...programs: string[]) =>
-  test.skipIf(programs.some((program) => programOf(program) === null));
+  test.skipIf(
+    because(
+      'the monitoring plugins are not installed',
+      programs.some((program) => programOf(program) === null),
+    ),
+  );
 
 describe('the recipe for', () => {
   needs('check_pgsql')('PostgreSQL logs in, and measures', async () => {

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { because } from '@trustmonitor/testkit';
 import { expect, test } from 'vitest';
 import { EXIT } from '../src/exit.ts';
 import { loadMonitors } from '../src/monitors-file/load.ts';
@@ -49,62 +50,65 @@ test('converts every monitor type in a backup, and lists the rest', async () => 
   }
 });
 
-test.runIf(hasSqlite)('a database gives the same result, even a read-only copy', async () => {
-  const folder = await scratchFolder();
-  const [database, copy] = [join(folder, 'kuma.db'), join(folder, 'a copy?.db')];
-  const pages = join(folder, 'pages');
-  await run('sqlite3', [database, `pragma journal_mode = wal; ${DATABASE}`]);
-  await copyFile(database, copy);
-  for (const file of [database, copy]) {
-    const { code, stdout, stderr } = await tm(['import', 'uptime-kuma', file, '--json'], { env });
-    expect([code, stderr]).toEqual([EXIT.ok, expect.stringContaining('--pages FOLDER')]);
-    expect(stdout).not.toContain('planted');
-    const { document, statusPages } = JSON.parse(stdout) as Record<string, unknown>;
-    expect(statusPages).toEqual([
-      {
-        id: 'public',
-        title: 'Our services',
-        groups: [{ name: 'Shop', select: { monitors: ['it-s-up'] } }],
-      },
-    ]);
-    expect(document).toMatchObject({
-      notifications: [
+test.skipIf(because('sqlite3 is not installed', !hasSqlite))(
+  'a database gives the same result, even a read-only copy',
+  async () => {
+    const folder = await scratchFolder();
+    const [database, copy] = [join(folder, 'kuma.db'), join(folder, 'a copy?.db')];
+    const pages = join(folder, 'pages');
+    await run('sqlite3', [database, `pragma journal_mode = wal; ${DATABASE}`]);
+    await copyFile(database, copy);
+    for (const file of [database, copy]) {
+      const { code, stdout, stderr } = await tm(['import', 'uptime-kuma', file, '--json'], { env });
+      expect([code, stderr]).toEqual([EXIT.ok, expect.stringContaining('--pages FOLDER')]);
+      expect(stdout).not.toContain('planted');
+      const { document, statusPages } = JSON.parse(stdout) as Record<string, unknown>;
+      expect(statusPages).toEqual([
         {
-          id: 'mail',
-          type: 'email',
-          from: 'a@b.example',
-          to: ['c@d.example'],
-          password: '${MAIL_PASSWORD}',
+          id: 'public',
+          title: 'Our services',
+          groups: [{ name: 'Shop', select: { monitors: ['it-s-up'] } }],
         },
-      ],
-      maintenance: [
-        {
-          id: 'maintenance-1',
-          selector: { monitors: ['it-s-up'] },
-          cron: '30 23 * * 0,6',
-          duration: '3600s',
-          timezone: 'Europe/Berlin',
-          reason: 'Weekly restart',
-        },
-      ],
-      monitors: [
-        {
-          id: 'it-s-up',
-          group: 'Shop',
-          labels: { team: 'pay' },
-          interval: '30s',
-          timeout: '800ms',
-          http: { tls: { verify: false } },
-          assertions: ['status in 200..299, 418', 'body not contains "down"'],
-        },
-        { id: 'db', type: 'tcp', host: 'db.example', port: 5432, enabled: false },
-      ],
-    });
-  }
-  const { stderr } = await tm(['import', 'uptime-kuma', copy, '--pages', pages], { env });
-  expect(stderr).toContain(`status-pages write ${join(pages, 'public.yaml')}`);
-  expect(await readFile(join(pages, 'public.yaml'), 'utf8')).toContain('title: Our services');
-});
+      ]);
+      expect(document).toMatchObject({
+        notifications: [
+          {
+            id: 'mail',
+            type: 'email',
+            from: 'a@b.example',
+            to: ['c@d.example'],
+            password: '${MAIL_PASSWORD}',
+          },
+        ],
+        maintenance: [
+          {
+            id: 'maintenance-1',
+            selector: { monitors: ['it-s-up'] },
+            cron: '30 23 * * 0,6',
+            duration: '3600s',
+            timezone: 'Europe/Berlin',
+            reason: 'Weekly restart',
+          },
+        ],
+        monitors: [
+          {
+            id: 'it-s-up',
+            group: 'Shop',
+            labels: { team: 'pay' },
+            interval: '30s',
+            timeout: '800ms',
+            http: { tls: { verify: false } },
+            assertions: ['status in 200..299, 418', 'body not contains "down"'],
+          },
+          { id: 'db', type: 'tcp', host: 'db.example', port: 5432, enabled: false },
+        ],
+      });
+    }
+    const { stderr } = await tm(['import', 'uptime-kuma', copy, '--pages', pages], { env });
+    expect(stderr).toContain(`status-pages write ${join(pages, 'public.yaml')}`);
+    expect(await readFile(join(pages, 'public.yaml'), 'utf8')).toContain('title: Our services');
+  },
+);
 
 test('gives a hint for unreadable input', async () => {
   const file = join(await scratchFolder(), 'kuma.db');

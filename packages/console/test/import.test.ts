@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PlanInput, parserOf } from '@trustmonitor/protocol';
+import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, test } from 'vitest';
 import { candidatesOf, planOf } from '../src/import/plan.ts';
 import { readFiles } from '../src/import/read-files.ts';
@@ -23,15 +24,15 @@ const fileOf = (name: string): File => new File([readFileSync(join(folder, name)
 const none = new Set<string>();
 const EMPTY = { monitor: none, channel: none, maintenance: none, page: none };
 
-describe.skipIf(spawnSync('sqlite3', ['-version']).status !== 0)(
-  'a database (needs sqlite3)',
-  () => {
-    test.each([512, 4_096, 65_536])(
-      'with pages of %i bytes is read as SQLite reads it',
-      async (size) => {
-        const expected = sqlite(
-          `${size}.db`,
-          `pragma page_size = ${size};
+describe.skipIf(
+  because('sqlite3 is not installed', spawnSync('sqlite3', ['-version']).status !== 0),
+)('a database (needs sqlite3)', () => {
+  test.each([512, 4_096, 65_536])(
+    'with pages of %i bytes is read as SQLite reads it',
+    async (size) => {
+      const expected = sqlite(
+        `${size}.db`,
+        `pragma page_size = ${size};
        create table "group" ([id] INTEGER not null, -- a comment, with a comma
          "a, b" varchar(20) default 'x)', n decimal(10, 2), primary key (id), check (id > 0));
        with recursive s (i) as (select 1 union all select i + 1 from s where i < 300)
@@ -42,17 +43,17 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).status !== 0)(
        alter table "group" add column active boolean not null default '1';
        insert into "group" (id, method) values (3, null);
        select * from "group";`,
-        );
-        const rowsOf = await openSqlite(fileOf(`${size}.db`));
-        expect(await rowsOf('group')).toEqual(JSON.parse(expected));
-        expect(await rowsOf('missing')).toEqual([]);
-      },
-    );
+      );
+      const rowsOf = await openSqlite(fileOf(`${size}.db`));
+      expect(await rowsOf('group')).toEqual(JSON.parse(expected));
+      expect(await rowsOf('missing')).toEqual([]);
+    },
+  );
 
-    test('of a running Uptime Kuma is read with its log, its secrets included', async () => {
-      sqlite(
-        'live.db',
-        `pragma journal_mode = wal;
+  test('of a running Uptime Kuma is read with its log, its secrets included', async () => {
+    sqlite(
+      'live.db',
+      `pragma journal_mode = wal;
        create table monitor (id integer primary key, name, type, url, headers, auth_method, basic_auth_user, basic_auth_pass);
        create table notification (id integer primary key, name, config);
        create table monitor_notification (monitor_id, notification_id);
@@ -63,25 +64,24 @@ describe.skipIf(spawnSync('sqlite3', ['-version']).status !== 0)(
        insert into monitor values (8, 'Shop', 'http', 'https://b.example/', '{"X-Key":"second"}', null, null, null);
 .shell cp live.db kuma.db && cp live.db-wal kuma.db-wal
 `,
-      );
-      const [database, log] = [fileOf('kuma.db'), fileOf('kuma.db-wal')];
-      const source = await readFiles([log, database]);
-      const plan = planOf(source, candidatesOf(source, EMPTY, new Map()), EMPTY);
-      expect(parserOf(PlanInput).parse(plan)).toMatchObject({
-        channels: [{ id: 'chat', url: 'https://chat.example/x' }],
-        monitors: [
-          { http: { auth: { basic: { password: { secret: 'first' } } } } },
-          { http: { headers: { 'x-key': { secret: 'second' } } }, alerts: [{ notify: 'chat' }] },
-        ],
-      });
-      const torn = new File([log.slice(0, -4), 'torn'], log.name);
-      expect((await readFiles([database, torn])).imported.monitors).toHaveLength(1);
-      await expect(readFiles([new File([database.slice(0, 5_000)], 'kuma.db')])).rejects.toThrow(
-        'it is truncated',
-      );
+    );
+    const [database, log] = [fileOf('kuma.db'), fileOf('kuma.db-wal')];
+    const source = await readFiles([log, database]);
+    const plan = planOf(source, candidatesOf(source, EMPTY, new Map()), EMPTY);
+    expect(parserOf(PlanInput).parse(plan)).toMatchObject({
+      channels: [{ id: 'chat', url: 'https://chat.example/x' }],
+      monitors: [
+        { http: { auth: { basic: { password: { secret: 'first' } } } } },
+        { http: { headers: { 'x-key': { secret: 'second' } } }, alerts: [{ notify: 'chat' }] },
+      ],
     });
-  },
-);
+    const torn = new File([log.slice(0, -4), 'torn'], log.name);
+    expect((await readFiles([database, torn])).imported.monitors).toHaveLength(1);
+    await expect(readFiles([new File([database.slice(0, 5_000)], 'kuma.db')])).rejects.toThrow(
+      'it is truncated',
+    );
+  });
+});
 
 test('asks for variables, and neither replaces nor mutes a monitor that exists', async () => {
   const config = `maintenance: { start: '23:00', duration: 1h }

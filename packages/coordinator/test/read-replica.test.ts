@@ -4,6 +4,7 @@ import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startPostgres } from '@trustmonitor/servers';
+import { because, LONG_ONLY } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { openDatabase } from '../src/store/database.ts';
 import { ReadReplica } from '../src/store/read-replica.ts';
@@ -49,40 +50,43 @@ test('a server that is not a standby is not used', async () => {
   expect(JSON.stringify(network.logs)).toContain('it is not a standby');
 });
 
-test.runIf(isLong)('the replica answers only while it is current (npm run test:long)', async () => {
-  const { primary, standby } = await startPair();
-  let nowMs = 0;
-  const open = (url: string) => {
-    const replica = new ReadReplica(url, {
-      database: primary.db,
-      clock: () => nowMs,
-      log: network.log(),
-    });
-    onTestFinished(() => replica.close());
-    return async () => {
-      await replica.check();
-      return (await replica.query<{ used: boolean }>('select pg_is_in_recovery() as used')).rows[0]
-        ?.used;
+test.skipIf(because(LONG_ONLY, !isLong))(
+  'the replica answers only while it is current (npm run test:long)',
+  async () => {
+    const { primary, standby } = await startPair();
+    let nowMs = 0;
+    const open = (url: string) => {
+      const replica = new ReadReplica(url, {
+        database: primary.db,
+        clock: () => nowMs,
+        log: network.log(),
+      });
+      onTestFinished(() => replica.close());
+      return async () => {
+        await replica.check();
+        return (await replica.query<{ used: boolean }>('select pg_is_in_recovery() as used'))
+          .rows[0]?.used;
+      };
     };
-  };
-  const isUsed = open(standby.url);
-  await expect.poll(isUsed).toBe(true);
-  expect(await open(standby.url.replace(/postgres$/, 'template1'))()).toBe(false);
+    const isUsed = open(standby.url);
+    await expect.poll(isUsed).toBe(true);
+    expect(await open(standby.url.replace(/postgres$/, 'template1'))()).toBe(false);
 
-  await standby.db.query('select pg_wal_replay_pause()');
-  const state = async () =>
-    (await standby.db.query('select pg_get_wal_replay_pause_state() as state')).rows;
-  await expect.poll(state).toEqual([{ state: 'paused' }]);
-  await primary.db.query('create table later ()');
-  nowMs += 9_000;
-  expect(await isUsed()).toBe(true);
-  nowMs += 2_000;
-  expect(await isUsed()).toBe(false);
-  await standby.db.query('select pg_wal_replay_resume()');
-  await expect.poll(isUsed).toBe(true);
-});
+    await standby.db.query('select pg_wal_replay_pause()');
+    const state = async () =>
+      (await standby.db.query('select pg_get_wal_replay_pause_state() as state')).rows;
+    await expect.poll(state).toEqual([{ state: 'paused' }]);
+    await primary.db.query('create table later ()');
+    nowMs += 9_000;
+    expect(await isUsed()).toBe(true);
+    nowMs += 2_000;
+    expect(await isUsed()).toBe(false);
+    await standby.db.query('select pg_wal_replay_resume()');
+    await expect.poll(isUsed).toBe(true);
+  },
+);
 
-test.runIf(isLong)(
+test.skipIf(because(LONG_ONLY, !isLong))(
   'the API reads history from the replica and survives its loss (npm run test:long)',
   async () => {
     const { primary, standby } = await startPair();

@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bucketOf } from '@trustmonitor/alerting';
+import { because } from '@trustmonitor/testkit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { readConfig } from '../src/config.ts';
 import { Receiver } from '../src/metrics/remote-write/receiver.ts';
@@ -59,69 +60,70 @@ async function startPrometheus() {
   return { url: `${api}/write`, ask };
 }
 
-describe.skipIf(spawnSync('prometheus', ['--version']).error !== undefined)(
-  'Prometheus (Debian package prometheus)',
-  () => {
-    test('gets the probe metrics of a running coordinator', async () => {
-      const { url, ask } = await startPrometheus();
-      await network.start({ remoteWrite: settingsOf(url) });
-      onTestFinished(() => network.stop());
-      network.voteAll('shop', 'up');
-      await network.api.create('shop');
-      await expect
-        .poll(() => ask('min(probe_success{job="trustmonitor", monitor="shop"})'))
-        .toEqual([1]);
-    });
+describe.skipIf(
+  because(
+    'Prometheus is not installed',
+    spawnSync('prometheus', ['--version']).error !== undefined,
+  ),
+)('Prometheus (Debian package prometheus)', () => {
+  test('gets the probe metrics of a running coordinator', async () => {
+    const { url, ask } = await startPrometheus();
+    await network.start({ remoteWrite: settingsOf(url) });
+    onTestFinished(() => network.stop());
+    network.voteAll('shop', 'up');
+    await network.api.create('shop');
+    await expect
+      .poll(() => ask('min(probe_success{job="trustmonitor", monitor="shop"})'))
+      .toEqual([1]);
+  });
 
-    test('gets each settled minute once, also after an outage', async () => {
-      const { url, ask } = await startPrometheus();
-      await insertMonitor(database, 'shop');
-      for (let minute = 0; minute < 10; minute += 1) {
-        await database.query(
-          `with verdicts as (insert into verdict_minute values ('shop', $1, 2, 0, 0, 1, 0, 0, 0, 0, 0, 0))
+  test('gets each settled minute once, also after an outage', async () => {
+    const { url, ask } = await startPrometheus();
+    await insertMonitor(database, 'shop');
+    for (let minute = 0; minute < 10; minute += 1) {
+      await database.query(
+        `with verdicts as (insert into verdict_minute values ('shop', $1, 2, 0, 0, 1, 0, 0, 0, 0, 0, 0))
          insert into rollup_minute (monitor, region, at, up, down, abstain, slow, total_us, buckets, counts)
          values ('shop', 'eu', $1, 2, 1, 0, 0, 500000, $2, '{1,1}')`,
-          [new Date(at(minute)), [100_000, 400_000].map(bucketOf)],
-        );
-      }
-      const send = (minute: number, to = url) =>
-        sendRollups(
-          database,
-          new Receiver(settingsOf(to), 'acme', network.log()),
-          at(minute),
-          signal,
-        );
-      const sum = (series: string) =>
-        ask(`sum_over_time(trustmonitor_rollup_${series}[1h])`, at(20));
-      await send(4);
-      await expect(send(8, `${url}/gone`)).rejects.toThrow('HTTP 4');
-      expect(await sum('checks{verdict="down"}')).toEqual([1]);
-      await database.query(`insert into rollup_dirty (minute, monitors) values ($1, '{shop}')`, [
-        new Date(at(6)),
-      ]);
-      await send(20);
-      expect(await sum('checks{verdict="down"}')).toEqual([6]);
-      await database.query('delete from rollup_dirty');
-      await send(20);
-      await send(21);
-      expect(await sum('probes{network="acme", region="eu", outcome="up"}')).toEqual([20]);
-      expect(await sum('duration_sum_seconds')).toEqual([5]);
-      expect(await ask('trustmonitor_rollup_duration_max_seconds', at(1))).toEqual([
-        expect.closeTo(0.4, 1),
-      ]);
-    });
+        [new Date(at(minute)), [100_000, 400_000].map(bucketOf)],
+      );
+    }
+    const send = (minute: number, to = url) =>
+      sendRollups(
+        database,
+        new Receiver(settingsOf(to), 'acme', network.log()),
+        at(minute),
+        signal,
+      );
+    const sum = (series: string) => ask(`sum_over_time(trustmonitor_rollup_${series}[1h])`, at(20));
+    await send(4);
+    await expect(send(8, `${url}/gone`)).rejects.toThrow('HTTP 4');
+    expect(await sum('checks{verdict="down"}')).toEqual([1]);
+    await database.query(`insert into rollup_dirty (minute, monitors) values ($1, '{shop}')`, [
+      new Date(at(6)),
+    ]);
+    await send(20);
+    expect(await sum('checks{verdict="down"}')).toEqual([6]);
+    await database.query('delete from rollup_dirty');
+    await send(20);
+    await send(21);
+    expect(await sum('probes{network="acme", region="eu", outcome="up"}')).toEqual([20]);
+    expect(await sum('duration_sum_seconds')).toEqual([5]);
+    expect(await ask('trustmonitor_rollup_duration_max_seconds', at(1))).toEqual([
+      expect.closeTo(0.4, 1),
+    ]);
+  });
 
-    test('gets many series in batches, and what it rejects is dropped', async () => {
-      const { url, ask } = await startPrometheus();
-      const receiver = new Receiver(settingsOf(url), 'acme', network.log());
-      await receiver.send(many(2_500), at(600), signal);
-      expect(await ask('count(many)', at(600))).toEqual([2_500]);
-      expect(await ask(String.raw`many{z="\"ü\n2499"}`, at(600))).toEqual([2_499]);
-      await receiver.send(many(1), at(0), signal);
-      expect([...receiver.family.samples].map(({ value }) => value)).toEqual([2, 1, 0]);
-    });
-  },
-);
+  test('gets many series in batches, and what it rejects is dropped', async () => {
+    const { url, ask } = await startPrometheus();
+    const receiver = new Receiver(settingsOf(url), 'acme', network.log());
+    await receiver.send(many(2_500), at(600), signal);
+    expect(await ask('count(many)', at(600))).toEqual([2_500]);
+    expect(await ask(String.raw`many{z="\"ü\n2499"}`, at(600))).toEqual([2_499]);
+    await receiver.send(many(1), at(0), signal);
+    expect([...receiver.family.samples].map(({ value }) => value)).toEqual([2, 1, 0]);
+  });
+});
 
 test('credentials and the tenant are sent as headers, and a refusal is retried', async () => {
   let headers: IncomingHttpHeaders = {};

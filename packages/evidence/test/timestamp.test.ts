@@ -9,6 +9,7 @@ import {
 import { nodeVerifier, timestampRequest, tokenOfResponse } from '@trustmonitor/evidence/node';
 import * as inBrowser from '@trustmonitor/evidence/x509';
 import type { Bundle } from '@trustmonitor/protocol';
+import { because } from '@trustmonitor/testkit';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import * as inNode from '../src/node/timestamps.ts';
 import { OPENED, RESOLVED } from './fixture/attempts.ts';
@@ -24,7 +25,7 @@ const BACK_ENDS = [
 ];
 const stamp = (by: Authority, data = DATA) => tokenOfResponse(by.reply(timestampRequest(data)));
 
-describe.skipIf(!hasOpenssl).each(BACK_ENDS)(TITLE, (end) => {
+describe.skipIf(because('OpenSSL is not installed', !hasOpenssl)).each(BACK_ENDS)(TITLE, (end) => {
   const { openTimestamp, pinnedAuthorities, readCertificates } = end;
   const pin = (by: Authority, name = 'root') =>
     pinnedAuthorities(readCertificates(by.read(`${name}.pem`), name));

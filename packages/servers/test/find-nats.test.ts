@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { because } from '@trustmonitor/testkit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { findNatsServer } from '../src/index.ts';
 import { cached } from '../src/nats/cache.ts';
@@ -80,31 +81,36 @@ async function canDownloadPackage(): Promise<boolean> {
 
 const haveMirror = await canDownloadPackage();
 
-describe.skipIf(!haveMirror)('the Debian package (needs apt and a mirror in reach)', () => {
-  test('many processes may fetch it at once', async () => {
-    const cacheDir = await scratchFolder();
-    const env = await withoutNatsServer();
-    const searches = [1, 2].map(() => findNatsServer({ env, cacheDir, log: () => {} }));
-    const found = await Promise.all(searches);
-    expect(new Set(found.map(({ path }) => path)).size).toBe(1);
-    expect(found[0]?.source).toBe('the Debian or Ubuntu package');
-    expect(await readdir(cacheDir)).toEqual(['nats-server-debian']);
-  });
+describe.skipIf(because('needs apt and a mirror', !haveMirror))(
+  'the Debian package (needs apt and a mirror in reach)',
+  () => {
+    test('many processes may fetch it at once', async () => {
+      const cacheDir = await scratchFolder();
+      const env = await withoutNatsServer();
+      const searches = [1, 2].map(() => findNatsServer({ env, cacheDir, log: () => {} }));
+      const found = await Promise.all(searches);
+      expect(new Set(found.map(({ path }) => path)).size).toBe(1);
+      expect(found[0]?.source).toBe('the Debian or Ubuntu package');
+      expect(await readdir(cacheDir)).toEqual(['nats-server-debian']);
+    });
 
-  test('fetches package lists into a private folder where there are none', async () => {
-    const cacheDir = await scratchFolder();
-    const empty = await scratchFolder();
-    const config = join(empty, 'apt.conf');
-    await mkdir(join(empty, 'lists/partial'), { recursive: true });
-    await writeFile(config, `Dir::State::lists "${empty}/lists";\n`);
-    const { lines, log } = lineLog();
-    const env = { ...(await withoutNatsServer()), APT_CONFIG: config };
-    const found = await findNatsServer({ env, cacheDir, log });
-    expect(found.source).toBe('the Debian or Ubuntu package');
-    expect(lines).toContainEqual(expect.stringContaining('apt-get update'));
-    expect((await readdir(join(empty, 'lists'))).filter((name) => name !== 'partial')).toEqual([]);
-  });
-});
+    test('fetches package lists into a private folder where there are none', async () => {
+      const cacheDir = await scratchFolder();
+      const empty = await scratchFolder();
+      const config = join(empty, 'apt.conf');
+      await mkdir(join(empty, 'lists/partial'), { recursive: true });
+      await writeFile(config, `Dir::State::lists "${empty}/lists";\n`);
+      const { lines, log } = lineLog();
+      const env = { ...(await withoutNatsServer()), APT_CONFIG: config };
+      const found = await findNatsServer({ env, cacheDir, log });
+      expect(found.source).toBe('the Debian or Ubuntu package');
+      expect(lines).toContainEqual(expect.stringContaining('apt-get update'));
+      expect((await readdir(join(empty, 'lists'))).filter((name) => name !== 'partial')).toEqual(
+        [],
+      );
+    });
+  },
+);
 
 /** The environment with a PATH that has everything it had, except a nats-server. */
 async function withoutNatsServer(): Promise<NodeJS.ProcessEnv> {

@@ -4,6 +4,7 @@ import { chmod, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/pr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
+import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { startPostgres } from '../src/index.ts';
 import type { RunningPostgres, StartPostgresOptions } from '../src/index.ts';
@@ -201,7 +202,7 @@ describe('after a crash', () => {
   });
 });
 
-describe.skipIf(!isRoot)('started by root (needs root)', () => {
+describe.skipIf(because('needs root', !isRoot))('started by root (needs root)', () => {
   test('serves as the user postgres', async () => {
     const server = await start(await databaseFolder());
     expect((await stat(`/proc/${server.pid}`)).uid).toBeGreaterThan(0);

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { quantile } from '@trustmonitor/alerting';
 import { pino } from 'pino';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { because } from '@trustmonitor/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { MetricsReader } from '../../src/traffic/metrics-source.ts';
 import { readProtobuf } from '../../src/traffic/metrics/protobuf-format.ts';
@@ -119,7 +120,7 @@ async function prometheus(): Promise<(query: string) => Promise<number | null>> 
 
 const hasPrometheus = !spawnSync('prometheus', ['--version']).error;
 
-test.skipIf(!hasPrometheus)(
+test.skipIf(because('Prometheus is not installed', !hasPrometheus))(
   'quantiles are those of histogram_quantile',
   async () => {
     seen = 1;

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { because } from '@trustmonitor/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { LogReader } from '../../src/traffic/log-source.ts';
 import { parseSources, type LogSource } from '../../src/traffic/settings.ts';
@@ -82,7 +83,7 @@ async function sendRequests(url: string, good: number, bad: number): Promise<voi
   for (let i = 0; i < bad; i += 1) await (await fetch(`${url}bad`)).text();
 }
 
-test.skipIf(!isInstalled('nginx'))('nginx', async () => {
+test.skipIf(because('nginx is not installed', !isInstalled('nginx')))('nginx', async () => {
   const port = await freePort();
   const url = `http://127.0.0.1:${port}/`;
   const names = ['combined', 'timed', 'json'];
@@ -125,7 +126,7 @@ test.skipIf(!isInstalled('nginx'))('nginx', async () => {
   ]);
 });
 
-test.skipIf(!isInstalled('caddy'))('Caddy', async () => {
+test.skipIf(because('Caddy is not installed', !isInstalled('caddy')))('Caddy', async () => {
   const port = await freePort();
   const url = `http://127.0.0.1:${port}/`;
   const log = join(folder, 'caddy.log');

@@ -180,7 +180,7 @@ test('every reader of round and result rows accounts for blocks', async () => {
 });
 
 test('incidents in the release’s database verify after packing and retention', async () => {
-  const released = new URL('../../../../test/released/data/', import.meta.url);
+  const released = new URL('../../../../test/released/data/0.1.0/', import.meta.url);
   const dump = gunzipSync(readFileSync(new URL('database.sql.gz', released))).toString();
   const of = JSON.parse(readFileSync(new URL('answers.json', released), 'utf8')) as Record<
     string,

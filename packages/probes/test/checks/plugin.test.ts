@@ -1,6 +1,7 @@
 import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createGuard, createPluginHost, readPlugins } from '../../src/index.ts';
 import { probeAt, wordFor } from '../support/probing.ts';
@@ -187,7 +188,7 @@ describe('a plugin runs', () => {
     expect(failure?.detail).toMatch(/^0 \/\S+\/tm-plugin-\w+$/);
   });
 
-  it.runIf(isolation !== null)(
+  it.skipIf(because('needs namespaces', isolation === null))(
     'without access to the keys, if namespaces are available',
     async () => {
       const script = `cat ${keys}/agent.key; umount ${keys}; cat ${keys}/agent.key; cat /proc/${process.pid}/environ; exit 2`;
@@ -227,7 +228,7 @@ describe('a plugin runs', () => {
     },
   );
 
-  it.runIf(process.platform === 'linux').each(both)(
+  it.skipIf(because('needs Linux', process.platform !== 'linux')).each(both)(
     'and its leftover processes are killed (in namespaces: %s)',
     async (isIsolated) => {
       const mark = `61.${(scripts += 1)}${process.pid}`;

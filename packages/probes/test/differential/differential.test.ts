@@ -31,7 +31,9 @@ test.each(GENERATORS)('$name', { timeout: TIMEOUT_MS }, async ({ compare, share 
 });
 
 test.skipIf(because(LONG_ONLY, COUNT < 1_000))('every known disagreement still occurs', () => {
-  expect(DISAGREEMENTS.filter((known) => asked.has(known.client) && !needed.has(known))).toEqual([]);
+  expect(DISAGREEMENTS.filter((known) => asked.has(known.client) && !needed.has(known))).toEqual(
+    [],
+  );
 });
 
 function isKnown(client: string, { oddities }: Comparison): boolean {

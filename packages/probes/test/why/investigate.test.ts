@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Answer } from 'dns-packet';
+import { because } from '@trustmonitor/testkit';
 import { afterEach, expect, test, vi } from 'vitest';
 import { createGuard } from '../../src/index.ts';
 import { compareNames } from '../../src/why/names.ts';
@@ -93,20 +94,23 @@ afterEach(() => vi.unstubAllEnvs());
 
 /** A test is skipped where its program is not installed; nothing leaves the namespace that it runs in. */
 for (const program of ['traceroute', 'mtr']) {
-  test.skipIf(!has('unshare') || !has(program))(`the path by ${program}`, async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'tm-path-'));
-    const real = spawnSync('which', [program], { encoding: 'utf8' }).stdout.trim();
-    for (const name of ['traceroute', 'mtr']) {
-      const run = `PATH=${process.env['PATH']} exec unshare -rmn sh ${SCRIPT} ${real} "$@"`;
-      await writeFile(join(folder, name), `#!/bin/sh\n${name === program ? run : 'exit 1'}\n`);
-      await chmod(join(folder, name), 0o755);
-    }
-    vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
-    const trace = async (address: string) =>
-      (await tracePath({ address, port: 443 }, AbortSignal.timeout(20_000)))?.values;
-    const [there, gone] = await Promise.all([trace('10.9.1.2'), trace('10.9.1.9')]);
-    await rm(folder, { recursive: true });
-    expect(there).toMatchObject({ reached: ['yes'], hops: ['1 10.9.0.1', '2 10.9.1.2'] });
-    expect(gone).toMatchObject({ reached: ['no'], last: ['10.9.0.1'] });
-  });
+  test.skipIf(because(`unshare or ${program} is not installed`, !has('unshare') || !has(program)))(
+    `the path by ${program}`,
+    async () => {
+      const folder = await mkdtemp(join(tmpdir(), 'tm-path-'));
+      const real = spawnSync('which', [program], { encoding: 'utf8' }).stdout.trim();
+      for (const name of ['traceroute', 'mtr']) {
+        const run = `PATH=${process.env['PATH']} exec unshare -rmn sh ${SCRIPT} ${real} "$@"`;
+        await writeFile(join(folder, name), `#!/bin/sh\n${name === program ? run : 'exit 1'}\n`);
+        await chmod(join(folder, name), 0o755);
+      }
+      vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
+      const trace = async (address: string) =>
+        (await tracePath({ address, port: 443 }, AbortSignal.timeout(20_000)))?.values;
+      const [there, gone] = await Promise.all([trace('10.9.1.2'), trace('10.9.1.9')]);
+      await rm(folder, { recursive: true });
+      expect(there).toMatchObject({ reached: ['yes'], hops: ['1 10.9.0.1', '2 10.9.1.2'] });
+      expect(gone).toMatchObject({ reached: ['no'], last: ['10.9.0.1'] });
+    },
+  );
 }

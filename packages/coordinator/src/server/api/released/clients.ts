@@ -36,5 +36,7 @@ export function asReleased(request: FastifyRequest, payload: unknown): unknown {
   const { routes, shapes } = shapesOf(release);
   const answer = routes[`${request.method} ${request.routeOptions.url ?? ''}`]?.answer;
   // Dates and undefined fields take their form on the wire first.
-  return answer === undefined ? payload : knownPart(JSON.parse(JSON.stringify(payload)), answer, shapes);
+  return answer === undefined
+    ? payload
+    : knownPart(JSON.parse(JSON.stringify(payload)), answer, shapes);
 }

@@ -108,12 +108,7 @@ async function startOf(stream: OutStream, feed: EventFeed, lastId: string): Prom
 }
 
 /** Replays missed events at the reader's pace, then sends live ones until the stream closes. */
-async function follow(
-  stream: OutStream,
-  feed: EventFeed,
-  start: Start,
-  show: Show,
-): Promise<void> {
+async function follow(stream: OutStream, feed: EventFeed, start: Start, show: Show): Promise<void> {
   const write = ({ id, event }: NumberedEvent): boolean => {
     const shown = show(event);
     return shown === undefined || stream.write(sseEvent(event.type, shown, id));

@@ -1,0 +1,18 @@
+/** Gives `skipIf` a reason, by which `npm test` counts what it has skipped. */
+import { TestRunner } from 'vitest';
+
+declare module 'vitest' {
+  interface TaskMeta {
+    /** Why tests of this file are skipped. */
+    skipReasons?: string[];
+  }
+}
+
+/** The reason of tests that are too slow for every run. */
+export const LONG_ONLY = 'runs in npm run test:long';
+
+/** `test.skipIf(because('nginx is not installed', !hasNginx))` */
+export function because(reason: string, isSkipped: boolean): boolean {
+  if (isSkipped) (TestRunner.getCurrentSuite().file.meta.skipReasons ??= []).push(reason);
+  return isSkipped;
+}
