@@ -6,6 +6,8 @@
  */
 import { text } from 'node:stream/consumers';
 import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { startWatchdog } from '@trustmonitor/timeouts';
+import { openLogOutput } from '@trustmonitor/tracing';
 import { pino } from 'pino';
 import { startAgent } from './agent.ts';
 import { runBanHelper } from './ban-helper/command.ts';
@@ -25,7 +27,8 @@ if (process.argv[2] === 'ban-helper') await runAndExit(runBanHelper);
 const config = await readSettings(process.env).catch((error: unknown) =>
   fail('trustmonitor agent', error, EXIT_USAGE),
 );
-const log = pino({ level: config.logLevel, base: { agent: config.agent } });
+const log = pino({ level: config.logLevel, base: { agent: config.agent } }, openLogOutput());
+startWatchdog({ env: process.env });
 
 /** Resolves at the first signal; the second one ends the process. */
 const stopRequested = new Promise<NodeJS.Signals>((resolve) => {

@@ -1,5 +1,7 @@
 /** The coordinator's entry point: reads settings and handles signals. */
 import { readAll, isTrustMonitorError } from '@trustmonitor/protocol';
+import { startWatchdog } from '@trustmonitor/timeouts';
+import { openLogOutput } from '@trustmonitor/tracing';
 import { pino } from 'pino';
 import { readConfig } from './config.ts';
 import { startCoordinator } from './coordinator.ts';
@@ -11,6 +13,8 @@ const EXIT_USAGE = 2;
 /** A slower shutdown is aborted, which is safe because all writes are transactional. */
 const STOP_GRACE_MS = 10_000;
 
+const output = openLogOutput();
+
 async function main(): Promise<void> {
   limitHeapGrowth();
   const { general, trust } = readAll({
@@ -18,7 +22,8 @@ async function main(): Promise<void> {
     trust: () => readTrustSettings(process.env),
   });
   const config = { ...general, ...trust };
-  const log = pino({ level: config.logLevel, name: 'coordinator' });
+  const log = pino({ level: config.logLevel, name: 'coordinator' }, output);
+  startWatchdog({ env: process.env });
   let stopping = false;
   const stop = (why: string): void => {
     if (stopping) return;
@@ -39,7 +44,7 @@ async function main(): Promise<void> {
 }
 
 main().catch((error: unknown) => {
-  const log = pino({ name: 'coordinator' });
+  const log = pino({ name: 'coordinator' }, output);
   if (isTrustMonitorError(error)) {
     const { code, where, hint } = error;
     log.fatal({ code, where, hint, err: error }, error.message);

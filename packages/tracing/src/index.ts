@@ -1,4 +1,5 @@
 export { jobSpanId, roundSpanId, spanIdOf } from './ids.ts';
+export { openLogOutput } from './log-output.ts';
 export type { Tracing } from './options.ts';
 export type { Span, SpanEvent } from './span.ts';
 export { EndpointError, TRACING_OFF, openTracing, tracesUrlIn, tracesUrlOf } from './tracing.ts';
