@@ -24,6 +24,8 @@ export interface Rules {
   readonly leavesOutQuarantined: boolean;
   /** An agent that could not give a target its whole timeout abstains. */
   readonly givesWholeTimeout: boolean;
+  /** A time without watching is notified when it ends. */
+  readonly reportsGaps: boolean;
 }
 
 export const ALL_RULES: Rules = {
@@ -39,4 +41,5 @@ export const ALL_RULES: Rules = {
   asksCanariesAgain: true,
   leavesOutQuarantined: true,
   givesWholeTimeout: true,
+  reportsGaps: true,
 };

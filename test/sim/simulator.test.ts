@@ -52,6 +52,20 @@ test('shares the work among more than 16 coordinators once shards were split', (
   expect(outcome.shares).toEqual(times(20, () => 2));
 });
 
+test('an outage while the broker is down is covered by the message about the gap', () => {
+  const healthy = SCENARIOS.healthy(1);
+  const spells: Spell[] = [{ kind: 'down', from: 40_000, to: 190_000, regions: null }];
+  const plan: Plan = {
+    ...healthy,
+    monitors: healthy.monitors.map((one) => ({ ...one, spells })),
+    faults: [fault('broker-crash', 30_000, 170_000)],
+    durationMs: 330_000,
+    isHealthy: false,
+  };
+  expect(breachOf(runPlan(plan, 1))).toBeNull();
+  expect(breachOf(runPlan(plan, 1, { ...ALL_RULES, reportsGaps: false }))).toContain('I11');
+});
+
 test('the same seed gives the same log', () => {
   const [first, again] = [1, 2].map(() => seeds(20, 6).map((seed) => shortRun(seed).hash));
   expect(again).toEqual(first);

@@ -3,6 +3,7 @@ import { completeMonitor, shardOf, type Member } from '@trustmonitor/protocol';
 import type { RegionRecord } from '../../packages/coordinator/src/fleet/quarantine/plan.ts';
 import type { StoredMonitor } from '../../packages/coordinator/src/store/monitors.ts';
 import { Detection } from './check/detection.ts';
+import { Heard } from './check/heard.ts';
 import { Invariants } from './check/invariants.ts';
 import { SETTLED_MS, requireSteady } from './check/steady.ts';
 import { Rng } from './kernel/rng.ts';
@@ -46,6 +47,7 @@ export class World {
   readonly watches: ReadonlyMap<string, Watch>;
   readonly invariants: Invariants;
   readonly detection: Detection;
+  readonly heard: Heard;
   readonly members: readonly Member[];
   /** Which region was put into quarantine, or let out of it, in order: `r0 out: flagged`. */
   readonly moves: string[] = [];
@@ -68,6 +70,7 @@ export class World {
     this.store = new Store(rules, CHANNELS, tables, (committed) => this.#committed(committed));
     this.invariants = new Invariants(this.sim, this.store, this.notary, holders);
     this.detection = new Detection(plan.isHealthy);
+    this.heard = new Heard(rules.reportsGaps);
     this.agents = this.regions.flatMap(({ name }) =>
       times(plan.agentsPerRegion, (i) => new Agent(`a-${name}-${i}`, name, agentPorts(this))),
     );
@@ -109,7 +112,9 @@ export class World {
   /** Runs to the end. Throws a `Breach` at the first event that breaks an invariant. */
   run(): void {
     this.sim.run(EPOCH_MS + this.plan.durationMs, () => this.invariants.check());
-    if (this.plan.endsSteady) requireSteady(this);
+    if (!this.plan.endsSteady) return;
+    requireSteady(this);
+    this.heard.require(this);
   }
 
   #quieten(): void {
@@ -124,6 +129,7 @@ export class World {
 
   #committed(committed: Committed): void {
     this.invariants.committed(committed);
+    this.heard.committed(committed, this.sim.now);
     for (const { watched, effect } of committed.incidents) {
       const { id, intervalMs } = watched.definition;
       this.sim.note(this.store, `${effect.step} ${effect.verdict} of ${id}`);

@@ -21,7 +21,8 @@ test('work goes on while nobody reads the log', async () => {
 test('work goes on when the log file is full, and the log then counts what it lost', async () => {
   const then = `fs.ftruncateSync(1); out.write('again\\n');`;
   // The limit on a file's size fails writes as a full disk does, without a mount.
-  const script = 'f=$(mktemp); (ulimit -f 2; exec "$0" --input-type=module -e "$1" >>"$f"); cat "$f"; rm "$f"';
+  const script =
+    'f=$(mktemp); (ulimit -f 2; exec "$0" --input-type=module -e "$1" >>"$f"); cat "$f"; rm "$f"';
   const child = spawn('/bin/sh', ['-c', script, process.execPath, program(then)]);
   const [dropped = '', again] = (await text(child.stdout)).trim().split('\n');
   expect(again).toBe('again');

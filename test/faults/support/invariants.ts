@@ -37,7 +37,7 @@ export async function footprint({ network }: Pick<World, 'network'>): Promise<Fo
   return found;
 }
 
-/** Waits for verdicts to match the ground truth, then checks I1 to I7. */
+/** Waits for verdicts to match the ground truth, then checks I1 to I7, and I11. */
 export async function expectInvariants(
   world: World,
   fault: string,
@@ -51,12 +51,13 @@ export async function expectInvariants(
   await expectOneIncident(world);
   const rounds = await expectTruth(world);
   const sent = await expectNotified(world);
+  await expectHeard(world);
   await expectFenced(world);
   const verified = await expectVerified(world);
   await expectBounded(world, before);
   say(
     fault,
-    `I1-I7 hold; steady ${seconds} s after healing; ${rounds} rounds, ` +
+    `I1-I7 and I11 hold; steady ${seconds} s after healing; ${rounds} rounds, ` +
       `${sent} messages, ${verified} incidents verified`,
   );
 }
@@ -172,6 +173,26 @@ async function expectNotified({ sql, receiver }: World): Promise<number> {
     const arrived = new Set(receiver.received.map(({ headers }) => headers['webhook-id']));
     return ids.every(({ id }) => arrived.has(id)) ? ids.length : null;
   });
+}
+
+/** The guarantee of docs/reliability.md, for the scenarios' interval of a second. */
+const GUARANTEE_MS = 122_000;
+
+/** I11: after I5, every incident and every gap has reached the channel. */
+async function expectHeard({ sql, truth }: World): Promise<void> {
+  for (const { id, fromMs, toMs } of truth.outages()) {
+    if (toMs - fromMs <= GUARANTEE_MS) continue;
+    await until(`a message about the outage of ${id}, or about a gap`, async () => {
+      const heard = await sql.rows(
+        `select from incident
+          where monitor = $1 and opened_at < $3 and coalesce(resolved_at, 'infinity') > $2
+         union all
+         select from notice where topic = 'monitoring.gap' and began_at < $3 and ended_at > $2`,
+        [id, new Date(fromMs), new Date(toMs)],
+      );
+      return heard.length > 0 ? true : null;
+    });
+  }
 }
 
 /** I6: a coordinator that outlived its lease would have produced overlapping rounds. */

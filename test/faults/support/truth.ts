@@ -88,6 +88,17 @@ export class Truth {
     );
   }
 
+  /** Every time in which a target was down for all regions. */
+  outages(): { id: string; fromMs: number; toMs: number }[] {
+    return [...this.#changes].flatMap(([id, changes]) =>
+      changes.flatMap(({ atMs: fromMs, isDown: down }, i) => {
+        if (!down || changes[i - 1]?.isDown === true || !this.#conditions.has(id)) return [];
+        const toMs = changes.slice(i).find((later) => !later.isDown)?.atMs ?? Date.now();
+        return [{ id, fromMs, toMs }];
+      }),
+    );
+  }
+
   /** Whether the target was in this state at any time in the range. */
   was(id: string, what: 'down' | 'up', fromMs: number, toMs: number): boolean {
     const changes = this.#changes.get(id) ?? [];

@@ -10,6 +10,7 @@ export const INVARIANTS = {
   I8: 'while much of the fleet fails at once, incidents open only after canaries were rechecked',
   I9: 'a region that was known to be in quarantine is not counted',
   I10: 'only the owner of its shard decides for a monitor, which is still checked at the end',
+  I11: 'a channel hears of every long outage, or that we were not watching',
   detection: 'an outage of a healthy network is found within 1.5 intervals and 5 s',
 } as const;
 export type Invariant = keyof typeof INVARIANTS;
