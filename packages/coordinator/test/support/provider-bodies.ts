@@ -111,6 +111,7 @@ const run = strict({
   size: optional(Type.Enum(['small', 'default', 'medium', 'large', 'extraLarge'])),
   color: optional(Type.Enum(['default', 'accent', 'good', 'warning', 'attention'])),
   fontType: optional(Type.Enum(['default', 'monospace'])),
+  selectAction: optional(strict({ type: Type.Literal('Action.OpenUrl'), url: Url })),
 });
 export const teams = strict({
   type: Type.Literal('message'),
@@ -201,7 +202,7 @@ export const matrix = strict({
 });
 
 /** https://developers.google.com/workspace/chat/api/reference/rest/v1/cards */
-const simpleHtml = Type.String({ pattern: '^(?:[^<>&]|&(?:amp|lt|gt|quot);)+$' });
+const simpleHtml = Type.String({ pattern: '^(?:[^<>&]|&(?:amp|lt|gt|quot);)+(?:<a href="https?://[^\\s<>"]+">[A-Z][a-z]+</a>)?$' });
 const chatWidget = Type.Union([
   strict({
     decoratedText: strict({ topLabel: text(100), text: simpleHtml, wrapText: Type.Boolean() }),

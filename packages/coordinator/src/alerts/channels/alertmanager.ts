@@ -30,6 +30,7 @@ const ALERT_NAMES: Readonly<Record<string, string>> = {
   alerts: 'TrustMonitorIncident',
   incident: 'TrustMonitorIncident',
   monitor: 'TrustMonitorIncident',
+  warning: 'TrustMonitorIncident',
   slo: 'TrustMonitorErrorBudget',
 };
 

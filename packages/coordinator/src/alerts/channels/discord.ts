@@ -2,10 +2,10 @@
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf, type Story } from './facts.ts';
 import { post } from './post.ts';
-import { cut, oneLine, plainUrl } from './text.ts';
+import { cut, linkAfter, markdownLink, oneLine } from './text.ts';
 
 /** https://discord.com/developers/docs/resources/message#embed-object; 6000 in all. */
-const MAX = { title: 256, description: 2_000, name: 256, value: 300, fields: 10 };
+const MAX = { title: 256, description: 2_000, name: 256, value: 300, linked: 250, fields: 10 };
 const COLOURS = { critical: 0xd92d20, error: 0xf79009, warning: 0xfdb022, info: 0x2e90fa };
 const GREEN = 0x12b76a;
 
@@ -23,9 +23,9 @@ function payloadOf(story: Story): object {
         description: descriptionOf(story),
         color: story.alert === 'close' ? GREEN : COLOURS[story.severity],
         timestamp: story.at,
-        fields: factsWithin(story, MAX.fields).map(({ label, value }) => ({
+        fields: factsWithin(story, MAX.fields).map(({ label, value, link }) => ({
           name: cut(escape(label), MAX.name),
-          value: cut(escape(value), MAX.value) || '-',
+          value: (cut(escape(value), link ? MAX.linked : MAX.value) || '-') + linkAfter(link, markdownLink),
           inline: value.length <= 40,
         })),
       },
@@ -34,7 +34,7 @@ function payloadOf(story: Story): object {
 }
 
 function descriptionOf({ links, command }: Story): string {
-  const shown = links.map(({ label, url }) => `[${label}](${plainUrl(url)})`);
+  const shown = links.map(markdownLink);
   const whole = [shown.join(' · '), command === null ? '' : `\`${command}\``].join('\n').trim();
   return whole.length <= MAX.description ? whole : (shown[0] ?? '').slice(0, MAX.description);
 }

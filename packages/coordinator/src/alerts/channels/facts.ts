@@ -5,6 +5,8 @@ import { formatSpan, type Timestamp } from '@trustmonitor/protocol';
 export interface Fact {
   readonly label: string;
   readonly value: string;
+  /** For a line of a grouped message: the page of its alert. */
+  readonly link?: Link;
 }
 
 export interface Link {
@@ -15,6 +17,8 @@ export interface Link {
 export interface Story {
   /** One line: what happened and who agrees. */
   readonly title: string;
+  /** Why, for its line in a grouped message. */
+  readonly reason?: string;
   readonly facts: readonly Fact[];
   /** How many more facts are omitted. */
   readonly unnamed: number;

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf, type Story } from './facts.ts';
 import { post } from './post.ts';
-import { cut, oneLine, plainUrl, escapeHtml } from './text.ts';
+import { cut, oneLine, plainUrl, escapeHtml, htmlLink, linkAfter } from './text.ts';
 
 /** 32,000 bytes in all (https://developers.google.com/workspace/chat/api/reference/rest/v1/spaces.messages/create). */
 const MAX = { title: 300, value: 300, facts: 12, links: 5 };
@@ -28,10 +28,10 @@ function messageOf(story: Story): object {
 }
 
 function sectionsOf(story: Story): object[] {
-  const facts = factsWithin(story, MAX.facts).map(({ label, value }) => ({
+  const facts = factsWithin(story, MAX.facts).map(({ label, value, link }) => ({
     decoratedText: {
       topLabel: label,
-      text: escapeHtml(cut(oneLine(value), MAX.value)),
+      text: escapeHtml(cut(oneLine(value), MAX.value)) + linkAfter(link, htmlLink),
       wrapText: true,
     },
   }));

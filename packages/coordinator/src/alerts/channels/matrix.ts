@@ -2,7 +2,7 @@
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf, type Story } from './facts.ts';
 import { post, under } from './post.ts';
-import { cut, linesOf, oneLine, plainUrl, escapeHtml } from './text.ts';
+import { cut, linesOf, oneLine, escapeHtml, htmlLink, linkAfter } from './text.ts';
 
 /** An event has 65,536 bytes at most (https://spec.matrix.org/latest/client-server-api/#size-limits). */
 const MAX = { title: 600, value: 500, facts: 20, text: 12_000 };
@@ -19,11 +19,9 @@ export const deliverMatrix: Deliver<'matrix'> = (channel, { id, story }, signal)
 function contentOf(story: Story): object {
   const title = `${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`;
   const facts = factsWithin(story, MAX.facts).map(
-    ({ label, value }) => `<li>${escapeHtml(`${label}: ${cut(oneLine(value), MAX.value)}`)}</li>`,
+    ({ label, value, link }) => `<li>${escapeHtml(`${label}: ${cut(oneLine(value), MAX.value)}`)}${linkAfter(link, htmlLink)}</li>`,
   );
-  const links = story.links.map(
-    ({ label, url }) => `<a href="${escapeHtml(plainUrl(url))}">${escapeHtml(label)}</a>`,
-  );
+  const links = story.links.map(htmlLink);
   const command = story.command === null ? '' : `<p><code>${escapeHtml(story.command)}</code></p>`;
   return {
     // Clients notify for `m.text`, but not for `m.notice`.

@@ -3,7 +3,7 @@
  * mentions (https://developers.mattermost.com/integrate/slash-commands/slack).
  */
 import { factsWithin, markOf, type Story } from './facts.ts';
-import { cut, oneLine, plainUrl } from './text.ts';
+import { cut, linkAfter, markdownLink, oneLine, plainUrl } from './text.ts';
 
 /** Rocket.Chat refuses more than 5,000 characters by default. */
 const MAX = { title: 500, value: 200, facts: 10, url: 300 };
@@ -15,11 +15,11 @@ export const isSlackCompatible = (url: string): boolean =>
 export function markdownPayloadOf(story: Story): object {
   const links = story.links
     .filter(({ url }) => plainUrl(url).length <= MAX.url)
-    .map(({ label, url }) => `[${label}](${plainUrl(url)})`);
+    .map(markdownLink);
   const lines = [
     `${markOf(story)} ${literal(story.title, MAX.title)}`,
     ...factsWithin(story, MAX.facts).map(
-      ({ label, value }) => `${label}: ${literal(value, MAX.value)}`,
+      ({ label, value, link }) => `${label}: ${literal(value, MAX.value)}${linkAfter(link, markdownLink)}`,
     ),
     links.join(' · '),
     story.command === null ? '' : `Verify: \`${story.command}\``,

@@ -1,6 +1,6 @@
 /** Slack: Block Kit, sent to an incoming webhook. */
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Story } from './facts.ts';
+import { factsWithin, markOf, type Fact, type Link, type Story } from './facts.ts';
 import { post } from './post.ts';
 import { isSlackCompatible, markdownPayloadOf } from './slack-compatible.ts';
 import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
@@ -16,10 +16,7 @@ export const deliverSlack: Deliver<'slack'> = async ({ url }, { story }, signal)
 /** Untrusted text goes into `plain_text`, which supports neither markup nor mentions. */
 function payloadOf(story: Story): object {
   const title = `${markOf(story)} ${oneLine(story.title)}`;
-  const links = story.links.map(({ label, url }) => `<${plainUrl(url)}|${label}>`).join('  ·  ');
-  const fields = factsWithin(story, MAX.fields).map(({ label, value }) =>
-    plain(`${label}\n${oneLine(value)}`, MAX.field),
-  );
+  const links = story.links.map(linkOf).join('  ·  ');
   return {
     // Shown in notifications, and by clients without block support.
     text: escapeTags(cut(title, MAX.text)),
@@ -29,13 +26,27 @@ function payloadOf(story: Story): object {
       { type: 'header', text: plain(title, MAX.header) },
       // Repeat a title that the header truncates.
       ...(title.length > MAX.header ? [section(plain(title, MAX.text))] : []),
-      { type: 'section', fields },
+      ...factBlocks(factsWithin(story, MAX.fields)),
       ...(links === '' ? [] : [section({ type: 'mrkdwn', text: cut(links, MAX.text) })]),
       ...(story.command === null
         ? []
         : [{ type: 'context', elements: [plain(`Verify: ${story.command}`, MAX.text)] }]),
     ],
   };
+}
+
+const linkOf = ({ label, url }: Link): string => `<${plainUrl(url)}|${label}>`;
+
+/** Plain text holds no links, so each line of a grouped message is followed by a block with its own. */
+function factBlocks(facts: readonly Fact[]): object[] {
+  if (facts.every(({ link }) => link === undefined)) {
+    const fields = facts.map(({ label, value }) => plain(`${label}\n${oneLine(value)}`, MAX.field));
+    return [{ type: 'section', fields }];
+  }
+  return facts.flatMap(({ label, value, link }) => [
+    section(plain(`${label} ${oneLine(value)}`, MAX.field)),
+    ...(link ? [section({ type: 'mrkdwn', text: linkOf(link) })] : []),
+  ]);
 }
 
 function section(text: object): object {

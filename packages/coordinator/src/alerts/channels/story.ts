@@ -73,6 +73,7 @@ function ofIncident(message: IncidentMessage): Story {
   const isOver = type === 'incident.resolved';
   return {
     ...commonOf(message, isOver),
+    reason: isOver ? `was ${reason}` : reason,
     facts: [
       fact('Monitor', monitor.name),
       fact('Target', monitor.target),
@@ -137,7 +138,7 @@ function ofGroup(message: GroupMessage): Story {
   );
   return {
     ...commonOf({ ...message, since: stories[0]?.since ?? message.at }, open.length === 0),
-    facts: stories.slice(0, MAX_LISTED).map((story) => fact(markOf(story), story.title)),
+    facts: stories.slice(0, MAX_LISTED).map(lineOf),
     unnamed: Math.max(0, stories.length - MAX_LISTED),
     links: placesOf(stories),
     severity: worst,
@@ -147,12 +148,24 @@ function ofGroup(message: GroupMessage): Story {
   };
 }
 
-/** Links to the incident list, or to the first alert if none is an incident. */
+/** Longer links would crowd the lines out of a chat message. */
+const MAX_LINK_CHARS = 200;
+
+function lineOf(story: Story): Fact {
+  const { title, reason, links } = story;
+  const line = fact(markOf(story), reason ? `${title} – ${reason}` : title);
+  const [link] = links;
+  return link === undefined || link.url.length > MAX_LINK_CHARS ? line : { ...line, link };
+}
+
+/** Links to the list of incidents or of warnings, or else to the first alert. */
 function placesOf(stories: readonly Story[]): Link[] {
   const links = stories.flatMap((story) => story.links);
-  const incident = links.find(({ label }) => label === 'Incident');
-  if (incident === undefined) return links.slice(0, 1);
-  return [{ label: 'Incidents', url: incident.url.replace(/\/[^/]*$/, '') }];
+  const lists = ['Incident', 'Warning'].flatMap((label) => {
+    const one = links.find((link) => link.label === label);
+    return one === undefined ? [] : { label: `${label}s`, url: one.url.replace(/\/[^/]*$/, '') };
+  });
+  return lists.length === 0 ? links.slice(0, 1) : lists;
 }
 
 /** Which regions agree, and which do not. */
@@ -251,6 +264,7 @@ function ofWarning(message: WarningMessage): Story {
   const isOver = type === 'warning.resolved';
   return {
     ...commonOf(message, isOver),
+    reason,
     ...(type === 'warning.acknowledged' && { alert: 'acknowledge' }),
     facts: [
       fact('Monitor', monitor.name),
@@ -274,6 +288,7 @@ function ofAnomaly(message: AnomalyMessage): Story {
   const isOver = message.type === 'monitor.normal';
   return {
     ...commonOf(message, isOver),
+    reason,
     facts: [
       fact('Monitor', monitor.name),
       fact('Target', monitor.target),

@@ -1,6 +1,6 @@
 /** Microsoft Teams: an Adaptive Card, sent to a workflow webhook. */
 import type { Deliver } from './channel.ts';
-import { factsWithin, markOf, type Story } from './facts.ts';
+import { factsWithin, markOf, type Link, type Story } from './facts.ts';
 import { post } from './post.ts';
 import { cut, oneLine, plainUrl } from './text.ts';
 
@@ -18,8 +18,8 @@ function payloadOf(story: Story): object {
     size: 'medium',
     color: story.alert === 'close' ? 'good' : colour[story.severity],
   };
-  const facts = factsWithin(story, MAX.facts).map(({ label, value }) =>
-    line({ ...run(`${label}: `), weight: 'bolder' }, run(cut(oneLine(value), MAX.value))),
+  const facts = factsWithin(story, MAX.facts).map(({ label, value, link }) =>
+    line({ ...run(`${label}: `), weight: 'bolder' }, run(cut(oneLine(value), MAX.value)), ...linkRuns(link)),
   );
   const command =
     story.command === null ? [] : [line({ ...run(story.command), fontType: 'monospace' })];
@@ -47,6 +47,12 @@ function payloadOf(story: Story): object {
 /** Text blocks interpret Markdown; the runs of a rich text block do not. */
 function line(...inlines: object[]): object {
   return { type: 'RichTextBlock', inlines };
+}
+
+function linkRuns(link: Link | undefined): object[] {
+  if (link === undefined) return [];
+  const selectAction = { type: 'Action.OpenUrl', url: plainUrl(link.url) };
+  return [run(' '), { ...run(link.label), selectAction }];
 }
 
 function run(text: string) {

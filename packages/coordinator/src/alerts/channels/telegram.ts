@@ -2,7 +2,7 @@
 import type { Deliver } from './channel.ts';
 import { factsWithin, markOf } from './facts.ts';
 import { post, under } from './post.ts';
-import { cut, oneLine, plainUrl, escapeTags } from './text.ts';
+import { cut, oneLine, htmlLink, linkAfter, escapeTags } from './text.ts';
 
 const API = 'https://api.telegram.org';
 /** A message holds at most 4096 characters, not counting escapes. */
@@ -10,11 +10,11 @@ const MAX = { title: 600, value: 300, facts: 9 };
 
 export const deliverTelegram: Deliver<'telegram'> = async (channel, { story }, signal) => {
   const facts = factsWithin(story, MAX.facts).map(
-    ({ label, value }) => `${escape(label)}: ${escape(cut(oneLine(value), MAX.value))}`,
+    ({ label, value, link }) => `${escape(label)}: ${escape(cut(oneLine(value), MAX.value))}${linkAfter(link, htmlLink)}`,
   );
   const links = story.links
     .filter(({ url }) => url.length <= 500)
-    .map(({ label, url }) => `<a href="${plainUrl(url).replaceAll('&', '&amp;')}">${label}</a>`);
+    .map(htmlLink);
   const lines = [
     `${markOf(story)} <b>${escape(cut(oneLine(story.title), MAX.title))}</b>`,
     ...facts,

@@ -1,6 +1,6 @@
 /** Truncates and escapes text for receivers. */
 import { cleanText } from '@trustmonitor/protocol';
-import { factsWithin, type Story } from './facts.ts';
+import { factsWithin, type Link, type Story } from './facts.ts';
 
 /** Truncates to `limit` UTF-16 units without splitting a character, and marks the cut. */
 export function cut(text: string, limit: number): string {
@@ -36,11 +36,20 @@ export function plainUrl(url: string): string {
   );
 }
 
+/** The end of a fact's line: its link in the receiver's markup, if it has one. */
+export const linkAfter = (link: Link | undefined, render: (link: Link) => string): string =>
+  link === undefined ? '' : ` ${render(link)}`;
+
+export const markdownLink = ({ label, url }: Link): string => `[${label}](${plainUrl(url)})`;
+
+export const htmlLink = ({ label, url }: Link): string =>
+  `<a href="${escapeHtml(plainUrl(url))}">${escapeHtml(label)}</a>`;
+
 /** The whole story as lines of plain text, for formats that have no markup. */
 export function linesOf(story: Story): string[] {
   const { links, command } = story;
   return [
-    ...factsWithin(story).map(({ label, value }) => `${label}: ${oneLine(value)}`),
+    ...factsWithin(story).map(({ label, value, link }) => `${label}: ${oneLine(value)}${linkAfter(link, ({ url }) => plainUrl(url))}`),
     ...links.map(({ label, url }) => `${label}: ${plainUrl(url)}`),
     ...(command === null ? [] : [`Verify: ${command}`]),
   ];
