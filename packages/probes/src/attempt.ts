@@ -26,6 +26,8 @@ export async function attempt(
     run.close();
   }
   const report = run.report(unlessTurnedAway(failure, run.answer, check.assertions));
+  const { expiring: findings } = run.answer;
+  if (report.outcome === 'up' && findings.length > 0) return { ...report, findings };
   if (context.investigate !== true || report.outcome !== 'down') return report;
   const clues = cluesIn(run, check);
   return clues.length === 0 ? report : { ...report, clues };

@@ -1,5 +1,5 @@
 /** The records that an attempt fills in, and their initial state. */
-import type { Observation, Phases } from '@trustmonitor/protocol';
+import type { Finding, Observation, Phases } from '@trustmonitor/protocol';
 
 /** The full response, for assertions. Unlike the observation, it is not truncated or reported. */
 export class Answer {
@@ -12,6 +12,8 @@ export class Answer {
   contentSha256: string | null = null;
   /** The earliest expiry in the chain. */
   certificateExpiresAtMs: number | null = null;
+  /** The certificates that expire soon, of all connections. */
+  expiring: readonly Finding[] = [];
   tlsVersion: string | null = null;
   tlsCipher: string | null = null;
   dns: { readonly rcode: string; readonly answers: readonly string[] } | null = null;

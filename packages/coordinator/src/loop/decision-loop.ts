@@ -18,7 +18,7 @@ import { QuarantineKeeper, type QuarantineParts } from '../fleet/quarantine/keep
 import { JobSender, type JobSenderParts } from './job-sender.ts';
 import { newRoundId } from './round-id.ts';
 import { notify } from '../store/notifications.ts';
-import { WarningKeeper } from '../warnings/keeper.ts';
+import { WarningKeeper, type WarningKeeperParts } from '../warnings/keeper.ts';
 import { WatchList } from './watch-list.ts';
 
 export interface LoopParts extends Pick<
@@ -28,7 +28,7 @@ export interface LoopParts extends Pick<
   /** Regions drained by operators. */
   readonly drains: QuarantineParts['drains'];
   /** The agents' reported capabilities. */
-  readonly roster: QuarantineParts['roster'] & JobSenderParts['roster'];
+  readonly roster: QuarantineParts['roster'] & JobSenderParts['roster'] & WarningKeeperParts['roster'];
   /** Called when there is an alert to be routed. */
   readonly onAlert: () => void;
   readonly clock: Clock;

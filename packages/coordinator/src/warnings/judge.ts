@@ -26,11 +26,11 @@ export function judgeRound(kind: WarningKind, seen: Round, known: Known): Known 
   const limitMs = warningLimitMs(seen.monitor, kind.name);
   if (kind.judge === undefined || limitMs === null) return known;
   if (kind.appliesTo?.(seen.monitor) === false) return known;
-  const { monitor, state, round, results } = seen;
+  const { monitor, state, round, results, addresses } = seen;
   const { open = NONE, awaySinceMs } = known;
   // To the kind, a problem that is only kept open is over.
   const shown = awaySinceMs === undefined ? open : NONE;
-  const judged = kind.judge({ monitor, state, round, results, open: shown, limitMs }, known.memory);
+  const judged = kind.judge({ monitor, state, round, results, addresses, open: shown, limitMs }, known.memory);
   const now = judged.memory === known.memory ? known : { ...known, memory: judged.memory };
   const problems = judged.problems ?? (awaySinceMs === undefined ? undefined : NONE);
   if (problems === undefined || problems.length + open.length === 0) return now;

@@ -5,6 +5,7 @@
 import type { Logger } from 'pino';
 import { HOUR_MS, type Monitor, type Result } from '@trustmonitor/protocol';
 import type { LinkSettings } from '../alerts/links.ts';
+import type { AgentRoster } from '../fleet/agents.ts';
 import type { Registration } from '../lease/coordinators-table.ts';
 import { holdShards, type Epochs } from '../lease/lease-table.ts';
 import type { Decisions } from '../loop/decide.ts';
@@ -30,6 +31,7 @@ const NOTHING: Known = {};
 
 export interface WarningKeeperParts {
   readonly watchList: Pick<WatchList, 'get'>;
+  readonly roster: Pick<AgentRoster, 'addresses'>;
   readonly database: Database;
   /** Nothing is written for shards that this coordinator does not hold. */
   readonly tenancy: { readonly held: Epochs };
@@ -60,6 +62,7 @@ export class WarningKeeper {
   readonly #unloaded = new Set<Followed>();
   readonly #changes = new Map<string, Change>();
   readonly #repeater = new Repeater(() => this.#work());
+  readonly #addresses = (): string[] => this.#parts.roster.addresses();
   #isIdle = true;
 
   constructor(parts: WarningKeeperParts) {
@@ -105,7 +108,7 @@ export class WarningKeeper {
     const followed = this.#follow(watched);
     const results = followed.results.filter((result) => result.round === round.id);
     followed.results = followed.results.filter((result) => result.round > round.id);
-    const seen = { monitor: watched.definition, state: watched.state, round, results };
+    const seen = { monitor: watched.definition, state: watched.state, round, results, addresses: this.#addresses };
     if (followed.waiting === null) this.#judge(followed, seen);
     else followed.waiting = [...followed.waiting, seen].slice(-MAX_WAITING_ROUNDS);
   }

@@ -27,6 +27,8 @@ export interface SeenRound {
   readonly results: readonly Result[];
   /** This kind's open problems, also from before a restart. */
   readonly open: readonly Problem[];
+  /** The addresses from which agents check. */
+  readonly addresses?: (() => readonly string[]) | undefined;
   /** The monitor's setting for this kind. */
   readonly limitMs: number;
 }

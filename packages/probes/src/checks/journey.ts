@@ -23,6 +23,7 @@ import { type Filled, filledStep } from '../http/filled-step.ts';
 import { recordHeadersAgain } from '../http/record.ts';
 import { type Saved, savedFrom, spellingsOf } from '../http/saved-values.ts';
 import { emptyPhases } from '../observation.ts';
+import { joinExpiring } from '../net/validity.ts';
 import type { Attempt, Probe, ProbeContext } from '../probe.ts';
 import { outcomeOf, type Run, TIMEOUTS } from '../run.ts';
 import { redacted } from '../secrets.ts';
@@ -90,6 +91,7 @@ class Journey {
     }
     this.recordStep(run, step, seen, failure, seen?.timeoutMs ?? 0);
     this.decisive = seen;
+    run.answer.expiring = joinExpiring(run.answer.expiring, seen?.findings ?? []);
     if (failure === null) return null;
     const { class: name, attribution, detail } = failure;
     const named = excerpt(`${step.name}: ${detail}`, MAX_DETAIL);

@@ -6,6 +6,7 @@ import { closedFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { certificateFailure } from './certificate-failure.ts';
 import { peerOf } from './certificates.ts';
+import { withExpiring } from './validity.ts';
 import { certificateName } from './host-name.ts';
 import { connectFirst } from './connect-first.ts';
 import { resolveTarget } from './resolve.ts';
@@ -153,6 +154,7 @@ function verifyPeer(run: Run, socket: TLSSocket, host: string, profile: TlsProfi
   const peer = peerOf(socket, profile);
   seen.certificates = [...(peer?.observed ?? [])];
   answer.certificateExpiresAtMs = peer?.expiresAtMs ?? null;
+  answer.expiring = withExpiring(answer.expiring, peer);
   const name = certificateName(profile.serverName ?? host);
   const failure = certificateFailure(socket, peer, name);
   seen.tlsVerified = failure === null;

@@ -1,0 +1,116 @@
+/** A certificate expires soon, or is revoked. All monitors that see it share one warning. */
+import { DAY_MS, formatSpan, targetOf, warningsOf, type Result } from '@trustmonitor/protocol';
+import type { Problem, SeenRound } from '../kind.ts';
+import { lasting } from '../lasting.ts';
+
+/** Clients renew when a third of the lifetime is left, so a quarter means that renewal has failed. */
+const LIFETIME_SHARE = 1 / 4;
+/** Notified again at these shares of the limit: 7 days, 3 days and 1 day of 21, and at expiry. */
+const STAGES = [1 / 3, 1 / 7, 1 / 21, 0];
+const REVOKED_STAGE = STAGES.length + 1;
+
+interface Certificate {
+  readonly sha256: string;
+  readonly notAfterMs: number;
+  /** Agents report these two in the last 21 days; those before 0.3.0 never do. */
+  readonly notBeforeMs?: number;
+  readonly name?: string;
+}
+
+export const CERTIFICATE = lasting({
+  name: 'certificate',
+  opensAfterMs: 0,
+  opensAfterRounds: 1,
+  endsAfterRounds: 3,
+  look: (seen) => {
+    const answers = seen.results.filter(({ final, outcome }) => final && outcome === 'up');
+    if (answers.length === 0) return undefined;
+    const found = answers.flatMap((result) => [...expiring(result, seen), ...revoked(result, seen)]);
+    return found.length === 0 ? found : worstOfEach(found);
+  },
+});
+
+function worstOfEach(found: readonly Problem[]): Problem[] {
+  const ordered = found.toSorted((a, b) => (a.stage ?? 0) - (b.stage ?? 0));
+  return [...new Map(ordered.map((one) => [one.subject, one])).values()].map((worst) => ({
+    ...worst,
+    regions: found.flatMap(({ subject, regions = [] }) => (subject === worst.subject ? regions : [])),
+  }));
+}
+
+function expiring(result: Result, seen: SeenRound): Problem[] {
+  const { monitor, round, open } = seen;
+  return certificatesIn(result).flatMap((certificate) => {
+    const { sha256, notAfterMs, name = targetOf(monitor.check) } = certificate;
+    const leftMs = notAfterMs - round.closedAt;
+    if (!(leftMs < seen.limitMs)) return [];
+    const isOpen = open.some(({ subject }) => subject === sha256);
+    const limitMs = limitFor(certificate, seen, isOpen || leftMs > LONGEST_SHORT_LIFE_MS);
+    if (leftMs >= limitMs) return [];
+    const when = leftMs > 0 ? `expires in ${timeLeft(leftMs)}` : 'has expired';
+    const until = new Date(notAfterMs).toISOString().slice(0, 16).replace('T', ' ');
+    return {
+      subject: sha256,
+      stage: STAGES.filter((share) => leftMs <= share * limitMs).length,
+      summary: `The certificate of ${name} ${when}`,
+      reason: `It is valid until ${until} UTC (SHA-256 ${sha256.slice(0, 16)})`,
+      advice: 'Renew it, and reload the servers that use it.',
+      regions: [result.region],
+    };
+  });
+}
+
+/** Public certificates last at most a week, or at least 45 days. */
+const LONGEST_SHORT_LIFE_MS = 7 * DAY_MS;
+const SHORTEST_LONG_LIFE_MS = 45 * DAY_MS;
+
+/** A limit that the monitor sets is taken as it is. An unknown lifetime is the shortest possible. */
+function limitFor(
+  { notAfterMs, notBeforeMs }: Certificate,
+  { monitor, limitMs }: SeenRound,
+  isLongLived: boolean,
+): number {
+  if ('warnings' in monitor) return limitMs;
+  const guessMs = isLongLived ? SHORTEST_LONG_LIFE_MS : 0;
+  const lifetimeMs = notBeforeMs === undefined ? guessMs : notAfterMs - notBeforeMs;
+  return Math.min(limitMs, lifetimeMs * LIFETIME_SHARE);
+}
+
+const timeLeft = (ms: number): string =>
+  ms >= 2 * DAY_MS ? `${Math.floor(ms / DAY_MS)} days` : formatSpan(ms);
+
+/** Findings cover every connection of the attempt, and the response only the last. */
+function certificatesIn(result: Result): Certificate[] {
+  const findings = result.v === 1 ? [] : (result.findings ?? []);
+  const described = findings
+    .filter(({ code }) => code === 'cert_validity')
+    .map(({ values: { sha256 = [], name = [], from = [], until = [] } }) => ({
+      sha256: sha256.join(),
+      notAfterMs: Date.parse(until.join()),
+      notBeforeMs: Date.parse(from.join()) || 0,
+      ...(name[0] ? { name: name[0] } : {}),
+    }));
+  const others = (result.response?.certificates ?? [])
+    .filter(({ sha256 }) => !described.some((one) => one.sha256 === sha256))
+    .map(({ sha256, notAfter }) => ({ sha256, notAfterMs: Date.parse(notAfter) }));
+  return [...described, ...others];
+}
+
+function revoked(result: Result, { monitor, open }: SeenRound): Problem[] {
+  const warning = warningsOf(result).find(({ code }) => code === 'cert_revoked');
+  const leaf = result.response?.certificates[0]?.sha256;
+  // An agent that has not got the issuer's list yet says nothing, and a revocation is final.
+  if (warning === undefined) {
+    return open.filter(({ subject, stage }) => stage === REVOKED_STAGE && subject === leaf);
+  }
+  return [
+    {
+      subject: leaf,
+      stage: REVOKED_STAGE,
+      summary: `The certificate of ${targetOf(monitor.check)} is revoked`,
+      reason: warning.detail,
+      advice: 'Replace it now: clients that check revocation refuse it.',
+      regions: [result.region],
+    },
+  ];
+}

@@ -1,0 +1,27 @@
+/** A line of the monitor's `warn` fails. Each line has its own warning. */
+import { warningsOf } from '@trustmonitor/protocol';
+import type { Problem } from '../kind.ts';
+import { lasting } from '../lasting.ts';
+
+export const WARN = lasting({
+  name: 'warn',
+  look: ({ monitor, results }) => {
+    const answers = results.filter(({ final, outcome }) => final && outcome === 'up');
+    if (answers.length === 0) return undefined;
+    const problems = new Map<string, Problem>();
+    for (const result of answers) {
+      for (const { code, detail } of warningsOf(result)) {
+        if (code !== 'warn_failed') continue;
+        // `expected X, but Y was Z`: only the first part is the same in every round.
+        const [expected = detail] = detail.split(', but ', 1);
+        problems.set(expected, {
+          subject: `${monitor.id}: ${expected}`,
+          summary: `${monitor.name} has a warning: ${expected}`,
+          reason: detail,
+          regions: [...(problems.get(expected)?.regions ?? []), result.region],
+        });
+      }
+    }
+    return [...problems.values()];
+  },
+});
