@@ -42,6 +42,12 @@ test('each recipient gets each week once, with its figures; a refused one is ret
   await database.transaction((tx) =>
     replaceRecipients(tx, { channel: 'mail', to: ['ada@example.com', 'bo@example.com'] }),
   );
+  await database.query(
+    `insert into warning (id, kind, subject, is_shared, alert_key, severity, stage, summary, reason, regions,
+                          opened_at, resolved_at)
+     select gen_random_uuid(), 'slow', summary, false, '', 'warning', 0, summary, '', '{}', '2026-02-01', ended::date
+       from (values ('Shop is <slow>', null), ('Cart', '2026-03-04'), ('Old', '2026-02-20')) w (summary, ended)`,
+  );
   const sentAt = async (time: string) => {
     const log = pino({ level: 'silent' });
     await new DigestSender({
@@ -62,6 +68,8 @@ test('each recipient gets each week once, with its figures; a refused one is ret
     'Subject: Weekly digest, 2 Mar to 8 Mar: 87.5 % uptime (28.5 % measured), 0 incidents',
   );
   expect(text).toContain('Shop &lt;EU&gt;');
+  expect(text).toMatch(/Open: Shop is <slow> https:\S+\s+Resolved: Cart https:\S+\s+Monitors/);
+  expect(text).toContain('Shop is &lt;slow&gt;');
   expect(text).toMatch(/height="80"[^A-Z]*Sun/);
   expect(text).toMatch(/no data[^A-Z]*Tue/);
   expect((await selectDigest(database)).deliveries.map(({ lastError }) => lastError)).toEqual([

@@ -9,7 +9,12 @@ const channels = new Map([
   ['mail', { maxItems: 100 }],
   ['pager', { maxItems: 100, isPaging: true }],
 ]);
-const WARNING = { kind: 'warning', severity: 'warning', verdict: null, pagesBy: 'warning-route' } as const;
+const WARNING = {
+  kind: 'warning',
+  severity: 'warning',
+  verdict: null,
+  pagesBy: 'warning-route',
+} as const;
 const own = (...names: string[]) =>
   names.map((notify) => ({ notify, afterMs: 0, remindEveryMs: null, onResolve: true }));
 const benchOf = (tree: Routing) => new Bench({ channels, tree: { groupIntervalMs: 0, ...tree } });
@@ -17,15 +22,35 @@ const benchOf = (tree: Routing) => new Bench({ channels, tree: { groupIntervalMs
 test.each<[string, Routing, Parameters<Bench['open']>[1], string[]]>([
   ['without routes', {}, {}, ['chat', 'mail']],
   ['a route for everything', { notify: ['chat', 'pager'] }, {}, ['chat']],
-  ['an escalation', { notify: ['chat'], escalate: [{ afterMs: 1, notify: ['pager'] }] }, {}, ['chat']],
-  ['a route for warnings', { routes: [{ severity: ['warning'], notify: ['pager'] }] }, {}, ['pager']],
-  ['a route that inherits the pager', { notify: ['chat', 'pager'], routes: [{ severity: ['warning'] }] }, {}, ['chat']],
+  [
+    'an escalation',
+    { notify: ['chat'], escalate: [{ afterMs: 1, notify: ['pager'] }] },
+    {},
+    ['chat'],
+  ],
+  [
+    'a route for warnings',
+    { routes: [{ severity: ['warning'], notify: ['pager'] }] },
+    {},
+    ['pager'],
+  ],
+  [
+    'a route that inherits the pager',
+    { notify: ['chat', 'pager'], routes: [{ severity: ['warning'] }] },
+    {},
+    ['chat'],
+  ],
   ['a tree that only pages', { notify: ['pager'] }, {}, ['chat', 'mail']],
   ["the monitor's channels", {}, { alerts: own('mail', 'pager') }, ['mail']],
   ['a monitor that only pages', { notify: ['chat'] }, { alerts: own('pager') }, ['chat']],
   ['a monitor without channels', {}, { alerts: [] }, []],
   ['an anomaly without routes', {}, { pagesBy: 'any-route' }, ['chat', 'mail']],
-  ['an anomaly that names the pager', {}, { pagesBy: 'any-route', alerts: own('pager') }, ['pager']],
+  [
+    'an anomaly that names the pager',
+    {},
+    { pagesBy: 'any-route', alerts: own('pager') },
+    ['pager'],
+  ],
 ])('%s', (_, tree, facts, notified) => {
   const bench = benchOf(tree);
   bench.open('w', { ...WARNING, ...facts });
@@ -62,7 +87,13 @@ test('a shared one reaches the channels of each monitor once, unless all are sil
       ['warning/w', { ...none, revision: about.join(), monitor: null, alerts: null, about }],
     ]);
   const bench = benchOf({});
-  const silence = { id: 's', match: { monitors: ['a'] }, fromMs: T0, untilMs: T0 + HOUR, reason: '' };
+  const silence = {
+    id: 's',
+    match: { monitors: ['a'] },
+    fromMs: T0,
+    untilMs: T0 + HOUR,
+    reason: '',
+  };
   bench.set({ subjects: seenBy('a'), silences: [silence] });
   bench.open('w', { ...WARNING, monitor: { id: 'a' }, subject: 'warning/w', about: ['a'] });
   expect(bench.takeSent()).toEqual([]);

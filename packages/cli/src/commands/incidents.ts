@@ -192,18 +192,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
     { title: 'AT', cell: ({ recordedAt }) => instant(recordedAt) },
     { title: 'SHA-256', cell: ({ digest }) => digest },
   ]);
-  if (incident.alerts.length > 0) {
-    terminal.print('');
-    terminal.table(incident.alerts, [
-      { title: 'CHANNEL', cell: ({ channel }) => channel },
-      {
-        title: 'FIRST',
-        cell: ({ firstToldAt }) => (firstToldAt === null ? 'not notified' : instant(firstToldAt)),
-      },
-      { title: 'LAST', cell: ({ lastToldAt }) => (lastToldAt === null ? '' : instant(lastToldAt)) },
-      { title: 'HELD BY', cell: ({ held }) => (held === null ? '' : heldWords(held)) },
-    ]);
-  }
+  printAlerts(incident.alerts, context);
   const { warnings = [], findings = [] } = incident;
   if (findings.length > 0) {
     const lines = findings.map(({ region, code, detail }) => ({
@@ -219,6 +208,21 @@ function printIncident(incident: IncidentDetail, context: Context): void {
     terminal.facts(lines);
   }
   terminal.say(`\nDownload the proof with: ${settings.commandName} evidence ${id} > bundle.json`);
+}
+
+/** Who was notified, and what holds the others back. */
+export function printAlerts(alerts: readonly IncidentAlert[], { terminal }: Context): void {
+  if (alerts.length === 0) return;
+  terminal.print('');
+  terminal.table(alerts, [
+    { title: 'CHANNEL', cell: ({ channel }) => channel },
+    {
+      title: 'FIRST',
+      cell: ({ firstToldAt }) => (firstToldAt === null ? 'not notified' : instant(firstToldAt)),
+    },
+    { title: 'LAST', cell: ({ lastToldAt }) => (lastToldAt === null ? '' : instant(lastToldAt)) },
+    { title: 'HELD BY', cell: ({ held }) => (held === null ? '' : heldWords(held)) },
+  ]);
 }
 
 /** `silence until 2026-01-31 12:00:00Z: we are moving` */

@@ -69,6 +69,7 @@ const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
     ['monitors [options]', 'list the monitors', () => import('./monitors.ts')],
     ['rounds [options] <monitor>', 'show how the regions voted', () => import('./rounds.ts')],
     ['incidents [options]', 'list incidents, newest first', () => import('./incidents.ts')],
+    ['warnings', 'list and acknowledge warnings', () => import('./warnings.ts')],
     ['slos', 'list SLOs and error budgets', () => import('./slos.ts')],
     ['agents [options]', 'manage agents: list, invite, drain, revoke', () => import('./agents.ts')],
     ['regions [options]', 'list regions; drain them for maintenance', () => import('./regions.ts')],

@@ -1,5 +1,10 @@
 /** `trustmonitor status` */
-import { type HealthResource, NoticeResource } from '@trustmonitor/protocol';
+import {
+  type HealthResource,
+  isTrustMonitorError,
+  NoticeResource,
+  WarningResource,
+} from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../api/client.ts';
 import { queryReplicas, type Replica } from '../api/replicas.ts';
@@ -42,11 +47,12 @@ async function registered(api: ApiClient): Promise<Registered[]> {
 type Overview = Awaited<ReturnType<typeof overviewOf>>;
 
 async function overviewOf(api: ApiClient) {
-  const [monitors, incidents, agents, notices] = await Promise.all([
+  const [monitors, incidents, agents, notices, warnings] = await Promise.all([
     api.monitors(),
     api.incidents({ state: 'open' }),
     api.agents(),
     api.list('/v1/notices', NoticeResource, { state: 'open' }),
+    openWarnings(api),
   ]);
   const verdicts: Record<string, number> = {};
   for (const { enabled, verdict } of monitors) {
@@ -57,12 +63,21 @@ async function overviewOf(api: ApiClient) {
     monitors: verdicts,
     anomalous: monitors.filter(({ openAnomalies }) => openAnomalies.length > 0).length,
     openIncidents: incidents.length,
+    openWarnings: warnings.length,
     agentsAlive: agents.filter(({ state }) => state === 'alive').length,
     agents: agents.length,
     agentsDrained: agents.filter(({ drain, regionDrained }) => drain !== null || regionDrained)
       .length,
     notices,
   };
+}
+
+/** Servers before 0.3.0 have no warnings. */
+function openWarnings(api: ApiClient): Promise<WarningResource[]> {
+  return api.list('/v1/warnings', WarningResource, { state: 'open' }).catch((error: unknown) => {
+    if (isTrustMonitorError(error, 'not_found')) return [];
+    throw error;
+  });
 }
 
 function printStatus(
@@ -95,6 +110,7 @@ function overviewFacts({
   monitors,
   anomalous,
   openIncidents,
+  openWarnings: warnings,
   agents,
   agentsAlive,
   agentsDrained,
@@ -128,6 +144,15 @@ function overviewFacts({
       text: openIncidents === 0 ? 'none open' : `${openIncidents} open`,
       colour: openIncidents === 0 ? 'green' : 'red',
     },
+    ...(warnings === 0
+      ? []
+      : [
+          {
+            name: 'warnings',
+            text: `${warnings} open: see trustmonitor warnings`,
+            colour: 'yellow',
+          } as const,
+        ]),
     ...notices.map(({ detail, beganAt }, i): Fact => ({
       name: i === 0 ? 'failing' : '',
       text: `${detail} (since ${beganAt})`,

@@ -101,7 +101,7 @@ function Milestones({ events, incident }: MilestonesProps) {
   );
 }
 
-function Alerts({ incident }: { readonly incident: IncidentDetail }) {
+export function Alerts({ incident }: { readonly incident: Pick<IncidentDetail, 'alerts'> }) {
   if (incident.alerts.length === 0) {
     return (
       <p className="muted">

@@ -35,6 +35,7 @@ import { MonitorTraffic } from './monitor-traffic.tsx';
 import { MonitorSteps } from './monitor-steps.tsx';
 import { RangeChoice } from './overview-filters.tsx';
 import { TrafficBans } from './traffic-bans.tsx';
+import { OpenWarnings } from './warning-list.tsx';
 
 /** Enough to include every region when regions rotate. */
 const RECENT_ROUNDS = 20;
@@ -78,6 +79,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
   return (
     <>
       <Head monitor={monitor} reload={reload} />
+      <OpenWarnings monitor={monitor.id} />
       {monitor.check.type === 'heartbeat' && <HeartbeatSection monitor={monitor} />}
       {monitor.check.type !== 'heartbeat' && (
         <MonitorNow id={monitor.id} asked={asked} round={round} recent={recent} />

@@ -17,6 +17,7 @@ import { FilterBar } from './overview-filters.tsx';
 import { MonitorList } from './overview-list.tsx';
 import { Outages } from './overview-outages.tsx';
 import { RegionStrip } from './overview-regions.tsx';
+import { OpenWarnings } from './warning-list.tsx';
 
 export function OverviewPage() {
   const filters = readFilters(useQuery());
@@ -73,6 +74,7 @@ function Shown({ monitors, regions, reload }: ShownProps) {
         }}
         onChange={onChange}
       />
+      <OpenWarnings />
       <RegionStrip regions={regions} monitors={ids} />
       <FilterBar filters={filters} counts={counts} />
       {shown.length === 0 ? (

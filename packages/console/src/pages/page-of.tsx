@@ -29,6 +29,12 @@ const StatusPageEditor = lazyPart(
 
 const ImportPage = lazyPart(async () => (await import('./import.tsx')).ImportPage, <Loading />);
 
+const WarningsPage = lazyPart(
+  async () => (await import('./warnings.tsx')).WarningsPage,
+  <Loading />,
+);
+const WarningPage = lazyPart(async () => (await import('./warnings.tsx')).WarningPage, <Loading />);
+
 const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> = {
   overview: OverviewPage,
   'new-monitor': () => <EditorPage id={null} />,
@@ -37,6 +43,8 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   incidents: IncidentsPage,
   incident: IncidentPage,
   evidence: EvidencePage,
+  warnings: WarningsPage,
+  warning: WarningPage,
   check: CheckPage,
   regions: RegionsPage,
   slos: SlosPage,

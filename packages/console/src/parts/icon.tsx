@@ -2,6 +2,7 @@
 const PATHS = {
   overview: 'M2 3h12M2 8h12M2 13h8',
   incident: 'M8 1.8 14.8 13.6H1.2zM8 6v3.6M8 11.6v.2',
+  warning: 'M3.5 14V2.500h9L10.500 5.500l2 3h-9',
   slo: 'M2 12a6 6 0 1 1 12 0M8 12l3-4.5',
   check: 'M8 1.8v2.4M8 11.8v2.4M1.8 8h2.4M11.8 8h2.4M8 5.5a2.5 2.5 0 1 0 0 5 2.5 2.5 0 0 0 0-5z',
   regions:

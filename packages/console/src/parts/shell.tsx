@@ -22,6 +22,7 @@ const MONITORING: readonly Entry[] = [
     ['overview', 'monitor', 'new-monitor', 'editor', 'import'],
   ],
   [paths.incidents, 'Incidents', 'incident', ['incidents', 'incident', 'evidence']],
+  [paths.warnings, 'Warnings', 'warning', ['warnings', 'warning']],
   [paths.statusPages, 'Status pages', 'screen', ['status-pages', 'new-status-page', 'status-page']],
   [paths.slos, 'SLOs', 'slo', ['slos', 'slo']],
   [paths.deployments, 'Deployments', 'play', ['deployments']],

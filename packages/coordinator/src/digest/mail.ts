@@ -2,6 +2,7 @@
 import { uptimeOf } from '@trustmonitor/evidence';
 import { formatCoverage, formatSpan, percentOf } from '@trustmonitor/protocol';
 import { oneLine } from '../alerts/channels/text.ts';
+import { pagesOf } from '../alerts/links.ts';
 import { markup, said, type Markup } from '../runtime/markup.ts';
 import { NO_TIME, totalOf, WEEK_MS, type MonitorWeek, type Time, type Week } from './week.ts';
 
@@ -13,7 +14,7 @@ const DATE = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', 
 const SOFT = 'color:#545d69;font-size:12px';
 const HEADING = 'font-size:15px;margin:28px 0 8px';
 
-export function digestMail({ daysMs, monitors }: Week, publicUrl: string) {
+export function digestMail({ daysMs, monitors, warnings }: Week, publicUrl: string) {
   const days = daysMs.map((_, i) => totalOf(monitors.map((one) => one.days[i] ?? NO_TIME)));
   const total = totalOf(days);
   const incidents = monitors.reduce((sum, one) => sum + one.incidents, 0);
@@ -35,6 +36,7 @@ export function digestMail({ daysMs, monitors }: Week, publicUrl: string) {
     text: [
       `${period} (UTC): ${summary}`,
       '',
+      ...warningLines(warnings, publicUrl),
       heading,
       ...shown.map(
         ({ name, days: own }) =>
@@ -49,6 +51,7 @@ export function digestMail({ daysMs, monitors }: Week, publicUrl: string) {
 <body style="margin:0;background:#fff;color:#14181d;font:14px/1.5 system-ui,Arial,sans-serif"><div role="main" style="max-width:600px;margin:0 auto;padding:24px 16px">
 <div style="${SOFT}">TrustMonitor · ${period} (UTC)</div>
 <h1 style="font-size:24px;margin:4px 0">${summary}</h1>
+${warningList(warnings, publicUrl)}
 <h2 style="${HEADING}">Downtime per day, all monitors</h2>
 ${columnChart(days)}
 <h2 style="${HEADING}">${heading}</h2>
@@ -56,6 +59,26 @@ ${columnChart(days)}
 <p style="${SOFT};margin-top:28px">Uptime counts measured time only. <a href="${settings}">Change recipients</a></p>
 </div></body></html>`.text,
   };
+}
+
+const warningsHeading = ({ some, total }: Week['warnings']): string =>
+  some.length < total ? `Warnings: ${some.length} of ${total}, open ones first` : 'Warnings';
+
+function warningLines(warnings: Week['warnings'], publicUrl: string): string[] {
+  const lines = warnings.some.map(
+    ({ id, summary, isOpen }) =>
+      `${isOpen ? 'Open' : 'Resolved'}: ${oneLine(summary)} ${pagesOf(publicUrl).warning(id)}`,
+  );
+  return lines.length === 0 ? [] : [warningsHeading(warnings), ...lines, ''];
+}
+
+function warningList(warnings: Week['warnings'], publicUrl: string): Markup {
+  const items = warnings.some.map(
+    ({ id, summary, isOpen }) =>
+      markup`<li>${isOpen ? 'Open' : 'Resolved'}: <a href="${pagesOf(publicUrl).warning(id)}" style="color:#1d4f94">${said(summary)}</a></li>`,
+  );
+  if (items.length === 0) return markup``;
+  return markup`<h2 style="${HEADING}">${warningsHeading(warnings)}</h2><ul style="margin:0;padding-left:20px">${items}</ul>`;
 }
 
 function columnChart(days: readonly Time[]): Markup {

@@ -4,11 +4,13 @@ import { DAY_MS } from '@trustmonitor/protocol';
 import { excludedTimes } from '../evidence/uptime/excluded-times.ts';
 import { selectVerdictSums, timeOf } from '../slo/slo-sums-table.ts';
 import type { Queryable } from '../store/database.ts';
+import { selectWarningsSince, type WarningsSince } from '../warnings/index.ts';
 import { selectDigestMonitors, type DigestMonitor } from './digest-table.ts';
 
 export const WEEK_MS = 7 * DAY_MS;
 /** 5 January 1970. */
 const FIRST_MONDAY_MS = 4 * DAY_MS;
+const MAX_WARNINGS = 20;
 const SEND_AFTER_MS = 6 * 3_600_000;
 
 export interface Time {
@@ -24,6 +26,8 @@ export interface Week {
   readonly daysMs: readonly number[];
   /** Only monitors with measurements or incidents. */
   readonly monitors: readonly MonitorWeek[];
+  /** Up to the time of sending, since those that are open need attention. */
+  readonly warnings: WarningsSince;
 }
 
 export const NO_TIME: Time = { measuredMs: 0, badMs: 0 };
@@ -52,5 +56,9 @@ export async function readWeek(db: Queryable, toMs: number): Promise<Week> {
   const monitors = all
     .map((one) => ({ ...one, days: daysMs.map((_, i) => times.get(`${one.id} ${i}`) ?? NO_TIME) }))
     .filter(({ days, incidents }) => incidents > 0 || totalOf(days).measuredMs > 0);
-  return { daysMs, monitors };
+  return {
+    daysMs,
+    monitors,
+    warnings: await selectWarningsSince(db, new Date(fromMs), MAX_WARNINGS),
+  };
 }

@@ -28,7 +28,9 @@ export interface LoopParts extends Pick<
   /** Regions drained by operators. */
   readonly drains: QuarantineParts['drains'];
   /** The agents' reported capabilities. */
-  readonly roster: QuarantineParts['roster'] & JobSenderParts['roster'] & WarningKeeperParts['roster'];
+  readonly roster: QuarantineParts['roster'] &
+    JobSenderParts['roster'] &
+    WarningKeeperParts['roster'];
   /** Called when there is an alert to be routed. */
   readonly onAlert: () => void;
   readonly clock: Clock;

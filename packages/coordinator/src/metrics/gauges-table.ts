@@ -3,6 +3,8 @@ import type { Queryable } from '../store/database.ts';
 
 export interface StoredGauges {
   readonly openIncidents: number;
+  /** Open warnings by kind. */
+  readonly warnings: Readonly<Record<string, number>>;
   /** Pending messages, and the age of the oldest. */
   readonly outboxWaiting: number;
   readonly outboxOldestSeconds: number;
@@ -17,6 +19,8 @@ export interface StoredGauges {
 export async function selectGauges(db: Queryable): Promise<StoredGauges> {
   const { rows } = await db.query<StoredGauges>(
     `select (select count(*) from incident where resolved_at is null)::float8 as "openIncidents",
+            (select coalesce(jsonb_object_agg(kind, count), '{}') from (
+               select kind, count(*) from warning where resolved_at is null group by kind) w) as warnings,
             waiting.count::float8 as "outboxWaiting",
             coalesce(extract(epoch from now() - waiting.oldest), 0)::float8 as "outboxOldestSeconds",
             (select coalesce(jsonb_object_agg(topic, count), '{}') from (

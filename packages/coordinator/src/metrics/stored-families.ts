@@ -1,11 +1,19 @@
 /** Metrics from the database, identical on every coordinator. */
 import { NOTICE_TOPICS } from '@trustmonitor/protocol';
+import { WARNING_KINDS } from '../warnings/index.ts';
 import type { StoredGauges } from './gauges-table.ts';
-import { gauge, type Family } from './exposition.ts';
+import { byLabel, gauge, type Family } from './exposition.ts';
+
+const NO_WARNINGS = Object.fromEntries(WARNING_KINDS.map(({ name }) => [name, 0]));
 
 export function storedFamilies(stored: StoredGauges, isLogged: boolean): Family[] {
   return [
     gauge('trustmonitor_incidents_open', 'Incidents that are open.', stored.openIncidents),
+    gauge(
+      'trustmonitor_warnings_open',
+      'Warnings that are open, by kind.',
+      byLabel('kind', { ...NO_WARNINGS, ...stored.warnings }),
+    ),
     gauge(
       'trustmonitor_outbox_waiting',
       'Messages that are neither delivered nor given up.',

@@ -1,3 +1,5 @@
 /** What other features may use of warnings. */
 export { reportProblems } from './report.ts';
 export { reportAnomaly } from './anomaly.ts';
+export { WARNING_KINDS } from './kinds/index.ts';
+export { selectWarningsSince, type WarningsSince } from './warnings-table.ts';

@@ -30,7 +30,10 @@ export function judgeRound(kind: WarningKind, seen: Round, known: Known): Known 
   const { open = NONE, awaySinceMs } = known;
   // To the kind, a problem that is only kept open is over.
   const shown = awaySinceMs === undefined ? open : NONE;
-  const judged = kind.judge({ monitor, state, round, results, addresses, open: shown, limitMs }, known.memory);
+  const judged = kind.judge(
+    { monitor, state, round, results, addresses, open: shown, limitMs },
+    known.memory,
+  );
   const now = judged.memory === known.memory ? known : { ...known, memory: judged.memory };
   const problems = judged.problems ?? (awaySinceMs === undefined ? undefined : NONE);
   if (problems === undefined || problems.length + open.length === 0) return now;

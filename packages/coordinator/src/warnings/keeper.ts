@@ -108,7 +108,13 @@ export class WarningKeeper {
     const followed = this.#follow(watched);
     const results = followed.results.filter((result) => result.round === round.id);
     followed.results = followed.results.filter((result) => result.round > round.id);
-    const seen = { monitor: watched.definition, state: watched.state, round, results, addresses: this.#addresses };
+    const seen = {
+      monitor: watched.definition,
+      state: watched.state,
+      round,
+      results,
+      addresses: this.#addresses,
+    };
     if (followed.waiting === null) this.#judge(followed, seen);
     else followed.waiting = [...followed.waiting, seen].slice(-MAX_WAITING_ROUNDS);
   }

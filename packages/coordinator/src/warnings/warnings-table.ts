@@ -162,6 +162,31 @@ export async function selectWarningPage(
   return rows;
 }
 
+export interface WarningsSince {
+  readonly total: number;
+  /** Those that are still open come first. */
+  readonly some: readonly {
+    readonly id: Uuid7;
+    readonly summary: string;
+    readonly isOpen: boolean;
+  }[];
+}
+
+/** The warnings that were open at any time since `from`. */
+export async function selectWarningsSince(
+  db: Queryable,
+  from: Date,
+  limit: number,
+): Promise<WarningsSince> {
+  const { rows } = await db.query<WarningsSince['some'][number] & { total: number }>(
+    `select id, summary, resolved_at is null as "isOpen", (count(*) over ())::int as total
+       from warning where resolved_at is null or resolved_at > $1
+      order by 3 desc, id desc limit $2`,
+    [from, limit],
+  );
+  return { total: rows[0]?.total ?? 0, some: rows };
+}
+
 /** Deletes warnings that were resolved more than `days` ago, and what was kept of deleted monitors. */
 export async function pruneWarnings(db: Queryable, days: number): Promise<void> {
   await db.query(

@@ -134,7 +134,10 @@ describe.each(kinds)('%s', (kind, provider) => {
 
   test.skipIf(provider.isShort)('gives each line of a group its reason and its link', async () => {
     const alerts = ['7', '8', '9'].map((digit) => {
-      const one = incidentMessage({ incident: INCIDENT.slice(0, -1) + digit, reason: `HTTP 50${digit}` });
+      const one = incidentMessage({
+        incident: INCIDENT.slice(0, -1) + digit,
+        reason: `HTTP 50${digit}`,
+      });
       return { ...one, links: { ...one.links, incident: `https://tm.example/incidents/${digit}` } };
     });
     await deliver(provider.channel(url), messageOf({ ...GROUP, alerts }), inTime());

@@ -202,7 +202,9 @@ export const matrix = strict({
 });
 
 /** https://developers.google.com/workspace/chat/api/reference/rest/v1/cards */
-const simpleHtml = Type.String({ pattern: '^(?:[^<>&]|&(?:amp|lt|gt|quot);)+(?:<a href="https?://[^\\s<>"]+">[A-Z][a-z]+</a>)?$' });
+const simpleHtml = Type.String({
+  pattern: '^(?:[^<>&]|&(?:amp|lt|gt|quot);)+(?:<a href="https?://[^\\s<>"]+">[A-Z][a-z]+</a>)?$',
+});
 const chatWidget = Type.Union([
   strict({
     decoratedText: strict({ topLabel: text(100), text: simpleHtml, wrapText: Type.Boolean() }),

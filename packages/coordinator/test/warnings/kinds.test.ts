@@ -1,5 +1,11 @@
 /** What each kind of warning makes of a monitor's rounds, in simulated time. */
-import { DAY_MS, completeMonitor, type MonitorInput, type ResultV2, type Verdict } from '@trustmonitor/protocol';
+import {
+  DAY_MS,
+  completeMonitor,
+  type MonitorInput,
+  type ResultV2,
+  type Verdict,
+} from '@trustmonitor/protocol';
 import { initialState } from '@trustmonitor/quorum';
 import { emptyObservation } from '../../../probes/src/observation.ts';
 import { describe, expect, test } from 'vitest';
@@ -26,7 +32,11 @@ function watch(name: string, input: Partial<MonitorInput> = {}) {
   const seenOf = (answer: (region: string) => Answer, verdict: Verdict) => {
     const region = REGIONS[turn++ % 3]!;
     const id = newRoundId(atMs);
-    const base = resultBy({ agent: region, region }, { monitor: 'shop', round: id, check: { digest: '' } } as never);
+    const base = resultBy({ agent: region, region }, {
+      monitor: 'shop',
+      round: id,
+      check: { digest: '' },
+    } as never);
     const result: ResultV2 = { ...base, v: 2, warnings: [], timeoutMs: 1, ...answer(region) };
     const votes = [{ agent: region, region, vote: result.outcome, slow: verdict === 'degraded' }];
     const times = { openedAt: atMs, closedAt: atMs };
@@ -35,13 +45,23 @@ function watch(name: string, input: Partial<MonitorInput> = {}) {
   };
   return {
     restart: () => (known = { open: known.open ?? [] }),
-    play(rounds: number, answer: Answer | ((region: string) => Answer), { verdict = 'up' as Verdict, everyMs = 30_000 } = {}) {
+    play(
+      rounds: number,
+      answer: Answer | ((region: string) => Answer),
+      { verdict = 'up' as Verdict, everyMs = 30_000 } = {},
+    ) {
       const changes: string[] = [];
-      const identity = () => (known.open ?? []).map((one) => `${one.subject} ${one.stage ?? 0}`).join();
+      const identity = () =>
+        (known.open ?? []).map((one) => `${one.subject} ${one.stage ?? 0}`).join();
       for (let i = 0; i < rounds; i++, atMs += everyMs) {
         const before = identity();
-        known = judgeRound(kind, seenOf(typeof answer === 'function' ? answer : () => answer, verdict), known);
-        if (identity() !== before) changes.push(known.open?.map(({ summary }) => summary).join() || 'resolved');
+        known = judgeRound(
+          kind,
+          seenOf(typeof answer === 'function' ? answer : () => answer, verdict),
+          known,
+        );
+        if (identity() !== before)
+          changes.push(known.open?.map(({ summary }) => summary).join() || 'resolved');
       }
       return changes;
     },
@@ -72,15 +92,21 @@ describe('certificate', () => {
     [undefined, 11, true],
     [undefined, 2, false],
   ])('of %s days with %s left: %s', (lifeDays, leftDays, isWarned) => {
-    expect(watch('certificate').play(5, served('a', leftDays, lifeDays))).toHaveLength(Number(isWarned));
+    expect(watch('certificate').play(5, served('a', leftDays, lifeDays))).toHaveLength(
+      Number(isWarned),
+    );
   });
 
   test('warns again as the end comes closer, and resolves after a renewal', () => {
     const shop = watch('certificate');
     expect(shop.play(24 * 23, served('a', 22, 90), { everyMs: 3_600_000 })).toEqual(
-      ['expires in 20 days', 'expires in 7 days', 'expires in 3 days', 'expires in 1 d', 'has expired'].map(
-        (when) => `The certificate of shop.example ${when}`,
-      ),
+      [
+        'expires in 20 days',
+        'expires in 7 days',
+        'expires in 3 days',
+        'expires in 1 d',
+        'has expired',
+      ].map((when) => `The certificate of shop.example ${when}`),
     );
     expect(shop.play(9, served('b', 120))).toEqual(['resolved']);
   });
@@ -110,7 +136,11 @@ describe('slow', () => {
 
   test('needs three minutes without a fast round', () => {
     const shop = watch('slow', { degradedAfter: '2s' });
-    expect([...shop.play(6, {}, degraded), ...shop.play(1, {}), ...shop.play(6, {}, degraded)]).toEqual([]);
+    expect([
+      ...shop.play(6, {}, degraded),
+      ...shop.play(1, {}),
+      ...shop.play(6, {}, degraded),
+    ]).toEqual([]);
     expect(shop.play(1, {}, degraded)).toEqual(['Shop is slow']);
     expect([...shop.play(1, {}), ...shop.play(50, {}, degraded)]).toEqual([]);
     expect(shop.play(2, {})).toEqual(['resolved']);
@@ -118,15 +148,26 @@ describe('slow', () => {
 
   test('stays open once it has opened three times in an hour', () => {
     const shop = watch('slow', { degradedAfter: '2s' });
-    const changes = Array.from({ length: 40 }, () => [...shop.play(8, {}, degraded), ...shop.play(4, {})]);
-    expect(changes.flat()).toEqual(['Shop is slow', 'resolved', 'Shop is slow', 'resolved', 'Shop is slow']);
+    const changes = Array.from({ length: 40 }, () => [
+      ...shop.play(8, {}, degraded),
+      ...shop.play(4, {}),
+    ]);
+    expect(changes.flat()).toEqual([
+      'Shop is slow',
+      'resolved',
+      'Shop is slow',
+      'resolved',
+      'Shop is slow',
+    ]);
     expect(shop.play(50, {})).toEqual([]);
     expect(shop.play(10, {})).toEqual(['resolved']);
   });
 });
 
 describe('moved', () => {
-  const endsOn = (...redirects: string[]): Answer => ({ response: { ...emptyObservation(), redirects } });
+  const endsOn = (...redirects: string[]): Answer => ({
+    response: { ...emptyObservation(), redirects },
+  });
 
   test.each([
     [[], 'https://login.example/start', true],
@@ -149,7 +190,9 @@ test('a line of `warn` ignores one bad answer, and is one warning whatever its v
   const shop = watch('warn');
   let ms = 600;
   const slow = (): Answer => ({
-    warnings: [{ code: 'warn_failed', detail: `expected latency < 500ms, but the latency was ${ms++}ms` }],
+    warnings: [
+      { code: 'warn_failed', detail: `expected latency < 500ms, but the latency was ${ms++}ms` },
+    ],
   });
   expect([...shop.play(1, slow), ...shop.play(3, {})]).toEqual([]);
   expect(shop.play(20, slow)).toEqual(['Shop has a warning: expected latency < 500ms']);

@@ -25,7 +25,9 @@ function payloadOf(story: Story): object {
         timestamp: story.at,
         fields: factsWithin(story, MAX.fields).map(({ label, value, link }) => ({
           name: cut(escape(label), MAX.name),
-          value: (cut(escape(value), link ? MAX.linked : MAX.value) || '-') + linkAfter(link, markdownLink),
+          value:
+            (cut(escape(value), link ? MAX.linked : MAX.value) || '-') +
+            linkAfter(link, markdownLink),
           inline: value.length <= 40,
         })),
       },

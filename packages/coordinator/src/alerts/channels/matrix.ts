@@ -19,7 +19,8 @@ export const deliverMatrix: Deliver<'matrix'> = (channel, { id, story }, signal)
 function contentOf(story: Story): object {
   const title = `${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`;
   const facts = factsWithin(story, MAX.facts).map(
-    ({ label, value, link }) => `<li>${escapeHtml(`${label}: ${cut(oneLine(value), MAX.value)}`)}${linkAfter(link, htmlLink)}</li>`,
+    ({ label, value, link }) =>
+      `<li>${escapeHtml(`${label}: ${cut(oneLine(value), MAX.value)}`)}${linkAfter(link, htmlLink)}</li>`,
   );
   const links = story.links.map(htmlLink);
   const command = story.command === null ? '' : `<p><code>${escapeHtml(story.command)}</code></p>`;

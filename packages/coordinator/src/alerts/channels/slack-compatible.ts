@@ -13,13 +13,12 @@ export const isSlackCompatible = (url: string): boolean =>
   new URL(url).pathname.includes('/hooks/');
 
 export function markdownPayloadOf(story: Story): object {
-  const links = story.links
-    .filter(({ url }) => plainUrl(url).length <= MAX.url)
-    .map(markdownLink);
+  const links = story.links.filter(({ url }) => plainUrl(url).length <= MAX.url).map(markdownLink);
   const lines = [
     `${markOf(story)} ${literal(story.title, MAX.title)}`,
     ...factsWithin(story, MAX.facts).map(
-      ({ label, value, link }) => `${label}: ${literal(value, MAX.value)}${linkAfter(link, markdownLink)}`,
+      ({ label, value, link }) =>
+        `${label}: ${literal(value, MAX.value)}${linkAfter(link, markdownLink)}`,
     ),
     links.join(' · '),
     story.command === null ? '' : `Verify: \`${story.command}\``,

@@ -19,7 +19,11 @@ function payloadOf(story: Story): object {
     color: story.alert === 'close' ? 'good' : colour[story.severity],
   };
   const facts = factsWithin(story, MAX.facts).map(({ label, value, link }) =>
-    line({ ...run(`${label}: `), weight: 'bolder' }, run(cut(oneLine(value), MAX.value)), ...linkRuns(link)),
+    line(
+      { ...run(`${label}: `), weight: 'bolder' },
+      run(cut(oneLine(value), MAX.value)),
+      ...linkRuns(link),
+    ),
   );
   const command =
     story.command === null ? [] : [line({ ...run(story.command), fontType: 'monospace' })];

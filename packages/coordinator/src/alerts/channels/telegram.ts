@@ -10,11 +10,10 @@ const MAX = { title: 600, value: 300, facts: 9 };
 
 export const deliverTelegram: Deliver<'telegram'> = async (channel, { story }, signal) => {
   const facts = factsWithin(story, MAX.facts).map(
-    ({ label, value, link }) => `${escape(label)}: ${escape(cut(oneLine(value), MAX.value))}${linkAfter(link, htmlLink)}`,
+    ({ label, value, link }) =>
+      `${escape(label)}: ${escape(cut(oneLine(value), MAX.value))}${linkAfter(link, htmlLink)}`,
   );
-  const links = story.links
-    .filter(({ url }) => url.length <= 500)
-    .map(htmlLink);
+  const links = story.links.filter(({ url }) => url.length <= 500).map(htmlLink);
   const lines = [
     `${markOf(story)} <b>${escape(cut(oneLine(story.title), MAX.title))}</b>`,
     ...facts,

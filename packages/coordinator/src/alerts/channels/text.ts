@@ -49,7 +49,10 @@ export const htmlLink = ({ label, url }: Link): string =>
 export function linesOf(story: Story): string[] {
   const { links, command } = story;
   return [
-    ...factsWithin(story).map(({ label, value, link }) => `${label}: ${oneLine(value)}${linkAfter(link, ({ url }) => plainUrl(url))}`),
+    ...factsWithin(story).map(
+      ({ label, value, link }) =>
+        `${label}: ${oneLine(value)}${linkAfter(link, ({ url }) => plainUrl(url))}`,
+    ),
     ...links.map(({ label, url }) => `${label}: ${plainUrl(url)}`),
     ...(command === null ? [] : [`Verify: ${command}`]),
   ];

@@ -25,7 +25,10 @@ export const CERTIFICATE = lasting({
   look: (seen) => {
     const answers = seen.results.filter(({ final, outcome }) => final && outcome === 'up');
     if (answers.length === 0) return undefined;
-    const found = answers.flatMap((result) => [...expiring(result, seen), ...revoked(result, seen)]);
+    const found = answers.flatMap((result) => [
+      ...expiring(result, seen),
+      ...revoked(result, seen),
+    ]);
     return found.length === 0 ? found : worstOfEach(found);
   },
 });
@@ -34,7 +37,9 @@ function worstOfEach(found: readonly Problem[]): Problem[] {
   const ordered = found.toSorted((a, b) => (a.stage ?? 0) - (b.stage ?? 0));
   return [...new Map(ordered.map((one) => [one.subject, one])).values()].map((worst) => ({
     ...worst,
-    regions: found.flatMap(({ subject, regions = [] }) => (subject === worst.subject ? regions : [])),
+    regions: found.flatMap(({ subject, regions = [] }) =>
+      subject === worst.subject ? regions : [],
+    ),
   }));
 }
 

@@ -6,4 +6,11 @@ import { SLOW } from './slow.ts';
 import { BLOCKED, RATE_LIMITED } from './turned-away.ts';
 import { WARN } from './warn.ts';
 
-export const WARNING_KINDS: readonly WarningKind[] = [CERTIFICATE, SLOW, MOVED, WARN, BLOCKED, RATE_LIMITED];
+export const WARNING_KINDS: readonly WarningKind[] = [
+  CERTIFICATE,
+  SLOW,
+  MOVED,
+  WARN,
+  BLOCKED,
+  RATE_LIMITED,
+];

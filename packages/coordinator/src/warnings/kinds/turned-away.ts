@@ -42,7 +42,8 @@ function lookFor(
 ): Problem[] | undefined {
   const refused = results.filter((result) => isRefused(result, failureClass));
   const reason = refused[0]?.failure?.detail;
-  if (reason !== undefined) return [{ ...words(), reason, regions: refused.map(({ region }) => region) }];
+  if (reason !== undefined)
+    return [{ ...words(), reason, regions: refused.map(({ region }) => region) }];
   return results.some(({ outcome }) => outcome !== 'abstain') ? [] : undefined;
 }
 

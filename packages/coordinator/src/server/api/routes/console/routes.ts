@@ -15,6 +15,8 @@ export const CONSOLE_PATHS = [
   '/monitors/*',
   '/incidents',
   '/incidents/*',
+  '/warnings',
+  '/warnings/*',
   '/check',
   '/regions',
   '/deployments',
