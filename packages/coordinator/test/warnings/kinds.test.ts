@@ -48,7 +48,7 @@ function watch(name: string, input: Partial<MonitorInput> = {}) {
     play(
       rounds: number,
       answer: Answer | ((region: string) => Answer),
-      { verdict = 'up' as Verdict, everyMs = 30_000 } = {},
+      { verdict = 'up', everyMs = 30_000 }: { verdict?: Verdict; everyMs?: number } = {},
     ) {
       const changes: string[] = [];
       const identity = () =>
