@@ -22,6 +22,10 @@ export interface LogReaderOptions {
 
 /** How much of an unparsable line is logged. */
 const EXCERPT_CHARS = 200;
+/** A proxy's own health checks forward no address either, so a few prove nothing. */
+const UNFORWARDED_BEFORE_WARNING = 100;
+/** From the range for documentation, so no client has it. */
+const ANY_CLIENT = '192.0.2.1';
 
 export class LogReader {
   readonly #options: LogReaderOptions;
@@ -29,6 +33,8 @@ export class LogReader {
   readonly #read: LineReader;
   readonly #follower: Follower;
   #hasWarned = false;
+  /** Requests of trusted proxies that name no client; null once one did, or after the warning. */
+  #unforwarded: number | null = 0;
 
   constructor(options: LogReaderOptions) {
     const { sources, positions, log } = options;
@@ -93,9 +99,25 @@ export class LogReader {
     const atMs = request.atMs === null ? nowMs : Math.min(clock.at(request.atMs), nowMs);
     // Probes are not users: one can fail while the other succeeds.
     if (!isProbe(request)) sums.add(found.source, atMs, request);
-    const { service, clientOf } = found.source;
-    const client = clientOf(request.address, request.forwardedFor);
+    const { service } = found.source;
+    const client = this.#clientOf(found.source, request);
     this.#options.floods.get(service)?.add(atMs, client, request);
+  }
+
+  #clientOf({ clientOf, trustedProxies }: LogSource, request: LoggedRequest): string | null {
+    const { address } = request;
+    if (trustedProxies.length === 0) return clientOf(address, null);
+    const client = clientOf(address, request.forwardedFor);
+    if (this.#unforwarded === null || clientOf(address, ANY_CLIENT) !== ANY_CLIENT) return client;
+    this.#unforwarded = client === clientOf(address, null) ? this.#unforwarded + 1 : null;
+    if (this.#unforwarded === UNFORWARDED_BEFORE_WARNING) {
+      this.#unforwarded = null;
+      this.#options.log.warn(
+        { path: this.path, proxy: address },
+        'trustedProxies is set, but the log names no forwarded address, so all clients count as the proxy: add X-Forwarded-For to the log format',
+      );
+    }
+    return client;
   }
 
   #noteUnread(line: string): void {

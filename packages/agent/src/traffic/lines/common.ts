@@ -5,12 +5,15 @@
  *
  * Further fields are custom. Latency is recognised as `rt=0.012`, `request_time=0.012`, `12ms`
  * (Traefik) or decimal seconds (nginx's `$request_time`). An integer could be Apache's microseconds
- * or seconds, so its unit must be configured.
+ * or seconds, so its unit must be configured. `X-Forwarded-For` is recognised by its name, or
+ * as addresses after the agent, where nginx's `main` format has it.
  */
+import { isIP } from 'node:net';
 import { durationOf, rememberingTime, type DurationUnit } from './time.ts';
-import { pathOf, type LineReader, type LoggedRequest } from './request.ts';
+import { isTunnel, pathOf, type LineReader, type LoggedRequest } from './request.ts';
 
 const NAMED_LATENCY = ['rt', 'request_time', 'duration'] as const;
+const NAMED_FORWARDED = ['xff', 'x_forwarded_for', 'http_x_forwarded_for', 'forwarded_for'];
 const SECONDS = /^\d+\.\d+$/;
 const WHOLE = /^\d+$/;
 
@@ -55,17 +58,30 @@ class CommonRequest implements LoggedRequest {
   readonly status: number;
   readonly durationUs: number | null;
   readonly address: string;
-  readonly forwardedFor = null;
   readonly #parts: Parts;
 
   constructor(atMs: number, status: number, parts: Parts) {
     this.atMs = atMs;
     this.status = Number.isNaN(status) ? 0 : status;
-    this.durationUs = latencyIn(parts);
+    this.durationUs = isTunnel(this.status, parts.request) ? null : latencyIn(parts);
     // With the virtual host in front there are four words, and the user's name may add more.
     const { before } = parts;
     this.address = (hasHost(before) ? before[1] : before[0]) ?? '';
     this.#parts = parts;
+  }
+
+  get forwardedFor(): string | null {
+    // Clients choose the referer and the agent.
+    const custom = this.#parts.after.slice(2);
+    for (const name of NAMED_FORWARDED) {
+      const value = named(custom, name);
+      if (value !== null) return value;
+    }
+    // `-` stands for a missing header. An upstream's address has a port.
+    const isHeader = (word: string): boolean =>
+      word === '-' || isIP(word.slice(word.lastIndexOf(',') + 1).trim()) !== 0;
+    const found = custom.find(isHeader);
+    return found === undefined || found === '-' ? null : found;
   }
 
   get path(): string | null {

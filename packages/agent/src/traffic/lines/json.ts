@@ -4,7 +4,7 @@
  * name one.
  */
 import { durationOf, rememberingTime, type DurationUnit, type TimeReader } from './time.ts';
-import { pathOf, type LineReader, type LoggedRequest } from './request.ts';
+import { isTunnel, pathOf, type LineReader, type LoggedRequest } from './request.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -25,7 +25,14 @@ const ADDRESS = keyPaths(
   'request.client_ip request.remote_ip remote_addr client_ip ClientHost remote_ip client_addr ' +
     'downstream_remote_address client.ip clientip remote_address',
 );
-const FORWARDED = keyPaths('http_x_forwarded_for x_forwarded_for request_X-Forwarded-For');
+const FORWARDED = keyPaths(
+  'request.headers.X-Forwarded-For http_x_forwarded_for x_forwarded_for request_X-Forwarded-For ' +
+    'x-forwarded-for X-Forwarded-For forwarded_for xff',
+);
+const METHOD = keyPaths('request.method request_method RequestMethod method request_line request');
+const CONTENT_TYPE = keyPaths(
+  'resp_headers.Content-Type sent_http_content_type downstream_Content-Type',
+);
 const USER_AGENT = keyPaths(
   'http_user_agent user_agent request.headers.User-Agent request_User-Agent userAgent agent',
 );
@@ -66,9 +73,8 @@ interface Layout {
   readonly began: KeyPath | null;
   readonly duration: readonly [KeyPath, DurationUnit] | null;
   readonly address: KeyPath | null;
-  readonly forwarded: KeyPath | null;
+  readonly method: KeyPath | null;
   readonly path: KeyPath | null;
-  readonly userAgent: KeyPath | null;
 }
 
 export function jsonReader(names: JsonNames = {}): LineReader {
@@ -105,9 +111,8 @@ function layoutOf(json: Json, names: JsonNames): Layout | null {
     began: names.time === undefined ? find(undefined, BEGAN) : null,
     duration: durationField(json, names),
     address: find(names.address, ADDRESS),
-    forwarded: find(undefined, FORWARDED),
+    method: find(undefined, METHOD),
     path: find(names.path, PATH),
-    userAgent: find(undefined, USER_AGENT),
   };
 }
 
@@ -145,25 +150,34 @@ function statusIn(json: Json, layout: Layout): number | null {
 }
 
 function requestOf(json: Json, layout: Layout, status: number, timeOf: TimeReader): LoggedRequest {
-  const { ended, began, duration, address, forwarded, path, userAgent } = layout;
+  const { ended, began, duration, address, method, path } = layout;
   const durationUs = duration && durationOf(valueAt(json, duration[0]), duration[1]);
   const beganMs = ended === null && began !== null ? timeOf(valueAt(json, began)) : null;
   const text = (keys: KeyPath | null): string | null =>
     keys === null ? null : textOf(valueAt(json, keys));
+  // Headers come and go from line to line, so they are no part of the layout.
+  const header = (candidates: readonly KeyPath[]): string | null => {
+    const keys = candidates.find((one) => hasValue(json, one));
+    const value = keys && valueAt(json, keys);
+    return Array.isArray(value) ? value.map(textOf).join(', ') : textOf(value);
+  };
+  const isStream = header(CONTENT_TYPE)?.startsWith('text/event-stream') === true;
   return {
     atMs:
       ended === null
         ? beganMs && beganMs + (durationUs ?? 0) / 1_000
         : timeOf(valueAt(json, ended)),
     status,
-    durationUs,
+    durationUs: isStream || isTunnel(status, text(method)) ? null : durationUs,
     address: text(address),
-    forwardedFor: text(forwarded),
+    get forwardedFor() {
+      return header(FORWARDED);
+    },
     get path() {
       return pathOf(text(path));
     },
     get userAgent() {
-      return text(userAgent);
+      return header(USER_AGENT);
     },
     // A dot is either part of the name or a path separator.
     field: (name) => textOf(json[name] ?? valueAt(json, name.split('.'))),

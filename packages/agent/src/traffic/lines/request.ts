@@ -4,6 +4,7 @@ export interface LoggedRequest {
   readonly atMs: number | null;
   /** 0 if the client disconnected before a response. */
   readonly status: number;
+  /** Null for a tunnel or stream, whose lifetime is no latency. */
   readonly durationUs: number | null;
   /** The proxy's peer. */
   readonly address: string | null;
@@ -26,6 +27,11 @@ export function pathOf(request: string | null): string | null {
   const target = second ?? first;
   const end = target.search(/[?#]/);
   return end < 0 ? target : target.slice(0, end);
+}
+
+/** A WebSocket is status 101 in HTTP/1.1, and an accepted CONNECT in HTTP/2 and 3 (RFC 8441). */
+export function isTunnel(status: number, request: string | null): boolean {
+  return status === 101 || (status < 300 && request?.startsWith('CONNECT') === true);
 }
 
 /** By its user agent, which any client can send. */
