@@ -1,5 +1,5 @@
 /** What expires: certificates, keys that the key ring limits, credentials of leaf servers, and API tokens. */
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { parseTimestamp, DAY_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -9,7 +9,8 @@ import type { KeyRings } from '../../fleet/keyrings.ts';
 import { Repeater } from '../../runtime/repeater.ts';
 import type { Queryable } from '../../store/database.ts';
 import { selectExpiringTokens } from './tokens-table.ts';
-import { certificateEnd, type Greeting, type Peer } from './peer-certificate.ts';
+import { endOf, firstAuthorityEnd } from './authorities.ts';
+import { certificateChain, type Greeting, type Peer } from './peer-certificate.ts';
 
 const POLL_EVERY_MS = 3_600_000;
 const TOKENS_EVERY_MS = 10_000;
@@ -51,6 +52,7 @@ export class Endings {
   readonly #parts: EndingsParts;
   /** The last known expiries, kept while a server is unreachable. */
   readonly #certificates = new Map<string, number>();
+  readonly #chains = new Map<string, readonly X509Certificate[]>();
   readonly #repeater = new Repeater(async () => {
     await this.look();
     return POLL_EVERY_MS;
@@ -93,9 +95,9 @@ export class Endings {
       peersOf(settings).map(async (peer) => {
         const name = `certificate of ${peer.host}:${peer.port}`;
         try {
-          const end = await certificateEnd(peer);
-          if (end === null) this.#certificates.delete(name);
-          else this.#certificates.set(name, end);
+          const chain = await certificateChain(peer);
+          this.#chains.set(name, chain ?? []);
+          this.#note(name, chain && Math.min(...chain.map(endOf)));
         } catch (error) {
           // An address advertised to agents may be unreachable from here.
           log.debug({ err: error }, `the ${name} cannot be read`);
@@ -103,8 +105,15 @@ export class Endings {
       }),
     );
     if (authoritiesFile === undefined) return;
-    const end = await firstEndIn(authoritiesFile).catch(() => null);
-    if (end !== null) this.#certificates.set(`authority in ${authoritiesFile}`, end);
+    const text = await readFile(authoritiesFile, 'utf8').catch(() => null);
+    if (text === null) return;
+    const served = [...this.#chains.values()].flat();
+    this.#note(`authority in ${authoritiesFile}`, firstAuthorityEnd(text, served));
+  }
+
+  #note(name: string, endsAtMs: number | null): void {
+    if (endsAtMs === null) this.#certificates.delete(name);
+    else this.#certificates.set(name, endsAtMs);
   }
 
   async #readTokens(): Promise<void> {
@@ -154,12 +163,4 @@ function peersOf(settings: EndingsParts['settings']): Peer[] {
     return [{ host, port: url.port === '' ? port : Number(url.port), greeting }];
   });
   return [...new Map(peers.map((peer) => [`${peer.host}:${peer.port}`, peer])).values()];
-}
-
-async function firstEndIn(file: string): Promise<number | null> {
-  const blocks = (await readFile(file, 'utf8')).match(
-    /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
-  );
-  if (blocks === null) return null;
-  return Math.min(...blocks.map((pem) => Date.parse(new X509Certificate(pem).validTo)));
 }

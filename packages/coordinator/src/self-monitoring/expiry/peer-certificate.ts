@@ -1,4 +1,5 @@
 /** Reads a server's certificate: over HTTPS, or after the NATS or PostgreSQL greeting. */
+import { X509Certificate } from 'node:crypto';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate } from 'node:tls';
 
@@ -12,29 +13,25 @@ export interface Peer {
   readonly greeting: Greeting;
 }
 
-/**
- * The earliest expiry in a server's chain, as Unix time in ms; null without TLS. The chain is not
- * verified. Rejects on timeout.
- */
-export async function certificateEnd({ host, port, greeting }: Peer): Promise<number | null> {
+/** A server's chain, which is not verified; null without TLS. Rejects on timeout. */
+export async function certificateChain({ host, port, greeting }: Peer): Promise<X509Certificate[] | null> {
   const socket = connectTcp({ host, port });
   // Aborts any of the waits below.
   const limit = setTimeout(() => socket.destroy(new Error('no answer in time')), LIMIT_MS);
   try {
     if (!(await GREETINGS[greeting](socket))) return null;
-    return await endOfChain(socket, host);
+    return await readChain(socket, host);
   } finally {
     clearTimeout(limit);
     socket.destroy();
   }
 }
 
-function endOfChain(socket: Socket, host: string): Promise<number> {
+function readChain(socket: Socket, host: string): Promise<X509Certificate[]> {
   return new Promise((resolve, reject) => {
     const name = isIP(host) === 0 ? { servername: host } : {};
     const secure = connectTls({ socket, rejectUnauthorized: false, ...name }, () => {
-      const ends = chainOf(secure.getPeerCertificate(true)).map((one) => Date.parse(one.valid_to));
-      resolve(Math.min(...ends));
+      resolve(chainOf(secure.getPeerCertificate(true)).map(({ raw }) => new X509Certificate(raw)));
     });
     secure.once('error', reject);
     socket.once('error', reject);
