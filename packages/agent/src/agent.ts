@@ -32,6 +32,7 @@ import { readSources, type Sources } from './traffic/settings.ts';
 import { Traffic } from './traffic/traffic.ts';
 import { AGENT_VERSION } from './version.ts';
 import { canariesOf, createCanaries } from './vitals/canaries.ts';
+import { OwnClock } from './vitals/own-clock.ts';
 import { createNetworkClock, trafficClock, type NetworkClock } from './vitals/clock.ts';
 import { startKeepalives } from './vitals/keepalive.ts';
 import { watchLoopDelay, type LoopDelay } from './vitals/loop-delay.ts';
@@ -79,7 +80,8 @@ export async function startAgent(
   try {
     const spool = await Spool.open(join(dataDirectory, 'spool'), config.spoolMaxBytes, log);
     const ca = await readAuthorities(dataDirectory);
-    const credential = await Credential.open({ ...config, ca, keys, log });
+    const ownClock = await OwnClock.open(dataDirectory);
+    const credential = await Credential.open({ ...config, ca, keys, now: ownClock.now, log });
     const login = { client: agent, seed: keys.nkeySeed, credential: () => credential.text };
     const link = await connectLink({ ...login, url: config.natsUrl, ca }, log);
     const tracing = await openTracing({
@@ -89,7 +91,7 @@ export async function startAgent(
       attributes: { 'trustmonitor.network': config.network, 'service.instance.id': agent },
       log,
     });
-    const parts = { config, keys, spool, credential, link, tracing, log, sources };
+    const parts = { config, keys, spool, credential, link, tracing, log, sources, ownClock };
     const stop = await assemble({ ...parts, runCheck, keepaliveMs: KEEPALIVE_MS, ...options });
     let stopped: Promise<void> | null = null;
     // Unlock only once: a second call could remove another agent's lock.
@@ -109,6 +111,7 @@ interface Parts extends Required<AgentOptions> {
   readonly tracing: Tracing;
   readonly log: Logger;
   readonly sources: Sources;
+  readonly ownClock: OwnClock;
 }
 
 /** Wires and starts the stages. The returned function stops them in data-flow order. */
@@ -144,6 +147,7 @@ async function assemble(parts: Parts): Promise<() => Promise<void>> {
     unsupported: await findUnsupported(log),
     plugins: [...pluginHost.plugins.keys()],
     clock,
+    ownClock: parts.ownClock,
     state: () => ({
       queued: queue.waiting,
       spooledBatches: report.waiting,
@@ -215,15 +219,23 @@ async function assembleTraffic(
 }
 
 /** checkpoint -> judgement -> cosignature; null if the network has no log. */
-async function assembleWitness({ config, keys, link, log }: Parts): Promise<RunningWitness | null> {
+async function assembleWitness(parts: Parts): Promise<RunningWitness | null> {
+  const { config, keys, link, log, ownClock } = parts;
   const { logKey } = config;
   if (logKey === null) return null;
-  return startWitness({ ...config, logKey, bus: link.bus, signer: keys.witnessSigner, log });
+  return startWitness({
+    ...config,
+    logKey,
+    bus: link.bus,
+    signer: keys.witnessSigner,
+    now: ownClock.now,
+    log,
+  });
 }
 
 /** results -> batch -> spool -> report */
 function assembleReporting(
-  { config, keys, spool, link, log }: Parts,
+  { config, keys, spool, link, log, ownClock }: Parts,
   witness: RunningWitness | null,
 ) {
   const { network, agent } = config;
@@ -244,6 +256,7 @@ function assembleReporting(
     network,
     agent,
     signer: keys.voteSigner,
+    now: ownClock.now,
     keeper: spool,
     seen: () => witness?.seen.newest ?? null,
     inBacklog: (shard) => report.inBacklog(shard),
@@ -268,13 +281,15 @@ function resultsTo(metrics: AgentMetrics, attest: Attest, log: Logger): OnResult
 
 /** job -> queue -> probe -> results, followed by the investigation of failures */
 function assembleProbing(
-  { config, tracing, log, runCheck }: Parts,
-  { onResults, onFound }: { readonly onResults: OnResults; readonly onFound: OnResults },
+  { config, tracing, log, runCheck, ownClock }: Parts,
+  sinks: { readonly onResults: OnResults; readonly onFound: OnResults },
   loopDelay: LoopDelay,
   pluginHost: PluginHost,
 ) {
   const { network, agent, region, concurrency } = config;
   const reporter = { network, agent, region };
+  const onResults: OnResults = (job, results) => sinks.onResults(job, ownClock.correct(results));
+  const onFound: OnResults = (job, results) => sinks.onFound(job, ownClock.correct(results));
   const guard = createGuard({ allow: config.allowTargets });
   const investigations = new Investigations({ guard, reporter, onFound, log });
   const vitals = createVitals({

@@ -41,6 +41,7 @@ const attestTo = (
   isWindowFull = inBacklog,
 ): Attest =>
   new Attest({
+    now: Date.now,
     network: 'test-net',
     agent: 'eu-1',
     signer,

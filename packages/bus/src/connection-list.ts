@@ -17,20 +17,26 @@ export interface BrokerConnection {
 
 /**
  * Returns a function that asks the servers. `onListed` gets each server's connections whose credentials expire,
- * however late it answers.
+ * however late it answers, and the time by its clock (NaN if it gave none).
  */
 export function connectionLister(
   bus: Bus,
   client: string,
-  onListed: (connections: readonly BrokerConnection[]) => void,
+  onListed: (connections: readonly BrokerConnection[], serverMs: number) => void,
 ): () => void {
   const inbox = `${inboxPrefix(client)}.${randomUUID()}`;
-  bus.subscribe(inbox, ({ data }) => onListed(connectionsIn(data)));
+  bus.subscribe(inbox, ({ data }) => {
+    const report: Report | null = objectIn(data);
+    onListed(connectionsIn(report), Date.parse(report?.data?.now ?? ''));
+  });
   return () => void bus.publish(CONNECTION_LIST_SUBJECT, QUERY, inbox);
 }
 
 interface Report {
-  readonly data?: { readonly connections?: readonly { kind?: string; jwt?: string }[] };
+  readonly data?: {
+    readonly now?: string;
+    readonly connections?: readonly { kind?: string; jwt?: string }[];
+  };
 }
 
 interface Claims {
@@ -39,8 +45,7 @@ interface Claims {
   readonly exp?: unknown;
 }
 
-function connectionsIn(bytes: Uint8Array): BrokerConnection[] {
-  const report: Report | null = objectIn(bytes);
+function connectionsIn(report: Report | null): BrokerConnection[] {
   return (report?.data?.connections ?? []).flatMap(({ kind, jwt = '' }) => {
     // The server has checked the signature before it put the client into the account.
     const claims: Claims | null = objectIn(Buffer.from(jwt.split('.')[1] ?? '', 'base64url'));

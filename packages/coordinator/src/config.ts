@@ -15,6 +15,7 @@ import type { GateSettings } from './gate/gate.ts';
 import { readStages } from './gate/stages-file.ts';
 import { readLimits, type ApiLimits } from './server/api/limits.ts';
 import { readOidcSettings, type OidcSettings } from './server/oidc/settings.ts';
+import { readConfirmedDate } from './clocks/index.ts';
 import type { Retention } from './history/retention.ts';
 import type { RemoteWriteSettings } from './metrics/remote-write/receiver.ts';
 import {
@@ -84,6 +85,8 @@ export interface CoordinatorConfig extends TrustSettings {
   /** The target number of shards. It never decreases. */
   readonly shards: number;
   readonly retention: Retention;
+  /** The operator's word that today is this day, in UTC. */
+  readonly confirmedDate: string | null;
   readonly metrics: MetricsSettings;
   readonly remoteWrite: RemoteWriteSettings | null;
   /** URL of a trace, with `{traceId}` in it; null: no links to traces. */
@@ -142,6 +145,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     secretKeyFile: () =>
       given(env, 'TM_SECRET_KEY_FILE') ?? join(dirname(adminTokenFile()), 'secret.key'),
     shards: () => Number(oneOf(env, 'TM_SHARDS', SHARD_CHOICES, `${SHARD_COUNT}`)),
+    confirmedDate: () => readConfirmedDate(env),
     retention: () =>
       readAll({
         rawDays: () => days(env, 'TM_RETENTION_RAW_DAYS', 14),

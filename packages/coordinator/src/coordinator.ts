@@ -5,8 +5,9 @@ import type { Logger } from 'pino';
 import { AgentRoster } from './fleet/agents.ts';
 import { AlertRouter } from './alerts/router.ts';
 import { createApi } from './server/api/app.ts';
-import { createClock } from './runtime/clock.ts';
-import { Closing } from './runtime/closing.ts';
+import { ClockKeeper, NetworkTime, runAcrossSteps, type Run } from './clocks/index.ts';
+import type { Clocks } from './runtime/clock.ts';
+import type { Closing } from './runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { DrainKeeper } from './fleet/drains/keeper.ts';
 import { openDecisionLoop } from './loop/decision-loop.ts';
@@ -69,18 +70,13 @@ export async function startCoordinator(
   log: Logger,
   options: CoordinatorOptions = {},
 ): Promise<RunningCoordinator> {
-  const closing = new Closing();
-  try {
-    const url = await start(config, log, closing, options);
-    return { url, stop: () => closing.close() };
-  } catch (error) {
-    await closing.close().catch((later: unknown) => log.warn({ err: later }, 'not closed cleanly'));
-    throw error;
-  }
+  const begin = (run: Run): Promise<string> => start(config, log, run, options);
+  const { first: url, stop } = await runAcrossSteps(begin, new NetworkTime(), log);
+  return { url, stop };
 }
 
 /** What nearly every component is built from. */
-interface Common extends Foundations, TaskParts {
+interface Common extends Foundations, TaskParts, Clocks {
   readonly network: string;
   readonly apiUrl: string;
   readonly retention: CoordinatorConfig['retention'];
@@ -90,21 +86,20 @@ interface Common extends Foundations, TaskParts {
 async function start(
   config: CoordinatorConfig,
   log: Logger,
-  closing: Closing,
+  run: Run,
   { leaseTimes, statementTimeoutMs }: CoordinatorOptions,
 ): Promise<string> {
-  const clock = createClock();
-  const foundations = await openFoundations(config, clock, log, closing, statementTimeoutMs);
+  const { closing, time } = run;
+  const { clock, settled } = time;
+  const foundations = await openFoundations(config, time, log, closing, statementTimeoutMs);
   const { database, bus, me, transparency } = foundations;
   const { network, databaseUrl, shards, retention, publicUrl: apiUrl } = config;
+  const settings = { network, apiUrl, retention };
   const isLogged = transparency !== null;
-  const common: Common = { ...foundations, clock, log, network, apiUrl, retention, isLogged };
+  const common: Common = { ...foundations, ...settings, clock, settled, log, isLogged };
 
-  // Which agents are online or drained.
-  const drains = await launch(new DrainKeeper(common), closing);
-  await drains.look();
-  const statuses = await selectAgentStatuses(database);
-  const roster = await launch(new AgentRoster(statuses, { ...common, drains }), closing);
+  // Which agents are online or drained, and whose clocks are wrong.
+  const { drains, roster, clocks } = await openFleet(common, run);
 
   // Reports of users' requests.
   closing.add(takeTraffic({ ...common, roster }));
@@ -135,7 +130,7 @@ async function start(
       router,
       new MaintenancePlanner(common),
       new LeftOpen(common),
-      ...notifyingDuties(notifying, config, closing),
+      ...notifyingDuties({ ...notifying, clocks }, config, closing),
     ],
     log,
   );
@@ -170,6 +165,16 @@ async function start(
 
   // The API starts last, when everything that it serves is ready.
   return serve({ ...common, courier, roster, drains, newest, remoteWrite }, loop, config, closing);
+}
+
+async function openFleet(common: Common, run: Run) {
+  const drains = await launch(new DrainKeeper(common), run.closing);
+  await drains.look();
+  const statuses = await selectAgentStatuses(common.database);
+  const roster = await launch(new AgentRoster(statuses, { ...common, drains }), run.closing);
+  const clocks = new ClockKeeper({ ...common, ...run });
+  roster.onKeepalive = (beat, nowMs) => clocks.observe(beat, nowMs);
+  return { drains, roster, clocks: await launch(clocks, run.closing) };
 }
 
 function logDuties(common: Common, { witnessUrls, timestampUrls }: CoordinatorConfig): Duty[] {

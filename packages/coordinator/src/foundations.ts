@@ -14,6 +14,7 @@ import { loadSigner } from '@trustmonitor/evidence/node';
 import { coordinatorPermissions } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { ensureAdminToken } from './server/api/access/auth.ts';
+import { selectAnchors, type NetworkTime } from './clocks/index.ts';
 import type { Clock } from './runtime/clock.ts';
 import type { Closing } from './runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
@@ -33,6 +34,7 @@ import { openPushKey } from './monitors/heartbeats/key.ts';
 import { openSecretBox, type SecretBox } from './runtime/secret-box.ts';
 import { openDatabase, type Database } from './store/database.ts';
 import type { Registration } from './lease/coordinators-table.ts';
+import { onNetworkTime } from './store/network-time.ts';
 import { ensurePartitions } from './store/partitions.ts';
 import { migrate } from './store/migrate.ts';
 import type { Duty } from './lease/duties.ts';
@@ -82,17 +84,19 @@ export async function launch<T extends Duty>(component: T, closing: Closing): Pr
 
 export async function openFoundations(
   config: CoordinatorConfig,
-  clock: Clock,
+  time: NetworkTime,
   log: Logger,
   closing: Closing,
   statementTimeoutMs?: number,
 ): Promise<Foundations> {
-  await migrateDatabase(config, log);
-  const database = await openDatabase({
+  const { clock } = time;
+  await migrateDatabase(config, time, log);
+  const pool = await openDatabase({
     url: config.databaseUrl,
     statementTimeoutMs,
     onIdleError: (error) => log.warn({ err: error }, 'database connection lost'),
   });
+  const database = onNetworkTime(pool, time);
   closing.add(() => database.close());
   await ensurePartitions(database, clock());
 
@@ -112,11 +116,9 @@ export async function openFoundations(
   const enrolmentKey =
     config.enrolmentKeyFile === null ? null : loadSigner(config.enrolmentKeyFile);
   const enrolment = new Enrolment({ ...parts, signer: enrolmentKey });
-  const accountSeed = config.natsAccountSeed;
-  const credentials = accountSeed === null ? null : new Credentials({ ...parts, accountSeed });
   const { bus, brokerLink } = await openBus(config, log);
   closing.add(() => bus.close());
-  const leaves = await guardBroker(config, { ...parts, bus }, closing);
+  const { leaves, credentials } = await guardBroker(config, { ...parts, bus }, closing);
   const authoritiesFile = config.authoritiesFile ?? undefined;
   const endings = new Endings({ ...parts, leaves, settings: config, authoritiesFile });
   await launch(endings, closing);
@@ -146,21 +148,23 @@ export async function openFoundations(
   };
 }
 
-/** Returns the broker's leaf servers. Does nothing if the broker has a static user list. */
+/** Returns the broker's leaf servers, and the issuer of credentials. Does nothing if the broker has a static user list. */
 async function guardBroker(
   { natsUrl, natsAccountSeed: account, natsRevocationSeeds: seeds, network }: CoordinatorConfig,
   parts: Pick<Foundations, 'bus' | 'keyRings' | 'database'> & { clock: Clock; log: Logger },
   closing: Closing,
-): Promise<EndingsParts['leaves']> {
-  if (account === null) return new Map();
+): Promise<Pick<EndingsParts, 'leaves'> & Pick<Foundations, 'credentials'>> {
+  if (account === null) return { leaves: new Map(), credentials: null };
   const revoker = seeds ? new Revoker(natsUrl, { ...seeds, account }, network) : null;
   const access = await launch(new BrokerAccess({ ...parts, client: CLIENT, revoker }), closing);
-  return access.connections.leaves;
+  const credentials = new Credentials({ ...parts, accountSeed: account, broker: access });
+  return { leaves: access.connections.leaves, credentials };
 }
 
-/** Uses a separate connection with a separate timeout. */
+/** Uses a separate connection with a separate timeout. Then sets the clock by what is stored. */
 async function migrateDatabase(
-  { databaseUrl: url }: CoordinatorConfig,
+  { databaseUrl: url, confirmedDate }: CoordinatorConfig,
+  time: NetworkTime,
   log: Logger,
 ): Promise<void> {
   const statementTimeoutMs = MIGRATION_TIMEOUT_MS;
@@ -168,6 +172,7 @@ async function migrateDatabase(
   try {
     const applied = await migrate(database);
     if (applied.length > 0) log.info({ applied }, 'database migrated');
+    time.resume(await selectAnchors(database), confirmedDate);
   } finally {
     await database.close();
   }

@@ -70,6 +70,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
       network: ring.network,
       isLogged: false,
       clock: () => nowMs,
+      settled: () => nowMs,
       log: pino({ level: 'silent' }),
     };
     return Promise.all([new MonthlyReporter(parts).run(), new MonthlyReporter(parts).run()]);

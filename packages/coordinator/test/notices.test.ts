@@ -373,7 +373,5 @@ test('a certificate that expires is notified 30, 7 and 1 days ahead, and once wh
   expect(await left(28)).toEqual([]);
   expect(await left(6.9)).toEqual([notice('7 days')]);
   expect(await left(0.5)).toEqual([notice('1 day')]);
-  expect(await left(400)).toEqual([
-    'monitoring.recovered credential.ending key ring, 1 day key ring, 30 days key ring, 7 days',
-  ]);
+  expect(await left(400)).toEqual(['monitoring.recovered credential.ending key ring, 1 day']);
 });

@@ -4,9 +4,10 @@
  */
 import type { Member, Receipt } from '@trustmonitor/protocol';
 import { makeUuid7 } from '@trustmonitor/protocol';
+import { SteadyClock } from '@trustmonitor/timeouts/clock';
 import { Backlog } from '../../../packages/coordinator/src/loop/backlog.ts';
 import { FleetBrake } from '../../../packages/coordinator/src/fleet/brake/brake.ts';
-import { createClock, type Clock } from '../../../packages/coordinator/src/runtime/clock.ts';
+import type { Clock } from '../../../packages/coordinator/src/runtime/clock.ts';
 import type { BrokerState } from '../../../packages/coordinator/src/lease/broker-link.ts';
 import { Decisions, type About, type Ask } from '../../../packages/coordinator/src/loop/decide.ts';
 import type { SecretBox } from '../../../packages/coordinator/src/runtime/secret-box.ts';
@@ -126,10 +127,10 @@ export class Coordinator extends Party {
   /** Starts with only the stored state. */
   start(): void {
     const { sim } = this.#ports;
-    this.#clock = createClock(
-      () => sim.now + this.skewMs,
-      () => sim.now,
-    );
+    const passed = (): number => sim.now;
+    const wall = (): number => sim.now + this.skewMs;
+    const steady = new SteadyClock({ wall, monotonic: passed, uptime: passed, boot: () => null });
+    this.#clock = () => steady.now();
     this.#memory = this.#newMemory();
     this.#backlog = new Backlog();
     this.#underWay = null;

@@ -23,6 +23,7 @@ export interface Sealer {
   readonly network: string;
   readonly agent: string;
   readonly signer: Signer;
+  readonly now: () => number;
   /** The newest known cosigned checkpoint; null before the first, or without a log. */
   readonly seen: () => SeenCheckpoint | null;
   /** Called for a job whose results cannot be sealed at all; they are lost. */
@@ -75,7 +76,7 @@ function sealOne(
   shard: number,
   results: readonly Result[],
   head: ChainHead | null,
-  { network, agent, signer, seen }: Sealer,
+  { network, agent, signer, now, seen }: Sealer,
 ): NewBatch {
   const { message, digest, seq } = sealBatch(
     {
@@ -83,7 +84,7 @@ function sealOne(
       agent,
       seq: (head?.seq ?? 0) + 1,
       prev: head?.digest ?? null,
-      sealedAt: formatTimestamp(Date.now()),
+      sealedAt: formatTimestamp(now()),
       seen: seen(),
     },
     results,

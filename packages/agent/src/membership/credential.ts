@@ -22,6 +22,8 @@ import { post } from './api.ts';
 /** With less time left than this, the credential is renewed through the API. */
 const RENEW_BEFORE_MS = 5 * 60_000;
 const CHECK_INTERVAL_MS = 30_000;
+/** Credentials last an hour. One that ends this much later was issued by a clock that was ahead. */
+const SHORTER_BY_MS = 3_600_000;
 
 const responseParser = parserOf(CredentialResource, 'message.malformed');
 const fileIn = (dataDirectory: string): string => join(dataDirectory, 'keys', 'broker.jwt');
@@ -39,6 +41,8 @@ interface CredentialOptions extends Pick<
   /** The authorities trusted for the API, as PEM, if not the defaults. */
   readonly ca?: string | undefined;
   readonly keys: Pick<AgentKeys, 'identity' | 'nkeySeed'>;
+  /** The time that the agent signs. */
+  readonly now: () => number;
   readonly log: Logger;
 }
 
@@ -51,6 +55,7 @@ export class Credential {
   readonly #options: CredentialOptions;
   #stored: Stored | null;
   #timer: NodeJS.Timeout | undefined;
+  #answeredAt = performance.now();
   #onRenewed: () => void = () => undefined;
 
   private constructor(options: CredentialOptions, stored: Stored | null) {
@@ -88,13 +93,20 @@ export class Credential {
     clearInterval(this.#timer);
   }
 
-  /** Stores a renewed credential. Ignores one that is for another key, or not newer. */
+  /** The broker accepts the credential: a keepalive came through. */
+  noteAnswered(): void {
+    this.#answeredAt = performance.now();
+  }
+
+  /** Stores a renewed credential. Ignores one that is for another key, or is an earlier renewal. */
   async take(text: string): Promise<void> {
     const { dataDirectory, keys, log } = this.#options;
     try {
       const { nkey, expiresAtMs } = readCredential(text);
       const isOurs = nkey === keys.identity.nkeyPublic;
-      if (!isOurs || !((expiresAtMs ?? Infinity) > this.#expiresAtMs)) return;
+      const laterMs = (expiresAtMs ?? Infinity) - this.#expiresAtMs;
+      const isNew = laterMs > 0 || (Number.isFinite(laterMs) && laterMs < -SHORTER_BY_MS);
+      if (!isOurs || !isNew) return;
       await writeCredential(dataDirectory, text);
       this.#stored = { text, nkey, expiresAtMs };
       log.info({ expiresAt: this.claims?.expiresAt }, 'the broker’s credential is renewed');
@@ -109,10 +121,13 @@ export class Credential {
   }
 
   async #renewIfExpiring(): Promise<void> {
-    const { apiUrl, ca, network, agent, keys, log } = this.#options;
+    const { apiUrl, ca, network, agent, keys, now, log } = this.#options;
     if (this.#stored === null || apiUrl === null) return;
-    if (this.#expiresAtMs - Date.now() > RENEW_BEFORE_MS) return;
-    const at = formatTimestamp(Date.now());
+    // The broker judges by its own clock, so silence may mean that the credential has expired there.
+    const isUnanswered = performance.now() - this.#answeredAt > CHECK_INTERVAL_MS / 2;
+    const leftMs = this.#expiresAtMs - now();
+    if (leftMs === Infinity || (leftMs > RENEW_BEFORE_MS && !isUnanswered)) return;
+    const at = formatTimestamp(now());
     const signed = signWithNkey(
       keys.nkeySeed,
       encodeUtf8(credentialRequestText(network, agent, at)),

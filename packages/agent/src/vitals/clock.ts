@@ -5,19 +5,11 @@
  * So the offset is measured against the monotonic clock; the wall clock is read only to report
  * skew.
  */
+import { clocksAgree, machineClocks, type MachineClocks } from '@trustmonitor/timeouts/clock';
 
-/** Readings of this machine's clocks, in milliseconds. */
-export interface LocalClocks {
-  /** Never adjusted; arbitrary origin. */
-  monotonic(): number;
-  /** Since the epoch; may be wrong and may jump. */
-  wall(): number;
-}
+export type LocalClocks = Pick<MachineClocks, 'monotonic' | 'wall'>;
 
-export const systemClocks: LocalClocks = {
-  monotonic: () => performance.now(),
-  wall: () => Date.now(),
-};
+export const systemClocks: LocalClocks = machineClocks;
 
 export type NetworkClock = ReturnType<typeof createNetworkClock>;
 
@@ -43,9 +35,11 @@ export function createNetworkClock(clocks: LocalClocks = systemClocks) {
     /** Records one round trip: monotonic times, and the coordinator's. Unnamed coordinators count as one. */
     measured(sentAt: number, receivedAt: number, coordinatorMs: number, coordinator = NAMELESS) {
       if (!Number.isFinite(coordinatorMs)) return;
-      const offsets = known.get(coordinator) ?? [];
       // NTP (RFC 5905 section 8) with one remote reading, assuming symmetric delay.
-      offsets.push(coordinatorMs - (sentAt + receivedAt) / 2);
+      const offset = coordinatorMs - (sentAt + receivedAt) / 2;
+      // After a step or a suspend, the earlier exchanges would outvote the new ones.
+      const offsets = (known.get(coordinator) ?? []).filter((one) => clocksAgree(one, offset));
+      offsets.push(offset);
       if (offsets.length > EXCHANGES_KEPT) offsets.shift();
       known.delete(coordinator);
       known.set(coordinator, offsets);

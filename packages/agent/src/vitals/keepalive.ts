@@ -14,18 +14,20 @@ import type { Drained } from '../jobs/drained.ts';
 import type { Credential } from '../membership/credential.ts';
 import { AGENT_VERSION } from '../version.ts';
 import type { NetworkClock } from './clock.ts';
+import type { OwnClock } from './own-clock.ts';
 
 export interface KeepaliveOptions {
   readonly bus: Bus;
   readonly config: Pick<AgentConfig, 'network' | 'agent' | 'region'>;
   readonly intervalMs: number;
   readonly clock: NetworkClock;
+  readonly ownClock: Pick<OwnClock, 'now' | 'stepMs' | 'compare'>;
   readonly state: () => Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs'>;
   /** Check types that cannot run here. */
   readonly unsupported: readonly CheckType[];
   /** Names of the programs that checks of type `plugin` can run here. */
   readonly plugins: readonly string[];
-  readonly credential: Pick<Credential, 'claims' | 'take'>;
+  readonly credential: Pick<Credential, 'claims' | 'take' | 'noteAnswered'>;
   readonly drained: Pick<Drained, 'now' | 'update'>;
   /** Called when a coordinator answers after none did. */
   readonly onCoordinatorBack: () => void;
@@ -45,7 +47,7 @@ const TIMEOUT_MS = 1_500;
 const SKEW_LIMIT_MS = 1_000;
 
 export function startKeepalives(options: KeepaliveOptions): Keepalives {
-  const startedAt = formatTimestamp(Date.now());
+  const startedAt = formatTimestamp(options.ownClock.now());
   const report = reporter(options);
 
   async function beat(): Promise<void> {
@@ -56,6 +58,8 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
       const { coordinator } = reply;
       options.clock.measured(sentAt, receivedAt, parseTimestamp(reply.receivedAt), coordinator);
       report(true);
+      void options.ownClock.compare(parseTimestamp(reply.receivedAt));
+      options.credential.noteAnswered();
       options.drained.update(reply.drained);
       if (reply.credential !== undefined) await options.credential.take(reply.credential);
     } catch {
@@ -78,6 +82,7 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
 function compose(options: KeepaliveOptions, startedAt: string): Beat {
   const { network, agent, region } = options.config;
   const { claims } = options.credential;
+  const { stepMs } = options.ownClock;
   return {
     v: 1,
     network,
@@ -87,6 +92,7 @@ function compose(options: KeepaliveOptions, startedAt: string): Beat {
     sentAt: formatTimestamp(Date.now()),
     startedAt,
     skewMs: options.clock.skewMs(),
+    ...(stepMs === 0 ? {} : { stepMs }),
     ...options.state(),
     drained: options.drained.now,
     directJobs: true,

@@ -18,6 +18,7 @@ interface WitnessParts extends Pick<
   readonly bus: Bus;
   readonly signer: Signer;
   readonly logKey: NoteKey;
+  readonly now: () => number;
   readonly log: Logger;
 }
 
@@ -29,11 +30,10 @@ export interface RunningWitness {
 
 /** Throws `message.malformed` for a damaged state file, or `port.taken`. */
 export async function startWitness(parts: WitnessParts): Promise<RunningWitness> {
-  const { bus, network, agent, signer, logKey, witnessAddress, log } = parts;
+  const { bus, network, agent, signer, logKey, witnessAddress, now, log } = parts;
   const name = witnessName(network, agent);
   const file = join(parts.dataDirectory, 'witness.json');
   const memory = await readMemory(file);
-  const now = (): number => Date.now();
   const witness = new Witness({ agent, name, signer, logKey, memory, file, now, log });
   const http = witnessAddress === null ? null : await serveWitness(witness, witnessAddress, log);
   const seen = new Seen(logKey, noteKeyOf(name, 'cosignature', signer.publicKey));

@@ -40,6 +40,8 @@ export class AgentRoster {
   readonly #revocations: Revocations;
   /** Called when an enrolled agent lacks the definitions of these monitors. */
   onMissingChecks: ((agent: string, monitors: readonly string[]) => void) | null = null;
+  /** Called with each keepalive of an enrolled agent, and the time when it came. */
+  onKeepalive: ((beat: Beat, nowMs: number) => void) | null = null;
   #subscription: { unsubscribe(): void } | null = null;
   #timer: NodeJS.Timeout | null = null;
 
@@ -57,6 +59,7 @@ export class AgentRoster {
         const now = clock();
         const standing = this.#revocations.standingOf(beat);
         if (standing !== 'revoked') this.#note(beat, now);
+        if (standing === 'enrolled') this.onKeepalive?.(beat, now);
         if (standing === 'enrolled' && beat.missingChecks !== undefined) {
           this.onMissingChecks?.(beat.agent, beat.missingChecks);
         }
@@ -107,7 +110,8 @@ export class AgentRoster {
 
   isAlive(agent: string): boolean {
     const status = this.#statuses.get(agent);
-    return status !== undefined && this.#parts.clock() - status.lastSeenAtMs <= LOST_AFTER_MS;
+    // A status that was loaded at the start may be from a clock that was ahead.
+    return Math.abs(this.#parts.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
   }
 
   /** Whether the agent is online and has confirmed that it is drained. */

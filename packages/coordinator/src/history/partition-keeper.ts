@@ -1,15 +1,15 @@
 /** Creates partitions in advance and drops expired ones, at startup and then hourly. */
 import type { Logger } from 'pino';
-import type { Clock } from '../runtime/clock.ts';
+import type { Clocks } from '../runtime/clock.ts';
 import { applyRetention, archiveLog, type Retention } from './retention.ts';
+import { selectOldestPending } from './retention-table.ts';
 import type { Database } from '../store/database.ts';
-import { DAY_MS, ensurePartitions, rewriteSparse } from '../store/partitions.ts';
+import { DAY_MS, ensurePartitions, rewriteSparse, selectWholeSince } from '../store/partitions.ts';
 
 const EVERY_MS = 3_600_000;
 
-export interface PartitionKeeperParts {
+export interface PartitionKeeperParts extends Clocks {
   readonly database: Database;
-  readonly clock: Clock;
   readonly log: Logger;
   readonly retention: Retention;
 }
@@ -29,10 +29,11 @@ export class PartitionKeeper {
     await this.#makeAhead();
     this.#dropping = this.#drop();
     this.#timer = setInterval(() => {
-      this.#makeAhead().catch((error: unknown) => {
-        log.error({ err: error }, 'cannot create upcoming partitions');
-      });
-      this.#dropping = this.#dropping.then(() => this.#drop()).then(() => this.#archive());
+      this.#dropping = this.#dropping
+        .then(() => this.#makeAhead())
+        .catch((error: unknown) => log.error({ err: error }, 'cannot create upcoming partitions'))
+        .then(() => this.#drop())
+        .then(() => this.#archive());
     }, EVERY_MS);
   }
 
@@ -57,12 +58,13 @@ export class PartitionKeeper {
 
   /** Partitions that are in use are retried in an hour. */
   async #drop(): Promise<void> {
-    const { database, clock, log, retention } = this.#parts;
+    const { database, settled, log, retention } = this.#parts;
     try {
-      const partitions = await applyRetention(database, retention, clock());
+      const pending = await selectOldestPending(database, await selectWholeSince(database));
+      const partitions = await applyRetention(database, retention, settled(), pending);
       if (partitions > 0) log.info({ partitions }, 'dropped expired data');
       // Packing leaves free space that a past day's partition never reuses.
-      const yesterday = Math.floor(clock() / DAY_MS) - 1;
+      const yesterday = Math.floor(settled() / DAY_MS) - 1;
       await rewriteSparse(database, 'result', yesterday);
       await rewriteSparse(database, 'round', yesterday);
     } catch (error) {

@@ -17,6 +17,7 @@ import {
   firstUuidOf,
   isInDefault,
   lockForDrop,
+  lockPartitions,
   selectExpired,
   type PartitionedTable,
 } from '../store/partitions.ts';
@@ -29,6 +30,7 @@ import {
   keepRounds,
   selectNeededRounds,
   sweepCheckpoints,
+  type Pending,
 } from './retention-table.ts';
 
 /** Retention periods in days. Daily rollups and incident evidence are kept permanently. */
@@ -58,11 +60,15 @@ const firstKeptDay = (nowMs: number, days: number): number => Math.floor(nowMs /
 export const firstKeptMs = (nowMs: number, days: number): number =>
   firstKeptDay(nowMs, days) * DAY_MS;
 
-/** Returns how many partitions were dropped. Several coordinators can run it concurrently. */
+/**
+ * Returns how many partitions were dropped. Days with `pending` work wait for a later run.
+ * Several coordinators can run it concurrently.
+ */
 export async function applyRetention(
   database: Database,
   { rawDays, minuteDays, hourDays, deliveryDays }: Retention,
   nowMs: number,
+  pending: Pending = {},
 ): Promise<number> {
   const expiries = [
     { table: 'result', days: rawDays },
@@ -75,11 +81,13 @@ export async function applyRetention(
     { table: 'traffic_step', days: minuteDays },
     { table: 'traffic_hour', days: hourDays },
   ] as const;
+  const cutoffDay = (table: PartitionedTable, days: number): number =>
+    Math.min(firstKeptDay(nowMs, days), firstKeptDay(pending[table] ?? Infinity, 1));
   let dropped = 0;
   for (const { table, days } of expiries) {
-    dropped += await expire(database, table, firstKeptDay(nowMs, days));
+    dropped += await expire(database, table, cutoffDay(table, days));
   }
-  await deleteDueHours(database, firstKeptMs(nowMs, rawDays));
+  await deleteDueHours(database, cutoffDay('round', rawDays) * DAY_MS);
   // Allow an extra day, because these rows are dated by the database's clock.
   const beforeMs = (days: number): number => firstKeptMs(nowMs, days + 1);
   await inParts(database, ROWS_AT_ONCE, (tx, n) => deleteBatches(tx, beforeMs(rawDays), n));
@@ -102,14 +110,16 @@ async function expire(
   let dropped = 0;
   for (const day of await selectExpired(database, table, cutoffDay)) {
     await underLock(database, async (tx) => {
+      await lockPartitions(tx, table);
       await keepEvidence(tx, table, day + 1, day * DAY_MS);
       await lockForDrop(tx, table);
       await dropPartition(tx, table, day);
     });
     dropped += 1;
   }
+  if (!(await isInDefault(database, table, cutoffDay))) return dropped;
   await underLock(database, async (tx) => {
-    if (!(await isInDefault(tx, table, cutoffDay))) return;
+    await lockPartitions(tx, table);
     await keepEvidence(tx, table, cutoffDay, 0);
     await deleteFromDefault(tx, table, cutoffDay);
   });

@@ -10,6 +10,8 @@ export interface Registration {
 
 /** How long rows of dead coordinators are kept. */
 const FORGET_AFTER = '1 day';
+/** Less delays a takeover by no more than this. */
+const STRETCHED_BY = '20 seconds';
 
 /** Creates or renews a coordinator's registration, with its broker state. */
 export async function register(
@@ -39,6 +41,17 @@ export async function evictNamesakes(db: Queryable, { id, name }: Registration):
     [id, name],
   );
   return rowCount ?? 0;
+}
+
+/** Shortens registrations and leases that a step back of the database's clock has stretched. */
+export async function shortenStretched(db: Queryable, ttlSeconds: number): Promise<void> {
+  const full = 'clock_timestamp() + make_interval(secs => $1)';
+  const isStretched = `expires_at > ${full} + interval '${STRETCHED_BY}'`;
+  await db.query(
+    `with registrations as (update coordinator set expires_at = ${full} where ${isStretched})
+     update shard set expires_at = ${full} where ${isStretched}`,
+    [ttlSeconds],
+  );
 }
 
 /** For a graceful shutdown. */
@@ -78,7 +91,7 @@ export async function selectBrokerStates(
 export async function forgetDeadCoordinators(db: Queryable): Promise<void> {
   await db.query(
     `with gone as (
-       delete from coordinator where expires_at < now() - interval '${FORGET_AFTER}' returning id)
+       delete from coordinator where expires_at < clock_timestamp() - interval '${FORGET_AFTER}' returning id)
      delete from turn using gone where coordinator = gone.id`,
   );
 }

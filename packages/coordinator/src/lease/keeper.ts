@@ -28,6 +28,7 @@ import {
   forgetDeadCoordinators,
   register,
   selectLiveCoordinators,
+  shortenStretched,
   type Registration,
 } from './coordinators-table.ts';
 import type { Database } from '../store/database.ts';
@@ -141,6 +142,7 @@ export class LeaseKeeper {
     await register(database, me, brokerLink.at(askedAt), ttlSeconds);
     const owned = await renewShards(database, me.id, ttlSeconds);
     this.#renewed(askedAt);
+    if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
     const live = await selectLiveCoordinators(database, ttlSeconds, ttlSeconds * LIVE);
     const { leases, nowMs } = await selectLeases(database);
     this.#shardCount = leases.length;

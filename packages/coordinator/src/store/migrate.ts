@@ -14,7 +14,7 @@ const DIRECTORY = new URL('../../migrations/', import.meta.url);
  * to a newer version, and writing to it could lose data.
  */
 export async function migrate(database: Database): Promise<string[]> {
-  const files = (await readdir(DIRECTORY)).filter((name) => name.endsWith('.sql')).toSorted();
+  const files = await migrationFiles();
   return database.transaction(async (tx) => {
     await lock(tx, 'migrations');
     await tx.query(
@@ -30,6 +30,17 @@ export async function migrate(database: Database): Promise<string[]> {
     }
     return missing;
   });
+}
+
+async function migrationFiles(): Promise<string[]> {
+  return (await readdir(DIRECTORY)).filter((name) => name.endsWith('.sql')).toSorted();
+}
+
+/** The tables that migrations create. The database may hold others. */
+export async function ownTables(): Promise<string[]> {
+  const files = await migrationFiles();
+  const texts = await Promise.all(files.map((name) => readFile(new URL(name, DIRECTORY), 'utf8')));
+  return texts.join('\n').match(/(?<=^create (?:unlogged )?table )\w+/gm) ?? [];
 }
 
 /**

@@ -102,7 +102,7 @@ export async function selectChangedMonitors(
     `select m.id, m.revision,
             m.deleted_at is null and (r.definition ->> 'enabled')::boolean as there,
             extract(epoch from t.now) * 1000 as now
-       from (select clock_timestamp() as now) as t
+       from (select now() as now) as t
        left join (monitor m
          join monitor_revision r on r.monitor = m.id and r.revision = m.revision)
          on m.shard = any($1::smallint[]) and m.updated_at >= $2`,

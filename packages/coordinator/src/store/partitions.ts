@@ -78,14 +78,13 @@ async function makePartition(tx: Queryable, partitioned: Partitioned, day: numbe
   const { table, key, days } = partitioned;
   const name = partitionName(partitioned, day);
   const [from, to] = [bound(partitioned, day), bound(partitioned, day + days)];
-  // A backup can hold its locks for hours, and writers would queue behind us.
-  await limitLockWait(tx);
-  // Serialise on the lock that ATTACH needs, then check whether another process got there first.
-  await tx.query(`lock table only ${table} in share update exclusive mode`);
+  await lockPartitions(tx, table);
+  // Another process may have got there first.
   if (await isThere(tx, name)) return;
   await tx.query(`create table ${name} (like ${table} including all)`);
-  // Block inserts into the default partition between the move and the commit.
-  await tx.query(`lock table ${table}_default in share row exclusive mode`);
+  // Block inserts between the move and the commit. ATTACH needs this mode, and raising a weaker
+  // one would deadlock with a transaction that has read the table and then writes to it.
+  await tx.query(`lock table ${table}_default in access exclusive mode`);
   await tx.query(
     `with moved as (
        delete from ${table}_default where ${key} >= '${from}' and ${key} < '${to}' returning *)
@@ -112,11 +111,35 @@ export async function selectExpired(
   return rows.map(({ day }) => day).filter((day) => day + days <= cutoffDay);
 }
 
+/** Since when raw rows and minutes are all there, for that day and the one before, in ms. */
+export async function selectWholeSince(db: Queryable): Promise<number> {
+  const { rows } = await db.query<{ day: number | null }>(
+    `select max(day) as day
+       from (select min(to_date(right(relname, 8), 'YYYYMMDD')) - date '1970-01-01' as day
+               from pg_inherits join pg_class on pg_class.oid = inhrelid
+              where inhparent = any ($1::regclass[]) and relname ~ '_[0-9]{8}$'
+              group by inhparent) as oldest`,
+    [['result', 'round', 'round_block', 'rollup_minute', 'verdict_minute']],
+  );
+  return ((rows[0]?.day ?? LAST_DAY) + 1) * DAY_MS;
+}
+
+const LAST_DAY = 1_000_000;
+
 /** A waiting DROP or ATTACH blocks other queries, so give up early and retry later. */
 const LOCK_TIMEOUT_MS = 2_000;
 
 async function limitLockWait(tx: Queryable): Promise<void> {
   await tx.query(`set local lock_timeout = ${LOCK_TIMEOUT_MS}`);
+}
+
+/**
+ * The first lock of whatever creates or drops a table's partitions, so that the two cannot deadlock.
+ * It blocks no query. Fails if it is not available soon: a backup can hold its locks for hours.
+ */
+export async function lockPartitions(tx: Queryable, table: string): Promise<void> {
+  await limitLockWait(tx);
+  await tx.query(`lock table only ${table} in share update exclusive mode`);
 }
 
 /** Takes an exclusive lock, or fails if it is not available soon. */

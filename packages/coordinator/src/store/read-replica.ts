@@ -7,6 +7,7 @@ import type { Clock } from '../runtime/clock.ts';
 import type { Closing } from '../runtime/closing.ts';
 import { Repeater } from '../runtime/repeater.ts';
 import { openDatabase, type Database, type Queryable } from './database.ts';
+import { onNetworkTime } from './network-time.ts';
 
 export interface ReplicaParts {
   readonly database: Database;
@@ -65,7 +66,8 @@ export class ReadReplica implements Queryable {
 
   async #findProblem(): Promise<string | null> {
     const { database, clock } = this.#parts;
-    this.#replica ??= await openDatabase({ url: this.#url });
+    const time = { clock, settled: clock, isDatabaseOff: false };
+    this.#replica ??= onNetworkTime(await openDatabase({ url: this.#url }), time);
     const atMs = clock();
     const primary = await selectPosition(database);
     const replica = await selectPosition(this.#replica);

@@ -13,6 +13,7 @@ export const NOTICE_TOPICS = [
   'quarantine.withheld',
   'fleet.held',
   'credential.ending',
+  'clock.wrong',
   'log.refused',
   'timestamp.failing',
   'report.failing',

@@ -15,6 +15,8 @@ export const Beat = Strict({
   startedAt: Timestamp,
   /** Agent's clock minus coordinator's, from the last exchange; null before the first. */
   skewMs: Nullable(Type.Integer()),
+  /** How far `sentAt`, by the system clock, is ahead of the time that the agent signs; absent for 0. */
+  stepMs: Type.Optional(Type.Integer()),
   queued: Count,
   spooledBatches: Count,
   loopDelayUs: Micros,

@@ -10,6 +10,7 @@
 import type { Logger } from 'pino';
 import { DAY_MS } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../fleet/keyrings.ts';
+import type { Clock } from '../../runtime/clock.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { SYSTEM } from '../../store/audit.ts';
 import type { ReportKey } from '../report-key.ts';
@@ -37,6 +38,7 @@ interface ReporterParts extends Omit<ReportingParts, 'signer'> {
   readonly reportKey: Pick<ReportKey, 'inForce'>;
   readonly secretBox: SecretBox;
   readonly log: Logger;
+  readonly settled: Clock;
 }
 
 export class MonthlyReporter extends PeriodicTask<ReporterParts> {
@@ -63,9 +65,9 @@ export class MonthlyReporter extends PeriodicTask<ReporterParts> {
   }
 
   async #advance(sla: StoredSla): Promise<void> {
-    const { database, clock, reportKey } = this.parts;
+    const { database, clock, settled, reportKey } = this.parts;
     const { monitor, revision, next: period } = sla;
-    const settledMs = clock() - SETTLE_MS;
+    const settledMs = settled() - SETTLE_MS;
     for (let fromMs = sla.savedUntilMs; fromMs + DAY_MS <= settledMs; fromMs += DAY_MS) {
       const day = { fromMs, toMs: fromMs + DAY_MS };
       await insertDay(database, monitor, day, await measureRounds(database, monitor, day));

@@ -6,6 +6,7 @@
  * reloaded or been cut off gets it too.
  */
 import { connectionLister, type Bus, type Revoker } from '@trustmonitor/bus';
+import { clocksAgree } from '@trustmonitor/timeouts/clock';
 import type { KeyRings } from '../keyrings.ts';
 import { EXPOSED_MS, Revocations } from '../revocations.ts';
 import { BrokerConnections } from './connections.ts';
@@ -13,7 +14,7 @@ import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
 import { PeriodicTask, type TaskParts } from '../../lease/periodic-task.ts';
 
 /** The interval without recent revocations. */
-const IDLE_EVERY_MS = 60_000;
+const IDLE_EVERY_MS = 30_000;
 const NO_KEYS =
   'nats-operator.nk and nats-system.nk are not beside TM_NATS_ACCOUNT_SEED_FILE (see docs/keys.md)';
 
@@ -30,6 +31,8 @@ export class BrokerAccess extends PeriodicTask<Parts> {
   protected readonly schedule = { everyMs: 1_000 };
   protected readonly failure = 'revoked agents cannot be disconnected from the broker';
   readonly connections = new BrokerConnections();
+  /** How far the broker's clock is ahead; 0 while it agrees. */
+  offsetMs = 0;
   readonly #revocations: Revocations;
   readonly #askServers: () => void;
   #revoked: ReadonlyMap<string, number> = new Map();
@@ -41,9 +44,11 @@ export class BrokerAccess extends PeriodicTask<Parts> {
   constructor(parts: Parts) {
     super(parts);
     this.#revocations = new Revocations(parts);
-    this.#askServers = connectionLister(parts.bus, parts.client, (listed) =>
-      this.connections.note(listed),
-    );
+    this.#askServers = connectionLister(parts.bus, parts.client, (listed, brokerMs) => {
+      this.connections.note(listed);
+      const offsetMs = brokerMs - parts.clock();
+      if (!Number.isNaN(offsetMs)) this.offsetMs = clocksAgree(offsetMs, 0) ? 0 : offsetMs;
+    });
   }
 
   override async stop(): Promise<void> {
@@ -69,7 +74,7 @@ export class BrokerAccess extends PeriodicTask<Parts> {
       this.#revoked.size > 0 ||
       this.#revocations.isAnyExposed() ||
       this.#loaded.version !== keyRings.ring.version ||
-      this.#loaded.atMs + IDLE_EVERY_MS < clock()
+      Math.abs(clock() - this.#loaded.atMs) > IDLE_EVERY_MS
     );
   }
 

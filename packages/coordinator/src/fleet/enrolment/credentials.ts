@@ -23,52 +23,65 @@ export interface CredentialParts {
   readonly accountSeed: string;
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly clock: Clock;
+  /** Credentials expire by the broker's clock, which is this far ahead. */
+  readonly broker: { readonly offsetMs: number };
   readonly log: Logger;
 }
 
 export class Credentials {
   readonly #parts: CredentialParts;
   /** Issued for the agent's next keepalive, by agent. */
-  readonly #ready = new Map<string, { readonly nkey: string; readonly text: string }>();
+  readonly #ready = new Map<string, { nkey: string; text: string; expiresAtMs: number }>();
 
   constructor(parts: CredentialParts) {
     this.#parts = parts;
   }
 
+  get brokerOffsetMs(): number {
+    return this.#parts.broker.offsetMs;
+  }
+
   issue(agent: string, region: string, nkey: string): Promise<string> {
-    const { accountSeed, clock } = this.#parts;
+    const { accountSeed } = this.#parts;
     const user: BrokerUser = {
       nkey,
       name: agent,
       ...agentPermissions(agent, region),
-      expiresAtMs: clock() + CREDENTIAL_MS,
+      expiresAtMs: this.#brokerNowMs() + CREDENTIAL_MS,
     };
     return issueCredential(accountSeed, user);
   }
 
   /** A renewed credential, if one is due. It is issued in the background, for the next keepalive. */
   forBeat({ agent, region, credential }: Beat): string | undefined {
-    const { keyRings, clock } = this.#parts;
+    const { keyRings } = this.#parts;
     if (credential === undefined || !keyRings.ring.hasAgent(agent)) return undefined;
-    const leftMs = parseTimestamp(credential.expiresAt) - clock();
-    if (!(leftMs < RENEW_BEFORE_MS)) {
+    if (!this.#isDue(parseTimestamp(credential.expiresAt))) {
       this.#ready.delete(agent);
       return undefined;
     }
     const ready = this.#ready.get(agent);
-    if (ready?.nkey === credential.nkey) return ready.text;
+    if (ready?.nkey === credential.nkey && !this.#isDue(ready.expiresAtMs)) return ready.text;
     void this.#prepare(agent, region, credential.nkey);
     return undefined;
   }
 
+  #brokerNowMs(): number {
+    return this.#parts.clock() + this.brokerOffsetMs;
+  }
+
+  /** One that lasts too long was issued while a clock was ahead. */
+  #isDue(expiresAtMs: number): boolean {
+    const leftMs = expiresAtMs - this.#brokerNowMs();
+    return leftMs < RENEW_BEFORE_MS || leftMs > 3 * CREDENTIAL_MS;
+  }
+
   async #prepare(agent: string, region: string, nkey: string): Promise<void> {
-    const { log, clock } = this.#parts;
+    const { log } = this.#parts;
+    const expiresAtMs = this.#brokerNowMs() + CREDENTIAL_MS;
     try {
-      this.#ready.set(agent, { nkey, text: await this.issue(agent, region, nkey) });
-      log.info(
-        { agent, expiresAt: formatTimestamp(clock() + CREDENTIAL_MS) },
-        'credential renewed',
-      );
+      this.#ready.set(agent, { nkey, expiresAtMs, text: await this.issue(agent, region, nkey) });
+      log.info({ agent, expiresAt: formatTimestamp(expiresAtMs) }, 'credential renewed');
     } catch (error) {
       log.error({ err: error, agent }, 'cannot issue a credential');
     }

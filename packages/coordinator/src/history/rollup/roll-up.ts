@@ -20,7 +20,7 @@ import { unpackFor } from '../packing/pack.ts';
 import type { Retention } from '../retention.ts';
 import { FULL_SPEED, repeatStep, runStep, type Pace } from '../steps.ts';
 import type { Database, Queryable } from '../../store/database.ts';
-import { DAY_MS } from '../../store/partitions.ts';
+import { DAY_MS, selectWholeSince } from '../../store/partitions.ts';
 import { rollMinutesByMeasurement, rollUpByMeasurement } from './measurements-table.ts';
 import { deleteNotes, selectDirtyMinutes, takeDue } from './queue-table.ts';
 import {
@@ -69,7 +69,9 @@ export async function rollUpMinutes(
   nowMs: number,
   pace: Pace,
 ): Promise<number> {
-  const since = new Date(Math.floor(nowMs / DAY_MS - Math.min(rawDays, minuteDays) + 1) * DAY_MS);
+  const keptSinceMs = Math.floor(nowMs / DAY_MS - Math.min(rawDays, minuteDays) + 1) * DAY_MS;
+  // Retention may be behind the clock, as after a week switched off.
+  const since = new Date(Math.min(keptSinceMs, await selectWholeSince(database)));
   const before = new Date(Math.floor((nowMs - MINUTE_SETTLES_MS) / MINUTE_MS) * MINUTE_MS);
   const range = { since, before, until: new Date(nowMs + DAY_MS) };
   let written = 0;

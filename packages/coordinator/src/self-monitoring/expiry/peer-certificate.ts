@@ -14,7 +14,11 @@ export interface Peer {
 }
 
 /** A server's chain, which is not verified; null without TLS. Rejects on timeout. */
-export async function certificateChain({ host, port, greeting }: Peer): Promise<X509Certificate[] | null> {
+export async function certificateChain({
+  host,
+  port,
+  greeting,
+}: Peer): Promise<X509Certificate[] | null> {
   const socket = connectTcp({ host, port });
   // Aborts any of the waits below.
   const limit = setTimeout(() => socket.destroy(new Error('no answer in time')), LIMIT_MS);

@@ -43,6 +43,7 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'quarantine.withheld': 'Enough regions are available again',
   'fleet.held': 'The fleet-wide change is over, and incidents open as usual',
   'credential.ending': 'Certificates and keys were renewed',
+  'clock.wrong': 'Clocks agree again',
   'log.refused': 'Witnesses cosign the transparency log again',
   'timestamp.failing': 'Time-stamps work again',
   'report.failing': 'Monthly reports are signed and sent again',
@@ -50,12 +51,13 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
 
 /** One message for each topic that started to fail, and one for each that recovered. */
 export function messagesOf(
-  { notify, ended }: Evaluation,
+  { notify, ended, failing }: Evaluation,
   unknown: Unknown & UnknownDetail,
   nowMs: number,
   apiUrl: string,
 ): (NoticeMessage | MonitoringMessage)[] {
-  const recovered = ended.filter(({ isNotified }) => isNotified);
+  const replaced = new Set(failing.flatMap(({ replaces = [] }) => replaces));
+  const recovered = ended.filter(({ isNotified, subject }) => isNotified && !replaced.has(subject));
   const isAboutMonitors = [...notify, ...recovered].some(({ topic }) => topic === UNKNOWN_MONITORS);
   return [
     ...failingMessages(notify, nowMs, apiUrl),
@@ -96,7 +98,7 @@ export function failingMessages(
   return byTopic(some).map(([topic, about]) => ({
     type: 'monitoring.failing',
     ...common(topic, about, nowMs, apiUrl),
-    summary: about.map(({ detail }) => detail).join('; '),
+    summary: [...new Set(about.map(({ detail }) => detail))].join('; '),
   }));
 }
 

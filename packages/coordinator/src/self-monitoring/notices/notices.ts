@@ -36,6 +36,8 @@ export interface Trouble extends Key {
   readonly isConfirmed?: boolean;
   /** Shown but not notified, because another notification covers it. */
   readonly isQuiet?: boolean;
+  /** Earlier subjects of the same problem, whose end is no recovery. */
+  readonly replaces?: readonly string[];
   /** How much is affected, so that a small lasting problem does not hide a large new one. */
   readonly size?: number;
 }

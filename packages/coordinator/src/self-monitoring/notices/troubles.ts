@@ -1,6 +1,7 @@
 /** Finds the current problems of the monitoring itself. */
 import type { Bus } from '@trustmonitor/bus';
 import { isPush, type QuarantineReason } from '@trustmonitor/protocol';
+import { clockSentences, type ComparedClocks } from '../../clocks/index.ts';
 import type { KeyRings } from '../../fleet/keyrings.ts';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../fleet/lost.ts';
 import type { Queryable } from '../../store/database.ts';
@@ -37,6 +38,7 @@ export interface TroubleParts {
   /** Expiring certificates and keys, if they are tracked. */
   readonly endings?: { readonly known: readonly Ending[] };
   readonly timestampUrls?: readonly string[];
+  readonly clocks?: ComparedClocks;
 }
 
 /** Lists causes before their consequences. `known`: the open notices. */
@@ -60,6 +62,7 @@ export async function findTroubles(
   const givenUp = await selectGivenUp(database, new Date(nowMs - GIVEN_UP_FOR_MS));
   return [
     ...(await brokerTroubles(parts, known, lost, drained)).filter(isNews),
+    ...wrongClocks(parts, nowMs),
     ...withheldRegions([...quarantine.values()], nowMs),
     ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
     ...heldFleet(held),
@@ -74,6 +77,11 @@ export async function findTroubles(
       return { topic: 'outbox.growing', subject: channel, detail, blinds: false };
     }),
   ];
+}
+
+function wrongClocks({ clocks }: TroubleParts, nowMs: number): Trouble[] {
+  const found = clocks === undefined ? [] : clockSentences(clocks, nowMs);
+  return found.map((one) => ({ topic: 'clock.wrong', ...one, blinds: false }));
 }
 
 function lostMessages({ channel, messages, error }: GivenUp): Trouble {
@@ -167,15 +175,18 @@ function heldFleet(held: readonly HeldFleet[]): Trouble[] {
   return [{ topic: 'fleet.held', subject: '', detail, blinds: false, isConfirmed: true }];
 }
 
-/** One notice per threshold passed, so that each is notified. */
+/** The notice of each threshold replaces that of the one before, so that each is notified. */
 function endingSoon(endings: readonly Ending[], nowMs: number): Trouble[] {
-  return endings.flatMap((ending) => {
+  return endings.flatMap((ending): Trouble[] => {
     const at = new Date(ending.endsAtMs).toISOString().slice(0, 10);
     const detail = `The ${ending.name} ${ending.endsAtMs <= nowMs ? 'expired' : 'expires'} on ${at}`;
-    return stepsPassed(ending, nowMs).map((days): Trouble => {
-      const subject = `${ending.name}, ${days === 1 ? '1 day' : `${days} days`}`;
-      return { topic: 'credential.ending', subject, detail, blinds: false, isConfirmed: true };
-    });
+    const replaces = stepsPassed(ending, nowMs).map(
+      (days) => `${ending.name}, ${days === 1 ? '1 day' : `${days} days`}`,
+    );
+    const subject = replaces.pop();
+    if (subject === undefined) return [];
+    const topic = 'credential.ending';
+    return [{ topic, subject, detail, replaces, blinds: false, isConfirmed: true }];
   });
 }
 

@@ -1,17 +1,27 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createClock } from '../../src/runtime/clock.ts';
+import { SteadyClock } from '../src/steady-clock.ts';
 
 /** A wall clock and a monotonic one that a test moves. */
 function clocks(startMs = 1_700_000_000_000) {
   let wall = startMs;
   let monotonic = 5_000;
-  const clock = createClock(
-    () => wall,
-    () => monotonic,
-  );
+  let asleep = 0;
+  let boot = 'first';
+  const steady = new SteadyClock({
+    wall: () => wall,
+    monotonic: () => monotonic,
+    uptime: () => monotonic + asleep,
+    boot: () => boot,
+  });
   return {
-    clock,
+    steady,
+    clock: () => steady.now(),
+    suspend: (ms: number) => {
+      wall += ms;
+      asleep += ms;
+    },
+    reboot: () => (boot = 'second'),
     /** Time passes for both. */
     pass: (ms: number) => {
       wall += ms;
@@ -63,17 +73,29 @@ test('slews a small step by at most 10%', () => {
 });
 
 test('catches up immediately after a suspend', () => {
-  const { clock, step, wall } = clocks();
-  step(8 * 3_600_000);
+  const { clock, suspend, wall } = clocks();
+  suspend(8 * 3_600_000);
   expect(clock()).toBe(wall());
 });
 
-test('converges within twenty minutes after a ten-minute step back', () => {
-  const { clock, pass, step, wall } = clocks();
-  step(-600_000);
-  for (let minute = 0; minute < 20; minute++) {
-    pass(60_000);
-    clock();
-  }
-  expect(clock()).toBe(wall());
+test.each([-3_600_000, 250_000_000_000])('reports a step of %d ms, and does not follow', (ms) => {
+  const { steady, clock, pass, step, suspend } = clocks();
+  const before = clock();
+  step(ms);
+  pass(600_000);
+  expect([clock() - before, steady.stepMs]).toEqual([600_000, ms]);
+  suspend(600_000);
+  expect([clock() - before, steady.stepMs]).toEqual([1_200_000, ms]);
+  step(-ms);
+  expect([clock() - before, steady.stepMs]).toEqual([1_200_000, 0]);
+});
+
+test('an anchor gives the time until the next boot', () => {
+  const { steady, pass, step, reboot } = clocks();
+  const anchor = steady.anchor();
+  step(1e11);
+  pass(7_000);
+  expect(steady.reckon(anchor)).toBe(anchor.atMs + 7_000);
+  reboot();
+  expect(steady.reckon(anchor)).toBeNull();
 });
