@@ -8,7 +8,8 @@ import { randomInt } from 'node:crypto';
 import { isIP } from 'node:net';
 import { ProbeFailure, toProbeFailure } from '../failure.ts';
 import { rcodeOf } from './dns-answers.ts';
-import { askNameServer, type NameServer, type Question } from './name-server.ts';
+import { splitPort } from './host-name.ts';
+import { askNameServer, type Question } from './name-server.ts';
 
 const NEXT_SERVER_AFTER_MS = 1_000;
 
@@ -59,7 +60,7 @@ async function askOne(
   signal: AbortSignal,
 ): Promise<string[]> {
   const question = { id: randomInt(65_536), name, type };
-  const { packet } = await askNameServer(parseServer(server), question, 'auto', signal).catch(
+  const { packet } = await askNameServer(splitPort(server), question, 'auto', signal).catch(
     (error: unknown) => {
       throw asLookupFailure(toProbeFailure(error), name);
     },
@@ -84,10 +85,3 @@ function asLookupFailure(failure: ProbeFailure, name: string): ProbeFailure {
 /** If the local resolver is down, that says nothing about the name. */
 const unreachable = (): ProbeFailure =>
   new ProbeFailure('dns_failure', 'this agent cannot reach its name servers', 'network');
-
-/** `192.0.2.1`, `192.0.2.1:53`, `2001:db8::1` or `[2001:db8::1]:53`. */
-function parseServer(text: string): NameServer {
-  if (isIP(text) !== 0) return { address: text, port: 53 };
-  const [, address = text, port = '53'] = /^\[?(.*?)\]?(?::(\d+))?$/.exec(text) ?? [];
-  return { address, port: Number(port) };
-}
