@@ -72,6 +72,7 @@ export async function writeKeys(folder: string, enrolled: readonly Enrolled[], s
     coordinatorEnv: {
       TM_NATS_SEED_FILE: path('nats.seed'),
       TM_REPORT_KEY_FILE: path('report.pem'),
+      TM_RDAP_BOOTSTRAP_URL: 'off',
       TM_LOG_KEY_FILE: path('log.pem'),
       TM_PUSH_KEY_FILE: path('push.pem'),
       TM_ENROLMENT_KEY_FILE: path('enrolment.pem'),

@@ -1,7 +1,7 @@
 export type { Attempt, Probe, ProbeContext, ResolverSettings } from './probe.ts';
 export { createGuard, type Guard } from './guard.ts';
 export { whyNoPing } from './net/ping.ts';
-export { reverseName } from './net/host-name.ts';
+export { registeredDomain, reverseName } from './net/host-name.ts';
 export { emptyPhases } from './observation.ts';
 export { readPlugins, type Plugin, type Plugins } from './plugins/catalogue.ts';
 export { createPluginHost, type PluginHost } from './plugins/host.ts';

@@ -14,6 +14,7 @@ export async function warningSamples(sql: Sql) {
     [ID],
   );
   return {
+    'GET /v1/domains': () => ({ path: '/v1/domains', status: 200 }),
     'GET /v1/warnings': () => ({ path: '/v1/warnings?state=open&monitor=shown', status: 200 }),
     'POST /v1/warnings/{id}/ack': () => ({ path: `/v1/warnings/${ID}/ack`, status: 200, body: {} }),
     'GET /v1/warnings/{id}': () => ({ path: `/v1/warnings/${ID}`, status: 200 }),

@@ -54,6 +54,16 @@ export function isPublicName(name: string): boolean {
   return isIcann === true || RESERVED.has(publicSuffix ?? '');
 }
 
+/**
+ * The domain that someone registered for `host`. Null for addresses, private and reserved names
+ * (RFC 2606), and names below a provider's domain, such as `shop.github.io`.
+ */
+export function registeredDomain(host: string): string | null {
+  const { domain, isIcann } = parse(domainToASCII(host), { allowPrivateDomains: true });
+  if (isIcann !== true || domain === null) return null;
+  return /^example\.(?:com|net|org)$|\.(?:arpa|onion)$/.test(domain) ? null : domain;
+}
+
 /** The name to query: punycode, or the reverse name for a PTR lookup of an address. */
 export function questionName(host: string, recordType: string): string {
   if (recordType === 'PTR' && isIP(host) !== 0) return reverseName(host);

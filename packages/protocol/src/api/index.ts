@@ -6,6 +6,7 @@ export * from './bulk.ts';
 export * from './channels.ts';
 export * from './checks.ts';
 export * from './deployments.ts';
+export * from './domains.ts';
 export * from './drain.ts';
 export * from './enrolment.ts';
 export * from './events.ts';

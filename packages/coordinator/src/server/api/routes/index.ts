@@ -1,6 +1,7 @@
 /** Every resource of the API. A new one is a file here and a line below. */
 import type { ApiContext, Router } from '../context.ts';
 import type { Guard } from '../defence/guard.ts';
+import { domainRoutes } from '../../../domains/routes.ts';
 import { warningRoutes } from '../../../warnings/routes.ts';
 import { auditRoutes } from './audit.ts';
 import { banRoutes } from './bans.ts';
@@ -75,6 +76,7 @@ export const ROUTES: readonly Routes[] = [
   incidentRoutes,
   incidentActionRoutes,
   warningRoutes,
+  domainRoutes,
   proofLinkRoutes,
   maintenanceRoutes,
   channelRoutes,

@@ -1,0 +1,93 @@
+/** Asks a domain's registry about its registration (RFC 9082, 9083), found through RFC 9224. */
+import { outbound } from '@trustmonitor/outbound';
+import { DAY_MS } from '@trustmonitor/protocol';
+import { withTimeLimit } from '@trustmonitor/timeouts';
+import Type from 'typebox';
+import { Value } from 'typebox/value';
+
+const TIMEOUT_MS = 10_000;
+const MAX_BYTES = 1_048_576;
+
+const Bootstrap = Type.Object({ services: Type.Array(Type.Array(Type.Array(Type.String()))) });
+const Domain = Type.Object({
+  objectClassName: Type.Literal('domain'),
+  status: Type.Optional(Type.Array(Type.String())),
+  events: Type.Optional(
+    Type.Array(
+      Type.Object({
+        eventAction: Type.Optional(Type.String()),
+        eventDate: Type.Optional(Type.String()),
+      }),
+    ),
+  ),
+});
+
+/** The statuses of RFC 8056 with which a domain is not published in the DNS. */
+const HOLDS = ['client hold', 'server hold', 'redemption period', 'pending delete'];
+
+export type Registration =
+  | { readonly state: 'registered'; readonly expiresAt: Date | null; readonly holds: string[] }
+  | { readonly state: 'no_rdap' | 'not_found' };
+
+export class RdapClient {
+  readonly #bootstrapUrl: string;
+  #registries: ReadonlyMap<string, string> = new Map();
+  #readAtMs = -Infinity;
+
+  constructor(bootstrapUrl: string) {
+    this.#bootstrapUrl = bootstrapUrl;
+  }
+
+  /** Reads the list of registries, once a day. */
+  async prepare(nowMs: number, signal: AbortSignal): Promise<void> {
+    if (Math.abs(nowMs - this.#readAtMs) < DAY_MS) return;
+    const list = await getJson(this.#bootstrapUrl, signal);
+    if (!Value.Check(Bootstrap, list)) {
+      throw new Error(`${this.#bootstrapUrl} is not a list of RDAP registries`);
+    }
+    this.#registries = new Map(
+      list.services.flatMap(([suffixes = [], urls = []]) => {
+        const url = urls.find((one) => one.startsWith('https:')) ?? urls[0];
+        return url === undefined ? [] : suffixes.map((one) => [one.toLowerCase(), url] as const);
+      }),
+    );
+    this.#readAtMs = nowMs;
+  }
+
+  async lookUp(domain: string, signal: AbortSignal): Promise<Registration> {
+    const labels = domain.split('.');
+    const [base] = labels.flatMap((_, i) => this.#registries.get(labels.slice(i).join('.')) ?? []);
+    if (base === undefined) return { state: 'no_rdap' };
+    const url = `${base.replace(/\/$/, '')}/domain/${encodeURIComponent(domain)}`;
+    const answer = await getJson(url, signal);
+    if (answer === null) return { state: 'not_found' };
+    if (!Value.Check(Domain, answer)) throw new Error(`${url} does not describe a domain`);
+    // Past its end, a registry may renew a domain in advance while the registrar's date stands.
+    const ends = (answer.events ?? [])
+      .filter(({ eventAction = '' }) => /^(?:registrar )?expiration$/i.test(eventAction))
+      .map(({ eventDate = '' }) => Date.parse(eventDate))
+      .filter((ms) => ms > 0);
+    const statuses = new Set(answer.status?.map((one) => one.toLowerCase()));
+    return {
+      state: 'registered',
+      expiresAt: ends.length === 0 ? null : new Date(Math.min(...ends)),
+      holds: HOLDS.filter((hold) => statuses.has(hold)),
+    };
+  }
+}
+
+/** Null for status 404. Throws for any other answer that is not JSON with status 200. */
+function getJson(url: string, stopping: AbortSignal): Promise<unknown> {
+  return withTimeLimit(TIMEOUT_MS, stopping, async (signal) => {
+    const headers = { accept: 'application/rdap+json, application/json' };
+    const reply = await outbound.request(url, { headers, signal, followRedirects: true });
+    const body = await reply.bytes(MAX_BYTES);
+    if (reply.status === 404) return null;
+    if (reply.status !== 200) throw new Error(`${url} answered HTTP ${reply.status}`);
+    try {
+      return JSON.parse(new TextDecoder().decode(body ?? undefined)) as unknown;
+    } catch (cause) {
+      throw new Error(`${url} did not answer with JSON of at most 1 MiB`, { cause });
+    }
+  });
+}
