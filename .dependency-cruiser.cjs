@@ -15,7 +15,7 @@ const MAY_IMPORT = {
   // 2: edge
   timeouts: [],
   outbound: [],
-  probes: ['protocol', 'timeouts'],
+  probes: ['protocol', 'evidence', 'timeouts'],
   bus: ['protocol', 'timeouts', 'outbound'],
   tracing: ['protocol', 'timeouts', 'outbound'],
   servers: ['protocol', 'timeouts', 'outbound'],
@@ -78,7 +78,7 @@ module.exports = {
       from: { path: '^packages/([^/]+)/' },
       to: {
         path: '^packages/(?!$1/)',
-        pathNot: '^packages/[^/]+/src/((node|validate|sigstore)/)?index\\.ts$',
+        pathNot: '^packages/[^/]+/src/((node|validate|sigstore|x509)/)?index\\.ts$',
       },
     },
     {

@@ -20,6 +20,7 @@ import {
 import { decodeText } from './http/charset.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
 import { Answer, emptyObservation, emptyPhases } from './observation.ts';
+import type { Issued } from './revocation/x509.ts';
 import { redacted, withoutSecrets } from './secrets.ts';
 import { stalledMs, watchStalls } from './stalls.ts';
 
@@ -51,6 +52,10 @@ export class Run {
   quotable: Buffer | null = null;
   /** Appended to the failure reason for an unexpected response. */
   remark: string | null = null;
+  /** The certificates that verified, each with the OCSP answer that came with it. */
+  readonly handshakes: { readonly issued: Issued; readonly staple: Buffer | null }[] = [];
+  /** Of the last request, after redirects. */
+  finalUrl: URL | null = null;
   stage: Stage = 'resolve';
 
   /** Texts to redact: the secrets and their encodings. */

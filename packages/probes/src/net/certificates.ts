@@ -6,6 +6,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { formatTimestamp, type Observation } from '@trustmonitor/protocol';
+import type { Issued } from '../revocation/x509.ts';
 import type { TlsProfile } from './tls-profile.ts';
 import { issuerAmong, type TrustAnchors } from './trust-anchors.ts';
 
@@ -24,6 +25,8 @@ export interface Peer {
   readonly expiresAtMs: number;
   /** Whether the server sent only its leaf, although an intermediate CA issued it. */
   readonly lacksIntermediate: boolean;
+  /** Null if the leaf is its own issuer, or the issuer is unknown. */
+  readonly issued: Issued | null;
 }
 
 /** The fields of a certificate that messages show. */
@@ -79,10 +82,16 @@ function readPeer(leaf: X509Certificate, anchors: TrustAnchors): Peer {
       notAfter: formatTimestamp(millisOf(validTo)),
     })),
     expiresAtMs: Math.min(...expiries),
+    issued: path[1] === undefined ? null : pairWithIssuer(leaf, path[1]),
     // A custom CA list would include the issuer; public certificates link to theirs.
     lacksIntermediate:
       others.length === 0 && (anchors.areNamed || (leaf.infoAccess ?? '').includes('CA Issuers')),
   };
+}
+
+function pairWithIssuer(leaf: X509Certificate, issuer: X509Certificate): Issued {
+  const subject = nameIn(leaf.subject) || (leaf.subjectAltName ?? '').slice(0, 100);
+  return { sha256: leaf.fingerprint256, subject, certificate: leaf.raw, issuer: issuer.raw };
 }
 
 /** Like OpenSSL, prefers trusted certificates to those sent (X509_V_FLAG_TRUSTED_FIRST). */
