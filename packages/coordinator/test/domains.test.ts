@@ -16,7 +16,10 @@ let isFailing = false;
 const asked: string[] = [];
 const registry = new Map([
   ['acme.co.uk', { ends: '2026-03-25T12:00:00Z', status: ['active'] }],
-  ['held.com', { ends: '2030-01-01T00:00:00Z', status: ['client transfer prohibited', 'client hold'] }],
+  [
+    'held.com',
+    { ends: '2030-01-01T00:00:00Z', status: ['client transfer prohibited', 'client hold'] },
+  ],
   ['calm.com', { ends: '2030-01-01T00:00:00Z', status: ['client transfer prohibited'] }],
 ]);
 
@@ -60,11 +63,18 @@ async function notified(): Promise<string[]> {
 test('warns once for a domain, again as its end nears, and resolves when it is renewed', async () => {
   const hosts = ['www.acme.co.uk', 'api.acme.co.uk', 'held.com', 'calm.com', 'gone.com', 'shop.de'];
   const unasked = ['db.internal', 'www.example.com', 'shop.test', '192.0.2.1', 'me.github.io'];
-  const monitors = [...hosts, ...unasked].map((host, i) => monitorOf(`m${i}`, { url: `https://${host}/` }));
+  const monitors = [...hosts, ...unasked].map((host, i) =>
+    monitorOf(`m${i}`, { url: `https://${host}/` }),
+  );
   monitors.push({ ...monitorOf('off', { url: 'https://off.com/' }), warnings: { domain: 'off' } });
   await insertRevisions(
     database,
-    monitors.map((definition) => ({ definition, revision: 1, checkDigest: checkDigest(definition.check), sealedSecrets: {} })),
+    monitors.map((definition) => ({
+      definition,
+      revision: 1,
+      checkDigest: checkDigest(definition.check),
+      sealedSecrets: {},
+    })),
   );
 
   await runAfter(0);

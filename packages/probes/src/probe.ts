@@ -1,5 +1,6 @@
 /** The probe function type, with its input and output. */
 import type {
+  Assertion,
   CheckDefinition,
   Failure,
   Finding,
@@ -37,6 +38,10 @@ export interface ProbeContext {
   readonly pluginHost?: PluginHost;
   /** Values for the definition's `secretRef`s. They never appear in an attempt. */
   readonly secrets?: Secrets;
+  /** The monitor's `warn` lines. Each that fails is a warning of an attempt that is up. */
+  readonly warn?: readonly Assertion[];
+  /** Set for the steps of a journey, whose waiting would count as its latency. */
+  readonly isStep?: true;
   /** Whether a failed attempt collects `clues` about the cause from the response. */
   readonly investigate?: boolean;
 }

@@ -3,7 +3,7 @@
  *
  *     assertion  = "status" ( comparison integer | [ "not" ] "in" codes )
  *                | "latency" [ "." phase ] comparison duration
- *                | ( "body" | "tls.cipher" | "dns.answers" ) textual
+ *                | ( "body" | "url" | "tls.cipher" | "dns.answers" ) textual
  *                | "header(" name ")" ( textual | presence )
  *                | "json(" path ")" ( comparison literal | textual | presence )
  *                | "jsonSchema(" JSON object ")"
@@ -45,6 +45,15 @@ import { HEADER_NAME } from './schema.ts';
 type TlsVersion = (typeof TLS_VERSIONS)[number];
 type Rule = (cursor: Cursor) => Assertion;
 
+/**
+ * Definitions spell the subject `url` as this header, which no server sends. Released verifiers
+ * refuse a subject that they do not know, and with it the whole bundle.
+ */
+const FINAL_URL = 'trustmonitor-final-url';
+
+export const isAboutUrl = (assertion: Assertion): boolean =>
+  assertion.subject === 'header' && assertion.name === FINAL_URL && 'value' in assertion;
+
 /** One rule for each subject, by the word an assertion starts with. */
 const RULES: Readonly<Record<string, Rule>> = {
   status: statusRule,
@@ -56,6 +65,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     ]),
   ),
   body: (cursor) => ({ subject: 'body', ...textual(cursor) }),
+  url: (cursor) => ({ subject: 'header', name: FINAL_URL, ...textual(cursor) }),
   header: headerRule,
   json: jsonRule,
   jsonSchema: (cursor) => ({ subject: 'jsonSchema', schema: schemaText(cursor) }),
@@ -277,7 +287,7 @@ function formatSubject(assertion: Assertion): string {
     case 'latency':
       return assertion.phase === 'total' ? 'latency' : `latency.${assertion.phase}`;
     case 'header':
-      return `header(${assertion.name})`;
+      return isAboutUrl(assertion) ? 'url' : `header(${assertion.name})`;
     case 'json':
       return `json(${assertion.path})`;
     case 'jsonSchema':

@@ -45,6 +45,7 @@ export function createRunner(options: RunnerOptions) {
       userAgent,
       secrets: job.secrets,
       investigate: job.investigate === true,
+      warn: job.warn ?? [],
     });
     if (signal.aborted) return [];
     const last = attempts.at(-1);

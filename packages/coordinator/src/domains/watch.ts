@@ -35,7 +35,8 @@ interface Use {
 export class DomainWatch extends PeriodicTask<DomainWatchParts> {
   protected readonly schedule = { everyMs: 30_000 };
   protected readonly failure = 'cannot check the registration of domains';
-  readonly #rdap = this.parts.rdapBootstrapUrl === null ? null : new RdapClient(this.parts.rdapBootstrapUrl);
+  readonly #rdap =
+    this.parts.rdapBootstrapUrl === null ? null : new RdapClient(this.parts.rdapBootstrapUrl);
   #stopping = new AbortController();
   #version = '';
   /** By monitor. */
@@ -70,7 +71,7 @@ export class DomainWatch extends PeriodicTask<DomainWatchParts> {
 
   async #readUses(): Promise<Map<string, Use>> {
     const uses = new Map<string, Use>();
-    for (let after: string | undefined = ''; after !== undefined; ) {
+    for (let after: string | undefined = ''; after !== undefined;) {
       const page = await selectRunningMonitors(this.parts.database, after, MONITORS_AT_ONCE);
       for (const monitor of page) {
         const limitMs = warningLimitMs(monitor, 'domain');
@@ -99,7 +100,9 @@ export class DomainWatch extends PeriodicTask<DomainWatchParts> {
     }
     for (const domain of due.slice(0, LOOKUPS_PER_RUN)) {
       if (this.isStopping) return true;
-      const found = await rdap.lookUp(domain, signal).catch((error: unknown) => this.#fail([domain], error));
+      const found = await rdap
+        .lookUp(domain, signal)
+        .catch((error: unknown) => this.#fail([domain], error));
       const times = { atMs: clock(), dueAtMs: clock() + DAY_MS };
       if (found !== undefined) await updateRegistration(database, domain, found, times);
     }
@@ -139,7 +142,9 @@ export class DomainWatch extends PeriodicTask<DomainWatchParts> {
   }
 }
 
-const fingerprint = (all: readonly { subject: string | undefined; reason: string; stage: number }[]): string =>
+const fingerprint = (
+  all: readonly { subject: string | undefined; reason: string; stage: number }[],
+): string =>
   all
     .map(({ subject, reason, stage }) => `${subject} ${stage} ${reason}`)
     .toSorted()

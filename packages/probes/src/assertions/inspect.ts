@@ -3,6 +3,7 @@ import {
   DAY_MS,
   type Assertion,
   type Comparison,
+  isAboutUrl,
   type JsonLiteral,
   type Phases,
   type TextOperator,
@@ -35,7 +36,9 @@ export function inspect(assertion: Assertion, run: Run): Finding | null {
     case 'body':
       return inspectText(assertion, document.text, 'the content');
     case 'header':
-      return inspectHeader(assertion, answer.headers.get(assertion.name));
+      return isAboutUrl(assertion) && 'value' in assertion
+        ? inspectUrl(assertion, run.finalUrl)
+        : inspectHeader(assertion, answer.headers.get(assertion.name));
     case 'json':
       return inspectJson(assertion, document);
     case 'jsonSchema':
@@ -133,6 +136,18 @@ function textHolds(op: TextOperator, actual: string, value: string): boolean {
     case 'not matches':
       return !matches(value, actual);
   }
+}
+
+/** The query is tested but not shown, because it may carry a token. */
+function inspectUrl(
+  { op, value }: { readonly op: TextOperator; readonly value: string },
+  url: URL | null,
+): Finding | null {
+  const where = 'the final URL';
+  if (url === null) return { where, actual: 'missing' };
+  const shown = `${url.protocol}//${url.host}${url.pathname}`;
+  if (textHolds(op, shown + url.search, value)) return null;
+  return { where, actual: JSON.stringify(url.search === '' ? shown : `${shown}?...`) };
 }
 
 function inspectHeader(

@@ -5,7 +5,7 @@ import {
   type FailureClass,
   formatAssertion,
 } from '@trustmonitor/protocol';
-import { excerpt, MAX_DETAIL, statusClass } from '../failure.ts';
+import { excerpt, MAX_DETAIL, messageOf, statusClass } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
 import { inspect } from './inspect.ts';
@@ -32,14 +32,9 @@ export function judgesContent(assertions: readonly Assertion[]): boolean {
 export function judge(assertions: readonly Assertion[], run: Run): Failure | null {
   let failure: Failure | null = null;
   for (const [index, assertion] of assertions.entries()) {
-    const found = inspect(assertion, run);
+    const found = describeFailure(assertion, run);
     if (found === null) continue;
-    // The actual value is usually quoted as JSON, which escapes parts of a secret.
-    const secrets = run.sensitive.flatMap((one) => [one, JSON.stringify(one).slice(1, -1)]);
-    // Redact before truncating: a partial secret would not be recognised.
-    const actual = excerpt(withoutSecrets(found.actual, secrets), MAX_ACTUAL);
-    const expected = withoutSecrets(formatAssertion(assertion), run.sensitive);
-    const detail = `expected ${excerpt(expected, 160)}, but ${excerpt(found.where, 100)} was ${actual}`;
+    const { expected, actual, detail } = found;
     failure ??= {
       class: classOf(assertion, run.answer.status),
       attribution: 'target',
@@ -54,6 +49,32 @@ export function judge(assertions: readonly Assertion[], run: Run): Failure | nul
     });
   }
   return failure;
+}
+
+/** Adds a warning for each line that fails. They change neither the vote nor each other's result. */
+export function judgeWarnLines(lines: readonly Assertion[], run: Run): void {
+  const details = lines.flatMap((line) => {
+    try {
+      return describeFailure(line, run)?.detail ?? [];
+    } catch (error) {
+      return `expected ${formatAssertion(line)}, but it cannot be evaluated: ${messageOf(error)}`;
+    }
+  });
+  for (const detail of details) run.warn('warn_failed', detail);
+}
+
+/** Null when the assertion holds. */
+function describeFailure(assertion: Assertion, run: Run) {
+  const found = inspect(assertion, run);
+  if (found === null) return null;
+  const { where } = found;
+  // The actual value is usually quoted as JSON, which escapes parts of a secret.
+  const secrets = run.sensitive.flatMap((one) => [one, JSON.stringify(one).slice(1, -1)]);
+  // Redact before truncating: a partial secret would not be recognised.
+  const actual = excerpt(withoutSecrets(found.actual, secrets), MAX_ACTUAL);
+  const expected = withoutSecrets(formatAssertion(assertion), run.sensitive);
+  const detail = `expected ${excerpt(expected, 160)}, but ${excerpt(where, 100)} was ${actual}`;
+  return { expected, actual, where, detail };
 }
 
 function classOf(assertion: Assertion, status: number | null): FailureClass {

@@ -7,12 +7,13 @@ import { codingsOf } from '../http/codings.ts';
 import { connectFor } from '../http/connection.ts';
 import { ContentCollector } from '../http/content.ts';
 import type { ResponseHead } from '../http/response-head.ts';
+import { plainUrl } from '../http/past-caches.ts';
 import { loginRefusal } from '../http/proxy.ts';
 import { recordContent, recordHead, recordShape } from '../http/record.ts';
 import { Redirects } from '../http/redirects.ts';
 import { isJsonType } from '../http/response-shape.ts';
 import { challengeIn } from '../http/turned-away.ts';
-import type { Probe } from '../probe.ts';
+import type { Probe, ProbeContext } from '../probe.ts';
 import type { Run } from '../run.ts';
 
 export const probeHttp: Probe<HttpCheck> = (check, context) =>
@@ -24,7 +25,8 @@ export const probeHttp: Probe<HttpCheck> = (check, context) =>
 export async function request(run: Run, check: HttpCheck, cookies?: Cookies): Promise<URL> {
   const redirects = new Redirects(run, check, cookies);
   while (await sendHop(run, check, redirects));
-  return redirects.request.url;
+  run.finalUrl = plainUrl(redirects.request.url);
+  return run.finalUrl;
 }
 
 /** Sends one request over a new connection and records the response. True if another must follow. */
@@ -53,7 +55,7 @@ function collectorFor(run: Run, check: HttpCheck, head: ResponseHead): ContentCo
   if (!isJudged && isStream(head)) return null;
   return new ContentCollector({
     maxBytes: check.http.maxBodyBytes,
-    keepBytes: bytesToKeep(check, head, run.context.investigate === true),
+    keepBytes: bytesToKeep(check, head, run.context),
     isJudged,
     codings: codingsOf(head),
     warn: run.warn,
@@ -73,10 +75,11 @@ const STREAMED = /^\s*(?:audio\/|video\/|application\/(?:ogg|x-ndjson|json-seq|s
 function bytesToKeep(
   { assertions, http }: HttpCheck,
   { headers, status }: ResponseHead,
-  investigates: boolean,
+  { investigate, warn = [] }: ProbeContext,
 ): number {
-  if (needsContent(assertions) || http.captureBody === 'excerpt') return http.maxBodyBytes;
+  const isRead = needsContent(assertions) || needsContent(warn);
+  if (isRead || http.captureBody === 'excerpt') return http.maxBodyBytes;
   if (http.captureBody === 'none') return 0;
-  const mayHaveClues = investigates && status >= 400;
+  const mayHaveClues = investigate === true && status >= 400;
   return mayHaveClues || isJsonType(headers.get('content-type') ?? '') ? MAX_SHAPED_BYTES : 0;
 }

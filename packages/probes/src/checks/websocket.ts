@@ -32,6 +32,7 @@ const MAX_MESSAGES = 256;
 export const probeWebsocket: Probe<WebsocketCheck> = (check, context) =>
   attempt(check, context, async (run) => {
     const url = new URL(check.url);
+    run.finalUrl = url;
     const { ipFamily, tls } = check.websocket;
     const profile = url.protocol === 'wss:' ? tlsProfile(tls, run.secrets) : null;
     const socket = await connectTo(run, { ...hostAndPort(url), ipFamily }, profile);

@@ -1,9 +1,10 @@
 /** Builds the requests of an HTTP check, with browser-like and configured headers. */
-import type { Assertion, HttpCheck } from '@trustmonitor/protocol';
+import { type Assertion, bypassesCache, type HttpCheck, isAboutUrl } from '@trustmonitor/protocol';
 import type { Run } from '../run.ts';
 import { reveal, revealHeaders } from '../secrets.ts';
 import { ACCEPTED_CODINGS } from './codings.ts';
 import type { WireRequest } from './exchange.ts';
+import { NO_CACHE, uncachedUrl } from './past-caches.ts';
 
 const USER_AGENT = 'TrustMonitor/0.1';
 const PAGE = 'text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8';
@@ -35,7 +36,7 @@ function urlOf(run: Run, check: HttpCheck): URL {
     return `${encodeURIComponent(name)}=${value}`;
   });
   if (added.length > 0) url.search = [url.search.slice(1), ...added].filter(Boolean).join('&');
-  return url;
+  return bypassesCache(check.http) ? uncachedUrl(url) : url;
 }
 
 /** Configured headers override the defaults. Credentials are included only if `isTrusted`. */
@@ -51,6 +52,7 @@ export function headersFor(
     ['user-agent', run.context.userAgent ?? USER_AGENT],
     ['accept', acceptFor(check)],
     ['accept-encoding', codingsFor(check.assertions, url)],
+    ...(bypassesCache(check.http) ? NO_CACHE : []),
   ]);
   if (traceparent && run.context.traceparent !== undefined) {
     headers.set('traceparent', run.context.traceparent);
@@ -94,6 +96,7 @@ function isAboutData(assertion: Assertion): boolean {
       return true;
     case 'body':
     case 'header':
+      if (isAboutUrl(assertion)) return false;
       // One URL may serve HTML to browsers and JSON to scripts.
       return (
         'value' in assertion && (/json|^\s*[{[]|":/i.test(assertion.value) || assertion.op === '==')

@@ -41,7 +41,8 @@ export function lookUpInCrl({ entries }: Crl, { certificate }: Issued): Status {
   if (!entries.includes(Buffer.from(writeDer(TAG.integer, serial)))) return 'good';
   for (const entry of itemsOf(readDer(entries))) {
     const [listed, date] = itemsOf(entry);
-    if (listed !== undefined && serial.equals(listed.content)) return { revokedAtMs: timeMsOf(date) };
+    if (listed !== undefined && serial.equals(listed.content))
+      return { revokedAtMs: timeMsOf(date) };
   }
   return 'good';
 }

@@ -132,7 +132,12 @@ export async function warnOfRevocations({ context, handshakes, warn }: Run): Pro
   for (const { issued, staple } of handshakes) {
     const known = revocations.ask(issued, staple, context);
     const waitMs = waitUntil - performance.now();
-    if (known.status === 'unknown' && known.learning !== null && waitMs > 0 && context.isStep !== true) {
+    if (
+      known.status === 'unknown' &&
+      known.learning !== null &&
+      waitMs > 0 &&
+      context.isStep !== true
+    ) {
       await finishesWithin(waitMs, known.learning);
     }
     if (typeof known.status === 'string') continue;

@@ -62,6 +62,7 @@ export function isSignedBy([content, algorithm, bits]: Der[], key: KeyObject): P
   const signature = contentOf(bits, TAG.bits).subarray(1);
   return new Promise((resolve) => {
     if (digest === undefined || content === undefined) resolve(false);
-    else verify(digest, content.whole, key, signature, (error, is) => resolve(error === null && is));
+    else
+      verify(digest, content.whole, key, signature, (error, is) => resolve(error === null && is));
   });
 }

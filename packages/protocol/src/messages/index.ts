@@ -1,4 +1,5 @@
 /** Messages over NATS. */
+export * from './abilities.ts';
 export * from './beat.ts';
 export * from './job.ts';
 export * from './receipt.ts';

@@ -1,4 +1,5 @@
 import Type, { type Static } from 'typebox';
+import { Assertion } from '../assertion.ts';
 import { CheckDefinition } from '../check.ts';
 import { Secrets } from '../checks/common.ts';
 import { messageParserOf } from '../parse.ts';
@@ -28,6 +29,8 @@ export const Job = Strict({
   }),
   /** Values for the definition's `secretRef`s: never logged, stored in the clear or published. */
   secrets: Secrets,
+  /** The monitor's `warn` lines. They decide nothing, so they are no part of the signed definition. */
+  warn: Type.Optional(Type.Array(Assertion, { maxItems: 16 })),
   /** A failure counts only if the canaries pass a fresh check after this job arrived. */
   recheckCanaries: Type.Optional(Type.Boolean()),
   /** Set while the monitor is healthy: on failure, also collect diagnostic findings. */

@@ -1,0 +1,27 @@
+/** What agents have learned since the first release. They announce it in `Beat.laterChecks`. */
+import { isAboutUrl } from '../assertion-grammar.ts';
+import { LATER_CHECK_TYPES, type CheckDefinition } from '../check.ts';
+import { bypassesCache } from '../checks/cache.ts';
+
+export { bypassesCache };
+
+/** An agent with this ability takes `Job.warn`. Others get the job without it. */
+export const WARN_ABILITY = 'warn';
+
+export const AGENT_ABILITIES: readonly string[] = [
+  ...LATER_CHECK_TYPES,
+  'final-url',
+  'cache-bypass',
+  WARN_ABILITY,
+];
+
+/** The abilities without which an agent would drop the check, or run it wrongly. */
+export function abilitiesFor(check: CheckDefinition): string[] {
+  const requests = 'journey' in check ? check.journey.steps : 'http' in check ? [check] : [];
+  const asksForUrl = [check, ...requests].some(({ assertions }) => assertions.some(isAboutUrl));
+  return [
+    ...(LATER_CHECK_TYPES.includes(check.type) ? [check.type] : []),
+    ...(asksForUrl ? ['final-url'] : []),
+    ...(requests.some(({ http }) => bypassesCache(http)) ? ['cache-bypass'] : []),
+  ];
+}
