@@ -126,7 +126,8 @@ export class OutboundClient {
 
   /** undici is loaded at the first request: most agents never send one. */
   async #openPools(): Promise<Pools> {
-    const { Agent } = await import('undici');
+    // The bundled program has only the default export of a CommonJS module.
+    const { Agent } = (await import('undici')).default;
     const pool = (open: (url: URL) => Promise<Socket>): Agent =>
       new Agent({
         ...this.#options.limits,
