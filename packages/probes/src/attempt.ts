@@ -1,9 +1,10 @@
 /** The frame of every probe: runs it under its deadline, evaluates the assertions, and never throws. */
 import type { CheckDefinition, Failure } from '@trustmonitor/protocol';
-import { judge } from './assertions/judge.ts';
+import { judge, judgeWarnLines } from './assertions/judge.ts';
 import { toFailure } from './failure.ts';
 import { unlessTurnedAway } from './http/turned-away.ts';
 import type { Attempt, ProbeContext } from './probe.ts';
+import { warnOfRevocations } from './revocation/revocation.ts';
 import { Run } from './run.ts';
 import { cluesIn } from './why/answer.ts';
 
@@ -19,7 +20,9 @@ export async function attempt(
   try {
     await steps(run);
     run.close();
+    if (run.handshakes.length > 0) await warnOfRevocations(run);
     failure = judge(check.assertions, run);
+    if (failure === null) judgeWarnLines(context.warn ?? [], run);
   } catch (error) {
     failure = toFailure(error);
   } finally {

@@ -119,10 +119,14 @@ class Journey {
 
   /** Never throws: a missing value is an ordinary failure. */
   private async runStep(step: JourneyStep, timeoutMs: number, isCleanup = false): Promise<Attempt> {
-    const { beganAt: _beganAt, ...context } = this.context;
+    const { beganAt: _beganAt, warn: _warn, ...context } = this.context;
     const { timeoutMs: wholeMs, journey } = this.check;
     const reservedMs = isCleanup ? 0 : wholeMs - journey.budgetMs;
-    const stepContext = { ...context, deadlineAt: context.deadlineAt - reservedMs };
+    const stepContext = {
+      ...context,
+      deadlineAt: context.deadlineAt - reservedMs,
+      isStep: true as const,
+    };
     let filled: Filled;
     try {
       const known = { saved: this.saved, secrets: context.secrets ?? {}, base: this.base };

@@ -3,6 +3,7 @@ import net, { isIP } from 'node:net';
 import tls, { type TLSSocket } from 'node:tls';
 import type { CheckDefinition, IpFamily } from '@trustmonitor/protocol';
 import { closedFailure } from '../failure.ts';
+import type { Issued } from '../revocation/x509.ts';
 import type { Run } from '../run.ts';
 import { certificateFailure } from './certificate-failure.ts';
 import { peerOf } from './certificates.ts';
@@ -98,13 +99,14 @@ function optionsFor(
   profile: TlsProfile,
   alpn: readonly string[],
   secureContext: tls.SecureContext,
-): tls.ConnectionOptions {
+): tls.ConnectionOptions & Pick<tls.TLSSocketOptions, 'requestOCSP'> {
   const name = certificateName(profile.serverName ?? host);
   return {
     secureContext,
     // Addresses are not sent as names (RFC 6066 section 3).
     ...(isIP(name) === 0 && { servername: name }),
     ...(alpn.length > 0 && { ALPNProtocols: [...alpn] }),
+    requestOCSP: true,
     // Verified afterwards, so that a bad certificate can be reported.
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
@@ -133,11 +135,14 @@ function secure(
     // Never removed: an unhandled error would crash the process.
     socket.on('error', (error: Error) => fail(tlsFailure(error, profile)));
     socket.once('close', onClose);
+    let staple: Buffer | null = null;
+    socket.once('OCSPResponse', (answer: Buffer | null) => (staple = answer ?? null));
     socket.once('secureConnect', () => {
       run.mark('tlsUs', startedAt);
       socket.off('close', onClose);
       try {
-        verifyPeer(run, socket, host, profile);
+        const issued = verifyPeer(run, socket, host, profile);
+        if (issued !== null) run.handshakes.push({ issued, staple });
         done(socket);
       } catch (error) {
         fail(error);
@@ -146,8 +151,8 @@ function secure(
   });
 }
 
-/** Records the TLS details, and throws if the certificate is unacceptable. */
-function verifyPeer(run: Run, socket: TLSSocket, host: string, profile: TlsProfile): void {
+/** Records the TLS details, and throws if the certificate is unacceptable. Returns it if it verified. */
+function verifyPeer(run: Run, socket: TLSSocket, host: string, profile: TlsProfile): Issued | null {
   const { answer, seen } = run;
   answer.tlsVersion = seen.tlsVersion = socket.getProtocol();
   answer.tlsCipher = seen.tlsCipher = socket.getCipher().name;
@@ -159,4 +164,5 @@ function verifyPeer(run: Run, socket: TLSSocket, host: string, profile: TlsProfi
   const failure = certificateFailure(socket, peer, name);
   seen.tlsVerified = failure === null;
   if (profile.verify && failure !== null) throw failure;
+  return failure === null ? (peer?.issued ?? null) : null;
 }
