@@ -2,13 +2,13 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createGuard, runCheck } from '@trustmonitor/probes';
-import { completeMonitorWithSecrets, type MonitorInput } from '@trustmonitor/protocol';
+import { MONITOR_KIND, completeMonitorWithSecrets, type MonitorInput } from '@trustmonitor/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { DEMO_LOGIN } from '../src/demo-target/orders.ts';
 import { WELL, type DemoState } from '../src/demo-target/modes.ts';
 import { openShop } from '../src/demo-target/shop.ts';
 import { loadMonitors } from '../src/monitors-file/load.ts';
-import { exportMonitors, yamlOf } from '../src/monitors-file/write.ts';
+import { exportFile, yamlOf } from '../src/monitors-file/write.ts';
 import { demoMonitors } from '../src/stack/demo.ts';
 import { fakeApi } from './fake-api.ts';
 import { scratchFolder, tm } from './harness.ts';
@@ -76,8 +76,8 @@ test('reports an unsaved variable, and exports a journey as written', async () =
   const loaded = await loadMonitors(file, { SHOP_PASSWORD });
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.faults));
   const { monitor } = completeMonitorWithSecrets(loaded.loaded.body.monitors[0] as MonitorInput);
-  const none = { owner: null, channels: [], slos: [], routing: {}, maintenance: [] };
-  const exported = exportMonitors([monitor as never], { ...none, keepsSecrets: false });
+  const shown = new Map([[MONITOR_KIND, [monitor]]]);
+  const exported = exportFile(shown, { owner: null, keepsSecrets: false });
   const yaml = yamlOf(exported.document);
   expect(yaml).toContain('url: https://shop.example/orders/${id}');
   expect(yaml).toContain('secret: ${ORDER_STEPS_SIGN_IN_JSON_PASSWORD}');

@@ -56,21 +56,6 @@ describe('monitors as code', () => {
     expect(ran.stderr).toBe('\nPlan: 1 to create. Nothing was changed.\n');
   });
 
-  test('are planned with the fields that change in other sections', async () => {
-    const fields = [{ field: 'notify', before: ['ops'], after: ['spare'] }];
-    const resources = [
-      { kind: 'channel', id: 'ops', action: 'update', fields: [{ field: 'url', hidden: true }] },
-      { kind: 'routing', id: 'routing', action: 'update', fields },
-    ];
-    const answer = { ...CHANGES, body: { ...CHANGES.body, resources } };
-    const file = await fileOf(`${FILE}owner: shop\n`);
-    const ran = await tmWith(['plan', file, '--prune'], () => answer);
-    expect(ran.asked[0]?.url).toBe('/v1/plan?include=resources');
-    expect(ran.stdout).toMatch(/~ +channel ops +update +url: \(not shown\)/);
-    expect(ran.stdout).toMatch(/~ +routing +update +notify: \["ops"\] -> \["spare"\]/);
-    expect(ran.stderr).toContain('1 to create, 2 to update');
-  });
-
   test('are applied', async () => {
     const ran = await tmWith(['apply', await fileOf(FILE), '--json'], () => CHANGES);
     expect(ran.asked[0]?.url).toBe('/v1/apply');

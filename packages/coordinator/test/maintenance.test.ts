@@ -14,18 +14,21 @@ import type {
   RootFile,
   StatusResource,
 } from '@trustmonitor/protocol';
+import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import pino from 'pino';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { MaintenancePlanner } from '../src/maintenance/planner.ts';
 import {
-  applyWindows,
   endWindow,
   prepareWindow,
   removeWindow,
   writeWindow,
   type Change,
 } from '../src/maintenance/windows.ts';
+import { WINDOWS } from '../src/maintenance/resource.ts';
+import { Section, type Applying } from '../src/resources/index.ts';
+import { SecretBox } from '../src/runtime/secret-box.ts';
 import { lockById } from '../src/store/advisory-locks.ts';
 import { SYSTEM } from '../src/store/audit.ts';
 import type { Queryable } from '../src/store/database.ts';
@@ -328,31 +331,32 @@ describe('in the log', () => {
     expect(await spans('once')).toEqual([[180, 200]]);
   });
 
-  const applied = (owner: string, ids: readonly string[], prune = false) => ({
-    owner,
-    prune,
-    takeOver: true,
-    windows: ids.map((id) => {
-      const cron = { cron: '0 3 * * *', duration: '1h', timezone: 'UTC' };
-      return prepareWindow({ id, selector: {}, reason: 'x', ...cron }, day(30));
-    }),
-  });
+  async function apply(nowMs: number, owner: string, ids: readonly string[], prune = false) {
+    const cron = { cron: '0 3 * * *', duration: '1h', timezone: 'UTC' };
+    const maintenance = ids.map((id) => ({ id, selector: {}, reason: 'x', ...cron }));
+    const body = { prune, takeOver: true, monitors: [], maintenance };
+    const box = new SecretBox(randomBytes(32));
+    const run = { owner, body, box, nowMs, members: [], hostnames: [], channels: [], may: () => true };
+    const section = new Section<Applying & Change>(WINDOWS);
+    const ignore = () => undefined;
+    expect(await section.prepare(database, run, ignore)).toEqual([]);
+    await change(nowMs, (tx, all) => section.apply(tx, run, { ...all, requireScope: ignore }, ignore));
+  }
 
   test('a running window can change its owner', async () => {
     const nowMs = day(30) + 190 * MINUTE;
-    await change(nowMs, (tx, all) => applyWindows(tx, applied('a', ['shared']), all));
-    await change(nowMs, (tx, all) => applyWindows(tx, applied('b', ['shared']), all));
+    await apply(nowMs, 'a', ['shared']);
+    await apply(nowMs, 'b', ['shared']);
     expect((await selectWindow(database, 'shared'))?.owner).toBe('b');
     expect(await selectNewestOccurrences(database, 'shared', 9)).toHaveLength(2);
   });
 
   test('an apply locks all its windows before it logs anything', async () => {
-    await change(day(30), (tx, all) => applyWindows(tx, applied('c', ['w1', 'w9']), all));
+    await apply(day(30), 'c', ['w1', 'w9']);
     let applying: Promise<unknown> = Promise.resolve();
     await database.transaction(async (tx) => {
       await lockById(tx, 'window', 'w9');
-      const less = applied('c', ['w0', 'w2'], true);
-      applying = change(day(30), (other, all) => applyWindows(other, less, all));
+      applying = apply(day(30), 'c', ['w0', 'w2'], true);
       await until('it to wait for the window', async () => {
         const { rows } = await database.query(
           `select from pg_locks l join pg_database d on d.oid = l.database

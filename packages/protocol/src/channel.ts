@@ -105,6 +105,10 @@ export function secretFieldsOf(type: ChannelType): readonly string[] {
   return kindOf(type).secrets;
 }
 
+export function sensitiveFieldsOf(type: ChannelType): readonly string[] {
+  return kindOf(type).sensitive;
+}
+
 function kindOf(type: ChannelType): Kinds[number] {
   const kind = CHANNEL_KINDS.find((one) => one.type === type);
   if (kind === undefined) throw new Error(`there is no kind ${type}`);

@@ -137,11 +137,11 @@ export class ApiClient {
   }
 
   plan(body: PlanInput): Promise<PlanResult> {
-    return this.post(`/v1/plan${planQuery(body)}`, PlanResult, body);
+    return this.post('/v1/plan', PlanResult, body);
   }
 
   apply(body: PlanInput): Promise<PlanResult> {
-    return this.post(`/v1/apply${planQuery(body)}`, PlanResult, body);
+    return this.post('/v1/apply', PlanResult, body);
   }
 
   /** A short-lived, one-time console link that signs in with this token's permissions. */
@@ -175,10 +175,4 @@ export class ApiClient {
 /** Null if the coordinator does not respond. Health checks need no token. */
 export function readinessAt(url: string): Promise<HealthResource | null> {
   return new ApiClient({ url: new URL(url), token: null }).readiness().catch(() => null);
-}
-
-/** Asks for the changes of channels, routing and windows if the plan can cause any. */
-function planQuery({ channels = [], maintenance = [], routing, prune }: PlanInput): string {
-  const hasAny = channels.length + maintenance.length > 0 || routing !== undefined;
-  return hasAny || prune === true ? '?include=resources' : '';
 }

@@ -1,25 +1,19 @@
 /** `trustmonitor export [ID...]` */
-import {
-  Channel,
-  MaintenanceResource,
-  RoutingResource,
-  SloResource,
-  TrustMonitorError,
-  type MonitorResource,
-  type Routing,
-} from '@trustmonitor/protocol';
+import { CHANNEL_KIND, MAINTENANCE_KIND, MONITOR_KIND, RESOURCE_KINDS, ROUTING_KIND, SLO_KIND, STATUS_PAGE_KIND, TrustMonitorError, type MonitorResource, type ResourceKind } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../api/client.ts';
 import type { Context } from '../context.ts';
 import { ownerName, withApiData, type ApiDataOptions } from '../input/options.ts';
+import { at } from '../monitors-file/pointer.ts';
 import { printSecretNames } from '../monitors-file/secret-names.ts';
-import { exportMonitors, yamlOf, type Exported } from '../monitors-file/write.ts';
+import { exportFile, yamlOf, type Exported } from '../monitors-file/write.ts';
 import { plural } from '../output/words.ts';
 import { writeOutput } from '../output/write-output.ts';
 
 const HELP = `
 Examples:
   trustmonitor export > trustmonitor.yaml
+  trustmonitor export --all -o everything.yaml
   trustmonitor export shop cart --notifications -o shop.yaml
   trustmonitor export --owner acme/shop            # only what this owner has applied
 
@@ -32,6 +26,8 @@ interface ExportCommandOptions extends ApiDataOptions {
   readonly owner?: string;
   readonly notifications?: boolean;
   readonly maintenance?: boolean;
+  readonly statusPages?: boolean;
+  readonly all?: boolean;
   readonly keepSecrets?: boolean;
   readonly output?: string;
 }
@@ -42,18 +38,18 @@ export function command(context: Context): Command {
     .option('--owner <name>', 'only what this owner has applied', ownerName)
     .option('--notifications', 'include channels, with their URLs, and the routing')
     .option('--maintenance', 'include current and future maintenance windows')
+    .option('--status-pages', 'include status pages, without their passwords')
+    .option('--all', 'include every section of a monitors file')
     .option('--keep-secrets', 'refer to the stored secrets instead of variables')
     .option('-o, --output <file>', 'write to a file')
     .addHelpText('after', HELP)
     .action(async (ids: readonly string[], options: ExportCommandOptions) => {
       const api = await connectApi(options, context.settings);
       const monitors = chosen(await api.monitors(), ids, options.owner);
-      const exported = exportMonitors(monitors, {
+      const shown = new Map<ResourceKind, readonly unknown[]>([[MONITOR_KIND, monitors]]);
+      for (const kind of kindsOf(ids, options)) shown.set(kind, await list(api, kind, options));
+      const exported = exportFile(shown, {
         owner: options.owner ?? null,
-        channels: options.notifications === true ? await api.list('/v1/channels', Channel) : [],
-        routing: options.notifications === true ? await routingOf(api) : {},
-        maintenance: options.maintenance === true ? await windowsOf(api, options) : [],
-        slos: ids.length === 0 ? await objectives(api, options.owner) : [],
         keepsSecrets: options.keepSecrets === true,
       });
       const { document } = exported;
@@ -63,24 +59,28 @@ export function command(context: Context): Command {
     });
 }
 
-async function routingOf(api: ApiClient): Promise<Routing> {
-  const resource = await api.get('/v1/routing', RoutingResource);
-  return Object.fromEntries(Object.entries(resource).filter(([name]) => name !== 'spec'));
+/** The sections to export beside the monitors. */
+function kindsOf(ids: readonly string[], options: ExportCommandOptions): ResourceKind[] {
+  if (options.all === true) return RESOURCE_KINDS.filter((kind) => kind !== MONITOR_KIND);
+  return [
+    ...(options.notifications === true ? [CHANNEL_KIND, ROUTING_KIND] : []),
+    ...(options.maintenance === true ? [MAINTENANCE_KIND] : []),
+    ...(options.statusPages === true ? [STATUS_PAGE_KIND] : []),
+    ...(ids.length === 0 ? [SLO_KIND] : []),
+  ];
 }
 
-/** SLOs that span several monitors. */
-async function objectives(api: ApiClient, owner: string | undefined): Promise<SloResource[]> {
-  const all = (await api.list('/v1/slos', SloResource)).filter(({ monitor }) => monitor === null);
-  return all.filter((slo) => owner === undefined || slo.owner === owner);
-}
-
-async function windowsOf(
+/** With `--owner`, shared resources are still all listed, since the owner's monitors may name any. */
+async function list(
   api: ApiClient,
+  { path, shown, isSingle, ownership }: ResourceKind,
   { owner }: ExportCommandOptions,
-): Promise<MaintenanceResource[]> {
-  return (await api.list('/v1/maintenance', MaintenanceResource)).filter(
-    (window) => window.state !== 'over' && (owner === undefined || window.owner === owner),
-  );
+): Promise<unknown[]> {
+  if (isSingle) return [await api.get(path, shown)];
+  if (owner === undefined || ownership !== 'exclusive') return api.list(path, shown);
+  // A list either shows the owner, or filters by it.
+  if (at(shown, ['properties', 'owner']) === undefined) return api.list(path, shown, { owner });
+  return (await api.list(path, shown)).filter((one) => at(one, ['owner']) === owner);
 }
 
 /** Throws `not_found` for an unknown id. */
@@ -106,7 +106,7 @@ function printNextSteps(
 ): void {
   terminal.say(`Exported ${plural(monitors.length, 'monitor')}.`);
   printSecretNames('Set these', secrets, terminal);
-  if (options.notifications === true) {
+  if (options.notifications === true || options.all === true) {
     terminal.say('Anyone who knows the URL of a channel can post to it: keep the file private.');
   }
   const owners = [...new Set(monitors.flatMap(({ owner }) => owner ?? []))];

@@ -16,6 +16,7 @@ const KINDS = {
   monitors: { noun: 'monitor', isNamed: true },
   channels: { noun: 'channel', isNamed: false },
   slos: { noun: 'objective', isNamed: true },
+  statusPages: { noun: 'status page', isNamed: false },
   maintenance: { noun: 'window of maintenance', isNamed: false },
 };
 

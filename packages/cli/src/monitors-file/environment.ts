@@ -23,7 +23,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 const REFERENCE = /\$\$\{|\$\{([A-Za-z_][A-Za-z0-9_]*)(?::-([^}]*))?\}/g;
 
 /** The placeholder for an unset secret when the file is only validated. */
-const UNSET = 'unset';
+const UNSET = 'not-yet-set';
 
 /** Replaces references in values, never in keys. With `allowUnset`, secrets may be unset. */
 export function substituteEnvironment(
@@ -37,7 +37,7 @@ export function substituteEnvironment(
     Scalar(key, node, ancestors) {
       if (key === 'key' || typeof node.value !== 'string' || !node.value.includes('${')) return;
       const offset = node.range?.[0] ?? 0;
-      const secret = isSecret(ancestors.at(-1));
+      const secret = isSecret(ancestors.at(-1)) || isPagePassword([...ancestors, node]);
       const stored: string[] = [];
       const saved = secret ? null : savedAround(ancestors);
       const text = node.value.replace(REFERENCE, (whole, name?: string, fallback?: string) => {
@@ -96,6 +96,11 @@ function notSet(name: string, saved: ReadonlySet<string> | null): string {
 function takesSecret(ancestors: readonly unknown[]): boolean {
   const path = pathOf(ancestors);
   return path[0] === 'notifications' && mayBeSecret(schemaAt(publishedSchema, path));
+}
+
+function isPagePassword(ancestors: readonly unknown[]): boolean {
+  const [section, , field] = pathOf(ancestors);
+  return section === 'statusPages' && field === 'password';
 }
 
 function isSecret(parent: unknown): boolean {

@@ -6,6 +6,7 @@ import type {
   OwnerName,
   PlanInput,
   SloInput,
+  StatusPage,
 } from '@trustmonitor/protocol';
 import { SourceDocument } from './document.ts';
 import { duplicates, type Placed } from './duplicates.ts';
@@ -25,13 +26,14 @@ import {
   readOwner,
   readRouting,
   readSlos,
+  readStatusPages,
 } from './sections.ts';
 
 /** The part of a plan that comes from files. */
 export type PlanBody = Required<
   Pick<PlanInput, 'monitors' | 'defaults' | 'channels' | 'slos' | 'maintenance'>
 > &
-  Pick<PlanInput, 'owner' | 'routing'>;
+  Pick<PlanInput, 'owner' | 'routing' | 'statusPages'>;
 
 export interface LoadedMonitors {
   readonly body: PlanBody;
@@ -47,6 +49,7 @@ export interface BodyOrigin {
   readonly channels: readonly Placed<ChannelInput>[];
   readonly slos: readonly Placed<SloInput>[];
   readonly maintenance: readonly Placed<MaintenanceInput>[];
+  readonly statusPages: readonly Placed<StatusPage>[];
   readonly defaults: SourceDocument | null;
   readonly routing: SourceDocument | null;
 }
@@ -84,12 +87,14 @@ export async function loadMonitors(
   const monitors = sources.flatMap((source) => readMonitors(source, defaults, faults));
   const slos = sources.flatMap((source) => readSlos(source, faults));
   const stated = sources.flatMap((source) => readMaintenance(source, faults));
+  const statusPages = sources.flatMap((source) => readStatusPages(source, faults));
   faults.push(
+    ...duplicates('statusPages', statusPages),
     ...duplicates('monitors', monitors),
     ...duplicates('channels', channels),
     ...duplicates('slos', slos),
   );
-  const sections = [monitors, channels, slos, stated, routing === null ? [] : [routing]];
+  const sections = [monitors, channels, slos, stated, statusPages, routing === null ? [] : [routing]];
   if (faults.length === 0) faults.push(...nothingToDo(sources, sections));
   // Windows inside monitors can be read only if the monitors are valid.
   const maintenance = [...stated, ...(faults.length === 0 ? windowsOf(monitors) : [])];
@@ -104,12 +109,14 @@ export async function loadMonitors(
     slos: slos.map(({ item }) => item),
     maintenance: maintenance.map(({ item }) => item),
     ...(routing === null ? {} : { routing }),
+    ...(mentions(sources, 'statusPages') ? { statusPages: statusPages.map(({ item }) => item) } : {}),
   };
   const origin = {
     monitors,
     channels,
     slos,
     maintenance,
+    statusPages,
     defaults: defaultsOrigin,
     routing: routingOrigin,
   };
@@ -117,6 +124,10 @@ export async function loadMonitors(
   const unsetSecrets = [...new Set(sources.flatMap((source) => source.unsetSecrets))];
   return { ok: true, loaded: { body, origin, files, unsetSecrets } };
 }
+
+/** Status pages are pruned only by files that have their section, even an empty one. */
+const mentions = (sources: readonly SourceDocument[], section: string): boolean =>
+  sources.some(({ value }) => at(value, [section]) !== undefined);
 
 /** All files of a folder that set an owner must agree. */
 function onlyOwner(sources: readonly SourceDocument[], faults: Fault[]): OwnerName | null {

@@ -1,14 +1,5 @@
 /** The JSON Schema of a monitors file, for editors and for programs that write such files. */
-import {
-  ChannelInput,
-  FiledMonitor,
-  MaintenanceInput,
-  MonitorDefaults,
-  OwnerName,
-  RoutingInput,
-  SloInput,
-  Slug,
-} from '@trustmonitor/protocol';
+import { MonitorDefaults, OwnerName, RESOURCE_KINDS, Slug } from '@trustmonitor/protocol';
 import { RegionSet } from './region-sets.ts';
 import type { SchemaNode } from './schema-node.ts';
 import { API_VERSION } from './sections.ts';
@@ -34,10 +25,11 @@ export const publishedSchema = {
         { type: 'null' },
       ],
     },
-    notifications: { anyOf: [{ type: 'array', items: ChannelInput }, { type: 'null' }] },
-    routing: { anyOf: [RoutingInput, { type: 'null' }] },
-    slos: { anyOf: [{ type: 'array', items: SloInput }, { type: 'null' }] },
-    maintenance: { anyOf: [{ type: 'array', items: MaintenanceInput }, { type: 'null' }] },
-    monitors: { anyOf: [{ type: 'array', items: FiledMonitor }, { type: 'null' }] },
+    ...Object.fromEntries(
+      RESOURCE_KINDS.map(({ section, input, isSingle }) => [
+        section,
+        { anyOf: [isSingle ? input : { type: 'array', items: input }, { type: 'null' }] },
+      ]),
+    ),
   },
 };

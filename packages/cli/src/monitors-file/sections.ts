@@ -13,10 +13,12 @@ import {
   monitorInputParser,
   OwnerName,
   parserOf,
+  RESOURCE_KINDS,
   RoutingInput,
   routingInputParser,
   SloInput,
   sloInputParser,
+  StatusPage,
   type CheckDefinition,
 } from '@trustmonitor/protocol';
 import type { SourceDocument } from './document.ts';
@@ -35,14 +37,11 @@ const SECTIONS = [
   'owner',
   'defaults',
   'regions',
-  'notifications',
-  'routing',
-  'slos',
-  'maintenance',
-  'monitors',
+  ...RESOURCE_KINDS.map(({ section }) => section),
 ];
 
 const ownerParser = parserOf(OwnerName);
+const pageParser = parserOf(StatusPage);
 const defaultsParser = parserOf(MonitorDefaults);
 
 /** Returns false if the document is not a map. */
@@ -132,6 +131,13 @@ export function readMaintenance(
   const check = (value: unknown) => validateWindow(maintenanceInputParser.parse(value));
   for (const { path } of windows) checkValue(source, path, MaintenanceInput, faults, check);
   return windows;
+}
+
+export function readStatusPages(source: SourceDocument, faults: Fault[]): Placed<StatusPage>[] {
+  const pages = readList<StatusPage>(source, 'statusPages', faults);
+  const check = (value: unknown) => pageParser.parse(value);
+  for (const { path } of pages) checkValue(source, path, StatusPage, faults, check);
+  return pages;
 }
 
 function requireSchedule(check: CheckDefinition): void {

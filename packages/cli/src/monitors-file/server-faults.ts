@@ -1,5 +1,5 @@
 /** Maps the API's validation errors back to source lines. */
-import type { TrustMonitorError } from '@trustmonitor/protocol';
+import { RESOURCE_KINDS, type TrustMonitorError } from '@trustmonitor/protocol';
 import { inOrder, type Fault } from './fault.ts';
 import type { BodyOrigin, LoadedMonitors } from './load.ts';
 import { at, parsePointer } from './pointer.ts';
@@ -18,17 +18,18 @@ export function faultsOfRefusal(
 function faultAt(pointer: string, what: string, origin: BodyOrigin): Fault | null {
   const [section, ...rest] = parsePointer(pointer);
   if (section === 'defaults') return origin.defaults?.fault(['defaults', ...rest], what) ?? null;
-  if (section === 'routing') return origin.routing?.fault(['routing', ...rest], what) ?? null;
+  const key = RESOURCE_KINDS.find(({ planKey }) => planKey === section)?.planKey;
+  if (key === undefined) return null;
+  if (key === 'routing') return origin.routing?.fault(['routing', ...rest], what) ?? null;
   const [index, ...inside] = rest;
-  if (section === 'channels' || section === 'slos' || section === 'maintenance') {
-    const item = origin[section][Number(index)];
+  if (key !== 'monitors') {
+    const item = origin[key][Number(index)];
     return item?.source.fault([...item.path, ...inside], what) ?? null;
   }
-  if (section !== 'monitors') return null;
   const monitor = origin.monitors[Number(index)];
   if (monitor === undefined) return null;
-  const [key = ''] = inside;
-  const isInherited = at(monitor.item, [key]) === undefined && isDefault(origin, key);
+  const [field = ''] = inside;
+  const isInherited = at(monitor.item, [field]) === undefined && isDefault(origin, field);
   if (isInherited && origin.defaults !== null) {
     return origin.defaults.fault(['defaults', ...inside], what);
   }

@@ -1,29 +1,11 @@
-/** Exports monitors as an equivalent monitors file, with variables in place of secrets. */
-import {
-  Monitor,
-  writtenMaintenance,
-  writtenMonitor,
-  writtenRouting,
-  writtenSlo,
-  type Channel,
-  type MaintenanceResource,
-  type MonitorResource,
-  type OwnerName,
-  type Routing,
-  type SloResource,
-} from '@trustmonitor/protocol';
+/** Exports resources as an equivalent monitors file, with variables in place of secrets. */
+import { MONITOR_KIND, RESOURCE_KINDS, type OwnerName, type ResourceKind } from '@trustmonitor/protocol';
 import { stringify } from 'yaml';
 import { escaped, SecretNames, type NamedSecret } from './secret-names.ts';
 import { API_VERSION } from './sections.ts';
 
 export interface ExportOptions {
   readonly owner: OwnerName | null;
-  readonly channels: readonly Channel[];
-  /** Per-monitor SLOs are exported with their monitors. */
-  readonly slos: readonly SloResource[];
-  /** Omitted from the file if empty. */
-  readonly routing: Routing;
-  readonly maintenance: readonly MaintenanceResource[];
   /** Keeps references to stored secrets, so only the same server can apply the file. */
   readonly keepsSecrets: boolean;
 }
@@ -33,44 +15,31 @@ export interface Exported {
   readonly secrets: readonly NamedSecret[];
 }
 
-export function exportMonitors(
-  monitors: readonly MonitorResource[],
-  { owner, channels, slos, routing, maintenance, keepsSecrets }: ExportOptions,
+/** `shown`: what the API lists of each kind. Empty sections are left out, except the monitors. */
+export function exportFile(
+  shown: ReadonlyMap<ResourceKind, readonly unknown[]>,
+  { owner, keepsSecrets }: ExportOptions,
 ): Exported {
   const names = new SecretNames();
-  const written = monitors.map((resource) =>
-    escaped(writtenMonitor(monitorOf(resource)), (secret) =>
-      keepsSecrets ? { secretRef: secret } : { secret: `\${${names.nameOf(resource.id, secret)}}` },
-    ),
-  );
+  const withVariables = (monitor: { readonly id?: string }) =>
+    escaped(monitor, (secret) =>
+      keepsSecrets ? { secretRef: secret } : { secret: `\${${names.nameOf(monitor.id ?? '', secret)}}` },
+    );
+  const sections = RESOURCE_KINDS.flatMap((kind): [string, unknown][] => {
+    const definitions = (shown.get(kind) ?? []).flatMap((one) => kind.exported(one) ?? []);
+    const written = definitions.map((definition) => kind.written(definition));
+    if (kind === MONITOR_KIND) return [[kind.section, written.map(withVariables)]];
+    if (written.length === 0) return [];
+    return [[kind.section, escaped(kind.isSingle ? written[0] : written)]];
+  });
   const document = {
     apiVersion: API_VERSION,
     ...(owner === null ? {} : { owner }),
-    ...(channels.length === 0 ? {} : { notifications: channels.map((one) => escaped(one)) }),
-    ...(slos.length === 0 ? {} : { slos: slos.flatMap(writtenOf) }),
-    ...(Object.keys(routing).length === 0 ? {} : { routing: escaped(writtenRouting(routing)) }),
-    ...(maintenance.length === 0 ? {} : { maintenance: maintenance.map(windowOf) }),
-    monitors: written,
+    ...Object.fromEntries(sections),
   };
   return { document, secrets: names.given };
 }
 
-function writtenOf({ selector, ...slo }: SloResource): unknown[] {
-  return selector === null ? [] : [escaped(writtenSlo({ ...slo, selector }))];
-}
-
 export function yamlOf(document: Exported['document']): string {
   return stringify(document, { lineWidth: 100 });
-}
-
-function windowOf({ id, selector, schedule, reason, uptime }: MaintenanceResource): unknown {
-  return escaped(writtenMaintenance({ id, selector, schedule, reason, uptime }));
-}
-
-/** Strips the API's read-only fields. */
-function monitorOf(resource: MonitorResource): Monitor {
-  const own = Object.keys(Monitor.properties);
-  return Object.fromEntries(
-    Object.entries(resource).filter(([name]) => own.includes(name)),
-  ) as Monitor;
 }

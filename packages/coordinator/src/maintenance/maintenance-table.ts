@@ -33,17 +33,26 @@ export async function selectWindowPage(
   return rows;
 }
 
-/** The windows of `owner` other than `ids`, by id. */
-export async function selectWindowsBeside(
+export async function selectWindowsById(
+  db: Queryable,
+  ids: readonly string[],
+): Promise<Map<string, StoredWindow>> {
+  const { rows } = await db.query<StoredWindow>(`${SELECT} and id = any($1::text[])`, [ids]);
+  return new Map(rows.map((row) => [row.definition.id, row]));
+}
+
+/** The sorted ids of the owner's windows, except `beside`. */
+export async function selectWindowsOwned(
   db: Queryable,
   owner: OwnerName,
-  ids: readonly string[],
-): Promise<StoredWindow[]> {
-  const { rows } = await db.query<StoredWindow>(
-    `${SELECT} and owner = $1 and id <> all($2::text[]) order by id`,
-    [owner, ids],
+  beside: readonly string[],
+): Promise<string[]> {
+  const { rows } = await db.query<{ id: string }>(
+    `select id from maintenance_window
+      where removed_at is null and owner = $1 and id <> all($2::text[]) order by id`,
+    [owner, beside],
   );
-  return rows;
+  return rows.map(({ id }) => id);
 }
 
 /** Ids of recurring windows whose occurrences are not announced up to that time. */
@@ -75,15 +84,15 @@ export async function upsertWindow(
   );
 }
 
-export async function updateWindowOwner(
+export async function updateWindowOwners(
   tx: Queryable,
-  id: string,
-  owner: OwnerName | null,
+  ids: readonly string[],
+  owner: OwnerName,
 ): Promise<void> {
-  await tx.query('update maintenance_window set owner = $2, updated_at = now() where id = $1', [
-    id,
-    owner,
-  ]);
+  await tx.query(
+    'update maintenance_window set owner = $2, updated_at = now() where id = any($1::text[])',
+    [ids, owner],
+  );
 }
 
 export async function updatePlannedUntil(

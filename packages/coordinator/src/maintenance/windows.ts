@@ -1,6 +1,7 @@
 /** Stores, announces and ends maintenance windows. */
 import { requireSchedule } from '@trustmonitor/alerting';
 import {
+  MAINTENANCE_KIND,
   TrustMonitorError,
   completeMaintenance,
   parseTimestamp,
@@ -9,16 +10,12 @@ import {
   type OwnerName,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import { mayWrite, prunes, type Ownership } from '../monitors/ownership.ts';
+import { auditedFields } from '../resources/index.ts';
 import { digestOfState } from '../runtime/state-digest.ts';
-import { lockById } from '../store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../store/audit.ts';
 import type { Queryable } from '../store/database.ts';
 import {
   markWindowRemoved,
-  selectWindow,
-  selectWindowsBeside,
-  updateWindowOwner,
   upsertWindow,
   type StoredWindow,
 } from './maintenance-table.ts';
@@ -41,7 +38,7 @@ export function prepareWindow(input: MaintenanceInput, nowMs: number): Maintenan
 /**
  * Writes a locked window if it has changed. Announced occurrences that have not started are cancelled
  * and announced again; ended ones stay ended. Throws `maintenance.begun` for a one-off window that
- * has started. The owner may change at any time.
+ * has started.
  */
 export async function writeWindow(
   tx: Queryable,
@@ -50,13 +47,10 @@ export async function writeWindow(
   owner: OwnerName | null,
   { actor, nowMs, announcer }: Change,
 ): Promise<void> {
-  if (stored !== null && isDeepStrictEqual(stored.definition, window)) {
-    await changeOwner(tx, stored, owner, actor);
-    return;
-  }
+  if (stored !== null && isDeepStrictEqual(stored.definition, window)) return;
   const { id } = window;
   const begunUntilMs = stored === null ? null : await selectBegunUntil(tx, id, nowMs);
-  if (stored?.definition.schedule.type === 'once') requireAfter(window, begunUntilMs, nowMs);
+  await requireChangeable(tx, window, stored, nowMs);
   await endUnfinished(tx, id, { running: false, announced: true }, nowMs, announcer);
   const plannedUntilMs = plannedFrom(window, begunUntilMs, nowMs);
   await upsertWindow(tx, window, owner, plannedUntilMs);
@@ -65,21 +59,21 @@ export async function writeWindow(
     actor,
     action: stored === null ? 'maintenance.created' : 'maintenance.changed',
     subject: id,
+    detail: auditedFields(MAINTENANCE_KIND, stored, { definition: window }),
     before: stored === null ? null : digestOfState(stored.definition),
     after: digestOfState(window),
   });
 }
 
-async function changeOwner(
-  tx: Queryable,
-  { definition: { id }, owner: previousOwner }: StoredWindow,
-  owner: OwnerName | null,
-  actor: Actor,
+/** Throws `maintenance.begun` if the stored window cannot become `window`. */
+export async function requireChangeable(
+  db: Queryable,
+  window: MaintenanceWindow,
+  stored: StoredWindow | null,
+  nowMs: number,
 ): Promise<void> {
-  if (previousOwner === owner) return;
-  await updateWindowOwner(tx, id, owner);
-  const detail = { owner, previousOwner };
-  await insertAudit(tx, { actor, action: 'maintenance.owner_changed', subject: id, detail });
+  if (stored?.definition.schedule.type !== 'once') return;
+  requireAfter(window, await selectBegunUntil(db, window.id, nowMs), nowMs);
 }
 
 /** An occurrence that is running or was ended early must not be announced again. */
@@ -134,53 +128,8 @@ export async function removeWindow(
   const ended = await endUnfinished(tx, id, { running: true, announced: true }, nowMs, announcer);
   await markWindowRemoved(tx, id);
   const before = digestOfState(definition);
-  const detail = { ended };
+  const detail = { ended, ...auditedFields(MAINTENANCE_KIND, { definition }, null) };
   await insertAudit(tx, { actor, action: 'maintenance.removed', subject: id, detail, before });
-}
-
-/** The windows of a file, under its owner's name. */
-export interface AppliedWindows extends Ownership {
-  /** In the order of the file. */
-  readonly windows: readonly MaintenanceWindow[];
-}
-
-/** Whether applying these would write or remove any. */
-export async function touchesWindows(
-  db: Queryable,
-  { owner, prune, windows }: AppliedWindows,
-): Promise<boolean> {
-  if (windows.length > 0) return true;
-  return prune && (await selectWindowsBeside(db, owner, [])).length > 0;
-}
-
-/**
- * Pruning removes the owner's windows that the file omits. Past windows are not created, since files
- * often keep old ones.
- */
-export async function applyWindows(
-  tx: Queryable,
-  plan: AppliedWindows,
-  change: Change,
-): Promise<void> {
-  const { owner, prune, windows } = plan;
-  const ids = windows.map(({ id }) => id);
-  const beside = prune ? await selectWindowsBeside(tx, owner, ids) : [];
-  const pruned = beside.map(({ definition }) => definition.id);
-  // In a fixed order and before announcing, so that the holder of the log's lock never waits for a window.
-  for (const id of [...ids, ...pruned].toSorted()) await lockById(tx, 'window', id);
-  for (const [i, window] of windows.entries()) {
-    const stored = await selectWindow(tx, window.id);
-    if (stored === null && isPast(window, change.nowMs)) continue;
-    if (stored !== null && !mayWrite(plan, stored.owner)) {
-      throw exists(window.id, `/maintenance/${i}/id`, stored.owner);
-    }
-    await writeWindow(tx, window, stored, owner, change);
-  }
-  for (const id of pruned) {
-    const stored = await selectWindow(tx, id);
-    // It may have been taken over or deleted before it was locked.
-    if (stored !== null && prunes(plan, stored.owner)) await removeWindow(tx, stored, change);
-  }
 }
 
 export function exists(id: string, where: string, owner: OwnerName | null): TrustMonitorError {

@@ -14,7 +14,7 @@ import { selectSelectable } from '../maintenance/selectable-table.ts';
 import type { SecretBox } from '../runtime/secret-box.ts';
 import type { Queryable } from '../store/database.ts';
 import { lockMonitors, selectMonitors, type StoredMonitor } from '../store/monitors.ts';
-import { partsOf } from './parts.ts';
+import { partsOf } from '../runtime/parts.ts';
 import { removeMonitors, writeLocked, type Writer } from './monitors.ts';
 
 type Changes = BulkResult['monitors'];

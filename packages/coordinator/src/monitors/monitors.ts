@@ -2,6 +2,7 @@
 import { LIVES, closingOf, lifeOf, type Life } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import {
+  MONITOR_KIND,
   ONE_OFF,
   TrustMonitorError,
   isOneOff,
@@ -18,6 +19,7 @@ import type { Closings } from '../evidence/close-incidents.ts';
 import { isSealedValue, sealSecrets, type PreparedMonitor } from './monitor-secrets.ts';
 import { requireExpectable } from './heartbeats/expected.ts';
 import { expectReports } from './heartbeats/expect.ts';
+import { auditedFields, type View } from '../resources/index.ts';
 import type { SecretBox } from '../runtime/secret-box.ts';
 import { insertAudits, type Actor, type AuditEntry } from '../store/audit.ts';
 import type { Queryable } from '../store/database.ts';
@@ -112,25 +114,38 @@ function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): 
   requiredVotes(monitor.policy.quorum, countGroups(members));
 }
 
-/**
- * What writing the monitor would do. For read-only callers `box` is null and every given secret
- * counts as changed, so that "unchanged" cannot confirm a guess.
- */
-export function changeOf(
+/** Secrets are compared in their sealed form. */
+export const viewOf = ({ definition, sealedSecrets }: StoredMonitor): View<Monitor> => ({
+  definition,
+  hidden: sealedSecrets,
+});
+
+/** The monitor once it is written. A secret that keeps its value equals the stored one. */
+export function viewAfter(
   { definition, secrets }: PreparedMonitor,
   stored: StoredMonitor | null,
-  box: SecretBox | null,
+  box: SecretBox,
+): View<Monitor> {
+  const sealed = new Map(Object.entries(stored?.sealedSecrets ?? {}));
+  for (const [name, value] of Object.entries(secrets)) {
+    const old = sealed.get(name);
+    if (old === undefined || !isSealedValue(box, definition.id, name, old, value)) {
+      sealed.set(name, 'changed');
+    }
+  }
+  return { definition, hidden: Object.fromEntries(sealed) };
+}
+
+/** What writing the monitor would do. */
+function changeOf(
+  prepared: PreparedMonitor,
+  stored: StoredMonitor | null,
+  box: SecretBox,
 ): Change {
   if (stored === null) return 'create';
-  const isSame =
-    isDeepStrictEqual(definition, stored.definition) &&
-    Object.entries(secrets).every(
-      ([name, value]) =>
-        box !== null &&
-        Object.hasOwn(stored.sealedSecrets, name) &&
-        isSealedValue(box, definition.id, name, stored.sealedSecrets[name] ?? '', value),
-    );
-  return isSame ? 'unchanged' : 'update';
+  return isDeepStrictEqual(viewOf(stored), viewAfter(prepared, stored, box))
+    ? 'unchanged'
+    : 'update';
 }
 
 export interface Writer {
@@ -169,67 +184,71 @@ export async function writeMonitor(
 
 export interface Writing extends Writer {
   /** The newest revisions, also of deleted monitors, by id. */
-  readonly locked: ReadonlyMap<string, LockedMonitor>;
+  readonly locked: ReadonlyMap<string, Pick<LockedMonitor, 'revision'>>;
   readonly box: SecretBox;
-}
-
-/** The stored versions of these monitors, by id. */
-export async function storedOf(
-  db: Queryable,
-  monitors: readonly PreparedMonitor[],
-): Promise<Map<string, StoredMonitor>> {
-  const ids = monitors.map(({ definition }) => definition.id);
-  return new Map((await selectMonitors(db, ids)).map((stored) => [stored.definition.id, stored]));
 }
 
 /** Writes a revision of each changed monitor. All must be locked, with unique ids. */
 export async function writeLocked(
   tx: Queryable,
   monitors: readonly PreparedMonitor[],
-  { locked, box, actor, closings }: Writing,
+  writing: Writing,
 ): Promise<Map<string, Change>> {
-  const stored = await storedOf(tx, monitors);
-  const changes = new Map<string, Change>();
-  const revisions: NewRevision[] = [];
-  for (const prepared of monitors) {
-    const { definition } = prepared;
-    const before = stored.get(definition.id) ?? null;
-    const change = changeOf(prepared, before, box);
-    changes.set(definition.id, change);
-    if (change === 'unchanged') continue;
-    revisions.push({
-      definition,
-      revision: (locked.get(definition.id)?.revision ?? 0) + 1,
-      checkDigest: checkDigest(definition.check),
-      sealedSecrets: sealSecrets(prepared, before, box),
-    });
-  }
-  await insertRevisions(tx, revisions);
-  const definitions = revisions.map(({ definition }) => definition);
-  await expectReports(tx, definitions, stored);
-  const changed = definitions.flatMap((definition) => {
-    const before = stored.get(definition.id);
-    return before === undefined ? [] : [[before, lifeOf(definition)] as const];
+  const ids = monitors.map(({ definition }) => definition.id);
+  const rows = new Map((await selectMonitors(tx, ids)).map((row) => [row.definition.id, row]));
+  const all = monitors.map((item) => {
+    const stored = rows.get(item.definition.id) ?? null;
+    return { item, stored, change: changeOf(item, stored, writing.box) };
   });
-  await endWith(tx, changed, closings);
-  await insertAudits(
-    tx,
-    revisions.map((revision) => entryOf(revision, stored.get(revision.definition.id), actor)),
-  );
-  return changes;
+  const changed = all.filter(({ change }) => change !== 'unchanged');
+  await writeRevisions(tx, changed, writing);
+  return new Map(all.map(({ item, change }) => [item.definition.id, change]));
 }
 
-function entryOf(
-  { definition, revision }: NewRevision,
-  before: StoredMonitor | undefined,
-  actor: Actor,
-): AuditEntry {
+interface Changed {
+  readonly item: PreparedMonitor;
+  readonly stored: StoredMonitor | null;
+}
+
+/** Writes a revision of each. All must be locked, with unique ids. */
+export async function writeRevisions(
+  tx: Queryable,
+  changed: readonly Changed[],
+  writing: Writing,
+): Promise<void> {
+  const revisions = changed.map(({ item, stored }): NewRevision => ({
+    definition: item.definition,
+    revision: nextRevision(item, writing),
+    checkDigest: checkDigest(item.definition.check),
+    sealedSecrets: sealSecrets(item, stored, writing.box),
+  }));
+  await insertRevisions(tx, revisions);
+  const updated = changed.flatMap(({ item, stored }) =>
+    stored === null ? [] : [[stored, lifeOf(item.definition)] as const],
+  );
+  const definitions = revisions.map(({ definition }) => definition);
+  const before = new Map(updated.map(([stored]) => [stored.definition.id, stored]));
+  await expectReports(tx, definitions, before);
+  await endWith(tx, updated, writing.closings);
+  const entries = changed.map((one) => entryOf(one, writing));
+  await insertAudits(tx, entries);
+}
+
+const nextRevision = ({ definition }: PreparedMonitor, { locked }: Writing): number =>
+  (locked.get(definition.id)?.revision ?? 0) + 1;
+
+function entryOf({ item, stored }: Changed, writing: Writing): AuditEntry {
+  const { definition } = item;
+  const after = viewAfter(item, stored, writing.box);
   return {
-    actor,
-    action: before === undefined ? 'monitor.created' : 'monitor.updated',
+    actor: writing.actor,
+    action: stored === null ? 'monitor.created' : 'monitor.updated',
     subject: definition.id,
-    detail: { revision },
-    before: before === undefined ? null : digestOfState(before.definition),
+    detail: {
+      revision: nextRevision(item, writing),
+      ...auditedFields(MONITOR_KIND, stored && viewOf(stored), after),
+    },
+    before: stored && digestOfState(stored.definition),
     after: digestOfState(definition),
   };
 }
@@ -245,10 +264,13 @@ export async function removeMonitors(
   await markMonitorsDeleted(tx, ids);
   const deleted = monitors.map((stored) => [stored, 'deleted'] as const);
   await endWith(tx, deleted, closings);
-  const entries = monitors.map(({ definition }): AuditEntry => {
-    const before = digestOfState(definition);
-    return { actor, action: 'monitor.deleted', subject: definition.id, detail, before };
-  });
+  const entries = monitors.map((stored): AuditEntry => ({
+    actor,
+    action: 'monitor.deleted',
+    subject: stored.definition.id,
+    detail: { ...detail, ...auditedFields(MONITOR_KIND, viewOf(stored), null) },
+    before: digestOfState(stored.definition),
+  }));
   await insertAudits(tx, entries);
 }
 

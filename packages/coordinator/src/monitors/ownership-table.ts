@@ -1,17 +1,17 @@
-/** The owners of monitors that are managed as code. */
+/** The owners and revision numbers of monitors, for an apply. */
 import type { OwnerName } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
-/** The owner of each existing monitor, by id; null if it has none. */
-export async function selectOwners(
+/** The newest revisions, also of deleted monitors, by id. */
+export async function selectRevisionNumbers(
   db: Queryable,
   ids: readonly string[],
-): Promise<Map<string, OwnerName | null>> {
-  const { rows } = await db.query<{ id: string; owner: OwnerName | null }>(
-    'select id, owner from monitor where id = any($1::text[]) and deleted_at is null',
+): Promise<Map<string, { revision: number }>> {
+  const { rows } = await db.query<{ id: string; revision: number }>(
+    'select id, revision from monitor where id = any($1::text[])',
     [ids],
   );
-  return new Map(rows.map(({ id, owner }) => [id, owner]));
+  return new Map(rows.map((row) => [row.id, row]));
 }
 
 /** The sorted ids of the owner's monitors, except `ids`. */

@@ -1,43 +1,112 @@
-/** What a section of a monitors file says about itself, and the difference that follows from it. */
-import { isDeepStrictEqual } from 'node:util';
-import type { FieldChange, ResourceChange } from '@trustmonitor/protocol';
+/** How the coordinator stores one kind of resource. `section.ts` plans and applies from this. */
+import type {
+  Channel,
+  FieldError,
+  Member,
+  OwnerName,
+  PlanInput,
+  ResourceKind,
+  Scope,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
+import type { SecretBox } from '../runtime/secret-box.ts';
+import type { Actor } from '../store/audit.ts';
+import type { Queryable } from '../store/database.ts';
+import type { View } from './difference.ts';
+import type { Ownership } from './ownership.ts';
 
-/** A resource as a file writes it. */
-export interface Written {
-  readonly fields: object;
-  /** Compared by name, and never shown. */
-  readonly hidden?: Readonly<Record<string, unknown>>;
+/** One plan or apply. */
+export interface Run extends Ownership {
+  readonly body: PlanInput;
+  readonly box: SecretBox;
+  readonly members: readonly Member[];
+  readonly nowMs: number;
+  /** The host names of the console. */
+  readonly hostnames: readonly string[];
+  /** The channels that exist after the apply. */
+  readonly channels: readonly Pick<Channel, 'id' | 'type'>[];
+  /** Whether the caller holds the scope. */
+  readonly may: (scope: Scope) => boolean;
 }
 
-/** One resource before and after an apply; null where it does not exist. */
-export interface Pair {
-  readonly id: string;
-  readonly before: Written | null;
-  readonly after: Written | null;
+/** What only an apply has. */
+export interface Applying {
+  readonly actor: Actor;
+  /** Throws `auth.forbidden`. */
+  readonly requireScope: (scope: Scope) => void;
 }
 
-export function changeOf(kind: string, { id, before, after }: Pair): ResourceChange {
-  if (after === null) return { kind, id, action: 'delete', fields: [] };
-  const fields = [
-    ...differences(before?.fields ?? {}, after.fields, ''),
-    ...differences(before?.hidden ?? {}, after.hidden ?? {}, '').map(({ field }) => ({
-      field,
-      hidden: true,
-    })),
-  ];
-  if (before === null) return { kind, id, action: 'create', fields };
-  return { kind, id, action: fields.length === 0 ? 'unchanged' : 'update', fields };
+/** A resource of the file, with what is stored under its id. */
+export interface Writing<Item, Stored> {
+  readonly item: Item;
+  readonly stored: Stored | null;
 }
 
-const isMapping = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-/** Mappings are compared by key, lists as a whole. */
-function differences(before: unknown, after: unknown, field: string): FieldChange[] {
-  if (isDeepStrictEqual(before, after)) return [];
-  if (!isMapping(before) || !isMapping(after)) return [{ field, before, after }];
-  const [old, now] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
-  return [...new Set([...now.keys(), ...old.keys()])].flatMap((key) =>
-    differences(old.get(key), now.get(key), field === '' ? key : `${field}.${key}`),
-  );
+/** A whole section: what the file lists, in its order, and the ids that are pruned. */
+interface Listed<Item> {
+  readonly items: readonly Item[];
+  readonly ids: readonly string[];
+  readonly pruned: readonly string[];
 }
+
+interface Held<Definition> {
+  readonly definition: Definition;
+  readonly owner: OwnerName | null;
+}
+
+/**
+ * `Input` is one as the file writes it, `Item` its completed form, and `Stored` its row. `By` is what
+ * its writes need. Pointers in errors are relative to the resource, unless a method says otherwise.
+ */
+export interface Resource<
+  Input,
+  Item,
+  Stored extends Held<unknown>,
+  By extends Applying = Applying,
+> {
+  readonly kind: ResourceKind<Stored['definition']>;
+  /** There can be so many that a new one is listed without its fields. */
+  readonly isNumerous?: true;
+
+  /** Completes and validates what needs nothing stored. */
+  prepare(input: Input, run: Run): Item;
+  idOf(item: Item): string;
+  /** Whether one that does not exist is left out. */
+  isObsolete?(item: Item, run: Run): boolean;
+
+  /** Those that exist, by id. */
+  select(db: Queryable, ids: readonly string[]): Promise<Map<string, Stored>>;
+  /** The owner's ids other than `beside`, sorted. Absent for a kind without owners. */
+  selectOwned?(db: Queryable, owner: OwnerName, beside: readonly string[]): Promise<string[]>;
+
+  /** Throws if the item does not fit what is stored. An apply asks again under its locks. */
+  validate?(writing: Writing<Item, Stored>, run: Run): void;
+  /** The errors of the section as a whole. Pointers are relative to the section. */
+  validateAll?(db: Queryable, listed: Listed<Item>, run: Run): Promise<FieldError[]>;
+  /** Throws what `write` would throw for an update, so that a plan reports it too. */
+  requireChangeable?(db: Queryable, writing: Writing<Item, Stored>, run: Run): Promise<void>;
+  /** Throws if a pruned one is still needed. `settles`: whether the plan writes or prunes that user. */
+  requireUnused?(
+    db: Queryable,
+    listed: Listed<Item>,
+    settles: (kind: string, id: string) => boolean,
+  ): Promise<void>;
+  /** The error for another owner's resource, if it is not `monitor.owned`. */
+  refusal?(id: string, pointer: string, owner: OwnerName | null): TrustMonitorError;
+
+  before(stored: Stored): View<Stored['definition']>;
+  after(writing: Writing<Item, Stored>, run: Run): View<Stored['definition']>;
+  /** The hidden fields whose values the item gives. A reader is not told whether they are right. */
+  guesses?(item: Item): string[];
+
+  /** Blocks other writers of these ids until the transaction ends. */
+  lock(tx: Queryable, listed: Listed<Item>, by: By): Promise<void>;
+  /** Writes those that change, with their audit entries. */
+  write(tx: Queryable, changed: readonly Writing<Item, Stored>[], run: Run, by: By): Promise<void>;
+  remove?(tx: Queryable, pruned: readonly Stored[], run: Run, by: By): Promise<void>;
+  updateOwners?(tx: Queryable, ids: readonly string[], owner: OwnerName): Promise<void>;
+}
+
+/** Any description with these types; for the code that is written once over all of them. */
+export type AnyResource<By extends Applying> = Resource<unknown, unknown, Held<unknown>, By>;
+export type AnyStored = Held<unknown>;

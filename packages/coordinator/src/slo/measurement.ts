@@ -27,7 +27,7 @@ import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
 import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
-import { partsOf } from '../monitors/parts.ts';
+import { partsOf } from '../runtime/parts.ts';
 
 /** The approximate delay before a minute is rolled up. */
 const ROLLING_MS = 60_000;

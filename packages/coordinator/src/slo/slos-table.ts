@@ -74,6 +74,17 @@ export async function upsertSlo(tx: Queryable, { definition, owner }: StoredSlo)
   );
 }
 
+export async function updateSloOwners(
+  tx: Queryable,
+  ids: readonly string[],
+  owner: OwnerName,
+): Promise<void> {
+  await tx.query('update slo set owner = $2, updated_at = now() where id = any($1::text[])', [
+    ids,
+    owner,
+  ]);
+}
+
 export async function deleteSlo(tx: Queryable, id: string): Promise<void> {
   await tx.query('delete from slo where id = $1', [id]);
 }

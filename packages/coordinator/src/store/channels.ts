@@ -1,4 +1,4 @@
-import type { Channel } from '@trustmonitor/protocol';
+import type { Channel, OwnerName } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 
 export interface StoredChannel {
@@ -52,6 +52,60 @@ export async function selectChannel(db: Queryable, id: string): Promise<StoredCh
   return stored ?? null;
 }
 
+export interface OwnedChannel extends StoredChannel {
+  /** The owner that first applied it as code, or null. */
+  readonly owner: OwnerName | null;
+}
+
+export async function selectChannelsById(
+  db: Queryable,
+  ids: readonly string[],
+): Promise<Map<string, OwnedChannel>> {
+  const { rows } = await db.query<Row & { owner: OwnerName | null }>(
+    'select definition, sealed_secrets, owner from channel where id = any($1::text[])',
+    [ids],
+  );
+  return new Map(rows.map((row) => [row.definition.id, { ...toStored(row), owner: row.owner }]));
+}
+
+/** The sorted ids of the owner's channels, except `beside`. */
+export async function selectChannelsOwned(
+  db: Queryable,
+  owner: OwnerName,
+  beside: readonly string[],
+): Promise<string[]> {
+  const { rows } = await db.query<{ id: string }>(
+    'select id from channel where owner = $1 and id <> all($2::text[]) order by id',
+    [owner, beside],
+  );
+  return rows.map(({ id }) => id);
+}
+
+export async function updateChannelOwners(
+  tx: Queryable,
+  ids: readonly string[],
+  owner: OwnerName,
+): Promise<void> {
+  await tx.query('update channel set owner = $2 where id = any($1::text[])', [ids, owner]);
+}
+
+/** The monitors, SLOs and status pages that name the channel, by the names of their kinds. */
+export async function selectChannelUsers(
+  db: Queryable,
+  channel: string,
+): Promise<{ kind: string; id: string }[]> {
+  const { rows } = await db.query<{ kind: string; id: string }>(
+    `select 'monitor' as kind, m.id from monitor m
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.deleted_at is null and r.definition->'alerts' @> $1::jsonb
+      union all select 'slo', id from slo where definition->'alerts' @> $1::jsonb
+      union all select 'status_page', id from status_page where definition->'updates'->>'channel' = $2
+      order by id`,
+    [JSON.stringify([{ notify: channel }]), channel],
+  );
+  return rows;
+}
+
 /** One page in order of id, beginning after `after`. */
 export async function selectChannelPage(
   db: Queryable,
@@ -76,23 +130,6 @@ export async function upsertChannel(
        sealed_secrets = excluded.sealed_secrets, receiver = excluded.receiver, updated_at = now()`,
     [definition.id, definition, sealedSecrets, receiver],
   );
-}
-
-/** Ids of monitors and objectives whose alerts name the channel, at most `limit`. */
-export async function selectMonitorsNotifying(
-  db: Queryable,
-  channel: string,
-  limit: number,
-): Promise<string[]> {
-  const { rows } = await db.query<{ id: string }>(
-    `select m.id from monitor m
-       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where m.deleted_at is null and r.definition->'alerts' @> $1::jsonb
-      union select id from slo where definition->'alerts' @> $1::jsonb
-      order by id limit $2`,
-    [JSON.stringify([{ notify: channel }]), limit],
-  );
-  return rows.map(({ id }) => id);
 }
 
 /** False if there was none. */

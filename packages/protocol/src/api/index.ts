@@ -22,6 +22,7 @@ export * from './network.ts';
 export * from './notices.ts';
 export * from './page.ts';
 export * from './plan.ts';
+export * from './resource-kinds.ts';
 export * from './problem.ts';
 export * from './rounds.ts';
 export * from './session.ts';

@@ -5,6 +5,7 @@ import { MaintenanceInput } from '../maintenance.ts';
 import { MonitorDefaults, MonitorInput } from '../monitor-input.ts';
 import { RoutingInput } from '../routing.ts';
 import { SloInput } from '../slo.ts';
+import { StatusPage } from '../status-page.ts';
 import { Count, Nullable, Slug, Strict } from '../schema.ts';
 import { Problem } from './problem.ts';
 
@@ -27,8 +28,11 @@ export const PlanInput = Strict({
       description: 'Delete what this owner applied earlier and is missing here. Needs `owner`.',
     }),
   ),
+  pruneChannels: Type.Optional(
+    Type.Boolean({ description: 'The same for channels, which `prune` leaves. Needs `owner`.' }),
+  ),
   takeOver: Type.Optional(
-    Type.Boolean({ description: 'Also write monitors that another owner has applied.' }),
+    Type.Boolean({ description: 'Also write what another owner has applied.' }),
   ),
   defaults: Type.Optional(MonitorDefaults),
   channels: Type.Optional(Type.Array(ChannelInput)),
@@ -43,49 +47,49 @@ export const PlanInput = Strict({
       description: 'Maintenance windows. Omit to leave them unchanged.',
     }),
   ),
+  statusPages: Type.Optional(
+    Type.Array(StatusPage, { description: 'Status pages. Omit to leave them unchanged.' }),
+  ),
   monitors: Type.Array(MonitorInput),
 });
 export type PlanInput = Static<typeof PlanInput>;
 
-export const SloChange = Strict({
-  id: Slug,
-  action: Type.Enum(['create', 'update', 'unchanged', 'delete']),
-});
-export type SloChange = Static<typeof SloChange>;
-
-export const MonitorChange = Strict({
-  ...SloChange.properties,
-  previousOwner: Nullable(OwnerName),
-});
-export type MonitorChange = Static<typeof MonitorChange>;
-
 const FieldChange = Strict({
-  field: Type.String(),
-  before: Type.Optional(Type.Unknown()),
-  after: Type.Optional(Type.Unknown()),
+  field: Type.String({ examples: ['http.maxRedirects'] }),
+  before: Type.Optional(Type.Unknown({ description: 'Absent if the field is added.' })),
+  after: Type.Optional(Type.Unknown({ description: 'Absent if the field is removed.' })),
   hidden: Type.Optional(
     Type.Boolean({ description: 'The values may be secret, and are left out.' }),
   ),
 });
 export type FieldChange = Static<typeof FieldChange>;
 
+const Action = Type.Enum(['create', 'update', 'unchanged', 'delete']);
+const Fields = Type.Array(FieldChange, { description: 'The fields that change.' });
+
+export const SloChange = Strict({
+  id: Slug,
+  action: Action,
+  /** Only if an existing SLO changes its owner. */
+  previousOwner: Type.Optional(Nullable(OwnerName)),
+  fields: Type.Optional(Fields),
+});
+export type SloChange = Static<typeof SloChange>;
+
+export const MonitorChange = Strict({
+  id: Slug,
+  action: Action,
+  previousOwner: Nullable(OwnerName),
+  fields: Type.Optional(Fields),
+});
+export type MonitorChange = Static<typeof MonitorChange>;
+
 const ResourceChange = Strict({
-  kind: Type.String({ examples: ['channel', 'routing', 'maintenance'] }),
-  id: Type.String(),
-  action: SloChange.properties.action,
-  fields: Type.Array(FieldChange),
+  kind: Type.String({ examples: ['channel', 'routing', 'maintenance', 'status_page'] }),
+  ...MonitorChange.properties,
+  fields: Fields,
 });
 export type ResourceChange = Static<typeof ResourceChange>;
-
-/** Released clients refuse unknown fields, so `resources` is sent only on request. */
-export const PlanQuery = Strict({
-  include: Type.Optional(
-    Type.Enum(['resources'], {
-      description: 'Also list channels, routing and maintenance windows, field by field.',
-    }),
-  ),
-});
-export type PlanQuery = Static<typeof PlanQuery>;
 
 /** Changes are in file order, followed by deletions by id. */
 export const PlanResult = Strict({
@@ -93,6 +97,7 @@ export const PlanResult = Strict({
   changes: Type.Array(MonitorChange),
   /** Absent if the input has no `slos`. */
   slos: Type.Optional(Type.Array(SloChange)),
+  /** Those of all other sections; absent if there are none. */
   resources: Type.Optional(Type.Array(ResourceChange)),
 });
 export type PlanResult = Static<typeof PlanResult>;

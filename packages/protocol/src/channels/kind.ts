@@ -46,6 +46,8 @@ interface Description<F extends TProperties, S extends SecretFields> {
   readonly fields: F;
   /** Stored encrypted, and never shown. */
   readonly secrets: S;
+  /** Those of `fields` that can hold a credential all the same. Plans and the audit log hide them. */
+  readonly sensitive?: readonly (keyof F & string)[];
   /** Validates combinations of fields, which a schema cannot. */
   readonly check?: (input: Static<TObject<F & Written<S>>>) => void;
 }
@@ -66,12 +68,13 @@ export interface ChannelKind<
   readonly shown: TObject<Common<T, F> & Shown<S>>;
   /** Fields that are one secret, or a list of them. */
   readonly secrets: readonly string[];
+  readonly sensitive: readonly string[];
   readonly check: (input: never) => void;
 }
 
 export function channelKind<const T extends string, F extends TProperties, S extends SecretFields>(
   type: T,
-  { label, fields, secrets, check }: Description<F, S>,
+  { label, fields, secrets, sensitive = [], check }: Description<F, S>,
 ): ChannelKind<T, F, S> {
   const common: Common<T, F> = { id: Slug, type: Type.Literal(type), ...fields };
   const inForm = (form: keyof SecretField) => mapValues(secrets, (field) => field[form]);
@@ -81,6 +84,7 @@ export function channelKind<const T extends string, F extends TProperties, S ext
     input: Strict({ ...common, ...(inForm('written') as Written<S>) }),
     shown: Strict({ ...common, ...(inForm('shown') as Shown<S>) }),
     secrets: Object.keys(secrets),
+    sensitive,
     check: check ?? (() => undefined),
   };
 }

@@ -20,6 +20,7 @@ export const TEMPLATE = channelKind('template', {
       Type.Record(Type.String({ pattern: "^[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}$" }), Line(2_000)),
     ),
   },
+  sensitive: ['headers'],
   /** Templates can use `token`; no other field may hold credentials. */
   secrets: { url: secret(HTTP_URL), token: optionalSecret() },
 });

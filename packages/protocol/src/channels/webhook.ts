@@ -11,6 +11,8 @@ const SIGNING_SECRET = {
 export const WEBHOOK = channelKind('webhook', {
   label: 'Webhook',
   fields: { url: PublicUrl },
+  /** Many receivers take a token in the path. */
+  sensitive: ['url'],
   /** Several only during rotation; each one signs. */
   secrets: { secrets: optionalSecrets(5, SIGNING_SECRET) },
 });

@@ -24,14 +24,15 @@ Examples:
   trustmonitor apply monitors.yaml --owner acme/shop
   trustmonitor apply monitors.yaml --take-over     # take them over from another owner
 
-Every monitor records the owner that applied it: "owner: NAME" in the file, or --owner.
-Pruning deletes only monitors of this owner. Monitors that were created through the API, or applied by
-others, are left alone.
+Everything but the routing records the owner that applied it: "owner: NAME" in the file, or --owner.
+Pruning deletes only what belongs to this owner. What was created through the API, or applied by
+others, is left alone.
 `;
 
 interface PlanOptions extends ApiDataOptions {
   readonly owner?: string;
   readonly prune?: boolean;
+  readonly pruneChannels?: boolean;
   readonly takeOver?: boolean;
 }
 
@@ -41,8 +42,9 @@ export function command(context: Context, name: string): Command {
   return withApiData(new Command(method))
     .argument('<path>', 'file, or folder of *.yaml files')
     .option('--owner <name>', 'owner of the monitors (`owner` in the file)', ownerName)
-    .option('--prune', "delete this owner's monitors that are no longer in the file")
-    .option('--take-over', 'also write monitors that another owner has applied')
+    .option('--prune', 'delete what this owner applied and the file omits, except channels')
+    .option('--prune-channels', "delete this owner's channels that the file omits")
+    .option('--take-over', 'also write what another owner has applied')
     .addHelpText('after', method === 'apply' ? APPLY_HELP : PLAN_HELP)
     .action(async (path: string, options: PlanOptions) => {
       const { terminal, settings } = context;
@@ -62,9 +64,10 @@ export function command(context: Context, name: string): Command {
 /** The request body. Throws `config.invalid` for `--prune` without an owner. */
 function planOf({ body }: LoadedMonitors, options: PlanOptions): PlanInput {
   const owner = options.owner ?? body.owner;
-  if (options.prune === true && owner === undefined) {
-    throw new TrustMonitorError('config.invalid', '--prune requires an owner', {
-      where: '--prune',
+  if ((options.prune === true || options.pruneChannels === true) && owner === undefined) {
+    const flag = options.prune === true ? '--prune' : '--prune-channels';
+    throw new TrustMonitorError('config.invalid', `${flag} requires an owner`, {
+      where: flag,
       hint:
         'write "owner: NAME" in the file, or give --owner; what was applied without a name ' +
         `has --owner ${DEFAULT_OWNER}`,
@@ -74,6 +77,7 @@ function planOf({ body }: LoadedMonitors, options: PlanOptions): PlanInput {
     ...body,
     ...(owner === undefined ? {} : { owner }),
     ...(options.prune === true ? { prune: true } : {}),
+    ...(options.pruneChannels === true ? { pruneChannels: true } : {}),
     ...(options.takeOver === true ? { takeOver: true } : {}),
   };
 }

@@ -1,15 +1,12 @@
 /** Renders the changes of `plan` and `apply`. */
-import type {
-  FieldChange,
-  MonitorChange,
-  PlanResult,
-  ResourceChange,
-  SloChange,
-} from '@trustmonitor/protocol';
+import { RESOURCE_KINDS, type FieldChange, type PlanResult, type SloChange } from '@trustmonitor/protocol';
 import type { Colour, Paint } from '../../output/paint.ts';
+import { printable } from '../../output/printable.ts';
 import { renderTable, type Column } from '../../output/table.ts';
 
-type Action = MonitorChange['action'];
+/** The change of any resource. */
+type Change = SloChange;
+type Action = Change['action'];
 
 const MARKS: Readonly<Record<Action, { mark: string; colour: Colour }>> = {
   create: { mark: '+', colour: 'green' },
@@ -18,60 +15,68 @@ const MARKS: Readonly<Record<Action, { mark: string; colour: Colour }>> = {
   delete: { mark: '-', colour: 'red' },
 };
 
+/** Longer values, such as a logo or a template, are shown from just before their first difference. */
+const MAX_VALUE_CHARS = 120;
+
+/** A table for monitors, one for SLOs, and one for the rest. Changed fields follow their row. */
 export function renderChanges(result: PlanResult, paint: Paint): string {
-  const changed = (result.resources ?? []).filter(({ action }) => action !== 'unchanged');
-  const tables = renderTables(result, paint);
-  return changed.length === 0 ? tables : `${tables}\n\n${renderResources(changed, paint)}`;
+  const tables = [
+    ['MONITOR', result.changes],
+    ['OBJECTIVE', result.slos ?? []],
+    ['RESOURCE', othersOf(result)],
+  ] as const;
+  const filled = tables.filter(([, changes]) => changes.length > 0);
+  return (filled.length === 0 ? tables.slice(0, 1) : filled)
+    .map(([title, changes]) => renderSection(title, changes, result.owner, paint))
+    .join('\n\n');
 }
 
-function renderResources(changes: readonly ResourceChange[], paint: Paint): string {
-  const rows = changes.flatMap(({ kind, id, action, fields }) => {
-    const row = { id: kind === id ? id : `${kind} ${id}`, action };
-    const lines = fields.length === 0 ? [''] : fields.map(describeField);
-    return lines.map((line) => ({ ...row, line }));
-  });
-  type Row = (typeof rows)[number];
-  const field = { title: 'FIELD', cell: ({ line }: Row) => line };
-  return renderTable(rows, [...columnsFor<Row>('RESOURCE'), field], paint);
+/** The resources that change or get another owner, named with their kind: `channel ops`. */
+function othersOf({ resources = [], owner }: PlanResult): Change[] {
+  return resources
+    .map(({ kind, id, previousOwner, ...change }): Change => {
+      const { ownership } = RESOURCE_KINDS.find(({ name }) => name === kind) ?? {};
+      const name = kind === id ? id : `${kind.replaceAll('_', ' ')} ${id}`;
+      return { ...change, id: name, ...(ownership === 'exclusive' ? { previousOwner } : {}) };
+    })
+    .filter((change) => change.action !== 'unchanged' || takenFrom(change, owner) !== '');
 }
 
-function describeField({ field, before, after, hidden }: FieldChange): string {
-  if (hidden === true) return `${field}: (not shown)`;
-  const now = after === undefined ? '(removed)' : JSON.stringify(after);
-  return `${field}: ${before === undefined ? '' : `${JSON.stringify(before)} -> `}${now}`;
-}
-
-function renderTables(result: PlanResult, paint: Paint): string {
-  const { slos = [] } = result;
-  const monitors = renderMonitors(result, paint);
-  if (slos.length === 0) return monitors;
-  const objectives = renderTable(slos, columnsFor<SloChange>('OBJECTIVE'), paint);
-  return result.changes.length === 0 ? objectives : `${monitors}\n\n${objectives}`;
-}
-
-function columnsFor<Change extends Pick<MonitorChange, 'id' | 'action'>>(
-  title: string,
-): Column<Change>[] {
-  return [
-    {
-      title: '',
-      cell: ({ action }) => ({ text: MARKS[action].mark, colour: MARKS[action].colour }),
-    },
+function renderSection(title: string, changes: readonly Change[], owner: string, paint: Paint): string {
+  const columns: Column<Change>[] = [
+    { title: '', cell: ({ action }) => ({ text: MARKS[action].mark, colour: MARKS[action].colour }) },
     { title, cell: ({ id }) => id },
     { title: 'CHANGE', cell: ({ action }) => ({ text: action, colour: MARKS[action].colour }) },
   ];
+  if (changes.some((change) => takenFrom(change, owner) !== '')) {
+    columns.push({ title: 'OWNER', cell: (change) => takenFrom(change, owner) });
+  }
+  const [head = '', ...rows] = renderTable(changes, columns, paint).split('\n');
+  const lines = rows.flatMap((row, i) => [row, ...(changes[i]?.fields ?? []).map(describeField)]);
+  return [head, ...lines].join('\n');
 }
 
-function renderMonitors({ owner, changes }: PlanResult, paint: Paint): string {
-  const isTaken = changes.some((change) => takenFrom(change, owner) !== '');
-  const columns = columnsFor<MonitorChange>('MONITOR');
-  const taken = { title: 'OWNER', cell: (change: MonitorChange) => takenFrom(change, owner) };
-  return renderTable(changes, isTaken ? [...columns, taken] : columns, paint);
+function describeField({ field, before, after, hidden }: FieldChange): string {
+  const [old, now] = shortened(textOf(before), textOf(after));
+  const values = before === undefined ? now : `${old} -> ${after === undefined ? '(removed)' : now}`;
+  return printable(`     ${field}: ${hidden === true ? '(not shown)' : values}`);
+}
+
+const textOf = (value: unknown): string => (value === undefined ? '' : JSON.stringify(value));
+
+function shortened(before: string, after: string): [string, string] {
+  if (Math.max(before.length, after.length) <= MAX_VALUE_CHARS) return [before, after];
+  let same = 0;
+  while (same < before.length && before[same] === after[same]) same += 1;
+  const from = Math.max(0, same - MAX_VALUE_CHARS / 4);
+  const to = from + MAX_VALUE_CHARS;
+  const cut = (text: string) => `${from > 0 ? '...' : ''}${text.slice(from, to)}${to < text.length ? '...' : ''}`;
+  return [cut(before), cut(after)];
 }
 
 /** Empty if the owner does not change. */
-function takenFrom({ action, previousOwner }: MonitorChange, owner: string): string {
-  if (action === 'create' || previousOwner === owner) return '';
+function takenFrom({ action, previousOwner }: Change, owner: string): string {
+  if (action === 'create' || previousOwner === undefined || previousOwner === owner) return '';
   return previousOwner === null
     ? `${owner}, previously unowned`
     : `${owner}, previously ${previousOwner}`;
@@ -91,5 +96,6 @@ export function summarise(result: PlanResult, isDone: boolean): string {
   const summaries = parts
     .filter(([number]) => number > 0)
     .map(([number, word]) => `${number} ${word}`);
-  return summaries.length === 0 ? 'no monitors' : summaries.join(', ');
+  const nothing = resources.length === 0 ? 'no monitors' : 'no changes';
+  return summaries.length === 0 ? nothing : summaries.join(', ');
 }

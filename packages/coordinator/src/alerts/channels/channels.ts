@@ -2,18 +2,23 @@
 import { createHmac } from 'node:crypto';
 import { canonicalText } from '@trustmonitor/evidence';
 import {
+  CHANNEL_KIND,
   TrustMonitorError,
   openChannel,
   publishChannel,
+  secretFieldsOf,
+  sensitiveFieldsOf,
+  type Channel,
   type ChannelInput,
   type KeptSecret,
   type OpenedChannel,
 } from '@trustmonitor/protocol';
 import { checkTemplate } from './template.ts';
+import { auditedFields, type View } from '../../resources/index.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { digestOfState } from '../../runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
-import { upsertChannel, type StoredChannel } from '../../store/channels.ts';
+import { deleteChannel, upsertChannel, type StoredChannel } from '../../store/channels.ts';
 import type { Queryable } from '../../store/database.ts';
 import { isSealedValue } from '../../monitors/monitor-secrets.ts';
 
@@ -36,9 +41,41 @@ export async function writeChannel(
   const after = digestOfChannel(channel);
   if (before === after) return channel;
   await upsertChannel(tx, channel, receiverOf(channel, box));
-  await insertAudit(tx, { actor, action: 'channel.written', subject: input.id, before, after });
+  const detail = auditedFields(CHANNEL_KIND, stored && viewOf(stored), viewOf(channel));
+  const entry = { actor, action: 'channel.written', subject: input.id };
+  await insertAudit(tx, { ...entry, detail, before, after });
   return channel;
 }
+
+/** `stored` must be locked, and nothing may name it. */
+export async function removeChannel(
+  tx: Queryable,
+  stored: StoredChannel,
+  actor: Actor,
+): Promise<void> {
+  const { id } = stored.definition;
+  await deleteChannel(tx, id);
+  const detail = auditedFields(CHANNEL_KIND, viewOf(stored), null);
+  const before = digestOfChannel(stored);
+  await insertAudit(tx, { actor, action: 'channel.deleted', subject: id, detail, before });
+}
+
+/** Hides its secrets and its sensitive fields. */
+export function viewOf({ definition, sealedSecrets }: StoredChannel): View<Channel> {
+  const { type } = definition;
+  const hidden = Object.entries(definition).flatMap(([field, value]): [string, unknown][] => {
+    if (secretFieldsOf(type).includes(field)) {
+      const references = [value].flat() as { secretRef: string }[];
+      return [[field, references.map(({ secretRef }) => sealedSecrets[secretRef])]];
+    }
+    return isSensitive(type, field, value) ? [[field, value]] : [];
+  });
+  return { definition, hidden: Object.fromEntries(hidden) };
+}
+
+/** The fields that its type declares, and any address with a user or a query. */
+export const isSensitive = (type: Channel['type'], field: string, value: unknown): boolean =>
+  sensitiveFieldsOf(type).includes(field) || typeof value === 'string' && /^https?:\/\/(?:[^/]*@|.*\?)/.test(value);
 
 /** The channel as it would be stored. Throws `input.invalid` for a reference to a missing secret. */
 export function sealChannel(

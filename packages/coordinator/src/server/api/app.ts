@@ -5,6 +5,7 @@ import { makeUuid7 } from '@trustmonitor/protocol';
 import Fastify, { type FastifyInstance } from 'fastify';
 import type { TSchema } from 'typebox';
 import { randomBytes } from 'node:crypto';
+import { PageDirectory } from '../status-page/directory.ts';
 import { requireTokens } from './access/auth.ts';
 import type { ApiContext } from './context.ts';
 import { allowOrigins } from './cors.ts';
@@ -20,7 +21,8 @@ import { validatorOf } from './validate.ts';
 
 export type Api = FastifyInstance;
 
-export async function createApi(context: ApiContext): Promise<Api> {
+export async function createApi(parts: Omit<ApiContext, 'directory'>): Promise<Api> {
+  const context = { ...parts, directory: new PageDirectory(parts.database, parts.clock) };
   const { apiLimits, trustedProxies, corsOrigins } = context.settings;
   const app = Fastify({
     bodyLimit: apiLimits['body-bytes'],

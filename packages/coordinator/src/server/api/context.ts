@@ -58,6 +58,8 @@ export interface ApiContext {
   /** The baselines of monitors. */
   readonly anomalies: Pick<AnomalyKeeper, 'usualOf' | 'usualFormOf'>;
   readonly metrics: Pick<Metrics, 'text'>;
+  /** Status pages by id and domain. Refresh after a change. */
+  readonly directory: PageDirectory;
   readonly gateStats: GateStats;
   readonly clock: Clock;
   readonly log: Logger;
@@ -71,8 +73,3 @@ export type Router = FastifyInstance<
   FastifyBaseLogger,
   TypeBoxTypeProvider
 >;
-
-/** The context of status page routes. */
-export interface PageContext extends ApiContext {
-  readonly directory: PageDirectory;
-}

@@ -1,5 +1,5 @@
 /** Status pages and the data that they show. */
-import type { StatusPage, Uuid7, Verdict } from '@trustmonitor/protocol';
+import type { OwnerName, StatusPage, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 
 export interface StoredPage {
@@ -18,6 +18,54 @@ export async function selectStatusPage(db: Queryable, id: string): Promise<Store
   return rows[0] ?? null;
 }
 
+export interface OwnedPage {
+  readonly definition: StatusPage;
+  readonly passwordDigest: string | null;
+  /** The owner that applied it as code, or null. */
+  readonly owner: OwnerName | null;
+}
+
+export async function selectPagesById(
+  db: Queryable,
+  ids: readonly string[],
+): Promise<Map<string, OwnedPage>> {
+  const { rows } = await db.query<OwnedPage>(
+    `select definition, password_digest as "passwordDigest", owner
+       from status_page where id = any($1::text[])`,
+    [ids],
+  );
+  return new Map(rows.map((row) => [row.definition.id, row]));
+}
+
+/** The sorted ids of the owner's pages, except `beside`. */
+export async function selectPagesOwned(
+  db: Queryable,
+  owner: OwnerName,
+  beside: readonly string[],
+): Promise<string[]> {
+  const { rows } = await db.query<{ id: string }>(
+    'select id from status_page where owner = $1 and id <> all($2::text[]) order by id',
+    [owner, beside],
+  );
+  return rows.map(({ id }) => id);
+}
+
+export async function updatePageOwners(
+  tx: Queryable,
+  ids: readonly string[],
+  owner: OwnerName,
+): Promise<void> {
+  await tx.query('update status_page set owner = $2 where id = any($1::text[])', [ids, owner]);
+}
+
+/** Frees the domains of pages that are about to be written, so that two can swap theirs. */
+export async function releaseDomains(tx: Queryable, ids: readonly string[]): Promise<void> {
+  await tx.query(
+    `update status_page set definition = definition - 'domain' where id = any($1::text[])`,
+    [ids],
+  );
+}
+
 /** Ids of pages by their custom domains. */
 export async function selectPageDomains(db: Queryable): Promise<Map<string, string>> {
   const { rows } = await db.query<{ domain: string; id: string }>(
@@ -31,10 +79,12 @@ export async function selectStatusPages(
   db: Queryable,
   after: string,
   limit: number,
+  owner: OwnerName | null = null,
 ): Promise<StatusPage[]> {
   const { rows } = await db.query<{ definition: StatusPage }>(
-    'select definition from status_page where id > $1 order by id limit $2',
-    [after, limit],
+    `select definition from status_page
+      where id > $1 and ($3::text is null or owner = $3) order by id limit $2`,
+    [after, limit, owner],
   );
   return rows.map(({ definition }) => definition);
 }

@@ -1,25 +1,28 @@
-/** Creates or replaces a page. */
-import type { StatusPage } from '@trustmonitor/protocol';
+/** Creates, replaces and deletes a page. */
+import { STATUS_PAGE_KIND, type StatusPage } from '@trustmonitor/protocol';
+import { auditedFields, type View } from '../../resources/index.ts';
 import type { SecretBox } from '../../runtime/secret-box.ts';
 import { digestOfState } from '../../runtime/state-digest.ts';
 import { lockById } from '../../store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
 import type { Queryable } from '../../store/database.ts';
 import { digestOfPassword, isPrivate } from './passwords.ts';
-import { selectPageDomains, upsertStatusPage, type StoredPage } from './status-pages-table.ts';
+import { deleteStatusPage, selectPageDomains, upsertStatusPage, type StoredPage } from './status-pages-table.ts';
 import { deleteAllSubscribers } from './subscribers/subscribers-table.ts';
 import { invalidInput, requireEmailChannel } from '../errors.ts';
+
+type Held = Pick<StoredPage, 'page' | 'passwordDigest'>;
 
 /** Returns the page without its password. Throws `input.invalid`. */
 export async function writePage(
   tx: Queryable,
   written: StatusPage,
-  stored: StoredPage | null,
+  stored: Held | null,
   box: SecretBox,
   actor: Actor,
 ): Promise<StatusPage> {
-  const { password: _password, ...page } = written;
-  const passwordDigest = passwordDigestOf(written, stored, box);
+  const held = protect(written, stored, box);
+  const { page, passwordDigest } = held;
   await requireFreeDomain(tx, page);
   await requireEmailChannel(tx, page.updates?.channel, '/updates/channel');
   const [before, after] = [stored && digestOfState(stored.page), digestOfState(page)];
@@ -29,13 +32,50 @@ export async function writePage(
   await upsertStatusPage(tx, page, passwordDigest);
   // Subscribers would otherwise keep getting updates of a page that they can no longer open.
   if (isPrivate(page) && !isSameAccess) await deleteAllSubscribers(tx, page.id);
-  await insertAudit(tx, { actor, action: 'status_page.written', subject: page.id, before, after });
+  const detail = auditedFields(STATUS_PAGE_KIND, stored && viewOf(stored), viewOf(held));
+  const entry = { actor, action: 'status_page.written', subject: page.id };
+  await insertAudit(tx, { ...entry, detail, before, after });
   return page;
+}
+
+/** `stored` must be locked. */
+export async function removePage(tx: Queryable, stored: Held, actor: Actor): Promise<void> {
+  const { id } = stored.page;
+  await deleteStatusPage(tx, id);
+  const detail = auditedFields(STATUS_PAGE_KIND, viewOf(stored), null);
+  const before = digestOfState(stored.page);
+  await insertAudit(tx, { actor, action: 'status_page.deleted', subject: id, detail, before });
+}
+
+export const viewOf = ({ page, passwordDigest }: Held): View<StatusPage> => ({
+  definition: page,
+  hidden: passwordDigest === null ? {} : { password: passwordDigest },
+});
+
+/** The page as it would be stored. Throws `input.invalid` if its access cannot work. */
+export function protect(written: StatusPage, stored: Held | null, box: SecretBox): Held {
+  const { password: _password, ...page } = written;
+  const passwordDigest = passwordDigestOf(written, stored, box);
+  if (page.domain !== undefined && page.access === 'sign-in') {
+    throw invalidInput(
+      '/domain',
+      'a sign-in is valid only at the address of the console',
+      'Remove the domain, or use access: password.',
+    );
+  }
+  return { page, passwordDigest };
+}
+
+/** A custom domain hides the console and the API on that host. */
+export function requireOtherHost(domain: string, hostnames: readonly string[]): void {
+  if (!hostnames.includes(domain)) return;
+  const hint = 'Use another name, such as status.example.com.';
+  throw invalidInput('/domain', `${domain} is the address of the console`, hint);
 }
 
 function passwordDigestOf(
   { id, access, password }: StatusPage,
-  stored: StoredPage | null,
+  stored: Held | null,
   box: SecretBox,
 ): string | null {
   if (access !== 'password') {
@@ -52,15 +92,8 @@ function passwordDigestOf(
   );
 }
 
-async function requireFreeDomain(tx: Queryable, { id, domain, access }: StatusPage): Promise<void> {
+async function requireFreeDomain(tx: Queryable, { id, domain }: StatusPage): Promise<void> {
   if (domain === undefined) return;
-  if (access === 'sign-in') {
-    throw invalidInput(
-      '/domain',
-      'a sign-in is valid only at the address of the console',
-      'Remove the domain, or use access: password.',
-    );
-  }
   await lockById(tx, 'statusPage', domain);
   const holder = (await selectPageDomains(tx)).get(domain) ?? id;
   if (holder !== id)

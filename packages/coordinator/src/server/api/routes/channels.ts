@@ -12,15 +12,13 @@ import {
   WebPushKey,
 } from '@trustmonitor/protocol';
 import type { FastifyReply } from 'fastify';
-import { digestOfChannel, writeChannel } from '../../../alerts/channels/channels.ts';
+import { digestOfChannel, removeChannel, writeChannel } from '../../../alerts/channels/channels.ts';
 import { lock, lockById } from '../../../store/advisory-locks.ts';
 import { selectRouting } from '../../../alerts/alerts-table.ts';
-import { insertAudit } from '../../../store/audit.ts';
 import {
-  deleteChannel,
   selectChannel,
   selectChannelPage,
-  selectMonitorsNotifying,
+  selectChannelUsers,
   type StoredChannel,
 } from '../../../store/channels.ts';
 import type { Queryable } from '../../../store/database.ts';
@@ -124,9 +122,7 @@ function writeRoutes(api: Endpoints, { database, secretBox }: ApiContext): void 
         const stored = await requireChannel(tx, id);
         requireUnchanged(headers, etagOf(stored), id);
         await requireUnused(tx, id);
-        await deleteChannel(tx, id);
-        const before = digestOfChannel(stored);
-        await insertAudit(tx, { actor, action: 'channel.deleted', subject: id, before });
+        await removeChannel(tx, stored, actor);
       }),
   });
 }
@@ -160,7 +156,9 @@ async function requireUnused(tx: Queryable, id: string): Promise<void> {
       hint: 'Remove the channel from the routing first: PUT /v1/routing.',
     });
   }
-  const monitors = await selectMonitorsNotifying(tx, id, 5);
+  // A status page only stops mailing its subscribers.
+  const users = (await selectChannelUsers(tx, id)).filter(({ kind }) => kind !== 'status_page');
+  const monitors = users.slice(0, 5).map((user) => user.id);
   if (monitors.length === 0) return;
   throw new TrustMonitorError('channel.busy', `${monitors.join(', ')} would lose notifications`, {
     hint: 'Remove the channel from their alerts first.',

@@ -2,10 +2,10 @@
  * Parses a plan sent as NDJSON: first the plan without its monitors, then one monitor per line.
  * Parsing many megabytes of JSON at once would delay this process's rounds.
  */
-import { TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
+import { RESOURCE_KINDS, TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
-import { limitExceeded, type ApiLimits } from '../../limits.ts';
+import { limitExceeded, type ApiLimits, type LimitName } from '../../limits.ts';
 import type { Router } from '../../context.ts';
 
 export function readPlans(app: Router, limits: ApiLimits): void {
@@ -60,14 +60,16 @@ function parsed(text: string, number: number): object {
   throw new TrustMonitorError('input.malformed', `line ${number} is not a JSON object`);
 }
 
-const LISTS = ['monitors', 'channels', 'slos', 'maintenance'] as const;
-
-function requireCount(list: (typeof LISTS)[number], count: number, limits: ApiLimits): void {
-  const limit = `apply-${list}` as const;
+/** The limit of a list is named after it: `apply-status-pages`. */
+function requireCount(list: string, count: number, limits: ApiLimits): void {
+  const limit = `apply-${list.replace(/[A-Z]/g, '-$&').toLowerCase()}` as LimitName;
   if (count > limits[limit]) throw limitExceeded(limit, limits, 'input.too_large', `/${list}`);
 }
 
 /** Throws `input.too_large` and names the limit. */
 export function requireWithin(plan: Partial<PlanInput>, limits: ApiLimits): void {
-  for (const list of LISTS) requireCount(list, plan[list]?.length ?? 0, limits);
+  for (const { planKey } of RESOURCE_KINDS) {
+    const section = plan[planKey];
+    if (Array.isArray(section)) requireCount(planKey, section.length, limits);
+  }
 }

@@ -1,39 +1,16 @@
 /** Monitors as code over HTTP: a whole file is planned or applied. */
-import {
-  ApplyEvent,
-  PlanInput,
-  PlanQuery,
-  PlanResult,
-  TrustMonitorError,
-  completeRouting,
-  covers,
-  isTrustMonitorError,
-  type ChannelInput,
-} from '@trustmonitor/protocol';
+import { ApplyEvent, PlanInput, PlanResult, covers, type Scope } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { writeChannel } from '../../../../alerts/channels/channels.ts';
-import { applyWindows, touchesWindows } from '../../../../maintenance/windows.ts';
-import { applyChanges, planChanges } from '../../../../monitors/apply.ts';
-import { partsOf } from '../../../../monitors/parts.ts';
-import { withEarlierIds } from '../../../../monitors/earlier-ids.ts';
-import { requireChannels } from '../../../../monitors/monitors.ts';
-import { planResources, type Planning } from '../../../../resources/index.ts';
-import type { SecretBox } from '../../../../runtime/secret-box.ts';
-import { lockSlos } from '../../../../slo/slos-table.ts';
-import { applySlos, planSlos, requireSloChannels } from '../../../../slo/write.ts';
-import { lock, lockById, shareLock } from '../../../../store/advisory-locks.ts';
-import type { Actor } from '../../../../store/audit.ts';
-import { selectChannel, selectChannels } from '../../../../store/channels.ts';
-import type { Queryable } from '../../../../store/database.ts';
+import { partsOf } from '../../../../runtime/parts.ts';
 import { requireScope } from '../../access/auth.ts';
 import type { ApiContext, Router } from '../../context.ts';
 import { endpoints } from '../../endpoints.ts';
+import { problemOfError } from '../../problems.ts';
 import { changeSigned } from '../../signed-change.ts';
 import { OutStream } from '../../stream.ts';
-import { requireNamedChannels, writeRouting } from '../routing.ts';
-import { readPlans } from './body.ts';
-import { faultsOf, preparePlan, prepareWindows } from './prepare.ts';
-import { problemOfError } from '../../problems.ts';
+import { hostnameOf } from '../status-pages/domains.ts';
+import { readPlans, requireWithin } from './body.ts';
+import { Plan, scopesToApply } from './plan.ts';
 
 const NDJSON = 'application/x-ndjson';
 const AS_LINES =
@@ -42,7 +19,7 @@ const AS_LINES =
 
 export function planRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'monitors as code');
-  const { database, secretBox, settings } = context;
+  const { database, settings } = context;
   const bodyLimit = settings.apiLimits['apply-bytes'];
   readPlans(app, settings.apiLimits);
 
@@ -50,33 +27,20 @@ export function planRoutes(app: Router, context: ApiContext): void {
     scope: 'monitors:read',
     summary: 'Preview the changes that an apply would make',
     description:
-      'For a token without `monitors:write`, a monitor with a secret value is always ' +
+      'For a token that may not write a resource, one with a secret value is always ' +
       `an \`update\`: whether the value is the stored one is not revealed. ${AS_LINES}`,
-    querystring: PlanQuery,
     body: PlanInput,
     response: { 200: PlanResult },
     bodyLimit,
-    handler: async (request) => {
-      const body = await withEarlierIds(database, request.body);
-      const { slos, ...plan } = await preparePlan(body, context);
-      const windows = prepareWindows(body.maintenance ?? [], context.clock());
-      const mayWrite = covers(request.token?.scopes ?? [], 'monitors:write');
-      return {
-        owner: plan.owner,
-        changes: await planChanges(database, plan, mayWrite ? secretBox : null),
-        ...(slos === null ? {} : { slos: await planSlos(database, { ...plan, slos }) }),
-        ...(await resourcesOf(database, request, { ...plan, body, windows }, context)),
-      };
-    },
+    handler: async (request) => (await prepare(request, context)).preview(database),
   });
 
   api.post('/v1/apply', {
     scope: 'monitors:write',
-    summary: 'Apply monitors and channels atomically',
+    summary: 'Apply a monitors file atomically',
     description:
       `${AS_LINES} With \`Accept: application/x-ndjson\` the response streams progress: ` +
       '`apply.progress`, then `apply.changes`, and `apply.done` or `apply.failed` as the last line.',
-    querystring: PlanQuery,
     body: PlanInput,
     response: {
       200: {
@@ -122,23 +86,23 @@ async function streamProgress(
   stream.end();
 }
 
-const writesChannels = ({ channels = [], routing }: PlanInput): boolean =>
-  channels.length > 0 || routing !== undefined;
-type PlanRequest = Pick<FastifyRequest, 'actor' | 'token' | 'permission'> & {
+type PlanRequest = Pick<FastifyRequest, 'actor' | 'token' | 'permission' | 'headers'> & {
   body: PlanInput;
-  query: PlanQuery;
 };
 
-async function resourcesOf(
-  db: Queryable,
-  { query, token }: PlanRequest,
-  plan: Omit<Planning, 'box' | 'nowMs' | 'may'>,
-  context: ApiContext,
-): Promise<Pick<PlanResult, 'resources'>> {
-  if (query.include === undefined) return {};
-  const may: Planning['may'] = (scope) => covers(token?.scopes ?? [], scope);
-  const planning = { ...plan, box: context.secretBox, nowMs: context.clock(), may };
-  return { resources: await planResources(db, planning) };
+function prepare(
+  request: PlanRequest,
+  { database, secretBox, keyRings, settings, clock }: ApiContext,
+  onChecked?: (done: number) => void,
+): Promise<Plan> {
+  requireWithin(request.body, settings.apiLimits);
+  return Plan.prepare(database, request.body, {
+    box: secretBox,
+    members: keyRings.members,
+    nowMs: clock(),
+    hostnames: [hostnameOf(request), new URL(settings.publicUrl).hostname],
+    may: (scope) => covers(request.token?.scopes ?? [], scope),
+  }, onChecked);
 }
 
 /** `onProgress`: how many monitors were checked or written so far. */
@@ -147,59 +111,19 @@ async function applyPlan(
   context: ApiContext,
   onProgress: (step: ApplyStep, done: number) => void,
 ): Promise<PlanResult> {
-  const { actor } = request;
-  const { database, secretBox } = context;
-  const body = await withEarlierIds(database, request.body);
-  if (writesChannels(body)) requireScope(request, 'channels:write');
-  const prepared = await preparePlan(body, context, (done) => onProgress('checked', done));
-  const { slos, ...plan } = prepared;
-  const windows = prepareWindows(body.maintenance ?? [], context.clock());
-  const { changes, ...others } = await changeSigned(context, actor, async (tx, change) => {
-    await (body.routing === undefined ? shareLock : lock)(tx, 'telling');
-    const resources = await resourcesOf(tx, request, { ...plan, body, windows }, context);
-    await applyChannels(tx, body.channels ?? [], secretBox, actor);
-    // A channel may have been deleted since the plan was prepared; the lock now prevents that.
-    const channels = await selectChannels(tx);
-    if (body.routing !== undefined) requireNamedChannels(body.routing, channels, '/routing');
-    for (const monitor of plan.monitors) requireChannels(monitor, channels);
-    for (const slo of slos ?? []) requireSloChannels(slo, channels);
-    if (body.routing !== undefined) await writeRouting(tx, completeRouting(body.routing), actor);
-    const changes = await applyChanges(tx, plan, secretBox, change, (done) => {
+  for (const scope of scopesToApply(request.body)) requireScope(request, scope);
+  const plan = await prepare(request, context, (done) => onProgress('checked', done));
+  const result = await changeSigned(context, request.actor, async (tx, change) => {
+    const by = { ...change, requireScope: (scope: Scope) => requireScope(request, scope) };
+    const applied = await plan.apply(tx, by, (done) => {
       request.permission?.throwIfEnded();
       onProgress('written', done);
     });
-    if (body.maintenance !== undefined) {
-      const maintenance = { ...plan, windows };
-      if (await touchesWindows(tx, maintenance)) requireScope(request, 'maintenance:write');
-      await applyWindows(tx, maintenance, change);
-    }
-    if (slos !== null) await lockSlos(tx);
-    const written = slos === null ? {} : { slos: await applySlos(tx, { ...plan, slos }, actor) };
     await request.permission?.confirm();
-    return { changes, ...written, ...resources };
+    return applied;
   });
-  const written = changes.filter(({ action }) => action !== 'unchanged');
+  const written = result.changes.filter(({ action }) => action !== 'unchanged');
   context.cycle.monitorsChanged(written.map(({ id }) => id));
-  return { owner: plan.owner, changes, ...others };
-}
-
-/** In id order, so that concurrent applies cannot deadlock. */
-async function applyChannels(
-  tx: Queryable,
-  channels: readonly ChannelInput[],
-  box: SecretBox,
-  actor: Actor,
-): Promise<void> {
-  const ordered = [...channels.entries()].toSorted(([, a], [, b]) => (a.id < b.id ? -1 : 1));
-  for (const [i, channel] of ordered) {
-    await lockById(tx, 'channel', channel.id);
-    const stored = await selectChannel(tx, channel.id);
-    try {
-      await writeChannel(tx, channel, stored, box, actor);
-    } catch (error) {
-      if (!isTrustMonitorError(error, 'input.invalid')) throw error;
-      const fields = faultsOf(error, `/channels/${i}`);
-      throw new TrustMonitorError('input.invalid', error.message, { fields, cause: error });
-    }
-  }
+  if (request.body.statusPages !== undefined) await context.directory.refresh();
+  return result;
 }

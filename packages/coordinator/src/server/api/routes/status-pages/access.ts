@@ -16,7 +16,7 @@ import type { StoredToken } from '../../access/tokens-table.ts';
 import { isOverHttps, sessionIdOf } from '../session/cookie.ts';
 import { formOf, homeOf, sendForm, type PagePath } from './visit.ts';
 import { PUBLIC_PAGE } from '../../browser.ts';
-import { type PageContext, type Router } from '../../context.ts';
+import { type ApiContext, type Router } from '../../context.ts';
 import { bearerOf, findToken } from '../../access/auth.ts';
 
 /** Redirect only to the page's own documents. */
@@ -28,7 +28,7 @@ export async function admit(
   reply: FastifyReply,
   stored: StoredPage,
   path: string,
-  context: PageContext,
+  context: ApiContext,
 ): Promise<boolean> {
   const { request } = reply;
   const { page } = stored;
@@ -57,7 +57,7 @@ export async function admit(
 function knowsPassword(
   { headers }: FastifyRequest,
   stored: StoredPage,
-  { secretBox, clock }: PageContext,
+  { secretBox, clock }: ApiContext,
 ): boolean {
   const pass = /(?:^|;\s*)tm_page=([\w.-]+)/.exec(headers.cookie ?? '')?.[1];
   if (pass !== undefined && isPass(secretBox, stored, pass, clock())) return true;
@@ -69,7 +69,7 @@ function knowsPassword(
 
 async function tokenOf(
   request: FastifyRequest,
-  { database, settings }: PageContext,
+  { database, settings }: ApiContext,
 ): Promise<StoredToken | null> {
   const bearer = bearerOf(request);
   if (bearer !== null) return findToken(database, bearer);
@@ -79,7 +79,7 @@ async function tokenOf(
 
 export function unlockRoutes(
   app: Router,
-  { directory, secretBox, clock, settings }: PageContext,
+  { directory, secretBox, clock, settings }: ApiContext,
 ): void {
   // As a sign-in, wrong passwords count towards a ban.
   const options = { ...PUBLIC_PAGE, config: { ...PUBLIC_PAGE.config, isSignIn: true } };

@@ -1,25 +1,23 @@
 /** Status page definitions. `files.ts` serves their content. */
 import {
+  OwnerName,
   PageOf,
   PageQuery,
   Slug,
   StatusPage,
   StatusPageFiles,
   Strict,
-  TrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { FastifyRequest } from 'fastify';
-import { type PageContext, type Router } from '../../context.ts';
+import Type from 'typebox';
+import { type ApiContext, type Router } from '../../context.ts';
 import { endpoints, type Endpoints } from '../../endpoints.ts';
 import { digestOfState } from '../../../../runtime/state-digest.ts';
 import { filesToExport } from '../../../status-page/export.ts';
 import { requirePresentable } from '../../../status-page/presentable.ts';
 import { lockById } from '../../../../store/advisory-locks.ts';
-import { insertAudit } from '../../../../store/audit.ts';
 import { requireStatusPage } from '../../../status-page/directory.ts';
-import { writePage } from '../../../status-page/write.ts';
+import { removePage, requireOtherHost, writePage } from '../../../status-page/write.ts';
 import {
-  deleteStatusPage,
   selectStatusPage,
   selectStatusPages,
 } from '../../../status-page/status-pages-table.ts';
@@ -31,17 +29,17 @@ import { requireSameId } from '../../../errors.ts';
 
 const Path = Strict({ id: Slug });
 
-export function definitionRoutes(app: Router, context: PageContext): void {
+export function definitionRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
   const api = endpoints(app, 'status pages');
 
   api.get('/v1/status-pages', {
     scope: 'pages:read',
     summary: 'List status pages, by id',
-    querystring: PageQuery,
+    querystring: Strict({ ...PageQuery.properties, owner: Type.Optional(OwnerName) }),
     response: { 200: PageOf(StatusPage) },
     handler: ({ query }) =>
-      paginate(query, BY_SLUG, (after, limit) => selectStatusPages(database, after ?? '', limit)),
+      paginate(query, BY_SLUG, (after, limit) => selectStatusPages(database, after ?? '', limit, query.owner)),
   });
 
   api.get('/v1/status-pages/:id', {
@@ -71,7 +69,7 @@ export function definitionRoutes(app: Router, context: PageContext): void {
 
 function writeRoutes(
   api: Endpoints,
-  { database, directory, secretBox, settings }: PageContext,
+  { database, directory, secretBox, settings }: ApiContext,
 ): void {
   api.put('/v1/status-pages/:id', {
     scope: 'pages:write',
@@ -90,7 +88,9 @@ function writeRoutes(
         const stored = await selectStatusPage(tx, id);
         requireUnchanged(headers, stored && etagOf(stored.page), id);
         if (body.domain !== undefined && body.domain !== stored?.page.domain) {
-          requireAssignable(body.domain, request, settings.publicUrl);
+          // A custom domain hides the console and the API on that host.
+          requireScope(request, 'admin');
+          requireOtherHost(body.domain, [hostnameOf(request), new URL(settings.publicUrl).hostname]);
         }
         return writePage(tx, body, stored, secretBox, actor);
       });
@@ -108,24 +108,12 @@ function writeRoutes(
     handler: async ({ params: { id }, actor, headers }) => {
       await database.transaction(async (tx) => {
         await lockById(tx, 'statusPage', id);
-        const { page: stored } = await requireStatusPage(tx, id);
-        requireUnchanged(headers, etagOf(stored), id);
-        await deleteStatusPage(tx, id);
-        const before = digestOfState(stored);
-        await insertAudit(tx, { actor, action: 'status_page.deleted', subject: id, before });
+        const stored = await requireStatusPage(tx, id);
+        requireUnchanged(headers, etagOf(stored.page), id);
+        await removePage(tx, stored, actor);
       });
       await directory.refresh();
     },
-  });
-}
-
-/** A custom domain hides the console and API on that host, so only admins may assign one. */
-function requireAssignable(domain: string, request: FastifyRequest, publicUrl: string): void {
-  requireScope(request, 'admin');
-  if (domain !== hostnameOf(request) && domain !== new URL(publicUrl).hostname) return;
-  throw new TrustMonitorError('input.invalid', `${domain} is the address of the console`, {
-    where: '/domain',
-    hint: 'Use another name, such as status.example.com.',
   });
 }
 

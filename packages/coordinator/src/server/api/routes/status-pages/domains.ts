@@ -1,12 +1,12 @@
 /** Custom domains: every path on such a host maps into its page, which hides console and API. */
 import type { IncomingMessage } from 'node:http';
 import { STALE_MS } from '../../../status-page/directory.ts';
-import { type PageContext, type Router } from '../../context.ts';
+import { type ApiContext, type Router } from '../../context.ts';
 
 export const hostnameOf = ({ headers }: Pick<IncomingMessage, 'headers'>): string =>
   (headers.host ?? '').toLowerCase().replace(/\.?(?::\d*)?$/, '');
 
-export function serveDomains(app: Router, { directory, settings, log }: PageContext): void {
+export function serveDomains(app: Router, { directory, settings, log }: ApiContext): void {
   const own = new URL(settings.publicUrl).hostname;
   // Fastify's hooks run after routing, which is too late.
   app.server.prependListener('request', (request: IncomingMessage) => {

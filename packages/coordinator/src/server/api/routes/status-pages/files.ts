@@ -6,7 +6,7 @@ import { isPrivate } from '../../../status-page/passwords.ts';
 import { admit } from './access.ts';
 import { notFound } from '../../../errors.ts';
 import { PUBLIC_PAGE, secured } from '../../browser.ts';
-import { type PageContext, type Router } from '../../context.ts';
+import { type ApiContext, type Router } from '../../context.ts';
 
 /** The most pages that `/status` lists. */
 const MAX_LISTED = 200;
@@ -17,7 +17,7 @@ const PUBLIC = {
 };
 const PRIVATE = { 'cache-control': 'private, no-store', 'x-robots-tag': 'noindex' };
 
-export function fileRoutes(app: Router, context: PageContext): void {
+export function fileRoutes(app: Router, context: ApiContext): void {
   const { database, directory } = context;
   const pages = new PageCache(context);
 

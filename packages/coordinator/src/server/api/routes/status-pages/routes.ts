@@ -1,5 +1,4 @@
 /** Status pages: the operators' API and the visitors' routes. */
-import { PageDirectory } from '../../../status-page/directory.ts';
 import type { ApiContext, Router } from '../../context.ts';
 import { unlockRoutes } from './access.ts';
 import { definitionRoutes } from './definitions.ts';
@@ -9,8 +8,7 @@ import { subscribeRoutes } from './subscribe.ts';
 import { subscriberRoutes } from './subscribers.ts';
 import { readForms } from './visit.ts';
 
-export function statusPageRoutes(app: Router, api: ApiContext): void {
-  const context = { ...api, directory: new PageDirectory(api.database, api.clock) };
+export function statusPageRoutes(app: Router, context: ApiContext): void {
   definitionRoutes(app, context);
   subscriberRoutes(app, context);
   serveDomains(app, context);

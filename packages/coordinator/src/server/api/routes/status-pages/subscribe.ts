@@ -24,13 +24,13 @@ import { confirmationMessage } from '../../../status-page/subscribers/texts.ts';
 import { admit } from './access.ts';
 import { formOf, sendForm, type PagePath } from './visit.ts';
 import { PUBLIC_PAGE } from '../../browser.ts';
-import { type PageContext, type Router } from '../../context.ts';
+import { type ApiContext, type Router } from '../../context.ts';
 
 /** Validation rejects text that PostgreSQL cannot take. */
 const SecretPath = Strict({ id: Type.String(), secret: Type.String() });
 const LINK = { ...PUBLIC_PAGE, schema: { hide: true, params: SecretPath } };
 
-export function subscribeRoutes(app: Router, context: PageContext): void {
+export function subscribeRoutes(app: Router, context: ApiContext): void {
   const { database, directory, secretBox } = context;
 
   app.get<PagePath>('/status/:id/subscribe', PUBLIC_PAGE, async ({ params }, reply) => {
@@ -74,7 +74,7 @@ export function subscribeRoutes(app: Router, context: PageContext): void {
 
 /** The message goes out after the response, which is the same and as quick for every address. */
 async function askToConfirm(
-  { database, secretBox, settings, log }: PageContext,
+  { database, secretBox, settings, log }: ApiContext,
   page: StatusPage,
   destination: Destination,
 ): Promise<void> {

@@ -1,4 +1,4 @@
-/** Monitors per statement: few enough not to block the process. */
+/** Rows per statement: few enough not to block the process. */
 const PART = 500;
 
 export function partsOf<T>(all: readonly T[]): T[][] {

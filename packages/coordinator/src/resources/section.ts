@@ -1,0 +1,239 @@
+/**
+ * Plans and applies one section of a monitors file, from the description of its resource.
+ *
+ * A section is first prepared: completed and validated, without locks. A plan then compares it with
+ * what is stored. An apply locks it, makes the same comparison, and writes what differs. So the
+ * answer of an apply is what it did, and the answer of a plan is what an apply would do.
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import {
+  TrustMonitorError,
+  type FieldChange,
+  type FieldError,
+  type OwnerName,
+  type ResourceChange,
+  type ResourceKind,
+} from '@trustmonitor/protocol';
+import { partsOf } from '../runtime/parts.ts';
+import { lockById } from '../store/advisory-locks.ts';
+import { insertAudits } from '../store/audit.ts';
+import type { Queryable } from '../store/database.ts';
+import { differenceOf } from './difference.ts';
+import { attempt, requireNoFaults } from './faults.ts';
+import { mayWrite, ownerAfter, prunes, refusalOf } from './ownership.ts';
+import type { AnyResource, AnyStored, Applying, Run, Writing } from './resource.ts';
+
+/** A resource of the file. */
+interface Entry {
+  readonly id: string;
+  readonly pointer: string;
+  readonly item: unknown;
+}
+type Read = Entry & Writing<unknown, AnyStored>;
+
+/** Called with the number of resources done so far. */
+type Progress = (done: number) => void;
+
+export class Section<By extends Applying> {
+  readonly #resource: AnyResource<By>;
+  #entries: Entry[] = [];
+  #pruned: string[] = [];
+  /** Other owners' resources, which the plan may not write. */
+  readonly #foreign: Read[] = [];
+
+  constructor(resource: AnyResource<By>) {
+    this.#resource = resource;
+  }
+
+  get kind(): ResourceKind {
+    return this.#resource.kind;
+  }
+
+  /** The ids that it writes or prunes. */
+  get ids(): string[] {
+    return [...this.#listed.ids, ...this.#pruned];
+  }
+
+  get #listed() {
+    const [items, ids] = [this.#entries.map(({ item }) => item), this.#entries.map(({ id }) => id)];
+    return { items, ids, pruned: this.#pruned };
+  }
+
+  /** Returns every error of the section. */
+  async prepare(db: Queryable, run: Run, onChecked: Progress): Promise<FieldError[]> {
+    const { planKey, isSingle = false } = this.kind;
+    const inputs = [run.body[planKey] ?? []].flat();
+    const faults: FieldError[] = [];
+    const ids = new Set<string>();
+    let done = 0;
+    for (const part of partsOf([...inputs.entries()])) {
+      const entries = part.flatMap(([i, input]) => {
+        const pointer = isSingle ? `/${planKey}` : `/${planKey}/${i}`;
+        return attempt(pointer, faults, () => ({ pointer, ...this.#complete(input, ids, run) }));
+      });
+      const read = await this.#read(db, entries, run, faults);
+      this.#foreign.push(...this.#foreignOf(read, run));
+      this.#entries.push(...entries);
+      onChecked((done += part.length));
+      // Yield, so that rounds keep running.
+      await nextTurn();
+    }
+    // This needs every resource, at its position in the plan.
+    if (this.#entries.length < inputs.length) return faults;
+    this.#pruned = await this.#selectPruned(db, run);
+    const whole = (await this.#resource.validateAll?.(db, this.#listed, run)) ?? [];
+    return [...faults, ...whole.map((one) => ({ ...one, pointer: `/${planKey}${one.pointer}` }))];
+  }
+
+  /** Throws for the other owners' resources that `prepare` found, and names all of them. */
+  requireOwn(): void {
+    this.#refuse(this.#foreign);
+  }
+
+  /** Throws if something that the plan leaves alone needs a pruned resource. */
+  async requireUnused(db: Queryable, settles: (kind: string, id: string) => boolean) {
+    if (this.#pruned.length > 0) await this.#resource.requireUnused?.(db, this.#listed, settles);
+  }
+
+  /** Changes in the order of the file, then deletions by id. */
+  async plan(db: Queryable, run: Run): Promise<ResourceChange[]> {
+    const changes: ResourceChange[] = [];
+    for (const part of partsOf(this.#entries)) {
+      changes.push(...(await this.#compare(db, part, run)).map(({ change }) => change));
+    }
+    return [...changes, ...this.#pruned.map((id) => this.#deletion(id, run))];
+  }
+
+  /** Returns the same as `plan`. Roll back after any error. */
+  async apply(tx: Queryable, run: Run, by: By, onWritten: Progress): Promise<ResourceChange[]> {
+    const resource = this.#resource;
+    // Serialises plans of one owner, so that neither prunes what the other adds.
+    if (this.kind.ownership === 'exclusive') await lockById(tx, 'owner', run.owner);
+    this.#pruned = await this.#selectPruned(tx, run);
+    if (this.ids.length === 0) return [];
+    by.requireScope(this.kind.scopes.write);
+    await resource.lock(tx, this.#listed, by);
+    // First, since a new resource may need what a pruned one holds, such as a domain.
+    const deletions = await this.#prune(tx, run, by);
+    const changes: ResourceChange[] = [];
+    for (const part of partsOf(this.#entries)) {
+      const compared = await this.#compare(tx, part, run);
+      const changed = compared.filter(({ change }) => change.action !== 'unchanged');
+      if (changed.length > 0) await resource.write(tx, changed, run, by);
+      const done = compared.map(({ change }) => change);
+      await this.#adopt(tx, done, run, by);
+      onWritten(changes.push(...done));
+    }
+    return [...changes, ...deletions];
+  }
+
+  #complete(input: unknown, ids: Set<string>, run: Run): { id: string; item: unknown } {
+    const item = this.#resource.prepare(input, run);
+    const id = this.#resource.idOf(item);
+    if (ids.has(id)) {
+      const message = `two ${this.kind.plural} have the id ${id}`;
+      throw new TrustMonitorError('input.invalid', message, { where: '/id' });
+    }
+    ids.add(id);
+    return { id, item };
+  }
+
+  async #selectPruned(db: Queryable, run: Run): Promise<string[]> {
+    if (!prunes(run, this.kind)) return [];
+    return (await this.#resource.selectOwned?.(db, run.owner, this.#listed.ids)) ?? [];
+  }
+
+  /** Reads what is stored for the entries, and validates them against it. */
+  async #read(db: Queryable, entries: readonly Entry[], run: Run, faults: FieldError[]) {
+    const resource = this.#resource;
+    const ids = entries.map(({ id }) => id);
+    const rows = await resource.select(db, ids);
+    return entries.flatMap((entry): Read[] => {
+      const read = { ...entry, stored: rows.get(entry.id) ?? null };
+      if (read.stored === null && resource.isObsolete?.(entry.item, run) === true) return [];
+      attempt(entry.pointer, faults, () => resource.validate?.(read, run));
+      return [read];
+    });
+  }
+
+  #foreignOf(read: readonly Read[], run: Run): Read[] {
+    return read.filter(({ stored }) => !mayWrite(run, this.kind, stored?.owner ?? null));
+  }
+
+  #refuse(foreign: readonly Read[]): void {
+    const held = foreign.map(({ id, pointer, stored }) => ({
+      id,
+      pointer: `${pointer}/id`,
+      owner: stored?.owner ?? null,
+    }));
+    const [first] = held;
+    if (first === undefined) return;
+    throw this.#resource.refusal?.(first.id, first.pointer, first.owner) ?? refusalOf(held);
+  }
+
+  async #compare(db: Queryable, entries: readonly Entry[], run: Run) {
+    const faults: FieldError[] = [];
+    const read = await this.#read(db, entries, run, faults);
+    requireNoFaults(faults);
+    this.#refuse(this.#foreignOf(read, run));
+    const compared = read.map((one) => ({ ...one, change: this.#changeOf(one, run) }));
+    for (const one of compared) {
+      if (one.change.action === 'update') await this.#resource.requireChangeable?.(db, one, run);
+    }
+    return compared;
+  }
+
+  #changeOf(read: Read, run: Run): ResourceChange {
+    const { id, stored } = read;
+    const resource = this.#resource;
+    const { kind } = resource;
+    const change = { kind: kind.name, id, previousOwner: stored?.owner ?? null };
+    if (stored === null) {
+      const fields = resource.isNumerous ? [] : differenceOf(kind, null, resource.after(read, run));
+      return { ...change, action: 'create', fields };
+    }
+    // A comparison would show what is stored, or confirm a guess of it.
+    if (!run.may(kind.scopes.read)) return { ...change, action: 'update', fields: [] };
+    const found = differenceOf(kind, resource.before(stored), resource.after(read, run));
+    const guesses = run.may(kind.scopes.write) ? [] : (resource.guesses?.(read.item) ?? []);
+    const fields: FieldChange[] = [
+      ...found.filter(({ field }) => !guesses.includes(field)),
+      ...guesses.map((field) => ({ field, hidden: true })),
+    ];
+    return { ...change, action: fields.length === 0 ? 'unchanged' : 'update', fields };
+  }
+
+  #deletion(id: string, { owner }: Run): ResourceChange {
+    return { kind: this.kind.name, id, action: 'delete', previousOwner: owner, fields: [] };
+  }
+
+  /** Skips what was deleted or taken over before it was locked. */
+  async #prune(tx: Queryable, run: Run, by: By): Promise<ResourceChange[]> {
+    const deletions: ResourceChange[] = [];
+    for (const part of partsOf(this.#pruned)) {
+      const rows = await this.#resource.select(tx, part);
+      const ids = part.filter((id) => rows.get(id)?.owner === run.owner);
+      const stored = ids.flatMap((id) => rows.get(id) ?? []);
+      await this.#resource.remove?.(tx, stored, run, by);
+      deletions.push(...ids.map((id) => this.#deletion(id, run)));
+    }
+    return deletions;
+  }
+
+  async #adopt(tx: Queryable, changes: readonly ResourceChange[], run: Run, { actor }: By) {
+    const isMoved = (current: OwnerName | null) => ownerAfter(run, this.kind, current) !== current;
+    const moved = changes.filter(({ previousOwner }) => isMoved(previousOwner));
+    if (moved.length === 0) return;
+    const { owner } = run;
+    const ids = moved.map(({ id }) => id);
+    await this.#resource.updateOwners?.(tx, ids, owner);
+    const action = `${this.kind.name}.owner_changed`;
+    const entries = moved.map(({ id: subject, previousOwner }) => ({
+      actor,
+      action,
+      subject,
+      detail: { owner, previousOwner },
+    }));
+    await insertAudits(tx, entries);
+  }
+}

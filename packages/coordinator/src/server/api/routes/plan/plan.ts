@@ -1,0 +1,137 @@
+/** A whole monitors file: validated, then previewed or applied. */
+import {
+  CHANNEL_KIND,
+  MONITOR_KIND,
+  RESOURCE_KINDS,
+  SLO_KIND,
+  type FieldError,
+  type MonitorChange,
+  type PlanInput,
+  type PlanResult,
+  type ResourceChange,
+  type Scope,
+  type SloChange,
+} from '@trustmonitor/protocol';
+import { CHANNELS } from '../../../../alerts/channels/resource.ts';
+import { ROUTING } from '../../../../alerts/routing.ts';
+import { WINDOWS } from '../../../../maintenance/resource.ts';
+import type { Change } from '../../../../maintenance/windows.ts';
+import { withEarlierIds } from '../../../../monitors/earlier-ids.ts';
+import type { Writer } from '../../../../monitors/monitors.ts';
+import { MONITORS } from '../../../../monitors/resource.ts';
+import { Section, ownerOf, prunes, requireNoFaults, type AnyResource, type Applying, type Run } from '../../../../resources/index.ts';
+import { SLOS } from '../../../../slo/resource.ts';
+import { lock, shareLock } from '../../../../store/advisory-locks.ts';
+import { selectChannels, selectChannelsOwned } from '../../../../store/channels.ts';
+import type { Queryable } from '../../../../store/database.ts';
+import { STATUS_PAGES } from '../../../status-page/resource.ts';
+
+type By = Applying & Change & Writer;
+
+/** In the order of their locks, in which each also follows those that it may name. */
+const RESOURCES: readonly AnyResource<By>[] = [CHANNELS, ROUTING, MONITORS, WINDOWS, SLOS, STATUS_PAGES];
+
+/** Called with the number of monitors done so far. */
+type Progress = (done: number) => void;
+const ignore: Progress = () => undefined;
+
+/** The scopes for what the file lists. Pruning asks for its own once it finds something. */
+export function scopesToApply(body: PlanInput): Scope[] {
+  const listed = RESOURCE_KINDS.filter(({ planKey }) => [body[planKey] ?? []].flat().length > 0);
+  return listed.map(({ scopes }) => scopes.write);
+}
+
+export class Plan {
+  readonly #run: Run;
+  readonly #sections: readonly Section<By>[];
+
+  private constructor(run: Run) {
+    this.#run = run;
+    const present = RESOURCES.filter(({ kind }) => run.body[kind.planKey] !== undefined);
+    this.#sections = present.map((resource) => new Section(resource));
+  }
+
+  /** Throws one `input.invalid` with the errors of all sections; then for another owner's resources. */
+  static async prepare(
+    db: Queryable,
+    written: PlanInput,
+    parts: Omit<Run, 'body' | 'owner' | 'channels'>,
+    onChecked = ignore,
+  ): Promise<Plan> {
+    const body = await withEarlierIds(db, written);
+    const asked = { body, owner: ownerOf(body) };
+    const run = { ...parts, ...asked, channels: await channelsAfter(db, asked) };
+    const plan = new Plan(run);
+    let faults: FieldError[] = [];
+    for (const section of plan.#sections) {
+      const progress = section.kind === MONITOR_KIND ? onChecked : ignore;
+      faults = faults.concat(await section.prepare(db, run, progress));
+    }
+    requireNoFaults(faults);
+    for (const section of plan.#sections) section.requireOwn();
+    return plan;
+  }
+
+  /** What `apply` would answer or throw. */
+  async preview(db: Queryable): Promise<PlanResult> {
+    const changes: ResourceChange[][] = [];
+    for (const section of this.#sections) changes.push(await section.plan(db, this.#run));
+    await this.#requireUnused(db);
+    return this.#resultOf(changes.flat());
+  }
+
+  /** Roll back after any error. */
+  async apply(tx: Queryable, by: By, onWritten: Progress): Promise<PlanResult> {
+    // Keeps the channels that the plan names from being deleted, and pruned ones from being named.
+    const isExclusive = this.#run.body.routing !== undefined || prunes(this.#run, CHANNEL_KIND);
+    await (isExclusive ? lock : shareLock)(tx, 'telling');
+    const run = { ...this.#run, channels: await channelsAfter(tx, this.#run) };
+    const changes: ResourceChange[][] = [];
+    for (const section of this.#sections) {
+      const progress = section.kind === MONITOR_KIND ? onWritten : ignore;
+      changes.push(await section.apply(tx, run, by, progress));
+    }
+    await this.#requireUnused(tx);
+    return this.#resultOf(changes.flat());
+  }
+
+  async #requireUnused(db: Queryable): Promise<void> {
+    const settled = new Map(this.#sections.map(({ kind, ids }) => [kind.name, new Set(ids)]));
+    const settles = (kind: string, id: string) => settled.get(kind)?.has(id) === true;
+    for (const section of this.#sections) await section.requireUnused(db, settles);
+  }
+
+  /** Monitors and SLOs have their own lists in the answer. */
+  #resultOf(all: readonly ResourceChange[]): PlanResult {
+    const { owner, body } = this.#run;
+    const changes = all.filter(({ kind }) => kind === MONITOR_KIND.name).map(withoutKind);
+    const slos = all
+      .filter(({ kind }) => kind === SLO_KIND.name)
+      .map(withoutKind)
+      .map(({ previousOwner, ...slo }): SloChange =>
+        slo.action === 'create' || previousOwner === owner ? slo : { ...slo, previousOwner },
+      );
+    const resources = all.filter(({ kind }) => ![MONITOR_KIND.name, SLO_KIND.name].includes(kind));
+    return {
+      owner,
+      changes,
+      ...(body.slos === undefined ? {} : { slos }),
+      ...(resources.length === 0 ? {} : { resources }),
+    };
+  }
+}
+
+function withoutKind({ kind: _kind, fields, ...change }: ResourceChange): MonitorChange {
+  return fields.length === 0 ? change : { ...change, fields };
+}
+
+async function channelsAfter(
+  db: Queryable,
+  plan: Pick<Run, 'body' | 'owner'>,
+): Promise<Run['channels']> {
+  const listed = plan.body.channels ?? [];
+  const ids = listed.map(({ id }) => id);
+  const pruned = prunes(plan, CHANNEL_KIND) ? await selectChannelsOwned(db, plan.owner, ids) : [];
+  const replaced = new Set([...ids, ...pruned]);
+  return [...listed, ...(await selectChannels(db)).filter(({ id }) => !replaced.has(id))];
+}

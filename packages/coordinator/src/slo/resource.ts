@@ -1,0 +1,33 @@
+/** SLOs of several monitors in a monitors file. */
+import { SLO_KIND, completeSlo, type Slo, type SloInput } from '@trustmonitor/protocol';
+import type { Resource } from '../resources/index.ts';
+import { lockSlos, selectSlos, updateSloOwners, type StoredSlo } from './slos-table.ts';
+import { removeSlo, requireSloChannels, writeSlo } from './write.ts';
+
+export const SLOS: Resource<SloInput, Slo, StoredSlo> = {
+  kind: SLO_KIND,
+  prepare: (input) => completeSlo(input),
+  idOf: ({ id }) => id,
+
+  select: async (db) => new Map((await selectSlos(db)).map((slo) => [slo.definition.id, slo])),
+  async selectOwned(db, owner, beside) {
+    const listed = new Set(beside);
+    const owned = (await selectSlos(db)).filter((slo) => slo.owner === owner);
+    return owned.map(({ definition }) => definition.id).filter((id) => !listed.has(id));
+  },
+
+  validate: ({ item }, { channels }) => requireSloChannels(item, channels),
+  before: ({ definition }) => ({ definition }),
+  after: ({ item }) => ({ definition: item }),
+
+  lock: (tx) => lockSlos(tx),
+  async write(tx, changed, { owner }, { actor }) {
+    for (const { item, stored } of changed) {
+      await writeSlo(tx, { definition: item, owner }, stored, actor);
+    }
+  },
+  async remove(tx, pruned, _run, { actor }) {
+    for (const stored of pruned) await removeSlo(tx, stored, actor);
+  },
+  updateOwners: updateSloOwners,
+};

@@ -1,0 +1,148 @@
+/**
+ * The resources that a monitors file holds, one description each. The file's schema, export, the
+ * difference in a plan and the audit entry follow from it. The coordinator adds how each is stored.
+ */
+import type { Static, TSchema } from 'typebox';
+import { Channel, ChannelInput } from '../channel.ts';
+import { MaintenanceInput, writtenMaintenance, type MaintenanceWindow } from '../maintenance.ts';
+import { Monitor } from '../monitor.ts';
+import { RoutingInput, RoutingResource, writtenRouting, type Routing } from '../routing.ts';
+import { SloInput, type Slo } from '../slo.ts';
+import { StatusPage } from '../status-page.ts';
+import { pickBy } from '../objects.ts';
+import { writtenInFull, writtenMonitor } from '../written-monitor.ts';
+import { writtenSlo } from '../written-slo.ts';
+import { FiledMonitor } from '../filed-monitor.ts';
+import { MaintenanceResource } from './maintenance.ts';
+import { MonitorResource } from './monitors.ts';
+import { SloResource } from './slos.ts';
+import type { Scope } from './tokens.ts';
+
+export interface ResourceKind<Definition = unknown, Shown extends TSchema = TSchema> {
+  /** Its name in a plan's answer and in audit actions. */
+  readonly name: string;
+  /** The plural, for messages. */
+  readonly plural: string;
+  /** Its key in a monitors file. */
+  readonly section: string;
+  /** Its key in the body of a plan. */
+  readonly planKey: 'channels' | 'routing' | 'monitors' | 'maintenance' | 'slos' | 'statusPages';
+  /** There is exactly one, so its section is not a list. */
+  readonly isSingle?: true;
+  /**
+   * `exclusive`: only its owner applies it. `shared`: every file may apply it, and only its owner
+   * prunes it. `none`: it has no owner, and is never pruned.
+   */
+  readonly ownership: 'exclusive' | 'shared' | 'none';
+  readonly scopes: { readonly read: Scope; readonly write: Scope };
+  /** The schema of one in a file. */
+  readonly input: TSchema;
+  /** The route that lists them, and the schema of one in its answer. */
+  readonly path: string;
+  readonly shown: Shown;
+  /** Null for one that does not belong in a file. */
+  exported(shown: Static<Shown>): Definition | null;
+  /** As a file writes it. */
+  written(definition: Definition): object;
+  /** The form that differences are taken from, if it is not `written`. */
+  compared?(definition: Definition): object;
+}
+
+export const CHANNEL_KIND: ResourceKind<Channel, typeof Channel> = {
+  name: 'channel',
+  plural: 'channels',
+  section: 'notifications',
+  planKey: 'channels',
+  ownership: 'shared',
+  scopes: { read: 'channels:read', write: 'channels:write' },
+  input: ChannelInput,
+  path: '/v1/channels',
+  shown: Channel,
+  exported: (channel) => channel,
+  written: (channel) => channel,
+};
+
+export const ROUTING_KIND: ResourceKind<Routing, typeof RoutingResource> = {
+  name: 'routing',
+  plural: 'routing',
+  section: 'routing',
+  planKey: 'routing',
+  isSingle: true,
+  ownership: 'none',
+  scopes: { read: 'channels:read', write: 'channels:write' },
+  input: RoutingInput,
+  path: '/v1/routing',
+  shown: RoutingResource,
+  exported: ({ spec: _spec, ...routing }) => (Object.keys(routing).length === 0 ? null : routing),
+  written: writtenRouting,
+};
+
+export const SLO_KIND: ResourceKind<Slo, typeof SloResource> = {
+  name: 'slo',
+  plural: 'objectives',
+  section: 'slos',
+  planKey: 'slos',
+  ownership: 'exclusive',
+  scopes: { read: 'monitors:read', write: 'monitors:write' },
+  input: SloInput,
+  path: '/v1/slos',
+  shown: SloResource,
+  // The SLO of one monitor has no selector, and is written with that monitor.
+  exported: ({ selector, ...slo }) => selector && { ...slo, selector },
+  written: writtenSlo,
+};
+
+export const MAINTENANCE_KIND: ResourceKind<MaintenanceWindow, typeof MaintenanceResource> = {
+  name: 'maintenance',
+  plural: 'maintenance windows',
+  section: 'maintenance',
+  planKey: 'maintenance',
+  ownership: 'exclusive',
+  scopes: { read: 'maintenance:read', write: 'maintenance:write' },
+  input: MaintenanceInput,
+  path: '/v1/maintenance',
+  shown: MaintenanceResource,
+  exported: ({ state, id, selector, schedule, reason, uptime }) =>
+    state === 'over' ? null : { id, selector, schedule, reason, uptime },
+  written: writtenMaintenance,
+};
+
+export const STATUS_PAGE_KIND: ResourceKind<StatusPage, typeof StatusPage> = {
+  name: 'status_page',
+  plural: 'status pages',
+  section: 'statusPages',
+  planKey: 'statusPages',
+  ownership: 'exclusive',
+  scopes: { read: 'pages:read', write: 'pages:write' },
+  input: StatusPage,
+  path: '/v1/status-pages',
+  shown: StatusPage,
+  exported: (page) => page,
+  written: (page) => page,
+};
+
+export const MONITOR_KIND: ResourceKind<Monitor, typeof MonitorResource> = {
+  name: 'monitor',
+  plural: 'monitors',
+  section: 'monitors',
+  planKey: 'monitors',
+  ownership: 'exclusive',
+  scopes: { read: 'monitors:read', write: 'monitors:write' },
+  input: FiledMonitor,
+  path: '/v1/monitors',
+  shown: MonitorResource,
+  exported: (shown) => pickBy(shown, (_value, name) => name in Monitor.properties) as Monitor,
+  written: writtenMonitor,
+  // With its defaults, so that a difference has both values, and shows a default that moves.
+  compared: writtenInFull,
+};
+
+/** In the order of a file. */
+export const RESOURCE_KINDS: readonly ResourceKind[] = [
+  CHANNEL_KIND,
+  ROUTING_KIND,
+  SLO_KIND,
+  MAINTENANCE_KIND,
+  STATUS_PAGE_KIND,
+  MONITOR_KIND,
+];
