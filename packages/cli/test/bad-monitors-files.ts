@@ -19,14 +19,14 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
     'text',
     'hello\n',
     [
-      'm.yaml:1:1 must be a map with the keys apiVersion, owner, defaults, regions, notifications, routing, slos, maintenance, monitors',
+      'm.yaml:1:1 must be a map with the keys apiVersion, owner, defaults, regions, notifications, routing, slos, maintenance, statusPages, monitors',
     ],
   ],
   [
     'a list',
     '- a\n',
     [
-      'm.yaml:1:1 must be a map with the keys apiVersion, owner, defaults, regions, notifications, routing, slos, maintenance, monitors',
+      'm.yaml:1:1 must be a map with the keys apiVersion, owner, defaults, regions, notifications, routing, slos, maintenance, statusPages, monitors',
     ],
   ],
   [
@@ -97,7 +97,7 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
     'an unknown section',
     `${SHOP}zzz: []\n`,
     [
-      'm.yaml:5:1 zzz: is not a known field; known here: apiVersion, defaults, maintenance, monitors, notifications, owner, regions, routing, slos',
+      'm.yaml:5:1 zzz: is not a known field; known here: apiVersion, defaults, maintenance, monitors, notifications, owner, regions, routing, slos, statusPages',
     ],
   ],
   [

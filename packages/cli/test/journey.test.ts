@@ -2,7 +2,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createGuard, runCheck } from '@trustmonitor/probes';
-import { MONITOR_KIND, completeMonitorWithSecrets, type MonitorInput } from '@trustmonitor/protocol';
+import {
+  MONITOR_KIND,
+  completeMonitorWithSecrets,
+  type MonitorInput,
+} from '@trustmonitor/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { DEMO_LOGIN } from '../src/demo-target/orders.ts';
 import { WELL, type DemoState } from '../src/demo-target/modes.ts';

@@ -18,7 +18,7 @@ async function load(text: string, env: NodeJS.ProcessEnv = {}) {
 async function faultsOf(text: string, env: NodeJS.ProcessEnv = {}): Promise<string[]> {
   const result = await load(text, env);
   if (result.ok) return [];
-  return result.faults.map((fault) => formatFault({ ...fault, file: 'm.yaml' }));
+  return result.faults.map((fault) => formatFault(fault).replaceAll(fault.file, 'm.yaml'));
 }
 
 async function loaded(text: string, env: NodeJS.ProcessEnv = {}): Promise<LoadedMonitors> {

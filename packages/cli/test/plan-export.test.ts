@@ -35,10 +35,32 @@ const channels = listOf({ type: one('webhook'), url: one(`${HERE}/a`, `${HERE}/b
 /** Equal values are also drawn in different spellings. */
 const SECTIONS = {
   notifications: channels.map((some) => [{ id: 'ops', type: 'webhook', url: HERE }, ...some]),
-  routing: fc.record({ notify: one(['ops']), remindEvery: one('1h', '60m', '2h') }, { requiredKeys: [] }),
-  slos: listOf({ name: one('All', 'Any'), selector: one<Fields>({}, { groups: ['a'] }), target: one(99, 99.9) }, { window: one('7d', '168h', '30d') }),
-  maintenance: listOf({ selector: one({}), cron: one('0 0 * * *', '0 1 * * *'), duration: one('1h', '60m', '2h'), timezone: one('UTC'), reason: one('work', 'backup') }),
-  statusPages: listOf({ title: one('Shop', 'Status'), groups: one([{ name: 'A', select: {} }], [{ name: 'B', select: {} }]) }, { listed: fc.boolean() }),
+  routing: fc.record(
+    { notify: one(['ops']), remindEvery: one('1h', '60m', '2h') },
+    { requiredKeys: [] },
+  ),
+  slos: listOf(
+    {
+      name: one('All', 'Any'),
+      selector: one<Fields>({}, { groups: ['a'] }),
+      target: one(99, 99.9),
+    },
+    { window: one('7d', '168h', '30d') },
+  ),
+  maintenance: listOf({
+    selector: one({}),
+    cron: one('0 0 * * *', '0 1 * * *'),
+    duration: one('1h', '60m', '2h'),
+    timezone: one('UTC'),
+    reason: one('work', 'backup'),
+  }),
+  statusPages: listOf(
+    {
+      title: one('Shop', 'Status'),
+      groups: one([{ name: 'A', select: {} }], [{ name: 'B', select: {} }]),
+    },
+    { listed: fc.boolean() },
+  ),
   monitors: listOf(
     { name: one('Shop', 'Cart'), url: one(HERE, `${HERE}/health`), enabled: one(false) },
     {
@@ -52,19 +74,30 @@ const SECTIONS = {
 
 /** The exported resources, by kind and id. */
 async function exported(): Promise<Map<string, Fields>> {
-  const file = JSON.parse(await run('export', '--all', '--json')) as Record<string, Fields | Fields[]>;
+  const file = JSON.parse(await run('export', '--all', '--json')) as Record<
+    string,
+    Fields | Fields[]
+  >;
   return new Map(
     RESOURCE_KINDS.flatMap(({ name, section, isSingle }) =>
       [file[section] ?? (isSingle ? {} : [])]
         .flat()
-        .map((fields) => [`${name} ${String(fields['id'] ?? name)}`, fields] as const),
+        .map((fields) => [`${name} ${isSingle ? name : String(fields['id'])}`, fields] as const),
     ),
   );
 }
 
 /** The top-level fields that an update names, or the other action; by kind and id. */
 async function changes(command: string, path: string): Promise<Record<string, unknown>> {
-  const answer = await run(command, path, '--prune', '--prune-channels', '--owner', 'shop', '--json');
+  const answer = await run(
+    command,
+    path,
+    '--prune',
+    '--prune-channels',
+    '--owner',
+    'shop',
+    '--json',
+  );
   const { changes: monitors, slos = [], resources = [] } = JSON.parse(answer) as PlanResult;
   const named = [
     ...monitors.map((change) => ({ kind: 'monitor', ...change })),
@@ -80,12 +113,16 @@ async function changes(command: string, path: string): Promise<Record<string, un
 }
 
 function differences(before: Map<string, Fields>, after: Map<string, Fields>): Fields {
-  const found = [...new Set([...before.keys(), ...after.keys()])].flatMap((key): [string, unknown][] => {
-    const [old, now] = [before.get(key), after.get(key)];
-    if (old === undefined || now === undefined) return [[key, old ? 'delete' : 'create']];
-    const names = Object.keys({ ...old, ...now }).filter((name) => !isDeepStrictEqual(old[name], now[name]));
-    return names.length === 0 ? [] : [[key, new Set(names)]];
-  });
+  const found = [...new Set([...before.keys(), ...after.keys()])].flatMap(
+    (key): [string, unknown][] => {
+      const [old, now] = [before.get(key), after.get(key)];
+      if (old === undefined || now === undefined) return [[key, old ? 'delete' : 'create']];
+      const names = Object.keys({ ...old, ...now }).filter(
+        (name) => !isDeepStrictEqual(old[name], now[name]),
+      );
+      return names.length === 0 ? [] : [[key, new Set(names)]];
+    },
+  );
   return Object.fromEntries(found);
 }
 

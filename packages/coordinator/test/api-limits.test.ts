@@ -14,7 +14,8 @@ const CLOSED_PORT = await closedPort();
 
 const SMALL =
   'body-bytes=2000,apply-bytes=3000,apply-monitors=3,apply-channels=2,apply-slos=2,' +
-  'apply-maintenance=2,event-streams=2,checks=3,checks-per-token=2,check-seconds=2,requests=60';
+  'apply-maintenance=2,apply-status-pages=2,' +
+  'event-streams=2,checks=3,checks-per-token=2,check-seconds=2,requests=60';
 
 const network = await testNetwork();
 // Each caller in the rate limit tests has a separate address.
@@ -54,6 +55,14 @@ const USES: Readonly<Record<LimitName, Use>> = {
   'apply-channels': (count) => plan({ channels: many(count, channel) }),
   'apply-slos': (count) => plan({ slos: many(count, slo) }),
   'apply-maintenance': (count) => plan({ maintenance: many(count, window) }),
+  'apply-status-pages': (count) =>
+    plan({
+      statusPages: many(count, (i) => ({
+        id: `p${i}`,
+        title: 'Shop',
+        groups: [{ name: 'All', select: {} }],
+      })),
+    }),
   'event-streams': async (count) => {
     const headers = { authorization: `Bearer ${await network.token()}` };
     const open = many(count - 1, () => Listener.open(`${limited.url}/v1/events`, headers));

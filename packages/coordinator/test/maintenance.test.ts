@@ -14,7 +14,6 @@ import type {
   RootFile,
   StatusResource,
 } from '@trustmonitor/protocol';
-import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import pino from 'pino';
 import { beforeEach, describe, expect, test } from 'vitest';
@@ -26,9 +25,6 @@ import {
   writeWindow,
   type Change,
 } from '../src/maintenance/windows.ts';
-import { WINDOWS } from '../src/maintenance/resource.ts';
-import { Section, type Applying } from '../src/resources/index.ts';
-import { SecretBox } from '../src/runtime/secret-box.ts';
 import { lockById } from '../src/store/advisory-locks.ts';
 import { SYSTEM } from '../src/store/audit.ts';
 import type { Queryable } from '../src/store/database.ts';
@@ -40,6 +36,7 @@ import {
 } from '../src/maintenance/occurrences-table.ts';
 import { insertMonitor } from './store/rows.ts';
 import type { List } from './support/api-client.ts';
+import { applyWindows } from './support/apply-windows.ts';
 import { testStore } from './support/database.ts';
 import { testNetwork } from './support/network.ts';
 import { IN_VAIN_MS, until } from './support/until.ts';
@@ -331,17 +328,8 @@ describe('in the log', () => {
     expect(await spans('once')).toEqual([[180, 200]]);
   });
 
-  async function apply(nowMs: number, owner: string, ids: readonly string[], prune = false) {
-    const cron = { cron: '0 3 * * *', duration: '1h', timezone: 'UTC' };
-    const maintenance = ids.map((id) => ({ id, selector: {}, reason: 'x', ...cron }));
-    const body = { prune, takeOver: true, monitors: [], maintenance };
-    const box = new SecretBox(randomBytes(32));
-    const run = { owner, body, box, nowMs, members: [], hostnames: [], channels: [], may: () => true };
-    const section = new Section<Applying & Change>(WINDOWS);
-    const ignore = () => undefined;
-    expect(await section.prepare(database, run, ignore)).toEqual([]);
-    await change(nowMs, (tx, all) => section.apply(tx, run, { ...all, requireScope: ignore }, ignore));
-  }
+  const apply = (nowMs: number, owner: string, ids: readonly string[], prune = false) =>
+    change(nowMs, (tx, all) => applyWindows(tx, { owner, ids, prune }, all));
 
   test('a running window can change its owner', async () => {
     const nowMs = day(30) + 190 * MINUTE;

@@ -4,7 +4,6 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
 import { expect, onTestFinished, test } from 'vitest';
 import { lockById } from '../src/store/advisory-locks.ts';
-import type { Queryable } from '../src/store/database.ts';
 import type { List } from './support/api-client.ts';
 import { testNetwork } from './support/network.ts';
 import { until } from './support/until.ts';
@@ -15,8 +14,20 @@ const { api, sql } = network;
 const HERE = `http://127.0.0.1:${await closedPort()}`;
 
 const hook = (id: string, path = '') => ({ id, type: 'webhook', url: `${HERE}/${path}` });
-const page = (id: string, more = {}) => ({ id, title: id, groups: [{ name: 'All', select: {} }], ...more });
-const NIGHTS = { id: 'nights', selector: {}, cron: '0 0 * * *', duration: '8h', timezone: 'UTC', reason: 'work' };
+const page = (id: string, more = {}) => ({
+  id,
+  title: id,
+  groups: [{ name: 'All', select: {} }],
+  ...more,
+});
+const NIGHTS = {
+  id: 'nights',
+  selector: {},
+  cron: '0 0 * * *',
+  duration: '8h',
+  timezone: 'UTC',
+  reason: 'work',
+};
 
 /** Every secret contains "hush". */
 const file = (n: number) => ({
@@ -30,7 +41,12 @@ const file = (n: number) => ({
   ],
   routing: { notify: [n === 1 ? 'ops' : 'chat'] },
   monitors: [
-    { name: 'shop', url: HERE, enabled: false, http: { maxRedirects: n, auth: { bearer: { secret: `hush${n}` } } } },
+    {
+      name: 'shop',
+      url: HERE,
+      enabled: false,
+      http: { maxRedirects: n, auth: { bearer: { secret: `hush${n}` } } },
+    },
   ],
   slos: [{ name: 'all', selector: {}, target: 90 + n }],
   maintenance: [{ ...NIGHTS, duration: `${n}h` }],
@@ -52,7 +68,10 @@ async function changed(path: string, body: object, client = api) {
     ...resources,
   ].filter(({ action }) => action !== 'unchanged');
   return Object.fromEntries(
-    all.map(({ kind, id, action, fields }) => [`${kind} ${id}`, action === 'update' ? fields : action]),
+    all.map(({ kind, id, action, fields }) => [
+      `${kind} ${id}`,
+      action === 'update' ? fields : action,
+    ]),
   );
 }
 
@@ -105,7 +124,12 @@ test('a reader learns nothing that it may not read, and cannot confirm a secret'
 
 test('a fault in the last section leaves all the others unchanged', async () => {
   await changed('apply', file(2));
-  const writer = await tokenWith('monitors:write', 'channels:write', 'maintenance:write', 'pages:write');
+  const writer = await tokenWith(
+    'monitors:write',
+    'channels:write',
+    'maintenance:write',
+    'pages:write',
+  );
   const statusPages = [page('main', { domain: 'status.shop.example' })];
   const refused = await call('apply', { ...file(1), statusPages }, writer);
   expect([refused.status, refused.text]).toEqual([403, expect.stringContaining('admin')]);
@@ -119,7 +143,9 @@ test('prune leaves channels, sections that the plan omits, and what others own',
   const deleted = { 'monitor shop': 'delete', 'slo all': 'delete', 'maintenance nights': 'delete' };
   expect(await changed('apply', empty)).toEqual(deleted);
   expect((await api.call('GET', '/status/main/')).status).not.toBe(404);
-  expect(await changed('apply', { ...empty, statusPages: [] })).toEqual({ 'status_page main': 'delete' });
+  expect(await changed('apply', { ...empty, statusPages: [] })).toEqual({
+    'status_page main': 'delete',
+  });
   expect((await api.call('GET', '/status/main/')).status).toBe(404);
   const [entry] = await sql.rows<{ detail: { fields: object[] } }>(
     "select detail from audit where action = 'status_page.deleted'",
@@ -136,7 +162,10 @@ test('a channel is pruned only on request, by its owner, and if nothing names it
   expect(await changed('plan', { ...none, owner: 'second' })).toEqual({});
   for (const path of ['plan', 'apply']) {
     const busy = await call(path, { ...none, owner: 'first' });
-    expect(busy.body).toMatchObject({ code: 'channel.busy', detail: expect.stringContaining('user') });
+    expect(busy.body).toMatchObject({
+      code: 'channel.busy',
+      detail: expect.stringContaining('user'),
+    });
   }
   await changed('apply', { owner: 'second', prune: true });
   const named = await call('plan', { ...none, owner: 'first', routing: { notify: ['spare'] } });
@@ -148,10 +177,15 @@ test('a channel is pruned only on request, by its owner, and if nothing names it
 });
 
 test('pages have owners, and can swap their domains', async () => {
-  const pages = (a: string, b: string) => [page('a', { domain: `${a}.example` }), page('b', { domain: `${b}.example` })];
+  const pages = (a: string, b: string) => [
+    page('a', { domain: `${a}.example` }),
+    page('b', { domain: `${b}.example` }),
+  ];
   await changed('apply', { owner: 'web', statusPages: pages('x', 'y') });
   await changed('apply', { owner: 'web', statusPages: pages('y', 'x') });
-  expect((await api.call('GET', '/v1/status-pages?owner=web')).body).toMatchObject({ data: pages('y', 'x') });
+  expect((await api.call('GET', '/v1/status-pages?owner=web')).body).toMatchObject({
+    data: pages('y', 'x'),
+  });
   const taken = await call('plan', { statusPages: [page('c', { domain: 'x.example' })] });
   expect(taken.body).toMatchObject({ errors: [{ pointer: '/statusPages/0/domain' }] });
   const other = { owner: 'other', statusPages: pages('y', 'x') };
@@ -162,13 +196,16 @@ test('pages have owners, and can swap their domains', async () => {
 });
 
 test('an apply reports the difference from what it finds under its locks', async () => {
-  const body = (reason: string) => ({ owner: 'race', maintenance: [{ ...NIGHTS, id: 'race', reason }] });
+  const body = (reason: string) => ({
+    owner: 'race',
+    maintenance: [{ ...NIGHTS, id: 'race', reason }],
+  });
   await changed('apply', body('first'));
   const other = new pg.Client(network.config.databaseUrl);
   await other.connect();
   onTestFinished(() => other.end());
   await other.query('begin');
-  await lockById(other as unknown as Queryable, 'window', 'race');
+  await lockById(other, 'window', 'race');
   const applying = changed('apply', body('third'));
   await until('the apply to wait for the window', async () => {
     const waiting = await sql.rows(

@@ -1,5 +1,16 @@
 /** `trustmonitor export [ID...]` */
-import { CHANNEL_KIND, MAINTENANCE_KIND, MONITOR_KIND, RESOURCE_KINDS, ROUTING_KIND, SLO_KIND, STATUS_PAGE_KIND, TrustMonitorError, type MonitorResource, type ResourceKind } from '@trustmonitor/protocol';
+import {
+  CHANNEL_KIND,
+  MAINTENANCE_KIND,
+  MONITOR_KIND,
+  RESOURCE_KINDS,
+  ROUTING_KIND,
+  SLO_KIND,
+  STATUS_PAGE_KIND,
+  TrustMonitorError,
+  type MonitorResource,
+  type ResourceKind,
+} from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../api/client.ts';
 import type { Context } from '../context.ts';

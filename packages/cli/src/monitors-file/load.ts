@@ -94,7 +94,14 @@ export async function loadMonitors(
     ...duplicates('channels', channels),
     ...duplicates('slos', slos),
   );
-  const sections = [monitors, channels, slos, stated, statusPages, routing === null ? [] : [routing]];
+  const sections = [
+    monitors,
+    channels,
+    slos,
+    stated,
+    statusPages,
+    routing === null ? [] : [routing],
+  ];
   if (faults.length === 0) faults.push(...nothingToDo(sources, sections));
   // Windows inside monitors can be read only if the monitors are valid.
   const maintenance = [...stated, ...(faults.length === 0 ? windowsOf(monitors) : [])];
@@ -109,7 +116,9 @@ export async function loadMonitors(
     slos: slos.map(({ item }) => item),
     maintenance: maintenance.map(({ item }) => item),
     ...(routing === null ? {} : { routing }),
-    ...(mentions(sources, 'statusPages') ? { statusPages: statusPages.map(({ item }) => item) } : {}),
+    ...(mentions(sources, 'statusPages')
+      ? { statusPages: statusPages.map(({ item }) => item) }
+      : {}),
   };
   const origin = {
     monitors,

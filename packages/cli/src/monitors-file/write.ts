@@ -1,5 +1,10 @@
 /** Exports resources as an equivalent monitors file, with variables in place of secrets. */
-import { MONITOR_KIND, RESOURCE_KINDS, type OwnerName, type ResourceKind } from '@trustmonitor/protocol';
+import {
+  MONITOR_KIND,
+  RESOURCE_KINDS,
+  type OwnerName,
+  type ResourceKind,
+} from '@trustmonitor/protocol';
 import { stringify } from 'yaml';
 import { escaped, SecretNames, type NamedSecret } from './secret-names.ts';
 import { API_VERSION } from './sections.ts';
@@ -23,7 +28,9 @@ export function exportFile(
   const names = new SecretNames();
   const withVariables = (monitor: { readonly id?: string }) =>
     escaped(monitor, (secret) =>
-      keepsSecrets ? { secretRef: secret } : { secret: `\${${names.nameOf(monitor.id ?? '', secret)}}` },
+      keepsSecrets
+        ? { secretRef: secret }
+        : { secret: `\${${names.nameOf(monitor.id ?? '', secret)}}` },
     );
   const sections = RESOURCE_KINDS.flatMap((kind): [string, unknown][] => {
     const definitions = (shown.get(kind) ?? []).flatMap((one) => kind.exported(one) ?? []);

@@ -60,4 +60,3 @@ export function requireNamedChannels(
     hint: 'Create it first: PUT /v1/channels/ID, or `notifications` of the same file.',
   });
 }
-

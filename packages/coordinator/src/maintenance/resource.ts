@@ -1,11 +1,33 @@
 /** Maintenance windows in a monitors file. */
-import { MAINTENANCE_KIND, type MaintenanceInput, type MaintenanceWindow } from '@trustmonitor/protocol';
+import {
+  MAINTENANCE_KIND,
+  type MaintenanceInput,
+  type MaintenanceWindow,
+} from '@trustmonitor/protocol';
 import type { Applying, Resource } from '../resources/index.ts';
 import { lockById } from '../store/advisory-locks.ts';
-import { selectWindowsById, selectWindowsOwned, updateWindowOwners, type StoredWindow } from './maintenance-table.ts';
-import { exists, isPast, prepareWindow, removeWindow, requireChangeable, writeWindow, type Change } from './windows.ts';
+import {
+  selectWindowsById,
+  selectWindowsOwned,
+  updateWindowOwners,
+  type StoredWindow,
+} from './maintenance-table.ts';
+import {
+  exists,
+  isPast,
+  prepareWindow,
+  removeWindow,
+  requireChangeable,
+  writeWindow,
+  type Change,
+} from './windows.ts';
 
-export const WINDOWS: Resource<MaintenanceInput, MaintenanceWindow, StoredWindow, Applying & Change> = {
+export const WINDOWS: Resource<
+  MaintenanceInput,
+  MaintenanceWindow,
+  StoredWindow,
+  Applying & Change
+> = {
   kind: MAINTENANCE_KIND,
   prepare: (input, { nowMs }) => prepareWindow(input, nowMs),
   idOf: ({ id }) => id,
@@ -15,7 +37,8 @@ export const WINDOWS: Resource<MaintenanceInput, MaintenanceWindow, StoredWindow
   select: selectWindowsById,
   selectOwned: selectWindowsOwned,
 
-  requireChangeable: (db, { item, stored }, { nowMs }) => requireChangeable(db, item, stored, nowMs),
+  requireChangeable: (db, { item, stored }, { nowMs }) =>
+    requireChangeable(db, item, stored, nowMs),
   refusal: exists,
   before: ({ definition }) => ({ definition }),
   after: ({ item }) => ({ definition: item }),

@@ -14,11 +14,7 @@ import { auditedFields } from '../resources/index.ts';
 import { digestOfState } from '../runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../store/audit.ts';
 import type { Queryable } from '../store/database.ts';
-import {
-  markWindowRemoved,
-  upsertWindow,
-  type StoredWindow,
-} from './maintenance-table.ts';
+import { markWindowRemoved, upsertWindow, type StoredWindow } from './maintenance-table.ts';
 import { selectBegunUntil } from './occurrences-table.ts';
 import { announceDue, endUnfinished, type Announcer } from './announce.ts';
 

@@ -137,11 +137,7 @@ export function viewAfter(
 }
 
 /** What writing the monitor would do. */
-function changeOf(
-  prepared: PreparedMonitor,
-  stored: StoredMonitor | null,
-  box: SecretBox,
-): Change {
+function changeOf(prepared: PreparedMonitor, stored: StoredMonitor | null, box: SecretBox): Change {
   if (stored === null) return 'create';
   return isDeepStrictEqual(viewOf(stored), viewAfter(prepared, stored, box))
     ? 'unchanged'

@@ -34,6 +34,9 @@ type Read = Entry & Writing<unknown, AnyStored>;
 /** Called with the number of resources done so far. */
 type Progress = (done: number) => void;
 
+/** The index in a pointer such as `/monitors/7/url`. */
+const positionOf = ({ pointer }: FieldError): number => Number(pointer.split('/')[2]) || 0;
+
 export class Section<By extends Applying> {
   readonly #resource: AnyResource<By>;
   #entries: Entry[] = [];
@@ -78,6 +81,7 @@ export class Section<By extends Applying> {
       // Yield, so that rounds keep running.
       await nextTurn();
     }
+    faults.sort((a, b) => positionOf(a) - positionOf(b));
     // This needs every resource, at its position in the plan.
     if (this.#entries.length < inputs.length) return faults;
     this.#pruned = await this.#selectPruned(db, run);

@@ -1,5 +1,10 @@
 /** Renders the changes of `plan` and `apply`. */
-import { RESOURCE_KINDS, type FieldChange, type PlanResult, type SloChange } from '@trustmonitor/protocol';
+import {
+  RESOURCE_KINDS,
+  type FieldChange,
+  type PlanResult,
+  type SloChange,
+} from '@trustmonitor/protocol';
 import type { Colour, Paint } from '../../output/paint.ts';
 import { printable } from '../../output/printable.ts';
 import { renderTable, type Column } from '../../output/table.ts';
@@ -42,9 +47,17 @@ function othersOf({ resources = [], owner }: PlanResult): Change[] {
     .filter((change) => change.action !== 'unchanged' || takenFrom(change, owner) !== '');
 }
 
-function renderSection(title: string, changes: readonly Change[], owner: string, paint: Paint): string {
+function renderSection(
+  title: string,
+  changes: readonly Change[],
+  owner: string,
+  paint: Paint,
+): string {
   const columns: Column<Change>[] = [
-    { title: '', cell: ({ action }) => ({ text: MARKS[action].mark, colour: MARKS[action].colour }) },
+    {
+      title: '',
+      cell: ({ action }) => ({ text: MARKS[action].mark, colour: MARKS[action].colour }),
+    },
     { title, cell: ({ id }) => id },
     { title: 'CHANGE', cell: ({ action }) => ({ text: action, colour: MARKS[action].colour }) },
   ];
@@ -58,7 +71,8 @@ function renderSection(title: string, changes: readonly Change[], owner: string,
 
 function describeField({ field, before, after, hidden }: FieldChange): string {
   const [old, now] = shortened(textOf(before), textOf(after));
-  const values = before === undefined ? now : `${old} -> ${after === undefined ? '(removed)' : now}`;
+  const values =
+    before === undefined ? now : `${old} -> ${after === undefined ? '(removed)' : now}`;
   return printable(`     ${field}: ${hidden === true ? '(not shown)' : values}`);
 }
 
@@ -70,7 +84,8 @@ function shortened(before: string, after: string): [string, string] {
   while (same < before.length && before[same] === after[same]) same += 1;
   const from = Math.max(0, same - MAX_VALUE_CHARS / 4);
   const to = from + MAX_VALUE_CHARS;
-  const cut = (text: string) => `${from > 0 ? '...' : ''}${text.slice(from, to)}${to < text.length ? '...' : ''}`;
+  const cut = (text: string) =>
+    `${from > 0 ? '...' : ''}${text.slice(from, to)}${to < text.length ? '...' : ''}`;
   return [cut(before), cut(after)];
 }
 

@@ -75,7 +75,8 @@ export function viewOf({ definition, sealedSecrets }: StoredChannel): View<Chann
 
 /** The fields that its type declares, and any address with a user or a query. */
 export const isSensitive = (type: Channel['type'], field: string, value: unknown): boolean =>
-  sensitiveFieldsOf(type).includes(field) || typeof value === 'string' && /^https?:\/\/(?:[^/]*@|.*\?)/.test(value);
+  sensitiveFieldsOf(type).includes(field) ||
+  (typeof value === 'string' && /^https?:\/\/(?:[^/]*@|.*\?)/.test(value));
 
 /** The channel as it would be stored. Throws `input.invalid` for a reference to a missing secret. */
 export function sealChannel(

@@ -4,7 +4,14 @@ import type { Resource } from '../../resources/index.ts';
 import { lockById } from '../../store/advisory-locks.ts';
 import { invalidInput } from '../errors.ts';
 import { requirePresentable } from './presentable.ts';
-import { releaseDomains, selectPageDomains, selectPagesById, selectPagesOwned, updatePageOwners, type OwnedPage } from './status-pages-table.ts';
+import {
+  releaseDomains,
+  selectPageDomains,
+  selectPagesById,
+  selectPagesOwned,
+  updatePageOwners,
+  type OwnedPage,
+} from './status-pages-table.ts';
 import { protect, removePage, requireOtherHost, viewOf, writePage } from './write.ts';
 
 export const STATUS_PAGES: Resource<StatusPage, StatusPage, OwnedPage> = {
@@ -29,7 +36,9 @@ export const STATUS_PAGES: Resource<StatusPage, StatusPage, OwnedPage> = {
   },
   async validateAll(db, { items, ids, pruned }) {
     const settled = new Set([...ids, ...pruned]);
-    const holders = new Map([...(await selectPageDomains(db))].filter(([, id]) => !settled.has(id)));
+    const holders = new Map(
+      [...(await selectPageDomains(db))].filter(([, id]) => !settled.has(id)),
+    );
     return items.flatMap(({ id, domain }, i): FieldError[] => {
       if (domain === undefined) return [];
       const holder = holders.get(domain);
@@ -50,7 +59,10 @@ export const STATUS_PAGES: Resource<StatusPage, StatusPage, OwnedPage> = {
     }
   },
   async write(tx, changed, { box }, { actor, requireScope }) {
-    await releaseDomains(tx, changed.map(({ item }) => item.id));
+    await releaseDomains(
+      tx,
+      changed.map(({ item }) => item.id),
+    );
     for (const { item, stored } of changed) {
       if (newDomainOf(item, stored) !== undefined) requireScope('admin');
       await writePage(tx, item, stored && held(stored), box, actor);

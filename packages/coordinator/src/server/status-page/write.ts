@@ -7,7 +7,12 @@ import { lockById } from '../../store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../store/audit.ts';
 import type { Queryable } from '../../store/database.ts';
 import { digestOfPassword, isPrivate } from './passwords.ts';
-import { deleteStatusPage, selectPageDomains, upsertStatusPage, type StoredPage } from './status-pages-table.ts';
+import {
+  deleteStatusPage,
+  selectPageDomains,
+  upsertStatusPage,
+  type StoredPage,
+} from './status-pages-table.ts';
 import { deleteAllSubscribers } from './subscribers/subscribers-table.ts';
 import { invalidInput, requireEmailChannel } from '../errors.ts';
 

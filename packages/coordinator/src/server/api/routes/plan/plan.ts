@@ -19,7 +19,15 @@ import type { Change } from '../../../../maintenance/windows.ts';
 import { withEarlierIds } from '../../../../monitors/earlier-ids.ts';
 import type { Writer } from '../../../../monitors/monitors.ts';
 import { MONITORS } from '../../../../monitors/resource.ts';
-import { Section, ownerOf, prunes, requireNoFaults, type AnyResource, type Applying, type Run } from '../../../../resources/index.ts';
+import {
+  Section,
+  ownerOf,
+  prunes,
+  requireNoFaults,
+  type AnyResource,
+  type Applying,
+  type Run,
+} from '../../../../resources/index.ts';
 import { SLOS } from '../../../../slo/resource.ts';
 import { lock, shareLock } from '../../../../store/advisory-locks.ts';
 import { selectChannels, selectChannelsOwned } from '../../../../store/channels.ts';
@@ -29,7 +37,14 @@ import { STATUS_PAGES } from '../../../status-page/resource.ts';
 type By = Applying & Change & Writer;
 
 /** In the order of their locks, in which each also follows those that it may name. */
-const RESOURCES: readonly AnyResource<By>[] = [CHANNELS, ROUTING, MONITORS, WINDOWS, SLOS, STATUS_PAGES];
+const RESOURCES: readonly AnyResource<By>[] = [
+  CHANNELS,
+  ROUTING,
+  MONITORS,
+  WINDOWS,
+  SLOS,
+  STATUS_PAGES,
+];
 
 /** Called with the number of monitors done so far. */
 type Progress = (done: number) => void;

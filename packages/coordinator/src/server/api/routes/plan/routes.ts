@@ -96,13 +96,18 @@ function prepare(
   onChecked?: (done: number) => void,
 ): Promise<Plan> {
   requireWithin(request.body, settings.apiLimits);
-  return Plan.prepare(database, request.body, {
-    box: secretBox,
-    members: keyRings.members,
-    nowMs: clock(),
-    hostnames: [hostnameOf(request), new URL(settings.publicUrl).hostname],
-    may: (scope) => covers(request.token?.scopes ?? [], scope),
-  }, onChecked);
+  return Plan.prepare(
+    database,
+    request.body,
+    {
+      box: secretBox,
+      members: keyRings.members,
+      nowMs: clock(),
+      hostnames: [hostnameOf(request), new URL(settings.publicUrl).hostname],
+      may: (scope) => covers(request.token?.scopes ?? [], scope),
+    },
+    onChecked,
+  );
 }
 
 /** `onProgress`: how many monitors were checked or written so far. */

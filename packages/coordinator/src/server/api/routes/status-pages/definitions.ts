@@ -17,10 +17,7 @@ import { requirePresentable } from '../../../status-page/presentable.ts';
 import { lockById } from '../../../../store/advisory-locks.ts';
 import { requireStatusPage } from '../../../status-page/directory.ts';
 import { removePage, requireOtherHost, writePage } from '../../../status-page/write.ts';
-import {
-  selectStatusPage,
-  selectStatusPages,
-} from '../../../status-page/status-pages-table.ts';
+import { selectStatusPage, selectStatusPages } from '../../../status-page/status-pages-table.ts';
 import { requireScope } from '../../access/auth.ts';
 import { paginate, BY_SLUG } from '../../page.ts';
 import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../preconditions.ts';
@@ -39,7 +36,9 @@ export function definitionRoutes(app: Router, context: ApiContext): void {
     querystring: Strict({ ...PageQuery.properties, owner: Type.Optional(OwnerName) }),
     response: { 200: PageOf(StatusPage) },
     handler: ({ query }) =>
-      paginate(query, BY_SLUG, (after, limit) => selectStatusPages(database, after ?? '', limit, query.owner)),
+      paginate(query, BY_SLUG, (after, limit) =>
+        selectStatusPages(database, after ?? '', limit, query.owner),
+      ),
   });
 
   api.get('/v1/status-pages/:id', {
@@ -90,7 +89,10 @@ function writeRoutes(
         if (body.domain !== undefined && body.domain !== stored?.page.domain) {
           // A custom domain hides the console and the API on that host.
           requireScope(request, 'admin');
-          requireOtherHost(body.domain, [hostnameOf(request), new URL(settings.publicUrl).hostname]);
+          requireOtherHost(body.domain, [
+            hostnameOf(request),
+            new URL(settings.publicUrl).hostname,
+          ]);
         }
         return writePage(tx, body, stored, secretBox, actor);
       });
