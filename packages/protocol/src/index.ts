@@ -89,6 +89,7 @@ export {
 } from './checks/saved-values.ts';
 export { lastOriginOf } from './checks/last-request.ts';
 export { PluginCheck } from './checks/plugin.ts';
+export { DEFAULT_MAX_REDIRECTS, redirectLimitOf } from './checks/redirect-limit.ts';
 export { SmtpCheck, SmtpInput } from './checks/smtp.ts';
 export { TcpCheck, TcpInput, TcpStep } from './checks/tcp.ts';
 export { TlsCheck, TlsCheckInput } from './checks/tls.ts';

@@ -13,7 +13,7 @@ export function writtenSteps(check: JourneyCheck): Fields[] {
   const { budgetMs, steps } = check.journey;
   const always = steps.filter((step) => step.always === true).length;
   const usual = writtenHttp(
-    completeHttp({ url: 'http://usual.invalid/' }, {}, check, new SecretCollector()).http,
+    completeHttp({ url: 'http://usual.invalid/' }, {}, check, new SecretCollector()),
   );
   return steps.map((step) => {
     const defaultMs = step.always === true ? defaultAlwaysMs(check.timeoutMs, always) : budgetMs;
@@ -21,16 +21,16 @@ export function writtenSteps(check: JourneyCheck): Fields[] {
       name: step.name,
       always: step.always ?? null,
       timeout: step.timeoutMs === defaultMs ? null : formatDuration(step.timeoutMs),
-      request: requestOf(step, usual),
+      request: requestOf(step, check, usual),
       assertions: writtenAssertions(step),
       save: step.save === undefined ? null : mapValues(step.save, formatSaved),
     });
   });
 }
 
-function requestOf({ url, http, content }: JourneyStep, usual: Fields): Fields {
+function requestOf({ url, http, content }: JourneyStep, { retries }: JourneyCheck, usual: Fields): Fields {
   const method = content === undefined ? 'GET' : 'POST';
-  const settings = difference(writtenHttp(http), { ...usual, method });
+  const settings = difference(writtenHttp({ http, retries }), { ...usual, method });
   return { url, ...settings, ...(content === undefined ? {} : writtenContent(content)) };
 }
 

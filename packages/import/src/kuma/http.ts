@@ -40,7 +40,7 @@ function httpOf(monitor: Fields, note: AddNote): Fields {
     // An explicit header overrides the authentication settings.
     auth: headers !== null && 'authorization' in headers ? null : authOf(monitor, note),
     followRedirects: redirects === 0 ? false : null,
-    maxRedirects: redirects === 0 || redirects === 5 ? null : Math.min(20, redirects),
+    maxRedirects: redirects === 0 ? null : Math.min(20, redirects),
     ipFamily: familyOf(monitor),
     tls: orNull(tlsOf(monitor)),
   });

@@ -1,5 +1,5 @@
 /** Follows redirects and answers digest challenges. */
-import type { HttpCheck } from '@trustmonitor/protocol';
+import { DEFAULT_MAX_REDIRECTS, redirectLimitOf, type HttpCheck } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { reveal } from '../secrets.ts';
@@ -10,10 +10,6 @@ import type { ResponseHead } from './response-head.ts';
 import { basicAuthorization, firstHop, headersFor, type Hop } from './request.ts';
 
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
-/** As in Chromium, Firefox and Fetch. */
-const BROWSERS_MAX_REDIRECTS = 20;
-/** The default in stored definitions; changing it would change them all. */
-const DEFAULT_MAX_REDIRECTS = 5;
 /** Dropped along with the body (Fetch, "request-body-header name"). */
 const BODY_HEADERS = ['content-encoding', 'content-language', 'content-location', 'content-type'];
 
@@ -89,12 +85,11 @@ export class Redirects {
   }
 
   private countRedirect(): void {
-    const { maxRedirects: configured } = this.check.http;
-    const maxRedirects = configured === DEFAULT_MAX_REDIRECTS ? BROWSERS_MAX_REDIRECTS : configured;
+    const maxRedirects = redirectLimitOf(this.check);
     if (this.run.seen.redirects.length < maxRedirects) return;
     throw new ProbeFailure(
       'too_many_redirects',
-      `more than ${maxRedirects} redirects; browsers follow ${BROWSERS_MAX_REDIRECTS}`,
+      `more than ${maxRedirects} redirects; browsers follow ${DEFAULT_MAX_REDIRECTS}`,
     );
   }
 

@@ -12,6 +12,7 @@ import { putAside } from './step-secrets.ts';
 import { parseSaved, type SavedValue } from './saved-values.ts';
 import { mapValues } from '../objects.ts';
 import type { Completion } from './kind.ts';
+import { withLiteralLimits } from './redirect-limit.ts';
 
 export interface JourneyInput extends TargetInput {
   readonly steps?: readonly StepInput[] | undefined;
@@ -28,12 +29,14 @@ export function completeJourney(input: JourneyInput, shared: Completion): Journe
   requireOwnNames(steps);
   requireSaved(steps);
   const { timeouts, budgetMs } = timesOf(steps, shared.common.timeoutMs);
+  const limits = steps.map(({ request }) => request.maxRedirects);
+  const common = withLiteralLimits(shared.common, limits);
   return {
     type: 'journey',
-    ...shared.common,
+    ...common,
     journey: {
       budgetMs,
-      steps: steps.map((step, i) => completeStep(step, i, timeouts[i] ?? budgetMs, shared)),
+      steps: steps.map((step, i) => completeStep(step, i, timeouts[i] ?? budgetMs, { ...shared, common })),
     },
   };
 }

@@ -22,6 +22,7 @@ import { HTTP_URL } from '../channels/common.ts';
 import { serverIdentity, virtualHost, type Destination, type SecretPlace } from './destination.ts';
 import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
 import { withoutNull, type Fields } from '../written-fields.ts';
+import { storedDefaultLimit, withLiteralLimits, writtenLimit } from './redirect-limit.ts';
 
 const Method = Type.Enum(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']);
 /** `auto` offers both and takes what the server prefers; over plain HTTP it is 1.1. */
@@ -120,7 +121,7 @@ export function completeHttp(
       auth: completeAuth(input.auth ?? (credentials && { basic: credentials }), secrets),
       version: input.version ?? '1.1',
       followRedirects: input.followRedirects ?? true,
-      maxRedirects: input.maxRedirects ?? 5,
+      maxRedirects: input.maxRedirects ?? storedDefaultLimit(common),
       maxBodyBytes: input.maxBodyBytes ?? 1_048_576,
       ipFamily: input.ipFamily ?? 'any',
       tls: completeTls(input.tls, 'http', secrets),
@@ -154,8 +155,8 @@ function completeAuth(input: AuthInput | undefined, secrets: SecretCollector): H
 }
 
 /** Omits `captureBody`, which the input has under `evidence`. */
-export const writtenHttp = (http: HttpCheck['http']): Fields =>
-  withoutNull({ ...http, auth: writtenAuth(http.auth), captureBody: null });
+export const writtenHttp = ({ http, retries }: Pick<HttpCheck, 'http' | 'retries'>): Fields =>
+  withoutNull({ ...http, auth: writtenAuth(http.auth), maxRedirects: writtenLimit({ http, retries }), captureBody: null });
 
 function writtenAuth(auth: HttpAuth | null): Fields | null {
   if (auth === null) return null;
@@ -186,9 +187,9 @@ export const HTTP = checkKind('http', {
   subjects: ['status', 'header', ...PROBE_SUBJECTS, ...CONTENT_SUBJECTS, ...TLS_SUBJECTS],
   uses: ['ipFamily', 'addresses', 'evidence', 'expected_status'],
   complete: (input, { common, secrets, evidence, ipFamily }) =>
-    completeHttp(input, { ipFamily, ...input.http }, common, secrets, evidence),
-  written: ({ http }) => ({
-    http: writtenHttp(http),
+    completeHttp(input, { ipFamily, ...input.http }, withLiteralLimits(common, [input.http?.maxRedirects]), secrets, evidence),
+  written: ({ http, retries }) => ({
+    http: writtenHttp({ http, retries }),
     evidence: { captureBody: http.captureBody ?? 'hash' },
   }),
   writtenAt: {
