@@ -171,7 +171,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'GET /v1/agents': () => ({ path: '/v1/agents', status: 200 }),
   'GET /v1/agents/{agent}': () => ({ path: '/v1/agents/eu-1', status: 200 }),
   ...Object.fromEntries(
-    ['', '/fail', '/start', '/{exitCode}'].flatMap((end) =>
+    ['', '/fail', '/start', '/log', '/{exitCode}'].flatMap((end) =>
       ['GET', 'POST'].map((method) => [
         `${method} /ping/{monitor}/{secret}${end}`,
         () => ({ path: `${pingPath}${end.replace('{exitCode}', '3')}`, status: 200 }),

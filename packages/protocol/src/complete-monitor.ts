@@ -77,6 +77,7 @@ function complete(input: MonitorInput, defaults: MonitorDefaults): CompletedMoni
       ipFamily: settings.ipFamily ?? FIELDS.ipFamily.default,
     }) as CheckDefinition,
     alerts: settings.alerts?.map(completeAlert) ?? null,
+    ...(settings.pingMethod === 'POST' && { pingMethod: settings.pingMethod }),
     ...completeDependencies(input),
     runbook: input.runbook ?? null,
     ...completeLevel(input, settings),

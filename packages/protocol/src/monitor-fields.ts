@@ -193,6 +193,15 @@ export const MONITOR_FIELDS = {
     only: 'listed',
     meaning: 'short for `status == N`',
   },
+  pingMethod: {
+    schema: Type.Enum(['any', 'POST']),
+    role: 'schedule',
+    default: 'any',
+    inherited: true,
+    only: 'listed',
+    written: ({ pingMethod }): unknown => pingMethod ?? 'any',
+    meaning: '`POST`: a [heartbeat](#heartbeats) refuses pings by GET and HEAD',
+  },
   mode: {
     schema: Type.Enum(['rotate', 'all']),
     role: 'schedule',

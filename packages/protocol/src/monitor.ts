@@ -44,6 +44,8 @@ export const Monitor = Strict({
       { maxItems: 16 },
     ),
   ),
+  /** Absent if a heartbeat takes pings by any method. */
+  pingMethod: Type.Optional(Type.Literal('POST')),
   /** Monitors without which this one cannot work; absent: none. */
   dependsOn: Type.Optional(
     Type.Array(Dependency, { minItems: 1, maxItems: 32, uniqueItems: true }),

@@ -24,11 +24,11 @@ export function HeartbeatSection({ monitor }: { readonly monitor: MonitorResourc
   return (
     <Section title="Heartbeat">
       <div className="heartbeat">
-        {data !== null && <Newest ping={pings[0] ?? null} />}
+        {data !== null && <Newest ping={pings.find(({ kind }) => kind !== 'log') ?? null} />}
         {pingUrl === null ? (
           <p className="muted">The ping address is visible to those who may edit monitors.</p>
         ) : (
-          <Snippets url={pingUrl} />
+          <Snippets url={pingUrl} curl={monitor.pingMethod === 'POST' ? 'curl -X POST' : 'curl'} />
         )}
         {pings.length > 0 && <PingList pings={pings.slice(0, MAX_SHOWN)} />}
       </div>
@@ -61,20 +61,20 @@ const KINDS = [
 type Kind = (typeof KINDS)[number][0];
 
 /** The URL needs no shell quoting: its secret is base64url. */
-const LINES: Readonly<Record<Kind, (url: string) => string>> = {
-  curl: (url) => `curl -fsS -m 10 --retry 5 ${url}`,
-  cron: (url) => `0 3 * * * /path/to/job.sh && curl -fsS -m 10 --retry 5 -o /dev/null ${url}`,
-  script: (url) =>
-    `curl -fsS -m 10 ${url}/start; /path/to/job.sh; curl -fsS -m 10 --retry 5 ${url}/$?`,
+const LINES: Readonly<Record<Kind, (url: string, curl: string) => string>> = {
+  curl: (url, curl) => `${curl} -fsS -m 10 --retry 5 ${url}`,
+  cron: (url, curl) => `0 3 * * * /path/to/job.sh && ${curl} -fsS -m 10 --retry 5 -o /dev/null ${url}`,
+  script: (url, curl) =>
+    `${curl} -fsS -m 10 ${url}/start; /path/to/job.sh; ${curl} -fsS -m 10 --retry 5 ${url}/$?`,
 };
 
-function Snippets({ url }: { readonly url: string }) {
+function Snippets({ url, curl }: { readonly url: string; readonly curl: string }) {
   const [kind, setKind] = useState<Kind>('curl');
   return (
     <>
       <Copyable text={url} label="ping address" />
       <Choice label="Example" value={kind} options={KINDS} onValue={setKind} />
-      <Copyable text={LINES[kind](url)} label="example" />
+      <Copyable text={LINES[kind](url, curl)} label="example" />
     </>
   );
 }
@@ -83,6 +83,7 @@ const PINGS: Readonly<Record<PingResource['kind'], { tone: Tone; label: string }
   ok: { tone: 'up', label: 'Success' },
   fail: { tone: 'down', label: 'Failed' },
   start: { tone: 'pending', label: 'Started' },
+  log: { tone: 'pending', label: 'Log' },
 };
 
 function PingList({ pings }: { readonly pings: readonly PingResource[] }) {

@@ -8,6 +8,7 @@ const HOURLY = { periodMs: 3_600_000, graceMs: 60_000, maxRunMs: 7_200_000 };
 const NOTHING = {
   dueAtMs: T0,
   runDueAtMs: null,
+  runStartedAtMs: null,
   exitCode: null,
   failing: false,
   message: null,
@@ -40,7 +41,7 @@ test.each([
     'failed at 2026-01-31T11:59:59.000Z: exit code 2; no ok ping ever',
   ],
   [
-    { ...NOTHING, dueAtMs: T0 * 2, runDueAtMs: T0, lastStartAtMs: T0 - 7_200_000 },
+    { ...NOTHING, dueAtMs: T0 * 2, runDueAtMs: T0, runStartedAtMs: T0 - 7_200_000 },
     'started at 2026-01-31T10:00:00.000Z and has not ended; a run may take 2h; no ok ping ever',
   ],
 ])('reports the last ping and the expected schedule', (heartbeat, detail) => {

@@ -114,7 +114,7 @@ export const HEARTBEAT = checkKind('heartbeat', {
   input: { heartbeat: HeartbeatInput },
   definition: HeartbeatCheck,
   subjects: [],
-  uses: [],
+  uses: ['pingMethod'],
   complete: (input, { common }) => completeHeartbeat(input, input.heartbeat, common),
   written: ({ heartbeat }) => ({ heartbeat: writtenHeartbeat(heartbeat) }),
   describeTarget: ({ heartbeat }) =>

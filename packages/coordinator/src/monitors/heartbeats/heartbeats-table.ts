@@ -1,27 +1,16 @@
-/** Stored pings and deadlines of heartbeat monitors. */
+/** The state and deadlines of heartbeat monitors. */
 import type { Queryable } from '../../store/database.ts';
 import { dueAfter, type Expected } from './expected.ts';
 import { epochMs } from '../../store/sql-time.ts';
-
-/** `start` does not count as a success. */
-export type PingKind = 'ok' | 'fail' | 'start';
-
-export interface Ping {
-  readonly monitor: string;
-  readonly kind: PingKind;
-  readonly atMs: number;
-  /** The job's error message; kept for `fail` only, and signed. */
-  readonly message: string | null;
-  readonly exitCode: number | null;
-  /** The last lines that it printed; never signed. */
-  readonly output: string | null;
-}
+import type { Ping } from './pings-table.ts';
+import { deleteRuns, postponeRuns } from './runs-table.ts';
 
 export interface StoredHeartbeat {
   /** Silence beyond this is a failure. */
   readonly dueAtMs: number;
-  /** The deadline of a started run; null if none is running, or there is no limit. */
+  /** The deadline and start of the oldest unfinished run; null if there is none, or no limit. */
   readonly runDueAtMs: number | null;
+  readonly runStartedAtMs: number | null;
   readonly failing: boolean;
   readonly message: string | null;
   readonly exitCode: number | null;
@@ -30,91 +19,79 @@ export interface StoredHeartbeat {
   readonly lastStartAtMs: number | null;
 }
 
-/** SQL for `storePing`: the update for each kind, and whether it changes the job's state. */
+const END_RUN = 'run_due_at = case when given.has_own_run then before.run_due_at end';
+
+/** SQL for `updateHeartbeat`: the update for each kind, and whether it changes the job's state. */
 const EFFECTS = {
   ok: {
     set: `last_ok_at = given.at, failing = false, message = null, exit_code = null,
-          due_at = given.due_at, run_due_at = null`,
+          due_at = given.due_at, ${END_RUN}`,
     changes: `before.failing or before.due_at < given.at
               or coalesce(before.run_due_at < given.at, false)`,
   },
   fail: {
     set: `last_fail_at = given.at, failing = true, message = given.message,
-          exit_code = given.exit_code, run_due_at = null`,
+          exit_code = given.exit_code, ${END_RUN}`,
     changes: 'not before.failing',
   },
-  // A run that starts on time is not late until its maximum duration has passed.
+  // A run that starts on time is not late until its maximum duration has passed. Another start does not
+  // prolong the run before it.
   start: {
-    set: `last_start_at = given.at, run_due_at = given.run_due_at,
+    set: `last_start_at = given.at,
+          run_due_at = case when given.has_own_run then before.run_due_at
+                            else coalesce(before.run_due_at, given.due_at) end,
+          run_started_at = case when before.run_due_at is null then given.at
+                                else before.run_started_at end,
           due_at = case when before.due_at < given.at then before.due_at
-                        else greatest(before.due_at, given.run_due_at) end`,
+                        else greatest(before.due_at, given.due_at) end`,
     changes: 'false',
   },
 } as const;
 
-/** Null if there is no such heartbeat monitor. */
-export async function storePing(
-  db: Queryable,
-  { monitor, kind, atMs, message, exitCode, output }: Ping,
-): Promise<{ changes: boolean } | null> {
-  const expected = await selectExpected(db, monitor);
-  if (expected === null) return null;
-  const { set, changes } = EFFECTS[kind];
-  const dueAt = new Date(dueAfter(expected, atMs));
-  const runDueAt = expected.maxRunMs === undefined ? null : new Date(atMs + expected.maxRunMs);
-  const { rows } = await db.query<{ changes: boolean }>(
-    `with given as (
-       select $2::timestamptz as at, $3::text as message, $4::smallint as exit_code,
-              $5::timestamptz as due_at, $6::timestamptz as run_due_at),
-     before as (select h.* from heartbeat h where h.monitor = $1 for update of h),
-     kept as (
-       insert into ping (monitor, at, kind, exit_code, run_ms, output)
-       select monitor, given.at, $7, given.exit_code,
-              case when $7 <> 'start' and last_start_at > greatest(last_ok_at, last_fail_at, '-infinity')
-                   then extract(epoch from given.at - last_start_at) * 1000 end, $8
-         from before, given)
-     update heartbeat h set ${set} from before, given where h.monitor = before.monitor
-     returning ${changes} as changes`,
-    [monitor, new Date(atMs), message, exitCode, dueAt, runDueAt, kind, output],
-  );
-  await dropOldPings(db, monitor);
-  return rows[0] ?? null;
+interface Update extends Ping {
+  readonly kind: keyof typeof EFFECTS;
+  /** The deadline that this ping sets: of the run after a start, of the next ping after an end. */
+  readonly dueAtMs: number | null;
+  /** Whether its run is in `heartbeat_run`, so that it leaves the run without an id alone. */
+  readonly hasOwnRun: boolean;
 }
 
-async function selectExpected(db: Queryable, monitor: string): Promise<Expected | null> {
-  const { rows } = await db.query<{ expected: Expected }>(
-    `select r.definition -> 'check' -> 'heartbeat' as expected
+/** True if it changes the job's state. */
+export async function updateHeartbeat(
+  tx: Queryable,
+  { monitor, kind, atMs, message, exitCode, dueAtMs, hasOwnRun }: Update,
+): Promise<boolean> {
+  const { set, changes } = EFFECTS[kind];
+  const dueAt = dueAtMs === null ? null : new Date(dueAtMs);
+  const { rows } = await tx.query<{ changes: boolean }>(
+    `with given as (
+       select $2::timestamptz as at, $3::text as message, $4::smallint as exit_code,
+              $5::timestamptz as due_at, $6::boolean as has_own_run),
+     before as (select h.* from heartbeat h where h.monitor = $1)
+     update heartbeat h set ${set} from before, given where h.monitor = before.monitor
+     returning ${changes} as changes`,
+    [monitor, new Date(atMs), message, exitCode, dueAt, hasOwnRun],
+  );
+  return rows[0]?.changes === true;
+}
+
+interface Settings {
+  readonly expected: Expected;
+  readonly pingMethod: string | null;
+}
+
+/** Null if there is no such heartbeat monitor. */
+export async function lockHeartbeat(tx: Queryable, monitor: string): Promise<Settings | null> {
+  const { rows } = await tx.query<Settings>(
+    `select r.definition -> 'check' -> 'heartbeat' as expected,
+            r.definition ->> 'pingMethod' as "pingMethod"
        from heartbeat h
        join monitor m on m.id = h.monitor and m.deleted_at is null
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where h.monitor = $1`,
+      where h.monitor = $1 for update of h`,
     [monitor],
   );
-  return rows[0]?.expected ?? null;
-}
-
-const KEPT_PINGS = 100;
-
-async function dropOldPings(db: Queryable, monitor: string): Promise<void> {
-  await db.query(
-    `delete from ping where monitor = $1 and id <=
-       (select id from ping where monitor = $1 order by id desc offset $2 limit 1)`,
-    [monitor, KEPT_PINGS],
-  );
-}
-
-export interface StoredPing extends Omit<Ping, 'monitor' | 'message'> {
-  readonly runMs: number | null;
-}
-
-/** Newest first. */
-export async function selectPings(db: Queryable, monitor: string): Promise<StoredPing[]> {
-  const { rows } = await db.query<StoredPing>(
-    `select ${epochMs('at')} as "atMs", kind, exit_code as "exitCode", run_ms::float8 as "runMs", output
-       from ping where monitor = $1 order by id desc`,
-    [monitor],
-  );
-  return rows;
+  return rows[0] ?? null;
 }
 
 export async function selectHeartbeats(
@@ -123,10 +100,18 @@ export async function selectHeartbeats(
 ): Promise<Map<string, StoredHeartbeat>> {
   const { rows } = await db.query<StoredHeartbeat & { monitor: string }>(
     `select monitor, failing, message, exit_code as "exitCode",
-            ${epochMs('due_at')} as "dueAtMs", ${epochMs('run_due_at')} as "runDueAtMs",
+            ${epochMs('h.due_at')} as "dueAtMs", ${epochMs('run.due_at')} as "runDueAtMs",
+            ${epochMs('run.started_at')} as "runStartedAtMs",
             ${epochMs('last_ok_at')} as "lastOkAtMs", ${epochMs('last_fail_at')} as "lastFailAtMs",
             ${epochMs('last_start_at')} as "lastStartAtMs"
-       from heartbeat where monitor = any($1::text[])`,
+       from heartbeat h
+       left join lateral (
+         select h.run_due_at as due_at, coalesce(h.run_started_at, h.last_start_at) as started_at
+          where h.run_due_at is not null
+         union all
+         select r.due_at, r.started_at from heartbeat_run r where r.monitor = h.monitor
+         order by due_at limit 1) as run on true
+      where monitor = any($1::text[])`,
     [monitors],
   );
   return new Map(rows.map(({ monitor, ...heartbeat }) => [monitor, heartbeat]));
@@ -159,6 +144,7 @@ export async function renewHeartbeat(
       where monitor = $1`,
     [monitor, await dueNow(tx, expected)],
   );
+  await deleteRuns(tx, monitor);
 }
 
 async function dueNow(tx: Queryable, expected: Expected): Promise<Date> {
@@ -214,4 +200,5 @@ export async function postponeDeadlines(
       where h.monitor = given.monitor`,
     [rows.map(({ monitor }) => monitor), dueAt, new Date(fromMs), gapMs],
   );
+  await postponeRuns(tx, fromMs, gapMs);
 }

@@ -3,7 +3,7 @@
  *
  *     up       no deadline has passed; a new monitor waits for its first ping
  *     failed   the latest ping is a failure, until the next ok
- *     missed   a ping is overdue or a run takes too long, until the next ok
+ *     missed   a ping is overdue, until the next ok; or a run takes too long, until it ends or is given up
  */
 import { formatDuration, formatTimestamp, type FailureV1, type Vote } from '@trustmonitor/protocol';
 import type { Expected } from './expected.ts';
@@ -34,7 +34,7 @@ function expectation(expected: Expected): string {
 }
 
 function overrunDetail(heartbeat: StoredHeartbeat, maxRunMs: number): string {
-  const since = formatTimestamp(heartbeat.lastStartAtMs ?? 0);
+  const since = formatTimestamp(heartbeat.runStartedAtMs ?? 0);
   const limit = `may take ${formatDuration(maxRunMs)}`;
   return `started at ${since} and has not ended; a run ${limit}; ${lastOk(heartbeat)}`;
 }

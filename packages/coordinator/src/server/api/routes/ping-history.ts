@@ -1,7 +1,7 @@
 /** A heartbeat monitor's latest pings, with the job's output. */
 import { PingResource, Slug, Strict, formatTimestamp } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { selectPings } from '../../../monitors/heartbeats/heartbeats-table.ts';
+import { selectPings } from '../../../monitors/heartbeats/pings-table.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { endpoints } from '../endpoints.ts';
 import { requireMonitor } from './show-monitor.ts';

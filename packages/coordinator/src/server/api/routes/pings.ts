@@ -1,10 +1,11 @@
 /** Heartbeat pings. No token is needed: the URL is the credential. */
-import { Strict } from '@trustmonitor/protocol';
+import { PingResource, Strict, TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 import Type, { type Static } from 'typebox';
 import { cleanMessage, lastLinesOf } from '../../../monitors/heartbeats/message.ts';
-import { storePing, type PingKind } from '../../../monitors/heartbeats/heartbeats-table.ts';
+import { recordPing } from '../../../monitors/heartbeats/record-ping.ts';
+import { PingQuery, isPreview, pingKindOf, type PingKind } from '../../../monitors/heartbeats/signal.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { notFound } from '../../errors.ts';
 import { endpoints } from '../endpoints.ts';
@@ -19,12 +20,13 @@ const ExitPath = Strict({
     description: "The job's exit code: 0 is success, anything else is a failure.",
   }),
 });
-const Recorded = Strict({ recorded: Type.Enum(['ok', 'fail', 'start']) });
+const Recorded = Strict({ recorded: PingResource.properties.kind });
 
 const SIGNALS = [
   { kind: 'ok', suffix: '', summary: 'Report that a job succeeded' },
   { kind: 'fail', suffix: '/fail', summary: 'Report that a job failed; the body is the reason' },
   { kind: 'start', suffix: '/start', summary: 'Report that a job started' },
+  { kind: 'log', suffix: '/log', summary: 'Keep the body as output, without changing the state' },
 ] as const;
 
 /** A job may send its whole output. The ping still counts, and the start and end are kept. */
@@ -53,8 +55,9 @@ export function pingRoutes(app: Router, context: ApiContext): void {
         scope: 'public',
         summary,
         params: Path,
+        querystring: PingQuery,
         response: { 200: Recorded },
-        handler: ({ params, body }) => take(params, kind, null, body, context),
+        handler: (request) => take(request, kind, null, context),
       });
     }
     api[method]('/ping/:monitor/:secret/:exitCode', {
@@ -62,27 +65,43 @@ export function pingRoutes(app: Router, context: ApiContext): void {
       operationId: method === 'get' ? 'getPingExit' : 'exitPing',
       summary: 'Report the exit code of a job; the body is its output',
       params: ExitPath,
+      querystring: PingQuery,
       response: { 200: Recorded },
-      handler: ({ params, body }) =>
-        take(params, params.exitCode === 0 ? 'ok' : 'fail', params.exitCode, body, context),
+      handler: (request) => {
+        const { exitCode } = request.params;
+        return take(request, exitCode === 0 ? 'ok' : 'fail', exitCode, context);
+      },
     });
   }
 }
 
+interface PingRequest extends Pick<FastifyRequest, 'method' | 'headers' | 'body'> {
+  readonly params: Static<typeof Path>;
+  readonly query: PingQuery;
+}
+
 /** Stores the ping before responding, so that a job can retry on any other status than 200. */
 async function take(
-  { monitor }: Static<typeof Path>,
-  kind: PingKind,
+  { params: { monitor }, query, body, method, headers }: PingRequest,
+  ofPath: PingKind,
   exitCode: number | null,
-  body: unknown,
   { database, clock, cycle }: ApiContext,
 ): Promise<Static<typeof Recorded>> {
+  if (isPreview(method, headers)) {
+    throw new TrustMonitorError('auth.forbidden', 'a link preview is not recorded as a ping', {
+      hint: 'If this is your job, send the ping by POST.',
+    });
+  }
+  const kind = pingKindOf(ofPath, query);
   const { first, last } = (body ?? { first: '', last: '' }) as Output;
-  // With an exit code the body is the job's output, which stays out of the signed result.
-  const message = kind === 'fail' && exitCode === null ? cleanMessage(first) : null;
-  const output = lastLinesOf(last);
-  const report = { monitor, kind, atMs: clock(), message, exitCode, output };
-  const stored = await storePing(database, report);
+  const said = [query.msg, query.error].join(' ').trim();
+  // Except at `/fail`, the body is the job's output, which stays out of the signed result.
+  const reason = ofPath === 'fail' && exitCode === null ? first : '';
+  const message = kind === 'fail' ? (cleanMessage(said) ?? cleanMessage(reason)) : null;
+  const output = lastLinesOf(last) ?? lastLinesOf(said);
+  const rid = cleanMessage(query.rid ?? '');
+  const ping = { monitor, kind, atMs: clock(), rid, message, exitCode, output };
+  const stored = await recordPing(database, ping, method);
   if (stored === null) throw unknownAddress();
   if (stored.changes) cycle.hasten(monitor);
   return { recorded: kind };
