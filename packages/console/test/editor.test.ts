@@ -8,6 +8,7 @@ import {
   EMPTY,
   KINDS,
   applyDraft,
+  changedDraft,
   checkOfDraft,
   cloneOf,
   draftOf,
@@ -55,6 +56,33 @@ describe('the editor', () => {
     const tcp = applyDraft(written, { ...draft, type: 'tcp', target: 'db.example', port: '5432' });
     expect(tcp).toMatchObject({ type: 'tcp', host: 'db.example', port: 5432 });
     expect('url' in tcp).toBe(false);
+  });
+
+  test('drops the options of the former type', () => {
+    const http = { ...written, assertions: [], expected_status: 200, evidence: {} };
+    const ping = applyDraft(http, { ...draftOf(http), type: 'icmp', target: 'shop.example' });
+    expect(validated(ping).check).toMatchObject({ type: 'icmp', host: 'shop.example' });
+  });
+
+  test('shows the timeout in force, which follows the interval until it is set', () => {
+    const quick = draftOf({ ...written, interval: '5s' });
+    expect(quick.timeout).toBe('5s');
+    expect(applyDraft(written, quick)).not.toHaveProperty('timeout');
+    expect(changedDraft(quick, { interval: '1m' }).timeout).toBe('10s');
+    expect(changedDraft({ ...quick, timeout: '2s' }, { interval: '1m' }).timeout).toBe('2s');
+  });
+
+  test('reads a field under its second name', () => {
+    const second = { endpoint: written.url };
+    expect(applyDraft(second, draftOf(second))).toEqual({ url: written.url });
+  });
+
+  test('tests all that changes the verdict', () => {
+    const closed = { type: 'tcp', host: 'db.example', port: 23, expect: 'down', ipFamily: 'ipv6' };
+    expect(checkOf({ ...closed, name: '', interval: '5s' }, null)).toEqual({
+      ...closed,
+      timeout: '5s',
+    });
   });
 
   test('creates and edits a heartbeat without target or regions', () => {

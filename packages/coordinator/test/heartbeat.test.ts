@@ -249,7 +249,9 @@ describe('a ping URL', () => {
       { 'sec-purpose': 'prefetch;prerender' },
     ];
     for (const headers of previews) {
-      expect([await ping(path, { headers }), await ping(`${path}/fail`, { headers })]).toEqual([403, 403]);
+      expect([await ping(path, { headers }), await ping(`${path}/fail`, { headers })]).toEqual([
+        403, 403,
+      ]);
     }
     expect(await pingsOf('pasted')).toEqual([]);
     expect(await ping(path, { headers: { 'user-agent': 'certbot/2.11' } })).toBe(200);

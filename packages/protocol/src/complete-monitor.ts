@@ -159,17 +159,17 @@ function completePolicy(settings: MonitorDefaults): Monitor['policy'] {
   };
 }
 
+/** A probe must not outlast its interval, so a short interval lowers the default. */
+export function defaultTimeoutMs(intervalMs: number): number {
+  return Math.min(parseDuration(FIELDS.timeout.default, '/timeout'), intervalMs);
+}
+
 function completeCommon(
   input: MonitorInput,
   settings: MonitorDefaults,
   intervalMs: number,
 ): CheckCommon {
-  // A probe must not outlast its interval, so a short interval lowers the default.
-  const timeoutMs = durationAt(
-    settings.timeout,
-    Math.min(parseDuration(FIELDS.timeout.default, '/timeout'), intervalMs),
-    '/timeout',
-  );
+  const timeoutMs = durationAt(settings.timeout, defaultTimeoutMs(intervalMs), '/timeout');
   if (timeoutMs < 50) throw badField('/timeout', 'must be at least 50ms');
   if (timeoutMs > intervalMs) {
     throw badField('/timeout', 'must not be longer than the interval');

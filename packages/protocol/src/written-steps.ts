@@ -28,7 +28,11 @@ export function writtenSteps(check: JourneyCheck): Fields[] {
   });
 }
 
-function requestOf({ url, http, content }: JourneyStep, { retries }: JourneyCheck, usual: Fields): Fields {
+function requestOf(
+  { url, http, content }: JourneyStep,
+  { retries }: JourneyCheck,
+  usual: Fields,
+): Fields {
   const method = content === undefined ? 'GET' : 'POST';
   const settings = difference(writtenHttp({ http, retries }), { ...usual, method });
   return { url, ...settings, ...(content === undefined ? {} : writtenContent(content)) };

@@ -1,5 +1,12 @@
 /** Monitors, SLOs and routes in their file format. Loaded lazily: it needs the schemas and YAML. */
-import { CheckInput, writtenMonitor, writtenSlo, type SloResource } from '@trustmonitor/protocol';
+import {
+  monitorInputParser,
+  testRunOf,
+  testedFields,
+  writtenMonitor,
+  writtenSlo,
+  type SloResource,
+} from '@trustmonitor/protocol';
 import { parse, stringify } from 'yaml';
 import type { Fields } from '../model/draft.ts';
 
@@ -10,10 +17,16 @@ export { writtenMonitor };
  * monitor, whose stored secrets apply; null for a new one.
  */
 export function checkOf(written: Fields, id: string | null): Fields {
-  const asked = Object.entries(written).filter(([name]) =>
-    Object.hasOwn(CheckInput.properties, name),
-  );
-  return { ...Object.fromEntries(asked), ...(id === null ? {} : { secretsOf: id }) };
+  return { ...testRunFor(written), ...(id === null ? {} : { secretsOf: id }) };
+}
+
+function testRunFor(written: Fields): Fields {
+  try {
+    return testRunOf(monitorInputParser.parse({ ...written, name: 'Test run' }));
+  } catch {
+    // The server says what is wrong.
+    return testedFields(written);
+  }
 }
 
 /** For an SLO over several monitors; a monitor's own is edited with the monitor. */

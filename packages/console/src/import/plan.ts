@@ -1,6 +1,7 @@
 /** Plans an import: fills in secrets and leaves existing objects untouched. */
 import {
-  CheckInput,
+  checkKindOf,
+  testedFields,
   type ChannelInput,
   type FiledMonitor,
   type MaintenanceInput,
@@ -109,13 +110,9 @@ function freeId(wanted: string, taken: Set<string>): string {
   return id;
 }
 
-/** A one-off check for the monitor. Null if it is paused, or if the verdict could differ. */
+/** A one-off check for the monitor. Null if it is paused, or no agent probes it. */
 export function trialOf(spec: FiledMonitor): object | null {
-  const isSpecial = ['expect', 'addresses', 'ipFamily'].some((name) => name in spec);
-  if (spec.enabled === false || spec.type === 'heartbeat' || isSpecial) return null;
+  if (spec.enabled === false || checkKindOf(spec).isPushed === true) return null;
   // One-off checks have a shorter limit than most tools' timeouts.
-  const fields = Object.entries(spec).filter(
-    ([name]) => name in CheckInput.properties && name !== 'timeout',
-  );
-  return { ...Object.fromEntries(fields), retries: 0 };
+  return { ...testedFields(spec), timeout: undefined, retries: 0 };
 }

@@ -1,4 +1,15 @@
 /** Converts between a monitor's form values and its file format, preserving fields that the form lacks. */
+import {
+  CHECK_KINDS,
+  FIELD_ROWS,
+  MONITOR_FIELDS,
+  defaultTimeoutMs,
+  formatDuration,
+  parseDuration,
+  usesField,
+  withFirstNames,
+  type CheckKind,
+} from '@trustmonitor/protocol';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -6,18 +17,18 @@ export type Draft = Readonly<typeof EMPTY>;
 
 export const EMPTY = {
   name: '',
-  type: 'http',
+  type: MONITOR_FIELDS.type.default as string,
   /** URL, host, or the name of a plugin. */
   target: 'https://',
   /** For a plugin: `host: db.example`, one per line. */
   arguments: '',
   port: '',
-  interval: '30s',
-  timeout: '10s',
+  interval: MONITOR_FIELDS.interval.default as string,
+  timeout: MONITOR_FIELDS.timeout.default as string,
   period: '',
   grace: '',
-  mode: 'rotate',
-  quorum: 'majority',
+  mode: MONITOR_FIELDS.mode.default as string,
+  quorum: MONITOR_FIELDS.quorum.default as string,
   group: '',
   /** Comma-separated. */
   regions: '',
@@ -26,45 +37,70 @@ export const EMPTY = {
   slo: '',
 };
 
-/** Types that support one-off checks, with title and hint. */
-export const ONE_OFF_KINDS = [
-  ['http', 'Website', 'HTTP or HTTPS'],
-  ['icmp', 'Ping', 'ICMP'],
-  ['tcp', 'Port', 'TCP'],
-  ['dns', 'DNS', 'records of a name'],
-  ['tls', 'Certificate', 'TLS and its expiry'],
-  ['smtp', 'Mail server', 'SMTP'],
-  ['grpc', 'gRPC', 'health service'],
-  ['websocket', 'WebSocket', 'ws or wss'],
-  ['plugin', 'Plugin', 'databases, SNMP and more'],
-] as const;
+/** Each type with its title and hint. */
+export const KINDS = CHECK_KINDS.map(({ type, label, hint }) => [type, label, hint] as const);
 
-export const KINDS = [
-  ...ONE_OFF_KINDS,
-  ['journey', 'Journey', 'requests in a row, such as a login'],
-  ['heartbeat', 'Heartbeat', 'cron jobs, backups'],
-] as const;
+/** Undefined while the YAML names a type that does not exist. */
+const kindOf = (type: string): CheckKind | undefined =>
+  CHECK_KINDS.find((kind) => kind.type === type);
 
-export const hasUrl = (type: string): boolean => type === 'http' || type === 'websocket';
+/** The field that names a type's target; undefined if no single field does. */
+export const targetField = (type: string) => kindOf(type)?.target?.field;
 
-export const isPlugin = (type: string): boolean => type === 'plugin';
+/** The types for which a target is enough to run a check. */
+export const ONE_OFF_KINDS = KINDS.filter(([type]) => targetField(type) !== undefined);
+
+export const hasUrl = (type: string): boolean => targetField(type) === 'url';
+
+export const isPlugin = (type: string): boolean => targetField(type) === 'plugin';
 
 /** A heartbeat has no target, regions or assertions. */
-export const isHeartbeat = (type: string): boolean => type === 'heartbeat';
+export const isHeartbeat = (type: string): boolean => kindOf(type)?.isPushed === true;
 
 /** A journey's targets are in its steps. */
-export const isJourney = (type: string): boolean => type === 'journey';
+export const isJourney = (type: string): boolean => kindOf(type)?.input['steps'] !== undefined;
 
-/** Types that take a port, with its default; null if it is required. */
-const PORTS: ReadonlyMap<string, string | null> = new Map([
-  ['tcp', null],
-  ['tls', '443'],
-  ['grpc', '443'],
-  ['smtp', '25'],
-]);
+/** Null if the port is required; undefined if the type takes none. */
+export function defaultPort(type: string): string | null | undefined {
+  const port = kindOf(type)?.target?.port;
+  return port === 'required' ? null : port?.toString();
+}
 
-/** `undefined`: the kind takes no port. */
-export const defaultPort = (type: string): string | null | undefined => PORTS.get(type);
+/** The timeout in force if none is written. */
+function defaultTimeout(interval: string): string {
+  try {
+    return formatDuration(defaultTimeoutMs(parseDuration(interval, '/interval')));
+  } catch {
+    return EMPTY.timeout;
+  }
+}
+
+/** A timeout that was left at its default follows the interval. */
+export function changedDraft(draft: Draft, changes: Partial<Draft>): Draft {
+  const isDefault = draft.timeout === defaultTimeout(draft.interval);
+  const timeout = isDefault ? defaultTimeout(changes.interval ?? draft.interval) : draft.timeout;
+  return { ...draft, timeout, ...changes };
+}
+
+/** A field that is written under both of its names is left for the server to report. */
+function renamed(written: Fields): Fields {
+  try {
+    return withFirstNames(written);
+  } catch {
+    return written;
+  }
+}
+
+/** Drops the fields that only other types have. */
+function fieldsOfType(written: Fields, type: string): Fields {
+  const kind = kindOf(type);
+  if (kind === undefined) return written;
+  const foreign = [
+    ...CHECK_KINDS.flatMap((other) => (other.type === type ? [] : Object.keys(other.input))),
+    ...FIELD_ROWS.flatMap(([name]) => (usesField(kind, name) ? [] : [name])),
+  ];
+  return Object.fromEntries(Object.entries(written).filter(([name]) => !foreign.includes(name)));
+}
 
 /** An incomplete target is replaced by the new type's prefix. */
 export function ofKind({ target }: Draft, type: string): Pick<Draft, 'type' | 'target'> {
@@ -86,17 +122,18 @@ export const asFields = (value: unknown): Fields =>
 
 /** Missing fields get their defaults. */
 export function draftOf(written: Fields): Draft {
-  const type = fieldText(written['type']) || 'http';
+  const type = fieldText(written['type']) || EMPTY.type;
+  const interval = fieldText(written['interval']) || EMPTY.interval;
   const slo = written['slo'] as { target?: unknown } | null | undefined;
   const heartbeat = written['heartbeat'] as Fields | null | undefined;
   return {
     name: fieldText(written['name']),
     type,
-    target: fieldText(written[hasUrl(type) ? 'url' : isPlugin(type) ? 'plugin' : 'host']),
+    target: fieldText(renamed(written)[targetField(type) ?? 'host']),
     arguments: argumentLines(written['arguments']),
     port: fieldText(written['port']),
-    interval: fieldText(written['interval']) || EMPTY.interval,
-    timeout: fieldText(written['timeout']) || EMPTY.timeout,
+    interval,
+    timeout: fieldText(written['timeout']) || defaultTimeout(interval),
     period: fieldText(heartbeat?.['period']),
     grace: fieldText(heartbeat?.['grace']),
     mode: fieldText(written['mode']) || EMPTY.mode,
@@ -112,14 +149,14 @@ export function draftOf(written: Fields): Draft {
 export function applyDraft(written: Fields, draft: Draft): Fields {
   const { type } = draft;
   return omitUndefined({
-    ...written,
-    name: draft.name,
-    type: type === 'http' ? undefined : type,
+    ...fieldsOfType(renamed(written), type),
+    name: optional(draft.name) && draft.name,
+    type: unless(type, EMPTY.type),
     ...targetFields(draft, written),
     steps: isJourney(type) ? stepsFor(written, draft) : undefined,
     group: optional(draft.group),
     interval: unless(draft.interval, EMPTY.interval),
-    timeout: unless(draft.timeout, EMPTY.timeout),
+    timeout: unless(draft.timeout, defaultTimeout(draft.interval)),
     mode: unless(draft.mode, EMPTY.mode),
     ...(isHeartbeat(type) ? heartbeatFields(written, draft) : votingFields(written, draft)),
     slo: sloOf(written['slo'], draft.slo),
@@ -144,7 +181,7 @@ function targetFields(draft: Draft, written: Fields): Fields {
   if (isPlugin(type)) {
     return { ...noTarget, plugin: target, arguments: argumentsOf(draft.arguments, written) };
   }
-  if (isHeartbeat(type) || isJourney(type)) return noTarget;
+  if (targetField(type) === undefined) return noTarget;
   if (hasUrl(type)) return { ...noTarget, url: target };
   const given = defaultPort(type) === undefined ? '' : port.trim();
   return { ...noTarget, host: target, port: given === '' ? undefined : Number(given) };
@@ -166,7 +203,6 @@ function heartbeatFields({ heartbeat }: Fields, { period, grace }: Draft): Field
 
 function votingFields(written: Fields, { quorum, regions, assertions }: Draft): Fields {
   return {
-    heartbeat: undefined,
     quorum: quorumOf(quorum),
     regions: listOf(regions, ','),
     // Assertions written as objects cannot be edited as lines.

@@ -9,6 +9,8 @@ import {
   keepsObjects,
   ofKind,
   defaultPort,
+  asFields,
+  targetField,
   type Draft,
 } from '../model/draft.ts';
 import { Field, Select, TextArea } from '../parts/field.tsx';
@@ -134,14 +136,14 @@ function Interval(props: PartProps) {
   );
 }
 
-function HeartbeatFields(props: PartProps) {
+function HeartbeatFields(props: FormProps) {
   return (
     <div className="pair">
       <Select
         label="Expected every"
         {...bind(props, 'period')}
         options={withCurrent([['', 'choose'], ...PERIODS], props.draft.period)}
-        required
+        required={!('cron' in asFields(props.written['heartbeat']))}
       />
       <Field
         label="Grace period"
@@ -235,18 +237,16 @@ export function Target({ draft, onChange }: PartProps) {
   );
 }
 
+const TARGET_LABELS = { url: 'URL', host: 'Host', plugin: 'Plugin' } as const;
+
 function TargetFields(props: PartProps) {
   const { type } = props.draft;
   const port = defaultPort(type);
+  const field = targetField(type);
   return (
     <>
-      {!isHeartbeat(type) && !isJourney(type) && (
-        <Field
-          label={hasUrl(type) ? 'URL' : isPlugin(type) ? 'Plugin' : 'Host'}
-          name={hasUrl(type) ? 'url' : isPlugin(type) ? 'plugin' : 'host'}
-          {...bind(props, 'target')}
-          required
-        />
+      {field !== undefined && (
+        <Field label={TARGET_LABELS[field]} name={field} {...bind(props, 'target')} required />
       )}
       {isPlugin(type) && (
         <TextArea

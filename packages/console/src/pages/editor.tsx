@@ -7,6 +7,7 @@ import type * as fileFormat from '../editor/written.ts';
 import {
   EMPTY,
   applyDraft,
+  changedDraft,
   cloneOf,
   draftOf,
   isHeartbeat,
@@ -104,7 +105,7 @@ function useWritten(given: Fields, format: Format) {
     setYamlFault(null);
   };
   const writeForm = (changes: Partial<Draft>): void => {
-    const next = { ...draft, ...changes };
+    const next = changedDraft(draft, changes);
     setDraft(next);
     writeFields(applyDraft(written, next));
   };

@@ -1,5 +1,5 @@
 /** A heartbeat monitor's ping URL, usage examples and recent pings. */
-import type { MonitorResource, PingResource } from '@trustmonitor/protocol';
+import type { HeartbeatCheck, MonitorResource, PingResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { monitorPath } from '../api/client.ts';
 import { useFirstPage } from '../api/resource.ts';
@@ -36,6 +36,20 @@ export function HeartbeatSection({ monitor }: { readonly monitor: MonitorResourc
   );
 }
 
+/** The rows of a heartbeat's configuration. */
+export function heartbeatFacts({ heartbeat }: HeartbeatCheck, { pingMethod }: MonitorResource) {
+  const { graceMs, maxRunMs } = heartbeat;
+  const when =
+    'cron' in heartbeat
+      ? `at ${heartbeat.cron} (${heartbeat.timezone})`
+      : `every ${duration(heartbeat.periodMs)}`;
+  return [
+    { name: 'Expected', value: `${when}, ${duration(graceMs)} grace` },
+    maxRunMs !== undefined && { name: 'Maximum runtime', value: duration(maxRunMs) },
+    pingMethod !== undefined && { name: 'Pings', value: `${pingMethod} only` },
+  ];
+}
+
 function Newest({ ping }: { readonly ping: PingResource | null }) {
   return (
     <p className="first-ping" role="status">
@@ -63,7 +77,8 @@ type Kind = (typeof KINDS)[number][0];
 /** The URL needs no shell quoting: its secret is base64url. */
 const LINES: Readonly<Record<Kind, (url: string, curl: string) => string>> = {
   curl: (url, curl) => `${curl} -fsS -m 10 --retry 5 ${url}`,
-  cron: (url, curl) => `0 3 * * * /path/to/job.sh && ${curl} -fsS -m 10 --retry 5 -o /dev/null ${url}`,
+  cron: (url, curl) =>
+    `0 3 * * * /path/to/job.sh && ${curl} -fsS -m 10 --retry 5 -o /dev/null ${url}`,
   script: (url, curl) =>
     `${curl} -fsS -m 10 ${url}/start; /path/to/job.sh; ${curl} -fsS -m 10 --retry 5 ${url}/$?`,
 };

@@ -24,7 +24,7 @@ import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, In, Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { HeartbeatSection } from './heartbeat.tsx';
+import { HeartbeatSection, heartbeatFacts } from './heartbeat.tsx';
 import { IncidentList } from './incidents.tsx';
 import { MonitorLanes } from './monitor-lanes.tsx';
 import { MonitorLatency } from './monitor-latency.tsx';
@@ -204,19 +204,24 @@ function Actions({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
   );
 }
 
+function roundFacts({ intervalMs, mode, regions, policy }: MonitorResource) {
+  const from =
+    mode === 'all' ? 'from all regions, every time' : 'one region at a time, all on failure';
+  return [
+    { name: 'Every', value: `${duration(intervalMs)}, ${from}` },
+    { name: 'Regions', value: regions.join(', ') },
+    { name: 'Quorum', value: policy.quorum },
+  ];
+}
+
 function Settings({ monitor }: { readonly monitor: MonitorResource }) {
-  const { policy, mode, regions, intervalMs, check, owner, labels, runbook, checkDigest } = monitor;
+  const { policy, check, owner, labels, runbook, checkDigest } = monitor;
   const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   return (
     <Facts
       facts={[
         { name: 'Kind', value: check.type },
-        {
-          name: 'Every',
-          value: `${duration(intervalMs)}, ${mode === 'all' ? 'from all regions, every time' : 'one region at a time, all on failure'}`,
-        },
-        { name: 'Regions', value: regions.join(', ') },
-        { name: 'Quorum', value: policy.quorum },
+        ...('heartbeat' in check ? heartbeatFacts(check, monitor) : roundFacts(monitor)),
         {
           name: 'Confirmation',
           value: `${policy.confirmRounds} rounds, at least ${duration(policy.confirmAfterMs)} apart`,

@@ -4,9 +4,7 @@ import { Link } from '../navigation.tsx';
 import { Empty, Loading, PageHead } from '../parts/basics.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { paths, type Route } from '../routes.ts';
-import { CheckPage } from './check.tsx';
 import { DeploymentsPage } from './deployments.tsx';
-import { EditorPage } from './editor.tsx';
 import { EvidencePage } from './evidence.tsx';
 import { IncidentPage } from './incident.tsx';
 import { IncidentsPage } from './incidents.tsx';
@@ -26,6 +24,10 @@ const StatusPageEditor = lazyPart(
   async () => (await import('./status-page-editor.tsx')).StatusPageEditor,
   <Loading />,
 );
+
+// These need the descriptions of the check types, with their schemas.
+const EditorPage = lazyPart(async () => (await import('./editor.tsx')).EditorPage, <Loading />);
+const CheckPage = lazyPart(async () => (await import('./check.tsx')).CheckPage, <Loading />);
 
 const ImportPage = lazyPart(async () => (await import('./import.tsx')).ImportPage, <Loading />);
 

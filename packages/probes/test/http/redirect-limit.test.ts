@@ -50,7 +50,9 @@ describe('maxRedirects', () => {
     const { check: usual } = checkOf({ url: chain(0) });
 
     expect(five).not.toEqual(usual);
-    expect({ ...five, retries: { ...five.retries, classes: usual.retries.classes } }).toEqual(usual);
+    expect({ ...five, retries: { ...five.retries, classes: usual.retries.classes } }).toEqual(
+      usual,
+    );
   });
 
   it('keeps its meaning through an export', () => {

@@ -36,7 +36,9 @@ export function completeJourney(input: JourneyInput, shared: Completion): Journe
     ...common,
     journey: {
       budgetMs,
-      steps: steps.map((step, i) => completeStep(step, i, timeouts[i] ?? budgetMs, { ...shared, common })),
+      steps: steps.map((step, i) =>
+        completeStep(step, i, timeouts[i] ?? budgetMs, { ...shared, common }),
+      ),
     },
   };
 }

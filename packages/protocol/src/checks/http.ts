@@ -156,7 +156,12 @@ function completeAuth(input: AuthInput | undefined, secrets: SecretCollector): H
 
 /** Omits `captureBody`, which the input has under `evidence`. */
 export const writtenHttp = ({ http, retries }: Pick<HttpCheck, 'http' | 'retries'>): Fields =>
-  withoutNull({ ...http, auth: writtenAuth(http.auth), maxRedirects: writtenLimit({ http, retries }), captureBody: null });
+  withoutNull({
+    ...http,
+    auth: writtenAuth(http.auth),
+    maxRedirects: writtenLimit({ http, retries }),
+    captureBody: null,
+  });
 
 function writtenAuth(auth: HttpAuth | null): Fields | null {
   if (auth === null) return null;
@@ -187,7 +192,13 @@ export const HTTP = checkKind('http', {
   subjects: ['status', 'header', ...PROBE_SUBJECTS, ...CONTENT_SUBJECTS, ...TLS_SUBJECTS],
   uses: ['ipFamily', 'addresses', 'evidence', 'expected_status'],
   complete: (input, { common, secrets, evidence, ipFamily }) =>
-    completeHttp(input, { ipFamily, ...input.http }, withLiteralLimits(common, [input.http?.maxRedirects]), secrets, evidence),
+    completeHttp(
+      input,
+      { ipFamily, ...input.http },
+      withLiteralLimits(common, [input.http?.maxRedirects]),
+      secrets,
+      evidence,
+    ),
   written: ({ http, retries }) => ({
     http: writtenHttp({ http, retries }),
     evidence: { captureBody: http.captureBody ?? 'hash' },

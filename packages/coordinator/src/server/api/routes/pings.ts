@@ -5,7 +5,12 @@ import type { IncomingMessage } from 'node:http';
 import Type, { type Static } from 'typebox';
 import { cleanMessage, lastLinesOf } from '../../../monitors/heartbeats/message.ts';
 import { recordPing } from '../../../monitors/heartbeats/record-ping.ts';
-import { PingQuery, isPreview, pingKindOf, type PingKind } from '../../../monitors/heartbeats/signal.ts';
+import {
+  PingQuery,
+  isPreview,
+  pingKindOf,
+  type PingKind,
+} from '../../../monitors/heartbeats/signal.ts';
 import type { ApiContext, Router } from '../context.ts';
 import { notFound } from '../../errors.ts';
 import { endpoints } from '../endpoints.ts';
