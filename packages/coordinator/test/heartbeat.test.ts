@@ -1,7 +1,8 @@
 /** Heartbeat monitors: a job that reports in over HTTP, from its ping to the evidence. */
-import type { IncidentResource, MonitorResource, PingResource } from '@trustmonitor/protocol';
+import type { MonitorResource, PingResource } from '@trustmonitor/protocol';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { hashToken, newToken } from '../src/runtime/token.ts';
+import { DAILY, PATIENT, QUICK, heartbeatsOf, pathOf } from './support/heartbeats.ts';
 import { THREE, testNetwork } from './support/network.ts';
 import { startPostgresProxy, type PostgresProxy } from './support/postgres-proxy.ts';
 import { until } from './support/until.ts';
@@ -23,41 +24,6 @@ const { sql } = network;
 beforeEach(() => network.showLogsOnFailure());
 afterEach(() => proxy.restore());
 
-/** Silence is noticed after two seconds, and confirmed at once. */
-const QUICK = {
-  type: 'heartbeat',
-  interval: '1s',
-  confirm: { rounds: 2, after: '0s' },
-  heartbeat: { period: '1s', grace: '1s' },
-};
-/** Enough grace for a busy machine. */
-const PATIENT = { period: '1s', grace: '3s' };
-/** Only pings change its state during the test. */
-const DAILY = { ...QUICK, interval: '1h', heartbeat: { period: '1d' } };
-
-async function write(id: string, settings: Record<string, unknown>): Promise<MonitorResource> {
-  const body = { name: id, ...settings };
-  const answer = await network.api.call<MonitorResource>('PUT', `/v1/monitors/${id}`, { body });
-  expect(answer.status, answer.text).toBe(200);
-  return answer.body;
-}
-
-/** Drops the public origin, so that pings go to the running coordinator. */
-const pathOf = ({ pingUrl }: MonitorResource): string => new URL(pingUrl ?? '').pathname;
-
-async function ping(path: string, init: RequestInit = {}): Promise<number> {
-  const { status } = await fetch(network.api.url + path, init);
-  return status;
-}
-
-async function dueAt(id: string): Promise<number> {
-  const [row] = await sql.rows<{ due_at: Date }>(
-    'select due_at from heartbeat where monitor = $1',
-    [id],
-  );
-  return row!.due_at.getTime();
-}
-
 /** Waits for `count` more rounds, and returns their verdicts. */
 async function nextVerdicts(id: string, count: number): Promise<string[]> {
   const seen = (await network.api.rounds(id)).data.length;
@@ -68,14 +34,7 @@ async function nextVerdicts(id: string, count: number): Promise<string[]> {
   return rounds.slice(0, rounds.length - seen).map(({ verdict }) => verdict);
 }
 
-async function failureOf({
-  monitor,
-}: IncidentResource): Promise<{ class: string; detail: string }> {
-  const { data } = await network.api.rounds(monitor);
-  const down = data.find(({ verdict }) => verdict === 'down');
-  const { results } = await network.api.round(down!.id);
-  return results[0]!.result.failure!;
-}
+const { write, ping, dueAt, failureOf } = heartbeatsOf(network);
 
 describe('a job', () => {
   test('that reports in time stays up', async () => {
@@ -181,90 +140,7 @@ describe('a job', () => {
   });
 });
 
-const pingsOf = async (id: string): Promise<PingResource[]> =>
-  (await network.api.get<{ data: PingResource[] }>(`/v1/monitors/${id}/pings`)).data;
-
-describe('a job that was written for another tool', () => {
-  test('says success or failure in the query', async () => {
-    const path = pathOf(await write('moved', DAILY));
-    const post = { method: 'POST', headers: { authorization: 'Bearer token-of-gatus' } };
-    expect(await ping(`${path}?status=up&msg=OK&ping=`)).toBe(200);
-    expect(await ping(`${path}?success=true&error=&duration=10s`, post)).toBe(200);
-    expect(await ping(`${path}?status=maybe`)).toBe(422);
-    expect(await ping(`${path}?status=down&msg=disk+full`)).toBe(200);
-    const incident = await network.api.incidentOf('moved', 'open');
-    expect((await failureOf(incident)).detail).toContain('"disk full"');
-    expect(await ping(`${path}/0?success=false&error=no+space`, post)).toBe(200);
-    expect(await pingsOf('moved')).toMatchObject([
-      { kind: 'fail', output: 'no space' },
-      { kind: 'fail', output: 'disk full' },
-      { kind: 'ok' },
-      { kind: 'ok' },
-    ]);
-  });
-
-  test('logs without changing its state', async () => {
-    const path = pathOf(await write('logging', DAILY));
-    const due = await dueAt('logging');
-    expect(await ping(`${path}/log`, { method: 'POST', body: 'half done' })).toBe(200);
-    expect(await pingsOf('logging')).toMatchObject([{ kind: 'log', output: 'half done' }]);
-    expect(await dueAt('logging')).toBe(due);
-  });
-
-  test('is down while one run hangs, although a later one has ended', async () => {
-    const heartbeat = { period: '1d', maxRuntime: '1h' };
-    const path = pathOf(await write('overlapping', { ...QUICK, heartbeat }));
-    for (const rest of ['/start?rid=a', '/start?rid=b', '/start?rid=c']) await ping(path + rest);
-    await sql.rows("update heartbeat_run set due_at = started_at where rid = 'a'");
-    await ping(`${path}?rid=b`);
-    const incident = await network.api.incidentOf('overlapping', 'open');
-    const [ended, , , first] = await pingsOf('overlapping');
-    expect(ended).toMatchObject({ rid: 'b', runMs: expect.any(Number) });
-    expect((await failureOf(incident)).detail).toContain(`started at ${first?.at} and has not`);
-    await ping(`${path}?rid=c`);
-    expect(await sql.count('heartbeat_run', "rid = 'a'")).toBe(1);
-    // A killed run never reports; one that starts after the alert shows that the job works.
-    for (const rest of ['/start?rid=d', '?rid=d']) await ping(path + rest);
-    await network.api.incidentOf('overlapping', 'resolved');
-  });
-
-  test('does not prolong a hung run by starting another without an id', async () => {
-    const heartbeat = { period: '1d', maxRuntime: '1h' };
-    const path = pathOf(await write('restarting', { ...QUICK, heartbeat }));
-    await ping(`${path}/start`);
-    await sql.rows("update heartbeat set run_due_at = last_start_at where monitor = 'restarting'");
-    await ping(`${path}/start`);
-    expect(await sql.count('heartbeat', "monitor = 'restarting' and run_due_at <= now()")).toBe(1);
-    await network.api.incidentOf('restarting', 'open');
-  });
-});
-
 describe('a ping URL', () => {
-  test('takes no link preview for a ping', async () => {
-    const path = pathOf(await write('pasted', DAILY));
-    const previews = [
-      { 'user-agent': 'Slackbot-LinkExpanding 1.0 (+https://api.slack.com/robots)' },
-      { 'user-agent': 'Mozilla/5.0 (compatible; Discordbot/2.0; +https://discordapp.com)' },
-      { 'user-agent': 'Mozilla/5.0 (Windows NT 6.1; WOW64) SkypeUriPreview Preview/0.5' },
-      { 'sec-purpose': 'prefetch;prerender' },
-    ];
-    for (const headers of previews) {
-      expect([await ping(path, { headers }), await ping(`${path}/fail`, { headers })]).toEqual([
-        403, 403,
-      ]);
-    }
-    expect(await pingsOf('pasted')).toEqual([]);
-    expect(await ping(path, { headers: { 'user-agent': 'certbot/2.11' } })).toBe(200);
-  });
-
-  test('takes only POST where the monitor demands it', async () => {
-    const shown = await write('posted', { ...DAILY, pingMethod: 'POST' });
-    expect(shown.spec.pingMethod).toBe('POST');
-    for (const method of ['GET', 'HEAD']) expect(await ping(pathOf(shown), { method })).toBe(405);
-    expect(await pingsOf('posted')).toEqual([]);
-    expect(await ping(pathOf(shown), { method: 'POST' })).toBe(200);
-  });
-
   test('is specific to its monitor, and cannot be guessed', async () => {
     const shown = await write('addressed', DAILY);
     expect(shown.pingUrl).toMatch(/^https:\/\/tm\.example\/ping\/addressed\/[\w-]{32}$/);
