@@ -1,5 +1,5 @@
 /**
- * Opens the release's data (`data/`, made by record.mjs) with the current program: nothing is lost,
+ * Opens each release's data (`data/VERSION`, made by record.mjs) with the current program: nothing is lost,
  * evidence verifies, and both CLIs work.
  */
 import { execFile } from 'node:child_process';
@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
-import { createTestDatabase } from '@trustmonitor/testkit';
+import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { freePort, isFree } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';
@@ -16,21 +16,33 @@ import { ApiClient } from '../support/api-client.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { until } from '../support/until.ts';
-import { releasedProgram } from './program.ts';
+import { NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
 
 const run = promisify(execFile);
-const DATA = join(import.meta.dirname, 'data/0.1.0');
-const BUNDLE = join(DATA, 'incident.bundle.json');
-/** The recorded monitors check this port. If it is taken, `up` moves the demo and edits its monitor. */
-const DEMO_PORT = 44_497;
 /** Fields that keep changing or depend on the stack's address. */
 const LIVE = new Set(['indicators', 'lastRoundAt', 'lastUsedAt', 'pingUrl', 'verdict']);
+
+interface Monitors {
+  readonly data: readonly { readonly id: string }[];
+}
+
+/** The current demo has monitors that the release's demo lacked. */
+function withoutNew(now: object, before: object): object {
+  const known = (before as Monitors).data.map(({ id }) => id);
+  return { ...now, data: (now as Monitors).data.filter(({ id }) => known.includes(id)) };
+}
+
+describe.each(VERSIONS)('the data of %s', async (version) => {
+const DATA = join(import.meta.dirname, 'data', version);
+const BUNDLE = join(DATA, 'incident.bundle.json');
+/** The recorded monitors check this port. If it is taken, `up` moves the demo and edits its monitor. */
+const DEMO_PORT = Number(/port: (\d+)/.exec(await readFile(join(DATA, 'monitors.yaml'), 'utf8'))?.[1]);
 const answers = JSON.parse(
   await readFile(join(DATA, 'answers.json'), 'utf8'),
   (key, value: unknown) => (LIVE.has(key) ? undefined : value),
 ) as Record<string, object>;
 
-const released = await releasedProgram();
+const released = await releasedProgram(version);
 const { url: databaseUrl } = await createTestDatabase();
 const folder = await mkdtemp(join(tmpdir(), 'tm-released-'));
 const env = {
@@ -76,16 +88,6 @@ test.each(Object.entries(answers))('GET %s matches the recorded response', async
   expect(path === '/v1/monitors' ? withoutNew(body, before) : body).toMatchObject(before);
 });
 
-interface Monitors {
-  readonly data: readonly { readonly id: string }[];
-}
-
-/** The current demo has monitors that the release's demo lacked. */
-function withoutNew(now: object, before: object): object {
-  const known = (before as Monitors).data.map(({ id }) => id);
-  return { ...now, data: (now as Monitors).data.filter(({ id }) => known.includes(id)) };
-}
-
 const commandLines: [string, string][] = [['today', CLI]];
 if (released !== null) commandLines.push(['the release', released.cli]);
 
@@ -103,7 +105,7 @@ describe.each(commandLines)('the command line of %s', (_of, cli) => {
   });
 });
 
-test.skipIf(released === null)('released commands work with the current server', async () => {
+test.skipIf(because(NOT_IN_CLONE, released === null))('released commands work with the current server', async () => {
   const commands = [
     'agents',
     'channels',
@@ -133,4 +135,5 @@ test.skipIf(released === null)('released commands work with the current server',
     commands.map(async (command) => [command, await ask(command).catch(String)]),
   );
   expect(said).toEqual(commands.map((command) => [command, 'JSON']));
+});
 });
