@@ -42,7 +42,7 @@ async function nameOf(program: string, version: string): Promise<string> {
   for (const file of files.filter((name) => /\.(js|sql|sh|html|css)$/.test(name)).toSorted()) {
     hash.update(file).update(await readFile(join(program, 'packages', file)));
   }
-  return `${version}+${hash.digest('hex').slice(0, 8)}`;
+  return `${version.replace(/\+.*/, '')}+${hash.digest('hex').slice(0, 8)}`;
 }
 
 /** Copies this program unless it is already installed, and returns the release name. */
