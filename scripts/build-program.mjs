@@ -3,6 +3,7 @@
 //
 // The layout mirrors the checkout (`packages/coordinator/dist/main.js`,
 // `packages/coordinator/migrations`), so relative paths keep working.
+import { spawnSync } from 'node:child_process';
 import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -173,7 +174,16 @@ async function writeVersion(path, target) {
   );
   const file = join(target, path, 'package.json');
   await mkdir(dirname(file), { recursive: true });
-  await writeFile(file, `${JSON.stringify({ name, version, type })}\n`);
+  // Agents put their version into every probe's user agent, so theirs stays plain.
+  const built = path === 'packages/agent' ? version : version + commitSuffix();
+  await writeFile(file, `${JSON.stringify({ name, version: built, type })}\n`);
+}
+
+/** The commit as SemVer build metadata, such as `+3bddea0`; empty outside a git checkout. */
+function commitSuffix() {
+  const args = ['describe', '--always', '--dirty', '--abbrev=7', '--exclude=*'];
+  const { status, stdout } = spawnSync('git', args, { cwd: ROOT, encoding: 'utf8' });
+  return status === 0 ? `+${stdout.trim()}` : '';
 }
 
 async function copyVerifier(target) {

@@ -17,23 +17,34 @@ const { api } = network;
 const env = { TM_URL: api.url, TM_TOKEN: api.token };
 
 /** Answers with the status that its path names. */
-const target = createServer(({ url = '' }, response) => response.writeHead(Number(url.slice(1))).end());
+const target = createServer(({ url = '' }, response) =>
+  response.writeHead(Number(url.slice(1))).end(),
+);
 await once(target.listen(0, '127.0.0.1'), 'listening');
 afterAll(() => void target.close());
-const urlOf = (status: number) => `http://127.0.0.1:${(target.address() as AddressInfo).port}/${status}`;
+const urlOf = (status: number) =>
+  `http://127.0.0.1:${(target.address() as AddressInfo).port}/${status}`;
 
 const quick = { interval: '2s', timeout: '2s', confirm: { rounds: 1, after: '0s' } };
 const MONITORS = [
   { id: 'shop', url: urlOf(503), ...quick },
   { id: 'limited', url: urlOf(429), ...quick },
-  { id: 'order', type: 'journey', steps: [{ name: 'Order', request: { url: urlOf(200) } }], ...quick },
+  {
+    id: 'order',
+    type: 'journey',
+    steps: [{ name: 'Order', request: { url: urlOf(200) } }],
+    ...quick,
+  },
   { id: 'backup', type: 'heartbeat', heartbeat: { period: '1d', grace: '1h' } },
 ];
 let incident = '';
 
 beforeAll(async () => {
   for (const monitor of MONITORS) {
-    const { status, body } = await api.call('POST', '/v1/monitors', { name: monitor.id, ...monitor });
+    const { status, body } = await api.call('POST', '/v1/monitors', {
+      name: monitor.id,
+      ...monitor,
+    });
     expect(status, JSON.stringify(body)).toBe(201);
   }
   incident = (await new Outages(network).incidentOf('shop', 'open')).id;
@@ -64,7 +75,11 @@ describe.each(VERSIONS)('the command line of %s', async (version) => {
     ['incidents', () => ['show', incident], /shop/],
     ['agents', () => [], /eu-west/],
     ['check', () => [urlOf(503)], /503/],
-    ['silences', () => ['add', '--monitor', 'later-*', '--for', '5m', '--reason', 'deploy'], /Silence/],
+    [
+      'silences',
+      () => ['add', '--monitor', 'later-*', '--for', '5m', '--reason', 'deploy'],
+      /Silence/,
+    ],
   ] as const)('runs %s', async ([name, args, expected], { skip }) => {
     skip(released === null, NOT_IN_CLONE);
     const { code, said } = await run([name, ...args()]);

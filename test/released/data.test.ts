@@ -33,107 +33,115 @@ function withoutNew(now: object, before: object): object {
 }
 
 describe.each(VERSIONS)('the data of %s', async (version) => {
-const DATA = join(import.meta.dirname, 'data', version);
-const BUNDLE = join(DATA, 'incident.bundle.json');
-/** The recorded monitors check this port. If it is taken, `up` moves the demo and edits its monitor. */
-const DEMO_PORT = Number(/port: (\d+)/.exec(await readFile(join(DATA, 'monitors.yaml'), 'utf8'))?.[1]);
-const answers = JSON.parse(
-  await readFile(join(DATA, 'answers.json'), 'utf8'),
-  (key, value: unknown) => (LIVE.has(key) ? undefined : value),
-) as Record<string, object>;
-
-const released = await releasedProgram(version);
-const { url: databaseUrl } = await createTestDatabase();
-const folder = await mkdtemp(join(tmpdir(), 'tm-released-'));
-const env = {
-  PATH: process.env['PATH'] ?? '',
-  DATABASE_URL: databaseUrl,
-  TM_DATA_DIR: join(folder, 'stack'),
-  TM_CACHE_DIR: resolve(import.meta.dirname, '../../.cache'),
-  TM_HTTP_ADDR: `127.0.0.1:${await freePort()}`,
-};
-let stack: TestProcess;
-let api: ApiClient;
-
-beforeAll(async () => {
-  await restore();
-  await until('the port of the demo target', async () => (await isFree(DEMO_PORT)) || null);
-  stack = new TestProcess('up', CLI, env, ['up']);
-  await until('the stack to start', () => {
-    if (!stack.isRunning) throw new Error(stack.log);
-    return stack.log.includes('first verdict') || null;
-  });
-  const token = await readFile(join(env.TM_DATA_DIR, 'admin.token'), 'utf8');
-  api = new ApiClient(`http://${env.TM_HTTP_ADDR}`, token.trim());
-});
-afterAll(async () => {
-  await stack.end('SIGINT');
-  await rm(folder, { recursive: true });
-});
-
-/** Restores the database dump and the data folder. */
-async function restore(): Promise<void> {
-  const sql = gunzipSync(await readFile(join(DATA, 'database.sql.gz'))).toString();
-  const client = new pg.Client(databaseUrl);
-  await client.connect();
-  // Strip psql meta-commands.
-  await client.query(sql.replaceAll(/^\\.*$/gm, ''));
-  await client.end();
-  await run('tar', ['-xzf', join(DATA, 'stack.tar.gz'), '-C', folder]);
-}
-
-test.each(Object.entries(answers))('GET %s matches the recorded response', async (path, before) => {
-  const { status, body } = await api.call<object>('GET', path);
-  expect(status).toBe(200);
-  expect(path === '/v1/monitors' ? withoutNew(body, before) : body).toMatchObject(before);
-});
-
-const commandLines: [string, string][] = [['today', CLI]];
-if (released !== null) commandLines.push(['the release', released.cli]);
-
-describe.each(commandLines)('the command line of %s', (_of, cli) => {
-  const command = async (...args: string[]): Promise<string> => {
-    onTestFailed(() => void process.stderr.write(stack.log));
-    return (await run(process.execPath, [cli, ...args], { env })).stdout;
-  };
-
-  test('verifies evidence of the release, and plans no change', async () => {
-    await command('verify', BUNDLE, '--root', join(env.TM_DATA_DIR, 'root.json'));
-    const plan = await command('plan', join(DATA, 'monitors.yaml'));
-    expect(plan).toContain('unchanged');
-    expect(plan).not.toMatch(/create|update|delete/);
-  });
-});
-
-test.skipIf(because(NOT_IN_CLONE, released === null))('released commands work with the current server', async () => {
-  const commands = [
-    'agents',
-    'channels',
-    'deployments',
-    'doctor',
-    'incidents',
-    'incidents note latest seen',
-    'incidents show latest',
-    'maintenance',
-    'maintenance add upgrade --monitor checkout --for 30m --reason upgrade',
-    'monitors',
-    'regions',
-    'rounds checkout',
-    'silences',
-    'silences add --monitor check* --for 2h --reason racks',
-    'slos',
-    'slos show monitor:checkout',
-    'status',
-    'status-pages',
-  ];
-  const ask = async (command: string): Promise<string> => {
-    const args = [released?.cli ?? '', ...command.split(' '), '--json'];
-    const { stdout } = await run(process.execPath, args, { env });
-    return typeof JSON.parse(stdout) === 'object' ? 'JSON' : stdout;
-  };
-  const said = await Promise.all(
-    commands.map(async (command) => [command, await ask(command).catch(String)]),
+  const DATA = join(import.meta.dirname, 'data', version);
+  const BUNDLE = join(DATA, 'incident.bundle.json');
+  /** The recorded monitors check this port. If it is taken, `up` moves the demo and edits its monitor. */
+  const DEMO_PORT = Number(
+    /port: (\d+)/.exec(await readFile(join(DATA, 'monitors.yaml'), 'utf8'))?.[1],
   );
-  expect(said).toEqual(commands.map((command) => [command, 'JSON']));
-});
+  const answers = JSON.parse(
+    await readFile(join(DATA, 'answers.json'), 'utf8'),
+    (key, value: unknown) => (LIVE.has(key) ? undefined : value),
+  ) as Record<string, object>;
+
+  const released = await releasedProgram(version);
+  const { url: databaseUrl } = await createTestDatabase();
+  const folder = await mkdtemp(join(tmpdir(), 'tm-released-'));
+  const env = {
+    PATH: process.env['PATH'] ?? '',
+    DATABASE_URL: databaseUrl,
+    TM_DATA_DIR: join(folder, 'stack'),
+    TM_CACHE_DIR: resolve(import.meta.dirname, '../../.cache'),
+    TM_HTTP_ADDR: `127.0.0.1:${await freePort()}`,
+  };
+  let stack: TestProcess;
+  let api: ApiClient;
+
+  beforeAll(async () => {
+    await restore();
+    await until('the port of the demo target', async () => (await isFree(DEMO_PORT)) || null);
+    stack = new TestProcess('up', CLI, env, ['up']);
+    await until('the stack to start', () => {
+      if (!stack.isRunning) throw new Error(stack.log);
+      return stack.log.includes('first verdict') || null;
+    });
+    const token = await readFile(join(env.TM_DATA_DIR, 'admin.token'), 'utf8');
+    api = new ApiClient(`http://${env.TM_HTTP_ADDR}`, token.trim());
+  });
+  afterAll(async () => {
+    await stack.end('SIGINT');
+    await rm(folder, { recursive: true });
+  });
+
+  /** Restores the database dump and the data folder. */
+  async function restore(): Promise<void> {
+    const sql = gunzipSync(await readFile(join(DATA, 'database.sql.gz'))).toString();
+    const client = new pg.Client(databaseUrl);
+    await client.connect();
+    // Strip psql meta-commands.
+    await client.query(sql.replaceAll(/^\\.*$/gm, ''));
+    await client.end();
+    await run('tar', ['-xzf', join(DATA, 'stack.tar.gz'), '-C', folder]);
+  }
+
+  test.each(Object.entries(answers))(
+    'GET %s matches the recorded response',
+    async (path, before) => {
+      const { status, body } = await api.call<object>('GET', path);
+      expect(status).toBe(200);
+      expect(path === '/v1/monitors' ? withoutNew(body, before) : body).toMatchObject(before);
+    },
+  );
+
+  const commandLines: [string, string][] = [['today', CLI]];
+  if (released !== null) commandLines.push(['the release', released.cli]);
+
+  describe.each(commandLines)('the command line of %s', (_of, cli) => {
+    const command = async (...args: string[]): Promise<string> => {
+      onTestFailed(() => void process.stderr.write(stack.log));
+      return (await run(process.execPath, [cli, ...args], { env })).stdout;
+    };
+
+    test('verifies evidence of the release, and plans no change', async () => {
+      await command('verify', BUNDLE, '--root', join(env.TM_DATA_DIR, 'root.json'));
+      const plan = await command('plan', join(DATA, 'monitors.yaml'));
+      expect(plan).toContain('unchanged');
+      expect(plan).not.toMatch(/create|update|delete/);
+    });
+  });
+
+  test.skipIf(because(NOT_IN_CLONE, released === null))(
+    'released commands work with the current server',
+    async () => {
+      const commands = [
+        'agents',
+        'channels',
+        'deployments',
+        'doctor',
+        'incidents',
+        'incidents note latest seen',
+        'incidents show latest',
+        'maintenance',
+        'maintenance add upgrade --monitor checkout --for 30m --reason upgrade',
+        'monitors',
+        'regions',
+        'rounds checkout',
+        'silences',
+        'silences add --monitor check* --for 2h --reason racks',
+        'slos',
+        'slos show monitor:checkout',
+        'status',
+        'status-pages',
+      ];
+      const ask = async (command: string): Promise<string> => {
+        const args = [released?.cli ?? '', ...command.split(' '), '--json'];
+        const { stdout } = await run(process.execPath, args, { env });
+        return typeof JSON.parse(stdout) === 'object' ? 'JSON' : stdout;
+      };
+      const said = await Promise.all(
+        commands.map(async (command) => [command, await ask(command).catch(String)]),
+      );
+      expect(said).toEqual(commands.map((command) => [command, 'JSON']));
+    },
+  );
 });
