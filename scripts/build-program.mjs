@@ -174,8 +174,7 @@ async function writeVersion(path, target) {
   );
   const file = join(target, path, 'package.json');
   await mkdir(dirname(file), { recursive: true });
-  // Agents put their version into every probe's user agent, so theirs stays plain.
-  const built = path === 'packages/agent' ? version : version + commitSuffix();
+  const built = version + commitSuffix();
   await writeFile(file, `${JSON.stringify({ name, version: built, type })}\n`);
 }
 

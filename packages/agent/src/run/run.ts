@@ -29,7 +29,8 @@ export function createRunner(options: RunnerOptions) {
   // One controller per job: with a thousand listeners on one signal, adding another takes 20 us.
   const running = new Set<AbortController>();
   const nextSpanId = spanIds();
-  const userAgent = `TrustMonitor/${AGENT_VERSION} (region ${reporter.region})`;
+  // Without the commit: targets' allow lists may match the whole text.
+  const userAgent = `TrustMonitor/${AGENT_VERSION.replace(/\+.*/, '')} (region ${reporter.region})`;
 
   async function probe(job: AdmittedJob, signal: AbortSignal): Promise<readonly Result[]> {
     const spanId = nextSpanId();
