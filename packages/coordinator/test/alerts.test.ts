@@ -205,11 +205,11 @@ test('flapping is notified once, and shown until the monitor is stable', async (
     summary: expect.stringContaining('is flapping, and is up now') as string,
     links: { runbook: 'https://tm.example/runbooks/monitor.flapping.md' },
   });
-  expect(await notified()).toHaveLength(3);
+  expect(await notified()).toHaveLength(5);
   // Simulate retention pruning the first events.
   const last = 'select max(id) from alert_event';
   await sql.rows(`delete from alert_event where id < (${last})`);
-  // Stable for half an hour, and an hour after the flapping was notified.
+  // Stable for more than half an hour.
   nowMs += 3_600_000;
   await route(router);
   expect((await notified()).slice(-1)[0]?.payload).toMatchObject({

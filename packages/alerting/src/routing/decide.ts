@@ -1,7 +1,6 @@
 /** Decides what one channel is notified of for one alert now, or what holds that back. */
-import { LIMIT } from './flapping.ts';
 import { flappingHold, quietHold, type HoldContext } from './holds.ts';
-import type { AlertFacts, AlertState, Hold, ItemStep, Track } from './types.ts';
+import type { AlertState, Hold, ItemStep, Track } from './types.ts';
 
 export interface Decision {
   readonly track: Track;
@@ -28,12 +27,10 @@ function decideFirst(
   hold: Hold | null,
   around: HoldContext,
 ): Decision {
-  const { kind } = alert.facts;
-  const limit = kind === 'flapping' ? LIMIT.other : LIMIT.badNews;
   const held =
     acknowledgedHold(alert) ??
     escalationHold(alert, track, around.atMs) ??
-    holdOf(alert, track, hold, limit, around);
+    holdOf(alert, track, hold ?? flappingHold(alert, 'opened', around), around);
   if (held !== null) return silent(track, held);
   const { atMs } = around;
   const notified = { told: alert.newest, firstToldAtMs: atMs, toldAtMs: atMs };
@@ -53,9 +50,9 @@ function decideFollowUp(
   const steps: ItemStep[] = [];
   const isNews = track.told === null || track.told < alert.newest;
   const isDue = alert.acknowledged === null && around.atMs >= (reminderAt(track) ?? Infinity);
-  // Reminders are exempt from the flapping limit.
-  const limit = isNews ? limitOfNews(alert.facts) : null;
-  const held = isNews || isDue ? holdOf(alert, track, hold, limit, around) : null;
+  // A reminder carries the news, so a verdict that keeps changing cannot put it off.
+  const flapping = isNews && !isDue ? flappingHold(alert, 'updated', around) : null;
+  const held = isNews || isDue ? holdOf(alert, track, hold ?? flapping, around) : null;
   if (held === null && isNews) steps.push('updated');
   else if (held === null && isDue) steps.push('reminder');
   // An acknowledgement is always sent: others may be about to respond.
@@ -71,7 +68,7 @@ function decideFollowUp(
 function decideRecovery(alert: AlertState, track: Track, around: HoldContext): Decision {
   if (track.knows !== 'open') return { track, steps: [] };
   if (!track.onResolve) return { track: { ...track, knows: 'over', held: null }, steps: [] };
-  const held = holdOf(alert, track, null, LIMIT.other, around);
+  const held = holdOf(alert, track, null, around);
   if (held !== null) return silent(track, held);
   return {
     track: { ...track, knows: 'over', toldAtMs: around.atMs, held: null },
@@ -83,20 +80,14 @@ function holdOf(
   { facts }: AlertState,
   track: Track,
   hold: Hold | null,
-  limit: number | null,
   around: HoldContext,
 ): Hold | null {
   const { held } = track;
   const { atMs } = around;
-  const other = hold ?? flappingHold(facts, track.channel, limit, around);
-  if (other !== null) return other;
+  if (hold !== null) return hold;
   // Reused until it expires, because time zone calculations are slow.
   if (held?.kind === 'quiet_hours' && (held.untilMs ?? 0) > atMs) return held;
   return quietHold(track, facts, atMs);
-}
-
-function limitOfNews({ verdict }: AlertFacts): number {
-  return verdict === 'down' ? LIMIT.badNews : LIMIT.other;
 }
 
 function acknowledgedHold({ acknowledged }: AlertState): Hold | null {

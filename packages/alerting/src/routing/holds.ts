@@ -3,7 +3,7 @@ import { isSelected } from '@trustmonitor/protocol';
 import { LIVES, type Life } from '../life/life.ts';
 import { isWorse } from '../severity.ts';
 import type { Causes, Dependent } from './causes.ts';
-import { lastsAt, tooManyNotices } from './flapping.ts';
+import { LASTS_AFTER_MS, lastsAt } from './flapping.ts';
 import { quietUntil } from './quiet-hours.ts';
 import type { AlertFacts, AlertState, Hold, MonitorMemory, RoutingConfig, Track } from './types.ts';
 
@@ -107,23 +107,17 @@ function regionOut({ verdict, regionsDown }: AlertFacts, { config }: HoldContext
   return { kind: 'region', why: `only ${why.join('; ')}`, by, untilMs: null };
 }
 
-/**
- * Holds an incident while its monitor flaps and is not yet stable, and holds both it and the flapping
- * alert beyond `limit` notifications per hour (null: unlimited).
- */
+/** While its monitor flaps, holds an incident until it has lasted, and an update until that has. */
 export function flappingHold(
-  { kind, monitor }: AlertFacts,
-  channel: string,
-  limit: number | null,
+  { facts: { kind, monitor }, openedAtMs }: AlertState,
+  step: 'opened' | 'updated',
   around: HoldContext,
 ): Hold | null {
-  const memory = monitor === null ? undefined : around.memoryOf(monitor.id);
-  if (memory === undefined || (kind !== 'incident' && kind !== 'flapping')) return null;
-  const untilMs = kind === 'incident' ? lastsAt(memory) : null;
-  if (untilMs !== null && around.atMs < untilMs) {
-    return { kind: 'flapping', why: 'it is flapping', by: null, untilMs };
-  }
-  return limit === null ? null : tooManyNotices(memory, channel, limit, around.atMs);
+  const memory = monitor === null || kind !== 'incident' ? undefined : around.memoryOf(monitor.id);
+  const stableAtMs = memory === undefined ? null : lastsAt(memory);
+  if (stableAtMs === null) return null;
+  const untilMs = step === 'opened' ? openedAtMs + LASTS_AFTER_MS : stableAtMs;
+  return around.atMs < untilMs ? { kind: 'flapping', why: 'it is flapping', by: null, untilMs } : null;
 }
 
 export function quietHold(

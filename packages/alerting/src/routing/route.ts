@@ -32,7 +32,6 @@ import {
   flappingFacts,
   flappingKey,
   noteChange,
-  noteNotice,
 } from './flapping.ts';
 import { Causes } from './causes.ts';
 import { channelNow, messagesOf, withItem } from './groups.ts';
@@ -267,13 +266,6 @@ class Turn {
       step === 'resolved' ? over?.id : step === 'acknowledged' ? acknowledged?.id : newest;
     const item = { alert: facts.key, step, news: news ?? newest };
     this.#groups.set(track.group, withItem(this.#groups.get(track.group), track, item, atMs));
-    const isOfFlapping = facts.kind === 'flapping';
-    if (facts.monitor === null || (facts.kind !== 'incident' && !isOfFlapping)) return;
-    if (step === 'reminder' || step === 'acknowledged') return;
-    const { id } = facts.monitor;
-    const before = this.#monitors.get(id) ?? CALM;
-    const after = noteNotice(before, track.channel, isOfFlapping, atMs);
-    if (after !== before) this.#monitors.set(id, after);
   }
 
   #flush(key: string, group: GroupState): void {
@@ -313,7 +305,7 @@ function isTurn({ step }: News, known: AlertState | undefined): boolean {
 
 /** A turn, or a change of verdict. */
 function isChange(news: News, known: AlertState | undefined): boolean {
-  return isTurn(news, known) || news.step === 'updated';
+  return isTurn(news, known) || (news.step === 'updated' && news.facts.verdict !== known?.facts.verdict);
 }
 
 function isDown({ facts: { verdict }, over }: AlertState): boolean {

@@ -15,24 +15,23 @@ describe('a monitor that flaps', () => {
       bench.resolve(`m#${i}`);
       bench.wait(45 * SECOND);
     }
-    expect(bench.state.monitors.get('m')?.flappingSinceMs).toBe(T0 + 90 * SECOND);
+    expect(bench.state.monitors.get('m')?.flappingSinceMs).toBe(T0 + 3 * MINUTE);
     expect(heardOf(bench)).toEqual([
-      ...[
-        [0, 'opened m#0'],
-        [0.75, 'resolved m#0'],
-      ],
-      [1.5, 'opened flapping/m'],
+      [0, 'opened m#0'],
+      [0.75, 'resolved m#0'],
+      [1.5, 'opened m#1'],
+      [2.25, 'resolved m#1'],
+      [3, 'opened flapping/m'],
     ]);
     bench.takeSent();
     bench.open('m#40');
-    expect(bench.holdOf('m#40')).toMatchObject({ kind: 'flapping', untilMs: T0 + 70 * MINUTE });
-    bench.wait(10 * MINUTE);
-    // It stays down. The end of flapping waits, because the hour's second slot is for bad news.
+    expect(bench.holdOf('m#40')).toMatchObject({ kind: 'flapping', untilMs: T0 + 65 * MINUTE });
+    bench.wait(5 * MINUTE);
     expect(bench.takeSent()).toEqual(['ops opened m#40']);
     bench.wait(60 * MINUTE);
     // Uses the message of the latest event, not the first.
     expect(bench.delivered).toMatchObject([
-      { alert: 'flapping/m', step: 'resolved', news: 81, atMs: T0 + 130 * MINUTE },
+      { alert: 'flapping/m', step: 'resolved', news: 81, atMs: T0 + 90 * MINUTE },
     ]);
     bench.takeSent();
     bench.resolve('m#40');
@@ -41,8 +40,43 @@ describe('a monitor that flaps', () => {
     expect(bench.state.monitors.size).toBe(0);
   });
 
+  const partial = { verdict: 'partial', severity: 'error' } as const;
+
+  test('has had more than two outages in an hour, however gradual they were', () => {
+    const bench = alone();
+    for (const key of ['m#0', 'm#1']) {
+      bench.open(key, partial);
+      for (const facts of [{}, partial]) bench.emit(['updated', key, facts]);
+      bench.resolve(key);
+      const steps = ['opened', 'updated', 'updated', 'resolved'];
+      expect(bench.takeSent()).toEqual(steps.map((step) => `ops ${step} ${key}`));
+      bench.wait(MINUTE);
+    }
+  });
+
+  test('notifies of an outage that lasts, although its verdict keeps changing', () => {
+    const bench = alone();
+    for (const key of ['m#0', 'm#1', 'm#2']) {
+      bench.open(key);
+      bench.resolve(key);
+    }
+    bench.takeSent();
+    bench.open('m#3');
+    for (let i = 0; i < 20; i++) {
+      bench.wait(MINUTE);
+      bench.emit(['updated', 'm#3', i % 2 === 0 ? partial : {}]);
+    }
+    expect(heardOf(bench)).toEqual([[5, 'opened m#3']]);
+  });
+
+  test('is not one whose incident changes its reason', () => {
+    const bench = alone();
+    bench.open('m');
+    for (let i = 0; i < 6; i++) bench.emit(['updated', 'm', {}]);
+    expect(bench.takeSent()).toEqual(['ops opened m', ...Array<string>(6).fill('ops updated m')]);
+  });
+
   test("in an open incident's verdict is notified alike, but a gradual outage is not", () => {
-    const partial = { verdict: 'partial', severity: 'error' } as const;
     const bench = alone();
     const turns = [{}, partial, {}] as const;
     bench.open('tail', partial);
@@ -63,8 +97,8 @@ describe('a monitor that flaps', () => {
       [2, 'updated m'],
       [3, 'updated m'],
       [4, 'opened flapping/m'],
-      [64, 'resolved flapping/m'],
-      [64, 'updated m'],
+      [11, 'updated m'],
+      [36, 'resolved flapping/m'],
     ]);
   });
 });

@@ -204,16 +204,9 @@ describe('in every sequence,', () => {
   });
 
   /** One channel's notifications for a monitor that opens or resolves an incident after each gap. */
-  const heardBy = (gaps: readonly number[], silenced: readonly number[] = []) => {
+  const heardBy = (gaps: readonly number[]) => {
     const bench = new Bench({
       channels: new Map([['ops', { maxItems: 9 }]]),
-      silences: silenced.map((from, i) => ({
-        id: String(i),
-        match: {},
-        reason: 'x',
-        fromMs: T0 + from,
-        untilMs: T0 + from + 40 * MINUTE,
-      })),
     });
     for (const [i, gap] of gaps.entries()) {
       const key = `m#${Math.floor(i / 2)}`;
@@ -227,27 +220,19 @@ describe('in every sequence,', () => {
     fc.integer({ min: SECOND, max: 12 * MINUTE }),
     fc.integer({ min: SECOND, max: 70 * MINUTE }),
   );
-  const gaps = fc.array(gap, { maxLength: 60 });
-  /** Notifications at the same moment count once. */
-  const moments = (delivered: readonly Delivered[]): number[] => [
-    ...new Set(delivered.map(({ atMs }) => atMs)),
-  ];
-  const withinHourOf = (since: number, delivered: readonly Delivered[]): number =>
-    moments(delivered).filter((atMs) => atMs >= since && atMs < since + HOUR).length;
-  const isOfFlapping = ({ alert }: Delivered): boolean => alert === 'flapping/m';
 
-  test('a monitor notifies at most five times an hour, and twice once it flaps', () => {
+  test('outages under five minutes notify at most ten times an hour', () => {
+    const brief = fc.tuple(fc.integer({ min: SECOND, max: 5 * MINUTE - 1 }), gap);
     fc.assert(
-      fc.property(gaps, (some) => {
-        const bench = heardBy(some);
+      fc.property(fc.array(brief, { maxLength: 30 }), (outages) => {
+        const bench = heardBy(outages.flat());
         bench.wait(10 * HOUR);
         const { delivered } = bench;
-        for (const since of moments(delivered)) {
-          expect(withinHourOf(since, delivered)).toBeLessThanOrEqual(5);
-          const flaps = delivered.some((one) => one.atMs === since && isOfFlapping(one));
-          if (flaps) expect(withinHourOf(since, delivered)).toBeLessThanOrEqual(2);
+        for (const { atMs: since } of delivered) {
+          const withinHour = delivered.filter(({ atMs }) => atMs >= since && atMs < since + HOUR);
+          expect(withinHour.length).toBeLessThanOrEqual(10);
         }
-        const notices = delivered.filter(isOfFlapping);
+        const notices = delivered.filter(({ alert }) => alert === 'flapping/m');
         expect(notices.map(({ step }) => step)).toEqual(
           notices.map((_notice, i) => (i % 2 === 0 ? 'opened' : 'resolved')),
         );
@@ -257,59 +242,20 @@ describe('in every sequence,', () => {
     );
   });
 
-  test('at most seven times if verdicts change and silences delay notifications', () => {
+  test('every outage of five minutes is notified by then, and its recovery at once', () => {
     fc.assert(
-      fc.property(
-        fc.array(fc.record({ gap, update: fc.boolean() }), { maxLength: 60 }),
-        fc.array(fc.integer({ min: 0, max: 30 * HOUR }), { maxLength: 3 }),
-        (some, silenced) => {
-          const bench = heardBy([], silenced);
-          let open: string | null = null;
-          for (const [i, { gap, update }] of some.entries()) {
-            const [verdict, severity] = i % 2 === 0 ? ['down', 'critical'] : ['partial', 'error'];
-            const facts = { verdict, severity } as { verdict: 'down'; severity: 'critical' };
-            if (open === null) bench.open((open = `m#${i}`), facts);
-            else if (update) bench.emit(['updated', open, facts]);
-            else {
-              bench.resolve(open);
-              open = null;
-            }
-            bench.wait(gap);
+      fc.property(fc.array(fc.tuple(gap, gap), { maxLength: 30 }), (outages) => {
+        const { delivered } = heardBy(outages.flat());
+        let openedAtMs = T0;
+        for (const [i, [downMs, upMs]] of outages.entries()) {
+          const [opened, resolved] = delivered.filter(({ alert }) => alert === `m#${i}`);
+          if (i < 2) expect(opened?.atMs).toBe(openedAtMs);
+          if (downMs > 5 * MINUTE) {
+            expect(opened?.atMs).toBeLessThanOrEqual(openedAtMs + 5 * MINUTE);
+            expect(resolved).toMatchObject({ step: 'resolved', atMs: openedAtMs + downMs });
           }
-          bench.wait(10 * HOUR);
-          const { delivered } = bench;
-          for (const since of moments(delivered)) {
-            expect(withinHourOf(since, delivered)).toBeLessThanOrEqual(7);
-            const flaps = delivered.some((one) => one.atMs === since && isOfFlapping(one));
-            if (flaps) expect(withinHourOf(since, delivered)).toBeLessThanOrEqual(2);
-          }
-        },
-      ),
-      { numRuns: 150 },
-    );
-  });
-
-  test('a first outage and its recovery are notified at once, a lasting one within 10 minutes', () => {
-    fc.assert(
-      fc.property(gaps, fc.integer({ min: HOUR, max: 3 * HOUR }), (some, calm) => {
-        // It ends up, or down, and stays so.
-        const isDown = some.length % 2 === 1;
-        const bench = heardBy(some);
-        bench.wait(10 * MINUTE);
-        const knows = [...bench.state.alerts.values()].filter(({ facts: { kind }, tracks }) => {
-          return kind === 'incident' && tracks.some((track) => track.knows === 'open');
-        });
-        // Notified of this incident, or not yet of another's recovery.
-        if (isDown) expect(knows.length).toBeGreaterThan(0);
-        bench.wait(2 * HOUR);
-        if (isDown) bench.resolve(`m#${(some.length - 1) / 2}`);
-        bench.wait(2 * HOUR + calm);
-        bench.takeSent();
-        bench.open('m#first');
-        expect(bench.takeSent()).toEqual(['ops opened m#first']);
-        bench.wait(SECOND);
-        bench.resolve('m#first');
-        expect(bench.takeSent()).toEqual(['ops resolved m#first']);
+          openedAtMs += downMs + upMs;
+        }
       }),
       { numRuns: 150 },
     );
