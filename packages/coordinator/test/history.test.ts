@@ -155,10 +155,10 @@ describe('history', () => {
       abstain: 0,
       uptime: 0.75,
       failures: { server_error: 30 },
-      latency: { count: 90, meanUs: 100_000, p50Us: within(100_000), p99Us: within(100_000) },
+      latency: { count: 120, meanUs: 100_000, p50Us: within(100_000), p99Us: within(100_000) },
     });
     expect(second.quorum?.latency).toMatchObject({
-      count: 180,
+      count: 240,
       meanUs: 150_000,
       p50Us: within(100_000),
       p95Us: within(200_000),

@@ -39,7 +39,7 @@ export interface Lane {
     readonly state: Verdict;
   }[];
   /** Median response times; null where nothing was measured. */
-  readonly line: readonly { readonly atMs: number; readonly us: number | null }[];
+  readonly line: readonly { readonly atMs: number; readonly us: number | null; readonly timedOut?: boolean }[];
 }
 
 /** `rounds` fill the minutes that are not rolled up yet, which is all of a fresh outage. */
@@ -79,6 +79,7 @@ function rolledLanes({ buckets, regions, step }: History): Lane[] {
     line: buckets.map(({ at, regions: seen }) => ({
       atMs: Date.parse(at) + width / 2,
       us: seen[region]?.latency?.p50Us ?? null,
+      ...(seen[region]?.timeouts !== undefined && { timedOut: true }),
     })),
   }));
 }

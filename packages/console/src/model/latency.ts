@@ -11,6 +11,8 @@ export interface Series {
     readonly region: string;
     readonly values: readonly (number | null)[];
   }[];
+  /** How many probes timed out at each of `times`. */
+  readonly timeouts?: readonly number[];
   /** Formats a value. */
   readonly words: (value: number) => string;
 }
@@ -25,17 +27,23 @@ export function latencySeries({ buckets, regions }: History, quantile: Quantile)
         return us === null ? null : us / 1_000;
       }),
     })),
+    timeouts: buckets.map((bucket) =>
+      regions.reduce((sum, region) => sum + (bucket.regions[region]?.timeouts ?? 0), 0),
+    ),
     words: milliseconds,
   };
 }
 
 const milliseconds = (value: number): string => `${Number(value.toFixed(1))} ms`;
 
-type LatencyRow = LatencySummary & { readonly region: string };
+interface LatencyRow extends Partial<LatencySummary> {
+  readonly region: string;
+  readonly timeouts: number;
+}
 
-/** Includes only regions with a response. */
+/** Includes only regions with an answer or a timeout. */
 export function latencyTable({ regions }: Uptime): LatencyRow[] {
-  return Object.entries(regions).flatMap(([region, { latency }]) =>
-    latency === null ? [] : [{ region, ...latency }],
+  return Object.entries(regions).flatMap(([region, { latency, timeouts = 0 }]) =>
+    latency === null && timeouts === 0 ? [] : [{ region, ...latency, timeouts }],
   );
 }

@@ -139,6 +139,7 @@ function Drawing({ lanes, span, width, incident, flags }: DrawingProps) {
         {xOf(endMs) - xOf(openedMs) > 90 ? long : ''}
       </text>
       <Lines lanes={lanes} xOf={xOf} />
+      <Timeouts lanes={lanes} xOf={xOf} />
       {lanes.map(({ region, cells }, i) => (
         <g key={region} className="votes">
           <text x={0} y={lanesTop + i * LANE_STEP + 10}>
@@ -197,6 +198,16 @@ function Lines({ lanes, xOf }: LinesProps) {
       ))}
     </g>
   );
+}
+
+/** Timeouts have no latency, so they are marked above the lines. */
+function Timeouts({ lanes, xOf }: LinesProps) {
+  const points = lanes.flatMap(({ line }) => line.filter(({ timedOut }) => timedOut === true));
+  return [...new Set(points.map(({ atMs }) => atMs))].map((atMs) => (
+    <circle key={atMs} cx={xOf(atMs)} cy={FLAGS + 6} r={3} fill="var(--down)">
+      <title>Timeouts</title>
+    </circle>
+  ));
 }
 
 function pathOf(

@@ -43,20 +43,21 @@ export function MonitorLatency({ id, range, history }: LatencyProps) {
             unit="ms"
             label="Latency by region over time; the table has the figures"
           />
-          <Table columns={['Region', ...numeric(...QUANTILES.map(([, name]) => name), 'answers')]}>
-            {table.map(({ region, count, ...figures }) => (
+          <Table columns={['Region', ...numeric(...QUANTILES.map(([, name]) => name), 'answers', 'timeouts')]}>
+            {table.map(({ region, count = 0, timeouts, ...figures }) => (
               <tr key={region}>
                 <th scope="row">{region}</th>
                 {QUANTILES.map(([key]) => (
                   <td key={key} className="figure">
-                    {latency(figures[key])}
+                    {latency(figures[key] ?? null)}
                   </td>
                 ))}
                 <td className="figure">{count}</td>
+                <td className="figure">{timeouts}</td>
               </tr>
             ))}
           </Table>
-          <p className="muted">Percentiles over the selected period (±2 %).</p>
+          <p className="muted">Percentiles of all answers in the selected period (±2 %). Dots at the top of the chart mark timeouts.</p>
         </>
       )}
     </Section>

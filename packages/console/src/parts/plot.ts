@@ -9,7 +9,8 @@ const DASHES: readonly (readonly number[])[] = [[], [6, 3], [2, 3], [10, 3, 2, 3
 const COLOURS = ['--plot-1', '--plot-2', '--plot-3', '--plot-4', '--plot-5', '--plot-6'];
 
 /** Draws into `place` until the function that it returns is called. */
-export function plot(place: HTMLElement, { times, lines, words }: Series): () => void {
+export function plot(place: HTMLElement, { times, lines, words, timeouts = [] }: Series): () => void {
+  const marks = timeouts.some((count) => count > 0) ? [timeouts.map((count) => count || null)] : [];
   const axis = {
     stroke: colourOf('--soft'),
     grid: { stroke: colourOf('--line'), width: 1 },
@@ -22,6 +23,8 @@ export function plot(place: HTMLElement, { times, lines, words }: Series): () =>
       scales: {
         x: { time: true },
         y: { range: (_chart, low, high) => [Math.min(0, low * 1.1), (high || 1) * 1.1] },
+        // Wide enough to put any count on one line near the top.
+        timeouts: { range: [-3e9, 1e8] },
       },
       axes: [
         { ...axis, values: clocks },
@@ -39,9 +42,10 @@ export function plot(place: HTMLElement, { times, lines, words }: Series): () =>
           points: { show: times.length < 100, size: 4 },
           value: (_chart: UPlot, value: number | null) => (value === null ? '–' : words(value)),
         })),
+        ...marks.map(timeoutSeries),
       ],
     },
-    [[...times], ...lines.map(({ values }) => [...values])],
+    [[...times], ...lines.map(({ values }) => [...values]), ...marks],
     place,
   );
   const observer = new ResizeObserver(() => {
@@ -51,6 +55,18 @@ export function plot(place: HTMLElement, { times, lines, words }: Series): () =>
   return () => {
     observer.disconnect();
     chart.destroy();
+  };
+}
+
+function timeoutSeries(): UPlot.Series {
+  const colour = colourOf('--down');
+  return {
+    label: 'timeouts',
+    scale: 'timeouts',
+    stroke: colour,
+    paths: () => null,
+    points: { show: true, size: 6, fill: colour },
+    value: (_chart, count: number | null) => count ?? '–',
   };
 }
 

@@ -10,6 +10,7 @@ import type {
 } from '@trustmonitor/protocol';
 import type { Static } from 'typebox';
 import type { Queryable } from '../store/database.ts';
+import { isAnswer } from '../store/latency.ts';
 
 export interface GateViewMonitor {
   readonly monitor: Slug;
@@ -90,7 +91,7 @@ export interface LatencyDelta {
 }
 
 /**
- * The latency histogram of successful probes in rounds that closed within the window. Packed hours
+ * The latency histogram of the answers in rounds that closed within the window. Packed hours
  * are read from minute rollups.
  *
  * Rounds are stored by their opening time, and last less than an hour.
@@ -112,7 +113,7 @@ export async function selectLatencyDelta(
       where r.monitor = any($1::text[]) and r.closed_at > now() - $2 * interval '1 millisecond'
         and r.id >= uuid7_floor(now() - $2 * interval '1 millisecond' - interval '1 hour')
         and s.round >= uuid7_floor(now() - $2 * interval '1 millisecond' - interval '1 hour')
-        and s.final and s.outcome = 'up'
+        and s.final and ${isAnswer('s')}
         and (r.monitor, date_bin('1 hour', uuid7_time(r.id), 'epoch')) not in (select * from packed)
       group by 1, 2
      union all

@@ -9,6 +9,7 @@ import type { Grid, BadSlice } from '@trustmonitor/alerting';
 import type { MeasuredTime } from '@trustmonitor/evidence';
 import { HOUR_MS, MINUTE_MS, DAY_MS, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
+import { answersIn, timeoutsIn } from '../store/latency.ts';
 import { epochMs } from '../store/sql-time.ts';
 import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
 
@@ -90,6 +91,7 @@ export interface LatencyLimit {
   readonly bucket: number;
 }
 
+/** A timeout counts as a slow answer. */
 export async function selectAnswerSums(
   db: Queryable,
   limits: readonly LatencyLimit[],
@@ -100,13 +102,14 @@ export async function selectAnswerSums(
     `with limits as (
        select distinct monitor, bucket from unnest($1::text[], $10::smallint[]) as l (monitor, bucket)),
      asked as (select distinct monitor from limits),
-     ${partsOf('rollup', ['up', 'buckets', 'counts'])},
+     ${partsOf('rollup', ['up', 'down', 'failures', 'buckets', 'counts'])},
      answered as (
-       select l.monitor, l.bucket, p.at, sum(p.up) as up, sum(${slowIn('p')}) as slow
+       select l.monitor, l.bucket, p.at, sum(${answersIn('p')} + ${timeoutsIn('p')}) as answers,
+              sum(${slowIn('p')} + ${timeoutsIn('p')}) as slow
          from limits l join part p using (monitor)
         where p.at >= ($9::timestamptz[])[1] group by 1, 2, 3)
      select monitor, bucket, width_bucket(at, $9::timestamptz[]) - 1 as segment,
-            sum(up)::float8 as "all", sum(slow)::float8 as slow,
+            sum(answers)::float8 as "all", sum(slow)::float8 as slow,
             (count(*) filter (where slow > 0))::float8 as "slowRows"
        from answered group by 1, 2, 3`,
     [limits.map(({ monitor }) => monitor), ...valuesOf(of), limits.map(({ bucket }) => bucket)],
@@ -193,7 +196,7 @@ export async function selectSuspects(
   return new Set(rows.map(({ monitor }) => monitor));
 }
 
-/** Monitors with a response above their latency limit in the span. */
+/** Monitors with a timeout or a response above their latency limit in the span. */
 export async function selectSlowMonitors(
   db: Queryable,
   limits: readonly LatencyLimit[],
@@ -204,7 +207,7 @@ export async function selectSlowMonitors(
   const { rows } = await db.query<{ monitor: string }>(
     `select distinct l.monitor from unnest($1::text[], $2::smallint[]) as l (monitor, bucket)
        join rollup_minute r on r.monitor = l.monitor and r.at >= $3 and r.at < $4
-      where r.buckets[cardinality(r.buckets)] > l.bucket`,
+      where r.buckets[cardinality(r.buckets)] > l.bucket or ${timeoutsIn('r')} > 0`,
     [
       limits.map(({ monitor }) => monitor),
       limits.map(({ bucket }) => bucket),

@@ -1,6 +1,7 @@
 /** Filtering, sorting and paging of monitor lists, without loading whole monitors. */
 import type { OwnerName, Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
+import { answersIn } from './latency.ts';
 
 /** The state shown in lists. Paused and pending monitors have no current verdict. */
 export type ListedState = Verdict | 'pending' | 'paused';
@@ -119,11 +120,11 @@ export async function selectMonitorRows(
             r.definition -> 'labels' as labels, ${STATE} as state,
             (r.definition ->> 'intervalMs')::int as "intervalMs", m.created_at as "createdAt",
             s.last_round_at as "lastRoundAt",
-            (select (sum(l.total_us) / nullif(sum(l.up), 0))::float8
+            (select (sum(l.total_us) / nullif(sum(${answersIn('l')}), 0))::float8
                from rollup_minute l
               where l.monitor = m.id and l.at = (
                 select max(n.at) from rollup_minute n
-                 where n.monitor = m.id and n.up > 0
+                 where n.monitor = m.id and cardinality(n.counts) > 0
                    and n.at >= s.last_round_at - interval '10 minutes')) as "latencyUs"
        ${FROM} order by m.id`,
     valuesOf(filter),

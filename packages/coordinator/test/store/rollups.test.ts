@@ -209,6 +209,12 @@ async function compare(level: Level, endMs: number, { missing = false } = {}): P
 
 const floorTo = (at: number, width: number) => Math.floor(at / width) * width;
 
+const WRONG_ANSWER =
+  /^(?:client_error|server_error|status_unexpected|assertion_failed|latency_exceeded|cert_expiring|heartbeat_failed|body_too_large|too_many_redirects)$/;
+
+const isAnswer = ({ outcome, failure }: Result): boolean =>
+  outcome === 'up' || (outcome === 'down' && WRONG_ANSWER.test(failure?.class ?? ''));
+
 function byRegion(monitor: string, { results, rounds }: Raw, width: number, endMs: number) {
   const slow = new Set(
     rounds.flatMap(({ id, votes }) => votes.filter((v) => v.slow).map((v) => id + v.agent)),
@@ -223,17 +229,17 @@ function byRegion(monitor: string, { results, rounds }: Raw, width: number, endM
     .flatMap(([key, seen]) => {
       const [at, region] = key.split(' ');
       if (Date.parse(at!) >= endMs) return [];
-      const up = seen.filter((r) => r.outcome === 'up').map((r) => r.phases.totalUs);
+      const answers = seen.filter(isAnswer).map((r) => r.phases.totalUs);
       const failures = groupBy(
         seen.flatMap((r) => r.failure ?? []),
         (failure) => failure.class,
       );
-      const { buckets, counts } = histogramOf(up);
+      const { buckets, counts } = histogramOf(answers);
       return {
         monitor,
         region,
         at: new Date(at!),
-        up: up.length,
+        up: seen.filter((r) => r.outcome === 'up').length,
         down: seen.filter((r) => r.outcome === 'down').length,
         abstain: seen.filter((r) => r.outcome === 'abstain').length,
         slow: seen.filter((r) => slow.has(r.round + r.agent)).length,
@@ -241,7 +247,7 @@ function byRegion(monitor: string, { results, rounds }: Raw, width: number, endM
           failures.size === 0
             ? null
             : Object.fromEntries([...failures].map(([name, all]) => [name, all.length])),
-        total_us: `${up.reduce((a, b) => a + b, 0)}`,
+        total_us: `${answers.reduce((a, b) => a + b, 0)}`,
         buckets,
         counts,
         measurements: figureOf(seen.flatMap(measured).map(({ value }) => Number(value))),

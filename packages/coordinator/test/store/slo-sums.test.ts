@@ -182,6 +182,13 @@ function seenBy(steps: readonly (Omit<Seen, 'id' | 'atMs'> & { gapMs: number })[
   });
 }
 
+/** The slowest probes time out, and half of the others get an error. */
+function outcomeOf(totalUs: number): Pick<Result, 'outcome' | 'failure'> {
+  if (totalUs <= 700_000 && totalUs % 2 === 0) return { outcome: 'up', failure: null };
+  const name = totalUs > 700_000 ? 'read_timeout' : 'server_error';
+  return { outcome: 'down', failure: { class: name, attribution: 'target', detail: 'x' } };
+}
+
 async function store(monitor: string, seen: readonly Seen[]): Promise<void> {
   const rounds = seen.map(({ id, atMs, verdict, revision }) =>
     roundRow({ id, monitor, verdict, revision, votes: [], openedAtMs: atMs }),
@@ -190,7 +197,7 @@ async function store(monitor: string, seen: readonly Seen[]): Promise<void> {
   const results = seen.flatMap(({ id, latenciesUs }) =>
     latenciesUs.map((totalUs, i): Result => {
       const by = { region: ['eu', 'us'][i]!, agent: `${['eu', 'us'][i]!}-1` };
-      const result = resultOf({ monitor, round: id, outcome: 'up', failure: null, ...by });
+      const result = resultOf({ monitor, round: id, ...outcomeOf(totalUs), ...by });
       return { ...result, phases: { ...result.phases, totalUs } };
     }),
   );

@@ -2,8 +2,8 @@ import Type, { type Static } from 'typebox';
 import { Code, Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
 /**
- * The latency of successful probes. Quantiles are within 2 % of the exact ones, over any regions and
- * time.
+ * The latency of all answers, also those that failed the check. Quantiles are within 2 % of the exact
+ * ones, over any regions and time.
  */
 export const LatencySummary = Strict({
   count: Count,
@@ -30,6 +30,8 @@ export const RegionHistory = Strict({
   /** The share of abstentions. */
   unknownShare: Share,
   latency: Nullable(LatencySummary),
+  /** Probes that got no answer in time, and so have no latency. Absent if there were none. */
+  timeouts: Type.Optional(Count),
   /** Plugin measurements by name: in seconds, bytes, percent, or plain numbers. */
   measurements: Type.Optional(
     Type.Record(
@@ -56,6 +58,7 @@ export const QuorumHistory = Strict({
   uptime: Nullable(Share),
   /** All regions together. */
   latency: Nullable(LatencySummary),
+  timeouts: Type.Optional(Count),
 });
 export type QuorumHistory = Static<typeof QuorumHistory>;
 

@@ -27,7 +27,7 @@ export interface RegionRow {
   readonly abstain: number;
   readonly slow: number;
   readonly failures: Readonly<Record<string, number>> | null;
-  /** Total latency of the `up` results. */
+  /** Total latency of the answers. */
   readonly totalUs: number;
   readonly buckets: readonly number[];
   readonly counts: readonly number[];

@@ -1,6 +1,7 @@
 /** The statements that build each level of rollups. */
 import { textArray, timeArray } from '../../store/arrays.ts';
 import type { Queryable } from '../../store/database.ts';
+import { isAnswer } from '../../store/latency.ts';
 import { endedAfter, standsUntil } from '../../store/verdict-time.ts';
 
 /** A bucket of one monitor, identified by its start time. */
@@ -54,23 +55,23 @@ export async function rollMinutesByRegion(
                      and round >= uuid7_floor($3) and round < uuid7_floor($4) offset 0) as s
         where s.monitor = d.monitor),
      part as (
-       select monitor, at, region, outcome, null as failure,
-              case when outcome = 'up' then latency_bucket(total_us) end as bucket,
-              count(*)::int as n, count(*) filter (where slow)::int as slow,
-              sum(total_us)::bigint as total_us
-         from seen group by 1, 2, 3, 4, 6
+       select monitor, at, region, null as failure,
+              case when ${isAnswer('seen')} then latency_bucket(total_us) end as bucket,
+              count(*)::int as n, count(*) filter (where outcome = 'up') as up,
+              count(*) filter (where outcome = 'down') as down,
+              count(*) filter (where outcome = 'abstain') as abstain,
+              count(*) filter (where slow)::int as slow, sum(total_us)::bigint as total_us
+         from seen group by 1, 2, 3, 5
        union all
-       select monitor, at, region, null, failure, null, count(*)::int, 0, 0
-         from seen where failure is not null group by 1, 2, 3, 5),
+       select monitor, at, region, failure, null, count(*)::int, 0, 0, 0, 0, 0
+         from seen where failure is not null group by 1, 2, 3, 4),
      written as (
        insert into rollup_minute (${REGION_COLUMNS})
-       select monitor, region, at, coalesce(sum(n) filter (where outcome = 'up'), 0),
-              coalesce(sum(n) filter (where outcome = 'down'), 0),
-              coalesce(sum(n) filter (where outcome = 'abstain'), 0), sum(slow),
+       select monitor, region, at, sum(up), sum(down), sum(abstain), sum(slow),
               jsonb_object_agg(failure, n) filter (where failure is not null),
-              coalesce(sum(total_us) filter (where outcome = 'up'), 0),
-              coalesce(array_agg(bucket order by bucket) filter (where outcome = 'up'), '{}'),
-              coalesce(array_agg(n order by bucket) filter (where outcome = 'up'), '{}')
+              coalesce(sum(total_us) filter (where bucket is not null), 0),
+              coalesce(array_agg(bucket order by bucket) filter (where bucket is not null), '{}'),
+              coalesce(array_agg(n order by bucket) filter (where bucket is not null), '{}')
          from part group by monitor, at, region
        ${REPLACE_REGION}
        returning monitor, at)

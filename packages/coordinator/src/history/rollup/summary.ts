@@ -2,6 +2,7 @@
 import { countOf, mergeHistograms, quantile } from '@trustmonitor/alerting';
 import { measuredOf, uptimeOf } from '@trustmonitor/evidence';
 import type { LatencySummary, QuorumHistory, RegionHistory, Verdict } from '@trustmonitor/protocol';
+import { countTimeouts } from '../../store/latency.ts';
 import type { RegionRow, StoredFigure, VerdictRow } from './history-table.ts';
 
 export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null {
@@ -23,6 +24,7 @@ export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null 
     uptime: shareOf(up, up + down),
     unknownShare: abstain / all,
     latency: latencyOf(rows),
+    ...timeoutsOf(rows),
     ...measurementsOf(rows),
   };
 }
@@ -49,6 +51,7 @@ export function quorumHistory(
     unknownShare: spanMs <= 0 ? 0 : Math.max(0, 1 - measuredMs / spanMs),
     uptime: uptimeOf(measured),
     latency: latencyOf(regions),
+    ...timeoutsOf(regions),
   };
 }
 
@@ -61,6 +64,11 @@ function failuresOf(rows: readonly RegionRow[]): RegionHistory['failures'] {
     }
   }
   return failures;
+}
+
+function timeoutsOf(rows: readonly RegionRow[]): Pick<RegionHistory, 'timeouts'> {
+  const timeouts = sum(rows, ({ failures }) => countTimeouts(failures));
+  return timeouts === 0 ? {} : { timeouts };
 }
 
 /** Absent where no plugin reported any. */

@@ -2,6 +2,7 @@
 import type { Histogram } from '@trustmonitor/alerting';
 import type { Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
+import { timeoutsIn } from '../../store/latency.ts';
 
 /** The next minute to send: `first` on the first call, and never before `oldest`. */
 export async function openCursor(db: Queryable, first: Date, oldest: Date): Promise<Date> {
@@ -42,6 +43,7 @@ export interface RegionMinute extends Histogram {
   readonly down: number;
   readonly abstain: number;
   readonly totalUs: number;
+  readonly timeouts: number;
 }
 
 export async function selectRegionMinutes(
@@ -50,8 +52,9 @@ export async function selectRegionMinutes(
   at: Date,
 ): Promise<RegionMinute[]> {
   const { rows } = await db.query<RegionMinute>(
-    `select monitor, region, up, down, abstain, total_us::float8 as "totalUs", buckets, counts
-       from rollup_minute where monitor = any ($1) and at = $2`,
+    `select monitor, region, up, down, abstain, total_us::float8 as "totalUs", buckets, counts,
+            ${timeoutsIn('r')} as timeouts
+       from rollup_minute r where monitor = any ($1) and at = $2`,
     [monitors, at],
   );
   return rows;

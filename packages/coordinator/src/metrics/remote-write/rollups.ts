@@ -2,7 +2,7 @@
  * Sends the rollups of each minute once, in order, stamped with its end. The position is in the database, so
  * they catch up after a restart, a failover or an outage of the receiver.
  */
-import { quantile } from '@trustmonitor/alerting';
+import { countOf, quantile } from '@trustmonitor/alerting';
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Queryable } from '../../store/database.ts';
 import { byLabel, gauge, type Family, type Sample } from '../exposition.ts';
@@ -52,7 +52,7 @@ function familiesOf(
 ): Family[] {
   const rollup = (name: string, samples: Sample[]) =>
     gauge(`trustmonitor_rollup_${name}`, '', samples);
-  const answered = regions.filter(({ up }) => up > 0);
+  const answered = regions.filter(({ counts }) => counts.length > 0);
   return [
     rollup(
       'checks',
@@ -63,6 +63,19 @@ function familiesOf(
       regions.flatMap(({ monitor, region, up, down, abstain }) =>
         byLabel('outcome', { up, down, abstain }, { monitor, region }),
       ),
+    ),
+    rollup(
+      'answers',
+      answered.map(({ monitor, region, ...histogram }) => ({
+        labels: { monitor, region },
+        value: countOf(histogram),
+      })),
+    ),
+    rollup(
+      'timeouts',
+      regions
+        .filter(({ timeouts }) => timeouts > 0)
+        .map(({ monitor, region, timeouts }) => ({ labels: { monitor, region }, value: timeouts })),
     ),
     rollup(
       'duration_sum_seconds',
