@@ -132,7 +132,6 @@ test('fault 13: a clock is off by ten minutes, or jumps', async () => {
   await expectInvariants(world, 'fault 13', before);
 });
 
-// Runs last, because a flagged agent stays quarantined for a while.
 test.skipIf(because('needs namespaces and name servers', names === null))(
   'fault 12: DNS is broken or poisoned for one agent',
   async () => {
@@ -141,7 +140,6 @@ test.skipIf(because('needs namespaces and name servers', names === null))(
     await watch(world, 'named', { url: url.href, mode: 'all' });
     const flagged = async () =>
       (await api.agents()).data.find(({ agent }) => agent === 'eu-west-1')?.flagged ?? false;
-    expect(await flagged()).toBe(false);
     const since = Date.now();
     for (const broken of isFull
       ? ['servfail', 'silence', '127.0.0.66']
@@ -152,11 +150,10 @@ test.skipIf(because('needs namespaces and name servers', names === null))(
         (await sql.count('round', "monitor = 'named'")) > rounds + 3 ? true : null,
       );
     }
-    await until('it to be flagged', async () => ((await flagged()) ? true : null), 60_000);
-    say(
-      'fault 12',
-      `flagged after ${(await votesOf(world, 'named', 'eu-west', since)).length} votes`,
-    );
+    await verdict(world, 'named', 'partial', 60_000);
+    expect(await votesOf(world, 'named', 'eu-west', since)).toContain('down');
+    // It may be the target that fails for this region.
+    expect(await flagged()).toBe(false);
     expect(await sql.count('incident', "monitor = 'named'")).toBe(0);
     names!.set('eu-west', '127.0.0.1');
     await verdict(world, 'named', 'up', 60_000);

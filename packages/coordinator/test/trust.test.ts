@@ -24,7 +24,7 @@ test('a liar is flagged after its rounds, with one notice, over a restart', asyn
     'eu-1',
     JSON.stringify({ ...unknownScore(Date.now()), doubts }),
   ]);
-  network.vote('lied', { ap: 'up', eu: 'down', us: 'up' });
+  network.vote('lied', { ap: 'down', eu: 'up', us: 'down' });
   await network.api.create('lied');
   const flagged = await until('eu-1 is flagged', async () => {
     const agent = await show('eu-1');

@@ -104,6 +104,20 @@ describe('a flag', () => {
     expect(agreementOf(score)).toBeGreaterThan(0.99);
   });
 
+  test('is not raised by a region that alone sees targets fail, unless most of its votes do', () => {
+    const round = roundOf({ eu: 'down', us: 'up', ap: 'up' });
+    const scoreOf = (failing: number, healthy: number): TrustScore => {
+      const once = [
+        ...Array.from({ length: failing }, (_, n) => judge(`f${n}`, round)).flat(),
+        ...Array.from({ length: healthy }, (_, n) => voted('agrees', `m${n}`, T0)),
+      ].filter(({ agent }) => agent === 'eu-1');
+      return rescore(unknownScore(T0), Array.from({ length: 30 }, () => once).flat(), T0);
+    };
+    expect(scoreOf(2, 0).flaggedAtMs).toBeNull();
+    expect(scoreOf(10, 20).flaggedAtMs).toBeNull();
+    expect(scoreOf(3, 1).flaggedAtMs).toBe(T0);
+  });
+
   test.each([
     ['1 % of failures', 0.01, 100_000],
     ['10 % of failures', 0.1, 50_000],

@@ -2,16 +2,13 @@
 import type { Member } from '@trustmonitor/protocol';
 import type { ResultRow } from '../../store/results.ts';
 import type { StoredTrust } from '../trust/trust-table.ts';
-import { agreementOf, type TrustScore } from '../trust/score.ts';
+import { mostlyDisagrees, type TrustScore } from '../trust/score.ts';
 import type { Candidate } from './plan.ts';
 
 /** Consecutive `agent_offline` results, summed over a region's agents. */
 const OFFLINE_ANSWERS = 2;
 /** Older results are ignored. */
 const FRESH_MS = 120_000;
-/** Below this agreement, an agent is wrong in general rather than about one monitor. */
-const WRONG_BELOW = 0.5;
-const MIN_DISAGREED = 5;
 const MIN_FORGED = 2.5;
 
 interface CanaryState {
@@ -75,8 +72,7 @@ export function candidatesOf(signs: Signs, members: readonly Member[]): Candidat
   });
 }
 
-/** A flag alone is not enough: a target that is down for one region also flags its agents. */
+/** A flag alone is not enough: it may be for one monitor. */
 function isGenerallyWrong(score: TrustScore): boolean {
-  if (score.forged >= MIN_FORGED) return true;
-  return score.disagreed >= MIN_DISAGREED && (agreementOf(score) ?? 1) < WRONG_BELOW;
+  return score.forged >= MIN_FORGED || mostlyDisagrees(score);
 }

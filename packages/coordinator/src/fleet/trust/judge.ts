@@ -12,6 +12,8 @@ export type Observation =
       readonly monitor: string;
       readonly atMs: number;
       readonly stance: 'agrees' | 'disagrees' | 'abstains';
+      /** It disagrees by seeing a failure, which is what an honest agent of a failing region does. */
+      readonly seesFailure?: boolean;
     }
   | {
       /** A permanently rejected batch. `forged`: the sender did not sign it. */
@@ -59,7 +61,8 @@ export function judge(monitor: string, round: ClosedRound): Observation[] {
     .map(({ agent, vote }) => {
       const side = vote === decided ? 'agrees' : 'disagrees';
       const stance = vote === 'abstain' ? 'abstains' : side;
-      return { type: 'vote', agent, monitor, atMs: round.closedAt, stance };
+      const seesFailure = stance === 'disagrees' && vote === 'down';
+      return { type: 'vote', agent, monitor, atMs: round.closedAt, stance, seesFailure };
     });
 }
 

@@ -26,12 +26,15 @@ export function flagMessageOf(
   apiUrl: string,
 ): FlagMessage {
   const names = flagged.map(({ agent }) => agent).join(', ');
+  const isForging = flagged.some(({ score }) => score.forged >= 1);
   return {
     type: 'monitoring.agents_flagged',
     at: formatTimestamp(nowMs),
     summary:
       `Check ${names}: their results disagree with the quorum. ` +
-      'They may be broken or compromised, or a target is down only for them',
+      (isForging
+        ? 'Batches in their name fail verification, so they may be broken or compromised'
+        : 'Their network may be at fault, or the targets answer them differently'),
     agents: flagged.map(({ agent, score }) => ({
       agent,
       agreement: agreementOf(score),

@@ -13,8 +13,9 @@
  * From full agreement, 14 consecutive votes against the quorum raise a flag. Independent failures
  * with p = 1 % would need 14 in about 20 votes: a chance below one in 10^20.
  *
- * A flag shows disagreement, not its cause: a lie, a broken agent, or a target that is down for
- * only one region.
+ * A target can be down for one region only, which is the monitor's warning and no fault of the agent.
+ * So failures that the others do not see raise a flag only if they are on several monitors and the agent
+ * is wrong in general.
  */
 import type { Observation } from './judge.ts';
 
@@ -24,6 +25,10 @@ const WEIGHT = 0.1;
 const FLAG_BELOW = 0.25;
 const CLEAR_ABOVE = 0.75;
 const FLAG_FORGED = 3;
+/** Below this agreement, an agent is wrong in general rather than about one monitor. */
+const WRONG_BELOW = 0.5;
+const MIN_DISAGREED = 5;
+const MIN_FAILING_MONITORS = 3;
 /** A doubt this small is forgotten. */
 const FORGET_ABOVE = 0.95;
 /** Doubts without new votes expire, since their monitor is gone. */
@@ -37,6 +42,8 @@ export interface Doubt {
   /** Agreement on one monitor, from 0 to 1. */
   readonly agreement: number;
   readonly atMs: number;
+  /** Whether its latest disagreement was a failure that the others did not see. */
+  readonly seesFailure?: boolean;
 }
 
 export interface TrustScore {
@@ -105,9 +112,18 @@ export function rescore(
   return { ...score, flaggedAtMs: isFlagged ? (before.flaggedAtMs ?? score.atMs) : null };
 }
 
-function mustFlag({ doubts, forged }: TrustScore, isFlagged: boolean): boolean {
+/** Whether it disagrees with the quorum in most of its votes. */
+export function mostlyDisagrees(score: TrustScore): boolean {
+  return score.disagreed >= MIN_DISAGREED && (agreementOf(score) ?? 1) < WRONG_BELOW;
+}
+
+function mustFlag(score: TrustScore, isFlagged: boolean): boolean {
+  const { doubts, forged } = score;
   const limit = isFlagged ? CLEAR_ABOVE : FLAG_BELOW;
-  if (Object.values(doubts).some(({ agreement }) => agreement < limit)) return true;
+  const against = Object.values(doubts).filter(({ agreement }) => agreement < limit);
+  if (against.some(({ seesFailure }) => seesFailure !== true)) return true;
+  const isWide = against.length > 0 && doubtfulMonitors(score).length >= MIN_FAILING_MONITORS;
+  if (isWide && (isFlagged || mostlyDisagrees(score))) return true;
   return forged >= (isFlagged ? 1 : FLAG_FORGED - 0.5);
 }
 
@@ -142,7 +158,8 @@ function take(draft: Draft, seen: Observation, nowMs: number): void {
     const known = draft.doubts.get(seen.monitor);
     if (known === undefined && agrees) return;
     const agreement = (known?.agreement ?? 1) * (1 - WEIGHT) + (agrees ? WEIGHT : 0);
-    draft.doubts.set(seen.monitor, { agreement, atMs: nowMs });
+    const seesFailure = (agrees ? known?.seesFailure : seen.seesFailure) === true;
+    draft.doubts.set(seen.monitor, { agreement, atMs: nowMs, ...(seesFailure && { seesFailure }) });
   }
 }
 
